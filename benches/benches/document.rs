@@ -16,10 +16,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use strata_bench::{Digest, SingleDocument, Stopwatch};
+use strata_ccm::document::Document;
+use strata_ccm::environment::{Environment, Scope};
 use strata_diagnostics::SourceMap;
 use strata_expr::compile;
-use strata_hierarchy::document::Document;
-use strata_template::environment::{Environment, Scope};
 use strata_value::{Map, Value};
 
 /// The rates of the reference, per second of processor time.

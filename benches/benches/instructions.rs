@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use gungraun::{library_benchmark, library_benchmark_group, main};
 use strata_bench::{Fleet, Shape, SingleDocument};
+use strata_ccm::document::Document;
+use strata_ccm::environment::Environment;
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::{SourceFile, SourceMap};
-use strata_hierarchy::document::Document;
-use strata_hierarchy::hiera5::{Dialect, MapScope, Node, Query, Tree};
+use strata_hiera::{Dialect, MapScope, Node, Query, Tree};
 use strata_merge::{NoLog, Strategy};
-use strata_template::environment::Environment;
 use strata_value::Value;
 
 /// The first 100 KB of the document of 1 MB, up to the end of a variable.

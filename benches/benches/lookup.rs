@@ -5,7 +5,7 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use strata_bench::{Digest, Fleet, Shape};
-use strata_hierarchy::hiera5::{Dialect, LookupKey, MapScope, Node, Query, Tree};
+use strata_hiera::{Dialect, LookupKey, MapScope, Node, Query, Tree};
 use strata_value::Value;
 
 /// The digests of what Puppet 7.23 gives the first host (`benches/peers/puppet.sh` compares it).

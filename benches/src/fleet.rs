@@ -13,7 +13,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use strata_hierarchy::hiera5::{Layout, Tree};
+use strata_hiera::{Layout, Tree};
 use strata_value::{Key, Map, Value};
 
 use crate::random::{Random, WORDS};

@@ -1,6 +1,6 @@
 //! A host of a fleet, and its line in `nodes.jsonl`.
 
-use strata_hierarchy::hiera5::MapScope;
+use strata_hiera::MapScope;
 use strata_value::{Key, Map, Value, json};
 
 /// A host: who it is, and which keys it asks for.

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use strata_hierarchy::hiera5::{Files, FilesError};
+use strata_hiera::{Files, FilesError};
 
 /// Files by path. Globs are not answered: no data set has any.
 #[derive(Clone, Debug, Default)]

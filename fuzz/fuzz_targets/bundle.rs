@@ -2,7 +2,7 @@
 #![no_main]
 
 use sha2::{Digest as _, Sha256};
-use strata_compile::bundle::{Bundle, encode};
+use strata_manifest::bundle::{Bundle, encode};
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     check(bytes);
@@ -31,7 +31,7 @@ fn framed(state: &[u8]) -> Vec<u8> {
     catalog.extend_from_slice(state);
 
     // The header of any bundle, with another size and checksum.
-    let empty = encode(&strata_compile::Catalog::default()).expect("a bundle of nothing").bytes;
+    let empty = encode(&strata_manifest::Catalog::default()).expect("a bundle of nothing").bytes;
     let mut bundle = empty[..512].to_vec();
     bundle[124..135].copy_from_slice(format!("{:011o}", catalog.len()).as_bytes());
     bundle[148..156].fill(b' ');

@@ -1,7 +1,7 @@
 //! Any text as a configuration, compiled for a host.
 #![no_main]
 
-#[path = "../../crates/strata-compile/tests/it/configuration_law.rs"]
+#[path = "../../crates/strata-manifest/tests/it/configuration_law.rs"]
 mod configuration_law;
 
 libfuzzer_sys::fuzz_target!(|text: &str| {

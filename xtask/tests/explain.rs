@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use recording::{Outcome as Recorded, Recording};
-use strata_hierarchy::hiera5::{
+use strata_hiera::{
     Dialect, Explanation, Layer, Layout, LevelReport, LookupKey, MapScope, Node, Outcome, Query,
     StrategySource, Tree,
 };

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs};
 
 use strata_bench::{Fleet, Host, Shape, Stopwatch, peak_memory};
-use strata_hierarchy::hiera5::{Dialect, Layout, LookupKey, Node, Query, Tree};
+use strata_hiera::{Dialect, Layout, LookupKey, Node, Query, Tree};
 use strata_sources::Files;
 use strata_value::{Key, Map, Value, json};
 

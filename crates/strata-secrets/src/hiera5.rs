@@ -1,4 +1,4 @@
-//! Decryption for Hiera trees: eyaml as `strata-hierarchy` asks for it.
+//! Decryption for Hiera trees: eyaml as `strata-hiera` asks for it.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::is_key_material;
-use strata_hierarchy::hiera5::{Decrypt, DecryptError};
+use strata_hiera::{Decrypt, DecryptError};
 use strata_value::{Key, Map};
 
 use crate::eyaml::{

@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use strata_compile::ModuleFiles;
-use strata_hierarchy::manifest::FileError;
+use strata_manifest::ModuleFiles;
+use strata_manifest::layers::FileError;
 
 use crate::limits::MAX_FILE_BYTES;
 use crate::nofollow::Root;

@@ -1,6 +1,6 @@
-//! Files for Hiera trees: [`Files`] as `strata-hierarchy` asks for it.
+//! Files for Hiera trees: [`Files`] as `strata-hiera` asks for it.
 
-use strata_hierarchy::hiera5;
+use strata_hiera as hiera5;
 
 use crate::{Files, SourceError};
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::io;
 use std::path::Path;
 
-use strata_hierarchy::manifest::{FileError, LayerFiles};
+use strata_manifest::layers::{FileError, LayerFiles};
 use zeroize::Zeroizing;
 
 use crate::nofollow::Root;

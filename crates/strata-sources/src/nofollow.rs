@@ -11,7 +11,7 @@ use std::path::Path;
 
 use rustix::fs::{AtFlags, CWD, Dir, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
-use strata_hierarchy::manifest::{Cause, FileError};
+use strata_manifest::layers::{Cause, FileError};
 
 /// How a directory on the way is opened: where there is such a thing, only to go through it, which asks for
 /// no right to list it.

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use serde_json::Value as Json;
+use strata_ccm::document::{Quoting, env, query};
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_expr::value::json;
-use strata_hierarchy::document::{Quoting, env, query};
 use strata_value::Value;
 
 use super::Suite;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use serde_json::Value as Json;
+use strata_ccm::environment::{Environment, World};
 use strata_expr::Environment as _;
-use strata_template::environment::{Environment, World};
 use strata_value::{Map, Value};
 
 use super::ccm_vectors::run_cases;

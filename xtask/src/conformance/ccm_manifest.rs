@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use serde_json::{Value as Json, json};
+use strata_ccm::document::Document;
+use strata_ccm::document::manifest::{Inputs, Manifest, Rendered, Resource};
+use strata_ccm::environment::World;
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_hierarchy::document::Document;
-use strata_hierarchy::document::manifest::{Inputs, Manifest, Rendered, Resource};
-use strata_template::environment::World;
 use strata_value::{Map, Value};
 
 use super::Suite;
@@ -120,7 +120,7 @@ fn compare_rendered(rendered: &Rendered, expect: &Json) -> Result<(), String> {
 
 fn compare_applied(
     resource: &Resource,
-    environment: &strata_template::environment::Environment<'_>,
+    environment: &strata_ccm::environment::Environment<'_>,
     recorded: &Json,
 ) -> Result<(), String> {
     let kind = resource.kind().name();

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use serde_json::Value as Json;
+use strata_ccm::document::{Document, Rule, put_over};
+use strata_ccm::environment::Environment;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hierarchy::document::{Document, Rule, put_over};
 use strata_merge::NoLog;
-use strata_template::environment::Environment;
 use strata_value::{Map, Value};
 
 use super::Suite;

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::Value as Json;
+use strata_ccm::environment::{Environment, Scope, World};
+use strata_ccm::interpolate::{Condition, Expansion, Template};
 use strata_codec::{Limits, json, yaml};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_expr::value::string_of_bytes;
-use strata_template::environment::{Environment, Scope, World};
-use strata_template::interpolate::{Condition, Expansion, Template};
 use strata_value::{Key, Kind, Map, Value};
 use tempfile::TempDir;
 

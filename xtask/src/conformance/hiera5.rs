@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_hierarchy::hiera5::{Answer, Dialect, Layout, LookupKey, Node, Query, reveal_decrypted};
+use strata_hiera::{Answer, Dialect, Layout, LookupKey, Node, Query, reveal_decrypted};
 use strata_value::{Key, Map, Value};
 
 use super::expectation::{Expectation, decode};

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use base64ct::{Base64, Encoding};
-use strata_hierarchy::hiera5::{Layout, MapScope, Tree};
+use strata_hiera::{Layout, MapScope, Tree};
 use strata_secrets::HieraEyaml;
 use strata_sources::Files;
 use strata_value::{Key, Map, Value};

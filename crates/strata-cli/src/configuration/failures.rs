@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hierarchy::manifest::{Cause, Failure};
+use strata_manifest::layers::{Cause, Failure};
 
 use crate::report::Report;
 use crate::status::Status;

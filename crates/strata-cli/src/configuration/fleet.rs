@@ -6,7 +6,7 @@ use std::thread;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hierarchy::manifest::{Cause, Failure};
+use strata_manifest::layers::{Cause, Failure};
 use strata_value::Value;
 
 use super::failures::Failures;

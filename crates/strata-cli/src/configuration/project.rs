@@ -5,9 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use strata_compile::{Catalog, Configuration, ModuleFiles};
 use strata_diagnostics::{Diagnostic, SourceMap};
-use strata_hierarchy::manifest::{Cause, Explanation, Failure, FileError, Inputs, limits};
+use strata_manifest::layers::{Cause, Explanation, Failure, FileError, Inputs, limits};
+use strata_manifest::{Catalog, Configuration, ModuleFiles};
 use strata_secrets::sops::Sops;
 use strata_sources::{ConfigurationFiles, DecryptSops, ManifestFiles};
 use strata_value::Value;

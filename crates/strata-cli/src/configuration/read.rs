@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
-use strata_hierarchy::manifest::{Cause, Failure};
+use strata_manifest::layers::{Cause, Failure};
 
 /// The text of a file of at most `limit` bytes.
 pub(super) fn text(path: &Path, limit: u64) -> Result<Arc<str>, Failure> {

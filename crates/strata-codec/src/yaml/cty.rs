@@ -3,7 +3,7 @@
 //! Numbers are those of the core schema, truth values those of YAML 1.1 (type repository, `bool`), times are
 //! strings as RFC 3339 has them. Source: `resolve.go` there, and `terraform console` 1.11.
 
-use strata_calendar::days_of_month;
+use strata_go::calendar::days_of_month;
 use strata_value::Value;
 
 use super::core;

@@ -14,7 +14,7 @@ pub(crate) struct Pattern(Regex);
 impl Pattern {
     /// Compiles a pattern; an error is one line.
     pub(crate) fn new(text: &str) -> Result<Self, String> {
-        let translated = strata_regex::translate(text)
+        let translated = strata_go::regexp::translate(text)
             .map_err(|why| format!("the regular expression is none: {why}"))?;
         let regex = RegexBuilder::new(&translated.pattern).size_limit(MAX_SIZE).build();
         regex.map(Self).map_err(|error| match error {

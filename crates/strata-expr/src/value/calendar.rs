@@ -1,6 +1,6 @@
 //! Dates with a time of day.
 
-use strata_calendar::Date;
+use strata_go::calendar::Date;
 
 /// A date and a time of day, of no zone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use std::io;
 use std::process::ExitStatus;
 use std::time::Duration;
 
-use strata_hierarchy::manifest::{Cause, FileError};
+use strata_manifest::layers::{Cause, FileError};
 use thiserror::Error;
 
 /// Exit statuses of `sops` (getsops/sops, cmd/sops/codes/codes.go).

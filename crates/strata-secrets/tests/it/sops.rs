@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use strata_hierarchy::manifest::{Cause, FileError};
+use strata_manifest::layers::{Cause, FileError};
 use strata_secrets::sops::{Sops, SopsError};
 use tempfile::TempDir;
 

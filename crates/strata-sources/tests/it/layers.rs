@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use rustix::fs::{CWD, FileType, Mode, mknodat};
-use strata_compile::ModuleFiles as _;
-use strata_hierarchy::manifest::{Cause, FileError, LayerFiles as _};
+use strata_manifest::ModuleFiles as _;
+use strata_manifest::layers::{Cause, FileError, LayerFiles as _};
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 use tempfile::TempDir;
 

@@ -4,8 +4,8 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::{Subcommand, ValueEnum};
-use strata_compile::bundle::Bundle;
 use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_manifest::bundle::Bundle;
 
 use crate::global::Global;
 use crate::input;

@@ -5,9 +5,9 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_compile::{Catalog, bundle};
 use strata_diagnostics::{Diagnostic, SourceMap};
-use strata_hierarchy::manifest::{self, Cause};
+use strata_manifest::layers::{self, Cause};
+use strata_manifest::{Catalog, bundle};
 use strata_sources::publish::{self, PublishError, Publisher};
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};

@@ -1,7 +1,7 @@
 //! `--all`: every key of a node.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_hierarchy::hiera5::{Node, Query, UnknownLevel};
+use strata_hiera::{Node, Query, UnknownLevel};
 use strata_value::{Key, Value};
 
 use super::{Command, status_of};

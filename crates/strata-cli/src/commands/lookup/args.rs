@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_hierarchy::hiera5::{Detail, Dialect};
+use strata_hiera::{Detail, Dialect};
 use strata_value::{Key, Map, Value};
 
 use crate::hosts::FactOptions;

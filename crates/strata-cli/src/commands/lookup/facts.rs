@@ -6,7 +6,7 @@ use std::sync::Arc;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
 use strata_facts::with_facter_names;
-use strata_hierarchy::hiera5::{Dialect, Kind, MapScope, code};
+use strata_hiera::{Dialect, Kind, MapScope, code};
 use strata_value::{Key, Map, Value};
 
 use super::args::Args;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_hierarchy::hiera5::Layout;
+use strata_hiera::Layout;
 
 use super::args::Args;
 use super::modules::module_path;

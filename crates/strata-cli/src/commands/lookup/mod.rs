@@ -12,7 +12,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
-use strata_hierarchy::hiera5::{
+use strata_hiera::{
     DECRYPTED, Detail, Explanation, Kind, LookupKey, MapScope, Node, Query, Tree, UnknownLevel,
     code,
 };

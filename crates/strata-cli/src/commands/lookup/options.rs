@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_hierarchy::hiera5::{LookupKey, Node};
+use strata_hiera::{LookupKey, Node};
 use strata_value::{Key, Map, Origin, Value, json};
 
 /// The options as text and as data. Without a key those of keys outside of modules.

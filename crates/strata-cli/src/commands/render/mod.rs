@@ -10,11 +10,11 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use strata_ccm::document::manifest::{Inputs, Manifest, Rendered};
+use strata_ccm::document::{Document, put_over, read_data_with_warnings};
+use strata_ccm::environment::Environment;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
-use strata_hierarchy::document::manifest::{Inputs, Manifest, Rendered};
-use strata_hierarchy::document::{Document, put_over, read_data_with_warnings};
 use strata_merge::NoLog;
-use strata_template::environment::Environment;
 use strata_value::{Map, Marks, Value};
 
 use super::facts::FactArgs;

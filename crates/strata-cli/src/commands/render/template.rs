@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::ValueEnum;
+use strata_ccm::environment::{Environment, Scope};
+use strata_ccm::interpolate::Template;
+use strata_ccm::jet;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_template::environment::{Environment, Scope};
-use strata_template::interpolate::Template;
-use strata_template::jet;
 use strata_value::{Key, Kind, Map, Marks, Value};
 
 use super::{Seen, at_this_time};

@@ -4,10 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use strata_ccm::environment::World;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_expr::value::string_of_bytes;
 use strata_sources::{Archive, Fetcher};
-use strata_template::environment::World;
 use strata_value::Value;
 
 use super::registrations::{filter, registrations};

@@ -1,7 +1,7 @@
 //! Data of the arguments that is put over what is resolved.
 
+use strata_ccm::document::read_data_with_warnings;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hierarchy::document::read_data_with_warnings;
 use strata_value::{Key, Map, Value};
 
 use super::args::Args;

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
+use strata_ccm::document::{LevelReport, Outcome, Trace};
 use strata_diagnostics::SourceMap;
-use strata_hierarchy::document::{LevelReport, Outcome, Trace};
 use strata_merge::Decision;
 use strata_value::{Key, Map, Origin, Path, Step, Value, json};
 

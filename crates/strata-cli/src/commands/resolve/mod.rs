@@ -7,12 +7,12 @@ mod facts;
 
 use std::io::{self, Write as _};
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_hierarchy::document::{
+use strata_ccm::document::{
     Document, Quoting, Trace, env, nothing_found, plain_data, put_over, query, whole_numbers,
 };
+use strata_ccm::environment::Environment;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_merge::NoLog;
-use strata_template::environment::Environment;
 use strata_value::{Marks, Value};
 
 pub(crate) use args::Args;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use strata_diagnostics::SourceMap;
-use strata_hierarchy::manifest::{self, Explanation};
+use strata_manifest::layers::{self, Explanation};
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;

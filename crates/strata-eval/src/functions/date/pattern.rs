@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use strata_calendar::Date;
+use strata_go::calendar::Date;
 
 use super::timestamp::Timestamp;
 use crate::FunctionError;

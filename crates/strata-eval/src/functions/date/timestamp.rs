@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use strata_calendar::{Date, days_of_month};
+use strata_go::calendar::{Date, days_of_month};
 
 /// A date and time in the proleptic Gregorian calendar, with an offset from UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

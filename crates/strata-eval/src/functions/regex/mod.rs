@@ -1,14 +1,14 @@
 //! Functions of regular expressions, in the syntax RE2, which Go has.
 //!
 //! The library is the crate `regex`, whose syntax is a little different: a pattern is
-//! [translated](strata_regex). Matching takes linear time in the text for each match.
+//! [translated](strata_go::regexp). Matching takes linear time in the text for each match.
 
 mod expand;
 mod pattern;
 
 use std::rc::Rc;
 
-use strata_regex::PatternError;
+use strata_go::regexp::PatternError;
 use strata_value::{Kind, Seq, Type, Value};
 
 use self::pattern::{Pattern, Shape, Size};

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use regex::{Captures, Regex, RegexBuilder};
-use strata_regex::{PatternError, translate};
+use strata_go::regexp::{PatternError, translate};
 use strata_value::{Key, Map, Type, Value};
 
 /// A regular expression, ready to match.

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::{Item, items};
 use crate::value::Time;
-use strata_calendar::{MONTHS, WEEKDAYS};
+use strata_go::calendar::{MONTHS, WEEKDAYS};
 
 use crate::value::calendar::Civil;
 

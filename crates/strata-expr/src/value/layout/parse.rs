@@ -2,7 +2,7 @@
 
 use super::{Item, items};
 use crate::value::Time;
-use strata_calendar::{MONTHS, WEEKDAYS, days_of_month};
+use strata_go::calendar::{MONTHS, WEEKDAYS, days_of_month};
 
 use crate::value::calendar::Civil;
 use crate::value::zone::Zone;

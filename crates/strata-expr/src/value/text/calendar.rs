@@ -1,7 +1,7 @@
 //! The names of months and of the days of the week.
 
 use crate::value::{MONTH, WEEKDAY};
-use strata_calendar::{MONTHS, WEEKDAYS};
+use strata_go::calendar::{MONTHS, WEEKDAYS};
 
 /// The English name of a month (1 to 12) or a day of the week (0 is Sunday), by the name of its type;
 /// of another number `%!Month(13)`, as Go has it.

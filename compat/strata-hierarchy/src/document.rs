@@ -1,0 +1,3 @@
+//! The former path of [`strata_ccm::document`].
+
+pub use strata_ccm::document::*;

@@ -1,0 +1,3 @@
+//! The former path of [`strata_hiera`].
+
+pub use strata_hiera::*;

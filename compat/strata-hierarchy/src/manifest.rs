@@ -1,0 +1,3 @@
+//! The former path of [`strata_manifest::layers`].
+
+pub use strata_manifest::layers::*;

@@ -1,0 +1,3 @@
+//! A former crate name. New programs depend on `strata-go`.
+
+pub use strata_go::regexp::{PatternError, Translated, translate};

@@ -1,0 +1,114 @@
+//! Expressions that are always empty.
+//!
+//! While a document is resolved, expressions only see the facts (`behaviour.md` section 5). Anything else is
+//! empty on every host, and the reference does not say so.
+
+use std::collections::HashSet;
+use std::ops::Range;
+
+use crate::environment::Scope;
+use crate::interpolate::Template;
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_expr::Reference;
+use strata_value::Origin;
+
+use super::error::REFERENCE;
+use super::hierarchy::Level;
+use super::place::Places;
+
+/// Finds such expressions and reports each name once.
+pub(super) struct Search<'p> {
+    places: &'p Places,
+    known: HashSet<String>,
+    pub(super) found: Vec<Diagnostic>,
+}
+
+impl<'p> Search<'p> {
+    pub(super) fn new(places: &'p Places) -> Self {
+        Self { places, known: HashSet::new(), found: Vec::new() }
+    }
+
+    /// Checks an entry of `hierarchy.order`.
+    pub(super) fn level(&mut self, level: &Level) {
+        if let Some(Ok(template)) = &level.template {
+            self.template(template, &level.text, level.origin, false);
+        }
+    }
+
+    /// Checks a string of the data. If it cannot be compiled, that is reported when it is used.
+    pub(super) fn text(&mut self, text: &str, origin: Origin) {
+        if may_be_empty(text)
+            && let Some(Ok(template)) = Template::of(text, Scope::Resolution)
+        {
+            // The rest of the string may be a secret.
+            self.template(&template, text, origin, true);
+        }
+    }
+
+    fn template(&mut self, template: &Template, text: &str, origin: Origin, is_secret: bool) {
+        for reference in template.references() {
+            let Some((shown, range, hint)) = always_empty(&reference) else { continue };
+            if self.known.insert(shown.clone()) {
+                let prefix = text.get(..range.end).unwrap_or_default();
+                let message = format!("`{shown}` is always empty here");
+                let warning = Diagnostic::warning(REFERENCE, message)
+                    .at(self.places.within(origin, prefix, &range), "")
+                    .note("the expressions of a document only see the facts")
+                    .hint(hint);
+                self.found.push(if is_secret { warning.hide_source() } else { warning });
+            }
+        }
+    }
+}
+
+/// A quick check, since most strings have no expression, and most others only look up facts.
+fn may_be_empty(text: &str) -> bool {
+    let asks_for_fact = |(at, name): (usize, &str)| {
+        let rest = &text[at + name.len()..];
+        rest.starts_with("('facts.") || rest.starts_with("(\"facts.")
+    };
+    text.contains("Data")
+        || text.contains("Environ")
+        || !text.match_indices("lookup").all(asks_for_fact)
+}
+
+/// For a reference that is always empty: its name, its place in the text, and a hint.
+fn always_empty(reference: &Reference) -> Option<(String, Range<usize>, String)> {
+    match reference {
+        Reference::Variable { name, field, range } => {
+            let field = field.map(|field| field.to_string());
+            let shown = field.as_ref().map_or(name.to_string(), |field| format!("{name}.{field}"));
+            let hint = match name.as_str()? {
+                "Data" => AS_FACT.to_owned(),
+                "Environ" => format!(
+                    "write `Facts.{}`, and add `--env-facts`",
+                    field.as_deref().unwrap_or("NAME")
+                ),
+                _ => return None,
+            };
+            Some((shown, range.clone(), hint))
+        }
+        Reference::Call { name, argument: Some(path), range }
+            if name.as_str() == Some("lookup") =>
+        {
+            let path = path.as_str()?;
+            let (first, rest) = path.split_once('.').unwrap_or((path, ""));
+            let is_name = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
+            if first == "facts" || first.is_empty() || !first.chars().all(is_name) {
+                return None;
+            }
+            let hint = match first {
+                "data" => AS_FACT.to_owned(),
+                "environ" => format!("write `lookup('facts.{rest}')`, and add `--env-facts`"),
+                _ if !rest.is_empty() && did_you_mean(first, ["facts"]).is_some() => {
+                    format!("write `lookup('facts.{rest}')`")
+                }
+                _ => format!("write `lookup('facts.{path}')`"),
+            };
+            Some((format!("lookup('{path}')"), range.clone(), hint))
+        }
+        Reference::Call { .. } => None,
+    }
+}
+
+const AS_FACT: &str = "write the value out, or make it a fact";

@@ -1,0 +1,8 @@
+//! The tests of templates.
+
+mod document;
+mod document_law;
+mod interpolate;
+mod interpolate_law;
+mod jet;
+mod jet_law;

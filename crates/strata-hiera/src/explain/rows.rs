@@ -1,0 +1,128 @@
+//! The levels of an explanation, a line each, or a line for many that lack the key.
+
+use std::borrow::Cow;
+use std::fmt::Write as _;
+
+use strata_value::Origin;
+
+use super::text::Places;
+use super::{LevelReport, Outcome};
+use crate::layer::Layer;
+
+/// Levels that share a line.
+struct Line<'a> {
+    levels: &'a [LevelReport],
+    /// Outcome, place and name, if it is the line of one level.
+    row: Option<[String; 3]>,
+}
+
+/// Writes the levels below the headings of their layers. If they are folded, neighbours that lack the
+/// key are counted.
+pub(super) fn level_lines(
+    levels: &[LevelReport],
+    is_folded: bool,
+    places: &Places<'_>,
+    out: &mut String,
+) {
+    let share_line = |a: &LevelReport, b: &LevelReport| {
+        is_folded && of_one_layer(a, b) && lacks_key(a) && lacks_key(b)
+    };
+    let lines: Vec<Line<'_>> = levels
+        .chunk_by(share_line)
+        .map(|levels| match levels {
+            [level] => Line { levels, row: Some(row(level, places)) },
+            _ => Line { levels, row: None },
+        })
+        .collect();
+    let widest = |column: usize| {
+        let rows = lines.iter().filter_map(|line| line.row.as_ref());
+        rows.map(|row| row[column].chars().count()).max().unwrap_or(0)
+    };
+    let (first, second) = (widest(0), widest(1));
+    let mut hint = "; `-v` shows them";
+    let mut above: Option<&LevelReport> = None;
+    for Line { levels, row } in &lines {
+        if above.is_none_or(|above| !of_one_layer(above, &levels[0])) {
+            let _ = writeln!(out, "  {}", heading(&levels[0]));
+        }
+        above = levels.last();
+        let line = match row {
+            Some([outcome, place, name]) => format!("{outcome:first$}  {place:second$}  {name}"),
+            None => format!("({}{})", count(levels), std::mem::take(&mut hint)),
+        };
+        let _ = writeln!(out, "    {}", line.trim_end());
+    }
+}
+
+fn of_one_layer(a: &LevelReport, b: &LevelReport) -> bool {
+    a.layer == b.layer && a.is_default == b.is_default
+}
+
+fn heading(level: &LevelReport) -> String {
+    let layer = match &level.layer {
+        Layer::Global => "global".to_owned(),
+        Layer::Environment => "environment".to_owned(),
+        Layer::Module(name) if level.is_default => format!("module {name}, default hierarchy"),
+        Layer::Module(name) => format!("module {name}"),
+    };
+    if level.root == "." { layer } else { format!("{layer:<10} {}", level.root) }
+}
+
+fn lacks_key(level: &LevelReport) -> bool {
+    matches!(
+        level.outcome,
+        Outcome::NoSuchKey
+            | Outcome::NoKeys
+            | Outcome::Missing
+            | Outcome::NoMatch
+            | Outcome::Undefined(_)
+    )
+}
+
+/// What levels that lack the key are, in words.
+fn count(levels: &[LevelReport]) -> String {
+    let mut counts =
+        [(0, "without the key"), (0, "files missing"), (0, "with undefined variables")];
+    for level in levels {
+        let kind = match level.outcome {
+            Outcome::Missing | Outcome::NoMatch => 1,
+            Outcome::Undefined(_) => 2,
+            _ => 0,
+        };
+        counts[kind].0 += 1;
+    }
+    let parts = counts.iter().filter(|(count, _)| *count > 0);
+    let parts: Vec<String> = parts.map(|(count, what)| format!("{count} {what}")).collect();
+    parts.join(", ")
+}
+
+/// Outcome, place and name of a level.
+fn row(level: &LevelReport, places: &Places<'_>) -> [String; 3] {
+    let (outcome, origin) = outcome(&level.outcome);
+    let shown = match (&level.outcome, &level.place) {
+        (Outcome::Failed(why), None) => why.clone(),
+        (Outcome::Failed(why), Some(place)) => format!("{}: {why}", places.shorten(place)),
+        _ if origin != Origin::NONE => places.of(origin),
+        (_, place) => places.shorten(place.as_ref().unwrap_or(&level.template)).to_owned(),
+    };
+    [outcome.into_owned(), shown, level.name.clone()]
+}
+
+/// An outcome in words, with the place of the value.
+fn outcome(outcome: &Outcome) -> (Cow<'static, str>, Origin) {
+    let (words, origin) = match outcome {
+        Outcome::Won(origin) => ("won", *origin),
+        Outcome::Merged(origin) => ("merged", *origin),
+        Outcome::Shadowed(origin) => ("shadowed", *origin),
+        Outcome::Present(origin) => ("has the key", *origin),
+        Outcome::NoSuchKey => ("no such key", Origin::NONE),
+        Outcome::NoKeys => ("holds no keys", Origin::NONE),
+        Outcome::Missing => ("file missing", Origin::NONE),
+        Outcome::NoMatch => ("no file", Origin::NONE),
+        Outcome::Undefined(names) => {
+            return (format!("skipped: {} undefined", names.join(", ")).into(), Origin::NONE);
+        }
+        Outcome::Failed(_) => ("unknown", Origin::NONE),
+    };
+    (words.into(), origin)
+}

@@ -1,0 +1,208 @@
+//! An explanation as text that fits one screen.
+
+use std::borrow::Cow;
+use std::fmt::Write as _;
+
+use strata_diagnostics::SourceMap;
+use strata_merge::Decision;
+use strata_value::json::is_printable;
+use strata_value::{Origin, Path};
+
+use super::rows::level_lines;
+use super::{Explanation, LevelReport, Outcome, StrategySource, below, brief};
+use crate::query::FoundIn;
+
+/// How much an explanation tells.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Detail {
+    /// The answer, the strategy and the levels.
+    #[default]
+    Levels,
+    /// Also the origin of each leaf.
+    Leaves,
+}
+
+/// Columns of a line.
+const WIDTH: usize = 100;
+/// Decisions and references that are shown; more are counted.
+const SHOWN: usize = 8;
+/// Levels that are shown one by one; of more, those without the key are counted.
+const LEVELS: usize = 12;
+
+impl Explanation {
+    /// The explanation as text: the answer and its place first, then the strategy, then the levels. Of
+    /// many levels, those without the key are counted.
+    pub fn text(&self, detail: Detail, sources: &SourceMap) -> String {
+        self.write(detail, self.levels.len() > LEVELS, sources)
+    }
+
+    /// The explanation as text with each level, however many there are.
+    pub fn full_text(&self, detail: Detail, sources: &SourceMap) -> String {
+        self.write(detail, false, sources)
+    }
+
+    fn write(&self, detail: Detail, is_folded: bool, sources: &SourceMap) -> String {
+        let mut out = String::new();
+        self.headline(sources, &mut out);
+        let places = Places::new(self, sources);
+        self.strategy_line(&places, &mut out);
+        level_lines(&self.levels, is_folded, &places, &mut out);
+        self.decision_lines(&places, &mut out);
+        self.reference_lines(&places, &mut out);
+        if detail == Detail::Leaves {
+            self.leaf_lines(&places, &mut out);
+        }
+        if let Some(difference) = &self.difference {
+            let _ = writeln!(out, "  dialect    {difference}");
+        }
+        out
+    }
+
+    fn headline(&self, sources: &SourceMap, out: &mut String) {
+        let key = shown(&self.key);
+        let _ = match &self.result {
+            Ok(Some(answer)) => {
+                let place = match answer.found_in {
+                    FoundIn::Data => place(answer.value.origin(), sources),
+                    FoundIn::Overrides => "from the overrides".to_owned(),
+                    FoundIn::DefaultValues => "from the default values".to_owned(),
+                    FoundIn::Default => "the default: no level has the key".to_owned(),
+                };
+                let room = WIDTH.saturating_sub(key.len() + place.len() + 6).max(24);
+                writeln!(out, "{key} = {}  {place}", brief(&answer.value, room))
+            }
+            Ok(None) => writeln!(out, "{key}: not found"),
+            Err(findings) => {
+                let message = findings.iter().next().map(|f| f.message.as_str());
+                writeln!(out, "{key}: failed: {}", message.unwrap_or_default())
+            }
+        };
+    }
+
+    fn strategy_line(&self, places: &Places<'_>, out: &mut String) {
+        let _ = match &self.strategy_source {
+            StrategySource::Default => {
+                let unknown = |level: &LevelReport| matches!(level.outcome, Outcome::Failed(_));
+                let known = if self.levels.iter().any(unknown) { " that is known" } else { "" };
+                writeln!(out, "  strategy   {} (nothing{known} sets another)", self.strategy)
+            }
+            StrategySource::Query => writeln!(out, "  strategy   {} (asked for)", self.strategy),
+            StrategySource::LookupOptions { pattern, origin } => {
+                let place = places.of(*origin);
+                writeln!(
+                    out,
+                    "  strategy   {}, set for `{pattern}` in lookup_options at {place}",
+                    self.strategy
+                )
+            }
+        };
+        if let Some((convert_to, origin)) = &self.convert_to {
+            let place = places.of(*origin);
+            let _ = writeln!(out, "  converted  to {convert_to}, set at {place}");
+        }
+    }
+
+    fn decision_lines(&self, places: &Places<'_>, out: &mut String) {
+        let told: Vec<String> = self
+            .decisions
+            .iter()
+            .filter_map(|(path, decision)| told(&self.key, path, decision, places))
+            .collect();
+        some("merge", &told, out);
+    }
+
+    fn reference_lines(&self, places: &Places<'_>, out: &mut String) {
+        let lines: Vec<String> = self
+            .references
+            .iter()
+            .map(|reference| match reference.found_at {
+                Some(origin) => format!("`{}` from {}", reference.key, places.of(origin)),
+                None => format!("`{}` is not found", reference.key),
+            })
+            .collect();
+        some("looked up", &lines, out);
+    }
+
+    fn leaf_lines(&self, places: &Places<'_>, out: &mut String) {
+        let leaves = self.leaves();
+        let widest = leaves.iter().map(|leaf| leaf.path.chars().count()).max().unwrap_or(0);
+        let _ = writeln!(out, "  leaves");
+        for leaf in leaves {
+            let _ = writeln!(out, "    {:widest$}  {}", leaf.path, places.of(leaf.origin));
+        }
+    }
+}
+
+/// A key on one line: with escapes if something in it would steer the terminal.
+fn shown(key: &str) -> Cow<'_, str> {
+    if key.chars().all(is_printable) { Cow::Borrowed(key) } else { format!("{key:?}").into() }
+}
+
+/// A group of lines, cut if there are many.
+fn some(title: &str, lines: &[String], out: &mut String) {
+    for (at, line) in lines.iter().take(SHOWN).enumerate() {
+        let title = if at == 0 { title } else { "" };
+        let _ = writeln!(out, "  {title:<10} {line}");
+    }
+    if lines.len() > SHOWN {
+        let _ = writeln!(out, "  {:<10} … and {} more", "", lines.len() - SHOWN);
+    }
+}
+
+/// Places as the lines below the headline show them: files relative to the directory of their
+/// layer, which stands above its levels.
+pub(super) struct Places<'a> {
+    sources: &'a SourceMap,
+    /// The directories of the layers, longest first.
+    roots: Vec<&'a str>,
+}
+
+impl<'a> Places<'a> {
+    fn new(explanation: &'a Explanation, sources: &'a SourceMap) -> Self {
+        let mut roots: Vec<&str> = explanation.levels.iter().map(|l| l.root.as_str()).collect();
+        roots.sort_unstable_by_key(|root| std::cmp::Reverse(root.len()));
+        roots.dedup();
+        Self { sources, roots }
+    }
+
+    pub(super) fn of(&self, origin: Origin) -> String {
+        let place = place(origin, self.sources);
+        self.shorten(&place).to_owned()
+    }
+
+    pub(super) fn shorten<'p>(&self, path: &'p str) -> &'p str {
+        let below = |root: &&str| path.strip_prefix(root)?.strip_prefix('/');
+        self.roots.iter().find_map(below).unwrap_or(path)
+    }
+}
+
+/// `file:line` of an origin.
+fn place(origin: Origin, sources: &SourceMap) -> String {
+    origin
+        .address()
+        .and_then(|address| sources.locate(address))
+        .map_or_else(|| "of no file".to_owned(), |l| format!("{}:{}", l.file.name(), l.line))
+}
+
+/// A decision in words; a merge of collections is no news.
+fn told(key: &str, path: &Path, decision: &Decision, places: &Places<'_>) -> Option<String> {
+    let at = below(key, path);
+    let place = |origin: &Origin| places.of(*origin);
+    Some(match decision {
+        Decision::Merged { .. } | Decision::Duplicate { .. } => return None,
+        Decision::Shadowed { kept, lost } => {
+            format!("{at}: {} over {}", place(kept), place(lost))
+        }
+        Decision::Replaced { kept, lost } => {
+            format!("{at}: {} replaces another kind of value at {}", place(kept), place(lost))
+        }
+        Decision::Ignored { kept, lost } => {
+            format!("{at}: nothing at {}, so {} stands", place(lost), place(kept))
+        }
+        Decision::KnockedOut { by, lost } => {
+            format!("{at}: {} knocks out {}", place(by), place(lost))
+        }
+        Decision::Idle { by } => format!("{at}: the marker at {} meets nothing", place(by)),
+        Decision::Removed { by, lost } => format!("{at}: {} removes {}", place(by), place(lost)),
+    })
+}

@@ -1,0 +1,65 @@
+//! One merge step: values that are asked for one after the other.
+
+use strata_diagnostics::Diagnostics;
+use strata_merge::{Fold, MergeError, NoLog, Progress, Strategy};
+use strata_value::Value;
+
+use crate::error::Outcome;
+use crate::invocation::Invocation;
+
+/// Merges the values of items that are asked one after the other, highest first.
+pub(crate) fn fold<T>(
+    strategy: &Strategy,
+    items: &[T],
+    run: &mut Invocation<'_>,
+    mut ask: impl FnMut(&T, &mut Invocation<'_>) -> Outcome<Option<Value>>,
+) -> Outcome<Option<Value>> {
+    if matches!(strategy, Strategy::First) {
+        for item in items {
+            if let Some(value) = ask(item, run)? {
+                return Ok(Some(value));
+            }
+        }
+        return Ok(None);
+    }
+    let failed = |run: &Invocation<'_>, failure: &MergeError| {
+        Diagnostics::from(run.with_chain(failure.diagnostic()))
+    };
+    if run.log.is_none() {
+        let mut fold = Fold::new(strategy, items.len(), NoLog);
+        for item in items {
+            if let Some(value) = ask(item, run)?
+                && fold.add(&value).map_err(|failure| failed(run, &failure))? == Progress::Done
+            {
+                break;
+            }
+        }
+        return fold.finish().map_err(|failure| failed(run, &failure));
+    }
+    let mut found = Vec::new();
+    let mut stopped = None;
+    for item in items {
+        match ask(item, run) {
+            Ok(value) => found.extend(value),
+            Err(findings) => {
+                stopped = Some(findings);
+                break;
+            }
+        }
+    }
+    let mut log = run.log.take().unwrap_or_default();
+    let mut fold = Fold::new(strategy, items.len(), &mut log);
+    for value in &found {
+        if fold.add(value).map_err(|failure| failed(run, &failure))? == Progress::Done {
+            // Without a log nobody would have asked further.
+            stopped = None;
+            break;
+        }
+    }
+    if let Some(findings) = stopped {
+        return Err(findings);
+    }
+    let merged = fold.finish().map_err(|failure| failed(run, &failure))?;
+    run.log = Some(log);
+    Ok(merged)
+}

@@ -1,0 +1,162 @@
+//! The files that expressions read, each read once.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+
+use crate::layers::FileError;
+use sha2::{Digest, Sha256};
+use strata_eval::{FunctionError, Program};
+use strata_value::Value;
+
+use super::file_set::{depth, matching};
+use super::path::Places;
+use crate::ModuleFiles;
+use crate::failure::file_code;
+use crate::limits::MAX_FILES;
+
+/// The files that expressions asked for, shared by all hosts of a run.
+pub(crate) struct Library {
+    files: Arc<dyn ModuleFiles>,
+    known: Mutex<HashMap<String, Arc<Content>>>,
+    /// The results of `fileset` by module directory, path and pattern.
+    sets: Mutex<HashMap<[String; 3], Value>>,
+}
+
+/// A file, with what was made of it.
+pub(crate) struct Content {
+    pub(super) bytes: Arc<[u8]>,
+    digest: OnceLock<[u8; 32]>,
+    text: OnceLock<Option<Value>>,
+    /// The template that it is, or why it is none.
+    pub(super) template: OnceLock<Result<Program, String>>,
+}
+
+impl Library {
+    pub(crate) fn new(files: Arc<dyn ModuleFiles>) -> Self {
+        Self { files, known: Mutex::default(), sets: Mutex::default() }
+    }
+
+    /// The file that the first argument of a function names, in the directory of a module.
+    pub(super) fn file(
+        &self,
+        directory: &str,
+        arguments: &[Value],
+    ) -> Result<Arc<Content>, FunctionError> {
+        let (content, path) = self.find(directory, arguments)?;
+        content.ok_or_else(|| {
+            FunctionError::argument(0, "the file does not exist")
+                .code("config-file-missing")
+                .detail(format!("the file is `{}`", self.files.shown(&path)))
+        })
+    }
+
+    /// As [`Library::file`], but a missing file is not an error. Also returns the path that was meant.
+    pub(super) fn find(
+        &self,
+        directory: &str,
+        arguments: &[Value],
+    ) -> Result<(Option<Arc<Content>>, String), FunctionError> {
+        Places::new(directory, text(arguments, 0))?.find(|path| self.content(path))
+    }
+
+    fn content(&self, path: &str) -> Result<Option<Arc<Content>>, FunctionError> {
+        if let Some(content) = self.known().get(path) {
+            return Ok(Some(Arc::clone(content)));
+        }
+        let read = self.files.read(path).map_err(|error| self.unreadable("file", path, error))?;
+        let Some(bytes) = read else { return Ok(None) };
+        let (digest, text, template) = (OnceLock::new(), OnceLock::new(), OnceLock::new());
+        let content = Arc::new(Content { bytes, digest, text, template });
+        Ok(Some(Arc::clone(self.known().entry(path.to_owned()).or_insert(content))))
+    }
+
+    /// The result of `fileset`, computed once for all hosts.
+    pub(super) fn set(&self, directory: &str, arguments: &[Value]) -> Result<Value, FunctionError> {
+        let (path, pattern) = (text(arguments, 0), text(arguments, 1));
+        let key = [directory, path, pattern].map(str::to_owned);
+        if let Some(set) = self.sets().get(&key) {
+            return Ok(set.clone());
+        }
+        let places = Places::of_directory(directory, path)?;
+        let (paths, _) = places.find(|path| self.paths(path, depth(pattern)))?;
+        let set = matching(pattern, paths.unwrap_or_default())?;
+        Ok(self.sets().entry(key).or_insert(set).clone())
+    }
+
+    /// The paths of the files below a directory, down to `depth` levels of subdirectories; `None` if it does
+    /// not exist.
+    fn paths(&self, top: &str, depth: usize) -> Result<Option<Vec<String>>, FunctionError> {
+        let mut found = Vec::new();
+        let mut open = vec![(String::new(), depth)];
+        while let Some((below, depth)) = open.pop() {
+            let directory = format!("{top}/{below}");
+            let directory = directory.trim_end_matches('/').trim_start_matches("./");
+            let unreadable = |error| self.unreadable("directory", directory, error);
+            let Some(names) = self.files.list(directory).map_err(unreadable)? else {
+                if below.is_empty() {
+                    return Ok(None);
+                }
+                continue;
+            };
+            found.extend(names.into_iter().map(|name| format!("{below}{name}")));
+            if depth > 0 {
+                let inner = self.files.directories(directory).map_err(unreadable)?;
+                let inner = inner.unwrap_or_default().into_iter();
+                open.extend(inner.map(|name| (format!("{below}{name}/"), depth - 1)));
+            }
+            if found.len() + open.len() > MAX_FILES {
+                let message = format!("a pattern looks at more than {MAX_FILES} files");
+                let error = FunctionError::argument(0, message).code("config-limit");
+                return Err(error.hint("name a directory with fewer files"));
+            }
+        }
+        Ok(Some(found))
+    }
+
+    fn unreadable(&self, what: &str, path: &str, error: FileError) -> FunctionError {
+        let message = format!("the {what} cannot be read: {}", error.message);
+        let found = FunctionError::argument(0, message)
+            .code(file_code(&error))
+            .detail(format!("the {what} is `{}`", self.files.shown(path)));
+        match error.hint {
+            Some(hint) => found.hint(hint),
+            None => found,
+        }
+    }
+
+    fn sets(&self) -> MutexGuard<'_, HashMap<[String; 3], Value>> {
+        self.sets.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn known(&self) -> MutexGuard<'_, HashMap<String, Arc<Content>>> {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A string argument, whose type was checked before the call.
+fn text(arguments: &[Value], at: usize) -> &str {
+    arguments.get(at).and_then(Value::as_str).unwrap_or_default()
+}
+
+impl Content {
+    /// The SHA-256 of the bytes.
+    pub(super) fn digest(&self) -> [u8; 32] {
+        *self.digest.get_or_init(|| Sha256::digest(&self.bytes).into())
+    }
+
+    /// The bytes as text, which must be UTF-8.
+    pub(super) fn text(&self) -> Result<&Value, FunctionError> {
+        let text = self.text.get_or_init(|| std::str::from_utf8(&self.bytes).ok().map(Value::text));
+        text.as_ref().ok_or_else(|| {
+            FunctionError::argument(0, "the file is not text in UTF-8")
+                .code("config-file-encoding")
+                .hint("use `asset(…)` for a file of any content")
+        })
+    }
+}
+
+impl std::fmt::Debug for Library {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Library").finish_non_exhaustive()
+    }
+}

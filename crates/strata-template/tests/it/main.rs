@@ -1,6 +1,0 @@
-//! The tests of templates.
-
-mod interpolate;
-mod interpolate_law;
-mod jet;
-mod jet_law;
