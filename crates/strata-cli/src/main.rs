@@ -10,7 +10,6 @@ mod input;
 mod interrupt;
 mod notation;
 mod output;
-mod pages;
 mod remote;
 mod report;
 mod status;

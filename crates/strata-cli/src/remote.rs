@@ -4,22 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Page, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_sources::{Address, FetchError, Fetcher, Options};
 
 use crate::{input, interrupt};
 
 /// The code of a document that a server did not give.
 pub(crate) const FETCH: &str = "fetch";
-
-/// The page of [`FETCH`].
-pub(crate) const PAGES: &[Page] = &[Page {
-    code: FETCH,
-    title: "A document cannot be fetched from its server.",
-    text: "The message says what the server or the network did, and what to do about it. The exit status is 1.",
-    wrong: "",
-    right: "",
-}];
 
 /// How documents are fetched. Passwords are no arguments: they stand in the address, the environment or a file.
 #[derive(clap::Args, Debug)]

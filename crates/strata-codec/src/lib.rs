@@ -12,6 +12,7 @@ pub mod hocon;
 pub mod json;
 mod limits;
 mod number;
+#[cfg(test)]
 mod pages;
 mod place;
 pub mod yaml;
@@ -20,4 +21,4 @@ pub use comments::{Comment, Comments};
 pub use decode::{as_text, decode};
 pub use document::Document;
 pub use limits::Limits;
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::DATA as PAGES;

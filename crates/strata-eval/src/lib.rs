@@ -34,7 +34,6 @@ pub mod functions;
 pub mod limits;
 mod message;
 mod moved;
-mod pages;
 pub mod path;
 mod program;
 mod scope;
@@ -49,6 +48,6 @@ pub use function::{
     Accepts, Body, Builtin, Computation, Custom, Function, FunctionError, Functions,
     OwnedParameter, Parameter, ParameterType, Special,
 };
-pub use pages::PAGES;
 pub use program::{Compiler, Program, Root};
 pub use scope::Scope;
+pub use strata_diagnostics::messages::HCL_EVALUATION as PAGES;

@@ -23,7 +23,6 @@ mod jobs;
 mod manager;
 mod merge;
 mod options;
-mod pages;
 mod provider;
 mod record;
 
@@ -34,5 +33,5 @@ pub use hosts::{Host, Hosts, choose, read_document};
 pub use manager::{Manager, NotAMap};
 pub use merge::merged;
 pub use options::Options;
-pub use pages::PAGES;
 pub use provider::Provider;
+pub use strata_diagnostics::messages::FACTS as PAGES;

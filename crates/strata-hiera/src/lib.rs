@@ -89,7 +89,6 @@ mod lookup_options;
 mod merge_option;
 mod node;
 mod options;
-mod pages;
 mod paths;
 mod query;
 mod render;
@@ -110,9 +109,9 @@ pub use function::{Call, DataDig, DataHash, FunctionError, Functions, LookupKeyF
 pub use key::{LookupKey, Segment};
 pub use layer::Layer;
 pub use node::Node;
-pub use pages::PAGES;
 pub use query::{Answer, FoundIn, Query};
 pub use scope::{MapScope, Scope};
 pub use secret::{DECRYPTED, reveal_decrypted};
+pub use strata_diagnostics::messages::HIERA as PAGES;
 pub use tree::{Layout, Tree};
 pub use unknown::UnknownLevel;

@@ -17,11 +17,10 @@ pub mod layers;
 pub mod limits;
 mod message;
 mod module;
-mod pages;
 mod reference;
 mod type_expression;
 
 pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
 pub use configuration::Configuration;
 pub use files::ModuleFiles;
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;

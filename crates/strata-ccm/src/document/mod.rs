@@ -35,7 +35,6 @@ mod keys;
 pub mod manifest;
 mod notation;
 mod output;
-mod pages;
 mod place;
 mod read;
 mod reference;
@@ -45,7 +44,7 @@ mod section;
 
 pub use explain::{LevelReport, Outcome, Trace};
 pub use output::{Quoting, env, nothing_found, plain_data, query, whole_numbers};
-pub use pages::PAGES;
 pub use read::{read_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};
 pub use rules::{Rule, Rules};
+pub use strata_diagnostics::messages::DOCUMENTS as PAGES;

@@ -29,7 +29,6 @@ mod lexer;
 mod limits;
 mod node;
 mod number;
-mod pages;
 mod parser;
 mod template;
 mod term;
@@ -37,5 +36,5 @@ mod text;
 
 pub use delimiters::Delimiters;
 pub use limits::{Limits, MAX_NESTING};
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::JET as PAGES;
 pub use template::Template;

@@ -2,9 +2,9 @@
 
 use std::io::{self, Write as _};
 
+use strata_diagnostics::messages::{page, pages};
 use strata_diagnostics::{Diagnostic, did_you_mean};
 
-use crate::pages::{page, pages};
 use crate::report::Failure;
 use crate::status::Status;
 

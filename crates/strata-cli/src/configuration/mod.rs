@@ -4,12 +4,10 @@ mod args;
 mod failures;
 mod fleet;
 mod hosts;
-mod pages;
 mod project;
 mod read;
 
 pub(crate) use args::{HostArgs, ProjectArgs};
 pub(crate) use failures::show;
 pub(crate) use fleet::Fleet;
-pub(crate) use pages::PAGES;
 pub(crate) use project::Project;

@@ -2,7 +2,6 @@
 
 mod body;
 mod file;
-mod pages;
 mod variables;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
@@ -11,7 +10,6 @@ use strata_syntax::{Tree, parse_expression, parse_template};
 use strata_value::{Map, Value};
 
 pub(crate) use body::{begins_body, json_body, native_body};
-pub(crate) use pages::PAGES;
 pub(crate) use variables::{Variables, with};
 
 /// What a text that stands alone is.

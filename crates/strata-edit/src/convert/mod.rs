@@ -28,7 +28,6 @@
 mod from_data;
 mod json;
 mod number;
-mod pages;
 mod quote;
 mod refusal;
 mod structure;
@@ -38,8 +37,8 @@ mod value;
 
 pub use from_data::{Options, data_to_hcl};
 pub use json::json_to_data;
-pub use pages::PAGES;
 pub use quote::quote;
+pub use strata_diagnostics::messages::CONVERT as PAGES;
 pub use structure::body_to_data;
 pub use to_data::{Texts, hcl_to_data};
 pub(crate) use value::columns;

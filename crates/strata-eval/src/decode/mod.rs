@@ -29,6 +29,7 @@ mod blocks;
 mod decoder;
 mod file;
 mod labelled;
+#[cfg(test)]
 mod pages;
 mod place;
 mod schema;
@@ -38,6 +39,6 @@ mod types;
 mod variables;
 
 pub use file::SpecFile;
-pub use pages::PAGES;
 pub use spec::{BlockSpec, LabelledSpec, Spec};
+pub use strata_diagnostics::messages::HCL_DECODING as PAGES;
 pub use transform::{ExpressionSpec, Transform, Validation};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use strata_diagnostics::{Code, Diagnostic, Page, SourceFile};
+use strata_diagnostics::{Code, Diagnostic, SourceFile};
 
 /// What an expression was to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,45 +55,14 @@ impl NotStatic {
     }
 }
 
-/// A page for each code.
-pub const PAGES: &[Page] = &[
-    Page {
-        code: "hcl-static-list",
-        title: "A list is not written out.",
-        text: "The elements are needed before anything is evaluated, so the list must stand there in brackets: neither a variable nor a call nor a `for` expression gives them. Parentheses around it are not allowed.",
-        wrong: "depends_on = concat([module.dns], [module.network])",
-        right: "depends_on = [module.dns, module.network]",
-    },
-    Page {
-        code: "hcl-static-map",
-        title: "A map is not written out.",
-        text: "The pairs are needed before anything is evaluated, so the map must stand there in braces: neither a variable nor a call nor a `for` expression gives them. Parentheses around it are not allowed.",
-        wrong: "providers = merge(defaults, { aws = aws.west })",
-        right: "providers = { aws = aws.west }",
-    },
-    Page {
-        code: "hcl-static-call",
-        title: "A function call is not written out.",
-        text: "The name of the function and its arguments are needed before anything is evaluated. In JSON the call stands in a string, without `${…}` around it.",
-        wrong: "check = enabled ? length(name) : 0",
-        right: "check = length(name)",
-    },
-    Page {
-        code: "hcl-static-reference",
-        title: "A reference is not a plain one.",
-        text: "What is named is needed before anything is evaluated: a name, then attributes and indexes that are literal. In JSON the reference stands in a string, without `${…}` around it.",
-        wrong: "provider = \"aws.${region}\"",
-        right: "provider = aws.west",
-    },
-];
-
 #[cfg(test)]
 mod tests {
     use strata_syntax::parse_body;
     use strata_syntax::schema::{Body, Expression};
 
     use super::super::{absolute_traversal, call, list, map};
-    use super::{NotStatic, PAGES};
+    use super::NotStatic;
+    use crate::static_analysis::PAGES;
 
     type Reader = fn(Expression<'_>) -> Result<(), NotStatic>;
 

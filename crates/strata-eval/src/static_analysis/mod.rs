@@ -36,8 +36,9 @@ mod variables;
 
 pub use call::{Call, call};
 pub use collection::{MapKey, Pair, list, map};
-pub use error::{NotStatic, PAGES, Wanted};
+pub use error::{NotStatic, Wanted};
 pub use reference::{absolute_traversal, keyword, relative_traversal};
 pub use start_range::start_range;
+pub use strata_diagnostics::messages::HCL_STATIC as PAGES;
 pub use traversal::{Step, StepKind, Traversal};
 pub use variables::variables;

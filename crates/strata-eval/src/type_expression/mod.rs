@@ -8,14 +8,13 @@ mod constant;
 mod defaults;
 mod message;
 mod object;
-mod pages;
 mod read;
 #[cfg(test)]
 mod tests;
 mod text;
 
 pub use defaults::Defaults;
-pub use pages::PAGES;
 pub(crate) use read::read_native;
 pub use read::{Mode, TypeExpression, read};
+pub use strata_diagnostics::messages::HCL_TYPES as PAGES;
 pub use text::type_string;

@@ -30,8 +30,9 @@
 mod calls;
 mod definition;
 mod library;
+#[cfg(test)]
 mod pages;
 
 pub use calls::{MAX_CALL_LEVELS, MAX_CALLS};
 pub use library::{Surroundings, user_functions};
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::HCL_FUNCTIONS as PAGES;

@@ -29,7 +29,6 @@ mod decode;
 mod digest;
 mod encode;
 mod mark;
-mod pages;
 mod read;
 mod tar;
 #[cfg(test)]
@@ -39,5 +38,5 @@ mod text;
 pub use damage::{Damage, Part};
 pub use digest::Digest;
 pub use encode::{EncodeError, Encoded, encode};
-pub use pages::PAGES;
 pub use read::Bundle;
+pub use strata_diagnostics::messages::BUNDLES as PAGES;

@@ -15,7 +15,6 @@ mod inputs;
 mod layer;
 pub mod limits;
 mod load;
-mod pages;
 mod path;
 mod place;
 mod prefix;
@@ -30,7 +29,7 @@ pub use facts::{check_facts, read_facts};
 pub use failure::{Cause, Failure};
 pub use files::{FileError, LayerFiles};
 pub use inputs::{Inputs, Resolved};
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::LAYERS as PAGES;
 pub use types::{
     Extent, Form, Handles, MAX_MISMATCHES, Member, Mismatch, NoHandles, Presence, Problem, Type,
     TypeKind,

@@ -17,6 +17,7 @@ mod bytes;
 mod diagnostics;
 mod document;
 mod error;
+#[cfg(test)]
 mod pages;
 mod parser;
 mod positions;
@@ -28,8 +29,8 @@ use std::sync::Arc;
 pub use bytes::parse_bytes;
 pub use document::{Document, Property, Value, ValueKind};
 pub use error::{ErrorKind, JsonError};
-pub(crate) use pages::PAGES;
 pub use positions::Positions;
+pub(crate) use strata_diagnostics::messages::HCL_JSON as PAGES;
 pub use string::Offsets;
 
 use document::{Node, NodeKind};

@@ -28,13 +28,14 @@ mod error;
 mod from_json;
 mod from_native;
 mod message;
+#[cfg(test)]
 mod pages;
 mod suggestion;
 
 pub use body::Body;
 pub use content::{Attribute, Block, Content, Expression, Label};
 pub use error::{ErrorKind, SchemaError, Suggestion};
-pub(crate) use pages::PAGES;
+pub(crate) use strata_diagnostics::messages::HCL_SCHEMA as PAGES;
 
 /// What may stand in a body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -35,7 +35,6 @@ mod inputs;
 mod jet_file;
 mod kind;
 mod list;
-mod pages;
 mod properties;
 mod read;
 mod render;
@@ -46,7 +45,7 @@ mod template;
 
 pub use inputs::Inputs;
 pub use kind::ResourceKind;
-pub use pages::PAGES;
 pub use read::Manifest;
 pub use render::Rendered;
 pub use resource::Resource;
+pub use strata_diagnostics::messages::CCM_MANIFESTS as PAGES;

@@ -96,7 +96,7 @@ impl Args {
         &self,
         facts: &Path,
         sources: &Arc<SourceMap>,
-    ) -> Result<Vec<u8>, manifest::Failure> {
+    ) -> Result<Vec<u8>, layers::Failure> {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
         encoded(&project.compile(&self.host.one(facts, sources)?.facts(sources)?)?)
     }
@@ -108,7 +108,7 @@ impl Args {
         sources: &Arc<SourceMap>,
         global: Global,
         report: &Report,
-    ) -> Result<Status, manifest::Failure> {
+    ) -> Result<Status, layers::Failure> {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
@@ -130,7 +130,7 @@ impl Args {
 }
 
 /// The directory of a fleet's bundles; the last component is made if it is not there.
-fn directory_of_bundles(out: &Path) -> Result<Publisher, manifest::Failure> {
+fn directory_of_bundles(out: &Path) -> Result<Publisher, layers::Failure> {
     if let Err(error) = fs::create_dir(out)
         && error.kind() != io::ErrorKind::AlreadyExists
     {
@@ -142,15 +142,15 @@ fn directory_of_bundles(out: &Path) -> Result<Publisher, manifest::Failure> {
 }
 
 /// The bytes of a bundle.
-fn encoded(catalog: &Catalog) -> Result<Vec<u8>, manifest::Failure> {
-    bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| manifest::Failure {
+fn encoded(catalog: &Catalog) -> Result<Vec<u8>, layers::Failure> {
+    bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| layers::Failure {
         diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
         cause: Cause::Configuration,
     })
 }
 
 /// Unlike other output, half of a bundle is of no use to whoever closes the pipe early.
-fn write_out(bundle: &[u8]) -> Result<(), manifest::Failure> {
+fn write_out(bundle: &[u8]) -> Result<(), layers::Failure> {
     let mut output = io::stdout().lock();
     output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
         let message = format!("cannot write the bundle to standard output: {error}");
@@ -158,7 +158,7 @@ fn write_out(bundle: &[u8]) -> Result<(), manifest::Failure> {
     })
 }
 
-fn unwritten(error: &PublishError) -> manifest::Failure {
+fn unwritten(error: &PublishError) -> layers::Failure {
     let (message, hint) = match error {
         PublishError::Exists { path } => (
             format!("`{}` already exists and is not overwritten", path.display()),
@@ -173,6 +173,6 @@ fn unwritten(error: &PublishError) -> manifest::Failure {
     operational(Diagnostic::error("bundle-write", message).hint(hint))
 }
 
-fn operational(finding: Diagnostic) -> manifest::Failure {
-    manifest::Failure { diagnostics: vec![finding], cause: Cause::Operation }
+fn operational(finding: Diagnostic) -> layers::Failure {
+    layers::Failure { diagnostics: vec![finding], cause: Cause::Operation }
 }

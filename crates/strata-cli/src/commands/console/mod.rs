@@ -7,15 +7,12 @@ mod help;
 mod history;
 mod input;
 mod line;
-mod pages;
 mod session;
 mod signature;
 
 use std::io::{self, IsTerminal as _, Write as _};
 
 use strata_diagnostics::SourceMap;
-
-pub(crate) use pages::PAGES;
 
 use crate::evaluation::Variables;
 use crate::global::Global;

@@ -1,6 +1,5 @@
 //! `strata convert`: between HCL, HCL JSON, JSON and YAML.
 
-mod pages;
 mod read;
 mod write;
 
@@ -18,8 +17,6 @@ use crate::notation::Notation;
 use crate::output::Style;
 use crate::report::{Failure, Report};
 use crate::status::Status;
-
-pub(crate) use pages::PAGES;
 
 /// Convert between HCL, HCL JSON, JSON and YAML
 ///

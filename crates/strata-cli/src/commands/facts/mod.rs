@@ -2,7 +2,6 @@
 
 pub(crate) mod given;
 mod host;
-mod pages;
 mod query;
 
 use strata_diagnostics::SourceMap;
@@ -17,7 +16,6 @@ use crate::status::Status;
 
 pub(super) use given::FactArgs;
 pub(super) use host::HostArgs;
-pub(crate) use pages::PAGES;
 use query::{found, sorted};
 
 /// Show the facts of this host

@@ -4,7 +4,6 @@ mod diff;
 mod file;
 mod files;
 mod language;
-mod pages;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -19,8 +18,6 @@ use crate::report::{Failure, Report};
 use crate::status::Status;
 
 use file::{Outcome, Wanted};
-
-pub(crate) use pages::PAGES;
 
 /// Format HCL files
 ///

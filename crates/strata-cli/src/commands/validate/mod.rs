@@ -99,7 +99,7 @@ impl Args {
         project: &Project<'_>,
         sources: &SourceMap,
         global: Global,
-    ) -> Result<Result<(), manifest::Failure>, Failure> {
+    ) -> Result<Result<(), layers::Failure>, Failure> {
         let facts = match self.host.one(facts, sources).and_then(|host| host.facts(sources)) {
             Ok(facts) => facts,
             Err(failure) => return Ok(Err(failure)),

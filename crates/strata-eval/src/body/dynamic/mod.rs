@@ -14,11 +14,12 @@
 mod expansion;
 mod generate;
 mod iterator;
+#[cfg(test)]
 mod pages;
 mod settings;
 mod variables;
 
 pub(super) use expansion::{DYNAMIC, Expansion};
 pub(super) use generate::Generator;
-pub use pages::PAGES;
+pub use strata_diagnostics::messages::HCL_DYNAMIC as PAGES;
 pub use variables::Unexpanded;

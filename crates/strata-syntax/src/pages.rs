@@ -1,19 +1,13 @@
 //! A page of explanation for each code.
 
-mod structure;
-mod tokens;
-mod values;
-
 use strata_diagnostics::Page;
+use strata_diagnostics::messages::HCL_SYNTAX;
 
 use crate::{json, schema};
 
-/// Pages whose examples are files of the native syntax.
-const NATIVE: [&[Page]; 3] = [tokens::PAGES, structure::PAGES, values::PAGES];
-
 /// All pages, by subject: mistakes of the native syntax, of JSON, and those against a schema.
 pub fn pages() -> impl Iterator<Item = &'static Page> {
-    NATIVE.into_iter().chain([json::PAGES, schema::PAGES]).flatten()
+    [HCL_SYNTAX, json::PAGES, schema::PAGES].into_iter().flatten()
 }
 
 /// The page of a code.
@@ -23,7 +17,7 @@ pub fn page(code: &str) -> Option<&'static Page> {
 
 #[cfg(test)]
 mod tests {
-    use super::{NATIVE, page};
+    use super::{HCL_SYNTAX, page};
     use crate::{ErrorKind, parse_body};
 
     #[test]
@@ -40,7 +34,7 @@ mod tests {
             "hcl-traversal",
             "hcl-extra-characters",
         ];
-        for page in NATIVE.into_iter().flatten() {
+        for page in HCL_SYNTAX {
             let right = parse_body(page.right);
             assert!(right.errors().is_empty(), "{}: {:?}", page.code, right.errors());
             let wrong = parse_body(page.wrong);
