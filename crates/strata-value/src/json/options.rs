@@ -2,8 +2,6 @@
 
 use std::fmt;
 
-use thiserror::Error;
-
 use crate::{Marks, Path};
 
 /// How to write JSON. The default: in one line, in source order, nothing that is marked.
@@ -37,10 +35,9 @@ pub enum Order {
 }
 
 /// Why a value is not written. No error shows the value itself.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JsonError {
     /// A value is marked, and neither are its marks revealed nor is it redacted.
-    #[error("the value{} is marked {marks:?} and is not shown unless that is asked for", At(path))]
     Marked {
         /// Where it is.
         path: Path,
@@ -48,7 +45,6 @@ pub enum JsonError {
         marks: Marks,
     },
     /// JSON has no infinity and no not-a-number.
-    #[error("the value{} is {number}, which JSON cannot hold", At(path))]
     NotFinite {
         /// Where it is.
         path: Path,
@@ -56,19 +52,16 @@ pub enum JsonError {
         number: &'static str,
     },
     /// A value is not known yet.
-    #[error("the value{} is not known yet", At(path))]
     Unknown {
         /// Where it is.
         path: Path,
     },
     /// A big float is too large or too small to be written in decimal.
-    #[error("the number{} is beyond the range of decimal numbers", At(path))]
     OutOfRange {
         /// Where it is.
         path: Path,
     },
     /// Two keys of a map would be the same text: `1` and `"1"`.
-    #[error("the map{} has two keys that JSON writes alike, {first} and {second}", At(path))]
     KeyClash {
         /// Where the map is.
         path: Path,
@@ -78,9 +71,35 @@ pub enum JsonError {
         second: String,
     },
     /// The receiver did not take the text.
-    #[error("the receiver of the JSON text refused it")]
     Receiver,
 }
+
+impl fmt::Display for JsonError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Marked { path, marks } => {
+                write!(f, "the value{} is marked {marks:?} and is only shown on request", At(path))
+            }
+            Self::NotFinite { path, number } => {
+                write!(f, "the value{} is {number}, which JSON cannot hold", At(path))
+            }
+            Self::Unknown { path } => write!(f, "the value{} is not known yet", At(path)),
+            Self::OutOfRange { path } => {
+                write!(f, "the number{} is too large or too small to write in decimal", At(path))
+            }
+            Self::KeyClash { path, first, second } => {
+                write!(
+                    f,
+                    "the map{} has two keys that collide in JSON, {first} and {second}",
+                    At(path)
+                )
+            }
+            Self::Receiver => f.write_str("cannot write the JSON output"),
+        }
+    }
+}
+
+impl std::error::Error for JsonError {}
 
 /// Where in a value; nothing for the value itself.
 struct At<'p>(&'p Path);

@@ -1,6 +1,6 @@
 //! JSON to values.
 
-use thiserror::Error;
+use std::fmt;
 
 use super::scan::Scanner;
 use crate::{Entry, Key, Map, Origin, Value};
@@ -39,14 +39,21 @@ pub struct RepeatedKey {
 }
 
 /// Why a text is no JSON.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error("{message} (at byte {offset})")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
     /// The byte offset of the place.
     pub offset: usize,
     /// What is wrong there, without quoting the text.
     pub message: &'static str,
 }
+
+impl fmt::Display for ParseError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} (at byte {})", self.message, self.offset)
+    }
+}
+
+impl std::error::Error for ParseError {}
 
 /// The value of a strict JSON text (RFC 8259), without origins.
 ///
