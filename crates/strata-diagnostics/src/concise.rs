@@ -1,24 +1,37 @@
-//! Diagnostics in one line each.
+//! The one-line format.
 
-use crate::{Diagnostic, SourceMap};
+use crate::{Diagnostic, Severity, SourceMap};
 
-/// `file:line:column: severity[code]: message`, for other programs and for narrow places.
-///
-/// Behind the message, in brackets, stand the path in the data and the hint, if there are any.
+/// Formats `file:line:column: severity[code]: message`, followed by the data path and help in
+/// parentheses.
 pub(crate) fn line(diagnostic: &Diagnostic, sources: &SourceMap) -> String {
-    let place = diagnostic.primary.as_ref().and_then(|label| sources.describe(label.span));
-    let place = place.map(|p| format!("{p}: ")).unwrap_or_default();
-    let severity = diagnostic.severity.name();
-    let path = diagnostic.path.as_ref().map(|path| format!("at `{path}`"));
-    let hint = diagnostic.hint.as_ref().map(|hint| format!("help: {hint}"));
-    let more = path.into_iter().chain(hint).collect::<Vec<_>>().join("; ");
-    let more = if more.is_empty() { more } else { format!(" ({more})") };
-    one_line(&format!("{place}{severity}[{}]: {}{more}", diagnostic.code, diagnostic.message))
+    let tag = format!("{}[{}]: ", diagnostic.severity.name(), diagnostic.code);
+    format_line(diagnostic, sources, &tag, diagnostic.hint.as_ref())
 }
 
-/// The text with its control characters, line ends above all, as blanks.
-fn one_line(text: &str) -> String {
-    text.replace(char::is_control, " ")
+/// Like [`line()`], but without the code or the word "error", which callers usually print themselves.
+pub(crate) fn summary(diagnostic: &Diagnostic, sources: &SourceMap) -> String {
+    let tag = match diagnostic.severity {
+        Severity::Error => String::new(),
+        severity => format!("{}: ", severity.name()),
+    };
+    let fix = diagnostic.fix.as_ref().map(|fix| &fix.title);
+    format_line(diagnostic, sources, &tag, diagnostic.hint.as_ref().or(fix))
+}
+
+fn format_line(
+    diagnostic: &Diagnostic,
+    sources: &SourceMap,
+    tag: &str,
+    help: Option<&String>,
+) -> String {
+    let location = diagnostic.primary.as_ref().and_then(|label| sources.describe(label.span));
+    let location = location.map(|location| format!("{location}: ")).unwrap_or_default();
+    let path = diagnostic.path.as_ref().map(|path| format!("at `{path}`"));
+    let help = help.map(|help| format!("help: {help}"));
+    let details = path.into_iter().chain(help).collect::<Vec<_>>().join("; ");
+    let details = if details.is_empty() { details } else { format!(" ({details})") };
+    format!("{location}{tag}{}{details}", diagnostic.message).replace(char::is_control, " ")
 }
 
 #[cfg(test)]
@@ -27,16 +40,16 @@ mod tests {
     use crate::Span;
 
     #[test]
-    fn a_line_says_what_where_and_what_to_do() {
+    fn a_line_has_location_message_and_help() {
         let sources = SourceMap::default();
         let file = sources.add("data/common.yaml", "a: 1\nb: %{x\n".into());
-        let full = Diagnostic::error("hiera-unclosed", "this interpolation has no end")
+        let full = Diagnostic::error("hiera-unclosed", "unclosed interpolation")
             .at(file.span(8..11), "here")
             .path("b")
             .hint("close it with `}`");
         assert_eq!(
             line(&full, &sources),
-            "data/common.yaml:2:4: error[hiera-unclosed]: this interpolation has no end \
+            "data/common.yaml:2:4: error[hiera-unclosed]: unclosed interpolation \
              (at `b`; help: close it with `}`)"
         );
         let bare = Diagnostic::warning("w", "two\nlines").at(Span::NONE, "");

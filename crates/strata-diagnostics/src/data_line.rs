@@ -1,31 +1,32 @@
-//! Lines of data files, without the data.
+//! Masks the values in lines of data files.
 //!
-//! Anything that a user keeps in a data file may be a password. So a diagnostic shows the structure of its lines and
-//! what is code: the indentation, the key that begins the line, expressions, and rules in comments. It shows `true`,
-//! `false`, `null` and the names of data files too, but no number: it may be a PIN. `…` stands for everything else.
+//! Any value in a data file may be a password, so diagnostics show only structure and code:
+//! indentation, the leading key, expressions, and rules in comments. They also show `true`,
+//! `false`, `null` and names of data files. Everything else becomes `…`, including numbers, which
+//! may be PINs.
 
 use std::ffi::OsStr;
 use std::ops::Range;
 use std::path::Path;
 
-/// Stands for what is hidden.
 const HIDDEN: char = '…';
 
-/// What is shown of a line.
+/// A line with its values masked.
 pub(crate) struct DataLine {
     pub(crate) text: String,
-    /// The shown parts of the line, each with its offset in the text.
+    /// The visible ranges of the original line, each with its offset in `text`.
     shown: Vec<(Range<usize>, usize)>,
 }
 
 impl DataLine {
-    /// The line as an excerpt shows it.
+    /// Masks a line for a source excerpt.
+    #[cfg(any(feature = "terminal", test))]
     pub(crate) fn of(line: &str) -> Self {
         Self::with(line, false)
     }
 
-    /// The line as a help repeats it to say what to write: with numbers of up to five digits, such as ports.
-    /// A key that sounds like a secret keeps its number hidden.
+    /// Masks a line for a help message. Numbers of up to five digits, such as ports, stay visible
+    /// unless the key suggests a secret.
     pub(crate) fn in_help(line: &str) -> Self {
         let lower = line.to_ascii_lowercase();
         let secret = ["code", "key", "pass", "pin", "pw", "secret", "token"];
@@ -46,7 +47,7 @@ impl DataLine {
         this
     }
 
-    /// Adds a part of the line; what is between it and the one before is hidden, unless it is punctuation.
+    /// Appends a visible range. The gap before it is masked unless it is only punctuation.
     fn show(&mut self, line: &str, mut part: Range<usize>) {
         let before = self.shown.last().map_or(0, |(last, _)| last.end);
         if line[before..part.start].chars().all(|c| is_punctuation(c) || matches!(c, '"' | '\'')) {
@@ -58,9 +59,10 @@ impl DataLine {
         self.text.push_str(&line[part]);
     }
 
-    /// The range in the text that stands for a range of the line.
-    pub(crate) fn place(&self, range: Range<usize>) -> Range<usize> {
-        // What is hidden begins where the part before it ends, and ends where the next one begins.
+    /// Maps a range of the original line to a range of `text`.
+    #[cfg(any(feature = "terminal", test))]
+    pub(crate) fn map_range(&self, range: Range<usize>) -> Range<usize> {
+        // An offset inside a masked gap expands to cover the whole gap.
         let before = self.shown.partition_point(|(part, _)| part.start <= range.start);
         let (part, at) = &self.shown[before - 1];
         let start = at + range.start.min(part.end) - part.start;
@@ -75,7 +77,7 @@ fn is_punctuation(c: char) -> bool {
     c.is_whitespace() || matches!(c, '{' | '}' | '[' | ']' | ',')
 }
 
-/// The length of what begins a line and is no value: blanks, punctuation, a key with its colon.
+/// Returns the length of the prefix that is safe to show: whitespace, punctuation and `key:`.
 fn structure_len(line: &str, shows_ports: bool) -> usize {
     let mut rest = line.trim_start_matches(is_punctuation);
     while let Some(element) = rest.strip_prefix(['-', '?']).filter(|rest| rest.starts_with(' ')) {
@@ -101,11 +103,11 @@ fn structure_len(line: &str, shows_ports: bool) -> usize {
     let is_port = value.len() <= 5 && value.bytes().all(|byte| byte.is_ascii_digit());
     let is_plain = matches!(value, "true" | "false" | "null") || shows_ports && is_port;
     let bare = value.trim_matches(['"', '\'']);
-    let is_file = is_named_as_data(bare) && !bare.contains(char::is_whitespace);
+    let is_file = has_data_extension(bare) && !bare.contains(char::is_whitespace);
     if is_block || is_plain || is_file { line.len() } else { line.len() - rest.len() }
 }
 
-/// What follows `key: `, `"key": ` or `key = `.
+/// Strips a leading `key: `, `"key": ` or `key = `.
 fn after_key(text: &str) -> Option<&str> {
     let is_end = |at: usize, c: char| {
         // Base64 ends in `=` too.
@@ -119,7 +121,7 @@ fn after_key(text: &str) -> Option<&str> {
     bare.unwrap_or(key).chars().all(is_name).then(|| text[end + 1..].trim_start())
 }
 
-/// What follows `class::parameter:`, which is a key even without a space after it.
+/// Strips a leading `class::parameter:`, which is a key even without a space after it.
 fn after_class_parameter(text: &str) -> Option<&str> {
     let is_name = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
     let mut rest = text.trim_start_matches(is_name).strip_prefix("::")?;
@@ -129,18 +131,18 @@ fn after_class_parameter(text: &str) -> Option<&str> {
     rest.trim_start_matches(is_name).strip_prefix(':')
 }
 
-/// Whether a name ends as those of data files do. (Configurations in JSON end in `.tf.json` or `.hcl.json`.)
-pub(crate) fn is_named_as_data(name: &str) -> bool {
-    let has = |name: &Path, endings: &[&str]| {
-        let ending = name.extension().and_then(OsStr::to_str).unwrap_or_default();
-        endings.iter().any(|one| ending.eq_ignore_ascii_case(one))
+/// Checks for a data file extension. `.tf.json` and `.hcl.json` files are code, not data.
+pub(crate) fn has_data_extension(name: &str) -> bool {
+    let has = |name: &Path, extensions: &[&str]| {
+        let extension = name.extension().and_then(OsStr::to_str).unwrap_or_default();
+        extensions.iter().any(|one| extension.eq_ignore_ascii_case(one))
     };
     let name = Path::new(name);
     let is_code = || has(Path::new(name.file_stem().unwrap_or_default()), &["tf", "hcl"]);
     has(name, &["yaml", "yml", "eyaml", "env"]) || has(name, &["json"]) && !is_code()
 }
 
-/// The next `%{…}`, `${…}` or `{{…}}`. Behind one that does not end nothing is searched, which keeps this linear.
+/// Finds the next `%{…}`, `${…}` or `{{…}}`. Stopping at an unclosed one keeps the search linear.
 fn next_expression(line: &str, from: usize) -> Option<Range<usize>> {
     let mut brace = from;
     loop {
@@ -190,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_help_repeats_short_numbers() {
+    fn help_keeps_short_numbers() {
         assert_eq!(DataLine::in_help("port: 443").text, "port: 443");
         assert_eq!(DataLine::in_help("id: 493021").text, "id: …");
         assert_eq!(DataLine::in_help("pin: 4930").text, "pin: …");
@@ -215,12 +217,12 @@ mod tests {
     }
 
     #[test]
-    fn places_move_with_the_text() {
+    fn ranges_map_into_the_masked_line() {
         let line = "a: secret %{b} secret";
         let shown = DataLine::of(line);
-        let place = |part: &str| {
-            let start = line.find(part).expect("it is there");
-            &shown.text[shown.place(start..start + part.len())]
+        let map_range = |part: &str| {
+            let start = line.find(part).expect("the line contains it");
+            &shown.text[shown.map_range(start..start + part.len())]
         };
         assert_eq!(shown.text, "a: …%{b}…");
         for (part, expected) in [
@@ -234,8 +236,8 @@ mod tests {
             ("a: s", "a: …"),
             (line, "a: …%{b}…"),
         ] {
-            assert_eq!(place(part), expected, "{part}");
+            assert_eq!(map_range(part), expected, "{part}");
         }
-        assert_eq!(shown.place(line.len()..line.len()), shown.text.len()..shown.text.len());
+        assert_eq!(shown.map_range(line.len()..line.len()), shown.text.len()..shown.text.len());
     }
 }

@@ -4,22 +4,22 @@ use std::borrow::Cow;
 
 use crate::Span;
 
-/// A stable name of a kind of finding, as in `hiera-unknown-function`.
+/// The stable identifier of a kind of diagnostic, such as `hiera-unknown-function`.
 pub type Code = &'static str;
 
-/// How bad it is.
+/// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Severity {
-    /// Nothing was produced, or not what was asked for.
+    /// The operation failed or its result is incomplete.
     Error,
-    /// The result stands, but is likely not what was meant.
+    /// The operation succeeded, but the result is probably unintended.
     Warning,
-    /// For the reader's information.
+    /// Information only.
     Note,
 }
 
 impl Severity {
-    /// The word for it: `error`, `warning`, `note`.
+    /// Returns `error`, `warning` or `note`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Error => "error",
@@ -29,72 +29,72 @@ impl Severity {
     }
 }
 
-/// One finding: what, where, why, and what to do.
+/// An error, warning or note, with its locations and help.
 ///
-/// No text of a diagnostic holds a secret.
+/// No field may contain a secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// The kind of the finding.
+    /// The stable code, which `strata explain` describes.
     pub code: Code,
-    /// How bad it is.
+    /// Whether this is an error, a warning or a note.
     pub severity: Severity,
-    /// What is wrong, in one line without a full stop.
+    /// A one-line summary, in lower case and without a full stop.
     pub message: String,
-    /// Where it is wrong.
+    /// The location of the problem.
     pub primary: Option<Label>,
-    /// Other places that belong to it.
+    /// Related locations.
     pub labels: Vec<Label>,
-    /// The path in the data, as `profile::users.alice.uid`.
+    /// The path within the data, such as `profile::users.alice.uid`.
     pub path: Option<String>,
-    /// Why it is wrong: one fact a note.
+    /// Background, one fact per note.
     pub notes: Vec<String>,
-    /// What to do.
+    /// Advice on fixing the problem, shown as `help:`.
     pub hint: Option<String>,
-    /// An edit that does it.
+    /// A suggested change to the source.
     pub fix: Option<Fix>,
-    /// Whether no line of the sources may be shown with it, since it may hold a secret.
+    /// Suppresses source excerpts, because they may contain a secret.
     pub hide_source: bool,
 }
 
-/// A place with what is to be said about it.
+/// A location with a short description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// The place. If the span is empty it is widened to the token that starts there.
+    /// The location. The terminal renderer widens an empty span to the token that starts there.
     pub span: Span,
-    /// What is there; may be empty.
+    /// The text shown beside the underline. May be empty.
     pub message: Cow<'static, str>,
 }
 
-/// A change of the sources that mends a finding.
+/// A source change that resolves a diagnostic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fix {
-    /// What the change does.
+    /// A one-line description of the change.
     pub title: String,
-    /// The edits, none overlapping another.
+    /// The edits, which must not overlap.
     pub edits: Vec<Edit>,
 }
 
-/// One replacement of text.
+/// A text replacement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edit {
-    /// What is replaced; empty to insert.
+    /// The span to replace. An empty span inserts.
     pub span: Span,
-    /// The text in its place.
+    /// The new text.
     pub text: String,
 }
 
 impl Diagnostic {
-    /// An error.
+    /// Creates an error.
     pub fn error(code: Code, message: impl Into<String>) -> Self {
         Self::new(Severity::Error, code, message)
     }
 
-    /// A warning.
+    /// Creates a warning.
     pub fn warning(code: Code, message: impl Into<String>) -> Self {
         Self::new(Severity::Warning, code, message)
     }
 
-    /// A note.
+    /// Creates a diagnostic with [`Severity::Note`].
     pub fn info(code: Code, message: impl Into<String>) -> Self {
         Self::new(Severity::Note, code, message)
     }
@@ -114,7 +114,7 @@ impl Diagnostic {
         }
     }
 
-    /// With the place; a span that is nowhere changes nothing.
+    /// Sets the primary location. Ignores [`Span::NONE`].
     #[must_use]
     pub fn at(mut self, span: Span, message: impl Into<Cow<'static, str>>) -> Self {
         if !span.is_none() {
@@ -123,7 +123,7 @@ impl Diagnostic {
         self
     }
 
-    /// With another place; a span that is nowhere changes nothing.
+    /// Adds a related location. Ignores [`Span::NONE`].
     #[must_use]
     pub fn label(mut self, span: Span, message: impl Into<Cow<'static, str>>) -> Self {
         if !span.is_none() {
@@ -132,36 +132,37 @@ impl Diagnostic {
         self
     }
 
-    /// With the path in the data.
+    /// Sets the path within the data.
     #[must_use]
     pub fn path(mut self, path: impl Into<String>) -> Self {
         self.path = Some(path.into());
         self
     }
 
-    /// With a fact that tells why.
+    /// Adds a note.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Self {
         self.notes.push(note.into());
         self
     }
 
-    /// With what to do.
+    /// Sets the help text.
     #[must_use]
     pub fn hint(mut self, hint: impl Into<String>) -> Self {
         self.hint = Some(hint.into());
         self
     }
 
-    /// With an edit that mends it.
+    /// Sets the suggested fix.
     #[must_use]
     pub fn fix(mut self, fix: Fix) -> Self {
         self.fix = Some(fix);
         self
     }
 
-    /// Without the lines of its sources, for files whose text may hold secrets: places are named,
-    /// never shown, and a fix shows its title alone.
+    /// Suppresses source excerpts, for files that may contain secrets.
+    ///
+    /// Locations are still reported, and a fix shows only its title.
     #[must_use]
     pub const fn hide_source(mut self) -> Self {
         self.hide_source = true;

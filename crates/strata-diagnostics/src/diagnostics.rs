@@ -1,88 +1,97 @@
-//! Several diagnostics, and how they are shown.
+//! Lists of diagnostics.
 
 use crate::{Diagnostic, Severity, SourceMap, Span};
 
-/// A form of output for diagnostics.
+/// An output format for diagnostics.
+///
+/// The enum is non-exhaustive while a feature is off, so enabling one never breaks a `match`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(not(all(feature = "terminal", feature = "json")), non_exhaustive)]
 pub enum Format {
-    /// For people: the source lines with the places underlined, notes, help.
+    /// Annotated source lines, notes and help. Needs the `terminal` feature.
+    #[cfg(feature = "terminal")]
     Terminal,
-    /// One line each: `file:line:column: severity[code]: message`.
+    /// One line per diagnostic: `file:line:column: severity[code]: message`.
     Concise,
-    /// One JSON object a line, for programs.
+    /// One JSON object per line. Needs the `json` feature.
+    #[cfg(feature = "json")]
     Json,
 }
 
-/// Several diagnostics: what a library returns for what users wrote.
+/// A list of diagnostics. Wrap it in a [`Report`](crate::Report) to use it as an error.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diagnostics(Vec<Diagnostic>);
 
 impl Diagnostics {
-    /// None yet.
+    /// Creates an empty list.
     pub const fn new() -> Self {
         Self(Vec::new())
     }
 
-    /// Adds one.
+    /// Appends a diagnostic.
     pub fn push(&mut self, diagnostic: Diagnostic) {
         self.0.push(diagnostic);
     }
 
-    /// Adds one unless the very same is there already.
+    /// Appends a diagnostic unless the list already contains an equal one.
     pub fn push_once(&mut self, diagnostic: Diagnostic) {
         if !self.0.contains(&diagnostic) {
             self.0.push(diagnostic);
         }
     }
 
-    /// Whether there is none.
+    /// Returns whether the list is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether one of them is an error.
+    /// Returns whether any diagnostic is an error.
     pub fn has_errors(&self) -> bool {
         self.0.iter().any(|d| d.severity == Severity::Error)
     }
 
-    /// All of them.
+    /// Iterates over the diagnostics.
     pub fn iter(&self) -> std::slice::Iter<'_, Diagnostic> {
         self.0.iter()
     }
 
-    /// Brings them into the order of their places: by file in the order of reading, then position;
-    /// those without a place first.
+    /// Sorts by file, in the order the files were read, then by position. Diagnostics without a
+    /// location come first.
     pub fn sort(&mut self) {
-        self.0.sort_by_key(place);
+        self.0.sort_by_key(primary_span);
     }
 
-    /// Writes all of them, ordered by their places as [`Diagnostics::sort`] does.
+    /// Appends all diagnostics to `out`, in the order of [`Diagnostics::sort`].
     ///
-    /// `colour` matters to [`Format::Terminal`] only. The text ends with a line end unless there is
-    /// no diagnostic.
+    /// Each one ends with a newline. `colour` only affects `Format::Terminal`.
+    #[cfg_attr(not(feature = "terminal"), expect(unused_variables, reason = "terminal only"))]
     pub fn render(&self, sources: &SourceMap, format: Format, colour: bool, out: &mut String) {
         let mut ordered: Vec<&Diagnostic> = self.0.iter().collect();
-        ordered.sort_by_key(|d| place(d));
+        ordered.sort_by_key(|d| primary_span(d));
         for (at, diagnostic) in ordered.into_iter().enumerate() {
             let text = match format {
-                Format::Terminal => crate::terminal::render(diagnostic, sources, colour),
+                #[cfg(feature = "terminal")]
+                Format::Terminal => {
+                    if at > 0 {
+                        out.push('\n');
+                    }
+                    crate::terminal::render(diagnostic, sources, colour)
+                }
                 Format::Concise => crate::concise::line(diagnostic, sources),
+                #[cfg(feature = "json")]
                 Format::Json => crate::json::line(diagnostic, sources),
             };
-            if at > 0 && format == Format::Terminal {
-                out.push('\n');
-            }
             out.push_str(text.trim_end_matches('\n'));
             out.push('\n');
         }
     }
 
-    /// The number of diagnostics.
+    /// Returns the number of diagnostics.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Makes every warning an error.
+    /// Turns all warnings into errors.
     pub fn deny_warnings(&mut self) {
         for diagnostic in &mut self.0 {
             if diagnostic.severity == Severity::Warning {
@@ -91,13 +100,14 @@ impl Diagnostics {
         }
     }
 
-    /// One line each, `file:line:column: severity[code]: message (at `path`; help: hint)`.
+    /// Formats each diagnostic as
+    /// ``file:line:column: severity[code]: message (at `path`; help: hint)``.
     pub fn concise<'a>(&'a self, sources: &'a SourceMap) -> impl Iterator<Item = String> + 'a {
         self.iter().map(|d| crate::concise::line(d, sources))
     }
 }
 
-fn place(diagnostic: &Diagnostic) -> Option<Span> {
+fn primary_span(diagnostic: &Diagnostic) -> Option<Span> {
     diagnostic.primary.as_ref().map(|label| label.span)
 }
 

@@ -1,32 +1,35 @@
-//! Names that were likely meant.
+//! Suggestions for misspelt names.
 
-/// Longer names are not compared: nobody mistypes them by a letter or two.
-const LONGEST: usize = 100;
+/// Longer names get no suggestion, which bounds the quadratic comparison.
+const MAX_LEN: usize = 100;
 
-/// The candidate that `name` was likely meant to be, if one is close.
+/// Returns the candidate closest to `name`, if any is close enough.
 ///
-/// A candidate that differs in `_`, `-` and case only is the closest. Otherwise close is a distance
-/// of at most a third of the longer of the two lengths (at least 1), and less
-/// than all of the name; a letter left out, added, replaced or swapped with its neighbour counts 1,
-/// upper and lower case are alike. Of several as close the one that comes first.
+/// A candidate that differs only in `_`, `-` and case is the best match. Otherwise the edit
+/// distance must be at most a third of the longer name (minimum 1), and less than the length of
+/// `name`. Each insertion, deletion, substitution or transposition costs 1, and case is ignored.
+/// The first candidate wins a tie.
 pub fn did_you_mean<'a>(
     name: &str,
     candidates: impl IntoIterator<Item = &'a str>,
 ) -> Option<&'a str> {
     let wanted = letters(name);
-    if wanted.is_empty() || wanted.len() > LONGEST {
+    if wanted.is_empty() || wanted.len() > MAX_LEN {
         return None;
     }
     let mut best: Option<(usize, &str)> = None;
-    for candidate in candidates.into_iter().filter(|c| *c != name && c.len() <= 4 * LONGEST) {
+    for candidate in candidates.into_iter().filter(|c| *c != name && c.len() <= 4 * MAX_LEN) {
         let letters = letters(candidate);
         let longer = wanted.len().max(letters.len());
         let limit = (longer / 3).max(1);
         if letters.len().abs_diff(wanted.len()) > limit {
             continue;
         }
-        let distance =
-            if bare(&wanted) == bare(&letters) { 0 } else { distance(&wanted, &letters) };
+        let distance = if without_separators(&wanted) == without_separators(&letters) {
+            0
+        } else {
+            distance(&wanted, &letters)
+        };
         let close = distance <= limit && distance < wanted.len();
         if close && best.is_none_or(|(least, _)| distance < least) {
             best = Some((distance, candidate));
@@ -35,8 +38,7 @@ pub fn did_you_mean<'a>(
     best.map(|(_, candidate)| candidate)
 }
 
-/// The letters without what only separates words.
-fn bare(letters: &[char]) -> Vec<char> {
+fn without_separators(letters: &[char]) -> Vec<char> {
     letters.iter().copied().filter(|c| !matches!(c, '_' | '-')).collect()
 }
 
@@ -44,9 +46,9 @@ fn letters(name: &str) -> Vec<char> {
     name.chars().flat_map(char::to_lowercase).collect()
 }
 
-/// The Damerau–Levenshtein distance in its restricted form: no letter takes part in two edits.
+/// Computes the restricted Damerau–Levenshtein distance, in which no character is edited twice.
 fn distance(a: &[char], b: &[char]) -> usize {
-    // Rows of the table for the letters of `a` before the last one, up to it, and beyond.
+    // Only the last three rows of the table are needed.
     let mut before = vec![0; b.len() + 1];
     let mut last: Vec<usize> = (0..=b.len()).collect();
     let mut row = vec![0; b.len() + 1];
@@ -99,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn distances_are_those_of_the_definition() {
+    fn distances_match_the_definition() {
         let of = |a: &str, b: &str| distance(&letters(a), &letters(b));
         assert_eq!(of("", "abc"), 3);
         assert_eq!(of("ca", "abc"), 3);

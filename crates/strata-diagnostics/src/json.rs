@@ -1,15 +1,15 @@
-//! Diagnostics as JSON, one object a line.
+//! The JSON Lines format.
 
 use serde_json::{Value, json};
 
 use crate::{Diagnostic, Label, SourceMap, Span};
 
-/// One line of JSON without its line end; absent things are `null` or empty lists.
+/// Formats one object, without a trailing newline. Absent fields are `null` or empty lists.
 ///
-/// Lines and columns count from 1, columns in grapheme clusters; offsets are bytes from 0. The place
-/// of the diagnostic is in `file`, `line`, `column`, `end_line`, `end_column`, `label`.
+/// Lines and columns are 1-based, and columns count grapheme clusters. Byte offsets are 0-based.
+/// The primary location is in `file`, `line`, `column`, `end_line`, `end_column` and `label`.
 pub(crate) fn line(diagnostic: &Diagnostic, sources: &SourceMap) -> String {
-    let mut object = place(diagnostic.primary.as_ref().map(|l| l.span), sources);
+    let mut object = location(diagnostic.primary.as_ref().map(|l| l.span), sources);
     object["label"] = json!(diagnostic.primary.as_ref().map(|l| &l.message));
     object["code"] = json!(diagnostic.code);
     object["severity"] = json!(diagnostic.severity.name());
@@ -23,7 +23,7 @@ pub(crate) fn line(diagnostic: &Diagnostic, sources: &SourceMap) -> String {
         let edits: Vec<Value> = shown
             .iter()
             .map(|edit| {
-                let mut object = place(Some(edit.span), sources);
+                let mut object = location(Some(edit.span), sources);
                 let range = sources.resolve(edit.span).map(|(_, range)| range);
                 object["offset"] = json!(range.as_ref().map(|r| r.start));
                 object["end_offset"] = json!(range.as_ref().map(|r| r.end));
@@ -37,12 +37,12 @@ pub(crate) fn line(diagnostic: &Diagnostic, sources: &SourceMap) -> String {
 }
 
 fn label(label: &Label, sources: &SourceMap) -> Value {
-    let mut object = place(Some(label.span), sources);
+    let mut object = location(Some(label.span), sources);
     object["message"] = json!(label.message);
     object
 }
 
-fn place(span: Option<Span>, sources: &SourceMap) -> Value {
+fn location(span: Option<Span>, sources: &SourceMap) -> Value {
     let found = span.and_then(|span| sources.resolve(span)).map(|(file, range)| {
         let start = file.line_column(range.start as u32);
         let end = file.line_column(range.end as u32);
@@ -68,14 +68,14 @@ mod tests {
     use crate::{Edit, Fix};
 
     #[test]
-    fn everything_is_in_the_line() {
+    fn all_fields_are_written() {
         let sources = SourceMap::default();
         let file = sources.add("a.yaml", "ä: 1\nä: 2\n".into());
         let diagnostic = Diagnostic::warning("yaml-duplicate-key", "`ä` is given \"twice\"")
             .at(file.span(6..8), "again")
             .label(file.span(0..2), "first here")
             .path("ä")
-            .note("the later one counts")
+            .note("the last one wins")
             .hint("remove one")
             .fix(Fix {
                 title: "remove the first".to_owned(),
@@ -93,7 +93,7 @@ mod tests {
                 "label": "again",
                 "labels": [{"file": "a.yaml", "line": 1, "column": 1, "end_line": 1,
                     "end_column": 2, "message": "first here"}],
-                "path": "ä", "notes": ["the later one counts"], "hint": "remove one",
+                "path": "ä", "notes": ["the last one wins"], "hint": "remove one",
                 "fix": {"title": "remove the first", "edits": [{"file": "a.yaml", "line": 1,
                     "column": 1, "end_line": 2, "end_column": 1, "offset": 0, "end_offset": 6,
                     "text": ""}]},
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_absent_is_null() {
+    fn absent_fields_are_null() {
         let text = line(&Diagnostic::error("e", "m"), &SourceMap::default());
         let object: Value = serde_json::from_str(&text).expect("JSON");
         for name in ["file", "line", "end_column", "label", "path", "hint", "fix"] {

@@ -1,24 +1,29 @@
-//! What Strata tells people: files, places, diagnostics, and how they are shown.
+//! Source files, spans, diagnostics and their renderers.
 //!
-//! A [`SourceMap`] holds the files of a run in one address space of 32 bits; a [`Span`] is a range
-//! in it. A [`Diagnostic`] is data; the renderers turn it into text.
+//! A [`SourceMap`] lays out all files in one 32-bit address space, and a [`Span`] is a range in
+//! that space. A [`Diagnostic`] is plain data that refers to spans. A [`Report`] bundles
+//! diagnostics with their files and implements [`std::error::Error`].
+//!
+//! The default features `terminal` and `json` enable the renderers for `Format::Terminal` and
+//! `Format::Json`. The one-line format is always available.
 
 mod concise;
 mod data_line;
 mod diagnostic;
 mod diagnostics;
 mod did_you_mean;
-mod excerpt;
+#[cfg(feature = "json")]
 mod json;
 mod redact;
+mod report;
 mod source;
-mod span;
+#[cfg(feature = "terminal")]
 mod terminal;
 
 pub use diagnostic::{Code, Diagnostic, Edit, Fix, Label, Severity};
 pub use diagnostics::{Diagnostics, Format};
 pub use did_you_mean::did_you_mean;
 pub use redact::{is_key_material, redact, redact_url};
-pub use source::{Location, SourceFile, SourceMap};
-pub use span::Span;
+pub use report::Report;
+pub use source::{Location, SourceFile, SourceMap, Span};
 pub use strata_messages::{self as messages, Page};

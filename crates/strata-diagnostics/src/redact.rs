@@ -1,9 +1,9 @@
-//! Credentials in addresses, and keys where a name belongs.
+//! Keeps credentials in addresses and settings out of messages.
 
-/// The address without what may be secret: everything before its last `@`, and its query.
+/// Redacts an address's query and everything between its scheme and its last `@`.
 ///
-/// In a text that is no valid URL nobody knows where the user info ends, so rather too much is hidden. A text
-/// without `@` and without `://` is a path or a host and stays as it is.
+/// In a malformed URL it is unclear where the user info ends, so this errs on the side of hiding
+/// more. A string without `@` or `://` is a path or host name and is returned unchanged.
 pub fn redact(address: &str) -> String {
     let (scheme, rest) = match address.find("://") {
         Some(at) => address.split_at(at + 3),
@@ -19,16 +19,17 @@ pub fn redact(address: &str) -> String {
     }
 }
 
-/// A path as it is, or a URL without its credentials.
+/// Redacts the credentials in a URL. Returns a path unchanged.
 pub fn redact_url(name: &str) -> String {
     if name.contains("://") { redact(name) } else { name.to_owned() }
 }
 
-/// Whether a setting that should name a file or a variable holds the key itself. No message may quote it then.
+/// Detects a key pasted into a setting that should name a file or variable. Messages must not quote
+/// such a setting.
 pub fn is_key_material(setting: &str) -> bool {
     let setting = setting.trim();
     let is_base32 = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit();
-    // PEM; PEM, DER and JSON (a JWT) in Base64; a seed of NATS.
+    // PEM; Base64-encoded PEM, DER or JSON (a JWT); a NATS seed.
     setting.contains("-----BEGIN")
         || setting.contains('\n')
         || ["LS0t", "MII", "eyJ"].iter().any(|start| setting.starts_with(start))
@@ -40,7 +41,7 @@ mod tests {
     use super::redact;
 
     #[test]
-    fn whatever_could_be_a_password_is_hidden() {
+    fn possible_passwords_are_redacted() {
         for (address, shown) in [
             ("ftp://user:secret@host/x", "ftp://REDACTED@host/x"),
             ("http://user:sec/ret@host/x", "http://REDACTED@host/x"),

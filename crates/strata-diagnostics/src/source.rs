@@ -1,4 +1,12 @@
-//! The source files of a run.
+//! Source files and locations in them.
+//!
+//! Every byte of every file has a 32-bit address, which determines its file, line and column.
+//! Recording a value's origin therefore takes four bytes and no side table. Lines and columns are
+//! computed only on request.
+//!
+//! Each file also records how much of it diagnostics may show. Code is shown in full. The YAML,
+//! JSON and HOCON readers mark their input as data, which masks its values. Private files, such as
+//! layers, variable files and facts, are never quoted.
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
@@ -8,22 +16,20 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock};
 
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::Span;
-use crate::data_line::{DataLine, is_named_as_data};
+use crate::data_line::{DataLine, has_data_extension};
 
-/// All source files of a run, in one address space of 32 bits.
+/// A set of source files in one 32-bit address space.
 ///
-/// Adding a file gives it the next free range; so a position is one `u32`, and the file is found
-/// by it. Together the files may have 4 GiB; a file beyond that gets no addresses (its `base` is 0)
-/// and its diagnostics have no place.
+/// Each added file takes the next free range, up to 4 GiB in total. A file that does not fit gets
+/// no addresses (its `base` is 0), and its diagnostics have no location.
 #[derive(Debug, Default)]
 pub struct SourceMap {
     files: RwLock<Vec<Arc<SourceFile>>>,
-    /// The names of files whose text was not kept.
-    passing: Mutex<BTreeSet<String>>,
+    /// Files that were read without keeping their text.
+    names_only: Mutex<BTreeSet<String>>,
 }
 
-/// One source file.
+/// A file's name, text and address range.
 #[derive(Debug)]
 pub struct SourceFile {
     name: String,
@@ -34,31 +40,71 @@ pub struct SourceFile {
     line_starts: OnceLock<Vec<u32>>,
 }
 
-/// A place as people say it.
+/// A file, line and column.
 #[derive(Clone, Debug)]
 pub struct Location {
-    /// The file.
+    /// The file that contains the location.
     pub file: Arc<SourceFile>,
-    /// The line, from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// The column, from 1, in grapheme clusters (what a reader takes for one character).
+    /// The 1-based column, in grapheme clusters (user-perceived characters).
     pub column: usize,
 }
 
+/// A half-open byte range in the address space of a [`SourceMap`].
+///
+/// Address 0 belongs to no file, so a span that starts there has no location.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct Span {
+    /// The address of the first byte.
+    pub start: u32,
+    /// The address just past the last byte.
+    pub end: u32,
+}
+
+impl Span {
+    /// The span that has no location.
+    pub const NONE: Self = Self { start: 0, end: 0 };
+
+    /// Creates the span `start..end`.
+    pub const fn new(start: u32, end: u32) -> Self {
+        Self { start, end }
+    }
+
+    /// Creates an empty span, for when only the start is known.
+    pub const fn at(start: u32) -> Self {
+        Self { start, end: start }
+    }
+
+    /// Returns whether the span has no location.
+    pub const fn is_none(self) -> bool {
+        self.start == 0
+    }
+}
+
 impl SourceMap {
-    /// Adds a file under the name it is shown by.
+    /// Builds a map from files that already have addresses in another map.
+    pub(crate) fn from_files(mut files: Vec<Arc<SourceFile>>) -> Self {
+        files.retain(|file| file.base != 0);
+        files.sort_by_key(|file| file.base);
+        files.dedup_by_key(|file| file.base);
+        Self { files: RwLock::new(files), names_only: Mutex::default() }
+    }
+
+    /// Adds a file. Messages refer to it as `name`.
     pub fn add(&self, name: impl Into<String>, text: Arc<str>) -> Arc<SourceFile> {
         self.add_file(name.into(), text, false)
     }
 
-    /// Adds a file whose keys may be secrets too: diagnostics name places in it and show no line of it.
+    /// Adds a file in which even keys may be secret. Diagnostics report locations in it but never
+    /// quote it.
     pub fn add_private(&self, name: impl Into<String>, text: Arc<str>) -> Arc<SourceFile> {
         self.add_file(name.into(), text, true)
     }
 
     fn add_file(&self, name: String, text: Arc<str>, is_private: bool) -> Arc<SourceFile> {
         let mut files = self.files.write().unwrap_or_else(PoisonError::into_inner);
-        // One address between two files keeps the end of one apart from the start of the next.
+        // Skip one address, so that the end of a file differs from the start of the next.
         let next = files.last().map_or(1, |f| f.end() + 1);
         let fits = u32::try_from(text.len())
             .ok()
@@ -80,20 +126,20 @@ impl SourceMap {
 
     /// Adds the name of a file that was read without keeping its text.
     pub fn add_name(&self, name: impl Into<String>) {
-        self.passing.lock().unwrap_or_else(PoisonError::into_inner).insert(name.into());
+        self.names_only.lock().unwrap_or_else(PoisonError::into_inner).insert(name.into());
     }
 
-    /// The names of all files that were read, each once: first those with a text, in the order they were
-    /// added, then the others, sorted.
+    /// Returns the distinct names of all files read. Files with text come first, in insertion
+    /// order, followed by the rest, sorted.
     pub fn names(&self) -> Vec<String> {
         let files = self.files.read().unwrap_or_else(PoisonError::into_inner);
-        let passing = self.passing.lock().unwrap_or_else(PoisonError::into_inner);
+        let names_only = self.names_only.lock().unwrap_or_else(PoisonError::into_inner);
         let mut known = HashSet::new();
         let kept = files.iter().map(|file| &file.name);
-        kept.chain(&*passing).filter(|name| known.insert(*name)).cloned().collect()
+        kept.chain(&*names_only).filter(|name| known.insert(*name)).cloned().collect()
     }
 
-    /// The file that holds an address.
+    /// Returns the file that contains an address.
     pub fn file_at(&self, address: u32) -> Option<Arc<SourceFile>> {
         let files = self.files.read().unwrap_or_else(PoisonError::into_inner);
         let at = files.partition_point(|f| f.base <= address);
@@ -101,18 +147,17 @@ impl SourceMap {
         (address <= file.end()).then(|| Arc::clone(file))
     }
 
-    /// The place of an address.
+    /// Resolves an address to a file, line and column.
     pub fn locate(&self, address: u32) -> Option<Location> {
         let file = self.file_at(address)?;
         let (line, column) = file.line_column(address - file.base);
         Some(Location { file, line, column })
     }
 
-    /// The file of a span and the byte offsets in it.
+    /// Resolves a span to its file and byte range.
     ///
-    /// The offsets are always good to cut the text with: what lies behind the file ends with it,
-    /// what lies within a character begins with it, and a span that ends before its beginning is
-    /// empty.
+    /// The range is always safe to slice with. Offsets are clamped to the file and rounded down to
+    /// character boundaries, and a reversed span becomes empty.
     pub fn resolve(&self, span: Span) -> Option<(Arc<SourceFile>, Range<usize>)> {
         let file = self.file_at(span.start)?;
         let start = file.boundary(span.start - file.base);
@@ -120,15 +165,23 @@ impl SourceMap {
         Some((file, start..end))
     }
 
-    /// `file:line:column` of a span's beginning.
+    /// Formats the start of a span as `file:line:column`.
     pub fn describe(&self, span: Span) -> Option<String> {
-        let place = self.locate(span.start)?;
-        Some(format!("{}:{}:{}", place.file.name, place.line, place.column))
+        let location = self.locate(span.start)?;
+        Some(format!("{}:{}:{}", location.file.name, location.line, location.column))
     }
 }
 
 impl SourceFile {
-    /// A text that is in no file: it has no addresses, and diagnostics of it have no place.
+    /// Creates a standalone file with its own address space.
+    ///
+    /// Report its diagnostics with [`Report::for_file`](crate::Report::for_file). To report on
+    /// several files together, use [`SourceMap::add`] instead.
+    pub fn new(name: impl Into<String>, text: impl Into<Arc<str>>) -> Arc<Self> {
+        SourceMap::default().add(name, text.into())
+    }
+
+    /// Creates a file without addresses. Its diagnostics have no location.
     pub fn without_place(name: impl Into<String>, text: Arc<str>) -> Self {
         Self {
             name: name.into(),
@@ -140,51 +193,54 @@ impl SourceFile {
         }
     }
 
-    /// The name it is shown by.
+    /// Returns the name used in messages.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Whether no line of it may be shown.
+    /// Returns whether diagnostics must never quote this file.
     pub fn is_private(&self) -> bool {
         self.is_private
     }
 
-    /// Takes the file for data, whose values may be secrets: from now on diagnostics show only the keys and
-    /// expressions of its lines, and messages quote no value. Every reader of a data format calls this first, so
-    /// that it holds for a file that was named by mistake too.
+    /// Marks the file as data, whose values may be secret.
+    ///
+    /// Excerpts then show only keys and expressions, and messages quote no values. Every data
+    /// reader calls this before parsing, so a file passed by accident is protected too.
     pub fn hide_values(&self) {
         self.is_data.store(true, Ordering::Relaxed);
     }
 
-    /// Takes that back for a file that has proved to be a configuration.
+    /// Undoes [`SourceFile::hide_values`] for a file that turned out to be configuration.
     pub fn show_values(&self) {
         self.is_data.store(self.is_private, Ordering::Relaxed);
     }
 
-    /// The same as [`SourceFile::hide_values`] for a file that is read as code, if its name says that it is data.
+    /// Calls [`SourceFile::hide_values`] if the file has a data extension. Use this before reading
+    /// a file as code.
     pub fn hide_values_of_data(&self) {
-        if is_named_as_data(&self.name) {
+        if has_data_extension(&self.name) {
             self.hide_values();
         }
     }
 
-    /// Whether its values may be secrets.
+    /// Returns whether the file's values may be secret.
     pub fn hides_values(&self) -> bool {
         self.is_data.load(Ordering::Relaxed)
     }
 
-    /// A line as a help may repeat it: of a file that hides its values, without them, apart from short numbers.
+    /// Prepares a line for quoting in a help message. In a data file, this masks all values except
+    /// short numbers.
     pub fn quotable<'t>(&self, line: &'t str) -> Cow<'t, str> {
         if self.hides_values() { DataLine::in_help(line).text.into() } else { line.into() }
     }
 
-    /// The whole text.
+    /// Returns the file's contents.
     pub fn text(&self) -> &Arc<str> {
         &self.text
     }
 
-    /// The address of the first byte; 0 if the file has no addresses.
+    /// Returns the address of the first byte, or 0 if the file has no addresses.
     pub fn base(&self) -> u32 {
         self.base
     }
@@ -193,35 +249,34 @@ impl SourceFile {
         self.base + self.text.len() as u32
     }
 
-    /// The span of a range of byte offsets.
+    /// Converts a byte range to a span.
     pub fn span(&self, range: Range<usize>) -> Span {
         if self.base == 0 {
             return Span::NONE;
         }
-        // Offsets behind the end are those of the end, so that no other file is meant.
+        // Clamp, so that the span cannot point into the next file.
         let address = |offset: usize| self.base + offset.min(self.text.len()) as u32;
         Span::new(address(range.start), address(range.end))
     }
 
-    /// Line and column, both from 1, of a byte offset.
+    /// Returns the 1-based line and column of a byte offset.
     ///
-    /// An offset behind the end is that of the end; one within a character is that of the
-    /// character, and one in a line end (`\r\n`) that of the line end. A byte order mark has no
-    /// column.
+    /// The offset is clamped to the file. An offset inside a character or a `\r\n` pair maps to its
+    /// start. A byte order mark takes no column.
     pub fn line_column(&self, offset: u32) -> (usize, usize) {
         let end = self.boundary(offset);
         let starts = self.line_starts();
         let line = starts.partition_point(|start| *start as usize <= end);
         let start = starts[line - 1] as usize;
         let before = &self.text[start..end];
-        let before = if start == 0 { without_mark(before) } else { before };
+        let before = if start == 0 { strip_bom(before) } else { before };
         let at_line_feed = self.text.as_bytes().get(end) == Some(&b'\n');
         let before = before.strip_suffix('\r').filter(|_| at_line_feed).unwrap_or(before);
         let column = if before.is_ascii() { before.len() } else { before.graphemes(true).count() };
         (line, column + 1)
     }
 
-    /// The byte offset, or the nearest before it at which the text may be cut.
+    /// Rounds an offset down to a character boundary.
     fn boundary(&self, offset: u32) -> usize {
         let mut end = (offset as usize).min(self.text.len());
         while !self.text.is_char_boundary(end) {
@@ -230,17 +285,17 @@ impl SourceFile {
         end
     }
 
-    /// The number of the last line.
+    /// Returns the number of the last line.
     pub fn line_count(&self) -> usize {
         self.line_starts().len()
     }
 
-    /// The byte offset at which a line, from 1, begins.
+    /// Returns the byte offset at which a 1-based line starts.
     pub fn line_start(&self, number: usize) -> Option<usize> {
         self.line_starts().get(number.checked_sub(1)?).map(|start| *start as usize)
     }
 
-    /// The text of a line, from 1, without its line end (`\n` or `\r\n`).
+    /// Returns a 1-based line without its `\n` or `\r\n`.
     pub fn line(&self, number: usize) -> Option<&str> {
         let starts = self.line_starts();
         let start = *starts.get(number.checked_sub(1)?)? as usize;
@@ -249,7 +304,6 @@ impl SourceFile {
         Some(line.strip_suffix('\n').map_or(line, |line| line.strip_suffix('\r').unwrap_or(line)))
     }
 
-    /// The offset of the first byte of each line; `\n` ends a line.
     fn line_starts(&self) -> &[u32] {
         self.line_starts.get_or_init(|| {
             let ends = self.text.bytes().enumerate().filter(|(_, b)| *b == b'\n');
@@ -258,7 +312,7 @@ impl SourceFile {
     }
 }
 
-fn without_mark(text: &str) -> &str {
+fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
@@ -271,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_count_what_a_reader_sees() {
+    fn columns_count_grapheme_clusters() {
         let rows = [
             ("", 0, (1, 1)),
             ("", 9, (1, 1)),
@@ -296,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_come_without_their_ends() {
+    fn lines_exclude_line_endings() {
         let file = file("a\r\n\nlast");
         let lines: Vec<_> = (0..5).map(|n| file.line(n)).collect();
         assert_eq!(lines, [None, Some("a"), Some(""), Some("last"), None]);
@@ -305,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_lead_back_to_their_files() {
+    fn addresses_resolve_to_their_files() {
         let sources = SourceMap::default();
         let one = sources.add("one", "abc".into());
         let empty = sources.add("empty", "".into());
@@ -322,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn a_resolved_span_can_be_cut_from_the_text() {
+    fn resolved_spans_are_safe_to_slice() {
         let sources = SourceMap::default();
         let file = sources.add("f", "aé".into());
         let other = sources.add("g", "x".into());

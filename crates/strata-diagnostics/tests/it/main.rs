@@ -1,4 +1,4 @@
-//! Tests of `strata-diagnostics` as its users see it.
+//! Integration tests for `strata-diagnostics`.
 
 mod rendered;
 mod robust;

@@ -1,4 +1,4 @@
-//! Whole outputs.
+//! Checks complete rendered output.
 
 use std::sync::Arc;
 
@@ -13,9 +13,9 @@ fn terminal(diagnostic: Diagnostic, sources: &SourceMap) -> String {
     out
 }
 
-/// The span of the n-th (from 0) occurrence of a text.
+/// Returns the span of the nth occurrence of `text`, counting from 0.
 fn nth(file: &SourceFile, text: &str, n: usize) -> Span {
-    let (at, _) = file.text().match_indices(text).nth(n).expect("it is there");
+    let (at, _) = file.text().match_indices(text).nth(n).expect("the file contains it");
     file.span(at..at + text.len())
 }
 
@@ -24,23 +24,23 @@ fn users(sources: &SourceMap) -> Arc<SourceFile> {
 }
 
 #[test]
-fn a_full_diagnostic_says_what_where_why_and_what_to_do() {
+fn all_parts_of_a_diagnostic_are_rendered() {
     let sources = SourceMap::default();
     let file = users(&sources);
     let config = sources.add("hiera.yaml", "version: 5\r\nhierarchy:\r\n  - name: x\r\n".into());
-    let diagnostic = Diagnostic::error("yaml-duplicate-key", "the key `alice` is given twice")
+    let diagnostic = Diagnostic::error("yaml-duplicate-key", "the key `alice` is set twice")
         .at(nth(&file, "alice", 1), "again here")
         .label(nth(&file, "alice", 0), "first here")
         .label(nth(&config, "hierarchy", 0), "read because of this")
         .path("profile::users.alice")
-        .note("of two equal keys the later counts")
+        .note("the last value wins")
         .hint("remove one of them")
         .fix(Fix {
             title: "rename the later one".to_owned(),
             edits: vec![Edit { span: nth(&file, "alice", 1), text: "bob".to_owned() }],
         });
     let expected = "\
-error[yaml-duplicate-key]: the key `alice` is given twice
+error[yaml-duplicate-key]: the key `alice` is set twice
  --> data/common.yaml:6:3
   |
 3 |   alice:
@@ -55,7 +55,7 @@ error[yaml-duplicate-key]: the key `alice` is given twice
   | --------- read because of this
   |
   = note: at `profile::users.alice`
-  = note: of two equal keys the later counts
+  = note: the last value wins
   = help: remove one of them
 help: rename the later one
   |
@@ -67,7 +67,7 @@ help: rename the later one
 }
 
 #[test]
-fn without_a_place_there_is_no_source() {
+fn no_location_means_no_excerpt() {
     let diagnostic = Diagnostic::warning("no-hierarchy", "no level applies").hint("add a level");
     let expected = "warning[no-hierarchy]: no level applies\n = help: add a level\n";
     assert_eq!(terminal(diagnostic, &SourceMap::default()), expected);
@@ -103,7 +103,7 @@ fn an_empty_span_is_widened_to_the_token() {
 }
 
 #[test]
-fn a_span_of_several_lines_is_shown_on_its_first() {
+fn a_multi_line_span_shows_its_first_line() {
     let sources = SourceMap::default();
     let file = users(&sources);
     let diagnostic = Diagnostic::error("e", "m").at(file.span(4..60), "this map");
@@ -118,7 +118,7 @@ error[e]: m
 }
 
 #[test]
-fn tabs_wide_letters_and_line_ends_are_underlined_in_place() {
+fn underlines_align_with_tabs_and_wide_characters() {
     let sources = SourceMap::default();
     let file = users(&sources);
     let diagnostic = Diagnostic::note_at(&file, "it is").label(nth(&file, "x", 1), "end");
@@ -151,16 +151,16 @@ impl NoteAt for Diagnostic {
 }
 
 #[test]
-fn long_lines_are_cut_around_each_place() {
+fn long_lines_are_cropped_around_each_label() {
     let sources = SourceMap::default();
     let filler = "\"k\":\"v\",".repeat(400);
     let file = sources.add("min.json", format!("{{\"a\":1,{filler}\"a\":2,{filler}}}").into());
-    let diagnostic = Diagnostic::warning("json-duplicate-key", "the key `a` is given twice")
+    let diagnostic = Diagnostic::warning("json-duplicate-key", "the key `a` is set twice")
         .at(nth(&file, "\"a\"", 1), "again")
         .label(nth(&file, "\"a\"", 0), "first");
     let out = terminal(diagnostic, &sources);
     let expected = "\
-warning[json-duplicate-key]: the key `a` is given twice
+warning[json-duplicate-key]: the key `a` is set twice
  --> min.json:1:3208
   |
 1 | …,\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"a\":2,\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"v\",\"k\":\"…
@@ -240,17 +240,17 @@ error[e]: m
 }
 
 #[test]
-fn a_fix_that_cannot_be_shown_is_named() {
+fn an_unprintable_fix_shows_only_its_title() {
     let sources = SourceMap::default();
     let file = users(&sources);
     let other = sources.add("other.yaml", "a: 1\n".into());
     let fix = |edits: Vec<(Span, String)>| {
         let edits = edits.into_iter().map(|(span, text)| Edit { span, text }).collect();
-        let fix = Fix { title: "mend it".to_owned(), edits };
+        let fix = Fix { title: "fix it".to_owned(), edits };
         terminal(Diagnostic::error("e", "m").at(file.span(0..3), "").fix(fix), &sources)
     };
     let head = "error[e]: m\n --> data/common.yaml:1:1\n  |\n1 | ---\n  | ^^^\n  |\n";
-    let named = format!("{head}  = help: mend it\n");
+    let named = format!("{head}  = help: fix it\n");
     let text = |text: &str| text.to_owned();
     assert_eq!(fix(vec![]), named);
     assert_eq!(fix(vec![(Span::NONE, text("x"))]), named);
@@ -262,12 +262,12 @@ fn a_fix_that_cannot_be_shown_is_named() {
     assert_eq!(fix(vec![(odd.span(0..1), text("b"))]), named);
     assert_eq!(fix(vec![(other.span(0..1), text("\u{1b}[2J"))]), named);
     let elsewhere = fix(vec![(other.span(3..4), text("2"))]);
-    let shown = "help: mend it\n --> other.yaml:1:4\n  |\n1 - a: 1\n1 + a: 2\n  |\n";
+    let shown = "help: fix it\n --> other.yaml:1:4\n  |\n1 - a: 1\n1 + a: 2\n  |\n";
     assert_eq!(elsewhere, format!("{head}{shown}"));
 }
 
 #[test]
-fn several_come_in_the_order_of_their_places() {
+fn diagnostics_are_sorted_by_location() {
     let sources = SourceMap::default();
     let first = sources.add("a.yaml", "x: 1\ny: 2\n".into());
     let second = sources.add("b.yaml", "z: 3\n".into());
@@ -310,7 +310,7 @@ fn colour_is_used_only_when_asked_for() {
 }
 
 #[test]
-fn a_file_cannot_steer_the_terminal() {
+fn control_characters_never_reach_the_terminal() {
     let sources = SourceMap::default();
     let text = "a: \u{1b}[2J\u{e000}0\u{e001}:1:1\rb\u{7}: 2\n";
     let file = sources.add("evil\u{1b}[2J\n.yaml", text.into());
@@ -327,7 +327,7 @@ fn a_file_cannot_steer_the_terminal() {
 }
 
 #[test]
-fn many_places_are_counted_not_shown() {
+fn excess_labels_are_only_counted() {
     let sources = SourceMap::default();
     let file = sources.add("f.yaml", "k: 1\n".repeat(5_000).into());
     let labels = (0..5_000).fold(Diagnostic::error("e", "m").at(file.span(0..1), ""), |d, n| {
@@ -335,11 +335,11 @@ fn many_places_are_counted_not_shown() {
     });
     let out = terminal(labels, &sources);
     assert!(out.lines().count() < 100, "{out}");
-    assert!(out.ends_with("= note: and 4981 more places\n"), "{out}");
+    assert!(out.ends_with("= note: and 4981 more locations\n"), "{out}");
 }
 
 #[test]
-fn places_far_apart_leave_out_what_is_between() {
+fn lines_between_distant_labels_are_skipped() {
     let sources = SourceMap::default();
     let file = sources.add("f.yaml", "k: 1\n".repeat(100_000).into());
     let far =

@@ -1,11 +1,11 @@
-//! Whatever the text and the spans are, rendering ends and says what is wrong.
+//! Rendering succeeds for arbitrary text and spans.
 
 use proptest::prelude::*;
 use strata_diagnostics::{
     Diagnostic, Diagnostics, Edit, Fix, Format, SourceMap, Span, did_you_mean,
 };
 
-/// Text with what is hard to place: line ends of all kinds, tabs, marks, wide and joined letters.
+/// Generates awkward text: mixed line endings, tabs, and combining, wide and joined characters.
 fn text() -> impl Strategy<Value = String> {
     let piece = prop_oneof![
         "[ -~]{0,12}",
@@ -23,7 +23,7 @@ fn text() -> impl Strategy<Value = String> {
     prop::collection::vec(piece, 0..8).prop_map(|pieces| pieces.concat())
 }
 
-/// Spans in the files, beyond them, reversed, within characters.
+/// Generates spans that may be out of range, reversed or inside a character.
 fn span() -> impl Strategy<Value = Span> {
     prop_oneof![
         (0u32..400, 0u32..400).prop_map(|(start, end)| Span::new(start, end)),

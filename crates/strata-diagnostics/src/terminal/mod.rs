@@ -1,4 +1,6 @@
-//! Diagnostics for people, in the look of rustc.
+//! The terminal format, in the style of rustc.
+
+mod excerpt;
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -8,22 +10,21 @@ use annotate_snippets::{
     AnnotationKind, Group, Level, Message, Origin, Patch, Renderer, Snippet, Title,
 };
 
-use crate::excerpt::{Excerpt, Place, STAND_IN, WIDTH, excerpts};
 use crate::{Diagnostic, Fix, Severity, SourceFile, SourceMap};
+use excerpt::{Excerpt, LineLabel, PLACEHOLDER, WIDTH, excerpts};
 
-/// So many places of one diagnostic are shown.
-const MOST_PLACES: usize = 20;
+const MAX_LABELS: usize = 20;
 
-/// A fix that touches or adds more lines is named and not shown.
-const MOST_FIX_LINES: usize = 20;
+/// A fix that changes or adds more lines than this shows only its title.
+const MAX_FIX_LINES: usize = 20;
 
-/// The text of one diagnostic.
 pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, colour: bool) -> String {
-    let places = places(diagnostic, sources);
-    let primary_file = places.first().map(|place| Arc::clone(&place.file));
-    let (named, shown): (Vec<_>, Vec<_>) =
-        places.into_iter().partition(|place| diagnostic.hide_source || place.file.is_private());
-    let named_first = named.first().is_some_and(|place| place.primary);
+    let locations = locations(diagnostic, sources);
+    let primary_file = locations.first().map(|location| Arc::clone(&location.file));
+    let (hidden, shown): (Vec<_>, Vec<_>) = locations
+        .into_iter()
+        .partition(|location| diagnostic.hide_source || location.file.is_private());
+    let hidden_first = hidden.first().is_some_and(|location| location.primary);
     let shown = excerpts(shown);
     let patched = match &diagnostic.fix {
         Some(fix) if !diagnostic.hide_source => Patched::of(fix, sources),
@@ -32,22 +33,22 @@ pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, colour: bool)
     let mut headers = Headers::default();
 
     let mut main = Group::with_title(title(diagnostic));
-    if named_first {
-        main = with_named(main, &named);
+    if hidden_first {
+        main = with_hidden(main, &hidden);
     }
     for excerpt in &shown {
         main = main.element(snippet(excerpt, &mut headers));
     }
-    if !named_first {
-        main = with_named(main, &named);
+    if !hidden_first {
+        main = with_hidden(main, &hidden);
     }
-    main = main.elements(facts(diagnostic));
+    main = main.elements(footers(diagnostic));
     let mut report = Vec::new();
     match (&diagnostic.fix, &patched) {
         (Some(fix), Some(patched)) => {
             let elsewhere =
                 primary_file.as_ref().is_none_or(|file| !Arc::ptr_eq(file, &patched.file));
-            let header = elsewhere.then(|| headers.add(patched.file.name(), patched.place));
+            let header = elsewhere.then(|| headers.add(patched.file.name(), patched.location));
             let title = Level::HELP.secondary_title(visible(&fix.title));
             report.extend([main, title.element(patched.snippet().path(header))]);
         }
@@ -55,22 +56,22 @@ pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, colour: bool)
         (None, _) => report.push(main),
     }
     let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
-    let text = headers.put_into(&renderer.term_width(WIDTH + WIDTH / 2).render(&report));
+    let text = headers.substitute(&renderer.term_width(WIDTH + WIDTH / 2).render(&report));
     if primary_file.is_none() { without_gutter(&text) } else { text }
 }
 
-/// The group with places whose lines are not shown.
-fn with_named<'a>(mut group: Group<'a>, named: &'a [Place<'_>]) -> Group<'a> {
-    for place in named {
-        group = group.element(origin(place));
-        if !place.message.is_empty() {
-            group = group.element(Level::NOTE.message(visible(place.message)));
+/// Adds the locations whose source lines must stay hidden.
+fn with_hidden<'a>(mut group: Group<'a>, hidden: &'a [LineLabel<'_>]) -> Group<'a> {
+    for location in hidden {
+        group = group.element(origin(location));
+        if !location.message.is_empty() {
+            group = group.element(Level::NOTE.message(visible(location.message)));
         }
     }
     group
 }
 
-/// The text without the empty gutter that the renderer puts below a title even if no source follows.
+/// Removes the empty gutter that the renderer prints below a title even when no source follows.
 fn without_gutter(text: &str) -> String {
     let is_gutter = |line: &&str| {
         let mut bare = String::new();
@@ -88,40 +89,39 @@ fn without_gutter(text: &str) -> String {
     text.lines().filter(|line| !is_gutter(line)).collect::<Vec<_>>().join("\n")
 }
 
-/// What follows the source lines: the path in the data, notes, help.
-fn facts(diagnostic: &Diagnostic) -> Vec<Message<'_>> {
-    let mut facts = Vec::new();
-    let more = (diagnostic.labels.len() + 1).saturating_sub(MOST_PLACES);
+fn footers(diagnostic: &Diagnostic) -> Vec<Message<'_>> {
+    let mut footers = Vec::new();
+    let more = (diagnostic.labels.len() + 1).saturating_sub(MAX_LABELS);
     if more > 0 {
-        facts.push(Level::NOTE.message(format!("and {more} more places")));
+        footers.push(Level::NOTE.message(format!("and {more} more locations")));
     }
     if let Some(path) = &diagnostic.path {
-        facts.push(Level::NOTE.message(visible(&format!("at `{path}`")).into_owned()));
+        footers.push(Level::NOTE.message(visible(&format!("at `{path}`")).into_owned()));
     }
-    facts.extend(diagnostic.notes.iter().map(|note| Level::NOTE.message(visible(note))));
-    facts.extend(diagnostic.hint.iter().map(|hint| Level::HELP.message(visible(hint))));
-    facts
+    footers.extend(diagnostic.notes.iter().map(|note| Level::NOTE.message(visible(note))));
+    footers.extend(diagnostic.hint.iter().map(|hint| Level::HELP.message(visible(hint))));
+    footers
 }
 
-/// The places above the excerpts: `file:line:column`.
+/// The `file:line:column` headers above excerpts.
 ///
-/// The renderer would count columns in the cut lines it gets, and in characters. So it gets a stand-in
-/// for each file name, and the places are put in its output.
+/// The renderer would count columns in characters, and within the cropped lines. It receives a
+/// placeholder for each file name instead, which is replaced after rendering.
 #[derive(Default)]
 struct Headers(Vec<String>);
 
 impl Headers {
-    /// Adds a place; gives the stand-in.
+    /// Records a header and returns its placeholder.
     fn add(&mut self, file: &str, (line, column): (usize, usize)) -> String {
         self.0.push(format!("{}:{line}:{column}", visible(file).replace('\n', " ")));
-        format!("{STAND_IN}{}", self.0.len())
+        format!("{PLACEHOLDER}{}", self.0.len())
     }
 
-    /// Replaces the stand-ins, each with the line and column that the renderer adds to it.
-    fn put_into(&self, rendered: &str) -> String {
-        let mut parts = rendered.split(STAND_IN);
+    /// Replaces each placeholder, along with the line and column that the renderer appended to it.
+    fn substitute(&self, rendered: &str) -> String {
+        let mut parts = rendered.split(PLACEHOLDER);
         let mut text = parts.next().unwrap_or_default().to_owned();
-        // The renderer keeps the order.
+        // The renderer preserves the order of excerpts.
         for (header, part) in self.0.iter().zip(parts) {
             text.push_str(header);
             text.push_str(part.trim_start_matches(|c: char| c == ':' || c.is_ascii_digit()));
@@ -130,18 +130,18 @@ impl Headers {
     }
 }
 
-/// The text without what could steer a terminal; line ends stay.
+/// Replaces characters that could control a terminal, except newlines.
 fn visible(text: &str) -> Cow<'_, str> {
-    let steers = |c: char| match c {
+    let is_control = |c: char| match c {
         '\n' => false,
-        // Changes of the writing direction would show the text in another order.
-        STAND_IN | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
+        // Bidirectional controls would reorder the text.
+        PLACEHOLDER | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
         c => c.is_control(),
     };
-    if !text.contains(steers) {
+    if !text.contains(is_control) {
         return Cow::Borrowed(text);
     }
-    Cow::Owned(text.replace('\t', "    ").replace(steers, "\u{fffd}"))
+    Cow::Owned(text.replace('\t', "    ").replace(is_control, "\u{fffd}"))
 }
 
 fn title(diagnostic: &Diagnostic) -> Title<'_> {
@@ -153,20 +153,20 @@ fn title(diagnostic: &Diagnostic) -> Title<'_> {
     level.primary_title(visible(&diagnostic.message)).id(diagnostic.code)
 }
 
-fn places<'d>(diagnostic: &'d Diagnostic, sources: &SourceMap) -> Vec<Place<'d>> {
+fn locations<'d>(diagnostic: &'d Diagnostic, sources: &SourceMap) -> Vec<LineLabel<'d>> {
     let primary = diagnostic.primary.iter().map(|label| (label, true));
     let others = diagnostic.labels.iter().map(|label| (label, false));
     primary
         .chain(others)
-        .take(MOST_PLACES)
-        .filter_map(|(label, primary)| Place::of(label, primary, sources))
+        .take(MAX_LABELS)
+        .filter_map(|(label, primary)| LineLabel::of(label, primary, sources))
         .collect()
 }
 
-fn origin<'a>(place: &Place<'a>) -> Origin<'a> {
-    Origin::path(visible(place.file.name()).replace('\n', " "))
-        .line(place.line)
-        .char_column(place.column)
+fn origin<'a>(location: &LineLabel<'a>) -> Origin<'a> {
+    Origin::path(visible(location.file.name()).replace('\n', " "))
+        .line(location.line)
+        .char_column(location.column)
 }
 
 fn snippet<'a>(
@@ -174,12 +174,12 @@ fn snippet<'a>(
     headers: &mut Headers,
 ) -> Snippet<'a, annotate_snippets::Annotation<'a>> {
     let mut snippet = Snippet::source(excerpt.text.as_str()).line_start(excerpt.first_line);
-    for (range, place) in &excerpt.places {
-        let kind = if place.primary { AnnotationKind::Primary } else { AnnotationKind::Context };
-        let label = (!place.message.is_empty()).then(|| visible(place.message));
+    for (range, location) in &excerpt.locations {
+        let kind = if location.primary { AnnotationKind::Primary } else { AnnotationKind::Context };
+        let label = (!location.message.is_empty()).then(|| visible(location.message));
         snippet = snippet.annotation(kind.span(range.clone()).label(label));
     }
-    let first = excerpt.places.first();
+    let first = excerpt.locations.first();
     snippet.path(first.map(|(_, at)| headers.add(at.file.name(), (at.line, at.column))))
 }
 
@@ -187,14 +187,14 @@ fn snippet<'a>(
 struct Patched<'d> {
     file: Arc<SourceFile>,
     /// Line and column of the first edit.
-    place: (usize, usize),
+    location: (usize, usize),
     first_line: usize,
     text: String,
     edits: Vec<(Range<usize>, &'d str)>,
 }
 
 impl<'d> Patched<'d> {
-    /// `None` if the change cannot be shown in few lines of one file.
+    /// Returns `None` unless the fix fits in a few lines of one file.
     fn of(fix: &'d Fix, sources: &SourceMap) -> Option<Self> {
         let mut edits = Vec::with_capacity(fix.edits.len());
         let mut file: Option<Arc<SourceFile>> = None;
@@ -209,27 +209,30 @@ impl<'d> Patched<'d> {
         let file = file.filter(|file| !file.hides_values())?;
         edits.sort_by_key(|(range, _)| (range.start, range.end));
         let overlap = edits.windows(2).any(|pair| pair[0].0.end > pair[1].0.start);
-        let place = file.line_column(edits.first()?.0.start as u32);
-        let first_line = place.0;
+        let location = file.line_column(edits.first()?.0.start as u32);
+        let first_line = location.0;
         let last_line = file.line_column(edits.last()?.0.end as u32).0;
         let added: usize = edits.iter().map(|(_, text)| text.lines().count()).sum();
         let start = file.line_start(first_line)?;
         let end = file.line_start(last_line)? + file.line(last_line)?.len();
         let text = file.text().get(start..end)?.to_owned();
         let too_wide = |text: &str| text.lines().any(|line| line.len() > WIDTH);
-        // What cannot be shown as it is would be shown as another change.
-        let steers = |text: &str| visible(&text.replace('\t', " ")) != text.replace('\t', " ");
+        // Replacing control characters would misrepresent the fix.
+        let has_controls =
+            |text: &str| visible(&text.replace('\t', " ")) != text.replace('\t', " ");
         if overlap
-            || last_line - first_line + added > MOST_FIX_LINES
+            || last_line - first_line + added > MAX_FIX_LINES
             || too_wide(&text)
-            || steers(&text)
-            || edits.iter().any(|(range, text)| range.end > end || too_wide(text) || steers(text))
+            || has_controls(&text)
+            || edits
+                .iter()
+                .any(|(range, text)| range.end > end || too_wide(text) || has_controls(text))
         {
             return None;
         }
         let edits =
             edits.into_iter().map(|(range, text)| (range.start - start..range.end - start, text));
-        Some(Self { file, place, first_line, edits: edits.collect(), text })
+        Some(Self { file, location, first_line, edits: edits.collect(), text })
     }
 
     fn snippet(&self) -> Snippet<'_, Patch<'_>> {
