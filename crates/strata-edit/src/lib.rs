@@ -1,5 +1,10 @@
-//! HCL source, changed: formatted, edited, converted.
+//! Format, edit and convert HCL source.
+//!
+//! The default feature `convert` adds everything that needs `strata-value`: the `convert` module
+//! and `edit::Expr::Value`. Formatting and editing work without it.
 
+#[cfg(feature = "convert")]
 pub mod convert;
 pub mod edit;
 pub mod format;
+mod quote;

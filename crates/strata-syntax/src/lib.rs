@@ -51,6 +51,7 @@ mod lexer;
 mod message;
 mod node;
 mod pages;
+mod parsed;
 mod parser;
 mod positions;
 pub mod schema;
@@ -60,9 +61,11 @@ pub use error::{ErrorKind, SyntaxError};
 pub use kind::SyntaxKind;
 pub use lexer::{MAX_TEXT, Token, is_identifier, lex, lex_template};
 pub use pages::{page, pages};
+pub use parsed::Parsed;
 pub use parser::{
     MAX_DEPTH, MAX_ERRORS, parse_body, parse_body_bytes, parse_expression, parse_expression_bytes,
     parse_template, parse_template_bytes, parse_traversal_abs, parse_traversal_partial,
 };
 pub use positions::{Position, Positions};
+pub use strata_diagnostics::{Report, SourceFile};
 pub use tree::{Children, NodeRef, Tree};

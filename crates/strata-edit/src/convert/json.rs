@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostics, Report, SourceFile};
+use strata_syntax::Parsed;
 use strata_syntax::json::{Document, Value as Json, ValueKind};
 use strata_value::{Key, Map, Origin, Value};
 
@@ -16,6 +17,11 @@ use super::{Options, Texts};
 /// With [`Texts::Templates`] the text is a body (HCL JSON specification, "Structural Elements"): the
 /// objects of an array at the root are one body, and a block property that is given twice holds the
 /// blocks of both.
+pub fn from_json(parsed: &Parsed<Document>, options: &Options) -> Result<Value, Report> {
+    json_to_data(parsed, parsed.file(), options).map_err(|errors| parsed.report(errors))
+}
+
+/// Like [`from_json`], for callers that keep the document and its file apart.
 pub fn json_to_data(
     document: &Document,
     file: &SourceFile,

@@ -5,22 +5,19 @@
 //! ([`Texts::Templates`]) keeps every expression; plain data holds literals only.
 //!
 //! ```
-//! use std::sync::Arc;
-//! use strata_diagnostics::SourceMap;
-//! use strata_edit::convert::{Options, Texts, data_to_hcl, hcl_to_data};
-//! use strata_syntax::parse_body;
+//! use strata_edit::convert::{Options, Texts, data_to_hcl, from_hcl};
+//! use strata_syntax::{Parsed, SourceFile};
 //! use strata_value::json;
 //!
-//! let text: Arc<str> = "port = 80\nhost = upper(var.host)\nlog \"a\" {\n}\n".into();
-//! let sources = SourceMap::default();
-//! let file = sources.add("main.hcl", Arc::clone(&text));
+//! let text = "port = 80\nhost = upper(var.host)\nlog \"a\" {\n}\n";
+//! let parsed = Parsed::body(SourceFile::new("main.hcl", text));
 //!
-//! let value = hcl_to_data(&parse_body(text), &file, Texts::Templates).map_err(|_| "refused")?;
+//! let value = from_hcl(&parsed, Texts::Templates)?;
 //! let written = json::write(&value, &json::Options::default())?;
 //! assert_eq!(written, r#"{"port":80,"host":"${upper(var.host)}","log":{"a":{}}}"#);
 //!
 //! let options = Options { texts: Texts::Templates, blocks: [("log".to_owned(), 1)].into() };
-//! let back = data_to_hcl(&value, &options).map_err(|_| "refused")?;
+//! let back = data_to_hcl(&value, &options).map_err(|errors| parsed.report(errors))?;
 //! assert_eq!(back, "port = 80\nhost = upper(var.host)\n\nlog \"a\" {\n}\n");
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
@@ -28,18 +25,17 @@
 mod from_data;
 mod json;
 mod number;
-mod quote;
 mod refusal;
 mod structure;
 mod template;
 mod to_data;
 mod value;
 
+pub use crate::edit::ValueError;
+pub use crate::quote::quote;
 pub use from_data::{Options, data_to_hcl};
-pub use json::json_to_data;
-pub use quote::quote;
+pub use json::{from_json, json_to_data};
 pub use strata_diagnostics::messages::CONVERT as PAGES;
 pub use structure::body_to_data;
-pub use to_data::{Texts, hcl_to_data};
-pub(crate) use value::columns;
-pub use value::{ValueError, map_to_body, value_to_expression};
+pub use to_data::{Texts, from_hcl, hcl_to_data};
+pub use value::{map_to_body, value_to_expression};

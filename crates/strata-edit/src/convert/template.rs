@@ -8,7 +8,7 @@ use strata_syntax::ast::{Template, TextPart};
 use strata_syntax::{NodeRef, SyntaxKind};
 use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::quote::escape_into;
+use crate::quote::escape_into;
 
 /// A part of a template, what its markers strip and its indentation taken away already.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,9 @@
 //! HCL to data: HCL JSON, or plain values.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile};
 use strata_syntax::SyntaxKind::{self, False, Null, Number, True};
 use strata_syntax::ast::{self, Body, Expression, UnaryOperator};
-use strata_syntax::{NodeRef, Tree, parse_expression};
+use strata_syntax::{NodeRef, Parsed, Tree, parse_expression};
 use strata_value::{Key, Map, Value};
 
 use super::body_to_data;
@@ -27,6 +27,11 @@ pub enum Texts {
 /// left out. With [`Texts::Templates`] an expression that is no literal becomes the text `${…}`; with
 /// [`Texts::Plain`] it is an error of code `convert-…`. A text that is no body but an expression gives
 /// the value of that. `file` holds the text of the tree, for places.
+pub fn from_hcl(parsed: &Parsed, texts: Texts) -> Result<Value, Report> {
+    hcl_to_data(parsed, parsed.file(), texts).map_err(|errors| parsed.report(errors))
+}
+
+/// Like [`from_hcl`], for callers that keep the tree and its file apart.
 pub fn hcl_to_data(tree: &Tree, file: &SourceFile, texts: Texts) -> Result<Value, Diagnostics> {
     let mut convert = |expression: Expression<'_>| {
         let mut converter = Converter { file, texts, errors: Diagnostics::new() };

@@ -1,43 +1,11 @@
 //! Values to expressions.
 
-use std::fmt;
-
 use strata_syntax::{MAX_DEPTH, is_identifier};
 use strata_value::{CapsuleData, Kind, Map, Value, json};
-use unicode_segmentation::UnicodeSegmentation as _;
 
-use super::quote::quote_into;
+use crate::edit::ValueError;
 use crate::format::format;
-
-/// Why a value has no expression.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum ValueError {
-    /// It holds a value with marks, as a secret is.
-    Marked,
-    /// It holds a value that is not known yet.
-    Unknown,
-    /// It holds an infinity or what is no number.
-    NotFinite,
-    /// It holds bytes that are no text.
-    Bytes,
-    /// It is nested deeper than an expression may be.
-    TooDeep,
-}
-
-impl fmt::Display for ValueError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Marked => "it holds a value that is marked, as a secret is",
-            Self::Unknown => "it holds a value that is not known yet",
-            Self::NotFinite => "it holds an infinity",
-            Self::Bytes => "it holds bytes that are no text",
-            Self::TooDeep => "it is nested too deep",
-        })
-    }
-}
-
-impl std::error::Error for ValueError {}
+use crate::quote::quote_into;
 
 /// A value as an expression in the layout of the formatter: lists on one line, objects with an item on each.
 /// Numbers and strings are exact; the order of keys is that of the value.
@@ -70,11 +38,6 @@ pub fn map_to_body(map: &Map) -> Option<Result<String, ValueError>> {
 /// The source of a value, in no particular layout. Its line ends are all between tokens.
 pub(crate) fn write_source(value: &Value, out: &mut String) -> Result<(), ValueError> {
     if value.depth() >= MAX_DEPTH { Err(ValueError::TooDeep) } else { expression(value, out) }
-}
-
-/// The columns of a name, as the formatter counts them.
-pub(crate) fn columns(text: &str) -> usize {
-    if text.is_ascii() { text.len() } else { text.graphemes(true).count() }
 }
 
 fn expression(value: &Value, out: &mut String) -> Result<(), ValueError> {

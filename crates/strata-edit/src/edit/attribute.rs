@@ -48,7 +48,7 @@ impl Document {
         let Some(place) = Place::find(self.tree(), path) else { return Ok(false) };
         let Some(slot) = self.slot(path, &Position::End) else { return Ok(false) };
         let text = to.write(self, &slot.indent)?;
-        let columns = crate::convert::columns(name);
+        let columns = crate::format::columns(name);
         let one_line = !text.contains('\n');
         let width = one_line.then(|| self.aligned_width(place, &slot, columns)).flatten();
         let pad = " ".repeat(width.unwrap_or(columns) - columns);

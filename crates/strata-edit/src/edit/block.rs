@@ -5,10 +5,11 @@ use strata_syntax::SyntaxKind::{LBrace, RBrace};
 
 use super::attribute::checked_name;
 use super::change::TextEdit;
-use super::error::EditError;
+use super::error::{EditError, ValueError};
 use super::path::{BlockPath, ItemName, Place};
 use super::{Document, Expr, Position};
-use crate::convert::{ValueError, columns, quote};
+use crate::format::columns;
+use crate::quote::quote;
 
 /// A block that is to be appended.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -96,6 +96,7 @@ impl Document {
     }
 
     /// A new text with the line ends of the file.
+    #[cfg(feature = "convert")]
     pub(super) fn with_line_ends(&self, text: &str) -> String {
         if self.line_end == "\n" { text.to_owned() } else { text.replace('\n', self.line_end) }
     }

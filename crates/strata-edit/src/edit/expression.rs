@@ -5,10 +5,12 @@ use strata_syntax::SyntaxKind::{Attribute, HeredocClose};
 use strata_syntax::{
     NodeRef, SyntaxError, Tree, ast, parse_body, parse_expression, parse_traversal_abs,
 };
+#[cfg(feature = "convert")]
 use strata_value::Value;
 
 use super::Document;
 use super::error::EditError;
+#[cfg(feature = "convert")]
 use crate::convert::value_to_expression;
 
 /// A mistake in words, with its code.
@@ -19,8 +21,10 @@ pub(super) fn words(tree: &Tree, error: SyntaxError) -> String {
 
 /// What an attribute is set to.
 #[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(not(feature = "convert"), non_exhaustive)]
 pub enum Expr {
     /// A value, written as the formatter lays it out.
+    #[cfg(feature = "convert")]
     Value(Value),
     /// The source text of an expression, written as it is given.
     Text(String),
@@ -40,8 +44,10 @@ impl Expr {
     }
 
     /// The text of the expression on a line that is indented by `indent`.
+    #[cfg_attr(not(feature = "convert"), expect(unused_variables, reason = "only values indent"))]
     pub(super) fn write(&self, document: &Document, indent: &str) -> Result<String, EditError> {
         match self {
+            #[cfg(feature = "convert")]
             Self::Value(value) => {
                 let text = value_to_expression(value)?.replace('\n', &format!("\n{indent}"));
                 Ok(document.with_line_ends(&text))
@@ -58,6 +64,7 @@ impl Expr {
     }
 }
 
+#[cfg(feature = "convert")]
 impl From<Value> for Expr {
     fn from(value: Value) -> Self {
         Self::Value(value)
@@ -117,6 +124,7 @@ pub(super) fn closed(text: String, document: &Document) -> String {
 }
 
 /// The source of an expression, fit to stand anywhere in another one; `None` if it is none.
+#[cfg(feature = "convert")]
 pub(crate) fn embeddable(text: &str) -> Option<String> {
     let text = source(text).ok()?;
     let tree = parse_expression(format!("{text}\n"));

@@ -3,7 +3,6 @@
 //! ```
 //! use strata_edit::edit::{BlockPath, Document, Expr, ItemName};
 //! use strata_syntax::ast::{Body, Item};
-//! use strata_value::Value;
 //!
 //! let mut document = Document::parse(
 //!     "region   =   \"eu\"   # keep me\n\
@@ -26,7 +25,7 @@
 //!
 //! // Change one attribute and its comment.
 //! let web = BlockPath::root().block("service", ["web"]);
-//! document.set_attribute(&web, "port", &Expr::Value(Value::int(443)))?;
+//! document.set_attribute(&web, "port", &Expr::text("443"))?;
 //! document.set_trailing_comments(&web, &ItemName::attribute("port"), &["// with TLS"])?;
 //!
 //! // Print it: all else is as it was.
@@ -55,11 +54,13 @@ mod extent;
 mod path;
 mod slot;
 
+pub use crate::quote::quote;
 pub use block::NewBlock;
 pub use change::{TextEdit, apply};
 pub use document::Document;
-pub use error::EditError;
+pub use error::{EditError, ValueError};
 pub use expression::Expr;
+#[cfg(feature = "convert")]
 pub(crate) use expression::embeddable;
 pub use path::{BlockPath, BlockStep, ItemName};
 pub use slot::Position;

@@ -194,6 +194,6 @@ fn sign_column(tree: &Tree, node: NodeRef<'_>) -> Option<(usize, usize)> {
     if node.text().contains('\n') {
         return None;
     }
-    let name = crate::convert::columns(attribute.name());
-    Some((name, crate::convert::columns(text.get(attribute.range().start..sign.start)?)))
+    let name = crate::format::columns(attribute.name());
+    Some((name, crate::format::columns(text.get(attribute.range().start..sign.start)?)))
 }

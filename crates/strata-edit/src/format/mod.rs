@@ -24,6 +24,7 @@ use std::borrow::Cow;
 
 use strata_diagnostics::{Edit, Span};
 use strata_syntax::Tree;
+use unicode_segmentation::UnicodeSegmentation as _;
 
 pub use doubt::literals_are_clear;
 use layout::{Gap, changed_gaps};
@@ -92,6 +93,11 @@ pub fn edits(text: &str, origin: u32) -> Vec<Edit> {
         text: " ".repeat(gap.spaces as usize),
     };
     changed_gaps(text).iter().map(edit).collect()
+}
+
+/// The columns of a name, as the formatter counts them.
+pub(crate) fn columns(text: &str) -> usize {
+    if text.is_ascii() { text.len() } else { text.graphemes(true).count() }
 }
 
 fn push_spaces(out: &mut String, mut count: usize) {
