@@ -1,4 +1,4 @@
-//! Options of all commands.
+//! Options that every command takes.
 
 use std::env;
 
@@ -6,25 +6,23 @@ use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use clap::{Args, ValueEnum};
 
-/// Options of all commands.
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct Global {
     /// When to use colors. `auto` honors `NO_COLOR`, `CLICOLOR` and `CLICOLOR_FORCE`
     #[arg(long, value_enum, default_value_t = Color::Auto, global = true, value_name = "WHEN")]
     pub(crate) color: Color,
-    /// How errors and warnings are shown on standard error
+    /// The format of errors and warnings
     #[arg(long, value_enum, default_value_t = MessageFormat::Full, global = true,
         visible_alias = "log-format", value_name = "FORMAT")]
     pub(crate) message_format: MessageFormat,
     /// Show errors only
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub(crate) quiet: bool,
-    /// Tell more: which files were read
+    /// Print more detail, such as the files that were read
     #[arg(short, long, global = true)]
     pub(crate) verbose: bool,
 }
 
-/// When to colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Color {
     Auto,
@@ -32,7 +30,6 @@ pub(crate) enum Color {
     Never,
 }
 
-/// The form of messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum MessageFormat {
     /// With the source line, underlined.
@@ -40,18 +37,18 @@ pub(crate) enum MessageFormat {
     Full,
     /// One line each.
     Concise,
-    /// One JSON object a line.
+    /// One JSON object per line.
     Json,
 }
 
 impl Global {
-    /// Whether a stream is coloured. `auto` follows `NO_COLOR`, `CLICOLOR`, `CLICOLOR_FORCE` and `TERM`.
-    pub(crate) fn colours(self, stream: &impl RawStream) -> bool {
+    /// Whether a stream is colored. `auto` follows `NO_COLOR`, `CLICOLOR`, `CLICOLOR_FORCE` and `TERM`.
+    pub(crate) fn colors(self, stream: &impl RawStream) -> bool {
         match self.color {
             Color::Always => true,
             Color::Never => false,
             Color::Auto => {
-                // In CI the library colours every terminal, even one that has no colours.
+                // In CI, `anstream` enables color even on a dumb terminal.
                 let is_dumb = env::var_os("TERM").is_some_and(|term| term == "dumb");
                 let is_forced = env::var_os("CLICOLOR_FORCE").is_some_and(|force| force != "0");
                 AutoStream::choice(stream) != ColorChoice::Never && (is_forced || !is_dumb)

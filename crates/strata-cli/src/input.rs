@@ -1,4 +1,4 @@
-//! Files that commands read, and standard input, which is `-` among paths.
+//! Reads input files, with `-` for standard input.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -6,54 +6,58 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
 
-use crate::status::Status;
+use crate::report::Status;
 
-/// The greatest size of an input in bytes: 256 MiB. People write files of kilobytes; the limit keeps
-/// a wrong path from filling the memory.
+/// Real inputs are kilobytes. The limit keeps a wrong path from exhausting memory.
 pub(crate) const MAX_BYTES: u64 = 256 << 20;
 
-/// Why an input was not read.
+pub(crate) const CHECK_PATH: &str = "check the path and its permissions";
+
 #[derive(Debug)]
-pub(crate) enum Unread {
-    /// The world did not give it.
+pub(crate) enum ReadError {
     Failed(io::Error),
-    /// It is larger than this many bytes.
+    /// The input exceeds this many bytes.
     TooLarge(u64),
 }
 
-impl From<io::Error> for Unread {
+impl From<io::Error> for ReadError {
     fn from(error: io::Error) -> Self {
         Self::Failed(error)
     }
 }
 
-impl Unread {
-    /// What to tell, and the status that it means. A failure has the code and the hint of the command.
-    pub(crate) fn told(self, name: &str, code: &'static str, hint: &str) -> (Diagnostic, Status) {
+impl ReadError {
+    /// `code` and `hint` apply to I/O errors only.
+    pub(crate) fn diagnostic(
+        self,
+        name: &str,
+        code: &'static str,
+        hint: &str,
+    ) -> (Diagnostic, Status) {
         match self {
             Self::Failed(why) => {
                 let message = format!("cannot read `{name}`: {why}");
                 (Diagnostic::error(code, message).hint(hint.to_owned()), Status::Operational)
             }
             Self::TooLarge(limit) => {
-                let message = format!("`{name}` has more than {limit} bytes");
-                let finding = Diagnostic::error("limit-bytes", message)
+                let message = format!("`{name}` is larger than {limit} bytes");
+                let error = Diagnostic::error("limit-bytes", message)
                     .note("larger files are not read")
-                    .hint("see whether it is the right file; split it if it is");
-                (finding, Status::Invalid)
+                    .hint("check that it is the right file, or split it");
+                (error, Status::Invalid)
             }
         }
     }
 }
 
-/// The bytes of a file, or of standard input; the error has the code `io`, or `limit-bytes`.
+/// Errors have the code `io` or `limit-bytes`.
 pub(crate) fn bytes(path: &Path) -> Result<Vec<u8>, Box<Diagnostic>> {
-    read(path).map_err(|unread| Box::new(unread.told(&name(path), "io", "check the path").0))
+    read(path).map_err(|error| Box::new(error.diagnostic(&name(path), "io", "check the path").0))
 }
 
-/// The text of a file, or of standard input, kept among the sources.
 pub(crate) fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>, Diagnostics> {
     let name = name(path);
     let bytes = bytes(path).map_err(|failure| Diagnostics::from(*failure))?;
@@ -61,18 +65,16 @@ pub(crate) fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>
     Ok(sources.add(name, text))
 }
 
-/// What messages call a file.
 pub(crate) fn name(path: &Path) -> String {
     if path == Path::new("-") { "<stdin>".to_owned() } else { redact_url(&path.to_string_lossy()) }
 }
 
-/// The bytes of a file, or of standard input.
-pub(crate) fn read(path: &Path) -> Result<Vec<u8>, Unread> {
+pub(crate) fn read(path: &Path) -> Result<Vec<u8>, ReadError> {
     at_most(path, MAX_BYTES)
 }
 
-/// The bytes of a file, or of standard input, if they are no more than a limit.
-pub(crate) fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, Unread> {
+/// Reads a file or standard input, up to `limit` bytes.
+pub(crate) fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
     static IS_TAKEN: AtomicBool = AtomicBool::new(false);
     if path != Path::new("-") {
         return opened(path, limit);
@@ -83,49 +85,68 @@ pub(crate) fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, Unread> {
     limited(io::stdin().lock(), 0, limit)
 }
 
-fn opened(path: &Path, limit: u64) -> Result<Vec<u8>, Unread> {
+fn opened(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
     let file = File::open(path)?;
     let size = file.metadata()?.len();
     if size > limit {
-        return Err(Unread::TooLarge(limit));
+        return Err(ReadError::TooLarge(limit));
     }
     limited(file, size, limit)
 }
 
-/// The bytes of a file.
-pub(crate) fn file(path: &Path) -> Result<Vec<u8>, Unread> {
+pub(crate) fn file(path: &Path) -> Result<Vec<u8>, ReadError> {
     opened(path, MAX_BYTES)
 }
 
-/// The bytes of standard input.
-pub(crate) fn standard() -> Result<Vec<u8>, Unread> {
+pub(crate) fn standard() -> Result<Vec<u8>, ReadError> {
     at_most(Path::new("-"), MAX_BYTES)
 }
 
-/// The bytes of a reader that is expected to give about `size`. (The size of a file may change, and
-/// that of a device is none.)
-fn limited(reader: impl Read, size: u64, limit: u64) -> Result<Vec<u8>, Unread> {
-    // One more, so that the end is seen without room for another read.
+/// `size` is only a hint: files can grow, and devices report zero.
+fn limited(reader: impl Read, size: u64, limit: u64) -> Result<Vec<u8>, ReadError> {
+    // The extra byte lets the read detect the end without reallocating.
     let mut bytes = Vec::with_capacity(size as usize + 1);
     reader.take(limit + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit { Err(Unread::TooLarge(limit)) } else { Ok(bytes) }
+    if bytes.len() as u64 > limit { Err(ReadError::TooLarge(limit)) } else { Ok(bytes) }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Notation {
+    /// JSON; to or from HCL this is HCL JSON, unless `--plain` is given
+    Json,
+    /// YAML
+    Yaml,
+    /// HCL in native syntax
+    Hcl,
+}
+
+impl Notation {
+    pub(crate) fn of_path(path: &Path) -> Option<Self> {
+        let extension = path.extension()?.to_str()?.to_ascii_lowercase();
+        match extension.as_str() {
+            "json" => Some(Self::Json),
+            "yaml" | "yml" | "eyaml" => Some(Self::Yaml),
+            "hcl" | "tf" | "tfvars" | "tofu" | "nomad" | "pkr" => Some(Self::Hcl),
+            _ => None,
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Unread, file, limited};
+    use super::{ReadError, file, limited};
 
     #[test]
-    fn what_is_larger_than_the_limit_is_not_read() {
+    fn input_over_the_limit_is_refused() {
         assert_eq!(limited(&b"abc"[..], 0, 3).expect("it fits"), b"abc");
-        assert!(matches!(limited(&b"abcd"[..], 3, 3), Err(Unread::TooLarge(3))));
+        assert!(matches!(limited(&b"abcd"[..], 3, 3), Err(ReadError::TooLarge(3))));
     }
 
     #[test]
     fn a_device_without_an_end_is_too_large() {
         let endless = std::path::Path::new("/dev/zero");
         if endless.exists() {
-            assert!(matches!(file(endless), Err(Unread::TooLarge(_))));
+            assert!(matches!(file(endless), Err(ReadError::TooLarge(_))));
         }
     }
 }

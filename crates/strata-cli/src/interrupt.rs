@@ -1,10 +1,9 @@
 //! Signals that end a run: Ctrl-C, a closed terminal, a cancelled job.
 //!
-//! * A command that can stop between two steps calls [`catch`] and looks at the [`flag`]. It says what it
-//!   left out and ends with status 1.
-//! * A command that writes files under temporary names, without looking at the flag, calls [`finish_files`].
-//!   The signal ends it as usual, after the files that are being written. Whoever makes such a file holds
-//!   [`temporary::writing`] meanwhile.
+//! * A command that can stop between steps calls [`catch`] and polls the [`flag`]. It reports what
+//!   it skipped and exits with status 1.
+//! * Any other command that writes temporary files calls [`finish_files`]. The signal then takes
+//!   effect once no thread holds [`temporary::writing`].
 //!
 //! A second signal ends the program at once.
 
@@ -20,17 +19,17 @@ use strata_sources::temporary;
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
-/// Lets signals set the flag instead of ending the program.
+/// Makes signals set the flag instead of ending the program.
 pub(crate) fn catch() -> io::Result<()> {
     signals().try_for_each(set_flag)
 }
 
-/// The same for Ctrl-C alone. (While a line is typed, the editor of the console sees the key.)
+/// Like [`catch`], for Ctrl-C only. At the prompt, the line editor handles the key.
 pub(crate) fn catch_key() -> io::Result<()> {
     set_flag(SIGINT)
 }
 
-/// Lets signals end the program only when no file has a temporary name. Calls after the first do nothing.
+/// Delays termination by a signal until no temporary file is left. Later calls do nothing.
 pub(crate) fn finish_files() -> io::Result<()> {
     static CALLED: AtomicBool = AtomicBool::new(false);
     if CALLED.swap(true, Ordering::Relaxed) {
@@ -41,26 +40,25 @@ pub(crate) fn finish_files() -> io::Result<()> {
     thread::spawn(move || {
         if let Some(signal) = signals.forever().next() {
             let _no_files = temporary::finish();
-            // It fails only for signals that it does not know.
+            // This only fails for unknown signals.
             let _ = low_level::emulate_default_handler(signal);
         }
     });
     Ok(())
 }
 
-/// Whether a signal has come.
 pub(crate) fn flag() -> &'static AtomicBool {
     &INTERRUPTED
 }
 
-/// The flag, taken back for what is done next.
+/// Clears the flag and returns it.
 pub(crate) fn new_flag() -> &'static AtomicBool {
     INTERRUPTED.store(false, Ordering::Relaxed);
     &INTERRUPTED
 }
 
 fn set_flag(signal: i32) -> io::Result<()> {
-    // In this order: the first signal finds the flag unset.
+    // The order matters: the first signal must find the flag unset.
     on_signal::register_conditional_default(signal, &INTERRUPTED)?;
     on_signal::register(signal, &INTERRUPTED)?;
     Ok(())
@@ -71,9 +69,9 @@ fn signals() -> impl Iterator<Item = i32> {
     [SIGINT, SIGTERM, SIGQUIT].into_iter().chain(hangup)
 }
 
-/// Whether the program was started by `nohup` or the like, and is to go on without its terminal.
+/// Whether the program runs under `nohup` or similar.
 ///
-/// Linux tells it in `SigIgn` of `/proc/self/status` (proc(5)); elsewhere it is not known.
+/// Only Linux reports this, as `SigIgn` in `/proc/self/status` (proc(5)).
 fn hangup_is_ignored() -> bool {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

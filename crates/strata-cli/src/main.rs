@@ -1,6 +1,5 @@
-//! The program `strata`: reads arguments, dispatches, maps results to an exit status.
+//! The `strata` program: parses the arguments, runs a command and sets the exit status.
 
-mod clock;
 mod commands;
 mod configuration;
 mod evaluation;
@@ -8,11 +7,9 @@ mod global;
 mod hosts;
 mod input;
 mod interrupt;
-mod notation;
 mod output;
 mod remote;
 mod report;
-mod status;
 mod typography;
 
 use std::process::ExitCode;
@@ -22,7 +19,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use global::Global;
 use report::Report;
 
-/// Resolve layered configuration data, and say where every value comes from.
+/// Resolve layered configuration data, and show where every value comes from
 #[derive(Parser)]
 #[command(name = "strata", version, arg_required_else_help = true, max_term_width = 100)]
 struct Cli {
@@ -48,7 +45,6 @@ enum Command {
     Bundle(commands::bundle::Args),
 }
 
-/// The arguments; wrong ones end the program.
 fn arguments() -> Cli {
     let mut command = Cli::command();
     let words: Vec<_> = std::env::args_os().collect();

@@ -1,4 +1,4 @@
-//! Documents of servers, and the arguments that say how they are fetched.
+//! Fetches documents from servers.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -9,33 +9,33 @@ use strata_sources::{Address, FetchError, Fetcher, Options};
 
 use crate::{input, interrupt};
 
-/// The code of a document that a server did not give.
+/// The message code for a failed fetch.
 pub(crate) const FETCH: &str = "fetch";
 
-/// How documents are fetched. Passwords are no arguments: they stand in the address, the environment or a file.
+/// No option takes a password. Credentials come from the URL, the environment or a file.
 #[derive(clap::Args, Debug)]
 #[command(next_help_heading = "Servers")]
 #[group(skip)]
 pub(crate) struct Args {
-    /// Ask no server: take what was fetched the last time
+    /// Use cached documents instead of contacting servers
     #[arg(long)]
     offline: bool,
     /// Timeout for a document, in seconds [default: 60]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     timeout: Option<u64>,
-    /// Trust the PEM certificates in a file instead of those of the system, for `https` and NATS
+    /// Trust these PEM certificates instead of the system certificates, for HTTPS and NATS
     #[arg(long, value_name = "FILE")]
     ca_file: Option<PathBuf>,
-    /// The NATS server [default: the variable `NATS_URL`, or that of the context]
+    /// The NATS server [default: `NATS_URL`, or the context's server]
     #[cfg(feature = "nats")]
     #[arg(long, value_name = "URL")]
     nats_server: Option<String>,
-    /// The credentials file for NATS [default: the other variables `NATS_…`, or the context]
+    /// The NATS credentials file [default: from `NATS_…` variables or the context]
     #[cfg(feature = "nats")]
     #[arg(long, value_name = "FILE")]
     nats_creds: Option<PathBuf>,
-    /// The context of the program `nats`; the variables `NATS_…` are ignored with it [default: the
-    /// variable `NATS_CONTEXT`, then the context `CCM`, then the selected one]
+    /// Use this `nats` CLI context and ignore `NATS_…` variables [default: `NATS_CONTEXT`, then the
+    /// context `CCM`, then the selected one]
     #[cfg(feature = "nats")]
     #[arg(long, value_name = "NAME")]
     context: Option<String>,
@@ -56,7 +56,7 @@ impl Args {
         }
     }
 
-    /// Fetches the document at an address. That it could not be kept for `--offline` is a warning.
+    /// A failure to cache the document is only a warning.
     fn fetch(
         &self,
         address: &str,
@@ -64,14 +64,14 @@ impl Args {
         warnings: &mut Diagnostics,
     ) -> Result<Arc<SourceFile>, Diagnostics> {
         let fetcher = self.fetcher();
-        let document = fetcher.fetch(address).map_err(|error| told(&error, &fetcher))?;
+        let document = fetcher.fetch(address).map_err(|error| diagnostic(&error, &fetcher))?;
         warnings.extend(document.not_kept.as_deref().map(not_kept));
         Ok(sources.add(&*document.name, document.text))
     }
 
-    /// What fetches, from servers that are asked when it is first used.
+    /// The fetcher connects on first use.
     pub(crate) fn fetcher(&self) -> Fetcher {
-        // Should it fail, a signal may leave a temporary file in the cache, which does no harm.
+        // If this fails, a signal may leave a harmless temporary file in the cache.
         let _ = interrupt::finish_files();
         Fetcher::new(self.options())
     }
@@ -114,13 +114,11 @@ impl Args {
     }
 }
 
-/// The warning that a document could not be kept for `--offline`.
 pub(crate) fn not_kept(why: &FetchError) -> Diagnostic {
     Diagnostic::warning(FETCH, why.to_string())
 }
 
-/// What to tell of a document that was not fetched.
-pub(crate) fn told(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
+pub(crate) fn diagnostic(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
     let code = if error.is_operational() { FETCH } else { "usage" };
     let mut diagnostic = Diagnostic::error(code, error.to_string());
     if let Some(remark) = fetcher.remark() {
@@ -129,7 +127,7 @@ pub(crate) fn told(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
     diagnostic.into()
 }
 
-/// Where documents are kept: below `XDG_CACHE_HOME`, or `~/.cache`.
+/// The cache is under `XDG_CACHE_HOME` or `~/.cache`.
 fn cache() -> Option<PathBuf> {
     let base = variable("XDG_CACHE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
     let home = || variable("HOME").map(|home| PathBuf::from(home).join(".cache"));

@@ -1,29 +1,26 @@
-//! What goes to standard error: diagnostics and failures.
+//! Messages on standard error, and the exit status.
 
 use std::cell::Cell;
 use std::io::{self, Write as _};
+use std::process::ExitCode;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Format, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Severity, SourceMap};
 
 use crate::global::{Global, MessageFormat};
-use crate::status::Status;
 
-/// Where messages go and how.
 pub(crate) struct Report {
     format: Format,
-    colour: bool,
+    color: bool,
     quiet: bool,
-    /// Whether something was shown already.
+    /// Whether the next message needs a blank line before it.
     begun: Cell<bool>,
 }
 
 /// Why a command ended early.
 pub(crate) enum Failure {
-    /// What the user gave is wrong, before any source was read.
+    /// An error in the arguments, which has no source location.
     Usage(Diagnostics),
-    /// Standard input could not be read.
     Input(io::Error),
-    /// Standard output could not be written.
     Output(io::Error),
 }
 
@@ -40,7 +37,6 @@ impl From<io::Error> for Failure {
 }
 
 impl Report {
-    /// The report that the options ask for.
     pub(crate) fn new(global: Global) -> Self {
         let format = match global.message_format {
             MessageFormat::Full => Format::Terminal,
@@ -49,13 +45,13 @@ impl Report {
         };
         Self {
             format,
-            colour: global.colours(&io::stderr()),
+            color: global.colors(&io::stderr()),
             quiet: global.quiet,
             begun: Cell::new(false),
         }
     }
 
-    /// Shows diagnostics; of warnings none if the user wants quiet.
+    /// With `--quiet`, shows errors only.
     pub(crate) fn show(&self, diagnostics: &Diagnostics, sources: &SourceMap) {
         let shown: Diagnostics = diagnostics
             .iter()
@@ -70,17 +66,17 @@ impl Report {
         }
         let apart = self.begun.replace(true) && self.format == Format::Terminal;
         let mut text = String::from(if apart { "\n" } else { "" });
-        shown.render(sources, self.format, self.colour, &mut text);
+        shown.render(sources, self.format, self.color, &mut text);
         // Nothing can be done if standard error is gone.
         let _ = io::stderr().lock().write_all(text.as_bytes());
     }
 
-    /// Lists the files that were read, for `--verbose` of every command.
-    pub(crate) fn tell_files(&self, is_wanted: bool, sources: &SourceMap) {
+    /// Lists the files that were read, for `--verbose`.
+    pub(crate) fn list_files(&self, is_wanted: bool, sources: &SourceMap) {
         if !is_wanted {
             return;
         }
-        // The others are not files: `<stdin>`, `--var …`.
+        // Skip sources that are not files: `<stdin>`, `--var …`.
         let names = sources.names().into_iter().filter(|name| !name.starts_with(['<', '-']));
         if self.format == Format::Json {
             let read = |name| Diagnostic::info("file-read", format!("read {name}"));
@@ -94,7 +90,6 @@ impl Report {
         }
     }
 
-    /// Shows why a command ended early.
     pub(crate) fn failure(&self, failure: Failure) -> Status {
         match failure {
             Failure::Usage(diagnostics) => {
@@ -106,7 +101,7 @@ impl Report {
                 self.show(&Diagnostic::error("io", message).into(), &SourceMap::default());
                 Status::Operational
             }
-            // Who closes the pipe has seen enough.
+            // The reader, such as `head`, has all it wants.
             Failure::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => Status::Success,
             Failure::Output(error) => {
                 let message = format!("cannot write the result: {error}");
@@ -117,14 +112,48 @@ impl Report {
     }
 }
 
-/// A panic is a bug, and says so. What it was about may be secret and is not shown.
+/// The panic message may contain a secret, so only the location is shown.
 pub(crate) fn panic(info: &std::panic::PanicHookInfo<'_>) {
-    let place = info.location().map(|l| format!(" at {}:{}", l.file(), l.line()));
+    let location = info.location().map(|l| format!(" at {}:{}", l.file(), l.line()));
     let _ = writeln!(
         io::stderr().lock(),
         "error[internal]: this is a bug in strata {}{}\n\
-         help: please report it with the command and the files that lead to it",
+         help: please report it with the command and the files that trigger it",
         env!("CARGO_PKG_VERSION"),
-        place.unwrap_or_default()
+        location.unwrap_or_default()
     );
+}
+
+/// The exit status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Success,
+    /// An operation failed, such as reading a file or decrypting a value.
+    Operational,
+    /// The input, the configuration or the usage is wrong.
+    Invalid,
+    /// A key was not found and there was no default.
+    NotFound,
+    /// A check found something, such as an unformatted file.
+    Found,
+}
+
+impl Status {
+    /// The status is operational only if every error has one of these codes.
+    pub(crate) fn of_errors(errors: &Diagnostics, operational: &[Code]) -> Self {
+        let all = !errors.is_empty() && errors.iter().all(|e| operational.contains(&e.code));
+        if all { Self::Operational } else { Self::Invalid }
+    }
+}
+
+impl From<Status> for ExitCode {
+    fn from(status: Status) -> Self {
+        Self::from(match status {
+            Status::Success => 0,
+            Status::Operational => 1,
+            Status::Invalid => 2,
+            Status::NotFound => 3,
+            Status::Found => 4,
+        })
+    }
 }

@@ -1,13 +1,14 @@
-//! Arguments that a word processor, a wiki or a mail changed: `–merge` for `--merge`, `“a”` for `"a"`.
+//! Detects arguments that a word processor, wiki or mail client changed, such as `–merge` for
+//! `--merge`.
 //!
-//! Where a command takes words, such an option would be one of them, and the option would silently be missing.
+//! Such an option would otherwise be read as an operand and silently ignored.
 
 use std::ffi::OsStr;
 
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Command, Error};
 
-/// What stands for hyphens and for quotes, and its name.
+/// Each look-alike, its name and the ASCII character it replaces.
 const SIGNS: [(char, &str, &str); 14] = [
     ('‐', "a typographic hyphen", "-"),
     ('‑', "a non-breaking hyphen", "-"),
@@ -25,15 +26,15 @@ const SIGNS: [(char, &str, &str); 14] = [
     ('’', "a curly quote", "'"),
 ];
 
-/// The error of a word that begins with a sign which the keyboard has not, if there is one.
+/// Rejects a word that starts with a typographic dash or quote.
 ///
-/// Of words that clap could read these are only operands, since any text may be the value of an option.
+/// If parsing succeeded, only operands are checked, because an option's value may be any string.
 pub(crate) fn check<'w>(
     command: &mut Command,
     parsed: Result<&ArgMatches, &Error>,
     words: &'w [impl AsRef<OsStr> + 'w],
 ) -> Option<Error> {
-    // After `--` every word is as it is meant.
+    // Words after `--` are literal.
     let words = words.iter().filter_map(|word| word.as_ref().to_str()).take_while(|w| *w != "--");
     let is_glued = |word: &str| {
         word.split_once('\u{a0}').is_some_and(|(before, after)| {
@@ -42,7 +43,7 @@ pub(crate) fn check<'w>(
         })
     };
     if words.clone().any(is_glued) {
-        let message = "a no-break space (U+00A0) joins an option to another word\n\n  tip: type the spaces of the command again";
+        let message = "a no-break space (U+00A0) joins an option to another word\n\n  tip: retype the spaces in the command";
         return Some(command.error(ErrorKind::UnknownArgument, message));
     }
     let changed = words.filter(|word| sign(word).is_some());
@@ -62,7 +63,7 @@ pub(crate) fn check<'w>(
         quote => format!("use plain quotes (`{quote}`)"),
     };
     let message = format!(
-        "`{word}` begins with {name} (`{sign}`), as word processors write it\n\n  tip: {tip}"
+        "`{word}` begins with {name} (`{sign}`), probably from a word processor\n\n  tip: {tip}"
     );
     Some(command.error(ErrorKind::UnknownArgument, message))
 }
@@ -71,7 +72,8 @@ fn sign(word: &str) -> Option<(char, &'static str, &'static str)> {
     SIGNS.into_iter().find(|(sign, ..)| word.trim_start_matches('-').starts_with(*sign))
 }
 
-/// The operands of the command that was called, but for those that may begin with a minus, as expressions do.
+/// Returns the subcommand's operands, except those that may start with a minus, such as
+/// expressions.
 fn operands<'m>(command: &Command, matches: &'m ArgMatches) -> Vec<&'m str> {
     if let Some((name, matches)) = matches.subcommand() {
         return command.find_subcommand(name).map_or_else(Vec::new, |sub| operands(sub, matches));

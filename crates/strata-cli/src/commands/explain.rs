@@ -1,21 +1,19 @@
-//! `strata explain`: what a code of a message means.
+//! `strata explain`: prints the page for a message code.
 
 use std::io::{self, Write as _};
 
 use strata_diagnostics::messages::{page, pages};
 use strata_diagnostics::{Diagnostic, did_you_mean};
 
-use crate::report::Failure;
-use crate::status::Status;
+use crate::report::{Failure, Status};
 
-/// Say what the code of a message means, with an example that is wrong and one that is right.
+/// Explain a message code, with examples
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// The code, as in `hcl-single-quote`; without one, all codes.
+    /// The code, for example `hcl-single-quote`; omit it to list all codes
     code: Option<String>,
 }
 
-/// Prints the page of a code, or the list of codes.
 pub(crate) fn run(args: &Args) -> Result<Status, Failure> {
     let mut out = io::stdout().lock();
     if let Some(code) = &args.code {
@@ -30,7 +28,7 @@ pub(crate) fn run(args: &Args) -> Result<Status, Failure> {
 }
 
 fn no_page(code: &str) -> Failure {
-    let found = Diagnostic::error("usage", format!("there is no page for the code `{code}`"));
+    let found = Diagnostic::error("usage", format!("unknown code `{code}`"));
     let found = match did_you_mean(code, pages().map(|page| page.code)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
         None => found.hint("`strata explain` lists all codes"),

@@ -12,3 +12,11 @@ pub(crate) mod lookup;
 pub(crate) mod render;
 pub(crate) mod resolve;
 pub(crate) mod validate;
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The time for `now()`, in nanoseconds since 1970. `None` if the clock is set earlier.
+fn now() -> Option<i128> {
+    let elapsed = SystemTime::now().duration_since(UNIX_EPOCH).ok()?;
+    i128::try_from(elapsed.as_nanos()).ok()
+}

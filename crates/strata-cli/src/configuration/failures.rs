@@ -1,14 +1,12 @@
-//! What went wrong, of one host or of many.
+//! Reports failures for one host or a fleet.
 
 use std::collections::{BTreeSet, HashMap};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::layers::{Cause, Failure};
 
-use crate::report::Report;
-use crate::status::Status;
+use crate::report::{Report, Status};
 
-/// The status that a failure makes.
 pub(crate) fn status(cause: Cause) -> Status {
     match cause {
         Cause::Configuration => Status::Invalid,
@@ -16,7 +14,6 @@ pub(crate) fn status(cause: Cause) -> Status {
     }
 }
 
-/// Shows a failure, and gives its status.
 pub(crate) fn show(failure: Failure, report: &Report, sources: &SourceMap) -> Status {
     let mut diagnostics = Diagnostics::new();
     diagnostics.extend(failure.diagnostics);
@@ -24,8 +21,7 @@ pub(crate) fn show(failure: Failure, report: &Report, sources: &SourceMap) -> St
     status(failure.cause)
 }
 
-/// The errors of many hosts. An error that several hosts share is kept and shown once, whatever else is
-/// wrong with each of them.
+/// The errors of a fleet. An error that several hosts share is stored and shown once.
 #[derive(Debug, Default)]
 pub(crate) struct Failures<'h> {
     hosts: usize,
@@ -34,14 +30,13 @@ pub(crate) struct Failures<'h> {
     by_text: HashMap<String, usize>,
 }
 
-/// An error and the hosts that have it.
 #[derive(Debug)]
 struct Shared<'h> {
     error: Diagnostic,
     cause: Cause,
     /// Its lowest position among the errors of a host.
     at: usize,
-    /// `error` is that of the first.
+    /// `error` belongs to the first host.
     hosts: Vec<&'h str>,
 }
 
@@ -50,7 +45,6 @@ const NAMED: usize = 3;
 const SHOWN: usize = 20;
 
 impl<'h> Failures<'h> {
-    /// Takes down that a host failed.
     pub(crate) fn add(&mut self, host: &'h str, failure: Failure, sources: &SourceMap) {
         self.hosts += 1;
         let mut errors = Diagnostics::new();
@@ -74,7 +68,6 @@ impl<'h> Failures<'h> {
         }
     }
 
-    /// How many hosts failed.
     pub(crate) const fn hosts(&self) -> usize {
         self.hosts
     }
@@ -87,20 +80,19 @@ impl<'h> Failures<'h> {
         self.errors.sort_by(|a, b| (&a.hosts, a.at).cmp(&(&b.hosts, b.at)));
         for shared in self.errors.iter().take(SHOWN) {
             let mut error = shared.error.clone();
-            // In the message, since not every form has notes.
-            error.message.push_str(&shared.told());
+            // Put the hosts in the message, because the concise format omits notes.
+            error.message.push_str(&shared.host_list());
             report.show(&error.into(), sources);
         }
     }
 
-    /// How many errors were not shown.
     pub(crate) fn rest(&self) -> Option<String> {
         let rest = self.errors.get(SHOWN..).filter(|rest| !rest.is_empty())?;
         let hosts: BTreeSet<&str> = rest.iter().flat_map(|shared| &shared.hosts).copied().collect();
-        Some(format!("{} more errors, of {} hosts, are not shown", rest.len(), hosts.len()))
+        Some(format!("{} more errors on {} hosts are not shown", rest.len(), hosts.len()))
     }
 
-    /// The status: that of the only cause, or wrong input if there are both.
+    /// Invalid input takes precedence over operational errors.
     pub(crate) fn status(&self) -> Status {
         let is_wrong = self.errors.iter().any(|shared| shared.cause == Cause::Configuration);
         match (self.hosts, is_wrong) {
@@ -112,7 +104,7 @@ impl<'h> Failures<'h> {
 }
 
 impl Shared<'_> {
-    fn told(&self) -> String {
+    fn host_list(&self) -> String {
         let named: Vec<String> =
             self.hosts.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
         let (word, named) =

@@ -1,4 +1,4 @@
-//! The same work for many hosts at once.
+//! Processes hosts in parallel.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -13,17 +13,14 @@ use super::failures::Failures;
 use super::hosts::Host;
 use super::project::Project;
 use crate::global::{Global, MessageFormat};
-use crate::report::Report;
-use crate::status::Status;
+use crate::report::{Report, Status};
 
-/// The hosts of a run.
 pub(crate) struct Fleet<'a> {
     pub(crate) project: &'a Project<'a>,
     pub(crate) hosts: &'a [Host],
     pub(crate) sources: &'a SourceMap,
 }
 
-/// What became of the hosts.
 pub(crate) struct Outcome<'h> {
     done: usize,
     all: usize,
@@ -31,8 +28,8 @@ pub(crate) struct Outcome<'h> {
 }
 
 impl<'a> Fleet<'a> {
-    /// Does the work for each host, over all processors. A host that fails does not stop the others; Ctrl-C
-    /// ends the run behind the hosts that are under way.
+    /// Runs `work` for each host on all cores. A host that fails does not stop the others. Ctrl-C
+    /// lets the hosts in progress finish.
     pub(crate) fn run(
         &self,
         global: Global,
@@ -71,14 +68,14 @@ impl<'a> Fleet<'a> {
         }
     }
 
-    /// Facts are not kept: most hosts have nothing to be told about them. Of a host that fails they are
-    /// read again, now with their places, so that what is shown is as good as that of a single host.
+    /// To save memory, facts are first read without locations. If the host fails, it runs again
+    /// with them, so that its errors are as precise as for a single host.
     fn work_for(
         &self,
         host: &Host,
         work: &impl Fn(&Host, &Value) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let first = host.facts_without_places(self.sources).and_then(|facts| work(host, &facts));
+        let first = host.facts_without_locations(self.sources).and_then(|facts| work(host, &facts));
         match first {
             Err(failure) if failure.cause == Cause::Configuration => {
                 host.facts(self.sources).and_then(|facts| work(host, &facts))
@@ -89,8 +86,8 @@ impl<'a> Fleet<'a> {
 }
 
 impl Outcome<'_> {
-    /// Shows what went wrong and a summary, as `compiled 9 of 10 hosts`, and gives the status.
-    pub(crate) fn tell(mut self, verb: &str, report: &Report, sources: &SourceMap) -> Status {
+    /// Shows the errors and a summary, such as `compiled 9 of 10 hosts`.
+    pub(crate) fn report(mut self, verb: &str, report: &Report, sources: &SourceMap) -> Status {
         self.failures.show(report, sources);
         let Self { done, all, failures } = &self;
         let failed = failures.hosts();
@@ -104,7 +101,7 @@ impl Outcome<'_> {
         }
         let missing = all - done - failed;
         if missing > 0 {
-            summary = summary.note(format!("{missing} were left out: the run was interrupted"));
+            summary = summary.note(format!("{missing} skipped, because the run was interrupted"));
         }
         let mut diagnostics = Diagnostics::new();
         diagnostics.push(summary);

@@ -1,4 +1,4 @@
-//! The hosts of a run, with facts in the form of manifests.
+//! Reads the hosts of `validate` and `compile`.
 
 use std::path::Path;
 
@@ -8,26 +8,24 @@ use strata_facts::with_facter_names;
 use strata_manifest::layers::{Failure, check_facts, limits};
 use strata_value::{Map, Value};
 
-use super::args::HostArgs;
+use super::HostArgs;
 use crate::hosts::{self, FactOptions, HostFile, Reader};
 use crate::input;
-use crate::status::Status;
+use crate::report::Status;
 
-/// A host of a run.
 pub(crate) struct Host {
     pub(crate) name: String,
     facts: Facts,
     given: FactOptions,
 }
 
-/// Facts of a host, or where they are. What many files hold is not kept.
+/// Facts in a directory are read on demand, to save memory.
 enum Facts {
     Read { source: String, facts: Map },
     In(HostFile),
 }
 
 impl HostArgs {
-    /// The host of `--facts`.
     pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
         let host = reader(sources)
             .one(facts, self.node.as_deref(), &mut Diagnostics::new())
@@ -36,7 +34,7 @@ impl HostArgs {
         Ok(self.host(name, Facts::Read { source: input::name(facts), facts: host.facts }))
     }
 
-    /// The hosts of `--hosts`: of a directory, or of a file that holds many.
+    /// Returns the hosts in a directory or an inventory file.
     pub(crate) fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
         if from.is_dir() {
             let files = hosts::files(from).map_err(failure)?;
@@ -62,14 +60,14 @@ impl HostArgs {
 }
 
 impl Host {
-    /// The facts, whose values know where they are written. No message shows a line of them.
+    /// Returns the facts with their locations. Messages never quote their lines.
     pub(crate) fn facts(&self, sources: &SourceMap) -> Result<Value, Failure> {
         self.facts_by(reader(sources))
     }
 
-    /// The facts, whose values do not know where they are written: the text is not kept.
-    pub(super) fn facts_without_places(&self, sources: &SourceMap) -> Result<Value, Failure> {
-        self.facts_by(reader(sources).without_places())
+    /// Returns the facts without keeping their source text.
+    pub(super) fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
+        self.facts_by(reader(sources).without_locations())
     }
 
     fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
@@ -85,19 +83,19 @@ impl Host {
     }
 }
 
-/// It gives no warnings: each is an error in this flavor.
+/// The strict flavor turns every warning into an error.
 fn reader(sources: &SourceMap) -> Reader<'_> {
     Reader::new(Flavor::Strict, sources).at_most(limits::MAX_FACTS)
 }
 
-/// Whether a bundle can be named for a host.
+/// Bundles are named after their hosts.
 fn is_file_name(name: &str) -> bool {
     Path::new(name).file_name().is_some_and(|file| file == name)
 }
 
 #[cold]
 fn nameless(source: &str) -> Diagnostic {
-    let message = format!("a host in `{source}` has no name that a file can have");
+    let message = format!("a host in `{source}` has no name, or one that is not a valid file name");
     Diagnostic::error("manifest-hosts", message)
         .hint("give each host its `certname`, or use `--facts` for a single host")
 }

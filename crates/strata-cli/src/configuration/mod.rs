@@ -1,13 +1,51 @@
-//! What `validate` and `compile` share: a project, the facts of its hosts, and running over many of them.
+//! The shared parts of `validate` and `compile`: the project, its hosts and the parallel run.
 
-mod args;
 mod failures;
 mod fleet;
 mod hosts;
 mod project;
 mod read;
 
-pub(crate) use args::{HostArgs, ProjectArgs};
+use std::path::PathBuf;
+
 pub(crate) use failures::show;
 pub(crate) use fleet::Fleet;
 pub(crate) use project::Project;
+
+use crate::hosts::FactOptions;
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct ProjectArgs {
+    /// The root module: a directory of `*.hcl` and `*.hcl.json` files
+    #[arg(value_name = "DIR")]
+    directory: PathBuf,
+    /// The manifest that lists the layers; without it, no layers are read
+    #[arg(long, value_name = "FILE", help_heading = "Data")]
+    data_hierarchy: Option<PathBuf>,
+    /// A YAML or JSON file of variables, which replace those from the layers
+    #[arg(long, value_name = "FILE", help_heading = "Data")]
+    vars_file: Option<PathBuf>,
+}
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct HostArgs {
+    #[command(flatten)]
+    pub(crate) from: HostSource,
+    /// The host to use, if the facts describe several
+    #[arg(long, value_name = "NAME", conflicts_with = "hosts", help_heading = "Hosts")]
+    node: Option<String>,
+    #[command(flatten)]
+    given: FactOptions,
+}
+
+#[derive(clap::Args, Debug)]
+#[group(required = true, multiple = false)]
+pub(crate) struct HostSource {
+    /// One host's facts, from `facter`, `puppet facts` or `puppet query`; `-` is standard input
+    #[arg(long, value_name = "FILE", help_heading = "Hosts")]
+    pub(crate) facts: Option<PathBuf>,
+    /// Facts for many hosts: output of `puppet query`, or a directory of `HOST.json`, `.yaml` or
+    /// `.yml` files
+    #[arg(long, value_name = "FACTS_DIR", help_heading = "Hosts")]
+    pub(crate) hosts: Option<PathBuf>,
+}

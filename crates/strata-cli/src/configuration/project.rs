@@ -12,7 +12,7 @@ use strata_secrets::sops::Sops;
 use strata_sources::{ConfigurationFiles, DecryptSops, ManifestFiles};
 use strata_value::Value;
 
-use super::args::ProjectArgs;
+use super::ProjectArgs;
 use super::read;
 
 /// A project, read once for all hosts.
@@ -23,7 +23,7 @@ pub(crate) struct Project<'s> {
 }
 
 impl<'s> Project<'s> {
-    /// Reads what the arguments name; layers are read when a host needs them.
+    /// Layers are read later, when a host needs them.
     pub(crate) fn load(
         args: &ProjectArgs,
         sources: &'s Arc<SourceMap>,
@@ -31,14 +31,14 @@ impl<'s> Project<'s> {
     ) -> Result<Self, Failure> {
         let files = ConfigurationFiles::open(&args.directory)
             .map_err(|error| cannot_open(&args.directory, &error))?;
-        let files = Noted { files, sources: Arc::clone(sources) };
+        let files = RecordedFiles { files, sources: Arc::clone(sources) };
         let configuration = Configuration::load(sources, Arc::new(files))?;
         let read = |path: &Path| read::text(path, limits::MAX_READ);
         let manifest = args
             .data_hierarchy
             .as_deref()
             .map(|path| read(path).map(|text| sources.add(path.display().to_string(), text)));
-        // The values of a vars file may be secrets: no line of it is shown.
+        // A vars file may contain secrets, so messages never quote it.
         let vars_file = args.vars_file.as_deref().map(|path| {
             read(path).map(|text| sources.add_private(path.display().to_string(), text))
         });
@@ -57,13 +57,12 @@ impl<'s> Project<'s> {
         Ok(Self { configuration, inputs, interrupt })
     }
 
-    /// The desired state of the host with these facts.
     pub(crate) fn compile(&self, facts: &Value) -> Result<Catalog, Failure> {
         let resolved = self.inputs.resolve(facts)?;
         self.configuration.compile(facts, &resolved.values, self.interrupt)
     }
 
-    /// As [`Project::compile`]; the explanation is there if the inputs could be resolved.
+    /// Like [`Project::compile`], with an explanation if the inputs resolve.
     pub(crate) fn explain(
         &self,
         facts: &Value,
@@ -78,20 +77,18 @@ impl<'s> Project<'s> {
         }
     }
 
-    /// Whether the user wants the run to end.
     pub(crate) fn is_interrupted(&self) -> bool {
         self.interrupt.load(std::sync::atomic::Ordering::Relaxed)
     }
 }
 
-/// The files of a configuration. Their names go to the source map, which does not see what expressions
-/// read.
-struct Noted {
+/// Records the files that expressions read, so that `--verbose` can list them.
+struct RecordedFiles {
     files: ConfigurationFiles,
     sources: Arc<SourceMap>,
 }
 
-impl ModuleFiles for Noted {
+impl ModuleFiles for RecordedFiles {
     fn list(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
         self.files.list(directory)
     }
@@ -113,7 +110,6 @@ impl ModuleFiles for Noted {
     }
 }
 
-/// A directory of the arguments that cannot be gone into.
 fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
     let message = format!("cannot open the directory `{}`: {error}", directory.display());
     let code = match error.kind() {
@@ -123,15 +119,15 @@ fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
     let hint = match (error.kind(), directory.parent()) {
         (io::ErrorKind::NotADirectory, Some(above)) => {
             let above = if above.as_os_str().is_empty() { Path::new(".") } else { above };
-            format!("name the directory that holds the file: `{}`", above.display())
+            format!("pass the file's directory instead: `{}`", above.display())
         }
-        _ => "check the path, and whether you may enter it".to_owned(),
+        _ => "check the path and its permissions".to_owned(),
     };
-    let finding = Diagnostic::error(code, message).hint(hint);
-    Failure { diagnostics: vec![finding], cause: Cause::Operation }
+    let error = Diagnostic::error(code, message).hint(hint);
+    Failure { diagnostics: vec![error], cause: Cause::Operation }
 }
 
-/// Decrypts layers with the program `sops`, which ends when the user interrupts.
+/// Decrypts layers with `sops`, and stops it on an interrupt.
 fn sops(interrupt: &'static AtomicBool) -> DecryptSops {
     let sops = Sops::default();
     Box::new(move |cipher, json, limit| Ok(sops.decrypt(cipher, json, limit, interrupt)?))

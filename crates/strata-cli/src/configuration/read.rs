@@ -1,4 +1,4 @@
-//! Reading the files that arguments name.
+//! Reads the manifest and the vars file, which must be regular files.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
@@ -8,15 +8,14 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostic;
 use strata_manifest::layers::{Cause, Failure};
 
-/// The text of a file of at most `limit` bytes.
 pub(super) fn text(path: &Path, limit: u64) -> Result<Arc<str>, Failure> {
     let name = path.display().to_string();
-    let bytes = bytes(path, limit).map_err(|unread| unread.told(&name, limit))?;
+    let bytes = bytes(path, limit).map_err(|error| error.diagnostic(&name, limit))?;
     strata_codec::decode(&name, bytes)
-        .map_err(|finding| Failure { diagnostics: vec![finding], cause: Cause::Configuration })
+        .map_err(|error| Failure { diagnostics: vec![error], cause: Cause::Configuration })
 }
 
-enum Unread {
+enum ReadError {
     Io(io::Error),
     Directory,
     /// A pipe, a device or a socket.
@@ -24,51 +23,51 @@ enum Unread {
     TooLarge,
 }
 
-impl From<io::Error> for Unread {
+impl From<io::Error> for ReadError {
     fn from(error: io::Error) -> Self {
         Self::Io(error)
     }
 }
 
-impl Unread {
-    fn told(self, name: &str, limit: u64) -> Failure {
+impl ReadError {
+    fn diagnostic(self, name: &str, limit: u64) -> Failure {
         let cannot = |why: &dyn std::fmt::Display| format!("cannot read `{name}`: {why}");
-        let (finding, cause) = match self {
+        let (error, cause) = match self {
             Self::Io(error) => {
-                let finding = Diagnostic::error("io", cannot(&error));
-                (finding.hint("check the path, and whether you may read it"), Cause::Operation)
+                let error = Diagnostic::error("io", cannot(&error));
+                (error.hint(crate::input::CHECK_PATH), Cause::Operation)
             }
             Self::Directory => {
-                let finding = Diagnostic::error("io", cannot(&"it is a directory"));
-                (finding.hint("name a file in it"), Cause::Operation)
+                let error = Diagnostic::error("io", cannot(&"it is a directory"));
+                (error.hint("pass a file in it"), Cause::Operation)
             }
             Self::Special => {
-                let finding = Diagnostic::error("manifest-file", cannot(&"it is no regular file"));
-                let finding = finding.note("what a pipe or a device holds cannot be read again");
-                (finding.hint("write it to a file first"), Cause::Configuration)
+                let error = Diagnostic::error("manifest-file", cannot(&"it is not a regular file"));
+                let error = error.note("a pipe or device cannot be read twice");
+                (error.hint("write it to a file first"), Cause::Configuration)
             }
             Self::TooLarge => {
-                let message = format!("`{name}` has more than {} MiB", limit >> 20);
-                let finding = Diagnostic::error("limit-bytes", message)
+                let message = format!("`{name}` is larger than {} MiB", limit >> 20);
+                let error = Diagnostic::error("limit-bytes", message)
                     .note("this is the read limit")
-                    .hint("see whether it is the right file; split it if it is");
-                (finding, Cause::Configuration)
+                    .hint("check that it is the right file, or split it");
+                (error, Cause::Configuration)
             }
         };
-        Failure { diagnostics: vec![finding], cause }
+        Failure { diagnostics: vec![error], cause }
     }
 }
 
-fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, Unread> {
-    // Before it is opened: a pipe that nobody writes to would be waited for.
+fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
+    // Check first, because opening a pipe without a writer blocks.
     let found = fs::metadata(path)?;
     if found.is_dir() {
-        return Err(Unread::Directory);
+        return Err(ReadError::Directory);
     }
     if !found.is_file() {
-        return Err(Unread::Special);
+        return Err(ReadError::Special);
     }
     let mut bytes = Vec::with_capacity(found.len().min(limit) as usize + 1);
     File::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit { Err(Unread::TooLarge) } else { Ok(bytes) }
+    if bytes.len() as u64 > limit { Err(ReadError::TooLarge) } else { Ok(bytes) }
 }

@@ -1,4 +1,4 @@
-//! Whole files of HCL.
+//! Evaluates whole HCL files.
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_edit::convert::body_to_data;
@@ -10,7 +10,7 @@ use strata_value::{Key, Map, Value};
 
 use super::run;
 
-/// The object of a body: attributes, and blocks as objects below their types and labels.
+/// Returns an object of the attributes, with blocks nested under their types and labels.
 pub(crate) fn native_body(
     tree: &Tree,
     file: &SourceFile,
@@ -26,8 +26,8 @@ pub(crate) fn native_body(
     }
 }
 
-/// Whether a text begins as attributes and blocks do: with a name and `=`, or with a name, labels and `{`
-/// (hclsyntax/spec.md, "Structural Elements"). No expression does. The tree is that of a body.
+/// Whether text that was parsed as a body starts with an attribute or a block header
+/// (hclsyntax/spec.md, "Structural Elements"). No expression does.
 pub(crate) fn begins_body(tree: &Tree) -> bool {
     let Some(first) = Body::cast(tree.root()).and_then(|body| body.items().next()) else {
         return false;
@@ -39,7 +39,7 @@ pub(crate) fn begins_body(tree: &Tree) -> bool {
     is_item && tree.errors().first().is_none_or(|error| error.start as usize >= start)
 }
 
-/// The object of a body in JSON, whose texts are templates if `templates` says so.
+/// Evaluates a JSON body. Its strings are literal unless `templates` is set.
 pub(crate) fn json_body(
     document: &Document,
     file: &SourceFile,

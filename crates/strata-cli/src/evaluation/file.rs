@@ -1,4 +1,4 @@
-//! Variables in a file.
+//! Reads the files of `--vars`.
 
 use std::path::Path;
 
@@ -9,12 +9,9 @@ use strata_syntax::{json, parse_body};
 use strata_value::{Map, Value};
 
 use super::{begins_body, json_body, native_body};
-use crate::input;
-use crate::notation::Notation;
+use crate::input::{self, Notation};
 
-/// The variables of a YAML, JSON or HCL file.
-///
-/// Texts of JSON and YAML are texts. Expressions of HCL may call functions, but see no variable.
+/// Strings in JSON and YAML are literal. HCL expressions may call functions, but see no variables.
 pub(super) fn variables(path: &Path, sources: &SourceMap) -> Result<Map, Diagnostics> {
     let name = input::name(path);
     let bytes = input::bytes(path).map_err(|error| *error)?;
@@ -30,7 +27,7 @@ pub(super) fn variables(path: &Path, sources: &SourceMap) -> Result<Map, Diagnos
     Ok(value.as_map().cloned().unwrap_or_default())
 }
 
-/// The notation of a text whose name does not tell it, such as standard input.
+/// Detects the format when there is no file extension, as for standard input.
 fn notation_of(text: &str) -> Notation {
     if text.trim_start().starts_with('{') && json::parse(text).errors().is_empty() {
         Notation::Json
@@ -41,13 +38,13 @@ fn notation_of(text: &str) -> Notation {
     }
 }
 
-/// The data of a YAML file; what would be lost or misread without a word is an error.
+/// Warnings are errors here, because they mean that data was lost or misread.
 fn yaml(file: &SourceFile) -> Result<Value, Diagnostics> {
     let document = yaml::read(file, yaml::Profile::Core, &Limits::default())?.without_warnings()?;
     if document.documents > 1 {
-        let message = format!("`{}` holds {} documents", file.name(), document.documents);
+        let message = format!("`{}` contains {} documents", file.name(), document.documents);
         return Err(Diagnostic::error("vars-documents", message)
-            .hint("give each document a file of its own, and `--vars` for each")
+            .hint("put each document in its own file, and pass each with `--vars`")
             .into());
     }
     let data = &document.value;
@@ -58,14 +55,14 @@ fn yaml(file: &SourceFile) -> Result<Value, Diagnostics> {
 }
 
 fn no_value(error: &DataError) -> Diagnostic {
-    let place = error.origin.address().map_or(Span::NONE, Span::at);
-    let found = Diagnostic::error("vars-data", error.problem.to_string()).at(place, "");
-    let found = found.hint("write it as text, in quotes, or leave it out");
+    let location = error.origin.address().map_or(Span::NONE, Span::at);
+    let found = Diagnostic::error("vars-data", error.problem.to_string()).at(location, "");
+    let found = found.hint("quote the value, or remove it");
     if error.path.is_empty() { found } else { found.path(error.path.to_string()) }
 }
 
 fn no_variables(data: &Value, file: &SourceFile) -> Diagnostic {
-    Diagnostic::error("vars-names", format!("`{}` holds no names of variables", file.name()))
+    Diagnostic::error("vars-names", format!("`{}` is not a map of variables", file.name()))
         .at(file.span(0..0), format!("this is {}", data.kind_phrase()))
-        .hint("write names and values, as in `port: 80`")
+        .hint("write names and values, for example `port: 80`")
 }

@@ -1,4 +1,4 @@
-//! Evaluation of HCL for commands: expressions, templates, whole files, and the variables they see.
+//! HCL evaluation, shared by `eval`, `console` and `render`.
 
 mod body;
 mod file;
@@ -12,7 +12,6 @@ use strata_value::{Map, Value};
 pub(crate) use body::{begins_body, json_body, native_body};
 pub(crate) use variables::{Variables, with};
 
-/// What a text that stands alone is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Text {
     Expression,
@@ -20,7 +19,6 @@ pub(crate) enum Text {
 }
 
 impl Text {
-    /// The tree of a text.
     pub(crate) fn parse(self, text: &str) -> Tree {
         match self {
             Self::Expression => parse_expression(text),
@@ -29,17 +27,16 @@ impl Text {
     }
 }
 
-/// What expressions see: these variables and all functions.
 pub(crate) fn scope(variables: Map) -> Scope<'static> {
     functions_alone().with_variables(variables)
 }
 
-/// All functions. Messages are for people: no element of a sensitive collection is shown in them.
+/// Keeps marks, so that errors show no element of a sensitive collection.
 fn functions_alone() -> Scope<'static> {
     Scope::new().with_functions(functions::terraform()).keeping_marks()
 }
 
-/// The value of a text that was parsed. `file` holds the text at the same places.
+/// `file` is what messages quote. In the console it also has the `name =` that the tree lacks.
 pub(crate) fn evaluate(
     tree: &Tree,
     file: &SourceFile,
@@ -51,7 +48,6 @@ pub(crate) fn evaluate(
     run(&Program::of_tree(tree, file), scope)
 }
 
-/// The string that a file is as a template.
 pub(crate) fn render(file: &SourceFile, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
     let tree = parse_template(file.text().as_ref());
     if !tree.errors().is_empty() {

@@ -8,30 +8,29 @@ use strata_value::{Entry, Key, Map, Origin};
 
 use super::{Text, evaluate, file, scope};
 
-/// The options that give variables.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Variables {
-    /// Variables: a YAML, JSON or HCL file; may be repeated, the last one that sets a name counts
+    /// A YAML, JSON or HCL file of variables; repeatable, and the last file wins
     #[arg(long, value_name = "FILE", help_heading = "Variables")]
     vars: Vec<PathBuf>,
-    /// A variable and the expression that it is, as `port=80` or `name='"web"'`; it may use the
-    /// variables of files and those before it, and wins over them
+    /// Set a variable, for example `port=80` or `name='"web"'`; it can use and override those from
+    /// files and earlier options
     #[arg(long, value_name = "NAME=EXPR", value_parser = assignment, help_heading = "Variables")]
     var: Vec<(String, String)>,
 }
 
-/// `NAME=EXPR`.
 fn assignment(text: &str) -> Result<(String, String), String> {
-    let (name, expression) = text.split_once('=').ok_or("write `NAME=EXPR`, as in `port=80`")?;
+    let (name, expression) =
+        text.split_once('=').ok_or("write `NAME=EXPR`, for example `port=80`")?;
     if is_identifier(name) {
         Ok((name.to_owned(), expression.to_owned()))
     } else {
-        Err(format!("`{name}` is no name of a variable"))
+        Err(format!("`{name}` is not a valid variable name"))
     }
 }
 
 impl Variables {
-    /// The variables by name. What is wrong is told of all files at once.
+    /// Errors in all files are reported together.
     pub(crate) fn load(&self, sources: &SourceMap) -> Result<Map, Diagnostics> {
         let mut entries: Vec<Entry> = Vec::new();
         let mut errors = Diagnostics::new();
@@ -73,7 +72,6 @@ fn no_expression(name: &str, file: &SourceFile) -> Diagnostic {
         .hide_source()
 }
 
-/// The variables and one more, which wins.
 pub(crate) fn with(variables: &Map, name: &str, value: strata_value::Value) -> Map {
     let entry = Entry { key: Key::new(name), key_origin: Origin::NONE, value };
     variables.with_changes([], vec![entry])

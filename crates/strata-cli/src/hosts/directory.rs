@@ -1,4 +1,4 @@
-//! Directories with a file of facts for each host.
+//! Directories with one facts file per host.
 
 use std::fs;
 use std::io;
@@ -6,22 +6,20 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
-/// A file of facts that is named for its host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct HostFile {
-    /// The name of the file without its ending.
+    /// The name of the file without its extension.
     pub(crate) name: String,
-    /// The directory below the one that was named, if it is in one.
+    /// The subdirectory that the file is in, if any.
     pub(crate) environment: Option<String>,
     pub(crate) path: PathBuf,
 }
 
-/// How files of facts end, in small letters.
-const ENDINGS: [&str; 3] = ["json", "yaml", "yml"];
+const EXTENSIONS: [&str; 3] = ["json", "yaml", "yml"];
 
-/// The files of a directory and of those directly in it, by host; each host has one.
+/// Returns one file per host, from a directory and its immediate subdirectories.
 ///
-/// A file in the directory itself wins over copies below it, such as `old/web1.json`.
+/// A top-level file wins over copies such as `old/web1.json`.
 pub(crate) fn files(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let files = listed(directory)?;
     let of_host = |files: &[HostFile]| match files {
@@ -33,7 +31,7 @@ pub(crate) fn files(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     files.chunk_by(|a, b| a.name == b.name).map(of_host).collect()
 }
 
-/// The file of a host: that of the environment, else that in the directory itself. JSON wins over YAML.
+/// Prefers the environment's subdirectory to the top level, and JSON to YAML.
 pub(super) fn file(
     directory: &Path,
     wanted: Option<&str>,
@@ -48,20 +46,19 @@ pub(super) fn file(
     let of = |environment| files.iter().find(|file| file.environment.as_deref() == environment);
     match (of(environment).or_else(|| of(None)), files.as_slice()) {
         (Some(file), _) => Ok(file.clone()),
-        (None, [one, other, ..]) => Err(two_files(one, other, "name one of them with `--facts`")),
+        (None, [one, other, ..]) => Err(two_files(one, other, "pass one of them with `--facts`")),
         (None, _) => Ok(files[0].clone()),
     }
 }
 
-/// The files by host.
 fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let mut files = Vec::new();
     add(directory, None, &mut files).map_err(|error| {
         let message = format!("cannot read the directory `{}`: {error}", directory.display());
-        Diagnostic::error("io", message).hint("check the path, and whether you may read it")
+        Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
     if files.is_empty() {
-        let message = format!("there are no facts of a host in `{}`", directory.display());
+        let message = format!("no facts files in `{}`", directory.display());
         return Err(Diagnostic::error("manifest-hosts", message)
             .hint("add a file for each host: `HOST.json`, `HOST.yaml` or `HOST.yml`")
             .into());
@@ -74,7 +71,7 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
-        // Systems and editors keep notes beside the files of people: `.DS_Store`, `._web1.json`, `.web1.json.swp`.
+        // Skip what systems and editors leave around: `.DS_Store`, `._web1.json`, `.web1.json.swp`.
         if name.starts_with('.') {
             continue;
         }
@@ -83,8 +80,8 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
             if environment.is_none() {
                 add(&path, Some(&name), files)?;
             }
-        } else if let Some((host, ending)) = name.rsplit_once('.')
-            && ENDINGS.iter().any(|known| ending.eq_ignore_ascii_case(known))
+        } else if let Some((host, extension)) = name.rsplit_once('.')
+            && EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
         {
             let environment = environment.map(str::to_owned);
             files.push(HostFile { name: host.to_owned(), environment, path });
@@ -95,7 +92,7 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
 
 #[cold]
 fn two_files(one: &HostFile, other: &HostFile, hint: &str) -> Diagnostics {
-    Diagnostic::error("manifest-hosts", format!("the host `{}` has two files of facts", one.name))
+    Diagnostic::error("manifest-hosts", format!("the host `{}` has two facts files", one.name))
         .note(format!("they are `{}` and `{}`", one.path.display(), other.path.display()))
         .hint(hint)
         .into()

@@ -1,6 +1,5 @@
-//! Hosts and their facts, for every command that takes them: from a file, standard input, or a directory.
+//! Reads hosts and their facts from a file, standard input, a directory or `--fact`.
 
-mod args;
 mod directory;
 
 use std::path::Path;
@@ -10,59 +9,54 @@ use strata_codec::Document;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap};
 pub(crate) use strata_facts::Host;
-use strata_facts::Hosts;
+use strata_facts::{Hosts, merged};
+use strata_value::{Key, Map, Value};
 
-pub(crate) use args::{FactOptions, nested};
 pub(crate) use directory::{HostFile, files};
 
 use crate::input;
 
-/// How a command reads facts.
 #[derive(Clone, Copy)]
 pub(crate) struct Reader<'s> {
     flavor: Flavor,
-    /// The greatest size of a file in bytes.
+    /// The size limit for a file, in bytes.
     limit: u64,
-    /// The code of an error to read a file.
-    unread: Code,
-    /// Keeps the files, so that errors can say where they are; none: they have no place.
+    /// The message code for read errors.
+    io_code: Code,
+    /// Without a source map, values have no locations.
     sources: Option<&'s SourceMap>,
     environment: Option<&'s str>,
 }
 
 impl<'s> Reader<'s> {
-    /// Reads YAML by these rules.
     pub(crate) fn new(flavor: Flavor, sources: &'s SourceMap) -> Self {
         Self {
             flavor,
             limit: input::MAX_BYTES,
-            unread: "io",
+            io_code: "io",
             sources: Some(sources),
             environment: None,
         }
     }
 
-    /// Takes files of this many bytes.
     pub(crate) const fn at_most(self, limit: u64) -> Self {
         Self { limit, ..self }
     }
 
-    /// Gives errors to read a file this code.
-    pub(crate) const fn unread(self, unread: Code) -> Self {
-        Self { unread, ..self }
+    pub(crate) const fn io_code(self, io_code: Code) -> Self {
+        Self { io_code, ..self }
     }
 
-    /// Prefers the directory of this environment, where a host has facts in several.
+    /// Prefers this environment's directory if a host has facts in several.
     pub(crate) const fn in_environment(self, environment: Option<&'s str>) -> Self {
         Self { environment, ..self }
     }
 
-    /// Does not keep the files.
-    pub(crate) const fn without_places(self) -> Self {
+    pub(crate) const fn without_locations(self) -> Self {
         Self { sources: None, ..self }
     }
 
-    /// The host that is wanted, or the only one: of a file, or of a directory with a file for each.
+    /// Returns the wanted host, or the only one.
     pub(crate) fn one(
         self,
         path: &Path,
@@ -77,24 +71,22 @@ impl<'s> Reader<'s> {
         hosts.one(wanted, &input::name(path)).map_err(|error| Diagnostics::from(*error))
     }
 
-    /// All hosts of a file.
     pub(crate) fn all(self, path: &Path) -> Result<Hosts, Diagnostics> {
         Hosts::read(&*self.text(path)?, self.flavor)
     }
 
-    /// The content of a file that does not hold facts.
+    /// Reads a file of variables by the same rules as facts.
     pub(crate) fn document(self, path: &Path) -> Result<Document, Diagnostics> {
         strata_facts::read_document(&*self.text(path)?, self.flavor)
     }
 
     fn text(self, path: &Path) -> Result<Arc<SourceFile>, Diagnostics> {
         let name = input::name(path);
-        let bytes = input::at_most(path, self.limit).map_err(|unread| {
-            let hint = "check the path, and whether you may read it";
-            Diagnostics::from(unread.told(&name, self.unread, hint).0)
+        let bytes = input::at_most(path, self.limit).map_err(|error| {
+            Diagnostics::from(error.diagnostic(&name, self.io_code, input::CHECK_PATH).0)
         })?;
         if bytes.is_empty() && path == Path::new("-") {
-            let error = Diagnostic::error(self.unread, "standard input is empty");
+            let error = Diagnostic::error(self.io_code, "standard input is empty");
             return Err(error.hint("check the command before `|`; write `{}` for no facts").into());
         }
         let text = strata_codec::decode(&name, bytes)?;
@@ -105,7 +97,7 @@ impl<'s> Reader<'s> {
         })
     }
 
-    /// The host of a file that is named for it.
+    /// Reads a file that is named after its host.
     pub(crate) fn file(
         self,
         file: &HostFile,
@@ -113,7 +105,7 @@ impl<'s> Reader<'s> {
     ) -> Result<Host, Diagnostics> {
         let hosts = self.all(&file.path)?;
         warnings.extend(hosts.warnings().clone());
-        // Of one host the file may say another name, as that of its certificate.
+        // A file with a single host may use another name for it, such as its certname.
         let wanted = (hosts.all().len() > 1).then_some(file.name.as_str());
         let host = hosts
             .one(wanted, &input::name(&file.path))
@@ -121,4 +113,43 @@ impl<'s> Reader<'s> {
         let environment = file.environment.clone().or(host.environment);
         Ok(Host { name: Some(file.name.clone()), environment, ..host })
     }
+}
+
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct FactOptions {
+    /// Override a fact, for example `role=db` or `os.family=Debian`; repeatable
+    #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
+    fact: Vec<String>,
+}
+
+impl FactOptions {
+    pub(crate) fn over(&self, facts: Map) -> Result<Map, Diagnostics> {
+        nested(&self.fact, facts)
+    }
+}
+
+/// Merges words like `os.family=Debian` over `facts`. Dots nest, and values are strings.
+pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
+    let mut all = Value::map(facts);
+    for word in words {
+        let fact =
+            word.split_once(['=', ':']).filter(|(name, _)| name.split('.').all(|n| !n.is_empty()));
+        let (name, value) = fact.ok_or_else(|| not_a_fact(word))?;
+        let fact = name.rsplit('.').fold(Value::string(value), |value, name| {
+            Value::map([(Key::new(name), value)].into_iter().collect::<Map>())
+        });
+        all = merged(&all, &fact).map_err(|why| {
+            let message = format!("cannot apply `--fact`: {why}");
+            Diagnostic::error("usage", message).hint("use fewer dots in the name")
+        })?;
+    }
+    Ok(all.as_map().cloned().unwrap_or_default())
+}
+
+#[cold]
+fn not_a_fact(word: &str) -> Diagnostic {
+    // A value may be private.
+    let name = word.split(['=', ':']).next().unwrap_or_default();
+    Diagnostic::error("usage", format!("`--fact {name}` needs a name and a value"))
+        .hint("write both, for example `--fact role=db`")
 }

@@ -1,4 +1,4 @@
-//! JSON, coloured on a terminal.
+//! JSON, colored on a terminal.
 
 use strata_diagnostics::Diagnostics;
 use strata_value::{Value, json};
@@ -8,7 +8,7 @@ use super::{Style, cannot};
 pub(super) fn write(value: &Value, style: Style) -> Result<String, Diagnostics> {
     let options = json::Options { pretty: style.pretty, ..json::Options::default() };
     let text = json::write(value, &options).map_err(|failure| cannot("JSON", failure))?;
-    Ok(if style.colour { coloured(&text) } else { text })
+    Ok(if style.color { colored(&text) } else { text })
 }
 
 const KEY: &str = "\x1b[34;1m";
@@ -16,8 +16,7 @@ const STRING: &str = "\x1b[32m";
 const OTHER: &str = "\x1b[36m";
 const RESET: &str = "\x1b[0m";
 
-/// The same text with colours: keys, strings, and all other scalars.
-fn coloured(text: &str) -> String {
+fn colored(text: &str) -> String {
     let mut out = String::with_capacity(text.len() * 2);
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
@@ -31,18 +30,18 @@ fn coloured(text: &str) -> String {
             _ => rest.find([',', '}', ']', '\n', ' ']).unwrap_or(rest.len()),
         };
         let (token, after) = rest.split_at(length);
-        let colour = match first {
+        let color = match first {
             '"' if after.trim_start().starts_with(':') => KEY,
             '"' => STRING,
             _ => OTHER,
         };
-        out.extend([colour, token, RESET]);
+        out.extend([color, token, RESET]);
         rest = after;
     }
     out
 }
 
-/// The length of the string literal a text begins with.
+/// Returns the length of the string literal at the start of `text`.
 fn string_length(text: &str) -> usize {
     let mut escaped = false;
     for (at, byte) in text.bytes().enumerate().skip(1) {
@@ -60,14 +59,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn colours_change_nothing_but_colour() {
+    fn colors_change_nothing_but_color() {
         let text = r#"{"a\"":[1,"x:y",true,{"b":null}],"c":"}"}"#;
-        let mut plain = coloured(text);
+        let mut plain = colored(text);
         for code in [KEY, STRING, OTHER, RESET] {
             plain = plain.replace(code, "");
         }
         assert_eq!(plain, text);
-        assert!(coloured(text).contains(&format!("{KEY}\"b\"{RESET}:")));
-        assert!(coloured(text).contains(&format!("{STRING}\"x:y\"{RESET}")));
+        assert!(colored(text).contains(&format!("{KEY}\"b\"{RESET}:")));
+        assert!(colored(text).contains(&format!("{STRING}\"x:y\"{RESET}")));
     }
 }

@@ -1,28 +1,23 @@
-//! The forms in which values are printed.
+//! Output formats.
 
-mod env;
-mod hcl;
 mod json;
 mod notation;
 mod number;
-mod raw;
-mod redact;
-mod table;
+mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_value::Value;
+use strata_edit::convert::{map_to_body, value_to_expression};
+use strata_value::{Kind, Marks, Value};
 
 pub(crate) use notation::notation;
 pub(crate) use number::exact_numbers;
-pub(crate) use redact::redacted;
 
 use crate::global::Global;
 use crate::report::Failure;
 
-/// A form of output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
     /// JSON.
@@ -34,30 +29,27 @@ pub(crate) enum Format {
     /// `NAME='value'` lines that a shell can source.
     #[value(alias = "dotenv")]
     Env,
-    /// Text as it is, anything else as JSON.
+    /// Strings unquoted, anything else as JSON.
     Raw,
     /// Keys and values in columns.
     Table,
 }
 
-/// How a form looks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Style {
-    /// Over several lines, for people.
     pub(crate) pretty: bool,
-    /// With colours.
-    pub(crate) colour: bool,
+    pub(crate) color: bool,
 }
 
-/// A value as text, with a line end.
+/// The result always ends with a newline.
 pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<String, Diagnostics> {
     let mut text = match format {
         Format::Json => json::write(value, style),
         Format::Yaml => Ok(strata_codec::yaml::write(value)),
-        Format::Hcl => hcl::write(value),
-        Format::Env => env::write(value),
-        Format::Raw => raw::write(value),
-        Format::Table => table::write(value),
+        Format::Hcl => hcl(value),
+        Format::Env => text::env(value),
+        Format::Raw => text::raw(value),
+        Format::Table => text::table(value),
     }?;
     if !text.ends_with('\n') {
         text.push('\n');
@@ -65,25 +57,50 @@ pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<Strin
     Ok(text)
 }
 
-/// Prints a value: over several lines on a terminal, with colours where these are wanted.
+/// Pretty-prints if standard output is a terminal.
 pub(crate) fn print(value: &Value, format: Format, global: Global) -> Result<(), Failure> {
     let mut out = io::stdout().lock();
-    let style = Style { pretty: out.is_terminal(), colour: global.colours(&out) };
+    let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
     let text = self::value(value, format, style)?;
     out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(())
 }
 
-/// The error that a form cannot say a value.
 fn cannot(format: &str, why: impl std::fmt::Display) -> Diagnostics {
-    Diagnostic::error("output-format", format!("the value cannot be written as {format}: {why}"))
-        .hint("choose another form with `--format`")
+    Diagnostic::error("output-format", format!("cannot write the value as {format}: {why}"))
+        .hint("choose another `--format`")
         .into()
 }
 
-/// Compact JSON, for places inside of other forms.
 fn compact(value: &Value) -> Result<String, Diagnostics> {
     strata_value::json::write(value, &strata_value::json::Options::default())
         .map_err(|failure| cannot("JSON", failure))
+}
+
+fn hcl(value: &Value) -> Result<String, Diagnostics> {
+    let body = value.as_map().and_then(map_to_body);
+    body.unwrap_or_else(|| value_to_expression(value)).map_err(|why| cannot("HCL", why))
+}
+
+const REDACTED: &str = "Sensitive [value redacted]";
+
+/// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
+pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
+    if !value.contains_marks() {
+        return value.clone();
+    }
+    let value = value.reveal(revealed);
+    match value.kind() {
+        Kind::Marked(_) => Value::string(REDACTED).at(value.origin()),
+        Kind::List(elements) => Value::list(each(elements, revealed)),
+        Kind::Tuple(elements) => Value::tuple(each(elements, revealed)),
+        Kind::Map(map) => Value::map(map.map_values(|_, e| redacted(&e.value, revealed))),
+        Kind::Object(map) => Value::object(map.map_values(|_, e| redacted(&e.value, revealed))),
+        _ => value,
+    }
+}
+
+fn each(elements: &[Value], revealed: Marks) -> Vec<Value> {
+    elements.iter().map(|element| redacted(element, revealed)).collect()
 }

@@ -1,4 +1,4 @@
-//! Values as people read them: HCL, with the kind of each collection.
+//! Prints console results as HCL that shows the kind of each collection.
 
 use std::fmt::Write as _;
 
@@ -7,20 +7,19 @@ use strata_eval::type_expression::type_string;
 use strata_syntax::is_identifier;
 use strata_value::{CapsuleData, Kind, Map, Marks, Value};
 
-/// What stands on one line at most.
 const WIDTH: usize = 80;
 
-/// A value as an expression that gives it, over several lines where it is long: lists, sets and maps
-/// as `tolist([…])`, `toset([…])`, `tomap({…})`.
+/// Writes lists, sets and maps as `tolist([…])`, `toset([…])` and `tomap({…})`, and wraps long
+/// values.
 ///
-/// What is marked is not shown, and what is not known is named; these are no expressions.
+/// Marked and unknown values become placeholders.
 pub(crate) fn notation(value: &Value) -> String {
     let mut out = String::new();
     write(value, 0, 0, &mut out);
     out
 }
 
-/// Writes a value behind what stands in the line already, `column` characters.
+/// `column` is the number of characters already on the line.
 fn write(value: &Value, indent: usize, column: usize, out: &mut String) {
     let mut line = Line { text: String::new(), room: WIDTH.saturating_sub(column) };
     if line.value(value).is_some() {
@@ -53,13 +52,12 @@ fn write(value: &Value, indent: usize, column: usize, out: &mut String) {
     }
 }
 
-/// What a collection is made of.
 enum Parts<'v> {
     Elements(&'v [Value]),
     Entries(&'v Map),
 }
 
-/// A collection, with what stands before and behind its brackets.
+/// Returns a collection's contents, and the text before and after its brackets.
 fn parts(value: &Value) -> Option<(&'static str, Parts<'_>, &'static str)> {
     Some(match value.kind() {
         Kind::Tuple(elements) => ("", Parts::Elements(elements), ""),
@@ -93,7 +91,7 @@ fn key(name: &str) -> String {
     if is_identifier(name) && name != "for" { name.to_owned() } else { quote(name) }
 }
 
-/// A value on one line, as long as there is room.
+/// Writes a value on one line, and gives up when it runs out of room.
 struct Line {
     text: String,
     room: usize,
@@ -102,7 +100,7 @@ struct Line {
 impl Line {
     fn value(&mut self, value: &Value) -> Option<()> {
         if let Kind::String(text) = value.kind() {
-            // A character has four bytes at most: a long text is not even looked at.
+            // A character is at most four bytes, so a long string is rejected without scanning it.
             self.room.checked_sub(text.len() / 4)?;
         }
         let Some((open, parts, close)) = parts(value) else { return self.push(&scalar(value)) };
@@ -145,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn short_values_stand_on_one_line() {
+    fn short_values_fit_on_one_line() {
         let list = Value::list(vec![Value::int(1), Value::int(2)]);
         let map: Map =
             [("b c".into(), list), ("a".into(), Value::string("${x}"))].into_iter().collect();
@@ -168,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_shown_is_named() {
+    fn secrets_and_unknowns_become_placeholders() {
         let secret = Value::string("hunter2").marked(Marks::SENSITIVE);
         let value = Value::tuple(vec![secret, Value::unknown_of(Type::Number)]);
         assert_eq!(notation(&value), "[(sensitive), (not known yet: number)]");

@@ -1,11 +1,11 @@
-//! Numbers as HCL has them.
+//! Prints numbers by HCL's rules.
 
 use std::convert::Infallible;
 
 use strata_value::{BigNumber, Kind, Path, Value};
 
-/// The value with all numbers in a form that prints every digit that they have in HCL, where `1` and
-/// `1.0` are the same and 64 bits are not the limit.
+/// Converts numbers so that they print with all their digits. In HCL, `1` equals `1.0`, and
+/// precision exceeds 64 bits.
 pub(crate) fn exact_numbers(value: &Value) -> Value {
     let replaced: Result<Value, Infallible> =
         value.replace_leaves(&mut |_: &Path, leaf| Ok(exact(leaf)));

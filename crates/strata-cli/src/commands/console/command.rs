@@ -1,4 +1,4 @@
-//! The commands of the console.
+//! Console commands, such as `:help`.
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_eval::type_expression::type_string;
@@ -7,7 +7,6 @@ use super::help;
 use super::session::{Flow, Session};
 use crate::report::Failure;
 
-/// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Command {
     Help,
@@ -20,28 +19,23 @@ pub(super) enum Command {
 /// The command whose argument is an expression.
 pub(super) const TYPE: &str = "type";
 
-/// The commands: name, argument, what it does.
+/// Each command with its name, argument and description.
 pub(super) const COMMANDS: [(Command, &str, &str, &str); 5] = [
-    (Command::Help, "help", "[FUNCTION]", "how a function is called; without one, this list"),
-    (Command::Type, TYPE, "EXPRESSION", "the type of a value"),
-    (Command::Variables, "vars", "", "the variables and their types"),
-    (
-        Command::Functions,
-        "functions",
-        "[TEXT]",
-        "the functions with this text in name or description",
-    ),
-    (Command::Quit, "quit", "", "leave, as Ctrl-D does"),
+    (Command::Help, "help", "[FUNCTION]", "describe a function, or show this list"),
+    (Command::Type, TYPE, "EXPRESSION", "show the type of a value"),
+    (Command::Variables, "vars", "", "list the variables and their types"),
+    (Command::Functions, "functions", "[TEXT]", "search functions by name or description"),
+    (Command::Quit, "quit", "", "exit"),
 ];
 
 impl Command {
-    /// The command of a name, or of what only one name begins with.
+    /// Finds a command by its name or a unique prefix.
     pub(super) fn of(name: &str) -> Result<Self, Box<Diagnostic>> {
         let mut close = COMMANDS.iter().filter(|row| !name.is_empty() && row.1.starts_with(name));
         if let (Some(row), None) = (close.next(), close.next()) {
             return Ok(row.0);
         }
-        let error = Diagnostic::error("usage", format!("there is no command `:{name}`"));
+        let error = Diagnostic::error("usage", format!("unknown command `:{name}`"));
         Err(Box::new(match did_you_mean(name, COMMANDS.iter().map(|row| row.1)) {
             Some(close) => error.hint(format!("did you mean `:{close}`?")),
             None => error.hint("`:help` lists the commands"),
@@ -50,7 +44,7 @@ impl Command {
 }
 
 impl Session<'_> {
-    /// Does a command whose argument begins at an offset of the text.
+    /// Runs a command whose argument starts at `offset`.
     pub(super) fn command(
         &mut self,
         command: Command,
@@ -63,7 +57,7 @@ impl Session<'_> {
             Command::Help if argument.is_empty() => self.print(&help::overview())?,
             Command::Help => match help::function(argument) {
                 Ok(help) => self.print(&help)?,
-                Err(error) => self.tell(&(*error).into()),
+                Err(error) => self.report_errors(&(*error).into()),
             },
             Command::Functions => self.print(&help::functions(argument))?,
             Command::Variables => self.print(&help::variables(self.variables()))?,
@@ -73,6 +67,6 @@ impl Session<'_> {
                 }
             }
         }
-        Ok(Flow::GoOn)
+        Ok(Flow::Continue)
     }
 }

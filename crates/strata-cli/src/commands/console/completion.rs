@@ -1,4 +1,4 @@
-//! What can stand at the cursor.
+//! Tab completion and inline hints.
 
 use std::ops::Range;
 
@@ -7,14 +7,13 @@ use strata_syntax::{SyntaxKind, is_identifier, lex};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::command::COMMANDS;
-use super::signature::{arguments, signature};
+use super::help::{arguments, signature};
 
-/// A text that can stand at the cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Candidate {
-    /// As it is listed.
+    /// The entry in the completion list.
     pub(super) shown: String,
-    /// As it is put in.
+    /// The text to insert.
     pub(super) text: String,
 }
 
@@ -25,7 +24,7 @@ impl Candidate {
     }
 }
 
-/// The candidates for the text before the cursor, and the offset of what they replace.
+/// Returns the offset where the replacement starts, and the candidates for it.
 pub(super) fn candidates(before: &str, variables: &Map) -> (usize, Vec<Candidate>) {
     if let Some(found) = command(before) {
         return found;
@@ -36,19 +35,19 @@ pub(super) fn candidates(before: &str, variables: &Map) -> (usize, Vec<Candidate
             let names = names(&before[range.clone()], variables);
             (range.start, names)
         }
-        Some(Reference::Attribute { steps, dot, begun }) => {
+        Some(Reference::Attribute { steps, dot, prefix }) => {
             let value = steps.split_first().and_then(|(name, steps)| {
                 let value = variables.get(Key::new(name))?;
                 steps.iter().try_fold(value, |value, step| along(value, step))
             });
-            let found = value.map_or_else(Vec::new, |value| attributes(value, begun));
+            let found = value.map_or_else(Vec::new, |value| attributes(value, prefix));
             (dot, found)
         }
         None => (before.len(), Vec::new()),
     }
 }
 
-/// The arguments of the function whose parenthesis was opened last, right before the cursor.
+/// Returns a function's parameters if the cursor directly follows its `(`.
 pub(super) fn hint(before: &str) -> Option<String> {
     let name = before.strip_suffix('(')?;
     let tokens = tokens(name);
@@ -56,7 +55,7 @@ pub(super) fn hint(before: &str) -> Option<String> {
     functions::terraform().get(Key::new(&name[range])).map(arguments)
 }
 
-/// The commands, and the functions behind `:help`.
+/// Completes command names, and function names after `:help`.
 fn command(before: &str) -> Option<(usize, Vec<Candidate>)> {
     let start = before.len() - before.trim_start().len();
     let typed = before[start..].strip_prefix(':')?;
@@ -65,11 +64,11 @@ fn command(before: &str) -> Option<(usize, Vec<Candidate>)> {
             let names = COMMANDS.iter().map(|row| row.1).filter(|name| name.starts_with(typed));
             Some((start, names.map(|name| Candidate::plain(format!(":{name}"))).collect()))
         }
-        Some(("help", begun)) => {
-            let begun = begun.trim_start();
+        Some(("help", prefix)) => {
+            let prefix = prefix.trim_start();
             let names = functions::terraform().names().into_iter();
-            let names = names.filter(|name| name.starts_with(begun)).map(Candidate::plain);
-            Some((before.len() - begun.len(), names.collect()))
+            let names = names.filter(|name| name.starts_with(prefix)).map(Candidate::plain);
+            Some((before.len() - prefix.len(), names.collect()))
         }
         Some(_) => None,
     }
@@ -77,9 +76,8 @@ fn command(before: &str) -> Option<(usize, Vec<Candidate>)> {
 
 type Token = (SyntaxKind, Range<usize>);
 
-/// The tokens of a text that count.
 fn tokens(text: &str) -> Vec<Token> {
-    // What stands behind `:type` is code.
+    // The argument of `:type` is an expression.
     let command = text.trim_start().strip_prefix(':').map_or(0, |rest| {
         let len = rest.find(char::is_whitespace).unwrap_or(rest.len());
         text.len() - rest.len() + len
@@ -93,27 +91,27 @@ fn tokens(text: &str) -> Vec<Token> {
     tokens.collect()
 }
 
-/// What ends at the cursor.
+/// The reference that ends at the cursor.
 enum Reference<'t> {
-    /// The beginning of a name, perhaps with a namespace.
+    /// The start of a name, possibly with a namespace.
     Name(Range<usize>),
-    /// `a.b.c` or `a[0].`: the steps before the last dot, where it stands, and what follows it.
-    Attribute { steps: Vec<&'t str>, dot: usize, begun: &'t str },
+    /// `a.b.c` or `a[0].`, split at the last dot.
+    Attribute { steps: Vec<&'t str>, dot: usize, prefix: &'t str },
 }
 
 fn reference<'t>(tokens: &[Token], text: &'t str) -> Option<Reference<'t>> {
     let kind = |at: Option<usize>| at.and_then(|at| tokens.get(at)).map(|(kind, _)| *kind);
     let mut last = tokens.len().checked_sub(1)?;
-    let (begun, mut start) = match tokens.get(last)? {
+    let (prefix, mut start) = match tokens.get(last)? {
         (SyntaxKind::Ident, range) => (&text[range.clone()], range.start),
         (SyntaxKind::Dot, range) => ("", range.end),
         _ => return None,
     };
-    if begun.is_empty() {
+    if prefix.is_empty() {
         return steps(tokens, text, last).map(|steps| Reference::Attribute {
             steps,
             dot: start - 1,
-            begun,
+            prefix,
         });
     }
     if kind(last.checked_sub(1)) == Some(SyntaxKind::Dot) {
@@ -121,7 +119,7 @@ fn reference<'t>(tokens: &[Token], text: &'t str) -> Option<Reference<'t>> {
         return steps(tokens, text, last - 1).map(|steps| Reference::Attribute {
             steps,
             dot,
-            begun,
+            prefix,
         });
     }
     while kind(last.checked_sub(1)) == Some(SyntaxKind::ColonColon)
@@ -133,7 +131,7 @@ fn reference<'t>(tokens: &[Token], text: &'t str) -> Option<Reference<'t>> {
     Some(Reference::Name(start..text.len()))
 }
 
-/// The name and the steps that end before a token: `a`, `.b`, `[0]`, `["c"]`, `[*]`.
+/// Returns the traversal that ends before token `end`: `a`, `.b`, `[0]`, `["c"]`, `[*]`.
 fn steps<'t>(tokens: &[Token], text: &'t str, end: usize) -> Option<Vec<&'t str>> {
     let mut steps = Vec::new();
     let mut at = end;
@@ -161,7 +159,7 @@ fn steps<'t>(tokens: &[Token], text: &'t str, end: usize) -> Option<Vec<&'t str>
     }
 }
 
-/// What a step leads to; of a splat, the first element stands for all.
+/// Follows one step. For a splat, the first element represents them all.
 fn along<'v>(value: &'v Value, step: &str) -> Option<&'v Value> {
     match value.kind() {
         Kind::Map(map) | Kind::Object(map) => map.get(Key::new(step.trim_matches('"'))),
@@ -171,11 +169,11 @@ fn along<'v>(value: &'v Value, step: &str) -> Option<&'v Value> {
     }
 }
 
-/// The attributes that begin so; one that is no name stands in brackets. What is marked has none.
-fn attributes(value: &Value, begun: &str) -> Vec<Candidate> {
+/// Keys that are not identifiers complete in brackets. A sensitive value offers no keys.
+fn attributes(value: &Value, prefix: &str) -> Vec<Candidate> {
     let Some(map) = value.as_map() else { return Vec::new() };
     let names = map.sorted().into_iter().filter_map(|entry| entry.key.as_str());
-    let names = names.filter(|name| name.starts_with(begun));
+    let names = names.filter(|name| name.starts_with(prefix));
     let candidate = |name: &str| {
         let is_name = is_identifier(name);
         let quoted = || format!("[{}]", strata_edit::convert::quote(name));
@@ -185,13 +183,12 @@ fn attributes(value: &Value, begun: &str) -> Vec<Candidate> {
     names.map(candidate).collect()
 }
 
-/// The variables and functions that begin so.
-fn names(begun: &str, variables: &Map) -> Vec<Candidate> {
+fn names(prefix: &str, variables: &Map) -> Vec<Candidate> {
     let sorted = variables.sorted();
     let known = sorted.iter().filter_map(|entry| entry.key.as_str());
-    let known = known.filter(|name| name.starts_with(begun)).map(Candidate::plain);
+    let known = known.filter(|name| name.starts_with(prefix)).map(Candidate::plain);
     let table = functions::terraform();
-    let callable = table.names().into_iter().filter(|name| name.starts_with(begun));
+    let callable = table.names().into_iter().filter(|name| name.starts_with(prefix));
     let callable = callable.filter_map(|name| {
         let shown = signature(name, table.get(Key::new(name))?);
         Some(Candidate { shown, text: format!("{name}(") })
@@ -240,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_within_text_or_behind_a_number() {
+    fn nothing_inside_a_string_or_after_a_number() {
         check("\"serv", 5, &[]);
         check("<<E\nserv", 8, &[]);
         check("1.", 2, &[]);
@@ -254,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_marked_shows_no_attributes() {
+    fn a_sensitive_value_offers_no_attributes() {
         let secret = Value::object(variables()).marked(strata_value::Marks::SENSITIVE);
         let secret: Map = [(Key::new("secret"), secret)].into_iter().collect();
         assert_eq!(candidates("secret.", &secret), (6, Vec::new()));

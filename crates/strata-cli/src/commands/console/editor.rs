@@ -13,12 +13,10 @@ use strata_value::Map;
 use super::{completion, line};
 use crate::global::{Color, Global};
 
-/// Lines that are kept.
 const MAX_LINES: usize = 10_000;
 
-/// An editor for lines of the console.
 pub(super) fn editor(global: Global) -> rustyline::Result<Editor<Assistant, DefaultHistory>> {
-    let colours = match global.color {
+    let colors = match global.color {
         Color::Auto => ColorMode::Enabled,
         Color::Always => ColorMode::Forced,
         Color::Never => ColorMode::Disabled,
@@ -27,14 +25,14 @@ pub(super) fn editor(global: Global) -> rustyline::Result<Editor<Assistant, Defa
         .max_history_size(MAX_LINES)?
         .history_ignore_space(true)
         .completion_type(CompletionType::List)
-        .color_mode(colours)
+        .color_mode(colors)
         .build();
     let mut editor = Editor::with_config(config)?;
     editor.set_helper(Some(Assistant { variables: Map::default() }));
     Ok(editor)
 }
 
-/// What helps while a line is typed.
+/// Provides completion, hints and multi-line input.
 pub(super) struct Assistant {
     pub(super) variables: Map,
 }
@@ -43,7 +41,7 @@ impl Helper for Assistant {}
 
 impl Validator for Assistant {
     fn validate(&self, context: &mut ValidationContext<'_>) -> rustyline::Result<ValidationResult> {
-        Ok(if line::goes_on(context.input()) {
+        Ok(if line::needs_more_lines(context.input()) {
             ValidationResult::Incomplete
         } else {
             ValidationResult::Valid(None)
@@ -78,7 +76,7 @@ impl Hinter for Assistant {
     }
 }
 
-/// The arguments of a function: shown, never put in.
+/// A hint that is displayed but never inserted.
 pub(super) struct Arguments(String);
 
 impl Hint for Arguments {

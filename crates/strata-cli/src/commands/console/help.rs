@@ -1,40 +1,37 @@
-//! What `:help`, `:functions` and `:vars` print. All that is said of functions comes from their table.
+//! The output of `:help`, `:functions` and `:vars`, and function signatures.
 
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
-use strata_eval::functions;
 use strata_eval::type_expression::type_string;
+use strata_eval::{Body, Function, Parameter, functions};
 use strata_value::{Key, Map};
 
 use super::command::COMMANDS;
-use super::signature::{parameters, signature};
 
-/// The commands and keys.
 pub(super) fn overview() -> String {
-    let mut text = String::from("An expression, as `upper(\"a\")`, is evaluated.\n");
+    let mut text = String::from("Type an expression to evaluate it, for example `upper(\"a\")`.\n");
     text.push_str("`name = expression` defines a variable for this session.\n\n");
     let rows = COMMANDS.iter().map(|(_, name, argument, does)| {
         (format!(":{name} {argument}").trim_end().to_owned(), (*does).to_owned())
     });
     let keys = [
         ("Tab", "complete a variable, an attribute or a function"),
-        ("Ctrl-R", "search the lines before"),
-        ("Ctrl-C", "drop what is typed"),
-        ("Ctrl-D", "leave"),
+        ("Ctrl-R", "search the history"),
+        ("Ctrl-C", "discard the line"),
+        ("Ctrl-D", "exit"),
     ];
     let keys = keys.iter().map(|(key, does)| ((*key).to_owned(), (*does).to_owned()));
     text + &columns(&rows.chain(keys).collect::<Vec<_>>())
 }
 
-/// How a function is called, what it does, and what its parameters mean.
 pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
     let table = functions::terraform();
     let Some(function) = table.get(Key::new(name)) else {
-        let error = Diagnostic::error("usage", format!("there is no function `{name}`"));
+        let error = Diagnostic::error("usage", format!("unknown function `{name}`"));
         return Err(Box::new(match did_you_mean(name, table.names()) {
             Some(close) => error.hint(format!("did you mean `{close}`?")),
-            None => error.hint(format!("`:functions {name}` looks for it in descriptions")),
+            None => error.hint(format!("search the descriptions with `:functions {name}`")),
         }));
     };
     let mut text = format!("{}\n\n{}\n", signature(name, function), function.description());
@@ -47,7 +44,6 @@ pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
     Ok(text)
 }
 
-/// The functions with a text in their names or descriptions.
 pub(super) fn functions(part: &str) -> String {
     let part = part.to_lowercase();
     let table = functions::terraform();
@@ -60,24 +56,53 @@ pub(super) fn functions(part: &str) -> String {
             is_wanted.then(|| (name.to_owned(), description.to_owned()))
         })
         .collect();
-    if rows.is_empty() { format!("no function has `{part}` in it") } else { columns(&rows) }
+    if rows.is_empty() { format!("no function matches `{part}`") } else { columns(&rows) }
 }
 
-/// The variables and their types.
 pub(super) fn variables(variables: &Map) -> String {
     if variables.is_empty() {
-        return "there are no variables; `name = expression` makes one".to_owned();
+        return "no variables; define one with `name = expression`".to_owned();
     }
     let rows = variables.sorted().into_iter();
     let rows = rows.map(|entry| (entry.key.to_string(), type_string(&entry.value.ty())));
     columns(&rows.collect::<Vec<_>>())
 }
 
-/// Rows of two columns.
 fn columns(rows: &[(String, String)]) -> String {
     let width = rows.iter().map(|(first, _)| first.chars().count()).max().unwrap_or(0);
     rows.iter().fold(String::new(), |mut text, (first, second)| {
         let _ = writeln!(text, "  {first:width$}  {second}");
         text
     })
+}
+
+/// Returns the fixed parameters, then the variadic one.
+fn parameters(function: &Function) -> impl Iterator<Item = Parameter<'_>> {
+    let fixed = (0..function.arity()).filter_map(|at| function.parameter(at));
+    fixed.chain(function.variadic())
+}
+
+/// For example `join(separator: string, lists: list(string)...) -> string`. The return type is
+/// omitted if it depends on the arguments.
+pub(super) fn signature(name: &str, function: &Function) -> String {
+    let result = match function {
+        Function::Builtin(builtin) => match &builtin.body {
+            Body::Fixed(ty, _) => format!(" -> {}", type_string(&ty.to_type())),
+            _ => String::new(),
+        },
+        Function::Custom(_) => String::new(),
+    };
+    format!("{name}({}{result}", arguments(function))
+}
+
+/// Returns the parameter list that follows `(`.
+pub(super) fn arguments(function: &Function) -> String {
+    let text = |parameter: Parameter<'_>| {
+        format!("{}: {}", parameter.name, type_string(&parameter.ty.to_type()))
+    };
+    let mut texts: Vec<String> = parameters(function).map(text).collect();
+    if let Some(last) = texts.last_mut().filter(|_| function.variadic().is_some()) {
+        last.push_str("...");
+    }
+    format!("{})", texts.join(", "))
 }

@@ -1,7 +1,8 @@
-//! Where the lines come from.
+//! Reads console input from a terminal or a pipe, and keeps the history.
 
 use std::io::{self, BufRead as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 use rustyline::Editor;
 use rustyline::error::ReadlineError;
@@ -10,51 +11,48 @@ use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_value::Map;
 
 use super::editor::{self, Assistant};
-use super::{history, line};
+use super::line;
 use crate::global::Global;
 use crate::report::{Failure, Report};
 
 const PROMPT: &str = "> ";
 
-/// What is read.
 pub(super) enum Input {
     Terminal {
         editor: Box<Editor<Assistant, DefaultHistory>>,
-        /// Where lines are kept.
         history: Option<PathBuf>,
     },
-    /// Standard input that is no terminal.
+    /// Standard input is not a terminal.
     Pipe,
 }
 
-/// What comes next.
 pub(super) enum Next {
-    /// A text, of as many lines as it takes.
+    /// A complete entry, which may span several lines.
     Text(String),
-    /// What was typed is dropped.
+    /// The user pressed Ctrl-C.
     Dropped,
     End,
 }
 
 impl Input {
-    /// A terminal with line editing. What is wrong with the history is told, and it is done without.
+    /// If the history file is unusable, warns and continues without it.
     pub(super) fn terminal(
         global: Global,
         with_history: bool,
         report: &Report,
     ) -> Result<Self, Failure> {
         let mut editor = editor::editor(global).map_err(failure)?;
-        let mut kept = if with_history { history::path() } else { None };
+        let mut kept = if with_history { history_path() } else { None };
         if let Some(path) = &kept {
-            let loaded = history::prepare(path).and_then(|()| match editor.load_history(path) {
+            let loaded = prepare_history(path).and_then(|()| match editor.load_history(path) {
                 Err(ReadlineError::Io(error)) if error.kind() == io::ErrorKind::NotFound => Ok(()),
                 Err(error) => Err(io::Error::other(error)),
                 Ok(()) => Ok(()),
             });
             if let Err(error) = loaded {
-                let message = format!("the history `{}` cannot be used: {error}", path.display());
+                let message = format!("cannot use the history file `{}`: {error}", path.display());
                 let warning = Diagnostic::warning("console-history", message)
-                    .hint("see whether you may read and write it, or use `--no-history`");
+                    .hint("check its permissions, or use `--no-history`");
                 report.show(&warning.into(), &SourceMap::default());
                 kept = None;
             }
@@ -66,7 +64,7 @@ impl Input {
         Self::Pipe
     }
 
-    /// Reads until a text is complete.
+    /// Reads until an entry is complete.
     pub(super) fn next(&mut self, variables: &Map) -> Result<Next, Failure> {
         match self {
             Self::Pipe => piped(),
@@ -76,8 +74,8 @@ impl Input {
                 }
                 match editor.readline(PROMPT) {
                     Ok(text) => {
-                        // Kept at once, so that nothing is lost whatever comes. A full disk is no
-                        // reason to stop evaluating.
+                        // Save now, in case the process is killed. A full disk is no reason to stop
+                        // evaluating.
                         if editor.add_history_entry(text.as_str()).unwrap_or(false)
                             && let Some(path) = history
                         {
@@ -101,7 +99,6 @@ fn failure(error: ReadlineError) -> Failure {
     })
 }
 
-/// Lines of standard input until they are complete, or end.
 fn piped() -> Result<Next, Failure> {
     let mut text = String::new();
     loop {
@@ -109,8 +106,30 @@ fn piped() -> Result<Next, Failure> {
         if at_end && text.is_empty() {
             return Ok(Next::End);
         }
-        if at_end || !line::goes_on(text.trim_end_matches('\n')) {
+        if at_end || !line::needs_more_lines(text.trim_end_matches('\n')) {
             return Ok(Next::Text(text));
         }
     }
+}
+
+/// The history is in the XDG state directory, or its Windows equivalent.
+fn history_path() -> Option<PathBuf> {
+    let absolute = |name| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let state = absolute("XDG_STATE_HOME")
+        .or_else(|| absolute("HOME").map(|home| home.join(".local/state")))
+        .or_else(|| absolute("LOCALAPPDATA"))?;
+    Some(state.join("strata/console-history"))
+}
+
+/// Creates the directory and makes the file private, because entries may contain secrets.
+fn prepare_history(path: &Path) -> io::Result<()> {
+    if let Some(directory) = path.parent() {
+        fs::create_dir_all(directory)?;
+    }
+    #[cfg(unix)]
+    if path.exists() {
+        use std::os::unix::fs::PermissionsExt as _;
+        fs::set_permissions(path, fs::Permissions::from_mode(0o600))?;
+    }
+    Ok(())
 }

@@ -1,17 +1,22 @@
-//! What a line of the console is.
+//! Classifies console entries and detects incomplete ones.
 
 use strata_syntax::{ErrorKind, SyntaxKind, lex, parse_expression};
 
-/// What was typed, one line or several.
+/// An entry, which may span several lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Line<'t> {
-    /// Nothing, or comments.
+    /// Only white space and comments.
     Empty,
-    /// `:name argument`; the argument begins at an offset.
-    Command { name: &'t str, argument: usize },
-    /// `name = expression`; the expression begins at an offset.
-    Assignment { name: &'t str, value: usize },
-    /// An expression.
+    /// `:name argument`, with the offset of the argument.
+    Command {
+        name: &'t str,
+        argument: usize,
+    },
+    /// `name = expression`, with the offset of the expression.
+    Assignment {
+        name: &'t str,
+        value: usize,
+    },
     Expression,
 }
 
@@ -40,8 +45,7 @@ impl<'t> Line<'t> {
     }
 }
 
-/// The text with blanks in the place of what stands before an offset, so that all places behind it
-/// are as in the text.
+/// Blanks the text before `offset`, so that locations after it stay the same.
 pub(super) fn from(text: &str, offset: usize) -> String {
     let blank = |byte: u8| if byte == b'\n' { '\n' } else { ' ' };
     let mut code: String = text.bytes().take(offset).map(blank).collect();
@@ -49,8 +53,8 @@ pub(super) fn from(text: &str, offset: usize) -> String {
     code
 }
 
-/// Whether more lines must follow: the parser misses something at the end.
-pub(super) fn goes_on(text: &str) -> bool {
+/// Whether the parser ran out of input.
+pub(super) fn needs_more_lines(text: &str) -> bool {
     match Line::of(text) {
         Line::Empty => false,
         Line::Command { name, argument } => {
@@ -63,7 +67,7 @@ pub(super) fn goes_on(text: &str) -> bool {
 }
 
 fn is_unfinished(expression: &str) -> bool {
-    // As if Enter were pressed: what a line end breaks, as a quoted text, cannot go on.
+    // Add the newline that Enter would. A quoted string cannot continue past it.
     let text = format!("{expression}\n");
     let tree = parse_expression(text.as_str());
     let end = text.len() as u32;
@@ -97,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_finished_goes_on() {
+    fn incomplete_entries_need_more_lines() {
         for text in [
             "[1,",
             "[1",
@@ -127,7 +131,7 @@ mod tests {
             "\"%{ if a",
             "!",
         ] {
-            assert!(goes_on(text), "{text:?}");
+            assert!(needs_more_lines(text), "{text:?}");
         }
         for text in [
             "",
@@ -151,12 +155,12 @@ mod tests {
             "1 2",
             "f(1))",
         ] {
-            assert!(!goes_on(text), "{text:?}");
+            assert!(!needs_more_lines(text), "{text:?}");
         }
     }
 
     #[test]
-    fn places_stay_where_they_are() {
+    fn blanking_preserves_locations() {
         assert_eq!(from("é = x", 4), "     x");
         assert_eq!(from("a\n= x", 3), " \n  x");
     }

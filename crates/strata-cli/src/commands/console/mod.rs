@@ -1,14 +1,12 @@
-//! `strata console`: expressions, one after the other.
+//! `strata console`: an interactive prompt for HCL expressions.
 
 mod command;
 mod completion;
 mod editor;
 mod help;
-mod history;
 mod input;
 mod line;
 mod session;
-mod signature;
 
 use std::io::{self, IsTerminal as _, Write as _};
 
@@ -17,32 +15,30 @@ use strata_diagnostics::SourceMap;
 use crate::evaluation::Variables;
 use crate::global::Global;
 use crate::interrupt;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
 use input::{Input, Next};
 use session::{Flow, Session};
 
-/// Evaluate expressions of HCL interactively
+/// Evaluate HCL expressions interactively
 ///
-/// An expression may go on over several lines: it is read until it is complete. `name = expression`
-/// defines a variable for the session. Tab completes variables, attributes and functions; `:help` lists
-/// the commands. Ctrl-C drops the line or ends a long evaluation, Ctrl-D leaves.
+/// An expression may span several lines. `name = expression` defines a variable for the session.
+/// Tab completes variables, attributes and functions; `:help` lists the commands. Ctrl-C discards
+/// the line or stops an evaluation. Ctrl-D exits.
 ///
-/// Lines are kept in `strata/console-history` in the directory of `XDG_STATE_HOME`, else in
-/// `~/.local/state`, as they are typed and readable by their owner only; a line that begins with a space
-/// is not kept. Standard input that is no terminal is read without prompts, and the exit status is 2 if
-/// something in it was wrong.
+/// The history is saved verbatim to `strata/console-history` under `XDG_STATE_HOME` or
+/// `~/.local/state`, readable only by you. Start a line with a space to keep it out.
+///
+/// Piped input is read without prompts; the exit status is 2 if any of it fails.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     #[command(flatten)]
     variables: Variables,
-    /// Neither read nor keep the history of lines
+    /// Do not read or save the history
     #[arg(long)]
     no_history: bool,
 }
 
-/// Reads and evaluates until the input ends.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let variables = match args.variables.load(&sources) {
@@ -74,14 +70,14 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             Next::End => break,
         }
     }
-    // People see what is wrong; a script is told by the status.
+    // An interactive user has seen the errors. Only a script needs the status.
     Ok(if session.failed() && !on_terminal { Status::Invalid } else { Status::Success })
 }
 
 fn greet() -> io::Result<()> {
     writeln!(
         io::stdout().lock(),
-        "strata {}: type an expression, or `:help`; Ctrl-D leaves",
+        "strata {}: type an expression, or `:help`; Ctrl-D exits",
         env!("CARGO_PKG_VERSION")
     )
 }

@@ -1,4 +1,4 @@
-//! What a console knows, and what it does with what is typed.
+//! The state of a console session.
 
 use std::io::{self, Write as _};
 use std::sync::Arc;
@@ -13,7 +13,6 @@ use crate::interrupt;
 use crate::output::notation;
 use crate::report::{Failure, Report};
 
-/// One run of the console.
 pub(super) struct Session<'r> {
     variables: Map,
     sources: SourceMap,
@@ -21,10 +20,9 @@ pub(super) struct Session<'r> {
     failed: bool,
 }
 
-/// What comes next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Flow {
-    GoOn,
+    Continue,
     End,
 }
 
@@ -33,17 +31,14 @@ impl<'r> Session<'r> {
         Self { variables, sources, report, failed: false }
     }
 
-    /// The variables, those of the session among them.
     pub(super) fn variables(&self) -> &Map {
         &self.variables
     }
 
-    /// Whether anything was wrong so far.
     pub(super) fn failed(&self) -> bool {
         self.failed
     }
 
-    /// Does what a text says.
     pub(super) fn enter(&mut self, text: &str) -> Result<Flow, Failure> {
         match Line::of(text) {
             Line::Empty => {}
@@ -51,8 +46,8 @@ impl<'r> Session<'r> {
                 return match Command::of(name) {
                     Ok(command) => self.command(command, text, argument),
                     Err(error) => {
-                        self.tell(&(*error).into());
-                        Ok(Flow::GoOn)
+                        self.report_errors(&(*error).into());
+                        Ok(Flow::Continue)
                     }
                 };
             }
@@ -61,25 +56,25 @@ impl<'r> Session<'r> {
                     self.variables = with(&self.variables, name, value);
                 }
             }
-            Line::Expression if self.is_farewell(text) => return Ok(Flow::End),
+            Line::Expression if self.is_exit_word(text) => return Ok(Flow::End),
             Line::Expression => {
                 if let Some(error) = self.missing_colon(text) {
-                    self.tell(&error.into());
+                    self.report_errors(&error.into());
                 } else if let Some(value) = self.value(text, 0) {
                     self.print(&notation(&value))?;
                 }
             }
         }
-        Ok(Flow::GoOn)
+        Ok(Flow::Continue)
     }
 
-    /// What people type who know other consoles.
-    fn is_farewell(&self, text: &str) -> bool {
+    /// Accepts `exit` and `quit`, as other consoles do.
+    fn is_exit_word(&self, text: &str) -> bool {
         let word = text.trim();
         matches!(word, "exit" | "quit") && self.variables.get(word.into()).is_none()
     }
 
-    /// The error for a command without its colon, which would be an unknown variable otherwise.
+    /// A command without its colon would otherwise be reported as an unknown variable.
     fn missing_colon(&self, text: &str) -> Option<Diagnostic> {
         let word = text.split_whitespace().next()?;
         let is_command = COMMANDS.iter().any(|row| row.1 == word);
@@ -89,11 +84,11 @@ impl<'r> Session<'r> {
         })
     }
 
-    /// The value of the expression at an offset; what is wrong with it is told.
+    /// Evaluates the expression at `offset`, and reports any errors.
     pub(super) fn value(&mut self, text: &str, offset: usize) -> Option<Value> {
         let mut text = text.trim_end_matches('\n').to_owned();
         if text.contains('\n') {
-            // Enter ends the last line, which may be that of the marker of a heredoc.
+            // A heredoc's closing marker needs its newline.
             text.push('\n');
         }
         let code = from(&text, offset);
@@ -103,20 +98,18 @@ impl<'r> Session<'r> {
         match evaluate(&tree, &file, &scope) {
             Ok(value) => Some(value),
             Err(errors) => {
-                self.tell(&errors);
+                self.report_errors(&errors);
                 None
             }
         }
     }
 
-    /// Tells what is wrong.
-    pub(super) fn tell(&mut self, errors: &Diagnostics) {
+    pub(super) fn report_errors(&mut self, errors: &Diagnostics) {
         self.failed = true;
         self.report.show(errors, &self.sources);
     }
 
-    /// Prints an answer.
-    #[expect(clippy::unused_self, reason = "the session is who answers")]
+    #[expect(clippy::unused_self, reason = "all console output goes through the session")]
     pub(super) fn print(&self, answer: &str) -> Result<(), Failure> {
         let mut out = io::stdout().lock();
         out.write_all(answer.trim_end_matches('\n').as_bytes())?;

@@ -1,32 +1,30 @@
-//! `strata convert`: between HCL, HCL JSON, JSON and YAML.
+//! `strata convert`: converts between HCL, HCL JSON, JSON and YAML.
 
 mod read;
-mod write;
 
 use std::collections::BTreeMap;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_edit::convert::{Options, Texts};
+use strata_edit::convert::{Options, Texts, data_to_hcl};
 use strata_syntax::parse_body;
+use strata_value::Value;
 
 use crate::global::Global;
-use crate::input;
-use crate::notation::Notation;
-use crate::output::Style;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::input::{self, Notation};
+use crate::output::{self, Format, Style};
+use crate::report::{Failure, Report, Status};
 
 /// Convert between HCL, HCL JSON, JSON and YAML
 ///
-/// Nothing is evaluated. JSON that is made from HCL or becomes HCL is HCL JSON: its strings are templates, so that
-/// `"${var.x}"` is the expression `var.x` and every expression is kept. With `--plain`, and with YAML, a string is
-/// just a string; expressions are errors then, each with its location.
+/// Nothing is evaluated. When converting to or from HCL, JSON means HCL JSON: its strings are
+/// templates, so `"${var.x}"` is the expression `var.x`. With `--plain` or YAML, strings are
+/// literal and expressions are errors.
 ///
-/// Comments are left out, with a note; only the `"//"` properties of HCL JSON become comments in HCL.
+/// Comments are dropped, with a note. Only the `"//"` properties of HCL JSON become HCL comments.
 ///
-/// YAML and plain JSON larger than 64 MiB, and other files larger than 256 MiB, are not read.
+/// The size limit is 64 MiB for YAML and plain JSON, and 256 MiB for other files.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// The file; `-` reads standard input
@@ -35,10 +33,10 @@ pub(crate) struct Args {
     /// The format to convert to
     #[arg(long, value_enum, value_name = "FORMAT")]
     to: Notation,
-    /// The format of the file, if its ending does not say
+    /// The input format [default: from the file extension]
     #[arg(long, value_enum, value_name = "FORMAT")]
     from: Option<Notation>,
-    /// Take the strings of JSON as they are, not as templates
+    /// Treat JSON strings as literals, not templates
     #[arg(long)]
     plain: bool,
     /// Properties that become blocks in HCL, each with its number of labels, for example `resource=2`; all
@@ -47,24 +45,23 @@ pub(crate) struct Args {
     blocks: Vec<(String, usize)>,
 }
 
-/// `TYPE` or `TYPE=LABELS`.
 fn block(text: &str) -> Result<(String, usize), String> {
     let (name, labels) = text.split_once('=').unwrap_or((text, "0"));
     if !strata_syntax::is_identifier(name) {
-        return Err(format!("`{name}` is no type of a block"));
+        return Err(format!("`{name}` is not a valid block type"));
     }
     let labels = labels.parse().ok().filter(|labels| *labels <= 32);
     Ok((name.to_owned(), labels.ok_or("the number of labels must be from 0 to 32")?))
 }
 
 impl Args {
-    /// What the file holds: as is said, else as its ending says.
+    /// `--from` wins over the file extension.
     fn notation(&self) -> Result<Notation, Diagnostics> {
         let found = self.from.or_else(|| Notation::of_path(&self.file));
         found.ok_or_else(|| {
             let name = input::name(&self.file);
-            Diagnostic::error("usage", format!("it is not clear what `{name}` holds"))
-                .hint("say it with `--from json`, `--from yaml` or `--from hcl`")
+            Diagnostic::error("usage", format!("cannot detect the format of `{name}`"))
+                .hint("add `--from json`, `--from yaml` or `--from hcl`")
                 .into()
         })
     }
@@ -83,25 +80,21 @@ impl Args {
             Err(Diagnostic::error("usage", message).hint(hint.to_owned()).into())
         };
         if from == Notation::Hcl && self.to == Notation::Hcl {
-            return usage("the file is HCL already", "use `strata fmt` to lay it out");
+            return usage("the file is already HCL", "use `strata fmt` to format it");
         }
         if !self.blocks.is_empty() && self.to != Notation::Hcl {
-            return usage("`--blocks` is for `--to hcl` only", "leave it out");
+            return usage("`--blocks` requires `--to hcl`", "remove `--blocks`");
         }
         Ok(())
     }
 }
 
-/// The warning that HCL has no file for a value.
 fn no_file() -> Diagnostic {
-    Diagnostic::warning("convert-expression", "the result is an expression, not a file of HCL")
-        .note("a file is a body, whose names are letters, digits, `_` and `-`")
-        .hint(
-            "make the data a mapping with such names, or put the expression behind a name and `=`",
-        )
+    Diagnostic::warning("convert-expression", "the result is an expression, not an HCL file")
+        .note("a file consists of attributes, whose names use letters, digits, `_` and `-`")
+        .hint("convert a map with such keys, or put `name =` before the expression")
 }
 
-/// Converts the file that the arguments name.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let from = args.notation()?;
     args.check(from)?;
@@ -116,11 +109,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
     };
     let mut out = io::stdout().lock();
-    let style = Style { pretty: out.is_terminal(), colour: global.colours(&out) };
+    let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
     let text =
         read::value(&args.file, bytes, (from, args.to), &options, &sources).and_then(|document| {
             report.show(&document.warnings, &sources);
-            write::text(&document.value, args.to, &options, style)
+            write(&document.value, args.to, &options, style)
         });
     match text {
         Ok(text) => {
@@ -135,5 +128,18 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             report.show(&errors, &sources);
             Ok(Status::Invalid)
         }
+    }
+}
+
+fn write(
+    value: &Value,
+    to: Notation,
+    options: &Options,
+    style: Style,
+) -> Result<String, Diagnostics> {
+    match to {
+        Notation::Json => output::value(value, Format::Json, style),
+        Notation::Yaml => output::value(value, Format::Yaml, style),
+        Notation::Hcl => data_to_hcl(value, options),
     }
 }

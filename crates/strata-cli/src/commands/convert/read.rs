@@ -1,4 +1,4 @@
-//! A file to a value.
+//! Reads the input of a conversion.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -9,16 +9,13 @@ use strata_edit::convert::{Options, hcl_to_data, json_to_data};
 use strata_syntax::parse_body;
 use strata_value::Value;
 
-use crate::input;
-use crate::notation::Notation;
+use crate::input::{self, Notation};
 
-/// What a file holds.
 pub(super) struct Document {
     pub(super) value: Value,
     pub(super) warnings: Diagnostics,
 }
 
-/// The value of a file that is to be converted from one notation to another.
 pub(super) fn value(
     path: &Path,
     bytes: Vec<u8>,
@@ -47,10 +44,10 @@ pub(super) fn value(
         Notation::Yaml => yaml::read(&file, yaml::Profile::Core, &limits)?,
     };
     if document.documents > 1 {
-        let message = format!("`{name}` holds {} documents", document.documents);
+        let message = format!("`{name}` contains {} documents", document.documents);
         return Err(Diagnostic::error("convert-documents", message)
             .at(file.span(0..0), "")
-            .hint("give each document a file of its own")
+            .hint("put each document in its own file")
             .into());
     }
     let comments = document.comments.all().iter().map(|comment| comment.span);
@@ -58,20 +55,20 @@ pub(super) fn value(
     Ok(Document { value: document.value, warnings: document.warnings })
 }
 
-/// The note that comments are left out, once for all of them.
+/// Returns a single note for all dropped comments.
 fn no_comments(mut comments: impl Iterator<Item = Span>) -> Diagnostics {
-    let mut told = Diagnostics::new();
+    let mut notes = Diagnostics::new();
     if let Some(first) = comments.next() {
         let message = match comments.count() {
-            0 => "a comment is left out".to_owned(),
-            more => format!("{} comments are left out", more + 1),
+            0 => "a comment is dropped".to_owned(),
+            more => format!("{} comments are dropped", more + 1),
         };
-        told.push(
+        notes.push(
             Diagnostic::info("convert-comments", message)
                 .at(first, "the first one")
-                .note("data has no place for comments")
-                .hint("keep the file, or `--quiet` if they are not needed"),
+                .note("only values are converted")
+                .hint("keep the original file, or add `--quiet` to hide this note"),
         );
     }
-    told
+    notes
 }

@@ -1,4 +1,4 @@
-//! What is to be evaluated.
+//! Decides whether the argument is an expression, a template or a file.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -11,27 +11,24 @@ use strata_value::Value;
 
 use super::Args;
 use crate::evaluation::{Text, begins_body, evaluate, json_body, native_body};
-use crate::input;
-use crate::notation::Notation;
+use crate::input::{self, Notation};
 
-/// A text to be evaluated.
 pub(super) struct Input {
     file: Arc<SourceFile>,
     text: Text,
-    /// What the text is by the name of its file, if it has one that tells.
+    /// The format that the file extension implies.
     notation: Option<Notation>,
-    /// The argument was no file, but looks like the name of one.
+    /// The argument looks like a file name, but no such file exists.
     looks_like_file: bool,
 }
 
 impl Input {
-    /// What the arguments name.
     pub(super) fn of(args: &Args, sources: &SourceMap) -> Result<Self, Diagnostics> {
         let text = if args.template { Text::Template } else { Text::Expression };
         let given = args.input.as_deref().unwrap_or_default();
         let names_file = |notation| matches!(notation, Notation::Hcl | Notation::Json);
         let named = Notation::of_path(Path::new(given)).filter(|n| names_file(*n));
-        // No expression begins as `/dev/fd/63` and `./main` do.
+        // No expression starts like `/dev/fd/63` or `./main`.
         let is_path = given.starts_with(['/', '.']) && Path::new(given).exists();
         let is_file = given == "-" || is_path || named.is_some() && Path::new(given).is_file();
         let path = args.file.as_deref().or(is_file.then_some(Path::new(given)));
@@ -47,7 +44,6 @@ impl Input {
         Ok(Self { file, text, notation, looks_like_file: false })
     }
 
-    /// Its value.
     pub(super) fn value(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
         self.evaluated(scope).map_err(|errors| {
             let mut explained = Diagnostics::new();
@@ -56,8 +52,8 @@ impl Input {
         })
     }
 
-    /// Reads the text as a body or as an expression, by how it begins. If that leaves it open, the name of the
-    /// file decides.
+    /// The start of the text decides between a body and an expression. The file extension breaks
+    /// ties.
     fn evaluated(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
         let source = self.file.text();
         if self.notation == Some(Notation::Json) {
@@ -73,10 +69,10 @@ impl Input {
         evaluate(&tree, &self.file, scope)
     }
 
-    /// An error with what only this command knows.
+    /// Adds advice about this command's options.
     fn explained(&self, error: Diagnostic) -> Diagnostic {
         let error = match self.missing_variable(&error) {
-            Some(name) => error.hint(format!("set it: `--var '{name}=…'`, or `--vars FILE`")),
+            Some(name) => error.hint(format!("set it with `--var '{name}=…'` or `--vars FILE`")),
             None => error,
         };
         if self.looks_like_file {
@@ -85,7 +81,7 @@ impl Input {
         error
     }
 
-    /// The name of a variable that is missing, unless there is better advice.
+    /// Returns the name of an unknown variable, unless the error already has help.
     fn missing_variable<'s>(&'s self, error: &Diagnostic) -> Option<&'s str> {
         let span = error.primary.as_ref()?.span;
         let is_missing = error.code == "hcl-unknown-variable" && error.hint.is_none();

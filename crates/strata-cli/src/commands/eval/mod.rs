@@ -1,4 +1,4 @@
-//! `strata eval`: one expression, template or file of HCL.
+//! `strata eval`: evaluates an HCL expression, template or file.
 
 mod input;
 
@@ -12,20 +12,17 @@ use strata_value::{Marks, Value};
 use crate::evaluation::{Variables, scope};
 use crate::global::Global;
 use crate::output::{self, Format, exact_numbers, redacted};
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
 use input::Input;
 
-/// Evaluate an expression, a template or a file of HCL
+/// Evaluate an HCL expression, template or file
 ///
-/// A file has attributes and blocks, and is evaluated to an object: blocks are objects below their
-/// types and labels. Expressions see the variables that `--vars` and `--var` give, and all functions
-/// (`strata console` lists them with `:functions`).
+/// A file evaluates to an object, with blocks nested under their types and labels. Variables come
+/// from `--vars` and `--var`. To list the functions, type `:functions` in `strata console`.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// The expression; or the path of a file of HCL or HCL JSON; `-` reads either from standard
-    /// input
+    /// An expression, or an HCL or HCL JSON file; `-` reads either from standard input
     #[arg(
         value_name = "EXPR|FILE|-",
         required_unless_present = "file",
@@ -33,51 +30,49 @@ pub(crate) struct Args {
         value_parser = expression
     )]
     input: Option<String>,
-    /// What a shell has cut off an expression without quotes
+    /// The rest of an unquoted expression that the shell split into words
     #[arg(hide = true, value_parser = cut_off)]
     rest: Vec<String>,
-    /// A file that holds the expression, or attributes and blocks
+    /// Read the expression, or attributes and blocks, from a file
     #[arg(long, value_name = "FILE", conflicts_with = "input")]
     file: Option<PathBuf>,
-    /// The text is a template, as `port ${port}`
+    /// Treat the input as a template, for example `port ${port}`
     #[arg(long)]
     template: bool,
     #[command(flatten)]
     variables: Variables,
-    /// Print the type of the value, not the value
+    /// Print the type instead of the value
     #[arg(long = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
     show_type: bool,
-    /// The form of the result [default: json, pretty on a terminal]
+    /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum, help_heading = "Result")]
     format: Option<Format>,
-    /// Show the content of sensitive values
+    /// Show sensitive values
     #[arg(long, help_heading = "Result")]
     reveal: bool,
 }
 
-/// An expression may begin with a minus, as in `-offset`; what begins as `--name` is a mistyped option.
+/// `-offset` is an expression, but `--name` is a mistyped option.
 fn expression(text: &str) -> Result<String, String> {
     match text.strip_prefix("--") {
         Some(rest) if rest.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-            Err("there is no such option".to_owned())
+            Err("unknown option".to_owned())
         }
         _ => Ok(text.to_owned()),
     }
 }
 
-/// Refuses a second argument.
 fn cut_off(_: &str) -> Result<String, String> {
-    Err("there is one expression; put all of it in quotes: 'port + 1'".to_owned())
+    Err("expected one expression; quote all of it, for example 'port + 1'".to_owned())
 }
 
-/// Evaluates what the arguments name, and prints it.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let value = Input::of(args, &sources).and_then(|input| {
         let variables = args.variables.load(&sources)?;
         input.value(&scope(variables))
     });
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     let shown = value.and_then(|value| args.shown(&value));
     match shown {
         Ok(Shown::Type(text)) => {
@@ -96,7 +91,6 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     Ok(Status::Success)
 }
 
-/// What is printed.
 enum Shown {
     Type(String),
     Value(Value),
@@ -115,7 +109,6 @@ impl Args {
     }
 }
 
-/// The error that parts of a value are not known.
 fn unknown(value: &Value) -> Diagnostic {
     let mut paths = Vec::new();
     for (path, leaf) in value.leaves() {
@@ -123,7 +116,7 @@ fn unknown(value: &Value) -> Diagnostic {
             paths.push(if path.is_empty() { "it".to_owned() } else { format!("`{path}`") });
         }
     }
-    Diagnostic::error("eval-unknown", "the value is not known yet, so it cannot be printed")
+    Diagnostic::error("eval-unknown", "cannot print a value that is not known yet")
         .note(format!("{} is not known", paths.join(", ")))
         .hint("print its type with `--type`")
 }

@@ -1,4 +1,4 @@
-//! Facts of the host, and those that arguments give over them.
+//! Combines the host's facts with those from the command line.
 
 use std::path::PathBuf;
 
@@ -9,23 +9,21 @@ use strata_value::{Key, Map, Value};
 use super::host::HostArgs;
 use crate::hosts::nested;
 
-/// The options with which commands take facts.
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct FactArgs {
-    /// A file of facts, JSON or YAML, over those of the host
+    /// Override the host's facts with a JSON or YAML file
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     facts: Option<PathBuf>,
-    /// Take each variable of the environment for a fact
+    /// Use environment variables as facts
     #[arg(short = 'E', long, help_heading = "Facts")]
     env_facts: bool,
     #[command(flatten)]
     host: HostArgs,
-    /// Gather the facts of this host, as is done always
+    /// Gather this host's facts (always on)
     #[arg(short = 'S', long, hide = true)]
     system_facts: bool,
 }
 
-/// Facts by where they come from.
 struct Given {
     host: Map,
     environment: Map,
@@ -34,11 +32,11 @@ struct Given {
 }
 
 impl FactArgs {
-    /// The facts, a map, and the warnings of gathering them.
+    /// Returns the facts and any warnings.
     ///
-    /// Over the facts of the host come variables of the environment, the file, and these words
-    /// (`NAME=value` or `NAME:value`), which are texts; each replaces facts of the same name. The
-    /// reference cuts variables at a `=`, and lets a YAML file replace all facts; this does neither.
+    /// Later sources replace facts of the same name: the host, the environment, the file, then
+    /// `words`. Unlike CCM, this does not truncate variables at `=` or let a YAML file replace all
+    /// facts.
     pub(in crate::commands) fn load(
         &self,
         words: &[String],
@@ -51,8 +49,8 @@ impl FactArgs {
         Ok((facts, given.warnings))
     }
 
-    /// As [`FactArgs::load`], but merged deeply, and with the file over the facts of `--fact`: facts for
-    /// manifests, as `ccm apply` takes them.
+    /// Like [`FactArgs::load`], but follows `ccm apply`: it merges deeply, and the file wins over
+    /// `--fact`.
     pub(in crate::commands) fn load_merged(
         &self,
         single: &[String],
@@ -63,9 +61,9 @@ impl FactArgs {
         let mut facts = Value::map(given.host);
         for layer in [given.environment, single, given.file] {
             facts = merged(&facts, &Value::map(layer)).map_err(|why| {
-                let message = format!("the facts cannot be merged: {why}");
+                let message = format!("cannot merge the facts: {why}");
                 Diagnostics::from(
-                    Diagnostic::error("usage", message).hint("make the facts flatter"),
+                    Diagnostic::error("usage", message).hint("reduce the nesting of the facts"),
                 )
             })?;
         }
@@ -85,7 +83,7 @@ impl FactArgs {
     }
 }
 
-/// The variables whose names and values are text.
+/// Skips variables that are not valid UTF-8.
 pub(crate) fn environment() -> Map {
     let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
         Some((Key::new(name.to_str()?), Value::string(value.to_str()?)))
@@ -93,18 +91,18 @@ pub(crate) fn environment() -> Map {
     std::env::vars_os().filter_map(text).collect()
 }
 
-/// Whether a word is a fact, and no path: a name, then `=` or `:`, but not `==`.
+/// A fact is a name followed by `=` or `:`. Anything else, `==` included, is a query.
 pub(super) fn is_fact(word: &str) -> bool {
     let name = word.trim_start_matches(|c: char| c.is_alphanumeric() || "_-. ".contains(c));
     name.len() < word.len() && name.starts_with(['=', ':']) && !name.starts_with("==")
 }
 
-/// The name and the value of `NAME=value`, or `NAME:value`.
+/// Parses `NAME=value` or `NAME:value`.
 pub(crate) fn fact(word: &str) -> Result<(Key, Value), Diagnostics> {
     match word.split_once(['=', ':']) {
         Some((name, value)) => Ok((Key::new(name), Value::string(value))),
-        None => Err(Diagnostic::error("usage", format!("`{word}` is no fact"))
-            .hint("write a name and a value, as in `role=db`; only one path can be asked")
+        None => Err(Diagnostic::error("usage", format!("`{word}` is not a fact"))
+            .hint("write a name and a value, for example `role=db`; only one query is allowed")
             .into()),
     }
 }
@@ -124,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_sign_divides() {
+    fn a_fact_splits_at_the_first_separator() {
         let (name, value) = fact("url=http://a=b").expect("a fact");
         assert_eq!((name, value), (Key::new("url"), Value::string("http://a=b")));
         assert!(fact("role").is_err());

@@ -1,4 +1,4 @@
-//! The facts of this host, or those of another that were written down.
+//! Gathers this host's facts, or reads saved ones.
 
 use std::path::{Path, PathBuf};
 
@@ -9,28 +9,24 @@ use strata_value::Map;
 
 use crate::hosts::Reader;
 
-/// The variable that names the file where no option does.
 const VARIABLE: &str = "STRATA_HOST_FACTS";
 
-/// Where the facts of the host come from.
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct HostArgs {
-    /// Take the facts of the host from a file, as `strata facts` wrote it, perhaps on another host;
-    /// this one is not asked, nor are its fact files [default: the variable `STRATA_HOST_FACTS`]
+    /// Read saved output of `strata facts` instead of gathering facts and reading fact files [env:
+    /// `STRATA_HOST_FACTS`]
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     host_facts: Option<PathBuf>,
-    /// The host, if a file of facts has several
+    /// The host to use, if the facts describe several
     #[arg(long, value_name = "NAME", help_heading = "Facts")]
     node: Option<String>,
 }
 
 impl HostArgs {
-    /// Whether an option names the file.
     pub(in crate::commands) const fn is_given(&self) -> bool {
         self.host_facts.is_some()
     }
 
-    /// The facts, with the warnings of gathering them.
     pub(in crate::commands) fn load(
         &self,
         sources: &SourceMap,
@@ -43,13 +39,12 @@ impl HostArgs {
         let manager = Manager::new(Options::default());
         let Gathered { facts, warnings } = manager.cached();
         for path in manager.files() {
-            // For `--verbose`: which of the fact files there are count here.
+            // Lets `--verbose` list the file.
             sources.add_private(path.display().to_string(), "".into());
         }
         Ok((facts.as_map().cloned().unwrap_or_default(), warnings))
     }
 
-    /// The facts of a file.
     pub(in crate::commands) fn file(
         &self,
         path: &Path,

@@ -1,4 +1,4 @@
-//! `strata facts`: the facts of this host, or what a path finds in them.
+//! `strata facts`: prints or queries this host's facts.
 
 pub(crate) mod given;
 mod host;
@@ -11,39 +11,38 @@ use strata_value::Value;
 use crate::global::Global;
 use crate::hosts::FactOptions;
 use crate::output::{self, Format};
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
 pub(super) use given::FactArgs;
 pub(super) use host::HostArgs;
 use query::{found, sorted};
 
-/// Show the facts of this host
+/// Show this host's facts
 ///
-/// What the system tells, then the fact files of the system (`/etc/choria/ccm`) and the user
-/// (`$XDG_CONFIG_HOME/choria/ccm`), merged; then variables of the environment, the facts file and
-/// the facts of the command line, each of which replaces facts of the same name.
+/// Merges the gathered facts with the fact files in `/etc/choria/ccm` and
+/// `$XDG_CONFIG_HOME/choria/ccm`. Then `--env-facts`, `--facts` and facts on the command line
+/// replace facts of the same name, in that order.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A GJSON path that says what to show, for example `host.info.platform` or `os.family`; and facts, for example `role=db`
+    /// A GJSON path, for example `os.family`, and extra facts, for example `role=db`
     #[arg(value_name = "QUERY|NAME=VALUE")]
     words: Vec<String>,
-    /// The path, if it looks like a fact or begins with `@`; what it does not find is null here
+    /// A GJSON path, even one that looks like a fact or starts with `@`; prints null if nothing
+    /// matches
     #[arg(long, value_name = "QUERY")]
     query: Option<String>,
     #[command(flatten)]
     given: FactArgs,
     #[command(flatten)]
     single: FactOptions,
-    /// The form of the result [default: json, pretty on a terminal]
+    /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum)]
     format: Option<Format>,
-    /// The same as `--format yaml`; what a query does not find is null here
+    /// Like `--format yaml`, but prints null if nothing matches
     #[arg(long, conflicts_with = "format")]
     yaml: bool,
 }
 
-/// Prints the facts that the arguments ask for.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let (query, words) = args.split();
     let sources = SourceMap::default();
@@ -57,7 +56,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
     };
     report.show(&warnings, &sources);
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     let shown = match query {
         None => Some(sorted(&facts)?),
         Some(path) => match (found(&facts, path)?, facts.as_map()) {
@@ -69,8 +68,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         (Some(shown), _) => shown,
         (None, path) => {
             let is_optional = args.query.is_some() || args.yaml;
-            let finding = query::nothing(path.unwrap_or_default(), &facts, is_optional);
-            report.show(&finding.into(), &sources);
+            let error = query::nothing(path.unwrap_or_default(), &facts, is_optional);
+            report.show(&error.into(), &sources);
             if !is_optional {
                 return Ok(Status::NotFound);
             }
@@ -83,7 +82,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
-    /// The query and the facts of the command line: the first word is the query unless it is a fact.
+    /// The first word is the query, unless it is a fact.
     fn split(&self) -> (Option<&str>, &[String]) {
         match (&self.query, self.words.split_first()) {
             (None, Some((first, rest))) if !given::is_fact(first) => (Some(first), rest),

@@ -1,23 +1,20 @@
-//! What changes, as a unified diff.
+//! Unified diffs for `--diff`.
 
 use std::fmt::Write as _;
 use std::ops::Range;
 
-/// How many lines are shown around a change.
 const CONTEXT: usize = 3;
 
-/// The unified diff of two texts with the same number of lines.
-///
-/// Formatting keeps lines, so that each is compared with the one in its place.
-pub(super) fn unified(name: &str, old: &str, new: &str, colour: bool) -> String {
+/// Formatting never adds or removes a line, so lines are compared by position.
+pub(super) fn unified(name: &str, old: &str, new: &str, color: bool) -> String {
     let lines: Vec<(&str, &str)> =
         old.split_inclusive('\n').zip(new.split_inclusive('\n')).collect();
-    let mut out = Painter { colour, out: String::new() };
+    let mut out = Painter { color, out: String::new() };
     out.line("1", &format!("--- {name}"));
     out.line("1", &format!("+++ {name} (formatted)"));
     for hunk in hunks(&lines) {
-        let place = format!("{},{}", hunk.start + 1, hunk.len());
-        out.line("36", &format!("@@ -{place} +{place} @@"));
+        let location = format!("{},{}", hunk.start + 1, hunk.len());
+        out.line("36", &format!("@@ -{location} +{location} @@"));
         for run in lines[hunk].chunk_by(|a, b| changes(a) == changes(b)) {
             if changes(&run[0]) {
                 for (old, _) in run {
@@ -40,7 +37,7 @@ fn changes(line: &(&str, &str)) -> bool {
     line.0 != line.1
 }
 
-/// The changed lines with those around them; what touches is one.
+/// Returns the changed lines with their context, joining ranges that touch.
 fn hunks(lines: &[(&str, &str)]) -> Vec<Range<usize>> {
     let mut hunks: Vec<Range<usize>> = Vec::new();
     for (at, _) in lines.iter().enumerate().filter(|(_, line)| changes(line)) {
@@ -54,14 +51,14 @@ fn hunks(lines: &[(&str, &str)]) -> Vec<Range<usize>> {
 }
 
 struct Painter {
-    colour: bool,
+    color: bool,
     out: String,
 }
 
 impl Painter {
     fn line(&mut self, style: &str, text: &str) {
-        // Writing to a text cannot fail.
-        let _ = if self.colour && !style.is_empty() {
+        // Writing to a `String` cannot fail.
+        let _ = if self.color && !style.is_empty() {
             writeln!(self.out, "\x1b[{style}m{text}\x1b[0m")
         } else {
             writeln!(self.out, "{text}")
@@ -92,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn colours_stand_around_lines() {
+    fn colors_wrap_whole_lines() {
         let diff = unified("f", "a=1\n", "a = 1\n", true);
         assert!(diff.ends_with("\x1b[31m-a=1\x1b[0m\n\x1b[32m+a = 1\x1b[0m\n"), "{diff:?}");
     }

@@ -1,4 +1,4 @@
-//! One file, and many at once.
+//! Formats files in parallel.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
@@ -11,33 +11,29 @@ use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
 use super::diff;
-use super::files::CHECK_PATH;
 use super::language::is_other_language;
-use crate::input;
-use crate::status::Status;
+use crate::input::{self, CHECK_PATH};
+use crate::report::Status;
 
-/// What is to be done with a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wanted {
-    /// Write it if its layout is another.
+    /// Rewrite the file.
     Change,
-    /// Say whether it would be written.
+    /// Only report whether it would change.
     Verdict,
     /// Show what would change.
     Difference,
 }
 
-/// What came of a file.
 pub(super) struct Outcome {
-    /// The name it is shown by.
     pub(super) name: String,
     /// Whether it changed, or would.
     pub(super) changes: bool,
-    /// What changes, if that is wanted.
+    /// Empty without `--diff`.
     pub(super) difference: String,
-    /// Its tree if it has errors.
+    /// The syntax tree, if it has errors.
     pub(super) errors: Option<Tree>,
-    /// What went wrong with it, and the status that it means.
+    /// Any other error, with its exit status.
     pub(super) failure: Option<(Box<Diagnostic>, Status)>,
 }
 
@@ -49,9 +45,9 @@ impl Outcome {
     }
 }
 
-/// Formats files, several at a time. The outcomes come in the order of the paths.
-pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, colour: bool) -> Vec<Outcome> {
-    // Asking how many threads there may be takes longer than a small file.
+/// The outcomes are in the order of `paths`.
+pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, color: bool) -> Vec<Outcome> {
+    // Counting the cores takes longer than formatting a small file.
     let threads = match paths.len() {
         0 | 1 => 1,
         several => thread::available_parallelism().map_or(1, usize::from).min(several),
@@ -62,7 +58,7 @@ pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, colour: bool) -> Vec
         loop {
             let at = next.fetch_add(1, Ordering::Relaxed);
             let Some(path) = paths.get(at) else { return outcomes };
-            outcomes.push((at, format_path(path, wanted, colour)));
+            outcomes.push((at, format_path(path, wanted, color)));
         }
     };
     let mut outcomes = thread::scope(|scope| {
@@ -80,26 +76,26 @@ pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, colour: bool) -> Vec
     outcomes.into_iter().map(|(_, outcome)| outcome).collect()
 }
 
-fn format_path(path: &Path, wanted: Wanted, colour: bool) -> Outcome {
+fn format_path(path: &Path, wanted: Wanted, color: bool) -> Outcome {
     let name = path.display().to_string();
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
-        Err(unread) => {
-            let (failure, status) = unread.told(&name, "fmt-read", CHECK_PATH);
+        Err(error) => {
+            let (failure, status) = error.diagnostic(&name, "fmt-read", CHECK_PATH);
             return Outcome::failed(name, failure, status);
         }
     };
     if is_other_language(path, &bytes) {
         let failure = Diagnostic::error("fmt-language", format!("`{name}` is not HCL"))
-            .hint("name only HCL files, or the directory that they are in");
+            .hint("pass only HCL files, or their directory");
         return Outcome::failed(name, failure, Status::Invalid);
     }
-    let (layout, outcome) = format_bytes(name, &bytes, wanted, colour);
+    let (layout, outcome) = format_bytes(name, &bytes, wanted, color);
     match layout.filter(|_| wanted == Wanted::Change) {
         Some(layout) => match publish::replace(path, &bytes, layout.as_bytes()) {
             Ok(()) => outcome,
             Err(error) => {
-                let failure = unwritten(&outcome.name, &error);
+                let failure = write_error(&outcome.name, &error);
                 Outcome::failed(outcome.name, failure, Status::Operational)
             }
         },
@@ -107,8 +103,7 @@ fn format_path(path: &Path, wanted: Wanted, colour: bool) -> Outcome {
     }
 }
 
-/// Why a file is as it was.
-fn unwritten(name: &str, error: &PublishError) -> Diagnostic {
+fn write_error(name: &str, error: &PublishError) -> Diagnostic {
     match error {
         PublishError::Changed { .. } => {
             let message = format!("`{name}` was changed while it was being formatted");
@@ -119,20 +114,20 @@ fn unwritten(name: &str, error: &PublishError) -> Diagnostic {
         PublishError::Io { source, .. } => {
             Diagnostic::error("fmt-write", format!("cannot write `{name}`: {source}"))
                 .note("the file is left unchanged")
-                .hint("check that you may write to the file and its directory")
+                .hint("check that the file and its directory are writable")
         }
         other => Diagnostic::error("fmt-write", other.to_string()),
     }
 }
 
-/// The new content if it differs, and what came of the old one.
+/// Returns the new content, if it differs, and the outcome.
 ///
-/// This is the one place that decides whether a file may change: only if it parses without an error.
+/// This is the only place that decides whether a file may change: it must parse without errors.
 pub(super) fn format_bytes(
     name: String,
     bytes: &[u8],
     wanted: Wanted,
-    colour: bool,
+    color: bool,
 ) -> (Option<String>, Outcome) {
     let text = match strata_codec::as_text(&name, bytes) {
         Ok(text) => text,
@@ -148,7 +143,7 @@ pub(super) fn format_bytes(
         _ => None,
     };
     let difference = match &layout {
-        Some(layout) if wanted == Wanted::Difference => diff::unified(&name, text, layout, colour),
+        Some(layout) if wanted == Wanted::Difference => diff::unified(&name, text, layout, color),
         _ => String::new(),
     };
     let changes = layout.is_some();

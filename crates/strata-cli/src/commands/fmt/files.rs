@@ -1,4 +1,4 @@
-//! Which files are formatted.
+//! Finds the files to format.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,12 +7,13 @@ use std::sync::{Mutex, PoisonError};
 use ignore::{WalkBuilder, WalkState};
 use strata_diagnostics::Diagnostic;
 
-use super::language::has_hcl_ending;
+use super::language::has_hcl_extension;
+use crate::input::CHECK_PATH;
 
-/// The files that paths name, sorted and each once, and what could not be read on the way.
+/// Returns the sorted, distinct files and any read errors.
 ///
-/// A file that is named may have any ending. In directories hidden files and what git ignores are left
-/// out, and links are not followed.
+/// A file in `paths` may have any extension. Directory searches skip hidden files, ignored files
+/// and symbolic links.
 pub(super) fn find(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {
     let mut files = Vec::new();
     let mut failures = Vec::new();
@@ -34,15 +35,11 @@ pub(super) fn find(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {
     (files, failures)
 }
 
-/// What to do about a file that cannot be read.
-pub(super) const CHECK_PATH: &str = "check the path, and whether you may read it";
-
 fn cannot_read(path: &Path, why: &str) -> Diagnostic {
     Diagnostic::error("fmt-read", format!("cannot read `{}`: {why}", path.display()))
         .hint(CHECK_PATH)
 }
 
-/// Adds the files of directories, read by several threads in any order.
 fn walk(
     first: &Path,
     others: &[&PathBuf],
@@ -53,7 +50,7 @@ fn walk(
     for other in others {
         walk.add(other);
     }
-    // A `.gitignore` counts without a repository around it; the settings of the user do not.
+    // Honor `.gitignore` even outside a repository, but not the user's global settings.
     walk.require_git(false).git_global(false).ignore(false);
     let found = Mutex::new((files, failures));
     walk.build_parallel().run(|| {
@@ -62,7 +59,7 @@ fn walk(
             match entry {
                 Ok(entry) => {
                     let is_file = entry.file_type().is_some_and(|kind| kind.is_file());
-                    if is_file && has_hcl_ending(entry.path()) {
+                    if is_file && has_hcl_extension(entry.path()) {
                         let path = entry.into_path();
                         let short = path.strip_prefix(".").map(Path::to_path_buf);
                         found.0.push(short.unwrap_or(path));
@@ -70,7 +67,7 @@ fn walk(
                 }
                 Err(error) => {
                     let message = format!("cannot search a directory: {error}");
-                    let hint = "check the path, and whether you may read it and all below it";
+                    let hint = "check the permissions of the directory and its contents";
                     found.1.push(Diagnostic::error("fmt-read", message).hint(hint));
                 }
             }

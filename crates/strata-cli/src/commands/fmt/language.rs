@@ -5,7 +5,7 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-/// Extensions that only files in the native syntax of HCL have.
+/// Extensions that always mean native HCL syntax.
 const HCL: [&str; 9] = ["fp", "hcl", "nomad", "tf", "tfbackend", "tfvars", "tm", "tofu", "variant"];
 
 /// Extensions and whole names of files in other languages.
@@ -47,14 +47,14 @@ const OTHERS: &[&str] = &[
     "zshrc",
 ];
 
-pub(super) fn has_hcl_ending(path: &Path) -> bool {
-    path.extension().and_then(OsStr::to_str).is_some_and(|ending| is_among(ending, &HCL))
+pub(super) fn has_hcl_extension(path: &Path) -> bool {
+    path.extension().and_then(OsStr::to_str).is_some_and(|extension| is_among(extension, &HCL))
 }
 
 /// Whether messages may quote the file. Variables and unknown files can hold secrets.
 pub(super) fn is_code(path: &Path) -> bool {
-    let ending = path.extension().and_then(OsStr::to_str).unwrap_or_default();
-    is_among(ending, &HCL) && !is_among(ending, &["tfvars", "tfbackend"])
+    let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
+    is_among(extension, &HCL) && !is_among(extension, &["tfvars", "tfbackend"])
 }
 
 /// Whether the name or the content of a file shows that it is not HCL.

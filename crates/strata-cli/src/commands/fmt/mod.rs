@@ -1,4 +1,4 @@
-//! `strata fmt`: HCL files in the canonical layout.
+//! `strata fmt`: formats HCL files.
 
 mod diff;
 mod file;
@@ -14,22 +14,21 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use crate::global::Global;
 use crate::input;
 use crate::interrupt;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
 use file::{Outcome, Wanted};
 
 /// Format HCL files
 ///
-/// Only the spaces between tokens change. Directories are searched for HCL files; hidden files and files that
-/// `.gitignore` names are left out.
+/// Only white space changes. Directories are searched for HCL files, skipping hidden files and
+/// those in `.gitignore`.
 ///
-/// A file changes only if it parses without an error. Any other file, whether named or found, is reported and
-/// left unchanged, and the exit status is 2. The same holds for files in other languages, HCL JSON included.
+/// A file with syntax errors is reported and left unchanged, and the exit status is 2. The same
+/// goes for files in other languages, including HCL JSON.
 ///
-/// Files are replaced as a whole and keep their permissions and, as far as possible, their owner. A file that is
-/// saved while Strata formats it keeps what was saved. Symbolic links are followed; other hard links keep the
-/// old content. Files larger than 256 MiB are not read.
+/// Files are replaced atomically and keep their permissions and, where possible, their owner. An
+/// edit saved during formatting is kept. Symbolic links are followed; other hard links keep the old
+/// content. The size limit is 256 MiB.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Files and directories [default: the working directory]; `-` reads standard input and writes
@@ -54,10 +53,9 @@ impl Args {
     }
 }
 
-/// The name of standard input among paths, and the one it is shown by.
+/// Standard input as an argument, and its name in messages.
 const STANDARD_INPUT: (&str, &str) = ("-", "<stdin>");
 
-/// Formats what the arguments name.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let mut run = Run { args, global, report, errors: Diagnostics::new(), status: Status::Success };
     if args.paths.iter().any(|path| path == Path::new(STANDARD_INPUT.0)) {
@@ -66,20 +64,19 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     interrupt::finish_files()?;
     let here = [PathBuf::from(".")];
     let (paths, failures) = files::find(if args.paths.is_empty() { &here } else { &args.paths });
-    let colour = global.colours(&io::stdout());
-    let outcomes = file::format_all(&paths, args.wanted(), colour);
+    let color = global.colors(&io::stdout());
+    let outcomes = file::format_all(&paths, args.wanted(), color);
     run.print(&outcomes)?;
     for failure in failures {
         run.fail(failure, Status::Operational);
     }
     let sources = SourceMap::default();
     for outcome in outcomes {
-        run.tell(outcome, &sources);
+        run.record(outcome, &sources);
     }
     Ok(run.end(&sources))
 }
 
-/// One run of the command.
 struct Run<'a> {
     args: &'a Args,
     global: Global,
@@ -89,10 +86,10 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    /// Formats standard input; it comes out in any case, so that an editor loses nothing.
+    /// Echoes input that cannot be formatted, so that an editor loses nothing.
     fn standard_input(mut self) -> Result<Status, Failure> {
         if self.args.paths.len() > 1 {
-            let error = Diagnostic::error("usage", "`-` stands beside other paths")
+            let error = Diagnostic::error("usage", "`-` cannot be combined with other paths")
                 .hint("format standard input and files in two runs");
             return Err(Failure::Usage(error.into()));
         }
@@ -100,26 +97,25 @@ impl Run<'_> {
         let sources = SourceMap::default();
         let bytes = match input::standard() {
             Ok(bytes) => bytes,
-            Err(unread) => {
-                let (failure, status) = unread.told(name, "fmt-read", files::CHECK_PATH);
+            Err(error) => {
+                let (failure, status) = error.diagnostic(name, "fmt-read", input::CHECK_PATH);
                 self.fail(failure, status);
                 return Ok(self.end(&sources));
             }
         };
-        let colour = self.global.colours(&io::stdout());
+        let color = self.global.colors(&io::stdout());
         let (layout, outcome) =
-            file::format_bytes(name.to_owned(), &bytes, self.args.wanted(), colour);
+            file::format_bytes(name.to_owned(), &bytes, self.args.wanted(), color);
         if self.args.wanted() == Wanted::Change {
             let text = layout.as_ref().map_or(&*bytes, String::as_bytes);
             io::stdout().lock().write_all(text)?;
         } else {
             self.print(std::slice::from_ref(&outcome))?;
         }
-        self.tell(outcome, &sources);
+        self.record(outcome, &sources);
         Ok(self.end(&sources))
     }
 
-    /// Prints the names of files that changed or would change, or the differences.
     fn print(&self, outcomes: &[Outcome]) -> io::Result<()> {
         let wanted = self.args.wanted();
         let mut out = io::BufWriter::new(io::stdout().lock());
@@ -133,13 +129,12 @@ impl Run<'_> {
         out.flush()
     }
 
-    /// Takes down what is to be said about a file.
-    fn tell(&mut self, outcome: Outcome, sources: &SourceMap) {
+    fn record(&mut self, outcome: Outcome, sources: &SourceMap) {
         if self.global.verbose {
             let _ = writeln!(io::stderr().lock(), "read {}", outcome.name);
         }
         if outcome.changes && self.args.check {
-            self.rise(Status::Found);
+            self.raise_status(Status::Found);
         }
         if let Some((failure, status)) = outcome.failure {
             self.fail(*failure, status);
@@ -152,17 +147,17 @@ impl Run<'_> {
                 file.hide_values();
             }
             self.errors.extend(tree.diagnostics(&file));
-            self.rise(Status::Invalid);
+            self.raise_status(Status::Invalid);
         }
     }
 
     fn fail(&mut self, failure: Diagnostic, status: Status) {
         self.errors.push(failure);
-        self.rise(status);
+        self.raise_status(status);
     }
 
-    /// Several things may go wrong in a run; the worst makes the status.
-    fn rise(&mut self, status: Status) {
+    /// The worst outcome decides the exit status.
+    fn raise_status(&mut self, status: Status) {
         let rank = |status| match status {
             Status::Success => 0,
             Status::Found | Status::NotFound => 1,

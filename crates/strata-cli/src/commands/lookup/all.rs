@@ -1,25 +1,24 @@
-//! `--all`: every key of a node.
+//! `--all`: every key of a host.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_hiera::{Node, Query, UnknownLevel};
 use strata_value::{Key, Value};
 
 use super::{Command, status_of};
-use crate::report::Failure;
-use crate::status::Status;
+use crate::report::{Failure, Status};
 
 impl Command<'_> {
-    /// Prints every key with its value, or the explanation of each. Keys that cannot be resolved are
-    /// reported, the others are printed all the same. What depends on unknown levels is reported once.
+    /// Prints every value or explanation. A key that fails does not stop the others, and keys that
+    /// depend on unknown levels share one error.
     pub(super) fn all(&self, node: &Node<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let (keys, unknown) = match node.keys().and_then(|keys| Ok((keys, node.unknown_levels()?)))
         {
             Ok(all) => all,
-            Err(findings) => return Ok(self.failed(&findings)),
+            Err(errors) => return Ok(self.failed(&errors)),
         };
-        let is_of_unknown = |finding: &Diagnostic| {
-            let place = finding.primary.as_ref().map(|label| label.span);
-            unknown.iter().any(|level| Some(span(level)) == place)
+        let is_of_unknown = |error: &Diagnostic| {
+            let location = error.primary.as_ref().map(|label| label.span);
+            unknown.iter().any(|level| Some(span(level)) == location)
         };
         let mut found: Vec<(Key, Value)> = Vec::with_capacity(keys.len());
         let mut errors = Diagnostics::new();
@@ -38,9 +37,9 @@ impl Command<'_> {
             match answer {
                 Ok(Some(answer)) => found.push((key.root(), answer.value)),
                 Ok(None) => {}
-                Err(findings) if findings.iter().all(is_of_unknown) => left_out += 1,
-                // One broken file would be told for every key.
-                Err(findings) => findings.into_iter().for_each(|f| errors.push_once(f)),
+                Err(errors) if errors.iter().all(is_of_unknown) => left_out += 1,
+                // Otherwise one broken file would be reported for every key.
+                Err(more) => more.into_iter().for_each(|error| errors.push_once(error)),
             }
         }
         errors.extend(keys_unknown(&unknown, left_out));
@@ -55,15 +54,14 @@ impl Command<'_> {
     }
 }
 
-/// Levels that the error about unknown keys names.
+/// The most unknown levels that an error lists.
 const SHOWN: usize = 5;
 
 fn span(level: &UnknownLevel) -> Span {
     level.origin.address().map_or(Span::NONE, Span::at)
 }
 
-/// The errors that the keys of some levels are unknown, and with them the values that depend on them:
-/// one for all, and one for each function whose name is likely mistyped.
+/// Returns one error for all unknown levels, and one for each function name that looks mistyped.
 fn keys_unknown(levels: &[UnknownLevel], left_out: usize) -> Diagnostics {
     let mut errors = Diagnostics::new();
     levels.iter().filter_map(|level| level.mistake.clone()).for_each(|f| errors.push_once(f));
@@ -73,22 +71,22 @@ fn keys_unknown(levels: &[UnknownLevel], left_out: usize) -> Diagnostics {
         0 => (format!("the keys of the level `{}` are unknown", first.name), "this level"),
         more => (format!("the keys of {} levels are unknown", more + 1), "these levels"),
     };
-    let mut finding = Diagnostic::error(UnknownLevel::CODE, message)
+    let mut error = Diagnostic::error(UnknownLevel::CODE, message)
         .at(span(first), format!("Strata cannot run `{}`", first.function));
     for level in others.iter().take(SHOWN - 1) {
-        finding = finding.label(span(level), format!("nor `{}`", level.function));
+        error = error.label(span(level), format!("nor `{}`", level.function));
     }
     if left_out > 0 {
-        finding = finding.note(match left_out {
-            1 => format!("1 other key is left out, because its value depends on {unknown}"),
+        error = error.note(match left_out {
+            1 => format!("1 other key is omitted, because its value depends on {unknown}"),
             more => {
-                format!("{more} other keys are left out, because their values depend on {unknown}")
+                format!("{more} other keys are omitted, because their values depend on {unknown}")
             }
         });
     }
     let mut flags: Vec<String> = levels.iter().map(|level| level.flag()).collect();
     flags.dedup();
     flags.truncate(SHOWN);
-    errors.push(finding.hint(format!("to treat {unknown} as empty, add `{}`", flags.join(" "))));
+    errors.push(error.hint(format!("to treat {unknown} as empty, add `{}`", flags.join(" "))));
     errors
 }

@@ -1,4 +1,4 @@
-//! The arguments of `strata lookup`. Those of `puppet lookup` mean the same here.
+//! The arguments of `strata lookup`, a superset of those of `puppet lookup`.
 
 use std::path::PathBuf;
 
@@ -12,21 +12,22 @@ use crate::output::Format;
 
 /// Look up keys in a Hiera 5 tree
 ///
-/// With several keys the first one that is found gives the value.
+/// With several keys, the first one found wins. A site file, `strata.toml`, supplies defaults for
+/// the tree, facts and dialect; `strata init` writes one.
 #[derive(clap::Args, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags of a command line")]
+#[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct Args {
-    /// The keys; a dot digs into a value, as in `profile::users.alice.uid`
+    /// Keys to look up; dots dig into a value, for example `profile::users.alice.uid`
     #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"])]
     pub(crate) keys: Vec<String>,
-    /// Print every key of the node, each merged by its own options
+    /// Print every key of the host, each merged by its own options
     #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "merge", "explain_options"])]
     pub(crate) all: bool,
 
-    /// The configuration of the environment, or its directory [default: hiera.yaml]
+    /// The environment's hiera.yaml, or its directory [default: hiera.yaml]
     #[arg(long, value_name = "FILE", help_heading = "Tree")]
     pub(crate) config: Option<PathBuf>,
-    /// The configuration of the global layer
+    /// The global layer's hiera.yaml
     #[arg(
         long,
         visible_alias = "hiera_config",
@@ -35,14 +36,14 @@ pub(crate) struct Args {
         help_heading = "Tree"
     )]
     pub(crate) global_config: Option<PathBuf>,
-    /// The directory of environments; the one of `--environment` is taken
+    /// A directory of environments; `--environment` selects one
     #[arg(long, value_name = "DIR", conflicts_with = "config", help_heading = "Tree")]
     pub(crate) environmentpath: Option<PathBuf>,
-    /// The directories of modules, separated by `:` [default: as environment.conf says, or modules]
+    /// Module directories, separated by `:` [default: from environment.conf, or modules]
     #[arg(long, value_name = "DIRS", help_heading = "Tree")]
     pub(crate) modulepath: Option<String>,
-    /// Directories of modules for all environments, `$basemodulepath` of environment.conf [default:
-    /// `modules` next to `environments`]
+    /// Module directories shared by all environments, `$basemodulepath` in environment.conf
+    /// [default: `modules` next to `environments`]
     #[arg(long, value_name = "DIRS", help_heading = "Tree")]
     pub(crate) basemodulepath: Option<String>,
     /// Read the data from this directory instead of the `datadir` in hiera.yaml
@@ -52,89 +53,88 @@ pub(crate) struct Args {
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     pub(crate) assume_missing: Vec<String>,
 
-    /// The name of the node; alone it sets `trusted.certname`
-    #[arg(short, long, value_name = "NAME", help_heading = "Node")]
+    /// The host's name; also sets `trusted.certname`
+    #[arg(short, long, value_name = "NAME", help_heading = "Host")]
     pub(crate) node: Option<String>,
-    /// The facts, as `facter`, `puppet facts` or `puppet query` prints them: a file, `-` for standard input, or
-    /// a directory with a file for each node
-    #[arg(short, long, value_name = "FILE", help_heading = "Node")]
+    /// Output of `facter`, `puppet facts` or `puppet query`: a file, `-` for standard input, or a
+    /// directory with one file per host
+    #[arg(short, long, value_name = "FILE", help_heading = "Host")]
     pub(crate) facts: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) fact: FactOptions,
-    /// Further variables: a JSON or YAML file; it may hold `facts` and `trusted` too
-    #[arg(short, long, value_name = "FILE", help_heading = "Node")]
+    /// A JSON or YAML file of extra variables, which may include `facts` and `trusted`
+    #[arg(short, long, value_name = "FILE", help_heading = "Host")]
     pub(crate) scope: Option<PathBuf>,
-    /// The name of the environment, `%{environment}`
-    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Node")]
+    /// The environment's name, `%{environment}`
+    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Host")]
     pub(crate) environment: Option<String>,
 
-    /// How the values of several levels are merged; wins over `lookup_options`
+    /// The merge strategy; overrides `lookup_options`
     #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge")]
     pub(crate) merge: Option<String>,
-    /// With `--merge deep`: text that removes what is below
+    /// With `--merge deep`: the prefix that removes a value from lower levels
     #[arg(long, aliases = ["knock-out-prefix", "knock_out_prefix", "knockout_prefix"],
         value_name = "TEXT", allow_hyphen_values = true, help_heading = "Merge")]
     pub(crate) knockout_prefix: Option<String>,
     /// With `--merge deep`: sort merged lists
     #[arg(long, alias = "sort_merged_arrays", help_heading = "Merge")]
     pub(crate) sort_merged_arrays: bool,
-    /// With `--merge deep`: merge mappings inside of lists by position
+    /// With `--merge deep`: merge maps inside lists by position
     #[arg(long, alias = "merge_hash_arrays", help_heading = "Merge")]
     pub(crate) merge_hash_arrays: bool,
 
-    /// The value if nothing is found; always text
+    /// The string to print if no key is found
     #[arg(long, value_name = "TEXT", allow_hyphen_values = true, help_heading = "Result")]
     pub(crate) default: Option<String>,
-    /// The Puppet data type that the value must be of, as in `Array[String]`
+    /// Check the value against a Puppet data type, for example `Array[String]`
     #[arg(short = 't', long = "type", value_name = "TYPE", help_heading = "Result")]
     pub(crate) value_type: Option<String>,
-    /// The form of the result [default: json, pretty on a terminal]
+    /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum, help_heading = "Result")]
     format: Option<Format>,
-    /// The form of the result, as `puppet lookup` names it
+    /// Output format, as `puppet lookup` names it
     #[arg(long, value_enum, conflicts_with = "format", alias = "render_as", hide = true)]
     render_as: Option<RenderAs>,
-    /// Show the content of values that `convert_to` makes Sensitive
+    /// Show values that `convert_to` makes Sensitive
     #[arg(long, help_heading = "Result")]
     pub(crate) reveal: bool,
 
-    /// Tell where the value comes from, and what became of each level; `leaves`: of each leaf too
+    /// Show where the value comes from, level by level; `leaves` adds the origin of each leaf
     #[arg(long, value_enum, value_name = "leaves", num_args = 0..=1, require_equals = true,
         default_missing_value = "levels", help_heading = "Explanation")]
     pub(crate) explain: Option<Explain>,
-    /// Tell which `lookup_options` there are, and which apply to the key
+    /// List the `lookup_options`, and mark those that apply to the key
     #[arg(long, alias = "explain_options", help_heading = "Explanation")]
     pub(crate) explain_options: bool,
 
-    /// Whose rules count where implementations differ
+    /// The rules to follow where implementations differ [default: hiera]
     #[arg(long, value_enum, default_value_t = DialectName::Hiera, help_heading = "Rules")]
     dialect: DialectName,
-    /// Make warnings errors: undefined variables, gaps in paths, data files that hold no mapping
+    /// Treat warnings as errors, such as undefined variables and data files that are not maps
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "error",
         value_name = "error", help_heading = "Rules", value_parser = strictness)]
     strict: Option<bool>,
 
-    /// Puppet's setting: its hiera.yaml is the global layer, if no other is named
+    /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     pub(crate) confdir: Option<PathBuf>,
-    /// Puppet's setting: the directory of `environments` and `modules`
+    /// Puppet's setting: the parent of `environments` and `modules`
     #[arg(long, value_name = "DIR", conflicts_with_all = ["config", "environmentpath"], hide = true)]
     pub(crate) codedir: Option<PathBuf>,
-    /// Accepted for `puppet lookup`: there is no cache to look into
+    /// Ignored, because Strata has no cache
     #[arg(long, value_name = "DIR", hide = true)]
     vardir: Option<PathBuf>,
-    /// As `--verbose`; what `puppet lookup` tells with it, `--explain` tells
+    /// Same as `--verbose`; use `--explain` for what Puppet prints with this flag
     #[arg(short, long, hide = true)]
     pub(crate) debug: bool,
-    /// Accepted for `puppet lookup`; the data never needs a catalog
+    /// Ignored, because lookups never need a catalog
     #[arg(short, long, hide = true)]
     compile: bool,
-    /// Accepted for `puppet lookup`, without effect there too
+    /// Ignored, as in `puppet lookup`
     #[arg(long, hide = true)]
     trusted: bool,
 }
 
-/// How much is explained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Explain {
     Levels,
@@ -159,7 +159,7 @@ enum RenderAs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum DialectName {
-    /// The Hiera page on interpolation, Puppet elsewhere.
+    /// Interpolation as Hiera documents it, otherwise Puppet.
     Hiera,
     /// Exactly Puppet 8.
     Puppet,
@@ -177,7 +177,6 @@ fn strictness(word: &str) -> Result<bool, String> {
 }
 
 impl Args {
-    /// The dialect.
     pub(crate) fn dialect(&self) -> Dialect {
         match self.dialect {
             DialectName::Hiera => Dialect::Hiera,
@@ -186,12 +185,10 @@ impl Args {
         }
     }
 
-    /// Whether warnings are errors.
     pub(crate) fn strict(&self) -> bool {
         self.strict.unwrap_or(false)
     }
 
-    /// The form of the result.
     pub(crate) fn format(&self) -> Format {
         let renamed = self.render_as.map(|name| match name {
             RenderAs::S => Format::Raw,
@@ -201,12 +198,10 @@ impl Args {
         self.format.or(renamed).unwrap_or(Format::Json)
     }
 
-    /// Whether an explanation is wanted as data.
     pub(crate) fn wants_data(&self) -> bool {
         self.format.is_some() || self.render_as.is_some_and(|name| name != RenderAs::S)
     }
 
-    /// The merge option that the flags make.
     pub(crate) fn merge_option(&self) -> Result<Option<Value>, Diagnostics> {
         let deep_only = [
             ("--knockout-prefix", self.knockout_prefix.is_some()),
@@ -215,7 +210,7 @@ impl Args {
         ];
         let given: Vec<&str> = deep_only.iter().filter(|(_, on)| *on).map(|(n, _)| *n).collect();
         if let (Some(flag), false) = (given.first(), self.merge.as_deref() == Some("deep")) {
-            return Err(Diagnostic::error("usage", format!("`{flag}` is for `--merge deep` only"))
+            return Err(Diagnostic::error("usage", format!("`{flag}` requires `--merge deep`"))
                 .hint("add `--merge deep`")
                 .into());
         }

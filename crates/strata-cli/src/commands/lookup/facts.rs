@@ -1,4 +1,4 @@
-//! The variables of a node, from the arguments.
+//! Builds a host's variables from the arguments.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,15 +13,14 @@ use super::args::Args;
 use super::layout::environment_name;
 use crate::hosts::{Host, Reader};
 
-/// The scope that `--facts`, `--fact`, `--scope`, `--node` and `--environment` make, and the name of its
-/// environment.
+/// Returns the host's variables and the name of its environment.
 pub(super) fn scope(
     args: &Args,
     sources: &Arc<SourceMap>,
     warnings: &mut Diagnostics,
 ) -> Result<(MapScope, Option<String>), Diagnostics> {
     let reader = Reader::new(Flavor::PsychObjects, sources)
-        .unread(code(Kind::Io))
+        .io_code(code(Kind::Io))
         .in_environment(args.environment.as_deref());
     let host = match &args.facts {
         Some(path) => reader.one(path, args.node.as_deref(), warnings)?,
@@ -46,7 +45,7 @@ pub(super) fn scope(
     let trusted = trusted(node, [stored.as_ref(), host.trusted.as_ref(), given("trusted")]);
     let environment = environment_name(args, host.environment.as_deref()).or_else(|| {
         let set = variables.get(Key::new("environment")).and_then(Value::as_str);
-        // Puppet has an environment always.
+        // Puppet always has an environment.
         let always = args.dialect() != Dialect::Hiera;
         let set = set.or(host.environment.as_deref()).or(always.then_some("production"));
         set.map(str::to_owned)
@@ -78,7 +77,6 @@ fn overlaid(base: &Map, over: &Map) -> Map {
     base.iter().chain(over).map(|e| (e.key, e.value.clone())).collect()
 }
 
-/// The variables of a scope file.
 fn variables(
     path: &Path,
     reader: Reader<'_>,
@@ -91,10 +89,10 @@ fn variables(
         Some(map) => Ok(map.clone()),
         None if value.is_null() => Ok(Map::default()),
         None => {
-            let message = format!("expected a mapping of variables, found {}", value.kind_phrase());
+            let message = format!("expected a map of variables, found {}", value.kind_phrase());
             Err(Diagnostic::error("usage", message)
                 .at(value.origin().address().map_or(Span::NONE, Span::at), "")
-                .hint("write names and values, as in `os: {family: Debian}`")
+                .hint("write names and values, for example `os: {family: Debian}`")
                 .into())
         }
     }

@@ -1,4 +1,4 @@
-//! Where the layers of a tree are, from the arguments.
+//! Locates the layers of a tree from the arguments.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,7 @@ use strata_hiera::Layout;
 use super::args::Args;
 use super::modules::module_path;
 
-/// The layers. Paths stay as they were given, so that messages name files as the user does.
+/// Keeps paths as they were given, so that messages name files as the user does.
 pub(super) fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, Diagnostics> {
     let environment = environment_config(args, environment)?;
     let global = global_config(args);
@@ -27,9 +27,8 @@ pub(super) fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, D
     })
 }
 
-/// The name that an environment has by its directory, as in `environments/production/hiera.yaml`.
-///
-/// Among several directories the environment of the host chooses, unless `--environment` does.
+/// `--environment` wins. Otherwise the host chooses among several environments, or the name comes
+/// from a path like `environments/production/hiera.yaml`.
 pub(super) fn environment_name(args: &Args, of_host: Option<&str>) -> Option<String> {
     if let Some(name) = &args.environment {
         return Some(name.clone());
@@ -54,7 +53,7 @@ fn environment_config(args: &Args, name: Option<&str>) -> Result<Option<PathBuf>
         let name = name.unwrap_or("production");
         let directory = base.join(name);
         if !directory.is_dir() {
-            let message = format!("there is no environment `{name}` in `{}`", base.display());
+            let message = format!("cannot find the environment `{name}` in `{}`", base.display());
             return Err(Diagnostic::error("usage", message).hint("check `--environment`").into());
         }
         return Ok(Some(directory.join("hiera.yaml")));
@@ -70,11 +69,10 @@ fn environment_config(args: &Args, name: Option<&str>) -> Result<Option<PathBuf>
     }
 }
 
-/// The error that a configuration is missing, and the flag that would name another.
 fn no_config(path: &Path, flag: &str) -> Diagnostics {
     let of = if flag == "--config" { "the environment" } else { "the global layer" };
-    Diagnostic::error("usage", format!("there is no configuration `{}`", path.display()))
-        .hint(format!("name the hiera.yaml of {of} with `{flag}`"))
+    Diagnostic::error("usage", format!("cannot find `{}`", path.display()))
+        .hint(format!("pass {of}'s hiera.yaml with `{flag}`"))
         .into()
 }
 

@@ -1,4 +1,4 @@
-//! `strata lookup`: values of a Hiera 5 tree.
+//! `strata lookup`: looks up keys in a Hiera 5 tree.
 
 mod all;
 mod args;
@@ -24,18 +24,16 @@ pub(crate) use args::Args;
 
 use crate::global::Global;
 use crate::output;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
-/// Looks up what the arguments ask for.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
     let mut warnings = Diagnostics::new();
     let (scope, environment) = match facts::scope(args, &sources, &mut warnings) {
         Ok(scope) => scope,
-        Err(findings) => {
-            report.show(&findings, &sources);
-            return Ok(status_of(&findings));
+        Err(errors) => {
+            report.show(&errors, &sources);
+            return Ok(status_of(&errors));
         }
     };
     if args.strict() {
@@ -61,7 +59,6 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     Ok(status)
 }
 
-/// One run of the command.
 struct Command<'a> {
     args: &'a Args,
     global: Global,
@@ -91,7 +88,7 @@ impl Command<'_> {
         let warnings = self.warnings(&node);
         self.report.show(&warnings, self.tree.sources());
         let is_verbose = self.global.verbose || self.args.debug;
-        self.report.tell_files(is_verbose, self.tree.sources());
+        self.report.list_files(is_verbose, self.tree.sources());
         Ok(if warnings.has_errors() && outcome == Status::Success {
             Status::Invalid
         } else {
@@ -99,7 +96,6 @@ impl Command<'_> {
         })
     }
 
-    /// The warnings of the node, errors if the user is strict.
     fn warnings(&self, node: &Node<'_>) -> Diagnostics {
         let mut warnings = node.take_warnings();
         if self.args.strict() {
@@ -108,21 +104,20 @@ impl Command<'_> {
         warnings
     }
 
-    /// Prints the value of the first key that is found.
     fn value(&self, node: &Node<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
         let answer = match node.lookup(&keys, query) {
             Ok(answer) => answer,
-            Err(findings) => return Ok(self.failed(&findings)),
+            Err(errors) => return Ok(self.failed(&errors)),
         };
         let Some(answer) = answer else {
-            // What was warned of may be the reason.
+            // A warning may explain why the key is missing.
             self.report.show(&self.warnings(node), self.tree.sources());
             self.report.show(&not_found(node, &keys).into(), self.tree.sources());
             return Ok(Status::NotFound);
         };
         if self.args.strict() {
-            // Nothing is printed when there was something to warn of.
+            // In strict mode a warning suppresses the value.
             let warnings = self.warnings(node);
             if warnings.has_errors() {
                 return Ok(self.failed(&warnings));
@@ -142,7 +137,7 @@ impl Command<'_> {
         let parsed = keys.iter().map(|key| LookupKey::parse(key, node.dialect()));
         let keys = match parsed.collect::<Result<Vec<_>, _>>() {
             Ok(keys) => keys,
-            Err(finding) => return Ok(self.failed(&(*finding).into())),
+            Err(error) => return Ok(self.failed(&(*error).into())),
         };
         let mut out = String::new();
         let mut values = Vec::new();
@@ -154,18 +149,18 @@ impl Command<'_> {
                     out.push_str(&text);
                     values.push(value);
                 }
-                Err(findings) => return Ok(self.failed(&findings)),
+                Err(errors) => return Ok(self.failed(&errors)),
             }
         }
         let mut errors = Diagnostics::new();
         if let Some(detail) = self.args.explain {
-            // As the lookup itself: the first key that is found ends it.
+            // Stop at the first key found, as the lookup does.
             for key in &keys {
                 let explanation = node.explain(key, query);
                 status = status_of_explanation(&explanation);
                 self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
-                if let Err(findings) = &explanation.result {
-                    errors.extend(findings.clone());
+                if let Err(errors) = &explanation.result {
+                    errors.extend(errors.clone());
                 }
                 if status != Status::NotFound {
                     break;
@@ -209,21 +204,21 @@ impl Command<'_> {
         self.print(&one.unwrap_or_else(|| Value::list(values)))
     }
 
-    fn failed(&self, findings: &Diagnostics) -> Status {
-        let mut findings = findings.clone();
-        findings.sort();
-        self.report.show(&findings, self.tree.sources());
-        status_of(&findings)
+    fn failed(&self, errors: &Diagnostics) -> Status {
+        let mut errors = errors.clone();
+        errors.sort();
+        self.report.show(&errors, self.tree.sources());
+        status_of(&errors)
     }
 }
 
 fn no_directory(path: &Path) -> Diagnostics {
-    Diagnostic::error("usage", format!("there is no directory `{}`", path.display()))
+    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.display()))
         .hint("check `--datadir`")
         .into()
 }
 
-/// Levels that `--assume-missing` names must exist, and be such that it has an effect.
+/// Rejects an `--assume-missing` that would have no effect.
 fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
     if args.assume_missing.is_empty() {
         return Ok(());
@@ -233,35 +228,34 @@ fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
         return Ok(());
     };
     let message = format!("no level `{wrong}` has a function that Strata cannot run");
-    let finding = Diagnostic::error("usage", message);
-    let finding = match did_you_mean(wrong, unknown.iter().map(String::as_str)) {
-        Some(close) => finding.hint(format!("did you mean `{close}`?")),
-        None if unknown.is_empty() => finding.hint("remove `--assume-missing`"),
-        None => finding.hint(format!("the levels are `{}`", unknown.join("`, `"))),
+    let error = Diagnostic::error("usage", message);
+    let error = match did_you_mean(wrong, unknown.iter().map(String::as_str)) {
+        Some(close) => error.hint(format!("did you mean `{close}`?")),
+        None if unknown.is_empty() => error.hint("remove `--assume-missing`"),
+        None => error.hint(format!("the levels are `{}`", unknown.join("`, `"))),
     };
-    Err(finding.into())
+    Err(error.into())
 }
 
-/// A failure to read or decrypt is operational, as is a level that cannot be asked. Anything else is
-/// wrong input.
-fn status_of(findings: &Diagnostics) -> Status {
-    Status::of_errors(findings, &["io", code(Kind::Io), code(Kind::Decrypt), UnknownLevel::CODE])
+/// Read errors, decryption errors and unknown levels are operational. Anything else is invalid
+/// input.
+fn status_of(errors: &Diagnostics) -> Status {
+    Status::of_errors(errors, &["io", code(Kind::Io), code(Kind::Decrypt), UnknownLevel::CODE])
 }
 
 fn status_of_explanation(explanation: &Explanation) -> Status {
     match &explanation.result {
         Ok(Some(_)) => Status::Success,
         Ok(None) => Status::NotFound,
-        Err(findings) => status_of(findings),
+        Err(errors) => status_of(errors),
     }
 }
 
-/// The error that nothing was found, with the nearest key there is.
 fn not_found(node: &Node<'_>, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
-        [key] => format!("the key {key} is not found"),
-        _ => format!("none of the keys {} is found", quoted.join(", ")),
+        [key] => format!("the key {key} was not found"),
+        _ => format!("none of the keys {} was found", quoted.join(", ")),
     };
     let found = Diagnostic::error("hiera-not-found", message);
     let first = keys.first().copied().unwrap_or_default();
@@ -270,10 +264,12 @@ fn not_found(node: &Node<'_>, keys: &[&str]) -> Diagnostic {
     let names = node.keys_beside(&key).unwrap_or_default();
     let root = key.root().to_string();
     if names.iter().any(|name| name.as_str() == root) {
-        return found.hint(format!("`{root}` is there, but has no such part: look up `{root}`"));
+        return found.hint(format!(
+            "`{root}` exists, but has nothing at that path; look up `{root}` to see its value"
+        ));
     }
     match did_you_mean(first, names.iter().map(LookupKey::as_str)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
-        None => found.hint("see which levels were asked: add `--explain`"),
+        None => found.hint("add `--explain` to see which levels were searched"),
     }
 }

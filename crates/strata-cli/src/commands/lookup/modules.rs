@@ -7,7 +7,7 @@ use strata_diagnostics::Diagnostics;
 
 use super::args::Args;
 use super::layout::text;
-use crate::input::{self, Unread};
+use crate::input::{self, ReadError};
 
 /// Puppet's default of `codedir`.
 const CODEDIR: &str = "/etc/puppetlabs/code";
@@ -92,10 +92,10 @@ fn configured_path(path: &Path) -> Result<Option<String>, Diagnostics> {
     let name = text(path);
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
-        Err(Unread::Failed(why)) if why.kind() == io::ErrorKind::NotFound => return Ok(None),
-        Err(unread) => {
-            return Err(unread
-                .told(&name, "io", "make it readable, or give `--modulepath`")
+        Err(ReadError::Failed(why)) if why.kind() == io::ErrorKind::NotFound => return Ok(None),
+        Err(error) => {
+            return Err(error
+                .diagnostic(&name, "io", "make it readable, or give `--modulepath`")
                 .0
                 .into());
         }

@@ -1,4 +1,4 @@
-//! `--explain-options`: which `lookup_options` there are.
+//! `--explain-options`: lists the `lookup_options`.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,7 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{LookupKey, Node};
 use strata_value::{Key, Map, Origin, Value, json};
 
-/// The options as text and as data. Without a key those of keys outside of modules.
+/// Returns the options as text and as data. Without a key, module options are omitted.
 pub(super) fn explain(
     node: &Node<'_>,
     key: Option<&LookupKey>,
@@ -25,22 +25,22 @@ pub(super) fn explain(
     for entry in &options {
         let shown = json::write(&entry.value, &json::Options::default()).unwrap_or_default();
         let mark = if Some(entry.key) == applies { '*' } else { ' ' };
-        let place = place(entry.key_origin, sources);
-        let _ = writeln!(text, "  {mark} {}  {shown}  {place}", entry.key);
+        let location = location(entry.key_origin, sources);
+        let _ = writeln!(text, "  {mark} {}  {shown}  {location}", entry.key);
         rows.push(object([
             ("pattern", Value::string(entry.key.to_string())),
             ("options", entry.value.clone()),
-            ("from", Value::string(place)),
+            ("from", Value::string(location)),
             ("applies", Value::bool(Some(entry.key) == applies)),
         ]));
     }
     if options.is_empty() {
-        let _ = writeln!(text, "  there are none");
+        let _ = writeln!(text, "  none");
     }
     Ok((text, object([("lookup_options", Value::list(rows))])))
 }
 
-fn place(origin: Origin, sources: &SourceMap) -> String {
+fn location(origin: Origin, sources: &SourceMap) -> String {
     let found = origin.address().and_then(|address| sources.locate(address));
     found.map_or_else(String::new, |l| format!("{}:{}:{}", l.file.name(), l.line, l.column))
 }

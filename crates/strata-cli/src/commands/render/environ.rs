@@ -1,4 +1,4 @@
-//! The variables that templates see.
+//! The environment variables that templates see.
 
 use std::ffi::OsString;
 use std::io;
@@ -7,14 +7,13 @@ use std::path::Path;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Key, Map, Value};
 
-use crate::input::{self, Unread};
+use crate::input::{self, ReadError};
 
-/// The file of `--read-env`.
 const FILE: &str = ".env";
 
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
 
-/// The variables of the process that are text and not empty.
+/// Skips variables that are empty or not valid UTF-8.
 pub(super) fn of_process() -> Map {
     let text = |(name, value): (OsString, OsString)| {
         Some((name.into_string().ok()?, value.into_string().ok()?))
@@ -22,18 +21,16 @@ pub(super) fn of_process() -> Map {
     map(std::env::vars_os().filter_map(text))
 }
 
-/// The variables of the file `.env` in the working directory, those of the process below them.
-///
-/// A file that is not there has none; one that is not text is an error, as one that cannot be read.
+/// Overrides the process's variables with `.env` in the working directory, if it exists.
 pub(super) fn with_file(warnings: &mut Diagnostics) -> Result<Map, Diagnostics> {
     let bytes = match input::file(Path::new(FILE)) {
         Ok(bytes) => bytes,
-        Err(Unread::Failed(why)) if why.kind() == io::ErrorKind::NotFound => {
+        Err(ReadError::Failed(why)) if why.kind() == io::ErrorKind::NotFound => {
             return Ok(of_process());
         }
-        Err(unread) => {
-            let hint = "see who may read it, or leave `--read-env` out";
-            return Err(unread.told(FILE, "io", hint).0.into());
+        Err(error) => {
+            let hint = "check its permissions, or remove `--read-env`";
+            return Err(error.diagnostic(FILE, "io", hint).0.into());
         }
     };
     let text = strata_codec::decode(FILE, bytes)?;
@@ -48,10 +45,10 @@ fn map(variables: impl Iterator<Item = (String, String)>) -> Map {
     there.map(|(name, value)| (Key::new(&name), Value::string(value))).collect()
 }
 
-/// The lines `NAME=value`, with `export` or without, in quotes or without; comments and other lines are none.
+/// Parses `NAME=value` lines, with optional `export` and quotes, and skips all others.
 ///
-/// The reference takes comments with a `=` for variables, keeps `export` in names and a quote at the end of
-/// values.
+/// CCM differs: it reads comments that contain `=` as variables, and keeps `export` and closing
+/// quotes.
 fn variables(text: &str) -> impl Iterator<Item = (&str, &str)> {
     text.split(LINE_ENDS).filter_map(|line| {
         let line = line.trim();
@@ -61,7 +58,7 @@ fn variables(text: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// Choria CCM keeps a comment after a value as a part of it, which a shell does not.
+/// Unlike a shell, CCM keeps a trailing comment as part of the value.
 fn kept_comment(line: &str) -> Option<Diagnostic> {
     let (name, _) = variables(line).next()?;
     let value = line.split_once('=')?.1.trim_end();
@@ -71,7 +68,7 @@ fn kept_comment(line: &str) -> Option<Diagnostic> {
             "usage",
             format!("the comment after `{name}` in `{FILE}` is part of its value"),
         )
-        .hint("move the comment to a line of its own, or put the value in quotes")
+        .hint("move the comment to its own line, or quote the value")
     })
 }
 

@@ -1,4 +1,4 @@
-//! `strata render`: a template, or a whole manifest.
+//! `strata render`: renders a template or a CCM manifest.
 
 mod environ;
 mod registrations;
@@ -18,57 +18,56 @@ use strata_merge::NoLog;
 use strata_value::{Map, Marks, Value};
 
 use super::facts::FactArgs;
-use crate::clock::now;
+use super::now;
 use crate::global::Global;
 use crate::output::{self, Format, redacted};
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 use crate::{input, remote};
 
 use template::Engine;
 use world::Outside;
 
-/// Render a template, or a manifest with its resources
+/// Render a template or a Choria CCM manifest
 ///
-/// A manifest (a YAML or JSON file with a section `ccm`) gives its data and resources, as YAML;
-/// fields that are rendered when a resource is applied are shown as they are written. Anything else
-/// is a template, which gives text. Templates see `Facts`, `Data` and `Environ`; those of HCL see
+/// A manifest is a YAML or JSON file with a `ccm` section. Strata prints its data and resources as
+/// YAML, leaving fields that are rendered at apply time as written.
+///
+/// Any other file is a template. Templates see `Facts`, `Data` and `Environ`; HCL templates see
 /// `facts`, `data` and `environ`.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// The manifest or template; `-` is standard input. A manifest with its files can be a gzipped `tar` archive at
-    /// `http(s)://…` or `obj://BUCKET/NAME` of NATS
+    /// The manifest or template; `-` is standard input. A manifest and its files can also be a
+    /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "FILE|-")]
     file: PathBuf,
-    /// A file of data, JSON or YAML: what templates see, merged over all other data
+    /// A JSON or YAML file to merge over all other data
     #[arg(long, value_name = "FILE")]
     data: Option<PathBuf>,
-    /// A document of layers, as `strata resolve` takes: its data is what templates see, merged over
-    /// that of a manifest [default: the variable `CCM_HIERA_DATA`]
+    /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
     hiera: Option<String>,
-    /// A fact, as `name=value`; merged over those of the host, below the file of facts
+    /// A fact, for example `role=db`; overrides the host's facts, but not `--facts`
     #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
     fact: Vec<String>,
     #[command(flatten)]
     facts: FactArgs,
-    /// The language of a template [default: jet of `*.jet`, hcl of `*.hcl` and `*.tmpl`, else expr]
+    /// The template language [default: jet for `*.jet`, hcl for `*.hcl` and `*.tmpl`, otherwise
+    /// expr]
     #[arg(long, value_enum)]
     engine: Option<Engine>,
-    /// Take the variables of the file `.env` in the working directory over those of the process
+    /// Override environment variables with `.env` in the working directory
     #[arg(long, overrides_with = "no_read_env")]
     read_env: bool,
-    /// Take those of the process only, as is done without `--read-env`
+    /// Ignore `.env` (the default)
     #[arg(long, hide = true, overrides_with = "read_env")]
     no_read_env: bool,
     #[command(flatten)]
     servers: remote::Args,
-    /// The NATS stream that `registrations` asks
+    /// The NATS stream that `registrations` reads
     #[arg(long, value_name = "STREAM", default_value = "REGISTRATION", help_heading = "Servers")]
     registration: String,
 }
 
-/// Renders what the arguments name, and prints it.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
@@ -78,7 +77,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let has_failed = outside.has_failed();
     warnings.extend(outside.warnings());
     report.show(&warnings, &sources);
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     match rendering {
         Ok(Rendering::Manifest(value)) => output::print(&value, Format::Yaml, global)?,
         Ok(Rendering::Text(text)) => {
@@ -88,7 +87,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
         Err(errors) => {
             report.show(&errors, &sources);
-            // What a template did not get from outside is an error of the template, by its code.
+            // A failed read inside a template has a template error code, but is operational.
             return Ok(match Status::of_errors(&errors, &["io", remote::FETCH]) {
                 Status::Invalid if has_failed => Status::Operational,
                 status => status,
@@ -98,14 +97,13 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     Ok(Status::Success)
 }
 
-/// What is printed.
 enum Rendering {
     Manifest(Value),
     Text(String),
 }
 
-/// What templates see.
-struct Seen<'o> {
+/// The inputs of a template.
+struct Context<'o> {
     facts: Map,
     data: Option<Value>,
     environ: Map,
@@ -130,25 +128,24 @@ impl Args {
         };
         let environ =
             if self.read_env { environ::with_file(warnings)? } else { environ::of_process() };
-        let mut seen = Seen { facts, data, environ, outside };
+        let mut context = Context { facts, data, environ, outside };
         if let Some(manifest) = manifest {
             warnings.extend(manifest.document().warnings().clone());
-            let rendered = seen.manifest(&manifest, document.as_ref(), sources, warnings)?;
+            let rendered = context.manifest(&manifest, document.as_ref(), sources, warnings)?;
             return Ok(Rendering::Manifest(redacted(&rendered.to_value(), Marks::NONE)));
         }
         if let Some(document) = document {
-            seen.data = Some(seen.data_over(&document)?);
+            context.data = Some(context.data_over(&document)?);
         }
         let engine = self.engine.unwrap_or_else(|| {
             let engine = Engine::of_path(&path);
-            warnings.extend(engine.doubt(&file));
+            warnings.extend(engine.mismatch_warning(&file));
             engine
         });
-        let value = redacted(&engine.render(&file, &seen)?, Marks::NONE);
+        let value = redacted(&engine.render(&file, &context)?, Marks::NONE);
         Ok(Rendering::Text(value.as_str().unwrap_or_default().to_owned()))
     }
 
-    /// The document of `--hiera`.
     fn document(
         &self,
         sources: &SourceMap,
@@ -163,7 +160,7 @@ impl Args {
         Ok(Some(document))
     }
 
-    /// The manifest, if the file is one: by its ending, or of standard input by what is in it.
+    /// Recognizes a manifest by its extension or, on standard input, by its content.
     fn manifest(
         &self,
         file: &Arc<SourceFile>,
@@ -172,8 +169,8 @@ impl Args {
         if self.engine.is_some() {
             return Ok(None);
         }
-        let ending = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
-        let is_manifest = match ending.as_deref() {
+        let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
+        let is_manifest = match extension.as_deref() {
             Some("yaml" | "yml" | "json") => true,
             None if path == Path::new("-") => Document::read(file, Document::DATA_KEY)
                 .is_ok_and(|document| Manifest::is_manifest(&document)),
@@ -183,8 +180,7 @@ impl Args {
     }
 }
 
-impl Seen<'_> {
-    /// A manifest with its data and resources.
+impl Context<'_> {
     fn manifest(
         &self,
         manifest: &Manifest,
@@ -208,7 +204,7 @@ impl Seen<'_> {
         manifest.render_with_warnings(&inputs, warnings)
     }
 
-    /// The data of a document with the other data over it, checked: what a template sees.
+    /// Resolves the document, merges `--data` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
         let mut data =
             document.resolve(&at_this_time(Environment::of_facts(self.facts.clone())))?;
@@ -220,7 +216,6 @@ impl Seen<'_> {
     }
 }
 
-/// An environment in which `now()` gives the time.
 fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
     match now() {
         Some(now) => environment.at_time(now),

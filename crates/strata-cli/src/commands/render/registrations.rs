@@ -7,7 +7,7 @@ use strata_value::{Key, Map, Value, json};
 
 const PREFIX: &str = "choria.ccm.registration.v1";
 
-/// The members of a registration: as its JSON names them, and as templates do.
+/// Each field's name in JSON and in templates.
 const MEMBERS: [(&str, &str); 7] = [
     ("cluster", "Cluster"),
     ("service", "Service"),
@@ -18,10 +18,7 @@ const MEMBERS: [(&str, &str); 7] = [
     ("annotations", "Annotations"),
 ];
 
-/// The registrations of a stream that a filter takes, sorted by address and port.
-///
-/// They are maps with `Cluster`, `Service`, `Protocol`, `Address`, `Port`, `Priority` and `Annotations`, null
-/// where nothing was registered. An error is one line.
+/// Returns the matching registrations, sorted by address and port. Missing fields are null.
 pub(super) fn registrations(
     fetcher: &Fetcher,
     stream: &str,
@@ -44,15 +41,15 @@ fn member<'v>(registration: &'v Value, name: &str) -> Option<&'v Value> {
     registration.as_map().and_then(|map| map.get(Key::new(name)))
 }
 
-/// The filter of subjects for a cluster, protocol, service and address, each of which may be `*` or empty for
-/// any.
+/// Builds the subject filter for a cluster, protocol, service and address. `*` or an empty string
+/// matches any.
 pub(super) fn filter(wanted: [&str; 4]) -> Result<String, String> {
     let mut filter = PREFIX.to_owned();
     for (name, text) in ["cluster", "protocol", "service", "address"].into_iter().zip(wanted) {
         filter.push('.');
         match text {
             "" | "*" => filter.push('*'),
-            // An address is one part of a subject.
+            // An address must be a single token of the subject.
             _ if name == "address" => filter.push_str(&text.replace('.', "_")),
             _ => filter.push_str(text),
         }
@@ -60,7 +57,7 @@ pub(super) fn filter(wanted: [&str; 4]) -> Result<String, String> {
             && text.contains(|c: char| c.is_whitespace() || c.is_control() || "*>".contains(c))
             || name != "address" && text.contains('.')
         {
-            return Err(format!("no {name} of a registration is named `{text}`; `*` asks for any"));
+            return Err(format!("`{text}` is not a valid {name}; use `*` to match any"));
         }
     }
     filter.push_str(".*");
@@ -68,10 +65,10 @@ pub(super) fn filter(wanted: [&str; 4]) -> Result<String, String> {
 }
 
 fn registration(message: &[u8], stream: &str) -> Result<Value, String> {
-    let unfit = |why: &str| format!("a registration in the stream `{stream}` is unfit: {why}");
-    let text = str::from_utf8(message).map_err(|_| unfit("it is no text"))?;
-    let value = json::parse(text).map_err(|error| unfit(error.message))?;
-    let map = value.as_map().ok_or_else(|| unfit("it is no map"))?;
+    let invalid = |why: &str| format!("invalid registration in the stream `{stream}`: {why}");
+    let text = str::from_utf8(message).map_err(|_| invalid("it is not valid UTF-8"))?;
+    let value = json::parse(text).map_err(|error| invalid(error.message))?;
+    let map = value.as_map().ok_or_else(|| invalid("it is not a map"))?;
     let member = |(name, shown): (&str, &str)| {
         (Key::new(shown), map.get(Key::new(name)).cloned().unwrap_or(Value::NULL))
     };

@@ -1,4 +1,4 @@
-//! The files and services that templates ask.
+//! Gives templates access to files and NATS.
 
 use std::cell::{Cell, RefCell};
 use std::path::{Path, PathBuf};
@@ -11,23 +11,22 @@ use strata_sources::{Archive, Fetcher};
 use strata_value::Value;
 
 use super::registrations::{filter, registrations};
-use crate::input::{self, Unread};
+use crate::input::{self, ReadError};
 use crate::remote;
 
-/// The files of this machine, where paths that are not absolute are relative to a directory, or to that of the manifest in
-/// an archive; and NATS.
+/// Relative paths start at the main file's directory, on disk or in its archive.
 pub(super) struct Outside {
     dir: PathBuf,
     archive: Option<Archive>,
     fetcher: Fetcher,
-    /// The stream of registrations.
+    /// The NATS stream with the registrations.
     stream: String,
     warnings: RefCell<Diagnostics>,
     has_failed: Cell<bool>,
 }
 
 impl Outside {
-    /// Relative to the directory of a file; of standard input, to the working directory.
+    /// For standard input, relative paths start at the working directory.
     pub(super) fn of(file: &Path, servers: &remote::Args, stream: &str) -> Self {
         Self {
             dir: file.parent().unwrap_or(Path::new("")).to_owned(),
@@ -39,7 +38,7 @@ impl Outside {
         }
     }
 
-    /// The manifest or template, and the path whose ending tells which; from a server if it is named by an address.
+    /// Reads or fetches the main file. The returned path's extension decides how to render it.
     pub(super) fn main(
         &mut self,
         file: &Path,
@@ -48,8 +47,10 @@ impl Outside {
         let Some(address) = file.to_str().filter(|path| path.contains("://")) else {
             return Ok((input::source(file, sources)?, file.to_owned()));
         };
-        let archive =
-            self.fetcher.archive(address).map_err(|error| remote::told(&error, &self.fetcher))?;
+        let archive = self
+            .fetcher
+            .archive(address)
+            .map_err(|error| remote::diagnostic(&error, &self.fetcher))?;
         self.warnings.get_mut().extend(archive.not_kept.as_deref().map(remote::not_kept));
         let path = PathBuf::from(&archive.main);
         let bytes = archive.read(&archive.main).unwrap_or_default().to_vec();
@@ -60,7 +61,7 @@ impl Outside {
         Ok((source, path))
     }
 
-    /// Whether a file or a service that was asked for was not to be had.
+    /// Whether a file or service was unavailable.
     pub(super) fn has_failed(&self) -> bool {
         self.has_failed.get()
     }
@@ -70,7 +71,6 @@ impl Outside {
         Err(why)
     }
 
-    /// What went wrong without harm to the result.
     pub(super) fn warnings(self) -> Diagnostics {
         self.warnings.into_inner()
     }
@@ -88,12 +88,12 @@ impl World for Outside {
         }
         match input::file(&path) {
             Ok(bytes) => Ok(string_of_bytes(bytes)),
-            Err(Unread::Failed(why)) => {
-                self.failed(format!("the file `{}` cannot be read: {why}", path.display()))
+            Err(ReadError::Failed(why)) => {
+                self.failed(format!("cannot read `{}`: {why}", path.display()))
             }
-            Err(Unread::TooLarge(_)) => {
+            Err(ReadError::TooLarge(_)) => {
                 let limit = input::MAX_BYTES;
-                Err(format!("the file `{}` has more than {limit} bytes", path.display()))
+                Err(format!("`{}` is larger than {limit} bytes", path.display()))
             }
         }
     }

@@ -1,4 +1,4 @@
-//! `--explain`: what became of each level, and where each value comes from.
+//! `--explain`: which levels apply, and where each value comes from.
 
 use std::fmt::Write as _;
 
@@ -7,9 +7,8 @@ use strata_diagnostics::SourceMap;
 use strata_merge::Decision;
 use strata_value::{Key, Map, Origin, Path, Step, Value, json};
 
-/// The explanation as text.
 pub(super) fn text(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> String {
-    let mut out = String::from("levels, the lowest first\n");
+    let mut out = String::from("levels, lowest first\n");
     for (at, level) in trace.levels.iter().enumerate() {
         let _ = write!(out, "  {} {}", at + 1, level.entry);
         if let Some(name) = level.name.as_deref().filter(|name| *name != level.entry) {
@@ -18,15 +17,15 @@ pub(super) fn text(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
         let _ = writeln!(out, ": {}", outcome(level, sources));
     }
     if trace.levels.is_empty() {
-        out.push_str("  there are none\n");
+        out.push_str("  none\n");
     }
     let Some(data) = data else { return out };
     out.push_str("values\n");
     for Leaf { path, value, source, origin } in leaves(data) {
         let _ = write!(out, "  {path} = {}", shown(value));
-        let _ = match (place(origin, sources), trace.section_of(&source, origin)) {
-            (Some(place), Some(section)) => writeln!(out, "  ({place}, {section})"),
-            (Some(place), None) => writeln!(out, "  ({place})"),
+        let _ = match (location(origin, sources), trace.section_of(&source, origin)) {
+            (Some(location), Some(section)) => writeln!(out, "  ({location}, {section})"),
+            (Some(location), None) => writeln!(out, "  ({location})"),
             (None, _) => writeln!(out, "  (given as data)"),
         };
         for (decided, decision) in &trace.decisions {
@@ -40,16 +39,15 @@ pub(super) fn text(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
     out
 }
 
-/// The explanation as data: `levels` and `values`.
 pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> Value {
     let levels = trace.levels.iter().map(|level| {
         let text = |text: Option<String>| text.map_or(Value::NULL, Value::string);
         object([
             ("entry", Value::text(&level.entry)),
-            ("from", text(place(level.origin, sources))),
+            ("from", text(location(level.origin, sources))),
             ("name", text(level.name.clone())),
             ("outcome", Value::text(outcome_name(level.outcome))),
-            ("section", text(section(level.outcome).and_then(|at| place(at, sources)))),
+            ("section", text(section(level.outcome).and_then(|at| location(at, sources)))),
         ])
     });
     let values = data.map(leaves).unwrap_or_default().into_iter().map(|leaf| {
@@ -58,7 +56,7 @@ pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
             ("path", Value::string(leaf.path.to_string())),
             ("value", leaf.value.clone()),
             ("section", section.map_or(Value::NULL, Value::text)),
-            ("from", place(leaf.origin, sources).map_or(Value::NULL, Value::string)),
+            ("from", location(leaf.origin, sources).map_or(Value::NULL, Value::string)),
         ])
     });
     object([
@@ -69,14 +67,14 @@ pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
 
 fn outcome(level: &LevelReport, sources: &SourceMap) -> String {
     match level.outcome {
-        Outcome::Applied(section) => match place(section, sources) {
-            Some(place) => format!("applied ({place})"),
+        Outcome::Applied(section) => match location(section, sources) {
+            Some(location) => format!("applied ({location})"),
             None => "applied".to_owned(),
         },
-        Outcome::Empty => "skipped, its expressions give nothing".to_owned(),
-        Outcome::Base => "the data itself".to_owned(),
+        Outcome::Empty => "skipped, its expressions are empty".to_owned(),
+        Outcome::Base => "the base data".to_owned(),
         Outcome::NoSection => "skipped, `overrides` has no such section".to_owned(),
-        Outcome::Behind => "skipped, the first level that applies counts".to_owned(),
+        Outcome::Behind => "skipped, the first matching level wins".to_owned(),
     }
 }
 
@@ -97,30 +95,29 @@ const fn section(outcome: Outcome) -> Option<Origin> {
     }
 }
 
-/// What a decision took away or joined.
+/// Describes the value that a decision replaced or merged.
 fn lost(decision: &Decision, sources: &SourceMap) -> Option<String> {
     match *decision {
         Decision::Shadowed { lost, .. } | Decision::Replaced { lost, .. } => {
-            Some(format!("in place of the value at {}", place(lost, sources)?))
+            Some(format!("overrides {}", location(lost, sources)?))
         }
         Decision::Merged { high, low } => {
-            Some(format!("{} joined with {}", place(low, sources)?, place(high, sources)?))
+            Some(format!("{} merged with {}", location(low, sources)?, location(high, sources)?))
         }
         _ => None,
     }
 }
 
-/// A value that is no map, or an empty one.
+/// Any value but a non-empty map.
 struct Leaf<'d> {
     path: Path,
     value: &'d Value,
-    /// The path of what is written: the value, or what an expression made into the map that holds it.
+    /// The path that `origin` belongs to: the value's own, or that of the expression that produced
+    /// its map.
     source: Path,
-    /// Where that is.
     origin: Origin,
 }
 
-/// The leaves of data, in its order.
 fn leaves(data: &Value) -> Vec<Leaf<'_>> {
     let mut found = Vec::new();
     let root = Leaf { path: Path::ROOT, value: data, source: Path::ROOT, origin: Origin::NONE };
@@ -146,7 +143,7 @@ fn shown(value: &Value) -> String {
     json::write(value, &json::Options::default()).unwrap_or_else(|_| "(not shown)".to_owned())
 }
 
-fn place(origin: Origin, sources: &SourceMap) -> Option<String> {
+fn location(origin: Origin, sources: &SourceMap) -> Option<String> {
     let found = sources.locate(origin.address()?)?;
     Some(format!("{}:{}", found.file.name(), found.line))
 }

@@ -1,9 +1,8 @@
-//! `strata resolve`: the data of a document.
+//! `strata resolve`: resolves a CCM document.
 
 mod args;
-mod data;
 mod explain;
-mod facts;
+mod inputs;
 
 use std::io::{self, Write as _};
 
@@ -18,20 +17,18 @@ use strata_value::{Marks, Value};
 pub(crate) use args::Args;
 use args::Form;
 
-use crate::clock::now;
+use super::now;
 use crate::global::Global;
 use crate::output::{self, Format};
 use crate::remote;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
-/// Resolves the document of the arguments, and prints its data.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
     let (result, trace) = resolve(args, &sources, &mut warnings);
     report.show(&warnings, &sources);
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     if let Some(trace) = &trace {
         explain(args, global, trace, result.as_ref().ok(), &sources)?;
     }
@@ -49,7 +46,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     }
 }
 
-/// The data with everything of the arguments over it, checked; and the trace if it is wanted.
+/// Returns the checked data and, with `--explain`, the trace.
 fn resolve(
     args: &Args,
     sources: &SourceMap,
@@ -77,7 +74,6 @@ fn resolve(
     (checked, trace)
 }
 
-/// What the arguments name, read.
 struct Given {
     document: Document,
     overrides: Option<Value>,
@@ -92,8 +88,8 @@ fn read(
     let file = args.servers.read(&args.source()?, sources, warnings)?;
     let document = Document::read(&file, &args.data_key)?;
     warnings.extend(document.warnings().clone());
-    let overrides = data::overrides(args, sources, warnings)?;
-    let facts = Environment::of_facts(facts::facts(args, sources, warnings)?);
+    let overrides = inputs::overrides(args, sources, warnings)?;
+    let facts = Environment::of_facts(inputs::facts(args, sources, warnings)?);
     let environment = match now() {
         Some(now) => facts.at_time(now),
         None => facts,

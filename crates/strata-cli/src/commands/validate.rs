@@ -1,4 +1,4 @@
-//! `strata validate`: whether a configuration and its data are right for a host.
+//! `strata validate`: compiles without writing bundles.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -12,15 +12,14 @@ use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::output::{self, Format};
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
-/// Check a configuration and its layered data for a host, or for many
+/// Check a configuration and its layers for one or more hosts
 ///
-/// Reads the configuration, the manifest and the layers that the facts choose, checks every layer against
-/// the types of the variables, merges, and evaluates everything as `compile` does. Nothing is written.
+/// Checks each layer that the facts select against the variable types. Then merges and evaluates as
+/// `compile` does, but writes nothing.
 ///
-/// Nothing is printed if all is well; `--explain-inputs` prints where each value comes from, and no value.
+/// `--explain-inputs` shows where each value comes from, without showing the value.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -28,13 +27,13 @@ pub(crate) struct Args {
     project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
-    /// Tell for each path of the inputs which source was selected, and which it shadows
+    /// Show which source supplies each input, and which sources it shadows
     #[arg(long, conflicts_with = "hosts", help_heading = "Explanation")]
     explain_inputs: bool,
-    /// Tell also which optional layers are missing
+    /// Also list the optional layers that are missing
     #[arg(long, requires = "explain_inputs", help_heading = "Explanation")]
     explain_skipped_layers: bool,
-    /// The form of the explanation
+    /// Output format of the explanation
     #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Explanation")]
     format: Form,
 }
@@ -45,21 +44,19 @@ Examples:
   strata validate . --facts facts/web1.json --data-hierarchy layers/hierarchy.yaml --explain-inputs
   strata validate . --hosts facts --data-hierarchy layers/hierarchy.yaml";
 
-/// A form of explanations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
-    /// A line for each path
+    /// One line per path
     Text,
     /// JSON
     Json,
 }
 
-/// Validates for the hosts that the arguments name.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
     interrupt::catch()?;
     let status = args.run(&sources, global, report);
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     status
 }
 
@@ -86,13 +83,13 @@ impl Args {
                 };
                 let fleet = Fleet { project: &project, hosts: &hosts, sources };
                 let outcome = fleet.run(global, |_, facts| project.compile(facts).map(drop));
-                Ok(outcome.tell("validated", report, sources))
+                Ok(outcome.report("validated", report, sources))
             }
             (None, None) => unreachable!("one of them is required"),
         }
     }
 
-    /// The outer error is that of standard output.
+    /// The outer error is a failure to write the explanation.
     fn validate(
         &self,
         facts: &Path,

@@ -1,4 +1,4 @@
-//! `strata bundle`: what is in a bundle, and whether it is whole.
+//! `strata bundle`: shows and verifies bundles.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -10,10 +10,9 @@ use strata_manifest::bundle::Bundle;
 use crate::global::Global;
 use crate::input;
 use crate::output::{self, Format};
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
-/// Look into a bundle that `strata compile` made
+/// Inspect a compiled bundle
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     #[command(subcommand)]
@@ -22,24 +21,24 @@ pub(crate) struct Args {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Print the catalog of a bundle: outputs, resources, assets
+    /// Print a bundle's outputs, resources and assets
     ///
-    /// In place of each sensitive value stands `"(sensitive)"`.
+    /// Sensitive values are shown as `"(sensitive)"`.
     #[command(after_help = "Example:\n  strata bundle show web1.bundle --format yaml")]
     Show {
         /// The bundle; `-` is standard input
         #[arg(value_name = "FILE|-")]
         file: PathBuf,
-        /// The form
+        /// Output format
         #[arg(long, value_enum, default_value_t = Form::Json)]
         format: Form,
-        /// Print sensitive values as they are
+        /// Show sensitive values
         #[arg(long)]
         reveal: bool,
     },
-    /// Compute every digest of a bundle again, and print that of the whole
+    /// Check a bundle's integrity and print its digest
     ///
-    /// Any byte that is not what it was is found; the exit status is 2 then.
+    /// Exits with status 2 if any byte has changed.
     #[command(after_help = "Example:\n  strata bundle verify web1.bundle")]
     Verify {
         /// The bundle; `-` is standard input
@@ -48,7 +47,6 @@ enum Command {
     },
 }
 
-/// A form of catalogs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
     /// JSON
@@ -57,18 +55,17 @@ enum Form {
     Yaml,
 }
 
-/// Runs the subcommand.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let (Command::Show { file, .. } | Command::Verify { file }) = &args.command;
     let sources = SourceMap::default();
     let bundle = match read(file, &sources) {
         Ok(bundle) => bundle,
-        Err((findings, status)) => {
-            report.show(&findings, &sources);
+        Err((errors, status)) => {
+            report.show(&errors, &sources);
             return Ok(status);
         }
     };
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     match args.command {
         Command::Show { format, reveal, .. } => {
             let form = match format {
@@ -86,13 +83,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     Ok(Status::Success)
 }
 
-/// Reads a bundle, which checks every byte of it; an error comes with the status that it makes.
+/// Reading a bundle also verifies it.
 fn read(path: &Path, sources: &SourceMap) -> Result<Bundle, (Diagnostics, Status)> {
     let name = input::name(path);
-    let bytes = input::read(path).map_err(|unread| {
-        let hint = "check the path, and whether you may read it";
-        let (finding, status) = unread.told(&name, "io", hint);
-        (finding.into(), status)
+    let bytes = input::read(path).map_err(|error| {
+        let (error, status) = error.diagnostic(&name, "io", input::CHECK_PATH);
+        (error.into(), status)
     })?;
     sources.add_name(name.as_str());
     Bundle::read(&bytes).map_err(|damage| (damage.diagnostic(&name).into(), Status::Invalid))

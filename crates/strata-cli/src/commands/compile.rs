@@ -1,4 +1,4 @@
-//! `strata compile`: the desired state of a host, or of many, as bundles.
+//! `strata compile`: writes a bundle for each host.
 
 use std::fs;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -13,17 +13,16 @@ use strata_sources::publish::{self, PublishError, Publisher};
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
-use crate::report::{Failure, Report};
-use crate::status::Status;
+use crate::report::{Failure, Report, Status};
 
-/// Compile a configuration and its layered data to a bundle for a host, or for many
+/// Compile a configuration and its layers into bundles
 ///
-/// The bundle holds the outputs, the resources in the order of their dependencies, and the assets. It is
-/// there completely or not at all, is never written over something, and only you may read it (mode 0600):
-/// it holds secrets as plain text. `strata bundle show` prints what is in it.
+/// A bundle holds a host's outputs, assets and resources, in dependency order. It is written
+/// atomically and never replaces a file. It contains secrets in plain text, so its mode is 0600.
+/// Use `strata bundle show` to inspect it.
 ///
-/// With `--hosts`, everything is read once and the hosts are compiled at the same time, each to
-/// `OUT/HOST.bundle`. A host that fails does not stop the others.
+/// With `--hosts`, Strata compiles the hosts in parallel, each to `OUT/HOST.bundle`. A host that
+/// fails does not stop the others.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -31,8 +30,7 @@ pub(crate) struct Args {
     project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
-    /// The bundle of the host of `--facts`; nothing may exist there. `-` writes to standard output,
-    /// which must not be a terminal
+    /// Write one host's bundle to this new file; `-` is standard output, unless that is a terminal
     #[arg(
         long,
         value_name = "FILE",
@@ -41,7 +39,7 @@ pub(crate) struct Args {
         help_heading = "Result"
     )]
     out: Option<PathBuf>,
-    /// The directory of the bundles of `--hosts`; created if it does not exist
+    /// Write a bundle per host to this directory, creating it if needed
     #[arg(
         long,
         value_name = "OUT",
@@ -57,18 +55,17 @@ Examples:
   strata compile . --facts facts/web1.json --data-hierarchy layers/hierarchy.yaml --out web1.bundle
   strata compile . --hosts facts --data-hierarchy layers/hierarchy.yaml --out-dir bundles";
 
-/// Compiles for the hosts that the arguments name.
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
     let to_standard_output = args.out.as_deref() == Some(Path::new("-"));
     if to_standard_output && io::stdout().is_terminal() {
-        let error = Diagnostic::error("usage", "a bundle cannot be shown on a terminal")
-            .hint("name a file, or send standard output to a program");
+        let error = Diagnostic::error("usage", "cannot write a bundle to a terminal")
+            .hint("use `--out FILE`, or pipe the output to a program");
         return Err(Failure::Usage(error.into()));
     }
     if args.out_dir.as_deref() == Some(Path::new("-")) {
         let error =
-            Diagnostic::error("usage", "standard output cannot hold a directory of bundles")
+            Diagnostic::error("usage", "cannot write a directory of bundles to standard output")
                 .hint("name a directory, or compile one host with `--facts FILE --out -`");
         return Err(Failure::Usage(error.into()));
     }
@@ -76,7 +73,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let done = match (&args.host.from.facts, &args.out, &args.host.from.hosts, &args.out_dir) {
         (Some(facts), Some(out), ..) => match args.compile_one(facts, &sources) {
             Ok(bundle) if to_standard_output => write_out(&bundle),
-            Ok(bundle) => publish::create_new(out, &bundle).map_err(|error| unwritten(&error)),
+            Ok(bundle) => publish::create_new(out, &bundle).map_err(|error| write_error(&error)),
             Err(failure) => Err(failure),
         }
         .map(|()| Status::Success),
@@ -86,12 +83,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         _ => unreachable!("the arguments require one of the two"),
     };
     let status = done.unwrap_or_else(|failure| show(failure, report, &sources));
-    report.tell_files(global.verbose, &sources);
+    report.list_files(global.verbose, &sources);
     Ok(status)
 }
 
 impl Args {
-    /// The bundle of one host.
     fn compile_one(
         &self,
         facts: &Path,
@@ -117,31 +113,30 @@ impl Args {
         let outcome = fleet.run(global, |host, facts| {
             let bytes = encoded(&project.compile(facts)?)?;
             let name = format!("{}.bundle", host.name);
-            publisher.create_new(name.as_ref(), &bytes).map_err(|error| unwritten(&error))
+            publisher.create_new(name.as_ref(), &bytes).map_err(|error| write_error(&error))
         });
-        let status = outcome.tell("compiled", report, sources);
-        publisher.sync().map_err(|error| unwritten(&error))?;
+        let status = outcome.report("compiled", report, sources);
+        publisher.sync().map_err(|error| write_error(&error))?;
         if is_new {
-            // Nothing stays of a run without a bundle; only an empty directory can be removed.
+            // This only succeeds if the directory is empty, so a failed run leaves nothing.
             let _ = fs::remove_dir(out);
         }
         Ok(status)
     }
 }
 
-/// The directory of a fleet's bundles; the last component is made if it is not there.
+/// Opens the output directory, creating its last component if needed.
 fn directory_of_bundles(out: &Path) -> Result<Publisher, layers::Failure> {
     if let Err(error) = fs::create_dir(out)
         && error.kind() != io::ErrorKind::AlreadyExists
     {
-        let message = format!("cannot make the directory `{}`: {error}", out.display());
-        let hint = "check the path, and whether you may write there";
+        let message = format!("cannot create the directory `{}`: {error}", out.display());
+        let hint = "check that its parent exists and is writable";
         return Err(operational(Diagnostic::error("io", message).hint(hint)));
     }
-    Publisher::open(out).map_err(|error| unwritten(&error))
+    Publisher::open(out).map_err(|error| write_error(&error))
 }
 
-/// The bytes of a bundle.
 fn encoded(catalog: &Catalog) -> Result<Vec<u8>, layers::Failure> {
     bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| layers::Failure {
         diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
@@ -149,7 +144,7 @@ fn encoded(catalog: &Catalog) -> Result<Vec<u8>, layers::Failure> {
     })
 }
 
-/// Unlike other output, half of a bundle is of no use to whoever closes the pipe early.
+/// Unlike for other output, a closed pipe is an error: half a bundle is useless.
 fn write_out(bundle: &[u8]) -> Result<(), layers::Failure> {
     let mut output = io::stdout().lock();
     output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
@@ -158,21 +153,20 @@ fn write_out(bundle: &[u8]) -> Result<(), layers::Failure> {
     })
 }
 
-fn unwritten(error: &PublishError) -> layers::Failure {
+fn write_error(error: &PublishError) -> layers::Failure {
     let (message, hint) = match error {
-        PublishError::Exists { path } => (
-            format!("`{}` already exists and is not overwritten", path.display()),
-            "remove it, or name another file",
-        ),
+        PublishError::Exists { path } => {
+            (format!("`{}` already exists", path.display()), "remove it, or choose another name")
+        }
         PublishError::Io { path, source } => (
             format!("cannot write `{}`: {source}", path.display()),
-            "check that its directory exists, may be written to, and has space",
+            "check that its directory exists, is writable and has free space",
         ),
-        other => (other.to_string(), "name another file"),
+        other => (other.to_string(), "choose another name"),
     };
     operational(Diagnostic::error("bundle-write", message).hint(hint))
 }
 
-fn operational(finding: Diagnostic) -> layers::Failure {
-    layers::Failure { diagnostics: vec![finding], cause: Cause::Operation }
+fn operational(error: Diagnostic) -> layers::Failure {
+    layers::Failure { diagnostics: vec![error], cause: Cause::Operation }
 }
