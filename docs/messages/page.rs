@@ -1,25 +1,25 @@
-//! Pages of explanation.
+//! A page, and its Markdown form.
 
-/// What a code means, with an example that is wrong and one that is right.
+/// The explanation of a message code, with a wrong and a right example.
 ///
-/// An example is the text of one file. One of several files has a line `==> NAME <==` above each,
-/// and ends with the command that is run, behind `$ `.
+/// An example is the text of one file. With several files, each starts with `==> NAME <==`, and
+/// the last line is the command to run, after `$ `.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Page {
-    /// The code, as in `hcl-single-quote`.
+    /// The code, for example `hcl-single-quote`.
     pub code: &'static str,
-    /// What is wrong, in one sentence.
+    /// A one-sentence summary.
     pub title: &'static str,
-    /// Why, and what to do.
+    /// The cause and the fix.
     pub text: &'static str,
-    /// A file with the mistake; empty where no text can show it.
+    /// An example that triggers the message, or empty if no short one exists.
     pub wrong: &'static str,
-    /// The file as it may have been meant.
+    /// The corrected example.
     pub right: &'static str,
 }
 
 impl Page {
-    /// The page as Markdown, with the examples indented: so it reads well in a terminal too.
+    /// Renders the page with indented examples, which also read well in a terminal.
     pub fn markdown(&self) -> String {
         let Self { code, title, text, .. } = self;
         let mut page = format!("# {code}\n\n{title}\n\n{text}\n");
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn examples_are_indented_and_those_that_are_missing_left_out() {
+    fn examples_are_indented_and_empty_ones_omitted() {
         let mut page = Page { code: "c", title: "T.", text: "X.", wrong: "a\nb", right: "b" };
         let both = "# c\n\nT.\n\nX.\n\nWrong:\n\n    a\n    b\n\nRight:\n\n    b\n";
         assert_eq!(page.markdown(), both);

@@ -10,14 +10,17 @@ mod interrupt;
 mod output;
 mod remote;
 mod report;
+mod site;
 mod typography;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use strata_diagnostics::SourceMap;
 
 use global::Global;
-use report::Report;
+use report::{Failure, Report, Status};
+use site::Site;
 
 /// Resolve layered configuration data, and show where every value comes from
 #[derive(Parser)]
@@ -31,6 +34,7 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
+    Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
     Eval(commands::eval::Args),
@@ -58,22 +62,37 @@ fn main() -> ExitCode {
     std::panic::set_hook(Box::new(report::panic));
     let cli = arguments();
     let report = Report::new(cli.global);
-    let status = match cli.command {
-        Command::Fmt(args) => commands::fmt::run(&args, cli.global, &report),
-        Command::Convert(args) => commands::convert::run(&args, cli.global, &report),
-        Command::Eval(args) => commands::eval::run(&args, cli.global, &report),
-        Command::Console(args) => commands::console::run(&args, cli.global, &report),
-        Command::Explain(args) => commands::explain::run(&args),
-        Command::Lookup(args) => commands::lookup::run(&args, cli.global, &report),
-        Command::Resolve(args) => commands::resolve::run(&args, cli.global, &report),
-        Command::Facts(args) => commands::facts::run(&args, cli.global, &report),
-        Command::Render(args) => commands::render::run(&args, cli.global, &report),
-        Command::Validate(args) => commands::validate::run(&args, cli.global, &report),
-        Command::Compile(args) => commands::compile::run(&args, cli.global, &report),
-        Command::Bundle(args) => commands::bundle::run(&args, cli.global, &report),
+    run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
+}
+
+fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure> {
+    let sources = SourceMap::default();
+    let site = match command {
+        // These two help with a broken site file, so it must not stop them.
+        Command::Init(_) | Command::Explain(_) => Ok(Site::default()),
+        _ => Site::load(&sources),
     };
-    match status {
-        Ok(status) => status.into(),
-        Err(failure) => report.failure(failure).into(),
+    let site = match site {
+        Ok(site) => site,
+        Err(errors) => {
+            report.show(&errors, &sources);
+            return Ok(Status::of_errors(&errors, &["io"]));
+        }
+    };
+    report.list_files(global.verbose, &sources);
+    match command {
+        Command::Init(_) => commands::init::run(global, report),
+        Command::Fmt(args) => commands::fmt::run(&args, global, report),
+        Command::Convert(args) => commands::convert::run(&args, global, report),
+        Command::Eval(args) => commands::eval::run(&args, global, report),
+        Command::Console(args) => commands::console::run(&args, global, report),
+        Command::Explain(args) => commands::explain::run(&args),
+        Command::Lookup(args) => commands::lookup::run(&args.in_site(&site)?, global, report),
+        Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
+        Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
+        Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),
+        Command::Validate(args) => commands::validate::run(&args.in_site(&site)?, global, report),
+        Command::Compile(args) => commands::compile::run(&args.in_site(&site)?, global, report),
+        Command::Bundle(args) => commands::bundle::run(&args, global, report),
     }
 }

@@ -43,6 +43,7 @@ use std::path::{Path, PathBuf};
 use baseline::Baseline;
 pub(crate) use hcl_evaluate::all_functions;
 pub(crate) use hcl_value::{MarkNames, Tolerance, compare_typed, read_typed};
+pub use program::use_program;
 
 /// What to run.
 #[derive(Clone, Debug, Default)]

@@ -2,8 +2,16 @@
 
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::OnceLock;
 
 use serde_json::Value as Json;
+
+static PROGRAM: OnceLock<Result<PathBuf, String>> = OnceLock::new();
+
+/// Makes the suites run this executable instead of building one. Call it before any suite runs.
+pub fn use_program(path: PathBuf) {
+    PROGRAM.get_or_init(|| Ok(path));
+}
 
 /// Builds the program as this one is built, and says where it is. `STRATA_PROGRAM` names one that is built
 /// already.
@@ -11,6 +19,10 @@ pub(super) fn built() -> Result<PathBuf, String> {
     if let Some(path) = std::env::var_os("STRATA_PROGRAM") {
         return Ok(path.into());
     }
+    PROGRAM.get_or_init(build).clone()
+}
+
+fn build() -> Result<PathBuf, String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let mut command = Command::new(cargo);
     command

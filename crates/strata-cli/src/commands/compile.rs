@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::layers::{self, Cause};
 use strata_manifest::{Catalog, bundle};
 use strata_sources::publish::{self, PublishError, Publisher};
@@ -14,6 +14,7 @@ use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
+use crate::site::Site;
 
 /// Compile a configuration and its layers into bundles
 ///
@@ -34,7 +35,7 @@ pub(crate) struct Args {
     #[arg(
         long,
         value_name = "FILE",
-        required_unless_present = "hosts",
+        required_unless_present_any = ["hosts", "out_dir"],
         conflicts_with = "hosts",
         help_heading = "Result"
     )]
@@ -43,8 +44,8 @@ pub(crate) struct Args {
     #[arg(
         long,
         value_name = "OUT",
-        requires = "hosts",
-        required_unless_present = "facts",
+        conflicts_with_all = ["facts", "node", "out"],
+        required_unless_present_any = ["facts", "node", "out"],
         help_heading = "Result"
     )]
     out_dir: Option<PathBuf>,
@@ -88,6 +89,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.host = self.host.in_site(site, |_| self.out_dir.is_some())?;
+        Ok(self)
+    }
+
     fn compile_one(
         &self,
         facts: &Path,

@@ -5,14 +5,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::ValueEnum;
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::layers::{self, Explanation};
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
+use crate::hosts::is_fleet;
 use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
+use crate::site::Site;
 
 /// Check a configuration and its layers for one or more hosts
 ///
@@ -61,6 +63,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.host = self.host.in_site(site, |facts| !self.explain_inputs && is_fleet(facts))?;
+        Ok(self)
+    }
+
     fn run(
         &self,
         sources: &Arc<SourceMap>,

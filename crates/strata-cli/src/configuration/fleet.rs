@@ -1,10 +1,10 @@
 //! Processes hosts in parallel.
 
+use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::thread;
+use std::{env, thread};
 
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::layers::{Cause, Failure};
 use strata_value::Value;
@@ -35,7 +35,7 @@ impl<'a> Fleet<'a> {
         global: Global,
         work: impl Fn(&Host, &Value) -> Result<(), Failure> + Sync,
     ) -> Outcome<'a> {
-        let bar = progress(self.hosts.len(), global);
+        let progress = Progress::new(self.hosts.len(), global);
         let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let failures = Mutex::new(Failures::default());
         thread::scope(|scope| {
@@ -55,12 +55,12 @@ impl<'a> Fleet<'a> {
                                 all.add(&host.name, failure, self.sources);
                             }
                         }
-                        bar.inc(1);
+                        progress.advance();
                     }
                 });
             }
         });
-        bar.finish_and_clear();
+        progress.draw("");
         Outcome {
             done: done.into_inner(),
             all: self.hosts.len(),
@@ -110,13 +110,32 @@ impl Outcome<'_> {
     }
 }
 
-/// A bar on a terminal, for people; nothing elsewhere.
-fn progress(hosts: usize, global: Global) -> ProgressBar {
-    if global.quiet || global.message_format != MessageFormat::Full {
-        return ProgressBar::hidden();
+/// A counter on the last line of a terminal.
+struct Progress {
+    is_shown: bool,
+    finished: AtomicUsize,
+    total: usize,
+}
+
+impl Progress {
+    fn new(total: usize, global: Global) -> Self {
+        let is_wanted = !global.quiet && global.message_format == MessageFormat::Full;
+        let is_dumb = env::var_os("TERM").is_none_or(|term| term == "dumb");
+        let is_shown = is_wanted && io::stderr().is_terminal() && !is_dumb;
+        Self { is_shown, finished: AtomicUsize::new(0), total }
     }
-    let target = ProgressDrawTarget::stderr();
-    let bar = ProgressBar::with_draw_target(Some(hosts as u64), target);
-    let template = "{bar:30} {pos}/{len} hosts, {eta} left";
-    bar.with_style(ProgressStyle::with_template(template).expect("the template is constant"))
+
+    fn advance(&self) {
+        let finished = self.finished.fetch_add(1, Ordering::Relaxed) + 1;
+        if finished.is_multiple_of(self.total.div_ceil(100)) {
+            self.draw(&format!("{finished}/{} hosts", self.total));
+        }
+    }
+
+    fn draw(&self, line: &str) {
+        if self.is_shown {
+            // `CSI K` erases the rest of the line (ECMA-48, 8.3.41). A lost update does no harm.
+            let _ = write!(io::stderr().lock(), "\r{line}\x1b[K");
+        }
+    }
 }

@@ -12,6 +12,7 @@ use super::HostArgs;
 use crate::hosts::{self, FactOptions, HostFile, Reader};
 use crate::input;
 use crate::report::Status;
+use crate::site::Site;
 
 pub(crate) struct Host {
     pub(crate) name: String,
@@ -26,6 +27,26 @@ enum Facts {
 }
 
 impl HostArgs {
+    /// Falls back on the site's facts: as `--hosts` if `wants_all` says so, otherwise as `--facts`.
+    pub(crate) fn in_site(
+        mut self,
+        site: &Site,
+        wants_all: impl Fn(&Path) -> bool,
+    ) -> Result<Self, Diagnostics> {
+        if self.from.facts.is_none() && self.from.hosts.is_none() {
+            let facts = site.existing_facts()?.ok_or_else(|| {
+                Diagnostic::error("usage", "no facts given")
+                    .hint("add `--facts FILE` or `--hosts DIR`, or set `facts` in strata.toml")
+            })?;
+            if self.node.is_none() && wants_all(&facts) {
+                self.from.hosts = Some(facts);
+            } else {
+                self.from.facts = Some(facts);
+            }
+        }
+        Ok(self)
+    }
+
     pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
         let host = reader(sources)
             .one(facts, self.node.as_deref(), &mut Diagnostics::new())

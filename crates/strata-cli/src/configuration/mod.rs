@@ -39,7 +39,7 @@ pub(crate) struct HostArgs {
 }
 
 #[derive(clap::Args, Debug)]
-#[group(required = true, multiple = false)]
+#[group(multiple = false)]
 pub(crate) struct HostSource {
     /// One host's facts, from `facter`, `puppet facts` or `puppet query`; `-` is standard input
     #[arg(long, value_name = "FILE", help_heading = "Hosts")]

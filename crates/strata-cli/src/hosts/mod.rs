@@ -115,6 +115,15 @@ impl<'s> Reader<'s> {
     }
 }
 
+/// Whether `facts` is a directory of hosts, or a file that lists several.
+///
+/// An unreadable file counts as one host, and fails when the command reads it.
+pub(crate) fn is_fleet(facts: &Path) -> bool {
+    let sources = SourceMap::default();
+    let reader = Reader::new(Flavor::PsychObjects, &sources);
+    facts.is_dir() || reader.all(facts).is_ok_and(|hosts| hosts.all().len() > 1)
+}
+
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct FactOptions {
     /// Override a fact, for example `role=db` or `os.family=Debian`; repeatable
@@ -123,6 +132,10 @@ pub(crate) struct FactOptions {
 }
 
 impl FactOptions {
+    pub(crate) const fn is_given(&self) -> bool {
+        !self.fact.is_empty()
+    }
+
     pub(crate) fn over(&self, facts: Map) -> Result<Map, Diagnostics> {
         nested(&self.fact, facts)
     }

@@ -8,6 +8,7 @@ use strata_value::{Key, Map, Value};
 
 use super::host::HostArgs;
 use crate::hosts::nested;
+use crate::site::Site;
 
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct FactArgs {
@@ -32,6 +33,10 @@ struct Given {
 }
 
 impl FactArgs {
+    pub(in crate::commands) fn in_site(self, site: &Site) -> Result<Self, Diagnostics> {
+        Ok(Self { facts: self.host.facts_in_site(self.facts, site)?, ..self })
+    }
+
     /// Returns the facts and any warnings.
     ///
     /// Later sources replace facts of the same name: the host, the environment, the file, then

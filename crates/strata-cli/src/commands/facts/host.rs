@@ -7,7 +7,8 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::{Gathered, Manager, Options};
 use strata_value::Map;
 
-use crate::hosts::Reader;
+use crate::hosts::{Reader, is_fleet};
+use crate::site::Site;
 
 const VARIABLE: &str = "STRATA_HOST_FACTS";
 
@@ -23,6 +24,18 @@ pub(in crate::commands) struct HostArgs {
 }
 
 impl HostArgs {
+    /// Returns `--facts`, or the site's facts if they describe one host or `--node` chooses one.
+    pub(in crate::commands) fn facts_in_site(
+        &self,
+        facts: Option<PathBuf>,
+        site: &Site,
+    ) -> Result<Option<PathBuf>, Diagnostics> {
+        if facts.is_some() || self.is_given() {
+            return Ok(facts);
+        }
+        Ok(site.existing_facts()?.filter(|facts| self.node.is_some() || !is_fleet(facts)))
+    }
+
     pub(in crate::commands) const fn is_given(&self) -> bool {
         self.host_facts.is_some()
     }

@@ -4,7 +4,7 @@ pub(crate) mod given;
 mod host;
 mod query;
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_value::Value;
 
@@ -12,6 +12,7 @@ use crate::global::Global;
 use crate::hosts::FactOptions;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
+use crate::site::Site;
 
 pub(super) use given::FactArgs;
 pub(super) use host::HostArgs;
@@ -82,6 +83,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.given = self.given.in_site(site)?;
+        Ok(self)
+    }
+
     /// The first word is the query, unless it is a fact.
     fn split(&self) -> (Option<&str>, &[String]) {
         match (&self.query, self.words.split_first()) {

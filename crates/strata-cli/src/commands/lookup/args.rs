@@ -7,8 +7,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{Detail, Dialect};
 use strata_value::{Key, Map, Value};
 
-use crate::hosts::FactOptions;
+use crate::hosts::{FactOptions, is_fleet};
 use crate::output::Format;
+use crate::site::Site;
 
 /// Look up keys in a Hiera 5 tree
 ///
@@ -108,8 +109,8 @@ pub(crate) struct Args {
     pub(crate) explain_options: bool,
 
     /// The rules to follow where implementations differ [default: hiera]
-    #[arg(long, value_enum, default_value_t = DialectName::Hiera, help_heading = "Rules")]
-    dialect: DialectName,
+    #[arg(long, value_enum, help_heading = "Rules")]
+    dialect: Option<DialectName>,
     /// Treat warnings as errors, such as undefined variables and data files that are not maps
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "error",
         value_name = "error", help_heading = "Rules", value_parser = strictness)]
@@ -158,7 +159,7 @@ enum RenderAs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum DialectName {
+pub(crate) enum DialectName {
     /// Interpolation as Hiera documents it, otherwise Puppet.
     Hiera,
     /// Exactly Puppet 8.
@@ -177,8 +178,30 @@ fn strictness(word: &str) -> Result<bool, String> {
 }
 
 impl Args {
+    /// Takes the options that the command line leaves unset from the site file.
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
+            self.config = site.existing("config", site.config.as_deref())?;
+            self.environmentpath =
+                site.existing("environmentpath", site.environmentpath.as_deref())?;
+        }
+        if self.global_config.is_none() && self.confdir.is_none() {
+            self.global_config = site.existing("global-config", site.global_config.as_deref())?;
+        }
+        if self.facts.is_none() {
+            // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
+            let is_ad_hoc = self.node.is_none() && (self.scope.is_some() || self.fact.is_given());
+            self.facts = site.existing_facts()?.filter(|facts| !(is_ad_hoc && is_fleet(facts)));
+        }
+        self.environment = self.environment.or_else(|| site.environment.clone());
+        self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
+        self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
+        self.dialect = self.dialect.or(site.dialect);
+        Ok(self)
+    }
+
     pub(crate) fn dialect(&self) -> Dialect {
-        match self.dialect {
+        match self.dialect.unwrap_or(DialectName::Hiera) {
             DialectName::Hiera => Dialect::Hiera,
             DialectName::Puppet => Dialect::Puppet8,
             DialectName::Puppet7 => Dialect::Puppet7,

@@ -20,7 +20,7 @@ use strata_secrets::HieraEyaml;
 use strata_sources::Files;
 use strata_value::{Marks, Value};
 
-pub(crate) use args::Args;
+pub(crate) use args::{Args, DialectName};
 
 use crate::global::Global;
 use crate::output;
@@ -159,8 +159,8 @@ impl Command<'_> {
                 let explanation = node.explain(key, query);
                 status = status_of_explanation(&explanation);
                 self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
-                if let Err(errors) = &explanation.result {
-                    errors.extend(errors.clone());
+                if let Err(more) = &explanation.result {
+                    errors.extend(more.clone());
                 }
                 if status != Status::NotFound {
                     break;

@@ -22,6 +22,7 @@ use super::now;
 use crate::global::Global;
 use crate::output::{self, Format, redacted};
 use crate::report::{Failure, Report, Status};
+use crate::site::Site;
 use crate::{input, remote};
 
 use template::Engine;
@@ -111,6 +112,11 @@ struct Context<'o> {
 }
 
 impl Args {
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.facts = self.facts.in_site(site)?;
+        Ok(self)
+    }
+
     fn render(
         &self,
         (file, path): (Arc<SourceFile>, PathBuf),

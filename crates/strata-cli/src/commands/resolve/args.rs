@@ -8,6 +8,7 @@ use crate::commands::facts::HostArgs;
 use crate::hosts::FactOptions;
 use crate::output::Format;
 use crate::remote;
+use crate::site::Site;
 
 /// Resolve a Choria CCM data document
 ///
@@ -80,6 +81,11 @@ pub(crate) enum Form {
 }
 
 impl Args {
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.facts = self.host.facts_in_site(self.facts, site)?;
+        Ok(self)
+    }
+
     pub(crate) fn source(&self) -> Result<String, Diagnostics> {
         let of_environment = || std::env::var("HIERA_INPUT").ok().filter(|name| !name.is_empty());
         self.source.clone().or_else(of_environment).ok_or_else(|| {

@@ -1,0 +1,1 @@
+motd: "I am %{facts.role}"

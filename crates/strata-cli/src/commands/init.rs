@@ -1,0 +1,135 @@
+//! `strata init`: writes a site file for the tree in the working directory.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+
+use crate::global::Global;
+use crate::report::{Failure, Report, Status};
+use crate::site::FILE_NAME;
+
+/// Write a site file, so that other commands need no options
+///
+/// Looks for a Hiera tree and for facts in the working directory, and describes them in
+/// `strata.toml`. An existing site file is never overwritten.
+#[derive(clap::Args)]
+pub(crate) struct Args;
+
+pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
+    let Err(error) = create(&Found::here()?.site_file()) else {
+        if !global.quiet {
+            writeln!(io::stdout().lock(), "wrote {FILE_NAME}")?;
+        }
+        return Ok(Status::Success);
+    };
+    let error = if error.kind() == io::ErrorKind::AlreadyExists {
+        Diagnostic::error("site-write", format!("`{FILE_NAME}` already exists"))
+            .hint("edit it, or remove it and run `strata init` again")
+    } else {
+        Diagnostic::error("site-write", format!("cannot write `{FILE_NAME}`: {error}"))
+            .hint("check the permissions of the directory and the free space")
+    };
+    report.show(&error.into(), &SourceMap::default());
+    Ok(Status::Operational)
+}
+
+fn create(text: &str) -> io::Result<()> {
+    let written = File::create_new(FILE_NAME)?.write_all(text.as_bytes());
+    written.or_else(|error| fs::remove_file(FILE_NAME).and(Err(error)))
+}
+
+/// The parts of a site in the working directory.
+#[derive(Default)]
+struct Found {
+    config: Option<String>,
+    global_config: Option<String>,
+    environmentpath: Option<&'static str>,
+    environment: Option<String>,
+    facts: Option<&'static str>,
+}
+
+impl Found {
+    fn here() -> Result<Self, Diagnostics> {
+        let facts = ["facts", "facts.json", "facts.yaml", "facts.yml"];
+        let facts = facts.into_iter().find(|name| Path::new(name).exists());
+        let found = Self { facts, ..Self::default() };
+        let config = Path::new("hiera.yaml").is_file().then(|| "hiera.yaml".to_owned());
+        for path in ["environments", "code/environments"] {
+            let names = trees_in(path);
+            if let Some(first) = names.first() {
+                // Left unset, each host chooses its environment, with `production` as the default.
+                let has_default = names.iter().any(|name| name == "production");
+                return Ok(Self {
+                    environmentpath: Some(path),
+                    environment: (!has_default).then(|| first.clone()),
+                    global_config: config,
+                    ..found
+                });
+            }
+        }
+        if config.is_some() {
+            return Ok(Self { config, ..found });
+        }
+        let error = match trees_in(".").as_slice() {
+            [only] => return Ok(Self { config: Some(format!("{only}/hiera.yaml")), ..found }),
+            [] => Diagnostic::error("usage", "cannot find a Hiera tree here")
+                .hint("run `strata init` in the directory that has `hiera.yaml` or `environments`"),
+            several => Diagnostic::error("usage", "found more than one Hiera tree")
+                .hint(format!("run `strata init` in one of `{}`", several.join("`, `"))),
+        };
+        Err(error.into())
+    }
+
+    fn site_file(&self) -> String {
+        let config = setting("config", self.config.as_deref(), "hiera.yaml");
+        let environmentpath = setting("environmentpath", self.environmentpath, "environments");
+        let environment = setting("environment", self.environment.as_deref(), "production");
+        let global = setting("global-config", self.global_config.as_deref(), "puppet/hiera.yaml");
+        let facts = setting("facts", self.facts, "facts");
+        format!(
+            r#"# Strata reads this file when it runs in this directory or below it.
+# Paths are relative to this file. Options on the command line win.
+
+[site]
+# The tree: one hiera.yaml, or a directory of environments.
+{config}
+{environmentpath}
+{environment}
+
+# The global layer, which wins over the environment.
+{global}
+
+# Where modules are. The default comes from environment.conf, or is "modules".
+# modulepath = ["site-modules", "modules"]
+
+# A facts file, or a directory with one file per host. Choose a host with --node.
+{facts}
+
+# The rules to follow where implementations differ: "hiera" (default), "puppet" or "puppet7".
+# dialect = "puppet"
+"#
+        )
+    }
+}
+
+/// Returns the line that sets a value, or a commented example.
+fn setting(name: &str, value: Option<&str>, example: &str) -> String {
+    match value {
+        Some(value) => format!("{name} = \"{}\"", value.replace('\\', r"\\").replace('"', "\\\"")),
+        None => format!("# {name} = \"{example}\""),
+    }
+}
+
+/// Returns the sorted names of the visible subdirectories that have a `hiera.yaml`.
+fn trees_in(directory: &str) -> Vec<String> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let mut names: Vec<String> = entries
+        .filter(|entry| entry.path().join("hiera.yaml").is_file())
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .filter(|name| !name.starts_with('.') && !name.contains(char::is_control))
+        .collect();
+    names.sort_unstable();
+    names
+}
