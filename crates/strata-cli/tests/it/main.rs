@@ -25,9 +25,9 @@
 
 mod console;
 mod document;
+mod manual;
 mod pages;
 mod piped;
-mod readme;
 #[cfg(target_os = "linux")]
 mod secrets;
 mod servers;
@@ -53,10 +53,11 @@ fn main() -> ExitCode {
         for path in &paths {
             update(path);
         }
+        manual::update().expect("the manual can be updated");
         return ExitCode::SUCCESS;
     }
     let mut trials: Vec<Trial> = paths.iter().flat_map(|path| trials(&cases, path)).collect();
-    trials.extend(readme::trials());
+    trials.extend(manual::trials());
     trials.extend(piped::trials());
     #[cfg(unix)]
     trials.extend(terminal::trials());

@@ -1,0 +1,98 @@
+//! Runs the examples in the README and in `docs`, and checks their links.
+//!
+//! A `console` block has commands, each followed by its standard output and then its standard
+//! error. A last line `…` omits the rest. A page starts in the repository's root, and `cd DIR`
+//! holds for the rest of the page. The only other commands are `strata` and `cat FILE`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use libtest_mimic::{Failed, Trial};
+
+use crate::{console, difference};
+
+pub(crate) fn trials() -> Vec<Trial> {
+    let trial = |page: PathBuf| {
+        let name = page.file_name().unwrap_or_default().display();
+        Trial::test(format!("manual: {name}"), move || {
+            let text = fs::read_to_string(&page)?;
+            check_links(&page, &text)?;
+            let current = with_current_output(&text)?;
+            if current == text { Ok(()) } else { Err(difference(&text, &current).into()) }
+        })
+    };
+    pages().into_iter().map(trial).collect()
+}
+
+pub(crate) fn update() -> Result<(), Failed> {
+    for page in pages() {
+        fs::write(&page, with_current_output(&fs::read_to_string(&page)?)?)?;
+    }
+    Ok(())
+}
+
+fn pages() -> Vec<PathBuf> {
+    let entries = [root(), root().join("docs")].map(|dir| fs::read_dir(dir).expect("a directory"));
+    let paths = entries.into_iter().flatten().map(|entry| entry.expect("an entry").path());
+    paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
+}
+
+fn check_links(page: &Path, text: &str) -> Result<(), Failed> {
+    for link in text.split("](").skip(1) {
+        let target = link.split([')', '#']).next().unwrap_or_default();
+        if !target.contains("://") && !page.with_file_name(target).exists() {
+            return Err(format!("broken link to `{target}`").into());
+        }
+    }
+    Ok(())
+}
+
+fn with_current_output(text: &str) -> Result<String, Failed> {
+    const FENCE: &str = "\n```console";
+    let mut directory = root();
+    let mut parts = text.split(FENCE);
+    let mut page = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (block, prose) = part.split_once("\n```").ok_or("a block is not closed")?;
+        page.push_str(FENCE);
+        for example in block.split("\n$ ").skip(1) {
+            let (command, shown) = example.split_once('\n').unwrap_or((example, ""));
+            let output = run(command, &mut directory)?;
+            let mut lines: Vec<&str> = output.trim_end().lines().collect();
+            if let Some(start) = shown.strip_suffix("\n…") {
+                lines.truncate(start.split('\n').count());
+                lines.push("…");
+            }
+            page.extend(["\n$ ", command]);
+            page.extend(lines.into_iter().flat_map(|line| ["\n", line]));
+        }
+        page.extend(["\n```", prose]);
+    }
+    Ok(page)
+}
+
+fn run(command: &str, directory: &mut PathBuf) -> Result<String, Failed> {
+    let words = console::words(command)?;
+    match words.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
+        ["cd", path] => {
+            directory.push(path);
+            Ok(String::new())
+        }
+        ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
+        ["strata", arguments @ ..] => {
+            let output = Command::new(env!("CARGO_BIN_EXE_strata"))
+                .args(arguments)
+                .current_dir(directory)
+                .stdin(Stdio::null())
+                .env_remove("CLICOLOR_FORCE")
+                .output()?;
+            Ok(String::from_utf8([output.stdout, output.stderr].concat())?)
+        }
+        _ => Err(format!("cannot run `{command}`").into()),
+    }
+}
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
