@@ -5,57 +5,57 @@ use std::sync::Arc;
 
 use strata_value::{Key, Map, Value};
 
-/// The desired state of a host: what a bundle holds.
+/// The desired state of a host, as stored in a bundle.
 #[derive(Clone, Debug, Default)]
 pub struct Catalog {
-    /// The outputs of the root module, by name.
+    /// The root module's outputs, sorted by name.
     pub outputs: Vec<Output>,
-    /// The resources: each behind those it depends on, of those that could come next the smallest id first.
+    /// The resources in dependency order. Ties go to the smallest id.
     pub resources: Vec<Resource>,
-    /// The assets that expressions asked for, by their SHA-256.
+    /// The files added by `asset(…)`, keyed by SHA-256.
     pub assets: BTreeMap<[u8; 32], Asset>,
 }
 
 /// An output of the root module.
 #[derive(Clone, Debug)]
 pub struct Output {
-    /// Its name.
+    /// The label of the `output` block.
     pub name: Key,
-    /// Its value; it may hold marks at any depth.
+    /// The value, which may contain marks at any depth.
     pub value: Value,
 }
 
-/// A resource.
+/// An evaluated resource instance.
 #[derive(Clone, Debug)]
 pub struct Resource {
-    /// `[module.M["k"].…]TYPE.NAME["k"]`.
+    /// The unique address: `[module.M["k"].…]TYPE.NAME["k"]`.
     pub id: Arc<str>,
-    /// Its type: the first label of the block.
+    /// The block's first label.
     pub ty: Key,
-    /// Its name: the second label.
+    /// The block's second label.
     pub name: Key,
-    /// Which instance of an expanded block it is.
+    /// The instance key, if the block has `for_each` or `count`.
     pub key: Option<InstanceKey>,
-    /// The steps to its module, as `m["k"]`; none for the root.
+    /// The module calls that lead to the resource, such as `m["k"]`. Empty in the root module.
     pub module: Arc<[Arc<str>]>,
-    /// Its attributes, without the meta-arguments; values may hold marks at any depth.
+    /// The attributes, excluding meta-arguments. Values may contain marks at any depth.
     pub attributes: Map,
-    /// The ids of the resources it depends on directly, sorted.
+    /// The sorted ids of the direct dependencies.
     pub depends_on: Vec<Arc<str>>,
 }
 
-/// The key of an instance.
+/// Identifies one instance of a block with `count` or `for_each`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum InstanceKey {
-    /// Of `count`.
+    /// The value of `count.index`.
     Index(u64),
-    /// Of `for_each`.
+    /// The value of `each.key`.
     Name(Key),
 }
 
-/// The content of a file that goes with the catalog.
+/// A file shipped with the catalog.
 #[derive(Clone, Debug)]
 pub struct Asset {
-    /// Its bytes, shared by the hosts of a run.
+    /// The file's bytes, shared between hosts.
     pub content: Arc<[u8]>,
 }

@@ -5,6 +5,7 @@
 
 pub mod bundle;
 mod catalog;
+mod compat;
 mod configuration;
 mod declaration;
 mod evaluate;
@@ -15,12 +16,15 @@ mod functions;
 mod graph;
 pub mod layers;
 pub mod limits;
-mod message;
 mod module;
 mod reference;
-mod type_expression;
+pub mod types;
+mod variable;
 
 pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
 pub use configuration::Configuration;
-pub use files::ModuleFiles;
+pub use failure::{Cause, Failure};
+pub use files::{FileError, LayerFiles, ModuleFiles};
+pub use layers::{Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;
+pub use variable::{DefaultValue, Variable, Variables};

@@ -1,34 +1,34 @@
-//! What is wrong with a bundle.
+//! Errors from reading a bundle.
 
 use std::fmt;
 
 use strata_diagnostics::Diagnostic;
 
 use super::digest::Hex;
-use super::tar::Broken;
+use super::tar::ArchiveError;
 
-/// Why bytes are no bundle: something changed since it was written, or it never was one.
+/// The input is not a bundle, or was modified after it was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Damage {
-    /// Where it shows.
+    /// The damaged part.
     pub part: Part,
-    /// What is wrong there; nothing of the content is in it.
+    /// A description of the damage. It never quotes the bundle's content.
     pub problem: String,
 }
 
 /// A part of a bundle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The archive around the parts, at a byte.
+    /// The `tar` framing.
     Archive {
         /// The offset of the byte in the file.
         offset: usize,
     },
     /// `catalog.json`.
     Catalog,
-    /// The asset that should have this SHA-256.
+    /// The content of an asset.
     Asset {
-        /// As the catalog names it.
+        /// The SHA-256 that the catalog records for it.
         sha256: [u8; 32],
     },
 }
@@ -38,15 +38,15 @@ impl Damage {
         Self { part: Part::Catalog, problem: problem.into() }
     }
 
-    /// The finding for people; `file` is the name of the file as it was given.
+    /// Converts the error to a diagnostic about the bundle called `file`.
     pub fn diagnostic(&self, file: &str) -> Diagnostic {
-        Diagnostic::error("bundle-damaged", format!("`{file}` is no intact bundle: {self}"))
-            .hint("compile it again, or get it once more from where it came from")
+        Diagnostic::error("bundle-damaged", format!("`{file}` is not a valid bundle: {self}"))
+            .hint("compile or copy the bundle again")
     }
 }
 
-impl From<Broken> for Damage {
-    fn from(Broken { offset, problem }: Broken) -> Self {
+impl From<ArchiveError> for Damage {
+    fn from(ArchiveError { offset, problem }: ArchiveError) -> Self {
         Self { part: Part::Archive { offset }, problem: problem.to_owned() }
     }
 }
@@ -56,8 +56,8 @@ impl fmt::Display for Damage {
         let problem = &self.problem;
         match &self.part {
             Part::Archive { offset } => write!(f, "byte {offset}: {problem}"),
-            Part::Catalog => write!(f, "its catalog: {problem}"),
-            Part::Asset { sha256 } => write!(f, "its asset {}: {problem}", Hex(sha256)),
+            Part::Catalog => write!(f, "catalog: {problem}"),
+            Part::Asset { sha256 } => write!(f, "asset {}: {problem}", Hex(sha256)),
         }
     }
 }

@@ -1,7 +1,7 @@
-//! The value of `catalog.json` to a catalog.
+//! Decodes the parsed `catalog.json`.
 //!
-//! Only the shapes are checked here. What else could be amiss (members twice or in another order, blanks,
-//! a path that leads nowhere) shows when the catalog is written again and compared.
+//! Only the structure is checked here. The caller catches duplicate or reordered members,
+//! whitespace and dangling paths by encoding the catalog again and comparing.
 
 use std::sync::Arc;
 
@@ -9,39 +9,39 @@ use strata_value::{Entry, Key, Kind, Map, Marks, Path, Step, Value};
 
 use super::damage::Damage;
 use super::digest::from_hex;
-use super::mark::mark;
 use super::text;
 use crate::{Catalog, InstanceKey, Output, Resource};
 
-/// A catalog without the content of its assets, whose SHA-256 and sizes are beside it.
-pub(super) struct Named {
+/// A catalog without assets, plus the SHA-256 and size of each asset still to be read.
+pub(super) struct Decoded {
     pub(super) catalog: Catalog,
     pub(super) assets: Vec<([u8; 32], usize)>,
 }
 
-pub(super) fn catalog(value: &Value) -> Result<Named, Damage> {
-    let outputs = member(value, "outputs")?.as_map().ok_or_else(|| wrong("outputs"))?;
+pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
+    let outputs = member(value, "outputs")?.as_map().ok_or_else(|| malformed("outputs"))?;
     let catalog = Catalog {
         outputs: outputs.iter().map(output).collect::<Result<_, _>>()?,
         resources: list(value, "resources", resource)?,
         ..Catalog::default()
     };
-    Ok(Named { catalog, assets: list(value, "assets", asset)? })
+    Ok(Decoded { catalog, assets: list(value, "assets", asset)? })
 }
 
 fn output(entry: &Entry) -> Result<Output, Damage> {
     let value = member(&entry.value, "value")?;
     let sensitive =
-        member(&entry.value, "sensitive")?.as_bool().ok_or_else(|| wrong("sensitive"))?;
+        member(&entry.value, "sensitive")?.as_bool().ok_or_else(|| malformed("sensitive"))?;
     let marks = if sensitive { Marks::SENSITIVE } else { Marks::NONE };
     Ok(Output { name: entry.key, value: value.clone().marked(marks) })
 }
 
 fn resource(value: &Value) -> Result<Resource, Damage> {
-    let attributes = member(value, "attributes")?.as_map().ok_or_else(|| wrong("attributes"))?;
+    let attributes =
+        member(value, "attributes")?.as_map().ok_or_else(|| malformed("attributes"))?;
     let sensitive = list(value, "sensitive", path)?;
     if !sensitive.is_sorted_by(|a, b| text::order(a, b).is_lt()) {
-        return Err(wrong("sensitive"));
+        return Err(malformed("sensitive"));
     }
     Ok(Resource {
         id: string(member(value, "id")?)?,
@@ -58,15 +58,15 @@ fn instance(value: &Value) -> Result<Option<InstanceKey>, Damage> {
     match value.kind() {
         Kind::Null => Ok(None),
         Kind::String(name) => Ok(Some(InstanceKey::Name(Key::new(name)))),
-        Kind::Int(at) => Ok(Some(InstanceKey::Index(at.try_into().map_err(|_| wrong("key"))?))),
-        _ => Err(wrong("key")),
+        Kind::Int(at) => Ok(Some(InstanceKey::Index(at.try_into().map_err(|_| malformed("key"))?))),
+        _ => Err(malformed("key")),
     }
 }
 
 fn asset(value: &Value) -> Result<([u8; 32], usize), Damage> {
     let sha256 = member(value, "sha256")?.as_str().and_then(from_hex);
     let size = member(value, "size")?.as_int().and_then(|size| usize::try_from(size).ok());
-    sha256.zip(size).ok_or_else(|| wrong("assets"))
+    sha256.zip(size).ok_or_else(|| malformed("assets"))
 }
 
 fn path(value: &Value) -> Result<Path, Damage> {
@@ -76,7 +76,7 @@ fn path(value: &Value) -> Result<Path, Damage> {
         _ => None,
     };
     let steps = value.as_seq().and_then(|steps| steps.iter().map(step).collect());
-    steps.ok_or_else(|| wrong("sensitive"))
+    steps.ok_or_else(|| malformed("sensitive"))
 }
 
 fn marked(attributes: &Map, paths: &[Path]) -> Map {
@@ -87,7 +87,7 @@ fn marked(attributes: &Map, paths: &[Path]) -> Map {
 fn member<'a>(value: &'a Value, name: &'static str) -> Result<&'a Value, Damage> {
     value
         .step(Step::Key(Key::new(name)))
-        .ok_or_else(|| Damage::catalog(format!("it has no `{name}`")))
+        .ok_or_else(|| Damage::catalog(format!("`{name}` is missing")))
 }
 
 fn list<T>(
@@ -95,13 +95,50 @@ fn list<T>(
     name: &'static str,
     element: impl Fn(&Value) -> Result<T, Damage>,
 ) -> Result<Vec<T>, Damage> {
-    member(value, name)?.as_seq().ok_or_else(|| wrong(name))?.iter().map(element).collect()
+    member(value, name)?.as_seq().ok_or_else(|| malformed(name))?.iter().map(element).collect()
 }
 
 fn string(value: &Value) -> Result<Arc<str>, Damage> {
-    value.as_str().map(Arc::from).ok_or_else(|| Damage::catalog("a name is no text"))
+    value.as_str().map(Arc::from).ok_or_else(|| Damage::catalog("a name is not a string"))
 }
 
-fn wrong(name: &str) -> Damage {
-    Damage::catalog(format!("`{name}` is not of the right form"))
+fn malformed(name: &str) -> Damage {
+    Damage::catalog(format!("`{name}` is malformed"))
+}
+
+/// Marks the values at `paths` as sensitive, ignoring paths that do not exist.
+///
+/// The paths are sorted by [`text::order`], so common prefixes are adjacent and each collection is
+/// copied once. Recursion is bounded by the depth of the value.
+fn mark(value: &Value, paths: &[Path]) -> Value {
+    below(value, paths, 0)
+}
+
+/// The first `depth` steps of every path lead to `value`.
+fn below(value: &Value, paths: &[Path], depth: usize) -> Value {
+    if paths.iter().any(|path| path.len() == depth) {
+        return value.clone().marked(Marks::SENSITIVE);
+    }
+    let step = |path: &Path| path.steps().get(depth).copied();
+    let changes = paths.chunk_by(|a, b| step(a) == step(b)).filter_map(|paths| {
+        let (at, element) = element(value, step(paths.first()?)?)?;
+        Some((at, below(element, paths, depth + 1)))
+    });
+    match value.kind() {
+        Kind::List(seq) => Value::list(seq.with_changes(changes)),
+        Kind::Map(map) => Value::map(map.with_changes(changes, Vec::new())),
+        Kind::Object(map) => Value::object(map.with_changes(changes, Vec::new())),
+        _ => value.clone(),
+    }
+}
+
+fn element(value: &Value, step: Step) -> Option<(usize, &Value)> {
+    match (value.kind(), step) {
+        (Kind::List(seq), Step::Index(at)) => Some((at, seq.get(at)?)),
+        (Kind::Map(map) | Kind::Object(map), Step::Key(key)) => {
+            let at = map.position(key)?;
+            Some((at, &map.entries()[at].value))
+        }
+        _ => None,
+    }
 }

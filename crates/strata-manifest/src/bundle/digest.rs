@@ -1,15 +1,14 @@
-//! SHA-256 as it is written.
+//! SHA-256 digests and their hexadecimal form.
 
 use std::fmt;
 
 use sha2::{Digest as _, Sha256};
 
-/// The digest of a desired state; shown as `sha256:` and 64 hexadecimal digits.
+/// The digest of a desired state. Displays as `sha256:` and 64 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Digest([u8; 32]);
 
 impl Digest {
-    /// The digest of a text.
     pub(super) fn of(text: &str) -> Self {
         Self(sha256(text.as_bytes()))
     }
@@ -27,12 +26,10 @@ impl fmt::Debug for Digest {
     }
 }
 
-/// The SHA-256 of bytes.
 pub(super) fn sha256(bytes: &[u8]) -> [u8; 32] {
     Sha256::digest(bytes).into()
 }
 
-/// Shows 32 bytes as lower case hexadecimal digits.
 pub(super) struct Hex<'a>(pub(super) &'a [u8; 32]);
 
 impl fmt::Display for Hex<'_> {
@@ -41,7 +38,7 @@ impl fmt::Display for Hex<'_> {
     }
 }
 
-/// The 32 bytes of 64 lower case hexadecimal digits.
+/// Accepts lowercase digits only, since bundles are canonical.
 pub(super) fn from_hex(text: &str) -> Option<[u8; 32]> {
     let digit = |byte: u8| match byte {
         b'0'..=b'9' => Some(byte - b'0'),

@@ -1,69 +1,84 @@
-//! A catalog to the bytes of a bundle.
+//! Writes bundles.
+
+use std::fmt;
 
 use strata_value::json::JsonError;
-use thiserror::Error;
 
 use super::digest::{Digest, Hex};
 use super::tar;
-use super::text::{self, NoText, Why};
+use super::text::{self, MAX_DEPTH, Reason, WriteError};
 use crate::Catalog;
 
-/// The name of the catalog in the archive.
 pub(super) const CATALOG: &str = "catalog.json";
 
 /// A bundle, ready to be written.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Encoded {
-    /// The file. It holds sensitive values as plain text.
+    /// The file's content, including sensitive values in plain text.
     pub bytes: Vec<u8>,
     /// The digest of the desired state.
     pub digest: Digest,
 }
 
-impl std::fmt::Debug for Encoded {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+impl fmt::Debug for Encoded {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { bytes, digest } = self;
         f.debug_struct("Encoded").field("size", &bytes.len()).field("digest", digest).finish()
     }
 }
 
-/// Why a catalog makes no bundle. No value is in it.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
+/// A catalog cannot be encoded. The error never contains a value.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EncodeError {
-    /// A value that JSON cannot hold.
-    #[error("{of} cannot be written to a bundle: {reason}")]
+    /// A value cannot be represented in JSON.
     Value {
-        /// Of what: an output or a resource.
+        /// The output or resource that contains the value.
         of: String,
-        /// What prevents it, with the path below the value of the output or the attributes.
+        /// The cause, with a path relative to the output's value or the resource's attributes.
         reason: JsonError,
     },
     /// Values nest deeper than 512 levels.
-    #[error("{of} cannot be written to a bundle: it nests deeper than {} levels", text::MAX_DEPTH)]
     TooDeep {
-        /// Of what.
+        /// The output or resource that contains the value.
         of: String,
     },
-    /// The catalog or an asset has 8 GiB or more.
-    #[error("{part} has {size} bytes, and a bundle takes less than 8 GiB each")]
+    /// The catalog or an asset is 8 GiB or larger.
     TooLarge {
-        /// `catalog.json`, or the asset.
+        /// The file's name in the archive.
         part: String,
         /// Its size in bytes.
         size: usize,
     },
 }
 
-impl From<NoText> for EncodeError {
-    fn from(NoText { of, why }: NoText) -> Self {
-        match why {
-            Why::Json(reason) => Self::Value { of, reason },
-            Why::TooDeep => Self::TooDeep { of },
+impl fmt::Display for EncodeError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Value { of, reason } => write!(f, "{of} cannot be written to a bundle: {reason}"),
+            Self::TooDeep { of } => write!(
+                f,
+                "{of} cannot be written to a bundle: it nests deeper than {MAX_DEPTH} levels"
+            ),
+            Self::TooLarge { part, size } => {
+                write!(f, "{part} is {size} bytes, but files in a bundle must be under 8 GiB")
+            }
         }
     }
 }
 
-/// The bundle of a catalog. Equal catalogs make equal bytes, whatever the origins of their values.
+impl std::error::Error for EncodeError {}
+
+impl From<WriteError> for EncodeError {
+    fn from(WriteError { of, reason }: WriteError) -> Self {
+        match reason {
+            Reason::Json(reason) => Self::Value { of, reason },
+            Reason::TooDeep => Self::TooDeep { of },
+        }
+    }
+}
+
+/// Encodes a catalog as a bundle. Equal catalogs produce identical bytes, regardless of where their
+/// values came from.
 pub fn encode(catalog: &Catalog) -> Result<Encoded, EncodeError> {
     let state = text::state(catalog, true)?;
     let digest = text::digest(&state);
@@ -83,7 +98,6 @@ pub fn encode(catalog: &Catalog) -> Result<Encoded, EncodeError> {
     Ok(Encoded { bytes, digest })
 }
 
-/// The name of an asset in the archive.
 pub(super) fn asset_name(sha256: &[u8; 32]) -> String {
     format!("assets/{}", Hex(sha256))
 }

@@ -1,14 +1,16 @@
 //! Bundles: the desired state of a host in one file.
 //!
-//! A bundle is an uncompressed `tar` archive with `catalog.json` first and then every asset as
-//! `assets/SHA256`, in the order of their names. All that could differ between two runs is fixed: modes,
-//! owners and times are constant, and the catalog has one spelling. So the same desired state makes the same
-//! bytes, and [`Bundle::read`] takes nothing but the bytes that [`encode`] would make: no byte of a bundle
-//! can change unnoticed.
+//! A bundle is an uncompressed `tar` archive: `catalog.json`, then each asset as `assets/SHA256`,
+//! sorted by name. It contains sensitive values in plain text, so treat it as a secret. The format
+//! is `tar` because anyone can inspect that. It is uncompressed so that its bytes do not depend on
+//! a compressor's version.
 //!
-//! The catalog names a digest of the desired state: the SHA-256 of its own text without `format` and
-//! `digest`. Assets stand in that text by their SHA-256. Sensitive values are in a bundle as plain text:
-//! it is a secret.
+//! The encoding is canonical. Modes, owners and times are constant, and a catalog has exactly one
+//! serialization. [`Bundle::read`] accepts only the bytes that [`encode`] would produce, so it
+//! detects any changed byte without an extra checksum.
+//!
+//! The catalog's digest is the SHA-256 of its own text without `format` and `digest`. That text
+//! lists each asset's SHA-256, so the digest covers the assets too.
 //!
 //! ```
 //! use strata_manifest::bundle::{Bundle, encode};
@@ -28,7 +30,6 @@ mod damage;
 mod decode;
 mod digest;
 mod encode;
-mod mark;
 mod read;
 mod tar;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The bytes of a bundle to a catalog.
+//! Reads and verifies bundles.
 
 use std::sync::Arc;
 
@@ -6,17 +6,17 @@ use strata_value::Value;
 use strata_value::json::Reader;
 
 use super::damage::{Damage, Part};
-use super::decode::{self, Named};
+use super::decode::{self, Decoded};
 use super::digest::{Digest, sha256};
 use super::encode::{CATALOG, asset_name};
-use super::tar::{Archive, Broken};
+use super::tar::{Archive, ArchiveError};
 use super::text::{self, MAX_DEPTH};
 use crate::{Asset, Catalog};
 
-/// The levels of a catalog around the value of an attribute.
-const AROUND_VALUES: usize = 4;
+/// The levels of nesting that the catalog adds around an attribute's value.
+const CATALOG_DEPTH: usize = 4;
 
-/// A bundle that was read and is whole.
+/// A verified bundle.
 #[derive(Clone, Debug)]
 pub struct Bundle {
     catalog: Catalog,
@@ -24,28 +24,30 @@ pub struct Bundle {
 }
 
 impl Bundle {
-    /// Reads a bundle and checks every byte of it: the archive, the digest of the desired state, the content
-    /// of each asset. Takes exactly what [`encode`](super::encode) gives.
+    /// Reads a bundle and verifies the archive, the digest and every asset. Accepts exactly the
+    /// output of [`encode`](super::encode()).
     ///
-    /// The time is linear in the size. Values nest 512 levels at most.
+    /// Runs in linear time. Values may nest up to 512 levels.
     pub fn read(bytes: &[u8]) -> Result<Self, Damage> {
         if !bytes.starts_with(CATALOG.as_bytes()) {
-            return Err(Broken { offset: 0, problem: "a bundle does not begin like this" }.into());
+            return Err(
+                ArchiveError { offset: 0, problem: "the file does not start with a bundle header" }.into()
+            );
         }
         let mut archive = Archive::new(bytes);
         let document = std::str::from_utf8(archive.file(CATALOG)?)
             .map_err(|error| Damage::catalog(format!("{error}")))?;
-        let Named { mut catalog, assets } = decode::catalog(&value(document)?)?;
+        let Decoded { mut catalog, assets } = decode::catalog(&value(document)?)?;
         for (sha256, size) in assets {
             let content = asset(&mut archive, sha256, size)?;
             catalog.assets.insert(sha256, Asset { content });
         }
         archive.end()?;
-        let digest = check_spelling(&catalog, document)?;
+        let digest = check_canonical(&catalog, document)?;
         Ok(Self { catalog, digest })
     }
 
-    /// The desired state. Outputs and attributes that are sensitive are marked, outputs as a whole.
+    /// The desired state, with sensitive values marked. A sensitive output is marked as a whole.
     pub const fn catalog(&self) -> &Catalog {
         &self.catalog
     }
@@ -55,22 +57,22 @@ impl Bundle {
         self.digest
     }
 
-    /// The text of `catalog.json`, each sensitive value as `"(sensitive)"` unless it is to be revealed: then it
-    /// is the text in the bundle.
+    /// Returns the text of `catalog.json`. Sensitive values become `"(sensitive)"` unless `reveal`
+    /// is set.
     pub fn catalog_json(&self, reveal: bool) -> String {
         let state = text::state(&self.catalog, reveal);
-        let state = state.ok().expect("the catalog was written once when it was read");
+        let state = state.ok().expect("`read` already encoded this catalog");
         text::document(self.digest, &state)
     }
 
-    /// The same as a value: objects in the order of the catalog, numbers exact.
+    /// Like [`Self::catalog_json`], but returns a value. Preserves member order and exact numbers.
     pub fn catalog_value(&self, reveal: bool) -> Value {
-        value(&self.catalog_json(reveal)).expect("a catalog that was written is JSON")
+        value(&self.catalog_json(reveal)).expect("an encoded catalog is valid JSON")
     }
 }
 
 fn value(document: &str) -> Result<Value, Damage> {
-    let depth = MAX_DEPTH as usize + AROUND_VALUES;
+    let depth = MAX_DEPTH as usize + CATALOG_DEPTH;
     let read = Reader::default().exact().with_max_depth(depth).read(document);
     read.map(|read| read.value).map_err(|error| Damage::catalog(error.to_string()))
 }
@@ -86,25 +88,25 @@ fn asset(
         problem: problem.to_owned(),
     };
     if content.len() != size {
-        return Err(damage("it has another size than the catalog says"));
+        return Err(damage("the size does not match the catalog"));
     }
     if sha256(content) != sha256_wanted {
-        return Err(damage("its content has another SHA-256"));
+        return Err(damage("the content does not match the SHA-256"));
     }
     Ok(content.into())
 }
 
-/// Checks that a catalog is written as it would be written now; gives its digest.
-fn check_spelling(catalog: &Catalog, document: &str) -> Result<Digest, Damage> {
-    let state = text::state(catalog, true).map_err(|no_text| {
-        Damage::catalog(format!("{} has a value that is not allowed", no_text.of))
+/// Checks that `document` is the canonical encoding of `catalog`, and returns the digest.
+fn check_canonical(catalog: &Catalog, document: &str) -> Result<Digest, Damage> {
+    let state = text::state(catalog, true).map_err(|error| {
+        Damage::catalog(format!("{} has an invalid value", error.of))
     })?;
     let digest = text::digest(&state);
     if text::document(digest, &state) == document {
         return Ok(digest);
     }
     if document.ends_with(&state) {
-        return Err(Damage::catalog("it does not have the digest that stands in it"));
+        return Err(Damage::catalog("the content does not match the digest"));
     }
-    Err(Damage::catalog("it is not written as a catalog is"))
+    Err(Damage::catalog("the JSON is not in canonical form"))
 }

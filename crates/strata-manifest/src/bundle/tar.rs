@@ -1,29 +1,24 @@
-//! Archives of regular files in the format `ustar` (POSIX.1-1988), written in one way only.
+//! Canonical `ustar` archives (POSIX.1-1988) of regular files.
 //!
-//! A file is a header of 512 bytes and its content, padded with zeros to a multiple of that; two blocks of
-//! zeros end the archive.
+//! Each file is a 512-byte header followed by its content, zero-padded to a multiple of 512. Two
+//! zero blocks end the archive.
 
-/// The size of a block in bytes.
 const BLOCK: usize = 512;
 
-/// The largest content that a header can tell, in bytes: eleven octal digits.
+/// The size field has eleven octal digits.
 const MAX_CONTENT: u64 = 0o77_777_777_777;
 
-/// Where a header has the size.
 const SIZE: std::ops::Range<usize> = 124..136;
 
-/// Where a header has its checksum.
 const CHECKSUM: std::ops::Range<usize> = 148..156;
 
-/// The bytes that an archive of files of these sizes has.
+/// Computes the size of an archive from the sizes of its files.
 pub(super) fn size(contents: impl Iterator<Item = usize>) -> usize {
     let files = contents.map(|len| len.saturating_add(padding(len)).saturating_add(BLOCK));
     files.fold(2 * BLOCK, usize::saturating_add)
 }
 
-/// Adds a file to an archive; gives whether its content is small enough.
-///
-/// `name` has at most 100 bytes.
+/// Appends a file, or returns `false` if it is too large. `name` must fit in 100 bytes.
 pub(super) fn add(archive: &mut Vec<u8>, name: &str, content: &[u8]) -> bool {
     let Some(header) = header(name, content.len()) else { return false };
     archive.extend_from_slice(&header);
@@ -32,12 +27,12 @@ pub(super) fn add(archive: &mut Vec<u8>, name: &str, content: &[u8]) -> bool {
     true
 }
 
-/// Ends an archive.
 pub(super) fn end(archive: &mut Vec<u8>) {
     archive.resize(archive.len() + 2 * BLOCK, 0);
 }
 
-/// The one header of a regular file: mode 0600, owner and group 0, time 0. None for content too large.
+/// Builds the canonical header: mode 0600, owner and group 0, time 0. Returns `None` if `len` is
+/// too large.
 fn header(name: &str, len: usize) -> Option<[u8; BLOCK]> {
     if len as u64 > MAX_CONTENT {
         return None;
@@ -66,65 +61,65 @@ const fn padding(len: usize) -> usize {
     len.wrapping_neg() % BLOCK
 }
 
-/// Reads an archive from its beginning, file by file.
 pub(super) struct Archive<'a> {
     bytes: &'a [u8],
     at: usize,
 }
 
-/// What is wrong with an archive, and at which byte.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Broken {
+pub(super) struct ArchiveError {
     pub(super) offset: usize,
     pub(super) problem: &'static str,
 }
 
 impl<'a> Archive<'a> {
-    /// At the beginning.
     pub(super) const fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, at: 0 }
     }
 
-    /// The content of the next file, which must be of this name and have the header that [`add`] makes.
-    pub(super) fn file(&mut self, name: &str) -> Result<&'a [u8], Broken> {
-        let broken = |offset, problem| Broken { offset, problem };
+    /// Reads the next file, which must have exactly the header that [`add`] writes for `name`.
+    pub(super) fn file(&mut self, name: &str) -> Result<&'a [u8], ArchiveError> {
+        let broken = |offset, problem| ArchiveError { offset, problem };
         let rest = &self.bytes[self.at..];
         let Some((found, rest)) = rest.split_first_chunk::<BLOCK>() else {
-            return Err(broken(self.bytes.len(), "the file ends where a header should be"));
+            return Err(broken(self.bytes.len(), "expected a header, found the end of the file"));
         };
-        let len = octal(&found[SIZE]).ok_or(broken(self.at + SIZE.start, "no size stands here"))?;
+        let len = octal(&found[SIZE]).ok_or(broken(self.at + SIZE.start, "invalid size field"))?;
         let expected = header(name, len).unwrap_or([0; BLOCK]);
         if let Some(at) = (0..BLOCK).find(|at| found[*at] != expected[*at]) {
-            return Err(broken(self.at + at, "the header is not that of the expected part"));
+            return Err(broken(self.at + at, "unexpected header"));
         }
         let start = self.at + BLOCK;
-        let ends_early = broken(self.bytes.len(), "the file ends within a part");
+        let ends_early = broken(self.bytes.len(), "the file is truncated");
         let Some((content, rest)) = rest.split_at_checked(len) else { return Err(ends_early) };
         let Some(zeros) = rest.get(..padding(len)) else { return Err(ends_early) };
         if let Some(at) = zeros.iter().position(|byte| *byte != 0) {
-            return Err(broken(start + len + at, "the padding behind a part is not empty"));
+            return Err(broken(start + len + at, "non-zero padding"));
         }
         self.at = start + len + zeros.len();
         Ok(content)
     }
 
     /// Checks that the archive ends here.
-    pub(super) fn end(&self) -> Result<(), Broken> {
+    pub(super) fn end(&self) -> Result<(), ArchiveError> {
         let rest = &self.bytes[self.at..];
         if let Some(at) = rest.iter().position(|byte| *byte != 0) {
-            return Err(Broken {
+            return Err(ArchiveError {
                 offset: self.at + at,
-                problem: "something follows the last part",
+                problem: "trailing data after the last entry",
             });
         }
         if rest.len() == 2 * BLOCK {
             return Ok(());
         }
-        Err(Broken { offset: self.bytes.len(), problem: "the file does not end as a bundle does" })
+        Err(ArchiveError {
+            offset: self.bytes.len(),
+            problem: "invalid end-of-archive marker",
+        })
     }
 }
 
-/// The number of eleven octal digits and a zero byte.
+/// Parses a NUL-terminated octal field.
 fn octal(field: &[u8]) -> Option<usize> {
     let (0, digits) = field.split_last()? else { return None };
     digits.iter().try_fold(0, |number: usize, digit| match digit {

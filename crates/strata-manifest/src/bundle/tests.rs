@@ -1,11 +1,10 @@
-//! Bundles there and back, and bundles that changed on the way.
+//! Round trips and damaged bundles.
 
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use strata_value::arbitrary::{arb_data, arb_hcl};
-use strata_value::json;
-use strata_value::{Entry, Key, Map, Marks, Origin, Value};
+use strata_value::{Entry, Key, Map, Marks, Origin, Value, json};
 
 use super::digest::sha256;
 use super::{Bundle, Part, encode};
@@ -93,7 +92,7 @@ fn the_catalog_is_written_as_the_contract_has_it() {
     let encoded = encode(&web()).expect("a bundle");
     let digest = format!("sha256:{}", hex(sha256(format!("{{{STATE}").as_bytes())));
     assert_eq!(encoded.digest.to_string(), digest);
-    let bundle = Bundle::read(&encoded.bytes).expect("a whole bundle");
+    let bundle = Bundle::read(&encoded.bytes).expect("a valid bundle");
     let text = format!(r#"{{"format":"strata-bundle/1","digest":"{digest}",{STATE}"#);
     assert_eq!(bundle.catalog_json(true), text);
     assert_eq!(encode(bundle.catalog()), Ok(encoded));
@@ -135,7 +134,7 @@ fn every_missing_end_and_every_addition_is_noticed() {
     for more in [1, 512, 1024] {
         let mut longer = bytes.clone();
         longer.resize(bytes.len() + more, 0);
-        assert!(Bundle::read(&longer).is_err(), "{more} zeros behind");
+        assert!(Bundle::read(&longer).is_err(), "{more} trailing zeros");
     }
 }
 
@@ -153,19 +152,18 @@ fn damage_names_the_part() {
     assert_eq!(asset.part, Part::Asset { sha256: sha256(b"hello\n") });
     assert_eq!(
         asset.diagnostic("a.bundle").message,
-        "`a.bundle` is no intact bundle: its asset 5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03: \
-         its content has another SHA-256"
+        "`a.bundle` is not a valid bundle: asset 5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03: the content does not match the SHA-256"
     );
     assert_eq!(
         part(b"hunter2", 0).to_string(),
-        "its catalog: it does not have the digest that stands in it"
+        "catalog: the content does not match the digest"
     );
     assert_eq!(part(b"ustar", 1).part, Part::Archive { offset: 1_536 + 257 });
     assert_eq!(Bundle::read(b"hello\n").expect_err("text").part, Part::Archive { offset: 0 });
     assert_eq!(Bundle::read(b"").expect_err("nothing").part, Part::Archive { offset: 0 });
 }
 
-/// A bundle of this state with the digest that it should have.
+/// Wraps an arbitrary state in a bundle with a matching digest.
 fn forged(state: &str) -> Vec<u8> {
     let document = super::text::document(super::text::digest(state), state);
     let mut bytes = Vec::new();
@@ -239,7 +237,7 @@ fn the_order_of_members_and_outputs_makes_no_difference() {
 }
 
 #[test]
-#[expect(clippy::disallowed_types, reason = "the program that everybody has for such archives")]
+#[expect(clippy::disallowed_types, reason = "checks compatibility with the real `tar`")]
 fn tar_lists_a_bundle() {
     use std::io::Write as _;
     let bytes = encode(&web()).expect("a bundle").bytes;
@@ -252,9 +250,9 @@ fn tar_lists_a_bundle() {
         .stdout(pipes())
         .stderr(pipes())
         .spawn()
-        .expect("tar is there");
+        .expect("tar is installed");
     tar.stdin.take().expect("a pipe").write_all(&bytes).expect("tar reads");
-    let listed = tar.wait_with_output().expect("tar ends");
+    let listed = tar.wait_with_output().expect("tar exits");
     assert_eq!(String::from_utf8_lossy(&listed.stderr), "");
     let text = String::from_utf8_lossy(&listed.stdout);
     assert_eq!(text.lines().count(), 4);
@@ -265,7 +263,7 @@ fn tar_lists_a_bundle() {
     );
 }
 
-/// A value of which any parts are sensitive.
+/// Generates values with random parts marked sensitive.
 fn arb_marked() -> impl Strategy<Value = Value> {
     (prop_oneof![arb_hcl(), arb_data()], prop::collection::vec(any::<bool>(), 0..12)).prop_map(
         |(value, marks)| {
@@ -294,7 +292,7 @@ proptest! {
             catalog.outputs.push(output(&format!("o{at}"), value.clone()));
             catalog.resources[0].attributes = object([("first", value.clone()), ("second", Value::list(vec![value]))]);
         }
-        // Values of HCL may be what JSON has no place for.
+        // Some HCL values cannot be represented in JSON.
         if let Ok(encoded) = encode(&catalog) {
             let bundle = Bundle::read(&encoded.bytes).map_err(|e| TestCaseError::fail(e.to_string()))?;
             prop_assert_eq!(&encode(bundle.catalog()), &Ok(encoded));

@@ -1,7 +1,7 @@
-//! The text of `catalog.json`.
+//! Serializes `catalog.json`, as specified under "Bundles" in `docs/manifests.md`.
 //!
-//! One line, no blanks: `format`, `digest`, `outputs` by name, `resources` in their order, `assets` by
-//! SHA-256. Members of values are sorted by code points. Source: the contract of layered manifests, "Bundle".
+//! It is one line without whitespace: `format`, `digest`, `outputs` by name, `resources` in
+//! dependency order, `assets` by SHA-256. Keys inside values are sorted by code point.
 
 use std::cmp::Ordering;
 use std::fmt::Write as _;
@@ -12,40 +12,34 @@ use strata_value::{Key, Map, Marks, Path, Step, Value};
 use super::digest::{Digest, Hex};
 use crate::{Catalog, InstanceKey, Output, Resource};
 
-/// The value of `format`.
 pub(super) const FORMAT: &str = "strata-bundle/1";
 
-/// The nesting of values in a bundle, in levels.
 pub(super) const MAX_DEPTH: u32 = 512;
 
-/// What stands in place of a value that is not shown.
 pub(super) const HIDDEN: &str = "(sensitive)";
 
-/// Why a catalog has no text: what of it, and the reason, which is below a path there.
-pub(super) struct NoText {
-    /// `output "n"`, or the id of a resource.
+pub(super) struct WriteError {
+    /// The output or resource, as messages name it.
     pub(super) of: String,
-    pub(super) why: Why,
+    pub(super) reason: Reason,
 }
 
-pub(super) enum Why {
+pub(super) enum Reason {
     Json(JsonError),
     TooDeep,
 }
 
-/// The text of a catalog with its digest.
 pub(super) fn document(digest: Digest, state: &str) -> String {
     format!(r#"{{"format":"{FORMAT}","digest":"{digest}",{state}"#)
 }
 
-/// The digest of a desired state.
 pub(super) fn digest(state: &str) -> Digest {
     Digest::of(&format!("{{{state}"))
 }
 
-/// The text of the desired state, which is that of the catalog behind the digest. Sensitive values are
-/// [`HIDDEN`] unless they are to be revealed.
-pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, NoText> {
+/// Serializes everything after the digest. Sensitive values become [`HIDDEN`] unless `reveal` is
+/// set.
+pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, WriteError> {
     let options = json::Options {
         order: Order::Sorted,
         reveal: if reveal { Marks::SENSITIVE } else { Marks::NONE },
@@ -53,18 +47,18 @@ pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, NoText> {
         whole_as_integer: true,
         ..json::Options::default()
     };
-    let mut text = Text { out: String::new(), options };
+    let mut text = Writer { out: String::new(), options };
     text.catalog(catalog)?;
     Ok(text.out)
 }
 
-struct Text {
+struct Writer {
     out: String,
     options: json::Options,
 }
 
-impl Text {
-    fn catalog(&mut self, catalog: &Catalog) -> Result<(), NoText> {
+impl Writer {
+    fn catalog(&mut self, catalog: &Catalog) -> Result<(), WriteError> {
         let mut outputs: Vec<&Output> = catalog.outputs.iter().collect();
         outputs.sort_by(|a, b| a.name.cmp_text(b.name));
         self.out.push_str(r#""outputs":{"#);
@@ -81,8 +75,8 @@ impl Text {
         Ok(())
     }
 
-    /// An output is sensitive as a whole, since the catalog has but one flag for it.
-    fn output(&mut self, output: &Output) -> Result<(), NoText> {
+    /// An output is sensitive as a whole, because the catalog has only one flag for it.
+    fn output(&mut self, output: &Output) -> Result<(), WriteError> {
         let sensitive = output.value.contains_marks();
         self.string(text_of(output.name));
         self.out.push_str(r#":{"value":"#);
@@ -90,13 +84,13 @@ impl Text {
             self.string(HIDDEN);
         } else {
             let of = || format!("output `{}`", text_of(output.name));
-            self.value(&output.value).map_err(|why| NoText { of: of(), why })?;
+            self.value(&output.value).map_err(|reason| WriteError { of: of(), reason })?;
         }
         self.push(format_args!(r#","sensitive":{sensitive}}}"#));
         Ok(())
     }
 
-    fn resource(&mut self, resource: &Resource) -> Result<(), NoText> {
+    fn resource(&mut self, resource: &Resource) -> Result<(), WriteError> {
         self.out.push_str(r#"{"id":"#);
         self.string(&resource.id);
         self.out.push_str(r#","type":"#);
@@ -113,9 +107,9 @@ impl Text {
         self.strings(resource.module.iter());
         self.out.push_str(r#","attributes":"#);
         let attributes = Value::object(resource.attributes.clone());
-        self.value(&attributes).map_err(|why| {
+        self.value(&attributes).map_err(|reason| {
             let of = format!("resource `{}`", resource.id);
-            NoText { of, why }
+            WriteError { of, reason }
         })?;
         self.out.push_str(r#","sensitive":"#);
         self.sensitive(&resource.attributes);
@@ -125,7 +119,7 @@ impl Text {
         Ok(())
     }
 
-    /// The paths of the outermost sensitive values.
+    /// Writes the paths of the outermost sensitive values.
     fn sensitive(&mut self, attributes: &Map) {
         let mut paths: Vec<Path> = Vec::new();
         for entry in attributes.iter().filter(|entry| entry.value.contains_marks()) {
@@ -151,11 +145,11 @@ impl Text {
         self.out.push(']');
     }
 
-    fn value(&mut self, value: &Value) -> Result<(), Why> {
+    fn value(&mut self, value: &Value) -> Result<(), Reason> {
         if value.depth() > MAX_DEPTH {
-            return Err(Why::TooDeep);
+            return Err(Reason::TooDeep);
         }
-        json::write_to(value, &self.options, &mut self.out).map_err(Why::Json)
+        json::write_to(value, &self.options, &mut self.out).map_err(Reason::Json)
     }
 
     fn strings(&mut self, texts: impl Iterator<Item = impl AsRef<str>>) {
@@ -170,8 +164,8 @@ impl Text {
     fn separated<T>(
         &mut self,
         items: &[T],
-        mut write: impl FnMut(&mut Self, &T) -> Result<(), NoText>,
-    ) -> Result<(), NoText> {
+        mut write: impl FnMut(&mut Self, &T) -> Result<(), WriteError>,
+    ) -> Result<(), WriteError> {
         for (at, item) in items.iter().enumerate() {
             self.comma(at);
             write(self, item)?;
@@ -186,20 +180,20 @@ impl Text {
     }
 
     fn string(&mut self, text: &str) {
-        json::write_string(text, &mut self.out).expect("a string takes every text");
+        json::write_string(text, &mut self.out).expect("writing to a String cannot fail");
     }
 
     fn push(&mut self, text: std::fmt::Arguments<'_>) {
-        self.out.write_fmt(text).expect("a string takes every text");
+        self.out.write_fmt(text).expect("writing to a String cannot fail");
     }
 }
 
-/// The text of a key; those of HCL have one.
+/// HCL keys are always strings.
 fn text_of(key: Key) -> &'static str {
     key.as_str().unwrap_or_default()
 }
 
-/// The order of paths in a catalog: step by step, elements by number before members by name.
+/// Orders paths step by step, with indices before names.
 pub(super) fn order(a: &Path, b: &Path) -> Ordering {
     let rank = |step: &Step| match step {
         Step::Index(at) => (0, *at, ""),

@@ -1,4 +1,4 @@
-//! The body of a resource: attributes and blocks of any name.
+//! Resource bodies, which accept arbitrary attributes and blocks.
 
 use std::collections::HashMap;
 
@@ -8,25 +8,23 @@ use strata_eval::static_analysis::{keyword, list};
 use strata_syntax::{ast, schema};
 use strata_value::Key;
 
-use crate::expression::{Expression, Written, key};
+use crate::expression::{Expression, RawReference, key};
 
-/// What a body holds.
 #[derive(Debug, Default)]
 pub(crate) struct Body {
-    /// The attributes, by name.
+    /// Sorted by name.
     pub(crate) attributes: Vec<Attribute>,
-    /// The blocks in the order of the text.
+    /// In source order.
     pub(crate) blocks: Vec<Block>,
 }
 
-/// An attribute.
 #[derive(Debug)]
 pub(crate) struct Attribute {
     pub(crate) name: Key,
     pub(crate) value: Expression,
 }
 
-/// A block, or what a `dynamic` block says of those that it stands for.
+/// A nested block, or the template of a `dynamic` block.
 #[derive(Debug)]
 pub(crate) struct Block {
     pub(crate) ty: Key,
@@ -35,30 +33,28 @@ pub(crate) struct Block {
     pub(crate) dynamic: Option<Dynamic>,
 }
 
-/// How the blocks of a `dynamic` block are made.
 #[derive(Debug)]
 pub(crate) struct Dynamic {
     pub(crate) for_each: Expression,
-    /// The name of the iteration variable.
     pub(crate) iterator: Key,
     pub(crate) labels: Vec<Expression>,
 }
 
 impl Body {
-    /// Reads what the schema of meta-arguments left of a body, and collects what it refers to.
+    /// Reads a body without its meta-arguments and collects its references.
     ///
-    /// JSON cannot tell a block from an attribute: there everything is an attribute.
+    /// JSON does not distinguish blocks from attributes, so everything in JSON is an attribute.
     pub(super) fn read(
         rest: &body::Body<'_>,
-        references: &mut Vec<Written>,
+        references: &mut Vec<RawReference>,
         errors: &mut Vec<Diagnostic>,
     ) -> Self {
         let Some((native, file)) = rest.native() else {
-            let (attributes, wrong) = rest.just_attributes();
-            errors.extend(wrong);
+            let (attributes, diagnostics) = rest.just_attributes();
+            errors.extend(diagnostics);
             let attributes = attributes.iter().filter_map(|set| {
                 let syntax = set.expression.syntax()?;
-                references.extend(Written::all(syntax, set.expression.file()));
+                references.extend(RawReference::all(syntax, set.expression.file()));
                 let value = Expression::new(syntax, set.expression.file());
                 Some(Attribute { name: key(&set.name), value })
             });
@@ -74,29 +70,29 @@ fn sorted(mut attributes: Vec<Attribute>) -> Vec<Attribute> {
     attributes
 }
 
-/// Reads bodies of native syntax, which are nested as deep as the parser allows.
+/// Reads native syntax. The parser's nesting limit bounds the recursion.
 struct Reader<'r> {
     file: &'r SourceFile,
-    references: &'r mut Vec<Written>,
+    references: &'r mut Vec<RawReference>,
     errors: &'r mut Vec<Diagnostic>,
-    /// The iteration variables around.
+    /// The iterators of the enclosing `dynamic` blocks.
     iterators: Vec<String>,
 }
 
 impl Reader<'_> {
-    /// A body without the attributes and blocks of some names.
+    /// Reads a body, skipping the given `arguments` and `blocks`.
     fn body(&mut self, body: ast::Body<'_>, arguments: &[&str], blocks: &[&str]) -> Body {
         let mut read = Body::default();
-        let mut places: HashMap<&str, Span> = HashMap::new();
+        let mut spans: HashMap<&str, Span> = HashMap::new();
         for attribute in body.attributes().filter(|a| !arguments.contains(&a.name())) {
             let Some(value) = attribute.expression() else { continue };
-            places.insert(attribute.name(), self.file.span(attribute.name_range()));
+            spans.insert(attribute.name(), self.file.span(attribute.name_range()));
             let (name, value) = (key(attribute.name()), self.expression(value));
             read.attributes.push(Attribute { name, value });
         }
         for block in body.blocks().filter(|block| !blocks.contains(&block.block_type())) {
             let Some(read_block) = self.block(block) else { continue };
-            if let Some(attribute) = read_block.ty.as_str().and_then(|ty| places.get(ty)) {
+            if let Some(attribute) = read_block.ty.as_str().and_then(|ty| spans.get(ty)) {
                 self.errors.push(same_name(self.file.span(block.def_range()), *attribute));
             }
             read.blocks.push(read_block);
@@ -126,14 +122,14 @@ impl Reader<'_> {
             .optional("iterator")
             .optional("labels")
             .block("content", [""; 0]);
-        let (found, wrong) = schema::Body::of_block(block).content(&schema);
-        self.errors.extend(wrong.iter().map(|error| error.diagnostic(self.file)));
+        let (found, diagnostics) = schema::Body::of_block(block).content(&schema);
+        self.errors.extend(diagnostics.iter().map(|error| error.diagnostic(self.file)));
         let mut labels = block.labels();
         let (Some(ty), None) = (labels.next(), labels.next()) else {
             self.errors.push(
-                Diagnostic::error("config-dynamic", "a `dynamic` block has one label")
+                Diagnostic::error("config-dynamic", "a `dynamic` block needs exactly one label")
                     .at(self.file.span(block.def_range()), "")
-                    .hint("write the type of the blocks that it makes: `dynamic \"rule\" { … }`"),
+                    .hint("name the type of block to generate: `dynamic \"rule\" { … }`"),
             );
             return None;
         };
@@ -144,8 +140,8 @@ impl Reader<'_> {
             Some(name) => keyword(name).or_else(|| {
                 self.errors.push(
                     Diagnostic::error("hcl-dynamic-iterator", "the iterator must be a single name")
-                        .at(self.file.span(name.range()), "not a name alone")
-                        .hint("write `iterator = item`, and `item.key` and `item.value` in the content"),
+                        .at(self.file.span(name.range()), "not an identifier")
+                        .hint("write `iterator = item`, then use `item.key` and `item.value` in the content"),
                 );
                 None
             })?,
@@ -158,7 +154,7 @@ impl Reader<'_> {
         Some(Block { ty: key(&ty), labels: Vec::new(), body, dynamic })
     }
 
-    /// The labels and the content of a `dynamic` block, in which its iteration variable is in sight.
+    /// Reads the parts of a `dynamic` block where the iterator is in scope: labels and content.
     fn generated(
         &mut self,
         block: ast::Block<'_>,
@@ -179,10 +175,10 @@ impl Reader<'_> {
             self.errors.push(
                 Diagnostic::error(
                     "hcl-dynamic-content",
-                    format!("the `dynamic` block of `{ty}` needs one `content` block"),
+                    format!("the `dynamic` block for `{ty}` needs exactly one `content` block"),
                 )
                 .at(self.file.span(block.def_range()), "")
-                .hint("write `content { … }` with what each block holds"),
+                .hint("put the body of the generated blocks in `content { … }`"),
             );
             return None;
         };
@@ -194,18 +190,19 @@ impl Reader<'_> {
     }
 
     fn schema_expression(&mut self, expression: schema::Expression<'_>) -> Expression {
-        let free = |written: &Written| self.iterators.iter().all(|name| name != written.root());
-        let found: Vec<Written> =
-            Written::all(expression, self.file).into_iter().filter(free).collect();
+        let free =
+            |written: &RawReference| self.iterators.iter().all(|name| name != written.root());
+        let found: Vec<RawReference> =
+            RawReference::all(expression, self.file).into_iter().filter(free).collect();
         self.references.extend(found);
         Expression::new(expression, self.file)
     }
 }
 
 fn same_name(block: Span, attribute: Span) -> Diagnostic {
-    Diagnostic::error("config-block-name", "an attribute has the name that this block needs")
+    Diagnostic::error("config-block-name", "this block conflicts with an attribute")
         .at(block, "the block")
         .label(attribute, "the attribute")
-        .note("blocks become a list below the name of their type, and their labels a list `labels`")
+        .note("blocks become a list named after their type, and their labels become the list `labels`")
         .hint("rename one of them")
 }

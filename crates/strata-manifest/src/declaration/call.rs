@@ -1,4 +1,4 @@
-//! `module` blocks: calls of modules.
+//! `module` blocks.
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_eval::body::Block;
@@ -7,32 +7,29 @@ use strata_value::Key;
 
 use super::name::identifier;
 use super::resource::depends_on;
-use super::{Control, Expansion, literal, schema};
-use crate::expression::{Expression, Written, key};
+use super::{Control, Expansion, schema};
+use crate::expression::{Expression, RawReference, key};
 use crate::reference::Uses;
 
-/// A call of a module.
 #[derive(Debug)]
 pub(crate) struct Call {
     pub(crate) name: Key,
     pub(crate) span: Span,
-    /// The source as it is written, and its place.
     pub(crate) source: Option<(String, Span)>,
     pub(crate) control: Option<Control>,
     pub(crate) expansion: Option<Expansion>,
     /// The dependencies of every resource in the module.
     pub(crate) depends_on: Uses,
-    /// The arguments, by name.
+    /// Sorted by name.
     pub(crate) arguments: Vec<Argument>,
-    /// Where messages say that an argument is missing.
+    /// Where to report a missing argument.
     pub(crate) missing_item: Span,
-    /// The module among those of the configuration; set when it is read.
+    /// An index into the configuration's modules, set once the called module is loaded.
     pub(crate) module: usize,
-    /// Whether an expression uses it as a whole.
+    /// Whether an expression refers to the whole call rather than to one output.
     pub(crate) is_used_whole: bool,
 }
 
-/// An argument of a call.
 #[derive(Debug)]
 pub(crate) struct Argument {
     pub(crate) name: Key,
@@ -42,19 +39,18 @@ pub(crate) struct Argument {
 }
 
 impl Call {
-    /// Reads a block.
     pub(super) fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Self {
-        let (content, rest, wrong) = block.body.partial_content(&schema::CALL);
-        errors.extend(wrong);
+        let (content, rest, diagnostics) = block.body.partial_content(&schema::CALL);
+        errors.extend(diagnostics);
         let control = Control::read(&content, errors);
         let expansion = Expansion::read(&content, errors);
-        let source = content
-            .attribute("source")
-            .and_then(|source| Some((literal::text(source, errors)?, source.expression.span())));
-        let (set, wrong) = rest.just_attributes();
+        let source = content.attribute("source").and_then(|source| {
+            Some((schema::literal_string(source, errors)?, source.expression.span()))
+        });
+        let (set, diagnostics) = rest.just_attributes();
         match rest.native() {
             Some((body, file)) => errors.extend(unexpected(body, file)),
-            None => errors.extend(wrong),
+            None => errors.extend(diagnostics),
         }
         let kind = expansion.as_ref().map(|expansion| expansion.kind);
         let mut arguments: Vec<Argument> = set
@@ -65,7 +61,7 @@ impl Call {
                     name: key(&argument.name),
                     name_span: argument.name_span,
                     expression: Expression::new(syntax, file),
-                    uses: Uses::written(Written::all(syntax, file), kind),
+                    uses: Uses::written(RawReference::all(syntax, file), kind),
                 })
             })
             .collect();
@@ -84,19 +80,17 @@ impl Call {
         }
     }
 
-    /// The argument for a variable.
     pub(crate) fn argument(&self, name: Key) -> Option<&Argument> {
         let at = self.arguments.binary_search_by(|a| a.name.cmp_text(name)).ok()?;
         Some(&self.arguments[at])
     }
 }
 
-/// An error for each block other than `control`.
 fn unexpected(body: ast::Body<'_>, file: &SourceFile) -> Vec<Diagnostic> {
     let others = body.blocks().filter(|block| block.block_type() != "control");
     let error = |block: ast::Block<'_>| {
         let name = block.block_type();
-        let message = format!("a module takes arguments and `control`, not the block `{name}`");
+        let message = format!("the block `{name}` is not allowed in a module call");
         Diagnostic::error("hcl-unexpected-block", message)
             .at(file.span(block.type_range()), "")
             .hint(format!("if the module has the variable `{name}`, write `{name} = {{ … }}`"))

@@ -1,4 +1,4 @@
-//! A module: all files of a directory as one.
+//! Combines the files of a directory into one module.
 
 use std::collections::HashMap;
 
@@ -8,14 +8,13 @@ use strata_value::Key;
 
 use super::name::Names;
 use super::{Call, Output, Resource, Variable, schema};
-use crate::expression::{Expression, Parsed, Syntax, Written, key};
+use crate::expression::{Expression, Parsed, RawReference, Syntax, key};
 use crate::reference::Uses;
 
-/// What the files of a directory declare. Everything is sorted by name, so that the order of
-/// declarations does not matter.
+/// The declarations in a directory, sorted by name so that source order does not matter.
 #[derive(Debug, Default)]
 pub(crate) struct Module {
-    /// The directory, relative to that of the root module.
+    /// Relative to the root module.
     pub(crate) directory: String,
     pub(crate) variables: Vec<Variable>,
     pub(crate) locals: Vec<Local>,
@@ -24,7 +23,6 @@ pub(crate) struct Module {
     pub(crate) calls: Vec<Call>,
 }
 
-/// A named expression.
 #[derive(Debug)]
 pub(crate) struct Local {
     pub(crate) name: Key,
@@ -32,7 +30,6 @@ pub(crate) struct Local {
     pub(crate) uses: Uses,
 }
 
-/// Reads the declarations of a module.
 struct Reader {
     module: Module,
     variables: Names<Key>,
@@ -43,8 +40,8 @@ struct Reader {
 }
 
 impl Module {
-    /// Reads the declarations in the files of a directory. All that is wrong is told, and what is wrong
-    /// in itself is declared all the same, so that references to it are not.
+    /// Reads all declarations and reports all errors. Invalid declarations are kept, so that
+    /// references to them cause no further errors.
     pub(crate) fn read(directory: &str, files: &[Parsed], errors: &mut Vec<Diagnostic>) -> Self {
         let mut reader = Reader {
             module: Self { directory: directory.to_owned(), ..Self::default() },
@@ -59,10 +56,10 @@ impl Module {
                 Syntax::Native(tree) => body::Body::of_tree(tree, &parsed.file),
                 Syntax::Json(document) => body::Body::of_json(document, &parsed.file),
             };
-            let (content, wrong) = body.content(&schema::FILE);
-            errors.extend(wrong.into_iter().map(|error| match error.hint {
+            let (content, diagnostics) = body.content(&schema::FILE);
+            errors.extend(diagnostics.into_iter().map(|error| match error.hint {
                 None if error.code == "hcl-unsupported-block" => error.hint(
-                    "remove it; the blocks are `variable`, `locals`, `output`, `resource` and `module`",
+                    "remove it; the valid blocks are `variable`, `locals`, `output`, `resource` and `module`",
                 ),
                 _ => error,
             }));
@@ -82,7 +79,7 @@ impl Module {
         self
     }
 
-    /// How much it declares.
+    /// The number of declarations.
     pub(crate) fn len(&self) -> usize {
         let validations: usize = self.variables.iter().map(|v| v.validations.len()).sum();
         self.variables.len()
@@ -93,7 +90,6 @@ impl Module {
             + self.calls.len()
     }
 
-    /// The names that are declared, by what they are.
     pub(crate) fn names(&self) -> DeclaredNames {
         let by = |names: &mut dyn Iterator<Item = Key>| {
             names.enumerate().map(|(at, name)| (name, at)).collect()
@@ -109,7 +105,7 @@ impl Module {
     }
 }
 
-/// The names that a module declares, with their places among the declarations.
+/// Maps each declared name to its index in the [`Module`].
 #[derive(Debug, Default)]
 pub(crate) struct DeclaredNames {
     pub(crate) variables: HashMap<Key, usize>,
@@ -153,10 +149,9 @@ impl Reader {
         }
     }
 
-    /// `locals`: each attribute is a declaration.
     fn locals(&mut self, block: &Block<'_>, errors: &mut Vec<Diagnostic>) {
-        let (attributes, wrong) = block.body.just_attributes();
-        errors.extend(wrong);
+        let (attributes, diagnostics) = block.body.just_attributes();
+        errors.extend(diagnostics);
         for set in attributes {
             let name = key(&set.name);
             let (Some(syntax), file) = (set.expression.syntax(), set.expression.file()) else {
@@ -166,7 +161,7 @@ impl Reader {
                 self.module.locals.push(Local {
                     name,
                     value: Expression::new(syntax, file),
-                    uses: Uses::written(Written::all(syntax, file), None),
+                    uses: Uses::written(RawReference::all(syntax, file), None),
                 });
             }
         }

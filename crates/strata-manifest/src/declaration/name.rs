@@ -1,4 +1,4 @@
-//! Names of what is declared.
+//! Checks that declared names are valid and unique.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -10,9 +10,8 @@ use strata_value::Key;
 
 use crate::expression::key;
 
-/// Where each name of a kind was declared first.
 pub(super) struct Names<K> {
-    /// What is declared, as in `variable`.
+    /// The kind of declaration, for example `variable`.
     what: &'static str,
     first: HashMap<K, Span>,
 }
@@ -22,7 +21,7 @@ impl<K: Eq + Hash> Names<K> {
         Self { what, first: HashMap::new() }
     }
 
-    /// Whether the name is new; a name declared twice is an error that names both places.
+    /// Records a name. Reports an error and returns `false` if it is a duplicate.
     pub(super) fn add(
         &mut self,
         name: K,
@@ -38,18 +37,18 @@ impl<K: Eq + Hash> Names<K> {
         errors.push(
             Diagnostic::error("config-duplicate", message)
                 .at(span, "declared again")
-                .label(first, "declared here first")
-                .hint("rename or remove one of the two; all files of a directory are one module"),
+                .label(first, "first declared here")
+                .hint("rename or remove one of them; all files in a directory form one module"),
         );
         false
     }
 }
 
-/// The name that a label is. It becomes a part of addresses, so it must be an identifier.
+/// Reads a label that becomes part of an address, and so must be an identifier.
 pub(super) fn identifier(label: &Label<'_>, what: &str, errors: &mut Vec<Diagnostic>) -> Key {
     if !is_identifier(&label.value) {
         errors.push(
-            Diagnostic::error("config-name", format!("this cannot be the name of a {what}"))
+            Diagnostic::error("config-name", format!("this is not a valid {what} name"))
                 .at(label.span, "not an identifier")
                 .hint("use letters, digits, `_` and `-`, and begin with a letter or `_`"),
         );

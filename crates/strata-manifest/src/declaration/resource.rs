@@ -7,10 +7,9 @@ use strata_value::Key;
 
 use super::name::identifier;
 use super::{Body, Control, Expansion, schema};
-use crate::expression::Written;
+use crate::expression::RawReference;
 use crate::reference::Uses;
 
-/// A resource, which may have several instances.
 #[derive(Debug)]
 pub(crate) struct Resource {
     pub(crate) ty: Key,
@@ -19,17 +18,15 @@ pub(crate) struct Resource {
     pub(crate) control: Option<Control>,
     pub(crate) expansion: Option<Expansion>,
     pub(crate) body: Body,
-    /// What the body refers to.
+    /// The references in the body.
     pub(crate) uses: Uses,
-    /// What `depends_on` names.
     pub(crate) depends_on: Uses,
 }
 
 impl Resource {
-    /// Reads a block.
     pub(super) fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Self {
-        let (content, rest, wrong) = block.body.partial_content(&schema::RESOURCE);
-        errors.extend(wrong);
+        let (content, rest, diagnostics) = block.body.partial_content(&schema::RESOURCE);
+        errors.extend(diagnostics);
         let control = Control::read(&content, errors);
         let expansion = Expansion::read(&content, errors);
         let depends_on = depends_on(&content, errors);
@@ -37,7 +34,7 @@ impl Resource {
         let body = Body::read(&rest, &mut found, errors);
         let kind = expansion.as_ref().map(|expansion| expansion.kind);
         Self {
-            ty: identifier(&block.labels[0], "type of resources", errors),
+            ty: identifier(&block.labels[0], "resource type", errors),
             name: identifier(&block.labels[1], "resource", errors),
             span: block.labels[1].span,
             control,
@@ -48,19 +45,17 @@ impl Resource {
         }
     }
 
-    /// How it is written: `resource.TYPE.NAME`.
     pub(crate) fn address(&self) -> String {
         format!("resource.{}.{}", self.ty, self.name)
     }
 }
 
-/// What `depends_on` names.
 pub(super) fn depends_on(content: &body::Content<'_>, errors: &mut Vec<Diagnostic>) -> Uses {
     let set = content.attribute("depends_on");
     Uses::written(set.map(|set| references(set, errors)).unwrap_or_default(), None)
 }
 
-fn references(set: &body::Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<Written> {
+fn references(set: &body::Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<RawReference> {
     let Some(syntax) = set.expression.syntax() else { return Vec::new() };
     let file = set.expression.file();
     let elements = match list(syntax) {
@@ -73,7 +68,7 @@ fn references(set: &body::Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<Wr
     let mut found = Vec::new();
     for element in elements {
         match absolute_traversal(element) {
-            Ok(traversal) => found.push(Written::new(traversal, file)),
+            Ok(traversal) => found.push(RawReference::new(traversal, file)),
             Err(error) => errors.push(error.diagnostic(file)),
         }
     }

@@ -1,10 +1,13 @@
-//! What may stand in a file.
+//! Block schemas and their literal arguments.
 
 use std::sync::LazyLock;
 
+use strata_diagnostics::Diagnostic;
+use strata_eval::Scope;
+use strata_eval::body::Attribute;
 use strata_syntax::schema::Schema;
+use strata_value::Value;
 
-/// The blocks of a file.
 pub(super) static FILE: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()
         .block("variable", ["name"])
@@ -14,7 +17,6 @@ pub(super) static FILE: LazyLock<Schema> = LazyLock::new(|| {
         .block("module", ["name"])
 });
 
-/// The arguments of a variable.
 pub(super) static VARIABLE: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()
         .required("type")
@@ -25,16 +27,13 @@ pub(super) static VARIABLE: LazyLock<Schema> = LazyLock::new(|| {
         .block("validation", [""; 0])
 });
 
-/// The arguments of `validation`.
 pub(super) static VALIDATION: LazyLock<Schema> =
     LazyLock::new(|| Schema::new().required("condition").required("error_message"));
 
-/// The arguments of an output.
 pub(super) static OUTPUT: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new().required("value").optional("type").optional("sensitive").optional("description")
 });
 
-/// The meta-arguments of a resource.
 pub(super) static RESOURCE: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()
         .optional("for_each")
@@ -43,11 +42,9 @@ pub(super) static RESOURCE: LazyLock<Schema> = LazyLock::new(|| {
         .block("control", [""; 0])
 });
 
-/// The arguments of `control`.
 pub(super) static CONTROL: LazyLock<Schema> =
     LazyLock::new(|| Schema::new().optional("if").optional("unless"));
 
-/// The meta-arguments of a module call.
 pub(super) static CALL: LazyLock<Schema> = LazyLock::new(|| {
     Schema::new()
         .required("source")
@@ -56,3 +53,35 @@ pub(super) static CALL: LazyLock<Schema> = LazyLock::new(|| {
         .optional("depends_on")
         .block("control", [""; 0])
 });
+
+/// Evaluates an argument without variables or functions.
+pub(super) fn literal(argument: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Option<Value> {
+    argument.expression.evaluate(&Scope::new()).map_err(|found| errors.extend(found)).ok()
+}
+
+/// Reports an error and returns `false` if the argument is not a bool.
+pub(super) fn literal_bool(argument: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> bool {
+    let Some(value) = literal(argument, errors) else { return false };
+    value.as_bool().unwrap_or_else(|| {
+        errors.push(wrong_type(argument, "true or false"));
+        false
+    })
+}
+
+pub(super) fn literal_string(
+    argument: &Attribute<'_>,
+    errors: &mut Vec<Diagnostic>,
+) -> Option<String> {
+    let value = literal(argument, errors)?;
+    let text = value.as_str().map(str::to_owned);
+    if text.is_none() {
+        errors.push(wrong_type(argument, "a quoted string"));
+    }
+    text
+}
+
+fn wrong_type(argument: &Attribute<'_>, wanted: &str) -> Diagnostic {
+    Diagnostic::error("config-literal", format!("`{}` must be {wanted}", argument.name))
+        .at(argument.expression.span(), "")
+        .note("this argument is read before evaluation and is not converted")
+}

@@ -1,23 +1,21 @@
-//! `variable` blocks.
+//! `variable` and `output` blocks.
 
-use crate::layers::{self, DefaultValue, Form, NoHandles, Type, TypeKind};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_eval::body::{self, Block};
+use strata_value::Key;
 
-use super::{literal, schema};
-use crate::expression::{Expression, Written, key};
-use crate::message;
+use super::schema;
+use crate::DefaultValue;
+use crate::expression::{Expression, RawReference, key};
 use crate::reference::Uses;
-use crate::type_expression;
+use crate::types::{self, Form, NoHandles, Type, TypeKind};
 
-/// A variable of a module.
 #[derive(Debug)]
 pub(crate) struct Variable {
-    pub(crate) declared: layers::Variable,
+    pub(crate) declared: crate::Variable,
     pub(crate) validations: Vec<Validation>,
 }
 
-/// A condition that the value must meet.
 #[derive(Debug)]
 pub(crate) struct Validation {
     pub(crate) condition: Expression,
@@ -26,18 +24,17 @@ pub(crate) struct Validation {
 }
 
 impl Variable {
-    /// Reads a block.
     pub(super) fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Self {
-        let (content, wrong) = block.body.content(&schema::VARIABLE);
-        errors.extend(wrong);
-        let mut truth = |name: &str, otherwise: bool| {
-            content.attribute(name).map_or(otherwise, |set| literal::truth(set, errors))
+        let (content, diagnostics) = block.body.content(&schema::VARIABLE);
+        errors.extend(diagnostics);
+        let mut flag = |name: &str, otherwise: bool| {
+            content.attribute(name).map_or(otherwise, |set| schema::literal_bool(set, errors))
         };
-        let (nullable, sensitive) = (truth("nullable", true), truth("sensitive", false));
+        let (nullable, sensitive) = (flag("nullable", true), flag("sensitive", false));
         if let Some(description) = content.attribute("description") {
-            literal::text(description, errors);
+            schema::literal_string(description, errors);
         }
-        let ty = content.attribute("type").and_then(|ty| type_expression::read(ty, errors));
+        let ty = content.attribute("type").and_then(|ty| types::read(ty, errors));
         let (name, span) = (key(&block.labels[0].value), block.labels[0].span);
         let default = content.attribute("default").and_then(|set| {
             let ty = ty.as_ref()?;
@@ -45,14 +42,13 @@ impl Variable {
         });
         let validations = content.blocks_of("validation");
         let validations = validations.filter_map(|block| Validation::read(block, errors)).collect();
-        // A variable without a type is refused; it is kept so that references to it are none.
+        // The type error is already reported. A placeholder keeps references to the variable valid.
         let ty = ty.unwrap_or(Type::new(TypeKind::String, span));
-        let declared = layers::Variable { name, span, ty, nullable, sensitive, default };
+        let declared = crate::Variable { name, span, ty, nullable, sensitive, default };
         Self { declared, validations }
     }
 }
 
-/// The default, checked and complete.
 fn default(
     set: &body::Attribute<'_>,
     ty: &Type,
@@ -60,18 +56,20 @@ fn default(
     sensitive: bool,
     errors: &mut Vec<Diagnostic>,
 ) -> Option<DefaultValue> {
-    let (value, span) = (literal::value(set, errors)?, set.expression.span());
+    let (value, span) = (schema::literal(set, errors)?, set.expression.span());
     if value.is_null() {
         if !nullable {
-            errors.push(message::null_default(span, ty));
+            errors.push(null_default(span, ty));
         }
         return Some(DefaultValue { complete: value.clone(), written: value });
     }
     match ty.complete(&value, Form::Hcl(&NoHandles)) {
         Ok(complete) => Some(DefaultValue { written: value, complete }),
         Err(mismatches) => {
-            let told = mismatches.iter();
-            errors.extend(told.map(|m| m.diagnostic("config-default", "default", span, sensitive)));
+            let mismatches = mismatches.iter();
+            errors.extend(
+                mismatches.map(|m| m.diagnostic("config-default", "default", span, sensitive)),
+            );
             None
         }
     }
@@ -79,13 +77,13 @@ fn default(
 
 impl Validation {
     fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Option<Self> {
-        let (content, wrong) = block.body.content(&schema::VALIDATION);
-        errors.extend(wrong);
+        let (content, diagnostics) = block.body.content(&schema::VALIDATION);
+        errors.extend(diagnostics);
         let mut references = Vec::new();
         let mut part = |name: &str| {
             let argument = &content.attribute(name)?.expression;
             let (syntax, file) = (argument.syntax()?, argument.file());
-            references.extend(Written::all(syntax, file));
+            references.extend(RawReference::all(syntax, file));
             Some(Expression::new(syntax, file))
         };
         let (condition, message) = (part("condition"), part("error_message"));
@@ -95,8 +93,49 @@ impl Validation {
 }
 
 impl Variable {
-    /// Where the variable is declared.
     pub(crate) fn span(&self) -> Span {
         self.declared.span
+    }
+}
+
+fn null_default(span: Span, ty: &Type) -> Diagnostic {
+    Diagnostic::error("config-default", "the default is null, but the variable is not nullable")
+        .at(span, "")
+        .label(ty.span(), "its type")
+        .hint("change the default, or remove `nullable = false`")
+}
+
+#[derive(Debug)]
+pub(crate) struct Output {
+    pub(crate) name: Key,
+    pub(crate) span: Span,
+    /// `None` if the block is invalid.
+    pub(crate) value: Option<Expression>,
+    pub(crate) uses: Uses,
+    pub(crate) ty: Option<Type>,
+    pub(crate) sensitive: bool,
+}
+
+impl Output {
+    pub(super) fn read(block: &Block<'_>, errors: &mut Vec<Diagnostic>) -> Self {
+        let (content, diagnostics) = block.body.content(&schema::OUTPUT);
+        errors.extend(diagnostics);
+        let syntax = content
+            .attribute("value")
+            .and_then(|value| Some((value.expression.syntax()?, value.expression.file())));
+        let references = syntax.map(|(syntax, file)| RawReference::all(syntax, file));
+        if let Some(description) = content.attribute("description") {
+            schema::literal_string(description, errors);
+        }
+        Self {
+            name: key(&block.labels[0].value),
+            span: block.labels[0].span,
+            value: syntax.map(|(syntax, file)| Expression::new(syntax, file)),
+            uses: Uses::written(references.unwrap_or_default(), None),
+            ty: content.attribute("type").and_then(|ty| types::read(ty, errors)),
+            sensitive: content
+                .attribute("sensitive")
+                .is_some_and(|sensitive| schema::literal_bool(sensitive, errors)),
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Bodies of resources: attributes and nested blocks as one map.
+//! Evaluates a resource's attributes and nested blocks into one map.
 
 use strata_diagnostics::Diagnostic;
 use strata_eval::Scope;
@@ -13,15 +13,15 @@ use crate::limits::MAX_BLOCKS;
 use crate::reference::Uses;
 
 /// The blocks of one type.
-struct OfType {
+struct BlockGroup {
     ty: Key,
     blocks: Vec<Value>,
-    /// The marks of what they were made from.
+    /// The marks of the `for_each` collections that generated the blocks.
     marks: Marks,
 }
 
 impl Run<'_> {
-    /// The attributes of a body, and a list for each type of blocks, by name.
+    /// Returns the attributes plus one list per block type, sorted by name.
     pub(super) fn body(
         &mut self,
         instance: usize,
@@ -49,19 +49,19 @@ impl Run<'_> {
                 Err(Blocked) => is_blocked = true,
             }
         }
-        let mut types: Vec<OfType> = Vec::new();
+        let mut types: Vec<BlockGroup> = Vec::new();
         for block in &body.blocks {
             let at = types.iter().position(|of| of.ty == block.ty).unwrap_or_else(|| {
-                types.push(OfType { ty: block.ty, blocks: Vec::new(), marks: Marks::NONE });
+                types.push(BlockGroup { ty: block.ty, blocks: Vec::new(), marks: Marks::NONE });
                 types.len() - 1
             });
-            let made = match &block.dynamic {
+            let evaluated = match &block.dynamic {
                 None => self.block(instance, uses, scope, block, &block.labels, &mut types[at]),
                 Some(dynamic) => {
                     self.dynamic(instance, uses, scope, block, dynamic, &mut types[at])
                 }
             };
-            is_blocked |= made.is_err();
+            is_blocked |= evaluated.is_err();
         }
         if is_blocked {
             return Err(Blocked);
@@ -72,7 +72,6 @@ impl Run<'_> {
         Ok(entries)
     }
 
-    /// Adds a block to those of its type.
     fn block(
         &mut self,
         instance: usize,
@@ -80,7 +79,7 @@ impl Run<'_> {
         scope: &Scope<'_>,
         block: &Block,
         labels: &[Key],
-        of: &mut OfType,
+        of: &mut BlockGroup,
     ) -> Result<(), Blocked> {
         let mut entries = self.entries(instance, uses, scope, &block.body)?;
         if !labels.is_empty() {
@@ -91,7 +90,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Adds the blocks that a `dynamic` block stands for.
     fn dynamic(
         &mut self,
         instance: usize,
@@ -99,26 +97,26 @@ impl Run<'_> {
         scope: &Scope<'_>,
         block: &Block,
         dynamic: &Dynamic,
-        of: &mut OfType,
+        of: &mut BlockGroup,
     ) -> Result<(), Blocked> {
         let (for_each, marks) = self.evaluate(instance, uses, scope, &dynamic.for_each)?.unmark();
         of.marks |= marks;
         let span = dynamic.for_each.span;
         let Some(elements) = for_each.elements() else {
             let what = for_each.kind_phrase();
-            let message = format!("`for_each` cannot go through {what}");
+            let message = format!("`for_each` cannot iterate over {what}");
             let error = Diagnostic::error("hcl-dynamic-for-each", message).at(span, "");
             return Err(self.fail(error.hint(
-                "give a list, set, map, tuple or object; for one block a list of one element, for none `[]`",
+                "use a list, set, map, tuple or object; `[x]` generates one block and `[]` none",
             )));
         };
         self.blocks += elements.len();
         if self.blocks > MAX_BLOCKS {
-            let message = format!("`dynamic` blocks make more than {MAX_BLOCKS} blocks for a host");
+            let message = format!("`dynamic` blocks generate more than {MAX_BLOCKS} blocks for one host");
             return Err(self.fail(Diagnostic::error("config-limit", message).at(span, "")));
         }
         for (key, value) in elements {
-            // What a secret collection holds is secret, in messages too.
+            // The elements of a secret collection are secret too, and must stay out of messages.
             let item = vec![
                 entry(KEYS.key, key.to_value().marked(marks)),
                 entry(KEYS.value, value.clone().marked(marks)),
@@ -133,7 +131,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// A label of a block that is generated.
     fn label(
         &mut self,
         instance: usize,
@@ -145,8 +142,8 @@ impl Run<'_> {
         if let Some(text) = value.as_str() {
             return Ok(Key::new(text));
         }
-        let what = if value.marks().is_empty() { "is no text" } else { "is sensitive" };
+        let what = if value.marks().is_empty() { "is not a string" } else { "is sensitive" };
         let error = Diagnostic::error("hcl-dynamic-label", format!("this label {what}"));
-        Err(self.fail(error.at(label.span, "").hint("labels are texts that everybody may see")))
+        Err(self.fail(error.at(label.span, "").hint("use a string that is not sensitive")))
     }
 }

@@ -1,22 +1,20 @@
-//! Calls of modules.
+//! Instantiates module calls.
 
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
 use strata_value::Map;
 
-use super::carried::{Carried, Joined};
-use super::expand::together;
+use super::dependencies::{Dependencies, Union};
+use super::expand::combine;
 use super::instance::{Called, Instance, Slot};
-use super::key::suffix;
-use super::keys::KEYS;
+use super::keys::{KEYS, suffix};
 use super::run::{Blocked, Run, paths};
 use super::scope::{entry, known, object};
 use crate::declaration::Call;
 use crate::limits::MAX_DECLARATIONS;
 
 impl Run<'_> {
-    /// Makes the instances of a call.
     pub(super) fn calls(&mut self, instance: usize, at: usize) {
         if let Ok(called) = self.called(instance, at) {
             self.instances[instance].calls[at] = called;
@@ -26,9 +24,9 @@ impl Run<'_> {
     fn called(&mut self, instance: usize, at: usize) -> Result<Called, Blocked> {
         let call = &self.module(instance).calls[at];
         if let Some(control) = &call.control
-            && !self.is_wanted(instance, control)?
+            && !self.is_enabled(instance, control)?
         {
-            return Ok(Called::LeftOut(control.span));
+            return Ok(Called::Disabled(control.span));
         }
         let existing = self.instances.len();
         let expanded = self.expand(instance, call.expansion.as_ref(), existing)?;
@@ -37,14 +35,14 @@ impl Run<'_> {
         self.declared = self.declared.saturating_add(module.len().saturating_mul(expanded.len()));
         if self.declared > MAX_DECLARATIONS {
             let message = format!(
-                "the modules declare more than {MAX_DECLARATIONS} things, counted for each instance"
+                "the module instances have more than {MAX_DECLARATIONS} declarations in total"
             );
             let error = Diagnostic::error("config-limit", message);
             return Err(self.fail(error.at(call.span, "the limit is reached here")));
         }
-        let carried = match &call.expansion {
-            None => Carried::NONE,
-            Some(expansion) => self.carried(instance, &expansion.uses, &Carried::NONE)?,
+        let dependencies = match &call.expansion {
+            None => Dependencies::NONE,
+            Some(expansion) => self.dependencies(instance, &expansion.uses, &Dependencies::NONE)?,
         };
         let after = self.after(instance, call)?;
         let base = [(KEYS.facts, self.facts.clone()), (KEYS.path, paths(&module.directory))];
@@ -52,31 +50,31 @@ impl Run<'_> {
         let mut children = Vec::with_capacity(expanded.len());
         for (key, each) in expanded {
             let step = format!("{}{}", call.name, suffix(key));
-            let around = &self.instances[instance];
+            let outer = &self.instances[instance];
             let mut child = Instance::new(module, path, Some(instance));
-            child.prefix = format!("{}module.{step}.", around.prefix);
-            child.steps = around.steps.iter().cloned().chain([Arc::from(step)]).collect();
-            child.each = each.map(|each| (each, carried.clone()));
+            child.prefix = format!("{}module.{step}.", outer.prefix);
+            child.steps = outer.steps.iter().cloned().chain([Arc::from(step)]).collect();
+            child.each = each.map(|each| (each, dependencies.clone()));
             child.after = after.clone();
             child.base = base.clone();
             children.push((key, self.instances.len()));
-            self.of_path[path].push(self.instances.len());
+            self.by_path[path].push(self.instances.len());
             self.instances.push(child);
         }
         Ok(Called::Known(children))
     }
 
-    /// The dependencies that every resource of a call has: from its own `depends_on`, and from the calls
-    /// around it.
-    fn after(&mut self, instance: usize, call: &Call) -> Result<Carried, Blocked> {
+    /// Computes the dependencies that every resource in a call inherits: the `depends_on` of this
+    /// call and of the enclosing ones.
+    fn after(&mut self, instance: usize, call: &Call) -> Result<Dependencies, Blocked> {
         self.check_dependencies(instance, &call.depends_on)?;
-        let mut joined = Joined::default();
+        let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
-        self.join(instance, &call.depends_on, &Carried::NONE, &mut joined);
+        self.join(instance, &call.depends_on, &Dependencies::NONE, &mut joined);
         self.joined(joined, call.span)
     }
 
-    /// Puts the outputs of all instances of a call together.
+    /// Combines the outputs of all instances of a call into one value.
     pub(super) fn whole(&mut self, instance: usize, at: usize) {
         if let Ok(slot) = self.whole_value(instance, at) {
             self.instances[instance].wholes[at] = slot;
@@ -89,18 +87,18 @@ impl Run<'_> {
             return Err(Blocked);
         };
         let outputs = &self.configuration.modules[call.module].outputs;
-        let mut joined = Joined::default();
+        let mut joined = Union::default();
         let mut values = Vec::with_capacity(children.len());
         for (key, child) in children {
             let slots = &self.instances[*child].outputs;
             let mut entries = Vec::with_capacity(outputs.len());
             for (output, slot) in outputs.iter().zip(slots) {
                 entries.push(entry(output.name, known(slot)?));
-                joined.add(slot.carried());
+                joined.add(slot.dependencies());
             }
             values.push((*key, object(entries)));
         }
-        let carried = self.joined(joined, call.span)?;
-        Ok(Slot::Known(together(call.expansion.as_ref(), values), carried))
+        let dependencies = self.joined(joined, call.span)?;
+        Ok(Slot::Known(combine(call.expansion.as_ref(), values), dependencies))
     }
 }

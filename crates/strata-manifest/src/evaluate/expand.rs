@@ -1,4 +1,4 @@
-//! Instances of blocks with `for_each` or `count`.
+//! Expands `for_each` and `count` into instances.
 
 use std::cmp::Ordering;
 
@@ -13,14 +13,13 @@ use crate::declaration::{Expansion, ExpansionKind};
 use crate::expression::key;
 use crate::limits::MAX_INSTANCES;
 
-/// Why a block cannot be expanded.
-type Refusal = Box<Diagnostic>;
+type ExpansionError = Box<Diagnostic>;
 
-/// An instance: its key, and `each` or `count` for its body.
+/// An instance's key, and the `each` or `count` variable for its body.
 pub(super) type Expanded = (Option<InstanceKey>, Option<Map>);
 
 impl Run<'_> {
-    /// The instances of a block, in the order of their keys.
+    /// Returns the instances of a block, sorted by key.
     pub(super) fn expand(
         &mut self,
         instance: usize,
@@ -41,9 +40,9 @@ impl Run<'_> {
     }
 }
 
-/// The value that stands for all instances of a block: by keys an object, by numbers a tuple, and without
-/// either the one.
-pub(super) fn together(
+/// Builds the value of a whole block: an object for `for_each`, a tuple for `count`, otherwise the
+/// only instance.
+pub(super) fn combine(
     expansion: Option<&Expansion>,
     instances: Vec<(Option<InstanceKey>, Value)>,
 ) -> Value {
@@ -62,9 +61,9 @@ pub(super) fn together(
     }
 }
 
-fn for_each(value: &Value) -> Result<Vec<Expanded>, Refusal> {
+fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
     if !value.marks().is_empty() {
-        return Err(secret("for_each", "its keys become names of instances"));
+        return Err(secret("for_each", "its keys would appear in instance names"));
     }
     let named = |name: Key, content: &Value| {
         let each = vec![entry(KEYS.key, name.to_value()), entry(KEYS.value, content.clone())];
@@ -78,16 +77,16 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, Refusal> {
         Kind::Set(elements) => {
             let name = |element: &Value| match element.kind() {
                 Kind::String(text) => Ok(named(key(text), element)),
-                Kind::Marked(_) => Err(secret("for_each", "its keys become names of instances")),
-                _ => Err(no_collection("a set of something else than texts").into()),
+                Kind::Marked(_) => Err(secret("for_each", "its keys would appear in instance names")),
+                _ => Err(not_iterable("a set whose elements are not strings").into()),
             };
             elements.iter().map(name).collect::<Result<_, _>>()?
         }
         Kind::List(_) | Kind::Tuple(_) => {
-            let hint = "if its elements are texts, write `toset(…)`; else make a map of it, as in `{ for x in … : x.name => x }`";
-            return Err(no_collection("a list").hint(hint).into());
+            let hint = "use `toset(…)` for a list of strings, or build a map: `{ for x in … : x.name => x }`";
+            return Err(not_iterable("a list").hint(hint).into());
         }
-        _ => return Err(no_collection(&value.kind_phrase()).into()),
+        _ => return Err(not_iterable(&value.kind_phrase()).into()),
     };
     instances.sort_by(|(a, _), (b, _)| match (a, b) {
         (Some(InstanceKey::Name(a)), Some(InstanceKey::Name(b))) => a.cmp_text(*b),
@@ -96,19 +95,19 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, Refusal> {
     Ok(instances)
 }
 
-fn count(value: &Value) -> Result<Vec<Expanded>, Refusal> {
+fn count(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
     if !value.marks().is_empty() {
-        return Err(secret("count", "it shows in the number of instances"));
+        return Err(secret("count", "the number of instances would reveal the value"));
     }
     if value.as_number().is_none() {
-        let message = format!("`count` must be a number, and this is {}", value.kind_phrase());
+        let message = format!("`count` must be a number, found {}", value.kind_phrase());
         let error = Diagnostic::error("config-expansion", message);
-        return Err(error.note("nothing is converted").into());
+        return Err(error.note("values are not converted automatically").into());
     }
     let not = |what: &str| {
         Box::new(Diagnostic::error("config-expansion", format!("`count` must be {what}")))
     };
-    let Some(whole) = value.as_whole() else { return Err(not("a whole number")) };
+    let Some(whole) = value.as_whole() else { return Err(not("an integer")) };
     if whole < 0.into() {
         return Err(not("zero or more"));
     }
@@ -121,18 +120,18 @@ fn count(value: &Value) -> Result<Vec<Expanded>, Refusal> {
     Ok((0..number.ok_or_else(too_many)?).map(numbered).collect())
 }
 
-fn no_collection(what: &str) -> Diagnostic {
-    let message = format!("`for_each` cannot go through {what}");
+fn not_iterable(what: &str) -> Diagnostic {
+    let message = format!("`for_each` cannot iterate over {what}");
     Diagnostic::error("config-expansion", message)
-        .note("it takes a map, an object or a set of texts: every instance needs a name")
+        .note("every instance needs a name, so `for_each` takes a map, an object or a set of strings")
 }
 
-fn secret(argument: &str, why: &str) -> Refusal {
+fn secret(argument: &str, why: &str) -> ExpansionError {
     let error = Diagnostic::error("config-sensitive", format!("`{argument}` is sensitive"));
-    error.note(why).hint("use what is not secret, or `nonsensitive(…)` if it is none").into()
+    error.note(why).hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret").into()
 }
 
-fn too_many() -> Refusal {
+fn too_many() -> ExpansionError {
     let message = format!("a host has more than {MAX_INSTANCES} instances");
     Diagnostic::error("config-limit", message).into()
 }

@@ -1,4 +1,4 @@
-//! Instances of modules.
+//! The evaluation state of module instances.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -6,83 +6,77 @@ use std::sync::Arc;
 use strata_diagnostics::Span;
 use strata_value::{Map, Value};
 
-use super::carried::Carried;
+use super::dependencies::Dependencies;
 use crate::InstanceKey;
 use crate::declaration::Module;
 
-/// A module as one of its calls makes it.
 pub(super) struct Instance {
-    /// Where in the tree it is called.
+    /// An index into the call tree's paths.
     pub(super) path: usize,
-    /// The instance that holds the call.
+    /// The calling instance.
     pub(super) parent: Option<usize>,
-    /// What addresses of resources begin with: `module.a["k"].`
+    /// The prefix of resource addresses, such as `module.a["k"].`.
     pub(super) prefix: String,
-    /// The steps to it: `a["k"]`.
+    /// The calls that lead here, such as `a["k"]`.
     pub(super) steps: Arc<[Arc<str>]>,
-    /// `each` or `count`, for the arguments of the call, and what it comes from.
-    pub(super) each: Option<(Map, Carried)>,
-    /// The dependencies of every resource in it.
-    pub(super) after: Carried,
-    /// The names that every expression has in sight.
+    /// The `each` or `count` variable for the call's arguments.
+    pub(super) each: Option<(Map, Dependencies)>,
+    /// Dependencies that every resource in the instance inherits.
+    pub(super) after: Dependencies,
+    /// Variables in scope in every expression.
     pub(super) base: Map,
-    /// Whether a variable breaks a rule, so that nothing else is looked at.
+    /// Set when a variable fails validation. Only other validations run after that.
     pub(super) is_invalid: bool,
     pub(super) variables: Vec<Slot>,
     pub(super) locals: Vec<Slot>,
     pub(super) outputs: Vec<Slot>,
-    /// Each call as a whole.
+    /// The combined outputs of each call.
     pub(super) wholes: Vec<Slot>,
     pub(super) calls: Vec<Called>,
     pub(super) resources: Vec<Declared>,
 }
 
-/// The instances of a call, by their keys.
+/// The keys and instance indices of a call.
 pub(super) type Children = Vec<(Option<InstanceKey>, usize)>;
 
-/// A call of a module.
+/// The state of a module call.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Called {
-    /// An error was reported, so its instances are unknown.
+    /// An error was already reported.
     #[default]
     Failed,
-    /// Its gate, here, left it out.
-    LeftOut(Span),
-    /// Its instances.
+    /// Disabled by the `control` block at this span.
+    Disabled(Span),
     Known(Children),
 }
 
-/// A value that was evaluated.
+/// The state of a variable, local value or output.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Slot {
-    /// There is none, for an error that was told.
+    /// An error was already reported.
     #[default]
     Failed,
-    /// The value, and the resources that it comes from.
-    Known(Value, Carried),
+    Known(Value, Dependencies),
 }
 
-/// A declared resource.
+/// The state of a `resource` block.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Declared {
-    /// It is not known, for an error that was told.
+    /// An error was already reported.
     #[default]
     Failed,
-    /// Its gate left it out.
-    LeftOut(Span),
-    /// It is there.
+    /// Disabled by the `control` block at this span.
+    Disabled(Span),
     Known {
-        /// Its instances, by their keys, among those of the run.
+        /// Indices into the run's resources, sorted by key.
         instances: Vec<(Option<InstanceKey>, u32)>,
-        /// All of them.
-        all: Carried,
-        /// What stands for all.
+        all: Dependencies,
+        /// The value of a reference to the whole block.
         value: Value,
     },
 }
 
 impl Instance {
-    /// An instance in which nothing is evaluated yet.
     pub(super) fn new(module: &Module, path: usize, parent: Option<usize>) -> Self {
         Self {
             path,
@@ -90,7 +84,7 @@ impl Instance {
             prefix: String::new(),
             steps: Arc::default(),
             each: None,
-            after: Carried::NONE,
+            after: Dependencies::NONE,
             base: Map::default(),
             is_invalid: false,
             variables: vec![Slot::Failed; module.variables.len()],
@@ -104,37 +98,35 @@ impl Instance {
 }
 
 impl Called {
-    /// The instances; empty if the call failed or is left out.
     pub(super) fn children(&self) -> &[(Option<InstanceKey>, usize)] {
         match self {
             Self::Known(children) => children,
-            Self::Failed | Self::LeftOut(_) => &[],
+            Self::Failed | Self::Disabled(_) => &[],
         }
     }
 }
 
 impl Slot {
-    /// The resources that the value comes from.
-    pub(super) fn carried(&self) -> &Carried {
+    pub(super) fn dependencies(&self) -> &Dependencies {
         match self {
-            Self::Known(_, carried) => carried,
-            Self::Failed => &Carried::NONE,
+            Self::Known(_, dependencies) => dependencies,
+            Self::Failed => &Dependencies::NONE,
         }
     }
 }
 
 impl Declared {
-    /// All instances, or the one of a key.
-    pub(super) fn carried(&self, key: Option<InstanceKey>) -> Carried {
-        let Self::Known { instances, all, .. } = self else { return Carried::NONE };
+    /// Returns the instance with `key`, or all instances if there is no key.
+    pub(super) fn dependencies(&self, key: Option<InstanceKey>) -> Dependencies {
+        let Self::Known { instances, all, .. } = self else { return Dependencies::NONE };
         match key {
             None => all.clone(),
-            Some(key) => find(instances, key).map_or(Carried::NONE, Carried::one),
+            Some(key) => find(instances, key).map_or(Dependencies::NONE, Dependencies::one),
         }
     }
 }
 
-/// The instance of a key, by which they are sorted.
+/// `instances` must be sorted by key.
 pub(super) fn find(instances: &[(Option<InstanceKey>, u32)], key: InstanceKey) -> Option<u32> {
     let found = match key {
         InstanceKey::Index(index) => usize::try_from(index).ok()?,

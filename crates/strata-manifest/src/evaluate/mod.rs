@@ -1,16 +1,11 @@
-//! The evaluation of a configuration for a host.
+//! Evaluates a configuration for one host.
 
 mod block;
 mod call;
-mod carried;
-mod catalog;
-mod errors;
+mod dependencies;
 mod expand;
-mod handles;
 mod instance;
-mod key;
 mod keys;
-mod named;
 mod resource;
 mod run;
 mod scope;

@@ -1,15 +1,16 @@
-//! Resources.
+//! Evaluates resources and sorts them by dependency.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Map, Value};
 
-use super::carried::{Carried, Joined};
-use super::expand::together;
+use super::dependencies::{Dependencies, Union};
+use super::expand::combine;
 use super::instance::{Declared, find};
-use super::key::suffix;
-use super::keys::KEYS;
+use super::keys::{KEYS, suffix};
 use super::run::{Blocked, Run};
 use super::scope::{entry, object};
 use crate::declaration::{Control, Resource as Declaration};
@@ -17,18 +18,17 @@ use crate::expression::Expression;
 use crate::reference::{Target, Uses};
 use crate::{InstanceKey, Resource};
 
-/// An instance of a resource.
-pub(super) struct Made {
-    /// It without its dependencies.
+/// An evaluated resource instance.
+pub(super) struct Evaluated {
+    /// `depends_on` stays empty until [`in_order`] fills it.
     pub(super) resource: Resource,
-    /// What references give.
+    /// The value of a reference to the instance.
     pub(super) handle: Value,
-    /// The resources that it depends on.
-    pub(super) carried: Carried,
+    pub(super) dependencies: Dependencies,
 }
 
 impl Run<'_> {
-    /// Evaluates a resource: its gate first, then its instances.
+    /// Evaluates the `control` block first, then the instances.
     pub(super) fn resource(&mut self, instance: usize, at: usize) {
         if let Ok(declared) = self.declared(instance, at) {
             self.instances[instance].resources[at] = declared;
@@ -38,19 +38,19 @@ impl Run<'_> {
     fn declared(&mut self, instance: usize, at: usize) -> Result<Declared, Blocked> {
         let declaration = &self.module(instance).resources[at];
         if let Some(control) = &declaration.control
-            && !self.is_wanted(instance, control)?
+            && !self.is_enabled(instance, control)?
         {
-            return Ok(Declared::LeftOut(control.span));
+            return Ok(Declared::Disabled(control.span));
         }
         let expansion = declaration.expansion.as_ref();
         let existing = self.resources.len();
         let expanded = self.expand(instance, expansion, existing)?;
-        let carried = self.depends_on(instance, declaration, expanded.len())?;
-        let attributes = self.within(instance, &declaration.uses, None, |run, scope| {
+        let dependencies = self.depends_on(instance, declaration, expanded.len())?;
+        let attributes = self.with_scope(instance, &declaration.uses, None, |run, scope| {
             let mut attributes = Vec::with_capacity(expanded.len());
             let mut is_blocked = false;
             for (key, each) in expanded {
-                if run.is_over() {
+                if run.should_stop() {
                     return Err(Blocked);
                 }
                 let scope = scope.child();
@@ -65,18 +65,17 @@ impl Run<'_> {
             }
             if is_blocked { Err(Blocked) } else { Ok(attributes) }
         })??;
-        let mut places = Vec::with_capacity(attributes.len());
+        let mut indices = Vec::with_capacity(attributes.len());
         let mut handles = Vec::with_capacity(attributes.len());
         for (key, attributes) in attributes {
-            places.push((key, self.resources.len() as u32));
-            handles.push((key, self.make(instance, declaration, key, attributes, &carried)));
+            indices.push((key, self.resources.len() as u32));
+            handles.push((key, self.make(instance, declaration, key, attributes, &dependencies)));
         }
-        let all = Carried::of(places.iter().map(|(_, at)| *at).collect());
-        Ok(Declared::Known { instances: places, all, value: together(expansion, handles) })
+        let all = Dependencies::of(indices.iter().map(|(_, at)| *at).collect());
+        Ok(Declared::Known { instances: indices, all, value: combine(expansion, handles) })
     }
 
-    /// Whether a gate is open.
-    pub(super) fn is_wanted(
+    pub(super) fn is_enabled(
         &mut self,
         instance: usize,
         control: &Control,
@@ -85,51 +84,50 @@ impl Run<'_> {
         for (part, wanted) in parts {
             let Some(expression) = part else { continue };
             let value = self.value(instance, &control.uses, None, expression)?;
-            if self.truth(&value, expression)? != wanted {
+            if self.condition(&value, expression)? != wanted {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    /// The truth value of a part of a gate.
-    fn truth(&mut self, value: &Value, expression: &Expression) -> Result<bool, Blocked> {
+    fn condition(&mut self, value: &Value, expression: &Expression) -> Result<bool, Blocked> {
         if !value.marks().is_empty() {
             return Err(self.fail(
-                Diagnostic::error("config-sensitive", "the gate is sensitive")
+                Diagnostic::error("config-sensitive", "the `control` condition is sensitive")
                     .at(expression.span, "")
-                    .note("whether a resource exists would reveal the value")
-                    .hint("use what is not secret, or `nonsensitive(…)` if it is none"),
+                    .note("the presence of the resource would reveal the value")
+                    .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret"),
             ));
         }
         value.as_bool().ok_or_else(|| {
             let message =
-                format!("a gate must be true or false, and this is {}", value.kind_phrase());
+                format!("a `control` condition must be true or false, found {}", value.kind_phrase());
             let error = Diagnostic::error("config-control", message);
-            self.fail(error.at(expression.span, "").note("nothing is converted"))
+            self.fail(error.at(expression.span, "").note("values are not converted automatically"))
         })
     }
 
-    /// What the instances of a resource depend on, by `depends_on` and by references.
+    /// Collects explicit and implicit dependencies, which all instances of the resource share.
     fn depends_on(
         &mut self,
         instance: usize,
         declaration: &Declaration,
         instances: usize,
-    ) -> Result<Carried, Blocked> {
+    ) -> Result<Dependencies, Blocked> {
         self.check_dependencies(instance, &declaration.depends_on)?;
         let control = declaration.control.as_ref().map(|control| &control.uses);
         let expansion = declaration.expansion.as_ref().map(|expansion| &expansion.uses);
         let uses = [Some(&declaration.depends_on), control, expansion, Some(&declaration.uses)];
-        let mut joined = Joined::default();
+        let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
         for uses in uses.into_iter().flatten() {
-            self.join(instance, uses, &Carried::NONE, &mut joined);
+            self.join(instance, uses, &Dependencies::NONE, &mut joined);
         }
-        let carried = self.joined(joined, declaration.span)?;
-        let all = carried.list().len().saturating_mul(instances);
+        let dependencies = self.joined(joined, declaration.span)?;
+        let all = dependencies.list().len().saturating_mul(instances);
         self.count_dependencies(all, declaration.span)?;
-        Ok(carried)
+        Ok(dependencies)
     }
 
     /// Checks that the resources in `depends_on` were evaluated and have the instances that it names.
@@ -143,10 +141,10 @@ impl Run<'_> {
                 match &self.instances[instance].resources[at] {
                     Declared::Failed => return Err(Blocked),
                     // There is nothing to wait for.
-                    Declared::LeftOut(_) => {}
+                    Declared::Disabled(_) => {}
                     Declared::Known { instances, .. } => {
                         if key.is_some_and(|key| find(instances, key).is_none()) {
-                            let message = "there is no instance of this key";
+                            let message = "there is no instance with this key";
                             let error = Diagnostic::error("config-reference", message);
                             return Err(self.fail(error.at(used.span, "")));
                         }
@@ -157,19 +155,19 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Adds an instance to those of the run; its handle is returned.
+    /// Records a resource instance and returns its handle.
     fn make(
         &mut self,
         instance: usize,
         declaration: &Declaration,
         key: Option<InstanceKey>,
         attributes: Map,
-        carried: &Carried,
+        dependencies: &Dependencies,
     ) -> Value {
         let of = &self.instances[instance];
         let (ty, name) = (declaration.ty, declaration.name);
         let id: Arc<str> = format!("{}{ty}.{name}{}", of.prefix, suffix(key)).into();
-        // Attributes cannot hide these.
+        // These take precedence over attributes with the same names.
         let hidden = [KEYS.id, KEYS.name, KEYS.ty];
         let own = attributes.iter().filter(|entry| !hidden.contains(&entry.key));
         let handle = [
@@ -181,7 +179,47 @@ impl Run<'_> {
         self.by_id.insert(Arc::clone(&id), self.resources.len());
         let (module, depends_on) = (Arc::clone(&of.steps), Vec::new());
         let resource = Resource { id, ty, name, key, module, attributes, depends_on };
-        self.resources.push(Made { resource, handle: handle.clone(), carried: carried.clone() });
+        self.resources.push(Evaluated {
+            resource,
+            handle: handle.clone(),
+            dependencies: dependencies.clone(),
+        });
         handle
     }
+}
+
+/// Sorts resources topologically and fills in `depends_on`. Ties go to the smallest id.
+pub(super) fn in_order(evaluated: Vec<Evaluated>) -> Vec<Resource> {
+    let ids: Vec<Arc<str>> =
+        evaluated.iter().map(|evaluated| Arc::clone(&evaluated.resource.id)).collect();
+    let mut waiting: Vec<usize> =
+        evaluated.iter().map(|evaluated| evaluated.dependencies.list().len()).collect();
+    let mut dependants: Vec<Vec<u32>> = vec![Vec::new(); evaluated.len()];
+    for (at, evaluated) in evaluated.iter().enumerate() {
+        for needed in evaluated.dependencies.list() {
+            dependants[*needed as usize].push(at as u32);
+        }
+    }
+    let free = (0..evaluated.len()).filter(|at| waiting[*at] == 0);
+    let mut ready: BinaryHeap<Reverse<(&str, usize)>> =
+        free.map(|at| Reverse((&*ids[at], at))).collect();
+    let mut evaluated: Vec<Option<Evaluated>> = evaluated.into_iter().map(Some).collect();
+    let mut ordered = Vec::with_capacity(evaluated.len());
+    while let Some(Reverse((_, at))) = ready.pop() {
+        for dependant in &dependants[at] {
+            let dependant = *dependant as usize;
+            waiting[dependant] -= 1;
+            if waiting[dependant] == 0 {
+                ready.push(Reverse((&*ids[dependant], dependant)));
+            }
+        }
+        let Some(Evaluated { mut resource, dependencies, .. }) = evaluated[at].take() else {
+            continue;
+        };
+        let needed = dependencies.list().iter().map(|at| Arc::clone(&ids[*at as usize]));
+        resource.depends_on = needed.collect();
+        resource.depends_on.sort();
+        ordered.push(resource);
+    }
+    ordered
 }

@@ -1,6 +1,5 @@
-//! What expressions see, and evaluating them.
+//! Builds scopes and evaluates expressions in them.
 
-use crate::layers::Mismatch;
 use strata_diagnostics::{Code, Diagnostic, Span};
 use strata_eval::{Scope, functions};
 use strata_value::{Entry, Key, Map, Origin, Value};
@@ -10,21 +9,20 @@ use super::keys::KEYS;
 use super::run::{Blocked, Run};
 use crate::expression::Expression;
 use crate::reference::{Target, Uses};
+use crate::types::Mismatch;
 
-/// An entry of an object.
 pub(super) fn entry(key: Key, value: Value) -> Entry {
     Entry { key, key_origin: Origin::NONE, value }
 }
 
-/// An object of entries that come in any order.
 pub(super) fn object(mut entries: Vec<Entry>) -> Value {
     entries.sort_by(|a, b| a.key.cmp_text(b.key));
     Value::object(Map::new(entries))
 }
 
 impl Run<'_> {
-    /// Calls a function with the scope of expressions of an instance that refer to these names.
-    pub(super) fn within<T>(
+    /// Calls `inside` with a scope that contains everything `uses` refers to.
+    pub(super) fn with_scope<T>(
         &mut self,
         instance: usize,
         uses: &Uses,
@@ -36,22 +34,22 @@ impl Run<'_> {
         let base = self.instances[instance].base.clone();
         let module = self.configuration.tree.paths[self.instances[instance].path].module;
         let shared = &self.configuration.functions[module];
-        // What collects assets belongs to the run, which the expressions need while they are evaluated.
-        let of_host = std::mem::take(&mut self.functions[module]);
+        // Move the functions out, because `inside` borrows the run mutably while the scope is
+        // alive.
+        let per_host = std::mem::take(&mut self.functions[module]);
         let standard = Scope::new().with_functions(functions::terraform());
         let standard = standard.with_interrupt(self.interrupt).keeping_marks();
         let of_module = standard.child().with_functions(shared);
-        let around = of_module.child().with_functions(&of_host).with_variables(base);
+        let outer = of_module.child().with_functions(&per_host).with_variables(base);
         let result = if names.is_empty() {
-            inside(self, &around)
+            inside(self, &outer)
         } else {
-            inside(self, &around.child().with_variables(Map::new(names)))
+            inside(self, &outer.child().with_variables(Map::new(names)))
         };
-        self.functions[module] = of_host;
+        self.functions[module] = per_host;
         Ok(result)
     }
 
-    /// The value of an expression in the scope that its references give it.
     pub(super) fn value(
         &mut self,
         instance: usize,
@@ -59,12 +57,11 @@ impl Run<'_> {
         each: Option<&Map>,
         expression: &Expression,
     ) -> Result<Value, Blocked> {
-        self.within(instance, uses, each, |run, scope| {
+        self.with_scope(instance, uses, each, |run, scope| {
             run.evaluate(instance, uses, scope, expression)
         })?
     }
 
-    /// The value of an expression in a scope.
     pub(super) fn evaluate(
         &mut self,
         instance: usize,
@@ -76,8 +73,8 @@ impl Run<'_> {
             Ok(value) if !value.contains_unknown() => Ok(value),
             Ok(_) => Err(self.fail(
                 Diagnostic::error("config-unknown", "the value is not known")
-                    .at(expression.span, "it depends on null where a value is needed")
-                    .hint("give it a value, as with `coalesce(…)`"),
+                    .at(expression.span, "a required value is null")
+                    .hint("provide a fallback, for example with `coalesce(…)`"),
             )),
             Err(errors) => {
                 for error in errors {
@@ -89,8 +86,7 @@ impl Run<'_> {
         }
     }
 
-    /// Takes down where a value of an expression does not fit its type.
-    pub(super) fn misfits(
+    pub(super) fn report_mismatches(
         &mut self,
         found: &[Mismatch],
         code: Code,
@@ -100,7 +96,7 @@ impl Run<'_> {
     ) -> Blocked {
         for mismatch in found {
             let mut error = mismatch.diagnostic(code, name, span, hidden);
-            // The expression is what is wrong, wherever its value was written.
+            // Point at the expression, even if its value came from somewhere else.
             if let Some(written) = error.primary.take().filter(|label| label.span != span) {
                 error = error.label(written.span, "the value");
             }
@@ -109,28 +105,27 @@ impl Run<'_> {
         Blocked
     }
 
-    /// Takes an error down.
     pub(super) fn fail(&mut self, error: Diagnostic) -> Blocked {
         self.errors.push(error);
         Blocked
     }
 
-    /// The error of an expression. If a resource or module that it refers to is left out, the error says so.
+    /// Substitutes a clearer error if the cause is a reference to a disabled resource or module.
     fn explained(&self, instance: usize, uses: &Uses, error: Diagnostic) -> Diagnostic {
-        let Some(place) = error.primary.as_ref().map(|label| label.span) else { return error };
-        let asked = uses.list.iter().filter(|used| used.name_span == place);
+        let Some(span) = error.primary.as_ref().map(|label| label.span) else { return error };
+        let asked = uses.list.iter().filter(|used| used.name_span == span);
         for used in asked {
             let (of, module) = (&self.instances[instance], self.module(instance));
             match used.target {
                 Target::Resource(at, _) => {
-                    if let Declared::LeftOut(gate) = of.resources[at] {
-                        return left_out(&module.resources[at].address(), gate, used.span);
+                    if let Declared::Disabled(gate) = of.resources[at] {
+                        return disabled(&module.resources[at].address(), gate, used.span);
                     }
                 }
                 Target::Output { call, .. } | Target::Whole(call) => {
-                    if let Called::LeftOut(gate) = of.calls[call] {
+                    if let Called::Disabled(gate) = of.calls[call] {
                         let address = format!("module.{}", module.calls[call].name);
-                        return left_out(&address, gate, used.span);
+                        return disabled(&address, gate, used.span);
                     }
                 }
                 _ => {}
@@ -139,7 +134,6 @@ impl Run<'_> {
         error
     }
 
-    /// The names that references need in sight.
     fn names(&self, instance: usize, uses: &Uses) -> Result<Vec<Entry>, Blocked> {
         let (of, members, module) =
             (&self.instances[instance], &uses.members, self.module(instance));
@@ -149,7 +143,7 @@ impl Run<'_> {
                 names.push(entry(root, Value::object(Map::new(entries))));
             }
         };
-        // The root module has all its variables in sight.
+        // The root module's variables are already in its base scope.
         if instance != 0 {
             let variables = members.variables.iter();
             let variable = |at: &usize| {
@@ -166,7 +160,7 @@ impl Run<'_> {
             for at in resources {
                 match &of.resources[*at] {
                     Declared::Failed => return Err(Blocked),
-                    Declared::LeftOut(_) => {}
+                    Declared::Disabled(_) => {}
                     Declared::Known { value, .. } => {
                         of_type.push(entry(module.resources[*at].name, value.clone()));
                     }
@@ -178,7 +172,7 @@ impl Run<'_> {
         let mut calls = Vec::new();
         for (at, outputs) in &members.calls {
             let value = match (&of.calls[*at], outputs) {
-                (Called::LeftOut(_), _) => continue,
+                (Called::Disabled(_), _) => continue,
                 (_, None) => known(&of.wholes[*at])?,
                 (_, Some(outputs)) => self.outputs_of(instance, *at, outputs)?,
             };
@@ -190,7 +184,7 @@ impl Run<'_> {
         Ok(names)
     }
 
-    /// Some outputs of a call that has one instance.
+    /// Selects outputs of a single-instance call.
     fn outputs_of(
         &self,
         instance: usize,
@@ -209,16 +203,14 @@ impl Run<'_> {
     }
 }
 
-/// The error of a reference to something that its gate left out.
-fn left_out(address: &str, gate: Span, used: Span) -> Diagnostic {
-    let message = format!("`{address}` is left out by its `control` block");
+fn disabled(address: &str, gate: Span, used: Span) -> Diagnostic {
+    let message = format!("`{address}` is disabled by its `control` block");
     Diagnostic::error("config-left-out", message)
-        .at(used, "it is needed here")
-        .label(gate, "this gate says no for the host")
+        .at(used, "used here")
+        .label(gate, "disabled here for this host")
         .hint("put this under the same condition, or use `try(…)`")
 }
 
-/// A value, unless it failed.
 pub(super) fn known(slot: &Slot) -> Result<Value, Blocked> {
     match slot {
         Slot::Known(value, _) => Ok(value.clone()),

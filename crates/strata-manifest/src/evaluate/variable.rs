@@ -1,36 +1,35 @@
-//! Variables of modules: arguments, defaults, validations.
+//! Evaluates variables, validations, local values and outputs.
 
-use crate::layers::{Form, Variable};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Map, Marks, Value};
 
-use super::carried::Carried;
-use super::handles::Carrying;
+use super::dependencies::{Dependencies, ReferencedHandles};
 use super::instance::Slot;
 use super::run::{Blocked, Run};
 use crate::declaration::Argument;
+use crate::types::Form;
+use crate::{Output, Variable};
 
 impl<'r> Run<'r> {
-    /// Takes the values of the variables of the root module.
     pub(super) fn root_variables(&mut self, values: &Map) {
         for (at, variable) in self.module(0).variables.iter().enumerate() {
             let declared = &variable.declared;
             if let Some(value) = values.get(declared.name) {
-                let slot = Slot::Known(value.clone(), Carried::NONE);
+                let slot = Slot::Known(value.clone(), Dependencies::NONE);
                 self.instances[0].variables[at] = slot;
             } else {
                 let message = format!("the variable `{}` has no value", declared.name);
                 self.errors.push(
                     Diagnostic::error("config-variable-missing", message)
                         .at(declared.span, "it has no default")
-                        .hint("supply it, or give it a default"),
+                        .hint("set the variable, or give it a default"),
                 );
                 self.instances[0].is_invalid = true;
             }
         }
     }
 
-    /// Evaluates the argument for a variable of a module that is called, or takes the default.
+    /// Sets a called module's variable from its argument or its default.
     pub(super) fn argument(&mut self, instance: usize, at: usize) {
         if let Ok(slot) = self.argument_value(instance, at) {
             self.instances[instance].variables[at] = slot;
@@ -41,22 +40,22 @@ impl<'r> Run<'r> {
         let variable = &self.module(instance).variables[at].declared;
         let Some((parent, argument)) = self.given(instance, variable) else {
             let default = variable.default.as_ref().ok_or(Blocked)?.complete.clone();
-            return Ok(Slot::Known(marked(default, variable), Carried::NONE));
+            return Ok(Slot::Known(marked(default, variable), Dependencies::NONE));
         };
         let each = self.instances[instance].each.clone();
-        let (each, from) = each.map_or((None, Carried::NONE), |(e, c)| (Some(e), c));
+        let (each, from) = each.map_or((None, Dependencies::NONE), |(e, c)| (Some(e), c));
         let value = self.value(parent, &argument.uses, each.as_ref(), &argument.expression)?;
         let span = argument.expression.span;
-        let carried = self.carried(parent, &argument.uses, &from)?;
-        let handles = Carrying { run: self, carried: &carried };
+        let dependencies = self.dependencies(parent, &argument.uses, &from)?;
+        let handles = ReferencedHandles { run: self, dependencies: &dependencies };
         let value = variable.complete(&value, Form::Hcl(&handles)).map_err(|found| {
             let (name, code) = (variable.name.to_string(), "config-module-argument");
-            self.misfits(&found, code, &name, span, variable.sensitive)
+            self.report_mismatches(&found, code, &name, span, variable.sensitive)
         })?;
-        Ok(Slot::Known(value, carried))
+        Ok(Slot::Known(value, dependencies))
     }
 
-    /// The argument of the call for a variable, and the instance that holds the call.
+    /// Finds the calling instance and its argument for `variable`.
     fn given(&self, instance: usize, variable: &Variable) -> Option<(usize, &'r Argument)> {
         let of = &self.instances[instance];
         let parent = of.parent?;
@@ -79,7 +78,7 @@ impl<'r> Run<'r> {
         let span = validation.condition.span;
         let error = match condition.as_bool() {
             Some(true) => return,
-            Some(false) => self.broken(instance, at, nth),
+            Some(false) => self.validation_error(instance, at, nth),
             None => Some(
                 Diagnostic::error("config-validation", "the condition must be true or false")
                     .at(span, format!("this is {}", condition.kind_phrase())),
@@ -87,16 +86,15 @@ impl<'r> Run<'r> {
         };
         self.instances[instance].is_invalid = true;
         let Some(error) = error else { return };
-        let place = match self.given(instance, &declared.declared) {
+        let span = match self.given(instance, &declared.declared) {
             Some((_, argument)) => argument.expression.span,
             None => origin.address().map_or(Span::NONE, Span::at),
         };
-        let error = error.label(place, "the value");
+        let error = error.label(span, "the value");
         self.errors.push(if hidden { error.hide_source() } else { error });
     }
 
-    /// The error of a condition that is not met.
-    fn broken(&mut self, instance: usize, at: usize, nth: usize) -> Option<Diagnostic> {
+    fn validation_error(&mut self, instance: usize, at: usize, nth: usize) -> Option<Diagnostic> {
         let declared = &self.module(instance).variables[at];
         let validation = &declared.validations[nth];
         let message = self.value(instance, &validation.uses, None, &validation.message).ok()?;
@@ -108,20 +106,61 @@ impl<'r> Run<'r> {
             }
             None if message.contains_marks() => {
                 Diagnostic::error("config-invalid", format!("`{name}` is invalid"))
-                    .note("the message is made of what is sensitive, and is not shown")
+                    .note("the error message is hidden because it contains a sensitive value")
             }
             None => {
-                let wrong = "the error message must be a text";
+                let wrong = "the error message must be a string";
                 return Some(
                     Diagnostic::error("config-validation", wrong).at(validation.message.span, ""),
                 );
             }
         };
-        Some(error.at(validation.condition.span, "this is not met"))
+        Some(error.at(validation.condition.span, "this condition is false"))
+    }
+
+    pub(super) fn local(&mut self, instance: usize, at: usize) {
+        let local = &self.module(instance).locals[at];
+        if let Ok(value) = self.value(instance, &local.uses, None, &local.value)
+            && let Ok(dependencies) = self.dependencies(instance, &local.uses, &Dependencies::NONE)
+        {
+            self.instances[instance].locals[at] = Slot::Known(value, dependencies);
+        }
+    }
+
+    pub(super) fn output(&mut self, instance: usize, at: usize) {
+        if let Ok(slot) = self.output_value(instance, at) {
+            self.instances[instance].outputs[at] = slot;
+        }
+    }
+
+    fn output_value(&mut self, instance: usize, at: usize) -> Result<Slot, Blocked> {
+        let output = &self.module(instance).outputs[at];
+        let expression = output.value.as_ref().ok_or(Blocked)?;
+        let mut value = self.value(instance, &output.uses, None, expression)?;
+        let dependencies = self.dependencies(instance, &output.uses, &Dependencies::NONE)?;
+        if let Some(ty) = output.ty.as_ref().filter(|_| !value.reveal(value.marks()).is_null()) {
+            let handles = ReferencedHandles { run: self, dependencies: &dependencies };
+            value = ty.complete(&value, Form::Hcl(&handles)).map_err(|found| {
+                let (name, span) = (output.name.to_string(), expression.span);
+                self.report_mismatches(&found, "config-output", &name, span, output.sensitive)
+            })?;
+        }
+        if output.sensitive {
+            value = value.marked(Marks::SENSITIVE);
+        }
+        Ok(Slot::Known(value, dependencies))
+    }
+
+    pub(super) fn outputs(&self) -> Vec<Output> {
+        let declared = self.module(0).outputs.iter().zip(&self.instances[0].outputs);
+        let output = |(output, slot): (&crate::declaration::Output, &Slot)| match slot {
+            Slot::Known(value, _) => Some(Output { name: output.name, value: value.clone() }),
+            Slot::Failed => None,
+        };
+        declared.filter_map(output).collect()
     }
 }
 
-/// A value with the mark of its variable.
 fn marked(value: Value, variable: &Variable) -> Value {
     if variable.sensitive { value.marked(Marks::SENSITIVE) } else { value }
 }

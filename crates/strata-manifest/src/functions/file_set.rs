@@ -6,32 +6,32 @@ use globset::GlobBuilder;
 use strata_eval::{Custom, FunctionError};
 use strata_value::{Type, Value};
 
-use super::library::Library;
-use super::parameter;
+use super::cache::FileCache;
+use super::{directory_parameter, path_parameter, pattern_parameter};
 
 /// `fileset(path, pattern)`: the files of a directory that match a pattern, as in Terraform.
-pub(super) fn set(library: &Arc<Library>, directory: &str) -> Custom {
-    let (library, directory) = (Arc::clone(library), directory.to_owned());
+pub(super) fn set(cache: &Arc<FileCache>, directory: &str) -> Custom {
+    let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     Custom {
-        description: "The paths of the files in a directory of the module that match a pattern."
+        description: "Lists the files in a directory that match a pattern."
             .to_owned(),
-        parameters: vec![parameter::directory(), parameter::pattern()],
+        parameters: vec![directory_parameter(), pattern_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::Set(Arc::new(Type::String)))),
-        body: Box::new(move |arguments| library.set(&directory, arguments)),
+        body: Box::new(move |arguments| cache.set(&directory, arguments)),
     }
 }
 
 /// `fileexists(path)`: whether a file exists. A directory of that name is an error, as in Terraform.
-pub(super) fn exists(library: &Arc<Library>, directory: &str) -> Custom {
-    let (library, directory) = (Arc::clone(library), directory.to_owned());
+pub(super) fn exists(cache: &Arc<FileCache>, directory: &str) -> Custom {
+    let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     Custom {
-        description: "Whether the module has a file.".to_owned(),
-        parameters: vec![parameter::path()],
+        description: "Checks whether a file exists in the module.".to_owned(),
+        parameters: vec![path_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::Bool)),
         body: Box::new(move |arguments| {
-            Ok(Value::bool(library.find(&directory, arguments)?.0.is_some()))
+            Ok(Value::bool(cache.find(&directory, arguments)?.0.is_some()))
         }),
     }
 }
@@ -40,12 +40,12 @@ pub(super) fn exists(library: &Arc<Library>, directory: &str) -> Custom {
 pub(super) fn matching(pattern: &str, paths: Vec<String>) -> Result<Value, FunctionError> {
     let glob = GlobBuilder::new(pattern).literal_separator(true).empty_alternates(true).build();
     let glob = glob.map_err(|error| {
-        FunctionError::argument(1, format!("this is not a pattern: {}", error.kind()))
+        FunctionError::argument(1, format!("invalid pattern: {}", error.kind()))
             .code("config-file-pattern")
             .hint("`*` matches any characters, `**` directories, and `{a,b}` either of two names")
     })?;
     let matcher = glob.compile_matcher();
-    let found = paths.into_iter().filter(|path| !is_left_over(path) && matcher.is_match(path));
+    let found = paths.into_iter().filter(|path| !is_junk(path) && matcher.is_match(path));
     Ok(Value::set_of(found.map(|path| Value::text(&path)).collect(), Some(Type::String)))
 }
 
@@ -56,7 +56,7 @@ pub(super) fn depth(pattern: &str) -> usize {
 
 /// Whether macOS or an editor left the file behind. Terraform includes such files, so its result depends on
 /// the machine.
-fn is_left_over(path: &str) -> bool {
+fn is_junk(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or_default();
     [".DS_Store", "._", ".#", "#"].iter().any(|start| name.starts_with(start))
         || ["~", ".swp"].iter().any(|end| name.ends_with(end))

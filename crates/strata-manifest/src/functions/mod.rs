@@ -1,47 +1,71 @@
-//! The functions of configurations: the standard ones, and those that read files of a module.
+//! Functions that read a module's files.
 
-mod asset;
+mod cache;
 mod file;
 mod file_set;
-mod library;
-mod parameter;
 mod path;
 mod template_file;
 
 use std::sync::Arc;
 
-use strata_eval::{Function, Functions};
+use strata_eval::{Accepts, Function, Functions, OwnedParameter};
+use strata_value::Type;
 
-pub(crate) use asset::Collected;
-pub(crate) use library::Library;
+pub(crate) use cache::FileCache;
+pub(crate) use file::Assets;
 
-/// The functions of a module that are the same for all hosts.
-pub(crate) fn shared(library: &Arc<Library>, directory: &str) -> Functions {
+/// Builds a module's host-independent functions.
+pub(crate) fn shared(cache: &Arc<FileCache>, directory: &str) -> Functions {
     let mut functions = Functions::new();
-    functions.insert("file", Function::Custom(Arc::new(file::text(library, directory))));
-    functions
-        .insert("fileexists", Function::Custom(Arc::new(file_set::exists(library, directory))));
-    functions.insert("fileset", Function::Custom(Arc::new(file_set::set(library, directory))));
+    functions.insert("file", Function::Custom(Arc::new(file::text(cache, directory))));
+    functions.insert("fileexists", Function::Custom(Arc::new(file_set::exists(cache, directory))));
+    functions.insert("fileset", Function::Custom(Arc::new(file_set::set(cache, directory))));
     for (name, digest) in file::DIGESTS {
-        let function = file::computed(library, directory, name, digest);
+        let function = file::computed(cache, directory, name, digest);
         functions.insert(name, Function::Custom(Arc::new(function)));
     }
     functions
 }
 
-/// The functions of a module that collect assets for a host.
-pub(crate) fn of_host(
-    library: &Arc<Library>,
+/// Builds the functions that can add assets to one host's catalog.
+pub(crate) fn per_host(
+    cache: &Arc<FileCache>,
     directory: &str,
     shared: &Arc<Functions>,
-    collected: &Collected,
+    collected: &Assets,
 ) -> Functions {
-    let asset = Function::Custom(Arc::new(asset::function(library, directory, collected)));
+    let asset = Function::Custom(Arc::new(file::asset(cache, directory, collected)));
     let mut in_templates = Functions::new();
     in_templates.insert("asset", asset.clone());
-    let template_file = template_file::function(library, directory, shared, in_templates);
+    let template_file = template_file::function(cache, directory, shared, in_templates);
     let mut functions = Functions::new();
     functions.insert("asset", asset);
     functions.insert("templatefile", Function::Custom(Arc::new(template_file)));
     functions
+}
+
+fn path_parameter() -> OwnedParameter {
+    let description = "The file's path, relative to the module directory.".to_owned();
+    let (ty, accepts) = (Type::String, Accepts::default());
+    OwnedParameter { name: "path".to_owned(), description, ty, accepts }
+}
+
+fn directory_parameter() -> OwnedParameter {
+    let description =
+        "The directory's path, relative to the module directory. May be `.`.".to_owned();
+    let (ty, accepts) = (Type::String, Accepts::default());
+    OwnedParameter { name: "path".to_owned(), description, ty, accepts }
+}
+
+fn pattern_parameter() -> OwnedParameter {
+    let description =
+        "The pattern: `*` and `?` match characters of a name, `**` matches directories.".to_owned();
+    let (ty, accepts) = (Type::String, Accepts::default());
+    OwnedParameter { name: "pattern".to_owned(), description, ty, accepts }
+}
+
+fn variables_parameter() -> OwnedParameter {
+    let description = "An object with the variables of the template.".to_owned();
+    let (ty, accepts) = (Type::Dynamic, Accepts::default());
+    OwnedParameter { name: "vars".to_owned(), description, ty, accepts }
 }

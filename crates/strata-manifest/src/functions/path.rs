@@ -1,23 +1,22 @@
-//! The paths that functions of files take.
+//! Resolves the path arguments of file functions.
 
 use strata_eval::FunctionError;
 
 use crate::module::joined;
 
-/// The locations that a path may mean, relative to the root module.
+/// The possible meanings of a path, relative to the root module.
 ///
-/// A path is relative to the directory of its module. Terraform needs `path.module` before it, so that is
-/// accepted too. Outside the root module such a path may mean either; what exists decides.
+/// Paths are relative to the module directory. Terraform requires a `path.module` prefix, so Strata
+/// accepts that too. Outside the root module this is ambiguous, and the file that exists wins.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Places {
-    /// Relative to the directory of the module.
+pub(super) struct Candidates {
+    /// The path joined to the module directory.
     pub(super) below: String,
     /// The path itself, if it begins with `path.module`.
     pub(super) whole: Option<String>,
 }
 
-impl Places {
-    /// The locations of a file.
+impl Candidates {
     pub(super) fn new(directory: &str, path: &str) -> Result<Self, FunctionError> {
         let is_root = directory == ".";
         let path = if is_root { path.strip_prefix("./").unwrap_or(path) } else { path };
@@ -25,14 +24,14 @@ impl Places {
             return Err(refused(path, "it must be a relative path"));
         }
         if path.split('/').any(|part| matches!(part, "" | "." | "..")) {
-            return Err(refused(path, "no part of the path may be empty, `.` or `..`"));
+            return Err(refused(path, "path components must not be empty, `.` or `..`"));
         }
         let begins = path.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/'));
         let whole = (begins && !is_root).then(|| path.to_owned());
         Ok(Self { below: joined(directory, path), whole })
     }
 
-    /// The locations of a directory: it may be that of the module itself, and may end with `/`.
+    /// Like [`Self::new`], but also accepts the module directory itself and a trailing `/`.
     pub(super) fn of_directory(directory: &str, path: &str) -> Result<Self, FunctionError> {
         let path = if path.len() > 1 { path.strip_suffix('/').unwrap_or(path) } else { path };
         if path == "." || path == directory {
@@ -41,7 +40,7 @@ impl Places {
         Self::new(directory, path)
     }
 
-    /// Looks at the locations. Returns what was found, if anything, and the location that was meant.
+    /// Tries each candidate. Returns the result, if any, and the chosen path.
     pub(super) fn find<T>(
         self,
         look: impl Fn(&str) -> Result<Option<T>, FunctionError>,
@@ -60,19 +59,19 @@ fn refused(path: &str, message: &str) -> FunctionError {
     let error = FunctionError::argument(0, message).code("config-file-path");
     error
         .detail(format!("the path is `{path}`"))
-        .hint("paths are relative to the directory of the module, and cannot leave it")
+        .hint("use a relative path that stays inside the module directory")
 }
 
 fn ambiguous(below: &str, whole: &str) -> FunctionError {
-    FunctionError::argument(0, "the path may mean two files")
+    FunctionError::argument(0, "the path is ambiguous")
         .code("config-file-path")
-        .detail(format!("there are `{whole}` and `{below}`"))
+        .detail(format!("both `{whole}` and `{below}` exist"))
         .hint("begin the path with `${path.module}/`, or rename one of the files")
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Places;
+    use super::Candidates;
 
     #[test]
     fn a_path_begins_at_the_module_or_with_its_directory() {
@@ -84,12 +83,18 @@ mod tests {
             ("m", "mm/a.txt", "m/mm/a.txt", None),
         ] {
             let whole = whole.map(str::to_owned);
-            assert_eq!(Places::new(directory, path), Ok(Places { below: below.into(), whole }));
+            assert_eq!(
+                Candidates::new(directory, path),
+                Ok(Candidates { below: below.into(), whole })
+            );
         }
         for path in ["", "/a", "a//b", "../a", "a/./b", "././a", "m/../a"] {
-            assert!(Places::new("m", path).is_err() && Places::new(".", path).is_err(), "{path}");
+            assert!(
+                Candidates::new("m", path).is_err() && Candidates::new(".", path).is_err(),
+                "{path}"
+            );
         }
-        assert!(Places::new("m", "./a").is_err(), "it would be `path.root` in Terraform");
+        assert!(Candidates::new("m", "./a").is_err(), "it would be `path.root` in Terraform");
     }
 
     #[test]
@@ -97,8 +102,8 @@ mod tests {
         for (directory, path, below) in
             [(".", ".", "."), ("m", "m", "m"), ("m", ".", "m"), ("m", "units/", "m/units")]
         {
-            let places = Places::of_directory(directory, path).expect("a directory");
-            assert_eq!(places.below, below, "{path} in {directory}");
+            let candidates = Candidates::of_directory(directory, path).expect("a directory");
+            assert_eq!(candidates.below, below, "{path} in {directory}");
         }
     }
 }

@@ -1,63 +1,58 @@
-//! In which order declarations are evaluated.
+//! Orders declarations for evaluation. The order is computed once and holds for every host.
 
+mod cycle;
 mod needs;
-mod told;
 mod walk;
 
+use needs::Graph;
 use strata_diagnostics::{Diagnostic, SourceMap};
+use walk::Walk;
 
 use crate::declaration::Module;
 use crate::limits::MAX_ERRORS;
 use crate::module::Tree;
-use needs::Graph;
-use walk::Walk;
 
-/// What is evaluated of a module where it is called.
+/// One step in evaluating a module. The numbers index the module's declarations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Node {
-    /// A variable, from the argument of the call.
+pub(crate) enum Task {
     Variable(usize),
-    /// A local value.
     Local(usize),
-    /// The instances of a call.
+    /// Instantiates a call.
     Instances(usize),
-    /// A call with all instances and outputs as one value.
+    /// Combines all instances and outputs of a call into one value.
     Whole(usize),
-    /// Nothing: stands for all resources of a call.
+    /// Does nothing, but depends on every resource in a call.
     Everything(usize),
-    /// A resource with all instances.
     Resource(usize),
-    /// An output.
     Output(usize),
-    /// A validation of a variable.
+    /// The indices of a variable and of one of its validations.
     Validation(usize, usize),
 }
 
-/// A node where its module is called.
-pub(crate) type Place = (usize, Node);
+/// A path in the call tree, and a task of the module there.
+pub(crate) type PathTask = (usize, Task);
 
-/// An order in which every node stands behind those that it needs, validations as early as they can be;
-/// or the cycles that allow none.
+/// Sorts tasks topologically, with validations as early as possible, or reports the cycles.
 pub(crate) fn order(
     modules: &[Module],
     tree: &Tree,
     sources: &SourceMap,
-) -> Result<Vec<Place>, Vec<Diagnostic>> {
+) -> Result<Vec<PathTask>, Vec<Diagnostic>> {
     let graph = Graph::new(modules, tree);
     let mut walk = Walk::new(&graph);
-    let is_validation = |node: &Node| matches!(node, Node::Validation(..));
+    let is_validation = |task: &Task| matches!(task, Task::Validation(..));
     for first in [true, false] {
-        for at in 0..graph.nodes.len() {
-            let node = graph.nodes[at].1;
-            let is_wanted = !matches!(node, Node::Whole(_) | Node::Everything(_));
-            if is_wanted && is_validation(&node) == first {
+        for at in 0..graph.tasks.len() {
+            let task = graph.tasks[at].1;
+            let is_wanted = !matches!(task, Task::Whole(_) | Task::Everything(_));
+            if is_wanted && is_validation(&task) == first {
                 walk.visit(at);
             }
         }
     }
     if walk.cycles.is_empty() {
-        return Ok(walk.order.into_iter().map(|at| graph.nodes[at]).collect());
+        return Ok(walk.order.into_iter().map(|at| graph.tasks[at]).collect());
     }
-    let told = walk.cycles.iter().take(MAX_ERRORS);
-    Err(told.map(|cycle| graph.told(cycle, sources)).collect())
+    let cycles = walk.cycles.iter().take(MAX_ERRORS);
+    Err(cycles.map(|cycle| graph.cycle_error(cycle, sources)).collect())
 }

@@ -1,90 +1,89 @@
-//! What each node needs.
+//! The edges of the dependency graph.
 
 use strata_diagnostics::Span;
 
-use super::{Node, Place};
+use super::{PathTask, Task};
 use crate::declaration::Module;
 use crate::module::Tree;
 use crate::reference::{Target, Uses};
 
-/// All nodes, numbered.
 pub(super) struct Graph<'g> {
     pub(super) modules: &'g [Module],
     pub(super) tree: &'g Tree,
-    pub(super) nodes: Vec<Place>,
-    /// The number of the first node of each path.
+    pub(super) tasks: Vec<PathTask>,
+    /// The index of each path's first task.
     bases: Vec<usize>,
 }
 
 impl<'g> Graph<'g> {
     pub(super) fn new(modules: &'g [Module], tree: &'g Tree) -> Self {
-        let (mut nodes, mut bases) = (Vec::new(), Vec::new());
+        let (mut tasks, mut bases) = (Vec::new(), Vec::new());
         for (path, of) in tree.paths.iter().enumerate() {
-            bases.push(nodes.len());
+            bases.push(tasks.len());
             let module = &modules[of.module];
             let calls = module.calls.len();
-            let mut add = |count: usize, node: fn(usize) -> Node| {
-                nodes.extend((0..count).map(|at| (path, node(at))));
+            let mut add = |count: usize, task: fn(usize) -> Task| {
+                tasks.extend((0..count).map(|at| (path, task(at))));
             };
-            add(module.variables.len(), Node::Variable);
-            add(module.locals.len(), Node::Local);
-            add(calls, Node::Instances);
-            add(calls, Node::Whole);
-            add(calls, Node::Everything);
-            add(module.resources.len(), Node::Resource);
-            add(module.outputs.len(), Node::Output);
+            add(module.variables.len(), Task::Variable);
+            add(module.locals.len(), Task::Local);
+            add(calls, Task::Instances);
+            add(calls, Task::Whole);
+            add(calls, Task::Everything);
+            add(module.resources.len(), Task::Resource);
+            add(module.outputs.len(), Task::Output);
             for (at, variable) in module.variables.iter().enumerate() {
                 let validations = 0..variable.validations.len();
-                nodes.extend(validations.map(|nth| (path, Node::Validation(at, nth))));
+                tasks.extend(validations.map(|nth| (path, Task::Validation(at, nth))));
             }
         }
-        Self { modules, tree, nodes, bases }
+        Self { modules, tree, tasks, bases }
     }
 
-    /// The number of a node; validations, which nothing needs, have none.
-    fn number(&self, path: usize, node: Node) -> usize {
+    /// Returns a task's index. Not meaningful for validations, on which nothing depends.
+    fn number(&self, path: usize, task: Task) -> usize {
         let module = &self.modules[self.tree.paths[path].module];
         let (calls, locals) = (module.calls.len(), module.variables.len());
         let instances = locals + module.locals.len();
         let resources = instances + 3 * calls;
         self.bases[path]
-            + match node {
-                Node::Variable(at) => at,
-                Node::Local(at) => locals + at,
-                Node::Instances(at) => instances + at,
-                Node::Whole(at) => instances + calls + at,
-                Node::Everything(at) => instances + 2 * calls + at,
-                Node::Resource(at) => resources + at,
-                Node::Output(at) => resources + module.resources.len() + at,
-                Node::Validation(..) => resources + module.resources.len() + module.outputs.len(),
+            + match task {
+                Task::Variable(at) => at,
+                Task::Local(at) => locals + at,
+                Task::Instances(at) => instances + at,
+                Task::Whole(at) => instances + calls + at,
+                Task::Everything(at) => instances + 2 * calls + at,
+                Task::Resource(at) => resources + at,
+                Task::Output(at) => resources + module.resources.len() + at,
+                Task::Validation(..) => resources + module.resources.len() + module.outputs.len(),
             }
     }
 
-    /// What a node needs, and where it says so.
+    /// Lists a task's dependencies, each with the span of its reference.
     pub(super) fn needs(&self, at: usize) -> Vec<(usize, Span)> {
-        let (path, node) = self.nodes[at];
+        let (path, task) = self.tasks[at];
         let of = &self.tree.paths[path];
         let module = &self.modules[of.module];
         let mut needs = Vec::new();
         if let Some((parent, call)) = of.parent {
             let called = &self.modules[self.tree.paths[parent].module].calls[call];
-            needs.push((self.number(parent, Node::Instances(call)), called.span));
-            if let Node::Variable(at) = node
+            needs.push((self.number(parent, Task::Instances(call)), called.span));
+            if let Task::Variable(at) = task
                 && let Some(argument) = called.argument(module.variables[at].declared.name)
             {
                 self.all(parent, &argument.uses, &mut needs);
             }
         }
-        match node {
-            Node::Variable(_) => {}
-            Node::Local(at) => self.all(path, &module.locals[at].uses, &mut needs),
-            Node::Output(at) => self.all(path, &module.outputs[at].uses, &mut needs),
-            Node::Validation(at, nth) => {
+        match task {
+            Task::Variable(_) => {}
+            Task::Local(at) => self.all(path, &module.locals[at].uses, &mut needs),
+            Task::Output(at) => self.all(path, &module.outputs[at].uses, &mut needs),
+            Task::Validation(at, nth) => {
                 let variable = &module.variables[at];
-                needs.push((self.number(path, Node::Variable(at)), variable.span()));
+                needs.push((self.number(path, Task::Variable(at)), variable.span()));
                 self.all(path, &variable.validations[nth].uses, &mut needs);
             }
-            Node::Resource(at) => {
+            Task::Resource(at) => {
                 let resource = &module.resources[at];
                 let uses = [
                     resource.control.as_ref().map(|control| &control.uses),
@@ -94,7 +93,7 @@ impl<'g> Graph<'g> {
                 ];
                 uses.into_iter().flatten().for_each(|uses| self.all(path, uses, &mut needs));
             }
-            Node::Instances(call) => {
+            Task::Instances(call) => {
                 let call = &module.calls[call];
                 let uses = [
                     call.control.as_ref().map(|control| &control.uses),
@@ -103,43 +102,42 @@ impl<'g> Graph<'g> {
                 ];
                 uses.into_iter().flatten().for_each(|uses| self.all(path, uses, &mut needs));
             }
-            Node::Whole(call) | Node::Everything(call) => {
-                self.parts(path, node, call, &mut needs);
+            Task::Whole(call) | Task::Everything(call) => {
+                self.parts(path, task, call, &mut needs);
             }
         }
         needs
     }
 
-    /// What stands for a call as a whole needs the instances and what they hold.
-    fn parts(&self, path: usize, node: Node, call: usize, needs: &mut Vec<(usize, Span)>) {
+    /// A whole call depends on its instances and on their outputs or resources.
+    fn parts(&self, path: usize, task: Task, call: usize, needs: &mut Vec<(usize, Span)>) {
         let of = &self.tree.paths[path];
         let (child, span) = (of.calls[call], self.modules[of.module].calls[call].span);
         let inner = &self.modules[self.tree.paths[child].module];
-        let mut add = |path, node| needs.push((self.number(path, node), span));
-        add(path, Node::Instances(call));
-        if let Node::Whole(_) = node {
-            (0..inner.outputs.len()).for_each(|at| add(child, Node::Output(at)));
+        let mut add = |path, task| needs.push((self.number(path, task), span));
+        add(path, Task::Instances(call));
+        if let Task::Whole(_) = task {
+            (0..inner.outputs.len()).for_each(|at| add(child, Task::Output(at)));
         } else {
-            (0..inner.resources.len()).for_each(|at| add(child, Node::Resource(at)));
-            (0..inner.calls.len()).for_each(|at| add(child, Node::Everything(at)));
+            (0..inner.resources.len()).for_each(|at| add(child, Task::Resource(at)));
+            (0..inner.calls.len()).for_each(|at| add(child, Task::Everything(at)));
         }
     }
 
-    /// The nodes that expressions of a path refer to.
     fn all(&self, path: usize, uses: &Uses, needs: &mut Vec<(usize, Span)>) {
         for used in &uses.list {
-            let (path, node) = match used.target {
-                Target::Variable(at) => (path, Node::Variable(at)),
-                Target::Local(at) => (path, Node::Local(at)),
-                Target::Resource(at, _) => (path, Node::Resource(at)),
+            let (path, task) = match used.target {
+                Target::Variable(at) => (path, Task::Variable(at)),
+                Target::Local(at) => (path, Task::Local(at)),
+                Target::Resource(at, _) => (path, Task::Resource(at)),
                 Target::Output { call, output } => {
-                    (self.tree.paths[path].calls[call], Node::Output(output))
+                    (self.tree.paths[path].calls[call], Task::Output(output))
                 }
-                Target::Whole(call) => (path, Node::Whole(call)),
-                Target::Everything(call) => (path, Node::Everything(call)),
+                Target::Whole(call) => (path, Task::Whole(call)),
+                Target::Everything(call) => (path, Task::Everything(call)),
                 Target::Instance => continue,
             };
-            needs.push((self.number(path, node), used.span));
+            needs.push((self.number(path, task), used.span));
         }
     }
 }

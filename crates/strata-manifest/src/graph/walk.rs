@@ -1,4 +1,4 @@
-//! The walk that finds the order.
+//! Topological sorting with cycle detection.
 
 use std::collections::HashSet;
 
@@ -7,7 +7,6 @@ use strata_diagnostics::Span;
 use super::needs::Graph;
 use crate::limits::MAX_ERRORS;
 
-/// How far a node was looked at.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
     New,
@@ -15,7 +14,8 @@ enum State {
     Done,
 }
 
-/// A walk that goes into depth first; its own stack bounds the stack of the program.
+/// A depth-first search. It uses an explicit stack so that long chains cannot overflow the call
+/// stack.
 pub(super) struct Walk<'w, 'g> {
     graph: &'w Graph<'g>,
     states: Vec<State>,
@@ -24,16 +24,15 @@ pub(super) struct Walk<'w, 'g> {
     known: HashSet<Vec<usize>>,
 }
 
-/// A node on the way, what it needs, and how much of that was looked at.
 struct Step {
-    node: usize,
+    task: usize,
     needs: Vec<(usize, Span)>,
     next: usize,
 }
 
 impl<'w, 'g> Walk<'w, 'g> {
     pub(super) fn new(graph: &'w Graph<'g>) -> Self {
-        let states = vec![State::New; graph.nodes.len()];
+        let states = vec![State::New; graph.tasks.len()];
         Self { graph, states, order: Vec::new(), cycles: Vec::new(), known: HashSet::new() }
     }
 
@@ -44,8 +43,8 @@ impl<'w, 'g> Walk<'w, 'g> {
         let mut stack = vec![self.open(start)];
         while let Some(step) = stack.last_mut() {
             let Some((needed, _)) = step.needs.get(step.next).copied() else {
-                self.states[step.node] = State::Done;
-                self.order.push(step.node);
+                self.states[step.task] = State::Done;
+                self.order.push(step.task);
                 stack.pop();
                 continue;
             };
@@ -58,21 +57,20 @@ impl<'w, 'g> Walk<'w, 'g> {
         }
     }
 
-    fn open(&mut self, node: usize) -> Step {
-        self.states[node] = State::Open;
-        Step { node, needs: self.graph.needs(node), next: 0 }
+    fn open(&mut self, task: usize) -> Step {
+        self.states[task] = State::Open;
+        Step { task, needs: self.graph.needs(task), next: 0 }
     }
 
-    /// Takes a cycle down: the steps from a node back to it.
     fn cycle(&mut self, stack: &[Step], start: usize) {
-        let from = stack.iter().position(|step| step.node == start).unwrap_or(0);
-        let steps = stack[from..].iter().map(|step| (step.node, step.needs[step.next - 1].1));
+        let from = stack.iter().position(|step| step.task == start).unwrap_or(0);
+        let steps = stack[from..].iter().map(|step| (step.task, step.needs[step.next - 1].1));
         let mut cycle: Vec<(usize, Span)> = steps.collect();
-        // It begins where the text does, wherever it was entered.
+        // Start at the first reference in source order, regardless of where the search entered.
         let first = (0..cycle.len()).min_by_key(|at| cycle[*at].1).unwrap_or(0);
         cycle.rotate_left(first);
-        let nodes: Vec<usize> = cycle.iter().map(|(node, _)| *node).collect();
-        if self.cycles.len() < MAX_ERRORS && self.known.insert(nodes) {
+        let tasks: Vec<usize> = cycle.iter().map(|(task, _)| *task).collect();
+        if self.cycles.len() < MAX_ERRORS && self.known.insert(tasks) {
             self.cycles.push(cycle);
         }
     }

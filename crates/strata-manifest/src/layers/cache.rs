@@ -4,11 +4,10 @@ use std::hash::Hash;
 
 use hashbrown::HashMap;
 
-/// Entries in two generations: when the young ones are heavy enough, they become the old ones, and what
-/// was old and not asked for since is dropped.
+/// A two-generation cache. When the young generation is full, it replaces the old one. A hit
+/// promotes an old entry.
 ///
-/// So the weight stays below twice the capacity and that of one entry, and what is used again and again
-/// stays.
+/// Frequently used entries survive, and each generation exceeds the capacity by at most one entry.
 pub(super) struct Generations<K, V> {
     young: HashMap<K, (V, u64)>,
     old: HashMap<K, (V, u64)>,
@@ -30,7 +29,6 @@ impl<K: Eq + Hash, V: Clone> Generations<K, V> {
         Some(value)
     }
 
-    /// Adds an entry in place of any of the same key.
     pub(super) fn insert(&mut self, key: K, value: V, weight: u64) {
         if self.weight > self.capacity {
             self.old = std::mem::take(&mut self.young);

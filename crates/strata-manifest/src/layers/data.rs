@@ -1,32 +1,36 @@
-//! The text of an input to data, by the rules that hold for every input.
+//! Parses input files. Manifests, layers, vars files and facts follow the same rules.
 
-use strata_codec::json::Mode;
-use strata_codec::yaml::Profile;
-use strata_codec::{Limits, json, yaml};
+use std::ops::Range;
+
+use strata_codec::Limits;
+use strata_codec::json::{self, Mode};
+use strata_codec::yaml::{self, Profile};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
+use strata_eval::of_data;
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
-use super::limits::{MAX_DEPTH, MAX_NODES, MAX_READ, MAX_TEXT, Usage};
+use super::usage::Usage;
+use crate::Failure;
+use crate::limits::{MAX_DEPTH, MAX_NODES, MAX_READ, MAX_TEXT};
 
-/// What an input says: the entries of its mapping, in the order of the text, and what it costs.
+/// An input's top-level map in source order, and its size.
 pub(super) struct Data {
     pub(super) map: Map,
     pub(super) usage: Usage,
 }
 
-/// Whether a name asks for JSON; any other is YAML.
 #[expect(
     clippy::case_sensitive_file_extension_comparisons,
-    reason = "the contract takes `.json` in small letters only"
+    reason = "only a lowercase `.json` selects JSON"
 )]
 pub(super) fn is_json(name: &str) -> bool {
     name.ends_with(".json")
 }
 
-/// The one mapping of a text.
+/// Parses a file that contains one map.
 ///
-/// Lists and maps are those of data, integers and floats are told apart, text and keys are in the normal
-/// form of HCL (NFC). Nothing is refused for its size but what is beyond the limits all by itself.
+/// The result has plain lists and maps, distinguishes integers from floats, and is in NFC as HCL
+/// requires. Limits apply to this file alone; the caller checks the totals.
 pub(super) fn read(file: &SourceFile) -> Result<Data, Diagnostics> {
     let limits = Limits { depth: MAX_DEPTH, nodes: MAX_NODES as u32, bytes: MAX_READ as usize };
     let document = if is_json(file.name()) {
@@ -34,7 +38,7 @@ pub(super) fn read(file: &SourceFile) -> Result<Data, Diagnostics> {
     } else {
         yaml::read(file, Profile::Strict, &limits)
     };
-    let document = document.map_err(without_ways_out)?;
+    let document = document.map_err(with_fixed_limit_hints)?;
     let Some(map) = document.value.as_map() else {
         let found = match document.documents {
             0 => "nothing".to_owned(),
@@ -42,14 +46,14 @@ pub(super) fn read(file: &SourceFile) -> Result<Data, Diagnostics> {
         };
         return Err(Diagnostic::error(
             "manifest-mapping",
-            format!("expected a mapping, found {found}"),
+            format!("expected a map, found {found}"),
         )
         .at(file.span(0..0), "the whole file")
         .hint(
             document
                 .mapping_hint(file)
                 .as_deref()
-                .unwrap_or("an input is a mapping of names to values; write `{}` for an empty one"),
+                .unwrap_or("write `name: value` pairs, or `{}` for an empty map"),
         )
         .into());
     };
@@ -57,7 +61,7 @@ pub(super) fn read(file: &SourceFile) -> Result<Data, Diagnostics> {
     Ok(Data { map, usage: Usage { read: file.text().len() as u64, ..usage } })
 }
 
-/// A mapping that was read, in normal form.
+/// Measures and normalizes an already parsed map.
 pub(super) fn of(map: &Map) -> Result<Data, Diagnostics> {
     let value = Value::map(map.clone());
     if value.depth() > MAX_DEPTH {
@@ -69,32 +73,31 @@ pub(super) fn of(map: &Map) -> Result<Data, Diagnostics> {
     Ok(Data { map, usage: measure.usage })
 }
 
-/// The error of data that nests too deep once each alias is what it stands for.
 #[cold]
 fn too_deep(map: &Map) -> Diagnostics {
     let deepest = map.iter().max_by_key(|entry| entry.value.depth());
     let at = deepest.and_then(|entry| entry.key_origin.address()).map_or(Span::NONE, Span::at);
     Diagnostic::error("limit-depth", format!("collections are nested more than {MAX_DEPTH} deep"))
-        .at(at, "an alias counts as what it stands for")
-        .hint("the limits of inputs are fixed: make the data flatter")
+        .at(at, "aliases count as their expanded values")
+        .hint("flatten the data; this limit cannot be raised")
         .into()
 }
 
-/// Errors of the reader without the hint that its limits may be raised: these are fixed.
+/// Replaces the codec's advice to raise a limit, which is not possible here.
 #[cold]
-fn without_ways_out(errors: Diagnostics) -> Diagnostics {
+fn with_fixed_limit_hints(errors: Diagnostics) -> Diagnostics {
     let mut all = Diagnostics::new();
     for mut error in errors {
         if error.code.starts_with("limit-") {
             error.hint =
-                Some("the limits of inputs are fixed: make the data smaller or flatter".into());
+                Some("shrink or flatten the data; this limit cannot be raised".into());
         }
         all.push(error);
     }
     all
 }
 
-/// Counts what data stands for, and stops beyond the limits.
+/// Measures data with aliases expanded, stopping once it exceeds a limit.
 struct Measure {
     usage: Usage,
     is_ascii: bool,
@@ -107,7 +110,7 @@ impl Default for Measure {
 }
 
 impl Measure {
-    /// The reader has limited the depth.
+    /// Recursion is bounded because the depth was already checked.
     fn value(&mut self, value: &Value) {
         self.usage.nodes += 1;
         if self.usage.nodes > MAX_NODES || self.usage.text > MAX_TEXT {
@@ -133,7 +136,7 @@ impl Measure {
     }
 }
 
-/// The map with its keys and all text in normal form.
+/// Normalizes keys and strings to NFC.
 fn normal_map(map: &Map) -> Result<Map, Diagnostics> {
     let mut entries = Vec::with_capacity(map.len());
     for entry in map {
@@ -141,14 +144,14 @@ fn normal_map(map: &Map) -> Result<Map, Diagnostics> {
         let key = key.as_str().map_or(entry.key, Key::new);
         entries.push(Entry { key, key_origin: entry.key_origin, value: normal(&entry.value)? });
     }
-    let places: Vec<Origin> = entries.iter().map(|entry| entry.key_origin).collect();
+    let origins: Vec<Origin> = entries.iter().map(|entry| entry.key_origin).collect();
     let (map, duplicates) = Map::with_duplicates(entries);
     let Some(duplicate) = duplicates.first() else { return Ok(map) };
-    let at = |entry: usize| places[entry].address().map_or(Span::NONE, Span::at);
-    Err(Diagnostic::error("manifest-key", "two keys are the same text in another spelling")
-        .at(at(duplicate.later), "given again")
-        .label(at(duplicate.earlier), "first given here")
-        .note("characters with accents can be written in two ways, which HCL does not tell apart")
+    let at = |entry: usize| origins[entry].address().map_or(Span::NONE, Span::at);
+    Err(Diagnostic::error("manifest-key", "two keys are equal after Unicode normalization")
+        .at(at(duplicate.later), "defined again")
+        .label(at(duplicate.earlier), "first defined here")
+        .note("HCL treats composed and decomposed accented characters as equal")
         .hint("remove one of them")
         .into())
 }
@@ -161,4 +164,50 @@ fn normal(value: &Value) -> Result<Value, Diagnostics> {
         _ => return Ok(value.clone()),
     };
     Ok(normal.at(value.origin()))
+}
+
+/// Reads a facts file into an HCL object.
+///
+/// The file is strict JSON if its name ends in `.json`, and YAML otherwise. It must contain a map
+/// and follow the same rules as a layer. The caller enforces
+/// [`MAX_FACTS`](crate::limits::MAX_FACTS). Add the file to the source map as private, so that
+/// errors do not quote facts.
+pub fn read_facts(file: &SourceFile) -> Result<Value, Failure> {
+    facts_value(file.name(), read(file).map_err(Failure::of_configuration)?)
+}
+
+/// Like [`read_facts`], for facts that are already parsed. Errors call their source `name`.
+pub fn check_facts(name: &str, facts: &Map) -> Result<Value, Failure> {
+    facts_value(name, of(facts).map_err(Failure::of_configuration)?)
+}
+
+fn facts_value(name: &str, data: Data) -> Result<Value, Failure> {
+    if let Err(exceeded) = (Usage { read: 0, ..data.usage }).check() {
+        return Err(Failure::of_configuration(exceeded.diagnostic(name)));
+    }
+    of_data(&Value::map(data.map)).map_err(|error| {
+        let at = error.origin.address().map_or(Span::NONE, Span::at);
+        let diagnostic = Diagnostic::error("manifest-facts", error.problem.to_string()).at(at, "");
+        Failure::of_configuration(Diagnostics::from(diagnostic.hint("correct the fact")))
+    })
+}
+
+pub(super) fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}
+
+/// Locates `part` of a string in its file. Falls back to the start of the string if it contains
+/// escapes.
+pub(super) fn text_span(file: &SourceFile, text: &Value, part: Range<usize>) -> Span {
+    let whole = span(text.origin());
+    let written = whole.start.checked_sub(file.base()).filter(|_| !whole.is_none());
+    let (Some(start), Some(content)) = (written.map(|start| start as usize), text.as_str()) else {
+        return whole;
+    };
+    let after = file.text().get(start..).unwrap_or_default();
+    let quote = usize::from(after.starts_with(['"', '\'']));
+    if !after[quote..].starts_with(content) {
+        return whole;
+    }
+    file.span(start + quote + part.start..start + quote + part.end)
 }

@@ -1,20 +1,20 @@
-//! The end of the work for a host: what the vars file and defaults give, and whether all is complete.
+//! The last step for a host: applies the vars file and defaults, and checks that values are
+//! complete.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_value::{Key, Marks, Path, Step, Value};
 
+use super::data::span;
 use super::inputs::Fixed;
 use super::layer::Content;
-use super::path::json_path;
-use super::place::span;
 use super::prefix::{NothingToRemove, Prefix, Slot};
 use super::schema::Layer;
 use super::select::Selection;
-use super::types::Mismatch;
-use super::{Failure, Inputs, Resolved, Variable};
+use super::{Inputs, Resolved};
+use crate::types::{Mismatch, json_path};
+use crate::{Failure, Variable};
 
 impl Inputs<'_> {
-    /// The values of all variables after the last layer. All that is missing is told.
     pub(super) fn finish(
         &self,
         prefix: &Prefix,
@@ -48,8 +48,8 @@ impl Inputs<'_> {
         }
     }
 
-    /// The error of what the layers together do not complete. It has no place in a layer: it is what none
-    /// of them says.
+    /// Reports a member that no layer sets. It has no location in a layer, so the error points at
+    /// the type.
     #[cold]
     fn incomplete(
         &self,
@@ -61,8 +61,8 @@ impl Inputs<'_> {
     ) -> Diagnostic {
         let hidden = variable.sensitive || slot.is_secret;
         let name = variable.name.to_string();
-        let place = if hidden { variable.span } else { mismatch.declared };
-        let error = mismatch.diagnostic("manifest-incomplete", &name, place, hidden);
+        let location = if hidden { variable.span } else { mismatch.declared };
+        let error = mismatch.diagnostic("manifest-incomplete", &name, location, hidden);
         if hidden {
             return error;
         }
@@ -76,10 +76,9 @@ impl Inputs<'_> {
             .filter(|(_, content)| supplied(content))
             .map(|(at, _)| self.manifest.layers[*at].template.text())
             .collect();
-        error.note(format!("what there is comes from `{}`", from.join("`, `")))
+        error.note(format!("the other members come from `{}`", from.join("`, `")))
     }
 
-    /// The error of a removal that leads to nothing.
     #[cold]
     pub(super) fn nothing_to_remove(
         &self,
@@ -94,18 +93,18 @@ impl Inputs<'_> {
         let layer = layer.template.text();
         let error = Diagnostic::error(
             "manifest-remove",
-            format!("the layer `{layer}` removes a member that is not there"),
+            format!("the layer `{layer}` removes a member that does not exist"),
         )
         .at(span(removal.origin), "")
-        .note("a removal takes away what lower layers and earlier removals have left, before its own layer is merged");
+        .note("removals apply to the lower layers, in order, before their own layer is merged");
         let name = variable.name.to_string();
-        let whatever = "correct the path, or take it out of `remove`";
+        let fallback = "fix the path, or delete it from `remove`";
         let error = if hidden {
-            error.path(json_path(&name, &Path::ROOT)).hint(whatever).hide_source()
+            error.path(json_path(&name, &Path::ROOT)).hint(fallback).hide_source()
         } else {
             let close = slot.and_then(|slot| close_member(&slot.data, &removal.path));
             let hint =
-                close.map_or(whatever.to_owned(), |close| format!("did you mean `{close}`?"));
+                close.map_or(fallback.to_owned(), |close| format!("did you mean `{close}`?"));
             let path = removal.path.iter().copied().map(Step::Key).collect();
             error.path(json_path(&name, &path)).hint(hint)
         };
@@ -113,13 +112,13 @@ impl Inputs<'_> {
     }
 }
 
-/// The value, marked if a secret layer has supplied its variable.
+/// Marks the value if an encrypted layer set its variable.
 fn secret_if(value: &Value, slot: Option<&Slot>) -> Value {
     let is_secret = slot.is_some_and(|slot| slot.is_secret);
     if is_secret { value.clone().marked(Marks::SENSITIVE) } else { value.clone() }
 }
 
-/// The name beside the first one on the way that is not there, if one is close.
+/// Suggests a replacement for the first name in `path` that does not exist.
 fn close_member<'v>(value: &'v Value, path: &[Key]) -> Option<&'v str> {
     let mut value = value;
     for name in path {
@@ -136,5 +135,5 @@ fn close_member<'v>(value: &'v Value, path: &[Key]) -> Option<&'v str> {
 fn unset(variable: &Variable) -> Diagnostic {
     Diagnostic::error("manifest-unset", format!("the variable `{}` has no value", variable.name))
         .at(variable.span, "declared here without a default")
-        .hint("supply it in a layer (`--data-hierarchy`) or in the file of `--vars-file`, or give it a `default`")
+        .hint("set it in a layer (`--data-hierarchy`) or with `--vars-file`, or give it a `default`")
 }

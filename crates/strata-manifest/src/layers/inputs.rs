@@ -1,4 +1,4 @@
-//! From a manifest and facts to the values of variables.
+//! Resolves variables from a manifest and a host's facts.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -7,68 +7,68 @@ use strata_diagnostics::{SourceFile, SourceMap};
 use strata_value::{Map, Value};
 
 use super::cache::Generations;
+use super::data;
 use super::explanation::Explanation;
 use super::layer::{Content, Rules};
-use super::limits::Usage;
 use super::load::Loader;
 use super::prefix::{NoRemovalLog, Prefix};
 use super::schema::{self, Manifest};
 use super::select::Selection;
-use super::{Failure, LayerFiles, Variables, data};
+use super::usage::Usage;
+use crate::{Failure, LayerFiles, Variable, Variables};
 
-/// So many values are kept that hosts with the same layers share. A value takes about 32 bytes.
-const KEPT_VALUES: u64 = 1 << 20;
+/// The capacity of the prefix cache. A value takes about 32 bytes.
+const CACHED_VALUES: u64 = 1 << 20;
 
-/// The inputs of a configuration: a manifest with its layers, and a vars file.
+/// A configuration's inputs: a manifest, its layers and a vars file.
 ///
-/// It is shared by all hosts and threads. A layer is read and checked when the first host needs it; what
-/// is kept for others is bounded.
+/// Share one instance between all hosts and threads. Each layer is read and checked on first use,
+/// then kept in a bounded cache.
 pub struct Inputs<'s> {
     pub(super) loader: Loader<'s>,
     pub(super) manifest: Manifest,
     pub(super) manifest_file: Option<Arc<SourceFile>>,
     pub(super) variables: Arc<Variables>,
-    /// What the vars file supplies.
     pub(super) vars: Content,
-    /// For each variable what it is without layers: what the vars file supplies, or its default.
+    /// Each variable's value from the vars file, or else its default.
     pub(super) fixed: Vec<Option<Fixed>>,
-    /// What the manifest and the vars file cost.
+    /// The combined size of the manifest and the vars file.
     pub(super) usage: Usage,
-    /// The names of all variables.
     pub(super) names: Map,
     start: Arc<Prefix>,
-    /// By the prefix below, the position of the layer, and its content.
+    /// Keyed by the lower prefix's id, the layer's index and the address of its content.
     prefixes: Mutex<Generations<(u64, usize, usize), Shared>>,
     next_id: AtomicU64,
 }
 
-/// A prefix with the content of its last layer, which so keeps its address for itself.
+/// Keeps the last layer's content alive, so that its address stays unique as a cache key.
 #[derive(Clone)]
 struct Shared {
     prefix: Arc<Prefix>,
     _content: Arc<Content>,
 }
 
-/// The value of a variable that no layer decides.
+/// A value that does not come from a layer.
 pub(super) enum Fixed {
-    /// That of the vars file, above all layers.
+    /// Overrides all layers.
     Vars(Value),
-    /// The default, for a variable that nobody supplies.
+    /// Applies if no layer sets the variable.
     Default(Value),
 }
 
 /// The values of all variables for a host.
 #[derive(Clone, Debug)]
 pub struct Resolved {
-    /// The value of every variable, by name: complete, and marked where it must be.
+    /// Each variable's complete value by name, with secrets marked.
     pub values: Map,
 }
 
 impl<'s> Inputs<'s> {
-    /// Reads a manifest and a vars file, of which the latter should be a private file of the source map, as
-    /// files with facts should. Without a manifest there are no layers.
+    /// Reads a manifest and a vars file, and reports the errors of both together. Without a
+    /// manifest there are no layers.
     ///
-    /// All mistakes of the two files are told together.
+    /// `files` is rooted at the manifest's directory. Add the vars file to `sources` as private, so
+    /// that errors do not quote it.
     pub fn read(
         sources: &'s SourceMap,
         manifest: Option<&SourceFile>,
@@ -111,22 +111,21 @@ impl<'s> Inputs<'s> {
             variables,
             vars,
             usage,
-            prefixes: Mutex::new(Generations::new(KEPT_VALUES)),
+            prefixes: Mutex::new(Generations::new(CACHED_VALUES)),
             next_id: AtomicU64::new(1),
         })
     }
 
-    /// The values of all variables for the host of these facts. Hosts whose layers are the same files get
-    /// the same values.
+    /// Resolves all variables for a host. Hosts that select the same files share one result.
     ///
-    /// What is wrong with the layers is told together; only then they are merged.
+    /// All layers are checked before any are merged, and their errors are reported together.
     pub fn resolve(&self, facts: &Value) -> Result<Arc<Resolved>, Failure> {
         let selection = self.select(facts)?;
         self.resolved(&selection)
     }
 
-    /// As [`Inputs::resolve`], and where each value comes from; the layers that were skipped only if
-    /// `skipped` asks for them.
+    /// Like [`Inputs::resolve`], but also explains where each value comes from. Set `skipped` to
+    /// list missing optional layers too.
     pub fn explain(
         &self,
         facts: &Value,
@@ -146,7 +145,7 @@ impl<'s> Inputs<'s> {
         prefix.resolved.get_or_init(|| self.finish(&prefix, selection).map(Arc::new)).clone()
     }
 
-    /// The values of a prefix with one more layer.
+    /// Applies one more layer to `prefix`, using the cache.
     fn above(
         &self,
         prefix: &Prefix,
@@ -177,9 +176,8 @@ fn read_manifest(file: &SourceFile, variables: &Variables) -> Result<(Manifest, 
     Ok((manifest, data.usage))
 }
 
-/// For each variable what it is without layers.
 fn fixed(variables: &Variables, vars: &Content) -> Vec<Option<Fixed>> {
-    let default = |variable: &super::Variable| {
+    let default = |variable: &Variable| {
         let default = variable.default.as_ref()?;
         Some(Fixed::Default(variable.completed(&default.complete)))
     };
@@ -190,7 +188,6 @@ fn fixed(variables: &Variables, vars: &Content) -> Vec<Option<Fixed>> {
     fixed
 }
 
-/// Both results, or what is wrong with either.
 fn both<A, B>(a: Result<A, Failure>, b: Result<B, Failure>) -> Result<(A, B), Failure> {
     match (a, b) {
         (Ok(a), Ok(b)) => Ok((a, b)),
@@ -199,7 +196,7 @@ fn both<A, B>(a: Result<A, Failure>, b: Result<B, Failure>) -> Result<(A, B), Fa
     }
 }
 
-/// The directory of a file, with a `/` at the end.
+/// Keeps the trailing `/`.
 fn directory_of(name: &str) -> &str {
     name.rfind('/').map_or("", |slash| &name[..=slash])
 }

@@ -1,39 +1,37 @@
-//! What a layer or a vars file says, checked against the variables.
+//! Checks a layer or vars file against the declared variables.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_value::{Key, Map, Origin, Step, Value};
 
-use super::limits::Usage;
-use super::place::span;
-use super::types::{Extent, Form, Problem};
-use super::{Variables, data};
+use super::data::{self, span};
+use super::usage::Usage;
+use crate::Variables;
+use crate::types::{Extent, Form, Problem};
 
-/// The values that a file supplies. They have no marks yet, so it must not be shown.
+/// The values in a file. Secrets are not marked yet, so this must never be printed.
 #[derive(Default)]
 pub(super) struct Content {
-    /// The positions of variables, and their values as data.
+    /// Variable indices and their raw values.
     pub(super) values: Vec<(usize, Value)>,
     pub(super) usage: Usage,
-    /// Whether what it supplies is secret.
     pub(super) is_secret: bool,
 }
 
-/// The rules that hold for a file.
 #[derive(Clone, Copy)]
 pub(super) struct Rules<'a> {
     pub(super) variables: &'a Variables,
-    /// For each variable whether its objects may be partial.
+    /// Whether each variable's objects may be partial.
     pub(super) partial: &'a [bool],
-    /// Whether what the file supplies is secret.
     pub(super) is_secret: bool,
-    /// Whether it is a layer, which may be merged with others.
+    /// `false` for the vars file, which is never merged.
     pub(super) is_layer: bool,
-    /// The variables that another file makes secret: no name below them is told.
+    /// Variables that another file makes secret. Errors must not name their members.
     pub(super) secret_elsewhere: &'a [usize],
 }
 
 impl Rules<'_> {
-    /// Reads a file. All values that do not fit are told, with places if the file has addresses.
+    /// Reads a file and reports every mismatch. Errors have locations only if the file is in a
+    /// source map.
     pub(super) fn read(self, file: &SourceFile) -> Result<Content, Diagnostics> {
         let data = data::read(file)?;
         if !self.is_secret && self.is_encrypted(&data.map) {
@@ -56,8 +54,8 @@ impl Rules<'_> {
         Ok(Content { values, usage: data.usage, is_secret: self.is_secret })
     }
 
-    /// Whether `sops` encrypted the text: it writes its metadata below the key `sops`, `lastmodified` always among
-    /// it (getsops/sops, stores/stores.go, `Metadata`). A variable may have that name, too.
+    /// Detects `sops` metadata under the key `sops`. A variable may have that name too, but the
+    /// metadata always includes `lastmodified` (getsops/sops, stores/stores.go, `Metadata`).
     fn is_encrypted(self, map: &Map) -> bool {
         let name = Key::new("sops");
         map.get(name).and_then(Value::as_map).is_some_and(|metadata| {
@@ -74,9 +72,10 @@ impl Rules<'_> {
             let mut error = mismatch.diagnostic("manifest-type", &name, Span::NONE, hidden);
             if !hidden
                 && matches!(mismatch.problem, Problem::Kind(..))
-                && let Some(remedy) = variable.ty.remedy(value, mismatch.path.steps())
+                && let Some(conversion_hint) =
+                    variable.ty.conversion_hint(value, mismatch.path.steps())
             {
-                error = error.hint(remedy);
+                error = error.hint(conversion_hint);
             }
             let is_part = matches!(mismatch.problem, Problem::Missing(_))
                 && mismatch.path.steps().iter().all(|step| matches!(step, Step::Key(_)));
@@ -91,19 +90,17 @@ impl Rules<'_> {
     }
 }
 
-/// The error of an encrypted file that is to be read as it is.
 #[cold]
 fn encrypted(file: &SourceFile, is_layer: bool) -> Diagnostic {
     Diagnostic::error("sops-encrypted", format!("`{}` is encrypted with `sops`", file.name()))
         .at(file.span(0..0), "")
         .hint(if is_layer {
-            "write `decrypt: sops` below its `path` in the manifest"
+            "add `decrypt: sops` to this layer in the manifest"
         } else {
-            "only layers are decrypted: make it one, with `decrypt: sops` in the manifest"
+            "only layers can be decrypted; add the file to the manifest with `decrypt: sops`"
         })
 }
 
-/// The error of a name that is no variable.
 #[cold]
 pub(super) fn unknown_variable(variables: &Variables, name: Key, at: Origin) -> Diagnostic {
     let names = variables.iter().filter_map(|variable| variable.name.as_str());

@@ -1,39 +1,39 @@
-//! The files of layers, each read and checked once.
+//! Reads, checks and caches layer files.
+//!
+//! A layer is first parsed without locations. Only a layer with errors is added to the source map
+//! and parsed again, so the source map does not grow with the number of hosts.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
 use super::cache::Generations;
+use super::data::{self, span};
 use super::layer::{Content, Rules};
-use super::limits::{Exceeded, MAX_READ, Usage};
-use super::place::span;
 use super::schema::Layer;
-use super::{Cause, Failure, FileError, LayerFiles, Variables, data};
+use super::usage::{Exceeded, Usage};
+use crate::limits::MAX_READ;
+use crate::{Cause, Failure, FileError, LayerFiles, Variables};
 
-/// So many bytes of text may have the layers that are kept for other hosts; values take some times more.
-const KEPT_BYTES: u64 = 4 << 20;
+/// The capacity of the layer cache, in source bytes. Parsed values take several times more.
+const CACHED_BYTES: u64 = 4 << 20;
 
-/// What became of a file.
 #[derive(Clone)]
 pub(super) enum Loaded {
-    /// There is none.
     Missing,
     Content(Arc<Content>),
     Failed(Arc<Failure>),
 }
 
-/// The file that is being read or was read.
 type Cell = Arc<OnceLock<Loaded>>;
 
-/// Reads the files of layers for all hosts.
 pub(super) struct Loader<'s> {
     pub(super) sources: &'s SourceMap,
     pub(super) files: Arc<dyn LayerFiles>,
     pub(super) variables: Arc<Variables>,
-    /// For each variable whether its layers may be partial.
+    /// Whether each variable is deep-merged, and so may be partial.
     pub(super) deep: Vec<bool>,
-    /// The directory of the manifest as it was given, with a `/` at the end; may be empty.
+    /// The manifest's directory as given, with a trailing `/`. May be empty.
     pub(super) directory: String,
     cache: Mutex<Generations<(String, bool), Cell>>,
 }
@@ -46,11 +46,11 @@ impl<'s> Loader<'s> {
         deep: Vec<bool>,
         directory: String,
     ) -> Self {
-        let cache = Mutex::new(Generations::new(KEPT_BYTES));
+        let cache = Mutex::new(Generations::new(CACHED_BYTES));
         Self { sources, files, variables, deep, directory, cache }
     }
 
-    /// The file of a layer. Hosts that ask for one file at the same time wait for one reading.
+    /// Loads a layer's file. Concurrent requests for the same file share one read.
     pub(super) fn load(&self, layer: &Layer, path: &str) -> Loaded {
         let key = (path.to_owned(), layer.is_encrypted);
         let cell = {
@@ -97,7 +97,7 @@ impl<'s> Loader<'s> {
         let read = rules.read(&SourceFile::without_place(name.as_str(), Arc::clone(&text)));
         match read {
             Ok(content) => Ok(Some(content)),
-            // Places are worth their memory only where they are shown.
+            // Parse again to get locations for the errors.
             Err(_) => rules
                 .read(&self.sources.add_private(name, text))
                 .map(Some)
@@ -105,9 +105,10 @@ impl<'s> Loader<'s> {
         }
     }
 
-    /// What is wrong with a plain layer, without the names below variables that other layers of the host make secret.
+    /// Checks a plain layer again, hiding member names of variables that the host's other layers
+    /// make secret.
     #[cold]
-    pub(super) fn failure_beside(
+    pub(super) fn redacted_failure(
         &self,
         secret: &[usize],
         layer: &Layer,
@@ -129,7 +130,7 @@ impl<'s> Loader<'s> {
         }
     }
 
-    /// The content of an encrypted layer. Its structure is checked before `sops` sees it.
+    /// Checks the structure of the ciphertext before passing it to `sops`.
     fn decrypted(&self, layer: &Layer, name: &str, cipher: &[u8]) -> Result<Content, Failure> {
         let text = decoded(layer, name, cipher.to_vec())?;
         let encrypted = data::read(&SourceFile::without_place(name, Arc::clone(&text)))
@@ -139,7 +140,7 @@ impl<'s> Loader<'s> {
         let plain = self.files.decrypt_sops(cipher, data::is_json(name), limit);
         let plain = plain.map_err(|error| {
             if error.too_large || encrypted.map.get("sops".into()).is_some() {
-                undecrypted(layer, name, error)
+                decryption_failure(layer, name, error)
             } else {
                 not_encrypted(layer, name, &text)
             }
@@ -153,7 +154,7 @@ impl<'s> Loader<'s> {
             });
         match content {
             Ok(content) => Ok(Content { usage: Usage { read, ..content.usage }, ..content }),
-            Err(errors) => Err(Failure::of_configuration(about_plain_text(layer, name, errors))),
+            Err(errors) => Err(Failure::of_configuration(plaintext_errors(layer, name, errors))),
         }
     }
 }
@@ -164,13 +165,13 @@ fn decoded(layer: &Layer, name: &str, bytes: Vec<u8>) -> Result<Arc<str>, Failur
     })
 }
 
-/// The error with the layer that its file belongs to, if the name of the file does not tell.
+/// Adds a note that names the layer, unless the file name already does.
 fn chosen_by(layer: &Layer, name: &str, error: Diagnostic) -> Diagnostic {
     let template = layer.template.text();
     if name.ends_with(template) {
         error
     } else {
-        error.note(format!("it is the file of the layer `{template}`"))
+        error.note(format!("selected by the layer `{template}`"))
     }
 }
 
@@ -180,25 +181,25 @@ fn unreadable(layer: &Layer, name: &str, error: FileError) -> Failure {
         return Failure::of_configuration(Exceeded::Read.diagnostic(name));
     }
     let message = format!("`{name}` cannot be read: {}", error.message);
-    of_file("manifest-read", message, layer, name, error)
+    file_failure("manifest-read", message, layer, name, error)
 }
 
 #[cold]
-fn undecrypted(layer: &Layer, name: &str, error: FileError) -> Failure {
+fn decryption_failure(layer: &Layer, name: &str, error: FileError) -> Failure {
     if error.too_large {
         let failure = Failure::of_configuration(Exceeded::Read.diagnostic(name));
         return Failure { cause: error.cause, ..failure };
     }
     let message = format!("`{name}` cannot be decrypted: {}", error.message);
-    of_file("sops-decrypt", message, layer, name, error)
+    file_failure("sops-decrypt", message, layer, name, error)
 }
 
-/// `sops` refuses a file without its metadata, which are below the key `sops`.
+/// Explains why `sops` rejected a file that has no metadata.
 #[cold]
 fn not_encrypted(layer: &Layer, name: &str, text: &str) -> Failure {
     let (message, hint) = if text.contains("ENC[AES256_GCM,") {
         (
-            "has lost its key `sops`, without which nobody can decrypt it",
+            "cannot be decrypted because its `sops` metadata is missing",
             "restore the file".to_owned(),
         )
     } else {
@@ -210,10 +211,10 @@ fn not_encrypted(layer: &Layer, name: &str, text: &str) -> Failure {
         message: String::new(),
         hint: Some(hint),
     };
-    of_file("sops-decrypt", format!("`{name}` {message}"), layer, name, error)
+    file_failure("sops-decrypt", format!("`{name}` {message}"), layer, name, error)
 }
 
-fn of_file(
+fn file_failure(
     code: &'static str,
     message: String,
     layer: &Layer,
@@ -232,36 +233,35 @@ fn of_file(
     }
 }
 
-/// The error of a required layer without a file.
 #[cold]
 pub(super) fn missing(layer: &Layer, name: &str) -> Failure {
     let diagnostic = Diagnostic::error("manifest-read", format!("`{name}` does not exist"))
         .at(span(layer.path.origin()), "the layer")
-        .hint("make the file, or write `optional: true` if hosts may lack it");
+        .hint("create the file, or mark the layer `optional: true`");
     Failure::of_operation(chosen_by(layer, name, diagnostic))
 }
 
-/// Errors of plain text, which is in no file and must not be shown.
+/// Rewrites errors in decrypted content, which has no file and must not be quoted.
 #[cold]
-fn about_plain_text(layer: &Layer, name: &str, errors: Diagnostics) -> Diagnostics {
-    let mut told = Diagnostics::new();
+fn plaintext_errors(layer: &Layer, name: &str, errors: Diagnostics) -> Diagnostics {
+    let mut redacted = Diagnostics::new();
     for error in errors {
         let message = match error.code {
             "manifest-type" | "manifest-variable" | "manifest-mapping" => error.message,
             code if code.starts_with("limit-") => error.message,
-            "json-duplicate-key" => "a key is given twice".to_owned(),
+            "json-duplicate-key" => "duplicate key".to_owned(),
             _ => "it is not JSON".to_owned(),
         };
-        let message = format!("what `sops` made of `{name}` is not acceptable: {message}");
+        let message = format!("the decrypted content of `{name}` is invalid: {message}");
         let shown = Diagnostic::error("sops-output", message)
             .at(span(layer.path.origin()), "the layer")
-            .hint("look at the plain text with `sops decrypt` and correct it with `sops edit`")
+            .hint("inspect it with `sops decrypt` and fix it with `sops edit`")
             .hide_source();
         let shown = match error.path {
             Some(path) => shown.path(path),
             None => shown,
         };
-        told.push(shown);
+        redacted.push(shown);
     }
-    told
+    redacted
 }

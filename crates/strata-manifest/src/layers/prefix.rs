@@ -1,51 +1,49 @@
-//! What the lowest layers of a host make together.
+//! The merged result of a host's first few layers.
 //!
-//! Hosts that choose the same files up to some layer share the values up to there, and those that choose
-//! all the same share everything.
+//! Hosts that select the same files up to some layer share the result up to that layer. Hosts that
+//! select the same files throughout share their final values. A variable is completed once for all
+//! prefixes that leave it unchanged.
 
 use std::sync::{Arc, OnceLock};
 
 use strata_merge::{Lists, Log, Strategy};
 use strata_value::{Kind, Origin, Value};
 
+use super::Resolved;
 use super::layer::Content;
 use super::schema::{Layer, Removal};
-use super::types::{Form, Mismatch};
-use super::{Failure, Resolved, Variable};
+use crate::types::{Form, Mismatch};
+use crate::{Failure, Variable};
 
-/// The values after some layers.
 pub(super) struct Prefix {
-    /// Tells it from all others of a run.
+    /// Unique within a run.
     pub(super) id: u64,
-    /// For each variable what the layers supply.
+    /// Indexed by variable.
     pub(super) slots: Vec<Option<Arc<Slot>>>,
-    /// About how many values it holds that no other prefix holds.
+    /// The approximate number of values not shared with another prefix.
     pub(super) weight: u64,
-    /// The values of all variables, worked out for the first host that has no more layers.
+    /// The final values, computed for the first host whose layers end here.
     pub(super) resolved: OnceLock<Result<Arc<Resolved>, Failure>>,
 }
 
-/// What layers supply for a variable, shared by all prefixes between two changes of it.
+/// A variable's merged value, shared between prefixes until a layer changes it.
 pub(super) struct Slot {
-    /// As data, with all layers merged.
     pub(super) data: Value,
-    /// Whether a secret layer has supplied it, be it only in part or earlier.
+    /// Whether any encrypted layer so far has set any part of the variable.
     pub(super) is_secret: bool,
     complete: OnceLock<Result<Value, Vec<Mismatch>>>,
 }
 
-/// A removal that leads to nothing.
 pub(super) struct NothingToRemove<'l> {
     pub(super) removal: &'l Removal,
 }
 
 impl Prefix {
-    /// No layer yet.
     pub(super) fn start(variables: usize) -> Self {
         Self { id: 0, slots: vec![None; variables], weight: 0, resolved: OnceLock::new() }
     }
 
-    /// These values with a layer above: first its removals, then what it supplies.
+    /// Applies a layer: first its removals, then its values.
     pub(super) fn above<'l>(
         &self,
         id: u64,
@@ -70,7 +68,7 @@ impl Prefix {
                 Some(below) if deep[*at] => merged(value, &below.data),
                 _ => value.clone(),
             };
-            // The data and what becomes of it.
+            // Count both the raw and the completed value.
             weight += 2 * count(&data);
             slots[*at] = Some(Arc::new(Slot::new(data, is_secret)));
         }
@@ -83,7 +81,8 @@ impl Slot {
         Self { data, is_secret, complete: OnceLock::new() }
     }
 
-    /// The final value, which only a variable that is merged deeply may not be ready for.
+    /// Completes the value. This can fail only for deep-merged variables; the others were checked
+    /// in full.
     pub(super) fn complete(
         &self,
         variable: &Variable,
@@ -99,13 +98,10 @@ impl Slot {
     }
 }
 
-/// Takes down what removals take away.
 pub(super) trait RemovalLog {
-    /// Where the decisions of one removal go.
     fn of<'a>(&'a mut self, removal: &'a Removal) -> impl Log + 'a;
 }
 
-/// Nobody asks.
 pub(super) struct NoRemovalLog;
 
 impl RemovalLog for NoRemovalLog {
@@ -114,16 +110,14 @@ impl RemovalLog for NoRemovalLog {
     }
 }
 
-/// A higher value over a lower one, member by member.
 fn merged(high: &Value, low: &Value) -> Value {
     let layers = [high.clone(), low.clone()];
     let overlay = Strategy::Overlay(Lists::Replace);
     strata_merge::merge(&overlay, &layers, &mut strata_merge::NoLog)
-        .expect("an overlay takes every kind of value, and inputs nest less deep than merges may")
+        .expect("overlays accept any value, and inputs stay within the merge's depth limit")
         .expect("there are two layers")
 }
 
-/// The number of values in a value.
 fn count(value: &Value) -> u64 {
     match value.kind() {
         Kind::List(seq) => seq.iter().map(count).sum::<u64>() + 1,

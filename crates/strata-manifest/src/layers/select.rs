@@ -1,32 +1,32 @@
-//! Which layers a host has.
+//! Selects a host's layers.
 
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
 use strata_value::Value;
 
+use super::Inputs;
+use super::data::text_span;
 use super::layer::Content;
 use super::load::{self, Loaded};
-use super::place::text_span;
 use super::schema::Layer;
 use super::template::PathError;
-use super::{Failure, Inputs};
+use crate::Failure;
 
-/// The layers of a host.
 #[derive(Default)]
 pub(super) struct Selection {
-    /// Those with a file, by their positions in the manifest, from the lowest to the highest.
+    /// The loaded layers with their indices in the manifest, lowest first.
     pub(super) layers: Vec<(usize, Arc<Content>)>,
-    /// Those that are optional and have none.
+    /// Optional layers whose files do not exist.
     pub(super) skipped: Vec<usize>,
 }
 
 impl Inputs<'_> {
-    /// The files that the facts choose. What is wrong with any of them is told together.
+    /// Loads the files that `facts` select, and reports all their errors together.
     pub(super) fn select(&self, facts: &Value) -> Result<Selection, Failure> {
         let mut paths = Vec::with_capacity(self.manifest.layers.len());
         let mut failure: Option<Failure> = None;
-        let mut tell = |more: Failure| {
+        let mut report = |more: Failure| {
             failure = Some(match failure.take() {
                 Some(failure) => failure.and(more),
                 None => more,
@@ -37,7 +37,7 @@ impl Inputs<'_> {
                 Ok(path) => paths.push(Some(path)),
                 Err(error) => {
                     paths.push(None);
-                    tell(self.no_path(layer, &error));
+                    report(self.no_path(layer, &error));
                 }
             }
         }
@@ -48,13 +48,13 @@ impl Inputs<'_> {
             let Some(path) = path else { continue };
             match self.loader.load(layer, &path) {
                 Loaded::Missing if layer.is_optional => selection.skipped.push(at),
-                Loaded::Missing => tell(load::missing(layer, &self.file_name(&path))),
+                Loaded::Missing => report(load::missing(layer, &self.file_name(&path))),
                 Loaded::Failed(more) => failed.push((layer, path, more)),
                 Loaded::Content(content) => {
                     usage = usage.and(content.usage);
                     if let Err(exceeded) = usage.check() {
                         let error = exceeded.diagnostic(&self.file_name(&path));
-                        tell(Failure::of_configuration(error));
+                        report(Failure::of_configuration(error));
                         break;
                     }
                     selection.layers.push((at, content));
@@ -64,12 +64,12 @@ impl Inputs<'_> {
         if !failed.is_empty() {
             let secret = self.secret_variables(&selection, failed.iter().map(|(layer, ..)| *layer));
             for (layer, path, more) in failed {
-                let beside = if secret.is_empty() || layer.is_encrypted {
+                let redacted = if secret.is_empty() || layer.is_encrypted {
                     None
                 } else {
-                    self.loader.failure_beside(&secret, layer, &path)
+                    self.loader.redacted_failure(&secret, layer, &path)
                 };
-                tell(beside.unwrap_or_else(|| (*more).clone()));
+                report(redacted.unwrap_or_else(|| (*more).clone()));
             }
         }
         match failure {
@@ -78,7 +78,8 @@ impl Inputs<'_> {
         }
     }
 
-    /// The variables that encrypted layers supply: all, if one of them failed, since nobody knows what is in it.
+    /// Lists the variables that encrypted layers set. If such a layer failed to load, any variable
+    /// could be secret.
     #[cold]
     fn secret_variables<'l>(
         &self,

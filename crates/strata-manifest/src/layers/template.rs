@@ -1,14 +1,13 @@
-//! Paths of layers, in which facts choose the file.
+//! Layer paths with facts, such as `environments/${facts.deployment.environment}.yaml`.
 //!
-//! `environments/${facts.deployment.environment}.yaml`: between the braces stands the dotted name of a fact
-//! and nothing else. What a fact puts into a path cannot lead anywhere else, whoever wrote the facts.
+//! Only a dotted fact name may appear between the braces. Facts are untrusted, so their values
+//! cannot add path components or leave the directory.
 
 use std::ops::Range;
 
 use strata_diagnostics::did_you_mean;
 use strata_value::{Key, Value};
 
-/// The path of a layer as the manifest writes it.
 #[derive(Clone, Debug)]
 pub(super) struct Template {
     text: Box<str>,
@@ -18,15 +17,14 @@ pub(super) struct Template {
 #[derive(Clone, Debug)]
 enum Part {
     Literal(Box<str>),
-    /// The names below `facts`, and the place of the whole reference in the text.
+    /// The names after `facts`, and the range of the whole `${…}`.
     Fact(Vec<Key>, Range<usize>),
 }
 
-/// What is wrong with a path, at a range of its text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct PathError {
     pub(super) at: Range<usize>,
-    /// Reads on behind "the path of the layer …".
+    /// Completes the sentence "the path of the layer …".
     pub(super) message: String,
     pub(super) hint: String,
 }
@@ -43,21 +41,21 @@ impl Template {
         let mut from = 0;
         while let Some(dollar) = text[from..].find("${").map(|at| from + at) {
             if text[..dollar].ends_with('$') {
-                let message = "has `$${`, and a path cannot hold `${` as text";
+                let message = "contains `$${`, but paths do not support a literal `${`";
                 return Err(PathError::new(dollar - 1..dollar + 2, message, "rename the file"));
             }
             if dollar > from {
                 parts.push(Part::Literal(text[from..dollar].into()));
             }
             let Some(end) = text[dollar..].find('}').map(|at| dollar + at) else {
-                let message = "opens `${` and does not close it";
-                let hint = "write `}` behind the name of the fact";
+                let message = "has an unclosed `${`";
+                let hint = "add `}` after the fact name";
                 return Err(PathError::new(dollar..dollar + 2, message, hint));
             };
             let at = dollar..end + 1;
             let inside = text[dollar + 2..end].trim();
             let names = fact(inside).ok_or_else(|| {
-                let message = "has something other than the name of a fact in `${…}`";
+                let message = "has something other than a fact name in `${…}`";
                 let is_variable = inside.starts_with("var.") || inside.starts_with("local.");
                 let hint = match fact(&format!("facts.{inside}")) {
                     Some(_) if !is_variable => format!("write `${{facts.{inside}}}`"),
@@ -75,12 +73,12 @@ impl Template {
         Ok(Self { text: text.into(), parts })
     }
 
-    /// The path as it is written: the name of the layer.
+    /// The uninterpolated path, which also serves as the layer's name.
     pub(super) fn text(&self) -> &str {
         &self.text
     }
 
-    /// The path for the host of these facts. No value of a fact is in an error.
+    /// Interpolates a host's facts. Errors never contain a fact's value.
     pub(super) fn path(&self, facts: &Value) -> Result<String, PathError> {
         let mut path = String::with_capacity(self.text.len());
         for part in &self.parts {
@@ -89,21 +87,21 @@ impl Template {
                 Part::Fact(names, at) => path.push_str(selector(facts, names, at)?),
             }
         }
-        // Parts that are sound make a component that is not only of dots.
+        // Each part is valid on its own; check the assembled path too.
         check_components(&path, |_| true)
             .map_err(|error| PathError { at: 0..self.text.len(), ..error })?;
         Ok(path)
     }
 }
 
-/// Refuses what leads out of the directory of the manifest, or nowhere.
+/// Rejects paths that are malformed or could leave the manifest's directory.
 fn check_components(path: &str, is_known: impl Fn(&str) -> bool) -> Result<(), PathError> {
-    let hint = "name a file below the directory of the manifest, as in `nodes/web01.yaml`";
+    let hint = "use a path inside the manifest's directory, for example `nodes/web01.yaml`";
     if path.starts_with('/') {
         return Err(PathError::new(0..1, "is absolute", hint));
     }
     if let Some(at) = path.find(char::is_control) {
-        return Err(PathError::new(at..at + 1, "holds a control character", hint));
+        return Err(PathError::new(at..at + 1, "contains a control character", hint));
     }
     let mut start = 0;
     for component in path.split('/') {
@@ -120,7 +118,7 @@ fn check_components(path: &str, is_known: impl Fn(&str) -> bool) -> Result<(), P
     Ok(())
 }
 
-/// The names below `facts` of a dotted name; blanks around it do not count.
+/// Parses `facts.a.b` into the names after `facts`, ignoring surrounding whitespace.
 fn fact(text: &str) -> Option<Vec<Key>> {
     let mut names = text.trim_matches([' ', '\t']).split('.');
     if names.next() != Some("facts") {
@@ -130,14 +128,13 @@ fn fact(text: &str) -> Option<Vec<Key>> {
     names.filter(|names| !names.is_empty())
 }
 
-/// Whether a text is a name of HCL.
 fn is_name(text: &str) -> bool {
     let mut characters = text.chars();
     characters.next().is_some_and(|c| c.is_alphabetic() || c == '_')
         && characters.all(|c| c.is_alphanumeric() || c == '_' || c == '-')
 }
 
-/// The value of a fact, if it can choose a file.
+/// Looks up a fact and checks that it is safe to use in a path.
 fn selector<'f>(facts: &'f Value, names: &[Key], at: &Range<usize>) -> Result<&'f str, PathError> {
     let mut value = facts;
     for (depth, name) in names.iter().enumerate() {
@@ -146,8 +143,8 @@ fn selector<'f>(facts: &'f Value, names: &[Key], at: &Range<usize>) -> Result<&'
             let missing = shown(&names[..=depth]);
             let candidates = map.into_iter().flatten().filter_map(|entry| entry.key.as_str());
             let hint = match name.as_str().and_then(|name| did_you_mean(name, candidates)) {
-                Some(close) => format!("there is `{close}` beside it; or add the fact"),
-                None => "add the fact; a layer that is optional needs its facts too".to_owned(),
+                Some(close) => format!("did you mean `{close}`?"),
+                None => "add the fact; it is required even if the layer is optional".to_owned(),
             };
             return Err(PathError::new(
                 at.clone(),
@@ -158,18 +155,18 @@ fn selector<'f>(facts: &'f Value, names: &[Key], at: &Range<usize>) -> Result<&'
         value = next;
     }
     let refused = |why: &str| {
-        let message = format!("needs a text of the fact `{}`, which {why}", shown(names));
-        let hint = "a fact that chooses a file has letters, digits, `_`, `.` and `-` of ASCII only";
+        let message = format!("cannot use the fact `{}`, which {why}", shown(names));
+        let hint = "a fact in a path may contain only ASCII letters, digits, `_`, `.` and `-`";
         PathError::new(at.clone(), message, hint)
     };
     match value.as_str() {
-        None => Err(refused("is of another kind")),
+        None => Err(refused("is not a string")),
         Some("") => Err(refused("is empty")),
-        Some("." | "..") => Err(refused("is made of dots alone")),
+        Some("." | "..") => Err(refused("contains only dots")),
         Some(text) if text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_.-".contains(&b)) => {
             Ok(text)
         }
-        Some(_) => Err(refused("has other characters")),
+        Some(_) => Err(refused("contains invalid characters")),
     }
 }
 
@@ -233,11 +230,11 @@ mod tests {
             refused(
                 &format!("a/${{{inner}}}.yaml"),
                 "{}",
-                "has something other than the name of a fact in `${…}`",
+                "has something other than a fact name in `${…}`",
             );
         }
-        refused("a/$${facts.a}", "{}", "has `$${`, and a path cannot hold `${` as text");
-        refused("a/${facts.a", "{}", "opens `${` and does not close it");
+        refused("a/$${facts.a}", "{}", "contains `$${`, but paths do not support a literal `${`");
+        refused("a/${facts.a", "{}", "has an unclosed `${`");
     }
 
     #[test]
@@ -250,7 +247,7 @@ mod tests {
             ("./a", "has the component `.`"),
             ("../a", "has the component `..`"),
             ("a/../b", "has the component `..`"),
-            ("a\u{0}b", "holds a control character"),
+            ("a\u{0}b", "contains a control character"),
         ] {
             refused(template, "{}", message);
         }
@@ -258,17 +255,17 @@ mod tests {
 
     #[test]
     fn a_fact_is_a_text_of_few_characters() {
-        let needs = |why: &str| format!("needs a text of the fact `facts.a`, which {why}");
+        let needs = |why: &str| format!("cannot use the fact `facts.a`, which {why}");
         for (fact, why) in [
             ("\"\"", "is empty"),
-            ("\".\"", "is made of dots alone"),
-            ("\"..\"", "is made of dots alone"),
-            ("\"a/b\"", "has other characters"),
-            ("\"a\\n\"", "has other characters"),
-            ("\"é\"", "has other characters"),
-            ("7", "is of another kind"),
-            ("null", "is of another kind"),
-            ("[\"a\"]", "is of another kind"),
+            ("\".\"", "contains only dots"),
+            ("\"..\"", "contains only dots"),
+            ("\"a/b\"", "contains invalid characters"),
+            ("\"a\\n\"", "contains invalid characters"),
+            ("\"é\"", "contains invalid characters"),
+            ("7", "is not a string"),
+            ("null", "is not a string"),
+            ("[\"a\"]", "is not a string"),
         ] {
             refused("${facts.a}", &format!("{{\"a\": {fact}}}"), &needs(why));
         }
@@ -278,14 +275,14 @@ mod tests {
 
     #[test]
     fn errors_have_their_place_in_the_path() {
-        let error = Template::parse("a/${var.x}.yaml").expect_err("no fact");
+        let error = Template::parse("a/${var.x}.yaml").expect_err("not a fact");
         assert_eq!(error.at, 2..10);
         let template = Template::parse("a/${facts.role}.yaml").expect("sound");
         let error =
             template.path(&json::parse("{\"rolle\": 1}").expect("JSON")).expect_err("missing");
         assert_eq!(
             (error.at, error.hint.as_str()),
-            (2..15, "there is `rolle` beside it; or add the fact")
+            (2..15, "did you mean `rolle`?")
         );
     }
 }

@@ -1,32 +1,32 @@
-//! Reading directories.
+//! Reads module directories.
 
 use std::collections::HashMap;
 
-use crate::layers::FileError;
 use strata_diagnostics::{Diagnostic, SourceMap, did_you_mean};
 use strata_syntax::{json, parse_body};
 
 use super::source::directory;
-use crate::ModuleFiles;
 use crate::declaration::Module;
 use crate::expression::{Parsed, Syntax};
 use crate::failure::file_code;
+use crate::{FileError, ModuleFiles};
 
-/// Reads the root module and the modules that it calls, each directory once; the root is the first.
+/// Loads the root module, then the modules it calls, reading each directory once.
 ///
-/// `false`: a text is broken, so that it is not known what is declared.
+/// The flag is `false` if something could not be read or parsed, so that declarations may be
+/// missing.
 pub(crate) fn load(
     sources: &SourceMap,
     files: &dyn ModuleFiles,
     errors: &mut Vec<Diagnostic>,
 ) -> (Vec<Module>, bool) {
-    let mut loader = Loader { sources, files, errors, modules: Vec::new(), is_sound: true };
+    let mut loader = Loader { sources, files, errors, modules: Vec::new(), is_complete: true };
     let mut known = HashMap::new();
     let root = loader.list(".");
     if let Listed::Missing = root {
         let message = format!("the directory `{}` does not exist", files.shown("."));
         let error = Diagnostic::error("config-directory-missing", message);
-        let hint = "name the directory with the `*.hcl` files of the configuration";
+        let hint = "pass the directory that contains the `*.hcl` files";
         loader.errors.push(error.hint(hint));
     } else {
         loader.module(".", &root);
@@ -39,17 +39,14 @@ pub(crate) fn load(
         }
         at += 1;
     }
-    let Loader { modules, is_sound, .. } = loader;
-    (modules, is_sound)
+    let Loader { modules, is_complete, .. } = loader;
+    (modules, is_complete)
 }
 
-/// What a directory holds.
 enum Listed {
-    /// These files of a configuration.
     Files(Vec<String>),
-    /// There is no such directory.
     Missing,
-    /// It cannot be read, which was told.
+    /// The error was already reported.
     Unreadable,
 }
 
@@ -58,24 +55,24 @@ struct Loader<'l> {
     files: &'l dyn ModuleFiles,
     errors: &'l mut Vec<Diagnostic>,
     modules: Vec<Module>,
-    is_sound: bool,
+    is_complete: bool,
 }
 
 impl Loader<'_> {
-    /// Reads the module that a call names, unless it is known.
+    /// Loads the target of a call, unless it is already loaded.
     fn follow(&mut self, at: usize, call: usize, known: &mut HashMap<String, usize>) {
         let called = &self.modules[at].calls[call];
-        let Some((source, span)) = called.source.clone() else { return self.is_sound = false };
+        let Some((source, span)) = called.source.clone() else { return self.is_complete = false };
         let refused = |why: String| {
             Diagnostic::error("config-module-source", why)
                 .at(span, "")
-                .note("a module is a directory in the tree of the root module, named relative to the module that calls it")
+                .note("`source` is relative to the calling module and must stay inside the root module's directory")
         };
         let directory = match directory(&source, &self.modules[at].directory) {
             Ok(directory) => directory,
             Err(why) => {
-                self.errors.push(refused(format!("the source `{source}` cannot be used: {why}")));
-                return self.is_sound = false;
+                self.errors.push(refused(format!("the source `{source}` is invalid: {why}")));
+                return self.is_complete = false;
             }
         };
         if let Some(module) = known.get(&directory) {
@@ -84,20 +81,20 @@ impl Loader<'_> {
         let module = self.modules.len();
         let listed = self.list(&directory);
         if let Listed::Missing = listed {
-            let message = format!("the directory of the module, `{directory}`, does not exist");
+            let message = format!("the module directory `{directory}` does not exist");
             let hint = match self.close_directory(&directory, &source) {
                 Some(close) => format!("did you mean `{close}`?"),
                 None => "correct the source, or create the directory".to_owned(),
             };
             self.errors.push(refused(message).hint(hint));
-            return self.is_sound = false;
+            return self.is_complete = false;
         }
         self.module(&directory, &listed);
         self.modules[at].calls[call].module = module;
         known.insert(directory, module);
     }
 
-    /// The source with the name of a directory that exists, if there is a close one.
+    /// Suggests a `source` that names a similar existing directory.
     fn close_directory(&self, directory: &str, source: &str) -> Option<String> {
         let (above, name) = directory.rsplit_once('/').unwrap_or((".", directory));
         let names = self.files.directories(above).ok()??;
@@ -105,7 +102,6 @@ impl Loader<'_> {
         Some(format!("{}{close}", source.strip_suffix(name)?))
     }
 
-    /// The names of the files of a module.
     fn list(&mut self, directory: &str) -> Listed {
         match self.files.list(directory) {
             Ok(Some(names)) => {
@@ -120,32 +116,30 @@ impl Loader<'_> {
         }
     }
 
-    /// Reads a module.
     fn module(&mut self, directory: &str, listed: &Listed) {
         let before = self.errors.len();
         let names: &[String] = if let Listed::Files(names) = listed { names } else { &[] };
         let parsed: Vec<Parsed> =
             names.iter().filter_map(|name| self.parse(directory, name)).collect();
-        self.is_sound &= self.errors.len() == before;
+        self.is_complete &= self.errors.len() == before;
         if let Listed::Files(names) = listed
             && names.is_empty()
         {
             let shown = self.files.shown(directory);
-            let message = format!("the directory `{shown}` holds no configuration");
+            let message = format!("the directory `{shown}` contains no configuration");
             let error = Diagnostic::error("config-module-empty", message).note(
-                "the files of a module end in `.hcl` or `.hcl.json` and are directly in its directory",
+                "a module consists of the `.hcl` and `.hcl.json` files directly in its directory",
             );
             let names = self.files.list(directory).ok().flatten().unwrap_or_default();
             let terraform = names.iter().find_map(|name| Some((name, name.strip_suffix(".tf")?)));
             self.errors.push(match terraform {
                 Some((name, stem)) => error.hint(format!("rename `{name}` to `{stem}.hcl`")),
-                None => error.hint("name the directory with the files of the configuration"),
+                None => error.hint("use the directory that contains the configuration files"),
             });
         }
         self.modules.push(Module::read(directory, &parsed, self.errors));
     }
 
-    /// Parses a file.
     fn parse(&mut self, directory: &str, name: &str) -> Option<Parsed> {
         let path = joined(directory, name);
         let bytes = match self.files.read(&path) {
@@ -167,7 +161,7 @@ impl Loader<'_> {
             let document = json::parse(text);
             let file = self.sources.add(shown, document.text().clone());
             self.errors.extend(document.diagnostics(&file).iter().cloned());
-            // What could not be read is missing from the document, and would be reported again as absent or wrong.
+            // Invalid parts are missing from the document and would cause follow-up errors.
             let is_whole = document.errors().is_empty();
             return is_whole.then_some(Parsed { file, syntax: Syntax::Json(document) });
         }
@@ -182,11 +176,11 @@ impl Loader<'_> {
         let mut found = Diagnostic::error(file_code(error), message);
         found.hint.clone_from(&error.hint);
         self.errors.push(found);
-        self.is_sound = false;
+        self.is_complete = false;
     }
 }
 
-/// Whether a file belongs to a module. Some programs write extensions in capitals.
+/// Ignores case, because some programs write uppercase extensions.
 fn is_configuration(name: &str) -> bool {
     ends_with(name, ".hcl") || ends_with(name, ".hcl.json")
 }
@@ -200,7 +194,6 @@ fn ends_with(name: &str, ending: &str) -> bool {
     end.is_some_and(|end| end.eq_ignore_ascii_case(ending))
 }
 
-/// The path of a file in a directory.
 pub(crate) fn joined(directory: &str, name: &str) -> String {
     if directory == "." { name.to_owned() } else { format!("{directory}/{name}") }
 }

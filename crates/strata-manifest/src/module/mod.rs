@@ -1,4 +1,4 @@
-//! The modules of a configuration: which directories are read, and where each is called.
+//! Loads modules and builds their call tree.
 
 mod load;
 mod source;

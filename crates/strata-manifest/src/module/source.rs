@@ -1,9 +1,9 @@
-//! The directory that a module call names.
+//! Resolves the `source` of a module call.
 
-/// The directory of a source, relative to that of the root module; `.` is that one.
+/// Returns the source's directory relative to the root module, which is `.`.
 ///
-/// A source is relative to the directory of the module that calls, its parts separated by `/`; it may go
-/// up, but not out of the tree of the root module. `Err` tells why it is none.
+/// `source` is relative to `caller` and uses `/` as its separator. It may contain `..`, but must
+/// stay inside the root module's directory.
 pub(super) fn directory(source: &str, caller: &str) -> Result<String, &'static str> {
     if source.is_empty() {
         return Err("it is empty");
@@ -14,9 +14,9 @@ pub(super) fn directory(source: &str, caller: &str) -> Result<String, &'static s
     let mut parts: Vec<&str> = caller.split('/').filter(|part| *part != ".").collect();
     for part in source.split('/') {
         match part {
-            "" => return Err("a part of the path is empty"),
+            "" => return Err("it has an empty component"),
             ".." if parts.pop().is_none() => {
-                return Err("it lies outside of the directory of the root module");
+                return Err("it is outside the root module's directory");
             }
             "." | ".." => {}
             part => parts.push(part),
@@ -50,7 +50,7 @@ mod tests {
             [("..", "."), ("../x", "."), ("a/../../x", "."), ("../../x", "modules")]
         {
             let error = directory(source, caller).expect_err(source);
-            assert_eq!(error, "it lies outside of the directory of the root module", "{source}");
+            assert_eq!(error, "it is outside the root module's directory", "{source}");
         }
         for source in ["", "/srv/modules", "modules//web", "modules/web/"] {
             assert!(directory(source, ".").is_err(), "{source}");

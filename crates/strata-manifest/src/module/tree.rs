@@ -1,31 +1,30 @@
-//! Where modules are called.
+//! The tree of module calls.
 
 use strata_diagnostics::Diagnostic;
 
 use crate::declaration::Module;
 use crate::limits::{MAX_DECLARATIONS, MAX_MODULE_CALLS, MAX_MODULE_DEPTH};
 
-/// The calls of modules, the root module the first; a module that is called twice is there twice.
+/// The root module comes first. A module that is called twice appears twice.
 #[derive(Debug)]
 pub(crate) struct Tree {
     pub(crate) paths: Vec<Path>,
 }
 
-/// A module where it is called.
+/// A module reached through one chain of calls.
 #[derive(Debug)]
 pub(crate) struct Path {
-    /// The module among those of the configuration.
+    /// An index into the configuration's modules.
     pub(crate) module: usize,
-    /// Where it is called, and by which call there; `None` for the root.
+    /// The parent path and the index of the call in it. `None` for the root.
     pub(crate) parent: Option<(usize, usize)>,
-    /// Where the calls of the module lead to.
+    /// The child path of each call.
     pub(crate) calls: Vec<usize>,
     depth: usize,
 }
 
 impl Tree {
-    /// Follows the calls from the root module. A module that calls itself, and more calls than the
-    /// limits allow, is an error.
+    /// Follows the calls from the root module. Fails on recursion or when a limit is exceeded.
     pub(crate) fn new(modules: &[Module]) -> Result<Self, Box<Diagnostic>> {
         let root = Path { module: 0, parent: None, calls: Vec::new(), depth: 0 };
         let mut tree = Self { paths: vec![root] };
@@ -54,13 +53,13 @@ impl Tree {
         }
         let beyond = |limit: String| {
             let span = called.source.as_ref().map_or(called.span, |(_, span)| *span);
-            Box::new(Diagnostic::error("config-limit", limit).at(span, "beyond the limit"))
+            Box::new(Diagnostic::error("config-limit", limit).at(span, "the limit is reached here"))
         };
         let depth = from.depth + 1;
         *declarations = declarations.saturating_add(modules[called.module].len());
         if depth > MAX_MODULE_DEPTH {
             return Err(beyond(format!(
-                "modules call each other more than {MAX_MODULE_DEPTH} deep"
+                "module calls are nested more than {MAX_MODULE_DEPTH} deep"
             )));
         }
         if self.paths.len() > MAX_MODULE_CALLS {
@@ -68,7 +67,7 @@ impl Tree {
         }
         if *declarations > MAX_DECLARATIONS {
             return Err(beyond(format!(
-                "the modules declare more than {MAX_DECLARATIONS} things, counted for each call"
+                "the module calls have more than {MAX_DECLARATIONS} declarations in total"
             )));
         }
         let parent = Some((at, call));
@@ -79,7 +78,7 @@ impl Tree {
         Ok(())
     }
 
-    /// The error that a call leads to a module that it is in.
+    /// Returns an error if the call targets its own module or an ancestor.
     fn recursion(&self, at: usize, call: usize, modules: &[Module]) -> Option<Diagnostic> {
         let called = &modules[self.paths[at].module].calls[call];
         let mut steps = vec![called];
@@ -97,6 +96,6 @@ impl Tree {
         let mut places =
             steps.iter().rev().map(|step| step.source.as_ref().map_or(step.span, |(_, s)| *s));
         let error = error.at(places.next()?, "this call leads back to the module");
-        Some(places.fold(error, |error, place| error.label(place, "by this call")))
+        Some(places.fold(error, |error, location| error.label(location, "through this call")))
     }
 }

@@ -1,6 +1,6 @@
-//! What expressions refer to, found without evaluating them.
+//! Static analysis of references.
 
-mod members;
+pub(crate) mod message;
 mod resolve;
 
 use strata_diagnostics::Span;
@@ -8,70 +8,69 @@ use strata_value::Key;
 
 use crate::InstanceKey;
 use crate::declaration::{ExpansionKind, Module};
-use crate::expression::Written;
+use crate::expression::RawReference;
 
 pub(crate) use resolve::Resolver;
 
-/// What expressions refer to that are evaluated with the same names in sight.
+/// The references of a group of expressions that share one scope.
 #[derive(Debug, Default)]
 pub(crate) struct Uses {
-    pub(super) written: Vec<Written>,
-    /// Whether `each` or `count` is in sight.
-    pub(super) sight: Option<ExpansionKind>,
-    /// Every reference, in the order of the text.
+    pub(super) written: Vec<RawReference>,
+    /// Whether `each` or `count` is in scope.
+    pub(super) expansion: Option<ExpansionKind>,
+    /// The resolved references, in source order.
     pub(crate) list: Vec<Use>,
     pub(crate) members: Members,
 }
 
-/// A reference.
 #[derive(Clone, Debug)]
 pub(crate) struct Use {
     pub(crate) target: Target,
     pub(crate) span: Span,
-    /// The step with the name of the resource or module: evaluation fails there if that is left out.
+    /// The step that names the resource or module. Evaluation fails there if the target is
+    /// disabled.
     pub(crate) name_span: Span,
 }
 
-/// What a reference is to, by its place among the declarations of the module.
+/// The target of a reference, as an index into the module's declarations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
     Variable(usize),
     Local(usize),
-    /// A resource, or the instance of a key.
+    /// A resource, or one of its instances.
     Resource(usize, Option<InstanceKey>),
-    /// An output of a call that has one instance.
+    /// An output of a single-instance call.
     Output {
         call: usize,
         output: usize,
     },
     /// A call with all outputs and instances.
     Whole(usize),
-    /// All resources of a call, by `depends_on`.
+    /// All resources in a call, for `depends_on`.
     Everything(usize),
     /// `each` or `count`.
     Instance,
 }
 
-/// The names that must be in sight, each once.
+/// The declarations that must be in scope, without duplicates.
 #[derive(Debug, Default)]
 pub(crate) struct Members {
     pub(crate) variables: Vec<usize>,
     pub(crate) locals: Vec<usize>,
-    /// The resources, by type.
+    /// Grouped by type.
     pub(crate) resources: Vec<(Key, Vec<usize>)>,
-    /// The calls; of those that are not used as a whole the outputs.
+    /// Each call with the outputs in use, or `None` if it is used as a whole.
     pub(crate) calls: Vec<(usize, Option<Vec<usize>>)>,
 }
 
 impl Uses {
-    /// References that are not resolved yet.
-    pub(crate) fn written(written: Vec<Written>, sight: Option<ExpansionKind>) -> Self {
-        Self { written, sight, ..Self::default() }
+    pub(crate) fn written(written: Vec<RawReference>, expansion: Option<ExpansionKind>) -> Self {
+        Self { written, expansion, ..Self::default() }
     }
 }
 
 impl Module {
-    /// Calls a function with all references of the module, those of `depends_on` marked `true`.
+    /// Visits every group of references in the module. The flag is `true` for `depends_on`.
     pub(crate) fn each_uses(&mut self, mut each: impl FnMut(&mut Uses, bool)) {
         for validation in self.variables.iter_mut().flat_map(|v| &mut v.validations) {
             each(&mut validation.uses, false);

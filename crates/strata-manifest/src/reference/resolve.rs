@@ -1,36 +1,33 @@
-//! Resolving references.
+//! Resolves references to declarations.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use strata_diagnostics::Diagnostic;
 use strata_eval::static_analysis::StepKind;
 use strata_value::{Key, Kind};
 
-use super::{Target, Use, Uses};
+use super::{Members, Target, Use, Uses, message};
 use crate::InstanceKey;
 use crate::declaration::{DeclaredNames, ExpansionKind};
-use crate::expression::{Written, key};
+use crate::expression::{RawReference, key};
 use crate::limits::MAX_ERRORS;
-use crate::message;
 
-/// Resolves the references of a module.
 pub(crate) struct Resolver<'a> {
     pub(crate) declared: &'a DeclaredNames,
-    /// Which resources and calls are expanded.
+    /// Each resource's type and expansion.
     pub(crate) resources: Vec<(Key, Option<ExpansionKind>)>,
     pub(crate) calls: Vec<(Option<ExpansionKind>, &'a DeclaredNames)>,
     pub(crate) errors: &'a mut Vec<Diagnostic>,
 }
 
 impl Resolver<'_> {
-    /// Resolves references; those to nothing are told.
     pub(crate) fn resolve(&mut self, uses: &mut Uses, is_depends_on: bool) {
-        let (written, sight) = (std::mem::take(&mut uses.written), uses.sight);
+        let (written, expansion) = (std::mem::take(&mut uses.written), uses.expansion);
         for written in &written {
             let target = if is_depends_on {
                 self.dependency(written).map(Some)
             } else {
-                self.target(written, sight)
+                self.target(written, expansion)
             };
             match target {
                 Ok(Some(target)) => {
@@ -45,8 +42,8 @@ impl Resolver<'_> {
         uses.members = self.members(&uses.list);
     }
 
-    /// What `depends_on` may name: resources and module calls.
-    fn dependency(&self, written: &Written) -> Result<Target, Box<Diagnostic>> {
+    /// Resolves an entry of `depends_on`.
+    fn dependency(&self, written: &RawReference) -> Result<Target, Box<Diagnostic>> {
         match written.root() {
             "resource" => self.resource(written),
             "module" => {
@@ -57,14 +54,14 @@ impl Resolver<'_> {
         }
     }
 
-    /// `None`: what is always there, as facts.
+    /// Returns `None` for names that are always in scope, such as `facts`.
     fn target(
         &self,
-        written: &Written,
-        sight: Option<ExpansionKind>,
+        written: &RawReference,
+        expansion: Option<ExpansionKind>,
     ) -> Result<Option<Target>, Box<Diagnostic>> {
-        let instance = |kind| match sight {
-            Some(sight) if sight == kind => Ok(Some(Target::Instance)),
+        let instance = |kind| match expansion {
+            Some(expansion) if expansion == kind => Ok(Some(Target::Instance)),
             _ => Err(message::no_instance(written.root(), written.span).into()),
         };
         match written.root() {
@@ -89,9 +86,9 @@ impl Resolver<'_> {
         }
     }
 
-    /// The full reference for a name that is declared: `resource.file.motd` for `file.motd`, as Terraform
-    /// writes it.
-    fn declared_as(&self, written: &Written) -> Option<String> {
+    /// Suggests the full form of a reference, such as `resource.file.motd` for Terraform's
+    /// `file.motd`.
+    fn declared_as(&self, written: &RawReference) -> Option<String> {
         let root = key(written.root());
         if let Some((name, _)) = written.name(1)
             && self.declared.resources.contains_key(&(root, key(name)))
@@ -104,7 +101,7 @@ impl Resolver<'_> {
         Some(format!("{kind}.{root}"))
     }
 
-    fn resource(&self, written: &Written) -> Result<Target, Box<Diagnostic>> {
+    fn resource(&self, written: &RawReference) -> Result<Target, Box<Diagnostic>> {
         let (Some((ty, ty_span)), Some((name, name_span))) = (written.name(1), written.name(2))
         else {
             return Err(message::incomplete("resource.TYPE.NAME", written.span).into());
@@ -115,41 +112,75 @@ impl Resolver<'_> {
             let names: Vec<Key> = same_type.map(|(_, known)| *known).collect();
             if names.is_empty() {
                 let types: Vec<Key> = resources.keys().map(|(ty, _)| *ty).collect();
-                let error = message::unknown("resource of the type", ty, &types, ty_span);
+                let error = message::unknown("resource of type", ty, &types, ty_span);
                 return Err(error.into());
             }
-            let what = format!("resource of the type `{ty}` with the name");
+            let what = format!("resource of type `{ty}` named");
             return Err(message::unknown(&what, name, &names, name_span).into());
         };
         let (_, expansion) = self.resources[*at];
         Ok(Target::Resource(*at, expansion.and_then(|_| instance_key(written, 3))))
     }
 
-    fn call(&self, written: &Written) -> Result<usize, Box<Diagnostic>> {
+    fn call(&self, written: &RawReference) -> Result<usize, Box<Diagnostic>> {
         find(&self.declared.calls, written, "module")
     }
 
-    /// `module.NAME.OUTPUT`, of a call with several instances `module.NAME["key"].OUTPUT`.
-    fn output(&self, written: &Written) -> Result<Target, Box<Diagnostic>> {
+    /// Resolves `module.NAME.OUTPUT`, or `module.NAME["key"].OUTPUT` for an expanded call.
+    fn output(&self, written: &RawReference) -> Result<Target, Box<Diagnostic>> {
         let call = self.call(written)?;
         let (expansion, outputs) = &self.calls[call];
         let step = if expansion.is_some() { 3 } else { 2 };
         let Some((name, span)) = written.name(step) else { return Ok(Target::Whole(call)) };
         let Some(output) = outputs.outputs.get(&key(name)) else {
             let names: Vec<Key> = outputs.outputs.keys().copied().collect();
-            return Err(message::unknown("output of this module", name, &names, span).into());
+            return Err(message::unknown("module output", name, &names, span).into());
         };
         Ok(match expansion {
             None => Target::Output { call, output: *output },
             Some(_) => Target::Whole(call),
         })
     }
+
+    fn members(&self, uses: &[Use]) -> Members {
+        let (mut variables, mut locals) = (BTreeSet::new(), BTreeSet::new());
+        let (mut resources, mut outputs) = (BTreeSet::new(), BTreeSet::new());
+        let mut calls: BTreeMap<usize, Option<Vec<usize>>> = BTreeMap::new();
+        for used in uses {
+            match used.target {
+                Target::Variable(at) => drop(variables.insert(at)),
+                Target::Local(at) => drop(locals.insert(at)),
+                Target::Resource(at, _) => drop(resources.insert(at)),
+                Target::Whole(call) => drop(calls.insert(call, None)),
+                Target::Output { call, output } => drop(outputs.insert((call, output))),
+                Target::Everything(_) | Target::Instance => {}
+            }
+        }
+        for (call, output) in outputs {
+            // A call that is used as a whole already includes every output.
+            if let Some(list) = calls.entry(call).or_insert_with(|| Some(Vec::new())) {
+                list.push(output);
+            }
+        }
+        let calls = calls.into_iter().collect();
+        // Resources are sorted by type.
+        let mut by_type: Vec<(Key, Vec<usize>)> = Vec::new();
+        for at in resources {
+            let (ty, _) = self.resources[at];
+            match by_type.last_mut() {
+                Some((known, of_type)) if *known == ty => of_type.push(at),
+                _ => by_type.push((ty, vec![at])),
+            }
+        }
+        let (variables, locals) = (variables.into_iter().collect(), locals.into_iter().collect());
+        Members { variables, locals, resources: by_type, calls }
+    }
 }
 
-/// The declaration that the second step of a reference names.
+/// Looks up the name in the reference's second step.
 fn find(
     names: &HashMap<Key, usize>,
-    written: &Written,
+    written: &RawReference,
     what: &str,
 ) -> Result<usize, Box<Diagnostic>> {
     let Some((name, span)) = written.name(1) else {
@@ -162,8 +193,7 @@ fn find(
     })
 }
 
-/// The key of an instance that a step is.
-fn instance_key(written: &Written, at: usize) -> Option<InstanceKey> {
+fn instance_key(written: &RawReference, at: usize) -> Option<InstanceKey> {
     match &written.steps.get(at)?.0 {
         StepKind::Attribute(name) => Some(InstanceKey::Name(key(name))),
         StepKind::Index(index) => match index.kind() {

@@ -1,4 +1,4 @@
-//! The leaves of a variable and who has a value there.
+//! Finds a variable's leaves and the sources that set them.
 
 use hashbrown::HashMap;
 use strata_value::{Key, Map, Value};
@@ -6,44 +6,44 @@ use strata_value::{Key, Map, Value};
 use super::Source;
 use super::removed::Tree;
 
-/// A leaf: a value that is no map, or an empty map that nothing lies below.
+/// A value that is not a map, or an empty map from which nothing was removed.
 pub(super) struct Leaf<'a> {
     pub(super) path: &'a [Key],
     pub(super) winner: Winner,
-    /// The others that have a value here, the highest first.
+    /// The other sources that set this path, highest first.
     pub(super) shadowed: &'a [Source],
 }
 
 pub(super) enum Winner {
     Selected(Source),
-    /// The position of the layer that removed it.
+    /// The index of the layer that removed the leaf.
     Removed(usize),
 }
 
-/// Tells the leaves of a variable in the order of their paths. The work is linear in what is supplied.
+/// Visits a variable's leaves in path order, in time linear in `supplied`.
 ///
-/// `stands` is the value of the variable, `supplied` what each source says of it, the highest first.
+/// `current` is the final value. `supplied` has each source's value, highest first.
 pub(super) fn leaves(
     name: Key,
-    stands: &Value,
+    current: &Value,
     removed: Option<&Tree>,
     supplied: Vec<(Source, &Value)>,
-    tell: &mut impl FnMut(Leaf<'_>),
+    visit: &mut impl FnMut(Leaf<'_>),
 ) {
-    walk(&mut vec![name], Some(stands), removed, supplied, tell);
+    walk(&mut vec![name], Some(current), removed, supplied, visit);
 }
 
-/// The depth is that of inputs, which is limited.
+/// The depth limit on inputs bounds the recursion.
 fn walk(
     path: &mut Vec<Key>,
-    stands: Option<&Value>,
+    current: Option<&Value>,
     removed: Option<&Tree>,
     supplied: Vec<(Source, &Value)>,
-    tell: &mut impl FnMut(Leaf<'_>),
+    visit: &mut impl FnMut(Leaf<'_>),
 ) {
-    let keys = keys_below(stands, removed);
+    let keys = keys_below(current, removed);
     if keys.is_empty() {
-        return leaf(path, stands, removed, &supplied, tell);
+        return leaf(path, current, removed, &supplied, visit);
     }
     let mut below: HashMap<Key, Vec<(Source, &Value)>> = HashMap::new();
     for (source, value) in supplied {
@@ -53,21 +53,21 @@ fn walk(
     }
     for key in keys {
         path.push(key);
-        let stands = stands.and_then(Value::as_map).and_then(|map| map.get(key));
+        let current = current.and_then(Value::as_map).and_then(|map| map.get(key));
         let removed = removed.and_then(|tree| tree.children.get(&key));
-        walk(path, stands, removed, below.remove(&key).unwrap_or_default(), tell);
+        walk(path, current, removed, below.remove(&key).unwrap_or_default(), visit);
         path.pop();
     }
 }
 
-/// The names below a path in their order: those of the map that stands there, and of what was removed
-/// unless something that is no map stands there now.
-fn keys_below(stands: Option<&Value>, removed: Option<&Tree>) -> Vec<Key> {
-    let map = stands.and_then(Value::as_map);
+/// Lists the child keys in order. Includes removed keys, unless another kind of value has replaced
+/// the map.
+fn keys_below(current: Option<&Value>, removed: Option<&Tree>) -> Vec<Key> {
+    let map = current.and_then(Value::as_map);
     let mut keys: Vec<Key> =
         map.map(Map::entries).unwrap_or_default().iter().map(|e| e.key).collect();
     if let Some(tree) = removed
-        && (stands.is_none() || map.is_some())
+        && (current.is_none() || map.is_some())
     {
         keys.extend(tree.children.keys().copied());
     }
@@ -78,17 +78,17 @@ fn keys_below(stands: Option<&Value>, removed: Option<&Tree>) -> Vec<Key> {
 
 fn leaf(
     path: &[Key],
-    stands: Option<&Value>,
+    current: Option<&Value>,
     removed: Option<&Tree>,
     supplied: &[(Source, &Value)],
-    tell: &mut impl FnMut(Leaf<'_>),
+    visit: &mut impl FnMut(Leaf<'_>),
 ) {
     let mut sources = supplied.iter().map(|(source, _)| *source);
-    let winner = match (stands, removed.and_then(|tree| tree.by)) {
+    let winner = match (current, removed.and_then(|tree| tree.by)) {
         (Some(_), _) => sources.next().map(Winner::Selected),
         (None, by) => by.map(Winner::Removed),
     };
     if let Some(winner) = winner {
-        tell(Leaf { path, winner, shadowed: &sources.collect::<Vec<_>>() });
+        visit(Leaf { path, winner, shadowed: &sources.collect::<Vec<_>>() });
     }
 }

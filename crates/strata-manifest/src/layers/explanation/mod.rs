@@ -1,10 +1,11 @@
-//! Where each value comes from: which source was selected for a path of the inputs, which are shadowed by
-//! it, and who removed it.
+//! Explains where each input comes from.
+//!
+//! This needs no merge log. For each leaf of the result, it asks which sources have a value at that
+//! path: the highest was selected and the rest are shadowed. Only removals are logged.
 
-mod json;
 mod leaves;
 mod removed;
-mod text;
+mod render;
 
 use std::sync::Arc;
 
@@ -12,25 +13,25 @@ use strata_value::{Key, Value};
 
 use self::leaves::{Leaf, Winner, leaves};
 use self::removed::Removed;
+use super::Inputs;
 use super::prefix::{Prefix, Slot};
 use super::select::Selection;
-use super::{Failure, Inputs};
+use crate::Failure;
 
-/// Which source every path of the inputs comes from. No value is in it.
+/// The source of every input path. It contains no values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Explanation {
     inputs: Vec<Input>,
     skipped: Vec<Skipped>,
 }
 
-/// A path of the inputs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Input {
-    /// The variable and the members on the way; of a sensitive variable its name alone.
+    /// The variable and its nested members. Stops at the name of a sensitive variable.
     path: Vec<Key>,
-    /// The source whose value stands; none for what was removed, and for a sensitive variable.
+    /// `None` if the path was removed or the variable is sensitive.
     selected: Option<Arc<str>>,
-    /// The sources that have a value at the path too, the highest first.
+    /// The other sources that set this path, highest first.
     shadowed: Vec<Arc<str>>,
     removed_by: Option<Arc<str>>,
 }
@@ -42,7 +43,7 @@ struct Skipped {
     reason: &'static str,
 }
 
-/// Explains a host whose values were found.
+/// The host must already have resolved successfully.
 pub(super) fn explain(
     inputs: &Inputs<'_>,
     selection: &Selection,
@@ -67,9 +68,9 @@ pub(super) fn explain(
             continue;
         }
         let supplied = std::mem::take(&mut supplied[at]);
-        let Some(stands) = standing(slot, &supplied) else { continue };
+        let Some(current) = final_value(slot, &supplied) else { continue };
         let removed = removed.of(at).filter(|_| supplied[0].0 != Source::Vars);
-        leaves(variable.name, stands, removed, supplied, &mut |leaf| {
+        leaves(variable.name, current, removed, supplied, &mut |leaf| {
             paths.push(sources.input(&leaf));
         });
     }
@@ -81,8 +82,8 @@ pub(super) fn explain(
     Ok(Explanation { inputs: paths, skipped: skipped.collect() })
 }
 
-/// The value that stands: where layers decide, all of them merged.
-fn standing<'a>(slot: Option<&'a Slot>, supplied: &[(Source, &'a Value)]) -> Option<&'a Value> {
+/// Returns the highest source's value, or the merged value if that source is a layer.
+fn final_value<'a>(slot: Option<&'a Slot>, supplied: &[(Source, &'a Value)]) -> Option<&'a Value> {
     let (highest, value) = supplied.first()?;
     match (highest, slot) {
         (Source::Layer(_), Some(slot)) => Some(&slot.data),
@@ -91,7 +92,8 @@ fn standing<'a>(slot: Option<&'a Slot>, supplied: &[(Source, &'a Value)]) -> Opt
 }
 
 impl Inputs<'_> {
-    /// For each variable who supplies it, the highest first, and what; a default only if nobody else does.
+    /// Lists each variable's sources, highest first. Includes the default only if there is no other
+    /// source.
     fn supplied<'a>(&'a self, selection: &'a Selection) -> Vec<Vec<(Source, &'a Value)>> {
         let mut supplied = vec![Vec::new(); self.variables.len()];
         for (at, value) in &self.vars.values {
@@ -111,16 +113,15 @@ impl Inputs<'_> {
     }
 }
 
-/// Who supplies a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Source {
-    /// The layer at a position of the manifest.
+    /// An index into the manifest's layers.
     Layer(usize),
     Vars,
     Default,
 }
 
-/// The names of sources, each once in memory.
+/// Source names, shared by all paths.
 struct Sources {
     layers: Vec<Arc<str>>,
     vars: Arc<str>,

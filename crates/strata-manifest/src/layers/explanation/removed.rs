@@ -1,24 +1,23 @@
-//! What removals took away.
+//! Records the leaves that layers remove.
 
 use hashbrown::HashMap;
 use strata_merge::{Decision, Log};
 use strata_value::{Key, Step};
 
-use super::super::prefix::RemovalLog;
-use super::super::schema::Removal;
+use crate::layers::prefix::RemovalLog;
+use crate::layers::schema::Removal;
 
-/// For each variable the leaves that were removed.
+/// The removed leaves of each variable.
 pub(super) struct Removed {
-    /// The position of the layer whose removals are logged.
+    /// The index of the layer being applied.
     pub(super) by: usize,
     of: Vec<Tree>,
 }
 
-/// Removed leaves, by the names on the way.
 #[derive(Clone, Default)]
 pub(super) struct Tree {
     pub(super) children: HashMap<Key, Tree>,
-    /// The layer that removed the leaf that was here; the last if there were several.
+    /// The last layer that removed a leaf here.
     pub(super) by: Option<usize>,
 }
 
@@ -27,7 +26,6 @@ impl Removed {
         Self { by: 0, of: vec![Tree::default(); variables] }
     }
 
-    /// The leaves of a variable, if there are any.
     pub(super) fn of(&self, variable: usize) -> Option<&Tree> {
         Some(&self.of[variable]).filter(|tree| !tree.children.is_empty())
     }
@@ -50,7 +48,7 @@ impl Log for Leaves<'_> {
     fn decide(&mut self, path: &[Step], _: Decision) {
         let mut tree = &mut *self.tree;
         for step in path {
-            // Removals lead through maps only, and lists are leaves.
+            // Removals only traverse maps. Lists are leaves.
             let Step::Key(key) = step else { return };
             tree = tree.children.entry(*key).or_default();
         }

@@ -1,17 +1,17 @@
-//! The list of layers.
+//! Reads the manifest's `layers`.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Map, Value};
 
-use super::super::limits::MAX_LAYERS;
-use super::super::place::{span, text_span};
-use super::super::template::Template;
 use super::{CODE, Layer, Reader};
+use crate::layers::data::{span, text_span};
+use crate::layers::template::Template;
+use crate::limits::MAX_LAYERS;
 
 impl Reader<'_> {
     pub(super) fn layers(&mut self, layers: &Value, deep: &[bool]) -> Vec<Layer> {
         let Some(layers) = layers.as_seq() else {
-            self.wrong(CODE, layers, "`layers` must be a list of layers, the lowest first");
+            self.invalid(CODE, layers, "`layers` must be a list of layers, lowest first");
             return Vec::new();
         };
         if let Some(first) = layers.get(MAX_LAYERS) {
@@ -20,7 +20,7 @@ impl Reader<'_> {
                 format!("the manifest has {count} layers; at most {MAX_LAYERS} are allowed");
             let error = Diagnostic::error("manifest-limit", message)
                 .at(span(first.origin()), "one layer too many")
-                .hint("put what belongs together into one file");
+                .hint("combine related layers into one file");
             self.errors.push(error);
             return Vec::new();
         }
@@ -29,7 +29,7 @@ impl Reader<'_> {
 
     fn layer(&mut self, layer: &Value, deep: &[bool]) -> Option<Layer> {
         let Some(map) = layer.as_map() else {
-            let message = "a layer must be a mapping with a `path`";
+            let message = "a layer must be a map with a `path`";
             let error = Diagnostic::error(CODE, message)
                 .at(span(layer.origin()), format!("this is {}", layer.kind_phrase()));
             self.errors.push(error.hint("write `- path: FILE`"));
@@ -46,7 +46,7 @@ impl Reader<'_> {
             None => Vec::new(),
         };
         let Some(path) = path else {
-            self.wrong(CODE, layer, "a layer must have a `path`");
+            self.invalid(CODE, layer, "a layer must have a `path`");
             return None;
         };
         let template = self.template(path)?;
@@ -55,7 +55,7 @@ impl Reader<'_> {
 
     fn template(&mut self, path: &Value) -> Option<Template> {
         let Some(text) = path.as_str() else {
-            self.wrong(CODE, path, "the `path` of a layer must be a text");
+            self.invalid(CODE, path, "the `path` of a layer must be a string");
             return None;
         };
         let error = match Template::parse(text) {
@@ -71,7 +71,7 @@ impl Reader<'_> {
     fn optional(&mut self, map: &Map, owner: &str) -> bool {
         let Some(flag) = map.get(Key::new("optional")) else { return false };
         if flag.as_bool().is_none() {
-            self.wrong(CODE, flag, format!("`optional` of {owner} must be `true` or `false`"));
+            self.invalid(CODE, flag, format!("`optional` of {owner} must be `true` or `false`"));
         }
         flag.as_bool().unwrap_or_default()
     }
@@ -79,8 +79,8 @@ impl Reader<'_> {
     fn decrypt(&mut self, map: &Map, owner: &str) -> bool {
         let Some(decrypt) = map.get(Key::new("decrypt")) else { return false };
         if decrypt.as_str() != Some("sops") {
-            let message = format!("`decrypt` of {owner} must be `sops`, the one way of decrypting");
-            self.wrong(CODE, decrypt, message);
+            let message = format!("`decrypt` of {owner} must be `sops`");
+            self.invalid(CODE, decrypt, message);
         }
         true
     }

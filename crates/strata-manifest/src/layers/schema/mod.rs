@@ -1,4 +1,4 @@
-//! The manifest: which layers there are and how they are merged.
+//! Reads the manifest, which lists the layers and says how to merge them.
 
 mod layers;
 mod removals;
@@ -6,46 +6,44 @@ mod removals;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, did_you_mean};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-use super::place::span;
+use super::data::span;
+use super::layer;
 use super::template::Template;
-use super::{TypeKind, Variables, layer};
+use crate::Variables;
+use crate::types::TypeKind;
 
 /// A manifest, checked against the variables.
 #[derive(Debug, Default)]
 pub(super) struct Manifest {
-    /// For each variable whether its layers are merged deeply.
+    /// Whether each variable is deep-merged.
     pub(super) deep: Vec<bool>,
-    /// From the lowest to the highest.
+    /// Lowest first.
     pub(super) layers: Vec<Layer>,
 }
 
-/// A layer as the manifest describes it.
 #[derive(Debug)]
 pub(super) struct Layer {
     pub(super) template: Template,
-    /// Its path as a value, for its place.
+    /// Kept for its location.
     pub(super) path: Value,
     pub(super) is_optional: bool,
-    /// Whether `sops` decrypts it.
     pub(super) is_encrypted: bool,
     pub(super) removals: Vec<Removal>,
 }
 
-/// A member that is taken out of what lies below a layer.
+/// A member to remove from the lower layers.
 #[derive(Debug)]
 pub(super) struct Removal {
-    /// The position of the variable.
+    /// The variable's index.
     pub(super) variable: usize,
-    /// The way to the member in the variable: at least one name.
+    /// The path inside the variable. Never empty.
     pub(super) path: Vec<Key>,
-    /// Where it was asked for.
     pub(super) origin: Origin,
 }
 
 const CODE: Code = "manifest-schema";
 const REMOVE: Code = "manifest-remove";
 
-/// Reads a manifest from the mapping of its file. All mistakes are told.
 pub(super) fn read(
     file: &SourceFile,
     map: &Map,
@@ -79,14 +77,14 @@ impl Reader<'_> {
         Manifest { deep, layers }
     }
 
-    /// For each variable whether it is merged deeply.
+    /// Returns whether each variable is deep-merged.
     fn merge(&mut self, merge: &Value) -> Vec<bool> {
         let mut deep = vec![false; self.variables.len()];
         let Some(map) = merge.as_map() else {
-            self.wrong(
+            self.invalid(
                 CODE,
                 merge,
-                "`merge` must be a mapping of variables to `deep` or `replace`",
+                "`merge` must map variable names to `deep` or `replace`",
             );
             return deep;
         };
@@ -95,7 +93,9 @@ impl Reader<'_> {
             match entry.value.as_str() {
                 Some("replace") => {}
                 Some("deep") => deep[at] = self.can_be_deep(at, entry),
-                _ => self.wrong(CODE, &entry.value, "a way of merging must be `deep` or `replace`"),
+                _ => {
+                    self.invalid(CODE, &entry.value, "a merge strategy must be `deep` or `replace`")
+                }
             }
         }
         deep
@@ -106,17 +106,16 @@ impl Reader<'_> {
         let is_deep = matches!(ty.kind(), TypeKind::Map(_) | TypeKind::Object(_));
         if !is_deep {
             let what = ty.kind().phrase();
-            let message = format!("`{}`, {what}, cannot be merged deeply", entry.key);
+            let message = format!("`{}` is {what} and cannot be deep-merged", entry.key);
             let error = Diagnostic::error(CODE, message)
                 .at(span(entry.value.origin()), "")
                 .label(ty.span(), "declared here")
-                .hint("only maps and objects merge member by member; write `replace`");
+                .hint("use `replace`; only maps and objects can be deep-merged");
             self.errors.push(error);
         }
         is_deep
     }
 
-    /// The position of a declared variable.
     fn variable(&mut self, name: Key, at: Origin) -> Option<usize> {
         let found = self.variables.position(name);
         if found.is_none() {
@@ -125,7 +124,7 @@ impl Reader<'_> {
         found
     }
 
-    /// Refuses fields that there are not.
+    /// Reports unknown fields.
     fn fields(&mut self, map: &Map, owner: &str, known: &[&str]) {
         for entry in map {
             let name = entry.key.as_str().unwrap_or_default();
@@ -134,15 +133,14 @@ impl Reader<'_> {
             }
             let hint = match did_you_mean(name, known.iter().copied()) {
                 Some(close) => format!("did you mean `{close}`?"),
-                None => format!("there are `{}`", known.join("`, `")),
+                None => format!("the valid fields are `{}`", known.join("`, `")),
             };
             let error = Diagnostic::error(CODE, format!("{owner} has no field `{name}`"));
             self.errors.push(error.at(span(entry.key_origin), "").hint(hint));
         }
     }
 
-    /// Tells that a value is something else than it must be.
-    fn wrong(&mut self, code: Code, value: &Value, message: impl Into<String>) {
+    fn invalid(&mut self, code: Code, value: &Value, message: impl Into<String>) {
         let error = Diagnostic::error(code, message)
             .at(span(value.origin()), format!("this is {}", value.kind_phrase()))
             .hint("correct the manifest");

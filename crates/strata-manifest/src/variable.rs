@@ -1,29 +1,29 @@
-//! Variables as they are declared.
+//! Variable declarations.
 
 use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Value};
 
-use super::types::{Extent, Form, Mismatch, Type};
+use crate::types::{Extent, Form, Mismatch, Type};
 
-/// A declared variable of a module.
+/// A module's input variable.
 #[derive(Clone, Debug)]
 pub struct Variable {
-    /// Its name.
+    /// The label of the `variable` block.
     pub name: Key,
-    /// Where the name stands.
+    /// The location of the label.
     pub span: Span,
-    /// Its type.
+    /// The declared type.
     pub ty: Type,
     /// Whether its value may be null.
     pub nullable: bool,
-    /// Whether its value is marked.
+    /// Whether its value is marked as a secret.
     pub sensitive: bool,
-    /// What it is when nobody supplies it. `None`: it must be supplied.
+    /// The default, or `None` if the variable is required.
     pub default: Option<DefaultValue>,
 }
 
 impl Variable {
-    /// What in a value does not fit the variable, which decides whether null does.
+    /// Like [`Type::check`], but accepts null if the variable is nullable.
     pub fn check(&self, value: &Value, extent: Extent, form: Form<'_>) -> Vec<Mismatch> {
         let (bare, _) = value.unmark();
         if self.nullable && bare.is_null() {
@@ -32,26 +32,26 @@ impl Variable {
         self.ty.check(value, extent, form)
     }
 
-    /// The final form of a value that fits the variable; see [`Type::complete`]. It is marked if the
-    /// variable is sensitive.
+    /// Like [`Type::complete`], but accepts null if the variable is nullable, and marks the result
+    /// if it is sensitive.
     pub fn complete(&self, value: &Value, form: Form<'_>) -> Result<Value, Vec<Mismatch>> {
         let mismatches = self.check(value, Extent::Whole, form);
         if mismatches.is_empty() { Ok(self.completed(value)) } else { Err(mismatches) }
     }
 
-    /// The final form of a value that is known to fit.
-    pub(super) fn completed(&self, value: &Value) -> Value {
+    /// Completes a value that was already checked.
+    pub(crate) fn completed(&self, value: &Value) -> Value {
         let value = self.ty.completed(value);
         if self.sensitive { value.marked(Marks::SENSITIVE) } else { value }
     }
 }
 
-/// The default of a variable, checked.
+/// A variable's default, checked against its type.
 #[derive(Clone, Debug)]
 pub struct DefaultValue {
-    /// As it is written: what an explanation lists.
+    /// The default as written. Explanations list its paths.
     pub written: Value,
-    /// With all optional members: what the variable then is.
+    /// The default with all optional members filled in.
     pub complete: Value,
 }
 
@@ -60,19 +60,18 @@ pub struct DefaultValue {
 pub struct Variables(Vec<Variable>);
 
 impl Variables {
-    /// Variables of different names.
+    /// Sorts the variables, whose names must be distinct.
     pub fn new(mut variables: Vec<Variable>) -> Self {
         variables.sort_by(|a, b| a.name.cmp_text(b.name));
         Self(variables)
     }
 
-    /// The variable of a name.
+    /// Looks up a variable by name.
     pub fn get(&self, name: Key) -> Option<&Variable> {
         self.position(name).map(|at| &self.0[at])
     }
 
-    /// The position of the variable of a name among all.
-    pub(super) fn position(&self, name: Key) -> Option<usize> {
+    pub(crate) fn position(&self, name: Key) -> Option<usize> {
         self.0.binary_search_by(|variable| variable.name.cmp_text(name)).ok()
     }
 }

@@ -1,4 +1,4 @@
-//! Values that fit a type, in their final form.
+//! Converts checked values to their final form.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use strata_value::{BigNumber, Entry, Kind, Map, Marks, NUMBER_PRECISION, Seq, Va
 
 use super::{Type, TypeKind};
 
-/// The final form of a value that fits the type. Recursion follows the type, whose depth is limited.
+/// `value` must match `ty`. Recursion follows the type, whose depth is limited.
 pub(super) fn complete(ty: &Type, value: &Value) -> Value {
     let marks = value.marks();
     if !marks.is_empty() {
@@ -46,7 +46,8 @@ fn elements(ty: &Type, seq: &Seq) -> Seq {
     Seq::of_type(elements, Some(Arc::clone(&ty.shape.value)))
 }
 
-/// A set in the order of canonical JSON, without duplicates.
+/// Sorts and deduplicates by canonical JSON, as `conformance/manifest` requires. This is not HCL's
+/// set order; operations that build new sets use HCL's order again.
 fn set(ty: &Type, seq: &Seq) -> Value {
     let mut marks = Marks::NONE;
     let element = |element: &Value| {
@@ -67,7 +68,6 @@ fn set(ty: &Type, seq: &Seq) -> Value {
     Value::set_in_order(elements).marked(marks)
 }
 
-/// The members of a map in the order of their names.
 fn members(ty: &Type, map: &Map) -> Map {
     let element = Some(Arc::clone(&ty.shape.value));
     if map.entries().is_sorted_by(|a, b| a.key.cmp_text(b.key).is_le()) {
@@ -77,16 +77,16 @@ fn members(ty: &Type, map: &Map) -> Map {
     Map::of_type(map.sorted().into_iter().map(entry).collect(), element)
 }
 
-/// All members of an object type, those that were left out with their defaults.
+/// Fills in the defaults of omitted members.
 fn object(ty: &Type, map: &Map) -> Map {
     let TypeKind::Object(members) = &ty.kind else { return map.clone() };
-    ty.shape.members.map_values(|at, left_out| match map.get(left_out.key) {
+    ty.shape.members.map_values(|at, omitted| match map.get(omitted.key) {
         Some(value) => complete(&members[at].ty, value),
-        None => left_out.value.clone(),
+        None => omitted.value.clone(),
     })
 }
 
-/// The JSON text of a value without marks: in one line, its keys sorted, integers with all digits.
+/// Writes an unmarked value as compact JSON, with sorted keys and integers in full.
 fn canonical_json(value: &Value) -> String {
     let options = json::Options {
         order: json::Order::Sorted,

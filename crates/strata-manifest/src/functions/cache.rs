@@ -1,42 +1,41 @@
-//! The files that expressions read, each read once.
+//! Caches the files that expressions read.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use crate::layers::FileError;
 use sha2::{Digest, Sha256};
 use strata_eval::{FunctionError, Program};
 use strata_value::Value;
 
 use super::file_set::{depth, matching};
-use super::path::Places;
-use crate::ModuleFiles;
+use super::path::Candidates;
 use crate::failure::file_code;
 use crate::limits::MAX_FILES;
+use crate::{FileError, ModuleFiles};
 
-/// The files that expressions asked for, shared by all hosts of a run.
-pub(crate) struct Library {
+/// Shared between hosts, so that each file is read once.
+pub(crate) struct FileCache {
     files: Arc<dyn ModuleFiles>,
     known: Mutex<HashMap<String, Arc<Content>>>,
     /// The results of `fileset` by module directory, path and pattern.
     sets: Mutex<HashMap<[String; 3], Value>>,
 }
 
-/// A file, with what was made of it.
+/// A file's bytes and the values lazily derived from them.
 pub(crate) struct Content {
     pub(super) bytes: Arc<[u8]>,
     digest: OnceLock<[u8; 32]>,
     text: OnceLock<Option<Value>>,
-    /// The template that it is, or why it is none.
+    /// The compiled template, or a summary of its syntax errors.
     pub(super) template: OnceLock<Result<Program, String>>,
 }
 
-impl Library {
+impl FileCache {
     pub(crate) fn new(files: Arc<dyn ModuleFiles>) -> Self {
         Self { files, known: Mutex::default(), sets: Mutex::default() }
     }
 
-    /// The file that the first argument of a function names, in the directory of a module.
+    /// Reads the file named by the first argument, relative to the module in `directory`.
     pub(super) fn file(
         &self,
         directory: &str,
@@ -50,13 +49,13 @@ impl Library {
         })
     }
 
-    /// As [`Library::file`], but a missing file is not an error. Also returns the path that was meant.
+    /// Like [`Self::file`], but allows a missing file. Also returns the resolved path.
     pub(super) fn find(
         &self,
         directory: &str,
         arguments: &[Value],
     ) -> Result<(Option<Arc<Content>>, String), FunctionError> {
-        Places::new(directory, text(arguments, 0))?.find(|path| self.content(path))
+        Candidates::new(directory, text(arguments, 0))?.find(|path| self.content(path))
     }
 
     fn content(&self, path: &str) -> Result<Option<Arc<Content>>, FunctionError> {
@@ -77,14 +76,14 @@ impl Library {
         if let Some(set) = self.sets().get(&key) {
             return Ok(set.clone());
         }
-        let places = Places::of_directory(directory, path)?;
-        let (paths, _) = places.find(|path| self.paths(path, depth(pattern)))?;
+        let candidates = Candidates::of_directory(directory, path)?;
+        let (paths, _) = candidates.find(|path| self.paths(path, depth(pattern)))?;
         let set = matching(pattern, paths.unwrap_or_default())?;
         Ok(self.sets().entry(key).or_insert(set).clone())
     }
 
-    /// The paths of the files below a directory, down to `depth` levels of subdirectories; `None` if it does
-    /// not exist.
+    /// Lists the files under `top`, descending `depth` levels. Returns `None` if `top` does not
+    /// exist.
     fn paths(&self, top: &str, depth: usize) -> Result<Option<Vec<String>>, FunctionError> {
         let mut found = Vec::new();
         let mut open = vec![(String::new(), depth)];
@@ -105,9 +104,9 @@ impl Library {
                 open.extend(inner.map(|name| (format!("{below}{name}/"), depth - 1)));
             }
             if found.len() + open.len() > MAX_FILES {
-                let message = format!("a pattern looks at more than {MAX_FILES} files");
+                let message = format!("the pattern scans more than {MAX_FILES} files");
                 let error = FunctionError::argument(0, message).code("config-limit");
-                return Err(error.hint("name a directory with fewer files"));
+                return Err(error.hint("use a directory with fewer files"));
             }
         }
         Ok(Some(found))
@@ -139,23 +138,21 @@ fn text(arguments: &[Value], at: usize) -> &str {
 }
 
 impl Content {
-    /// The SHA-256 of the bytes.
     pub(super) fn digest(&self) -> [u8; 32] {
         *self.digest.get_or_init(|| Sha256::digest(&self.bytes).into())
     }
 
-    /// The bytes as text, which must be UTF-8.
     pub(super) fn text(&self) -> Result<&Value, FunctionError> {
         let text = self.text.get_or_init(|| std::str::from_utf8(&self.bytes).ok().map(Value::text));
         text.as_ref().ok_or_else(|| {
-            FunctionError::argument(0, "the file is not text in UTF-8")
+            FunctionError::argument(0, "the file is not valid UTF-8")
                 .code("config-file-encoding")
-                .hint("use `asset(…)` for a file of any content")
+                .hint("use `asset(…)` for binary files")
         })
     }
 }
 
-impl std::fmt::Debug for Library {
+impl std::fmt::Debug for FileCache {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Library").finish_non_exhaustive()
     }

@@ -1,9 +1,10 @@
-//! Which values fit a type.
+//! Checks values against types.
 
 use strata_diagnostics::did_you_mean;
 use strata_value::{BigNumber, Key, Kind, Map, Origin, Path, Seq, Step, Value};
 
-use super::{Extent, Form, MAX_MISMATCHES, Member, Mismatch, Presence, Problem, Type, TypeKind};
+use super::{Extent, Form, Member, Mismatch, Presence, Problem, Type, TypeKind};
+use crate::limits::MAX_MISMATCHES;
 
 pub(super) fn check(ty: &Type, value: &Value, extent: Extent, form: Form<'_>) -> Vec<Mismatch> {
     let mut check = Check { form, path: Path::ROOT, secret: false, found: Vec::new() };
@@ -14,7 +15,7 @@ pub(super) fn check(ty: &Type, value: &Value, extent: Extent, form: Form<'_>) ->
 struct Check<'h> {
     form: Form<'h>,
     path: Path,
-    /// Whether the path ends at a marked value, and what is looked at is in it.
+    /// Set inside a marked value, where `path` stops growing.
     secret: bool,
     found: Vec<Mismatch>,
 }
@@ -38,11 +39,11 @@ impl Check<'_> {
         let is_data = matches!(self.form, Form::Data);
         match (&ty.kind, value.kind()) {
             (_, Kind::Unknown(_)) if !is_data => {}
-            (_, Kind::Null) => self.tell(ty, value.origin(), Problem::Null(ty.kind.phrase())),
+            (_, Kind::Null) => self.report(ty, value.origin(), Problem::Null(ty.kind.phrase())),
             (TypeKind::String, Kind::String(_)) | (TypeKind::Bool, Kind::Bool(_)) => {}
             (TypeKind::Number, Kind::Int(_) | Kind::Float(_) | Kind::Big(_)) => {
                 if !self.is_integer(value) {
-                    self.tell(ty, value.origin(), Problem::NotWhole);
+                    self.report(ty, value.origin(), Problem::NotWhole);
                 }
             }
             (TypeKind::List(element) | TypeKind::Set(element), Kind::List(seq)) => {
@@ -67,21 +68,21 @@ impl Check<'_> {
             }
             (TypeKind::Resource(name), _) => {
                 let Form::Hcl(handles) = self.form else {
-                    return self.tell(ty, value.origin(), Problem::NoHandle(name.to_string()));
+                    return self.report(ty, value.origin(), Problem::NoHandle(name.to_string()));
                 };
                 if !handles.is_handle(value, name) {
-                    self.tell(ty, value.origin(), Problem::NoHandle(name.to_string()));
+                    self.report(ty, value.origin(), Problem::NoHandle(name.to_string()));
                 }
             }
             _ => {
                 let problem = Problem::Kind(ty.kind.phrase(), value.kind_phrase());
-                self.tell(ty, value.origin(), problem);
+                self.report(ty, value.origin(), problem);
             }
         }
     }
 
-    /// Whether a number is an integer. What data writes with a point or an exponent is a float there; in
-    /// HCL a number has no notation.
+    /// In a data file, a decimal point or exponent makes a float. In HCL, only the numeric value
+    /// matters.
     fn is_integer(&self, number: &Value) -> bool {
         match number.kind() {
             Kind::Int(_) | Kind::Big(BigNumber::Integer(_)) => true,
@@ -92,7 +93,7 @@ impl Check<'_> {
         }
     }
 
-    /// The elements of a list or set: each is whole, since lists replace each other as a whole.
+    /// Elements are never partial, because lists are replaced rather than merged.
     fn elements(&mut self, ty: &Type, seq: &Seq) {
         for (at, element) in seq.iter().enumerate() {
             self.within(at, |check| check.value(ty, element, Extent::Whole));
@@ -101,7 +102,7 @@ impl Check<'_> {
 
     fn tuple(&mut self, ty: &Type, elements: &[Type], value: &Value, seq: &Seq) {
         if elements.len() != seq.len() {
-            self.tell(ty, value.origin(), Problem::Length(elements.len(), seq.len()));
+            self.report(ty, value.origin(), Problem::Length(elements.len(), seq.len()));
             return;
         }
         for (at, (ty, element)) in elements.iter().zip(seq).enumerate() {
@@ -122,7 +123,7 @@ impl Check<'_> {
                     }
                 }
                 None if is_optional || extent == Extent::Partial => {}
-                None => self.tell(&member.ty, value.origin(), Problem::Missing(member.name)),
+                None => self.report(&member.ty, value.origin(), Problem::Missing(member.name)),
             }
         }
         if known < map.len() {
@@ -139,7 +140,7 @@ impl Check<'_> {
             let names = members.iter().filter_map(|member| member.name.as_str());
             let close = entry.key.as_str().and_then(|name| did_you_mean(name, names));
             let problem = Problem::Unknown(entry.key, close.map(Key::new));
-            self.tell(ty, entry.key_origin, problem);
+            self.report(ty, entry.key_origin, problem);
         }
     }
 
@@ -153,7 +154,7 @@ impl Check<'_> {
     }
 
     #[cold]
-    fn tell(&mut self, ty: &Type, origin: Origin, problem: Problem) {
+    fn report(&mut self, ty: &Type, origin: Origin, problem: Problem) {
         if self.found.len() < MAX_MISMATCHES {
             let (path, declared, secret) = (self.path.clone(), ty.span, self.secret);
             self.found.push(Mismatch { path, origin, declared, problem, secret });
@@ -161,7 +162,6 @@ impl Check<'_> {
     }
 }
 
-/// Whether a value is null, whatever its marks.
 fn is_null(value: &Value) -> bool {
     value.reveal(value.marks()).is_null()
 }

@@ -1,26 +1,24 @@
-//! What is said of references.
+//! Diagnostics for invalid references.
 
-use crate::layers::Type;
 use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_value::Key;
 
-/// The names that expressions may begin with.
 const ROOTS: [&str; 8] = ["var", "local", "facts", "each", "count", "module", "resource", "path"];
 
-/// An unknown name at the beginning of a reference; `meant` is the reference to something declared under it.
+/// Reports an unknown root name. `meant` is the full reference to a declaration with that name, if
+/// any.
 pub(crate) fn no_root(name: &str, meant: Option<&str>, span: Span) -> Diagnostic {
-    let found = Diagnostic::error("config-reference", format!("there is nothing called `{name}`"))
+    let found = Diagnostic::error("config-reference", format!("`{name}` is not defined"))
         .at(span, "");
     match meant.or_else(|| did_you_mean(name, ROOTS)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
         None => found.hint(format!(
-            "for a string, write \"{name}\"; names begin with {}",
+            "for a string, write \"{name}\"; references start with {}",
             ROOTS.map(|root| format!("`{root}`")).join(", ")
         )),
     }
 }
 
-/// A name of a kind that is not declared.
 pub(crate) fn unknown(what: &str, name: &str, known: &[Key], span: Span) -> Diagnostic {
     let mut names: Vec<&str> = known.iter().filter_map(|key| key.as_str()).collect();
     names.sort_unstable();
@@ -34,7 +32,7 @@ pub(crate) fn unknown(what: &str, name: &str, known: &[Key], span: Span) -> Diag
         [] => found.note("this module declares none"),
         names if names.len() <= 8 => {
             let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
-            found.note(format!("there is {}", names.join(", ")))
+            found.note(format!("declared names: {}", names.join(", ")))
         }
         _ => found,
     }
@@ -42,33 +40,23 @@ pub(crate) fn unknown(what: &str, name: &str, known: &[Key], span: Span) -> Diag
 
 /// A reference that stops too early, or whose steps are not literal.
 pub(crate) fn incomplete(form: &str, span: Span) -> Diagnostic {
-    Diagnostic::error("config-reference", "the reference names nothing that is declared")
+    Diagnostic::error("config-reference", "the reference is incomplete")
         .at(span, "")
-        .note("what an expression refers to is known before anything is evaluated")
-        .hint(format!("write `{form}` with a name that is written out"))
+        .note("references are resolved before evaluation")
+        .hint(format!("write `{form}` with a literal name"))
 }
 
-/// `each` or `count` where there is none.
 pub(crate) fn no_instance(root: &str, span: Span) -> Diagnostic {
     let (form, argument) = if root == "each" { ("each", "for_each") } else { ("count", "count") };
-    Diagnostic::error("config-reference", format!("there is no `{form}` here")).at(span, "").note(
+    Diagnostic::error("config-reference", format!("`{form}` is not available here")).at(span, "").note(
         format!(
-            "it is what the body of a block with `{argument}` sees, its other meta-arguments do not"
+            "it is only available in the body of a block with `{argument}`, not in the meta-arguments"
         ),
     )
 }
 
-/// What `depends_on` cannot name.
 pub(crate) fn no_dependency(span: Span) -> Diagnostic {
-    Diagnostic::error("config-reference", "`depends_on` names resources and modules")
-        .at(span, "neither of them")
+    Diagnostic::error("config-reference", "`depends_on` accepts only resources and modules")
+        .at(span, "not a resource or module")
         .hint("write `resource.TYPE.NAME` or `module.NAME`")
-}
-
-/// A default that is null though the variable must not be.
-pub(crate) fn null_default(span: Span, ty: &Type) -> Diagnostic {
-    Diagnostic::error("config-default", "the default is null, and the variable must not be null")
-        .at(span, "")
-        .label(ty.span(), "its type")
-        .hint("give another default, or remove `nullable = false`")
 }

@@ -1,4 +1,4 @@
-//! What a type looks like as a value of HCL, worked out once.
+//! Precomputed data for completing values of a type.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use super::{Member, Presence, TypeKind};
 pub(super) struct Shape {
     /// The type of complete values.
     pub(super) value: Arc<ValueType>,
-    /// Of an object type the members in their order, with what each is when it is left out.
+    /// An object type's members in order, each with its default.
     pub(super) members: Map,
 }
 
@@ -20,13 +20,13 @@ impl Shape {
             TypeKind::Object(members) => members,
             _ => &[],
         };
-        let members = members.iter().map(|member| (member.name, left_out(member))).collect();
+        let members = members.iter().map(|member| (member.name, omitted(member))).collect();
         Self { value: Arc::new(value_type(kind)), members }
     }
 }
 
-/// What a member is that is left out; of a required one it does not matter.
-fn left_out(member: &Member) -> Value {
+/// The value of an omitted member. Unused for required members.
+fn omitted(member: &Member) -> Value {
     match &member.presence {
         Presence::Optional(default) if !default.is_null() => default.clone(),
         _ => Value::null_of((*member.ty.shape.value).clone()),
@@ -52,14 +52,14 @@ fn value_type(kind: &TypeKind) -> ValueType {
 }
 
 impl TypeKind {
-    /// The kind with its members sorted by name, of one name the last.
+    /// Sorts object members by name. The last duplicate wins.
     pub(super) fn in_order(self) -> Self {
         let Self::Object(members) = &self else { return self };
         if members.is_sorted_by(|a, b| a.name.cmp_text(b.name).is_lt()) {
             return self;
         }
         let mut sorted = members.to_vec();
-        // Stable, so the last of one name is the last of its neighbours.
+        // The sort is stable, so duplicates keep their order.
         sorted.sort_by(|a, b| a.name.cmp_text(b.name));
         sorted.dedup_by(|later, earlier| {
             let same = later.name == earlier.name;
@@ -71,7 +71,7 @@ impl TypeKind {
         Self::Object(sorted.into())
     }
 
-    /// What it is, for a message: `a string`, `an object`.
+    /// Describes the type for a message, for example `a string` or `an object`.
     pub fn phrase(&self) -> String {
         match self {
             Self::String => "a string".to_owned(),
