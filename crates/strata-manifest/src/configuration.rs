@@ -14,7 +14,7 @@ use crate::graph::{self, PathTask};
 use crate::limits::MAX_ERRORS;
 use crate::module::{self, Tree};
 use crate::reference::{Resolver, Target, message};
-use crate::{Catalog, Failure, ModuleFiles, Variables, evaluate};
+use crate::{Catalog, Failure, Files, Variables, evaluate};
 
 /// A root module and the modules it calls. Load it once, then compile it for any number of hosts.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl Configuration {
     /// Reports all errors that do not depend on a host: syntax, declarations, types, undefined
     /// references and cycles. A missing root directory is a [`Cause::Operation`](crate::Cause)
     /// failure. A missing module directory is a configuration error.
-    pub fn load(sources: &SourceMap, files: Arc<dyn ModuleFiles>) -> Result<Self, Failure> {
+    pub fn new(sources: &SourceMap, files: Arc<dyn Files>) -> Result<Self, Failure> {
         let mut errors = Vec::new();
         let (mut modules, is_complete) = module::load(sources, &*files, &mut errors);
         if !is_complete || modules.is_empty() {

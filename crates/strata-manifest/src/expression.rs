@@ -65,7 +65,7 @@ pub(crate) fn key(name: &str) -> Key {
 }
 
 #[derive(Debug)]
-pub(crate) struct Parsed {
+pub(crate) struct ModuleFile {
     pub(crate) file: Arc<SourceFile>,
     pub(crate) syntax: Syntax,
 }

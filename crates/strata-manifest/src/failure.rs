@@ -1,8 +1,10 @@
 //! The error type of loading, resolving and compiling.
 
+use std::fmt;
+
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
-use crate::FileError;
+use crate::{Cause, FileError};
 
 /// One or more errors, and their cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,15 +13,6 @@ pub struct Failure {
     pub diagnostics: Vec<Diagnostic>,
     /// Whether the input is invalid or an operation failed.
     pub cause: Cause,
-}
-
-/// Whether the text of the user is wrong or the world failed. The exit status follows it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cause {
-    /// The configuration, the data or a limit: exit status 2.
-    Configuration,
-    /// A file that cannot be read, a program that failed: exit status 1.
-    Operation,
 }
 
 impl Failure {
@@ -49,6 +42,16 @@ impl Failure {
         Self::new(all, cause)
     }
 }
+
+/// One message per line. Render [`Failure::diagnostics`] with the source map to get locations.
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let messages: Vec<&str> = self.diagnostics.iter().map(|error| &*error.message).collect();
+        f.write_str(&messages.join("\n"))
+    }
+}
+
+impl std::error::Error for Failure {}
 
 /// The codes that mean [`Cause::Operation`].
 const OPERATION: [&str; 3] =

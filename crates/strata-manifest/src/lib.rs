@@ -1,7 +1,43 @@
-//! From a configuration and the facts of a host to a catalog of resources, and to a bundle.
+//! Layered manifests: from typed HCL variables, layers of data and a host's facts to a bundle.
 //!
-//! A [`Configuration`] is read and lowered once and evaluated for any number of hosts. The crate does no
-//! I/O: files come in through [`ModuleFiles`].
+//! 1. A [`Configuration`] declares [`Variables`], their [`types`], and the resources built from them.
+//! 2. [`Inputs`] selects a host's [`layers`], checks them against the types and merges them.
+//! 3. [`Configuration::compile`] turns the values into a [`Catalog`], the host's desired state.
+//! 4. [`bundle::encode()`] writes the catalog as one reproducible file.
+//!
+//! ```
+//! use std::sync::{Arc, atomic::AtomicBool};
+//!
+//! use strata_diagnostics::SourceMap;
+//! use strata_manifest::{Configuration, Inputs, Memory, bundle, read_facts};
+//!
+//! let main = r#"
+//!     variable "port" { type = number }
+//!     output "listen" { value = "${facts.host}:${var.port}" }
+//! "#;
+//! let manifest = "layers: [{path: common.yaml}, {path: '${facts.stage}.yaml'}]";
+//! let files = [("main.hcl", main), ("common.yaml", "port: 8080"), ("live.yaml", "port: 443")];
+//! let files = Arc::new(Memory::from_iter(files));
+//!
+//! // Once for all hosts.
+//! let sources = SourceMap::default();
+//! let configuration = Configuration::new(&sources, files.clone())?;
+//! let manifest = sources.add("hierarchy.yaml", manifest.into());
+//! let inputs = Inputs::new(&sources, Some(&manifest), None, configuration.variables(), files)?;
+//!
+//! // For each host.
+//! let facts = read_facts(&sources.add_private("web1.yaml", "{host: web1, stage: live}".into()))?;
+//! let resolved = inputs.resolve(&facts)?;
+//! let catalog = configuration.compile(&facts, &resolved.values, &AtomicBool::new(false))?;
+//! assert_eq!(catalog.outputs[0].value.as_str(), Some("web1:443"));
+//!
+//! let encoded = bundle::encode(&catalog)?;
+//! assert_eq!(bundle::Bundle::read(&encoded.bytes)?.digest(), encoded.digest);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! Work that does not depend on a host happens once, at load time. Work per host is bounded by
+//! [`limits`]. The crate does no I/O of its own: it reads through [`Files`].
 
 pub mod bundle;
 mod catalog;
@@ -11,7 +47,6 @@ mod declaration;
 mod evaluate;
 mod expression;
 mod failure;
-mod files;
 mod functions;
 mod graph;
 pub mod layers;
@@ -22,9 +57,11 @@ pub mod types;
 mod variable;
 
 pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
+#[doc(hidden)]
+pub use compat::{LayerFiles, ModuleFiles};
 pub use configuration::Configuration;
-pub use failure::{Cause, Failure};
-pub use files::{FileError, LayerFiles, ModuleFiles};
+pub use failure::Failure;
 pub use layers::{Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;
+pub use strata_files::{Cause, Contents, DecryptSops, Entries, FileError, Files, Memory};
 pub use variable::{DefaultValue, Variable, Variables};

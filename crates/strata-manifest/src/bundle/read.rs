@@ -30,9 +30,11 @@ impl Bundle {
     /// Runs in linear time. Values may nest up to 512 levels.
     pub fn read(bytes: &[u8]) -> Result<Self, Damage> {
         if !bytes.starts_with(CATALOG.as_bytes()) {
-            return Err(
-                ArchiveError { offset: 0, problem: "the file does not start with a bundle header" }.into()
-            );
+            return Err(ArchiveError {
+                offset: 0,
+                problem: "the file does not start with a bundle header",
+            }
+            .into());
         }
         let mut archive = Archive::new(bytes);
         let document = std::str::from_utf8(archive.file(CATALOG)?)
@@ -98,9 +100,8 @@ fn asset(
 
 /// Checks that `document` is the canonical encoding of `catalog`, and returns the digest.
 fn check_canonical(catalog: &Catalog, document: &str) -> Result<Digest, Damage> {
-    let state = text::state(catalog, true).map_err(|error| {
-        Damage::catalog(format!("{} has an invalid value", error.of))
-    })?;
+    let state = text::state(catalog, true)
+        .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.of)))?;
     let digest = text::digest(&state);
     if text::document(digest, &state) == document {
         return Ok(digest);

@@ -112,10 +112,7 @@ impl<'a> Archive<'a> {
         if rest.len() == 2 * BLOCK {
             return Ok(());
         }
-        Err(ArchiveError {
-            offset: self.bytes.len(),
-            problem: "invalid end-of-archive marker",
-        })
+        Err(ArchiveError { offset: self.bytes.len(), problem: "invalid end-of-archive marker" })
     }
 }
 

@@ -154,10 +154,7 @@ fn damage_names_the_part() {
         asset.diagnostic("a.bundle").message,
         "`a.bundle` is not a valid bundle: asset 5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03: the content does not match the SHA-256"
     );
-    assert_eq!(
-        part(b"hunter2", 0).to_string(),
-        "catalog: the content does not match the digest"
-    );
+    assert_eq!(part(b"hunter2", 0).to_string(), "catalog: the content does not match the digest");
     assert_eq!(part(b"ustar", 1).part, Part::Archive { offset: 1_536 + 257 });
     assert_eq!(Bundle::read(b"hello\n").expect_err("text").part, Part::Archive { offset: 0 });
     assert_eq!(Bundle::read(b"").expect_err("nothing").part, Part::Archive { offset: 0 });

@@ -24,13 +24,10 @@ impl Control {
         let block = blocks.next()?;
         if let Some(second) = blocks.next() {
             errors.push(
-                Diagnostic::error(
-                    "config-control",
-                    "only one `control` block is allowed",
-                )
-                .at(second.def_span, "second block")
-                .label(block.def_span, "first block")
-                .hint("join the conditions with `&&` in one block"),
+                Diagnostic::error("config-control", "only one `control` block is allowed")
+                    .at(second.def_span, "second block")
+                    .label(block.def_span, "first block")
+                    .hint("join the conditions with `&&` in one block"),
             );
         }
         let (found, diagnostics) = block.body.content(&schema::CONTROL);

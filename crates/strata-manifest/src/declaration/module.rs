@@ -8,7 +8,7 @@ use strata_value::Key;
 
 use super::name::Names;
 use super::{Call, Output, Resource, Variable, schema};
-use crate::expression::{Expression, Parsed, RawReference, Syntax, key};
+use crate::expression::{Expression, ModuleFile, RawReference, Syntax, key};
 use crate::reference::Uses;
 
 /// The declarations in a directory, sorted by name so that source order does not matter.
@@ -42,7 +42,11 @@ struct Reader {
 impl Module {
     /// Reads all declarations and reports all errors. Invalid declarations are kept, so that
     /// references to them cause no further errors.
-    pub(crate) fn read(directory: &str, files: &[Parsed], errors: &mut Vec<Diagnostic>) -> Self {
+    pub(crate) fn read(
+        directory: &str,
+        files: &[ModuleFile],
+        errors: &mut Vec<Diagnostic>,
+    ) -> Self {
         let mut reader = Reader {
             module: Self { directory: directory.to_owned(), ..Self::default() },
             variables: Names::new("variable"),

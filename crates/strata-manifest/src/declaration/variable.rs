@@ -92,12 +92,6 @@ impl Validation {
     }
 }
 
-impl Variable {
-    pub(crate) fn span(&self) -> Span {
-        self.declared.span
-    }
-}
-
 fn null_default(span: Span, ty: &Type) -> Diagnostic {
     Diagnostic::error("config-default", "the default is null, but the variable is not nullable")
         .at(span, "")

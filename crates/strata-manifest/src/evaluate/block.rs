@@ -112,7 +112,8 @@ impl Run<'_> {
         };
         self.blocks += elements.len();
         if self.blocks > MAX_BLOCKS {
-            let message = format!("`dynamic` blocks generate more than {MAX_BLOCKS} blocks for one host");
+            let message =
+                format!("`dynamic` blocks generate more than {MAX_BLOCKS} blocks for one host");
             return Err(self.fail(Diagnostic::error("config-limit", message).at(span, "")));
         }
         for (key, value) in elements {

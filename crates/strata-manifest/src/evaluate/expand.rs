@@ -77,7 +77,9 @@ fn for_each(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
         Kind::Set(elements) => {
             let name = |element: &Value| match element.kind() {
                 Kind::String(text) => Ok(named(key(text), element)),
-                Kind::Marked(_) => Err(secret("for_each", "its keys would appear in instance names")),
+                Kind::Marked(_) => {
+                    Err(secret("for_each", "its keys would appear in instance names"))
+                }
                 _ => Err(not_iterable("a set whose elements are not strings").into()),
             };
             elements.iter().map(name).collect::<Result<_, _>>()?
@@ -122,13 +124,17 @@ fn count(value: &Value) -> Result<Vec<Expanded>, ExpansionError> {
 
 fn not_iterable(what: &str) -> Diagnostic {
     let message = format!("`for_each` cannot iterate over {what}");
-    Diagnostic::error("config-expansion", message)
-        .note("every instance needs a name, so `for_each` takes a map, an object or a set of strings")
+    Diagnostic::error("config-expansion", message).note(
+        "every instance needs a name, so `for_each` takes a map, an object or a set of strings",
+    )
 }
 
 fn secret(argument: &str, why: &str) -> ExpansionError {
     let error = Diagnostic::error("config-sensitive", format!("`{argument}` is sensitive"));
-    error.note(why).hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret").into()
+    error
+        .note(why)
+        .hint("use a different value, or wrap it in `nonsensitive(…)` if it is not a secret")
+        .into()
 }
 
 fn too_many() -> ExpansionError {

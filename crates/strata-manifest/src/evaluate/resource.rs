@@ -101,8 +101,10 @@ impl Run<'_> {
             ));
         }
         value.as_bool().ok_or_else(|| {
-            let message =
-                format!("a `control` condition must be true or false, found {}", value.kind_phrase());
+            let message = format!(
+                "a `control` condition must be true or false, found {}",
+                value.kind_phrase()
+            );
             let error = Diagnostic::error("config-control", message);
             self.fail(error.at(expression.span, "").note("values are not converted automatically"))
         })

@@ -11,11 +11,11 @@ use super::file_set::{depth, matching};
 use super::path::Candidates;
 use crate::failure::file_code;
 use crate::limits::MAX_FILES;
-use crate::{FileError, ModuleFiles};
+use crate::{Entries, FileError, Files};
 
 /// Shared between hosts, so that each file is read once.
 pub(crate) struct FileCache {
-    files: Arc<dyn ModuleFiles>,
+    files: Arc<dyn Files>,
     known: Mutex<HashMap<String, Arc<Content>>>,
     /// The results of `fileset` by module directory, path and pattern.
     sets: Mutex<HashMap<[String; 3], Value>>,
@@ -31,7 +31,7 @@ pub(crate) struct Content {
 }
 
 impl FileCache {
-    pub(crate) fn new(files: Arc<dyn ModuleFiles>) -> Self {
+    pub(crate) fn new(files: Arc<dyn Files>) -> Self {
         Self { files, known: Mutex::default(), sets: Mutex::default() }
     }
 
@@ -45,7 +45,7 @@ impl FileCache {
         content.ok_or_else(|| {
             FunctionError::argument(0, "the file does not exist")
                 .code("config-file-missing")
-                .detail(format!("the file is `{}`", self.files.shown(&path)))
+                .detail(format!("the file is `{}`", self.files.display(&path)))
         })
     }
 
@@ -62,10 +62,13 @@ impl FileCache {
         if let Some(content) = self.known().get(path) {
             return Ok(Some(Arc::clone(content)));
         }
-        let read = self.files.read(path).map_err(|error| self.unreadable("file", path, error))?;
+        let read = self
+            .files
+            .read(path, u64::MAX)
+            .map_err(|error| self.unreadable("file", path, error))?;
         let Some(bytes) = read else { return Ok(None) };
         let (digest, text, template) = (OnceLock::new(), OnceLock::new(), OnceLock::new());
-        let content = Arc::new(Content { bytes, digest, text, template });
+        let content = Arc::new(Content { bytes: bytes.into_shared(), digest, text, template });
         Ok(Some(Arc::clone(self.known().entry(path.to_owned()).or_insert(content))))
     }
 
@@ -91,7 +94,8 @@ impl FileCache {
             let directory = format!("{top}/{below}");
             let directory = directory.trim_end_matches('/').trim_start_matches("./");
             let unreadable = |error| self.unreadable("directory", directory, error);
-            let Some(names) = self.files.list(directory).map_err(unreadable)? else {
+            let Some(names) = self.files.list(directory, Entries::Files).map_err(unreadable)?
+            else {
                 if below.is_empty() {
                     return Ok(None);
                 }
@@ -99,7 +103,7 @@ impl FileCache {
             };
             found.extend(names.into_iter().map(|name| format!("{below}{name}")));
             if depth > 0 {
-                let inner = self.files.directories(directory).map_err(unreadable)?;
+                let inner = self.files.list(directory, Entries::Directories).map_err(unreadable)?;
                 let inner = inner.unwrap_or_default().into_iter();
                 open.extend(inner.map(|name| (format!("{below}{name}/"), depth - 1)));
             }
@@ -116,7 +120,7 @@ impl FileCache {
         let message = format!("the {what} cannot be read: {}", error.message);
         let found = FunctionError::argument(0, message)
             .code(file_code(&error))
-            .detail(format!("the {what} is `{}`", self.files.shown(path)));
+            .detail(format!("the {what} is `{}`", self.files.display(path)));
         match error.hint {
             Some(hint) => found.hint(hint),
             None => found,

@@ -13,8 +13,7 @@ use super::{directory_parameter, path_parameter, pattern_parameter};
 pub(super) fn set(cache: &Arc<FileCache>, directory: &str) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     Custom {
-        description: "Lists the files in a directory that match a pattern."
-            .to_owned(),
+        description: "Lists the files in a directory that match a pattern.".to_owned(),
         parameters: vec![directory_parameter(), pattern_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::Set(Arc::new(Type::String)))),

@@ -80,7 +80,7 @@ impl<'g> Graph<'g> {
             Task::Output(at) => self.all(path, &module.outputs[at].uses, &mut needs),
             Task::Validation(at, nth) => {
                 let variable = &module.variables[at];
-                needs.push((self.number(path, Task::Variable(at)), variable.span()));
+                needs.push((self.number(path, Task::Variable(at)), variable.declared.span));
                 self.all(path, &variable.validations[nth].uses, &mut needs);
             }
             Task::Resource(at) => {

@@ -89,8 +89,7 @@ fn with_fixed_limit_hints(errors: Diagnostics) -> Diagnostics {
     let mut all = Diagnostics::new();
     for mut error in errors {
         if error.code.starts_with("limit-") {
-            error.hint =
-                Some("shrink or flatten the data; this limit cannot be raised".into());
+            error.hint = Some("shrink or flatten the data; this limit cannot be raised".into());
         }
         all.push(error);
     }

@@ -15,7 +15,7 @@ use super::prefix::{NoRemovalLog, Prefix};
 use super::schema::{self, Manifest};
 use super::select::Selection;
 use super::usage::Usage;
-use crate::{Failure, LayerFiles, Variable, Variables};
+use crate::{DecryptSops, Failure, Files, Variable, Variables};
 
 /// The capacity of the prefix cache. A value takes about 32 bytes.
 const CACHED_VALUES: u64 = 1 << 20;
@@ -69,12 +69,12 @@ impl<'s> Inputs<'s> {
     ///
     /// `files` is rooted at the manifest's directory. Add the vars file to `sources` as private, so
     /// that errors do not quote it.
-    pub fn read(
+    pub fn new(
         sources: &'s SourceMap,
         manifest: Option<&SourceFile>,
         vars_file: Option<&SourceFile>,
         variables: Arc<Variables>,
-        files: Arc<dyn LayerFiles>,
+        files: Arc<dyn Files>,
     ) -> Result<Self, Failure> {
         let read_manifest = manifest.map(|file| read_manifest(file, &variables)).transpose();
         let rules = Rules {
@@ -114,6 +114,13 @@ impl<'s> Inputs<'s> {
             prefixes: Mutex::new(Generations::new(CACHED_VALUES)),
             next_id: AtomicU64::new(1),
         })
+    }
+
+    /// Sets the decryptor for layers with `decrypt: sops`. Without one, such a layer is an error.
+    #[must_use]
+    pub fn with_sops(mut self, sops: Arc<dyn DecryptSops>) -> Self {
+        self.loader.sops = Some(sops);
+        self
     }
 
     /// Resolves all variables for a host. Hosts that select the same files share one result.

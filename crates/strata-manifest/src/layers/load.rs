@@ -13,7 +13,7 @@ use super::layer::{Content, Rules};
 use super::schema::Layer;
 use super::usage::{Exceeded, Usage};
 use crate::limits::MAX_READ;
-use crate::{Cause, Failure, FileError, LayerFiles, Variables};
+use crate::{Cause, DecryptSops, Failure, FileError, Files, Variables};
 
 /// The capacity of the layer cache, in source bytes. Parsed values take several times more.
 const CACHED_BYTES: u64 = 4 << 20;
@@ -29,7 +29,8 @@ type Cell = Arc<OnceLock<Loaded>>;
 
 pub(super) struct Loader<'s> {
     pub(super) sources: &'s SourceMap,
-    pub(super) files: Arc<dyn LayerFiles>,
+    pub(super) files: Arc<dyn Files>,
+    pub(super) sops: Option<Arc<dyn DecryptSops>>,
     pub(super) variables: Arc<Variables>,
     /// Whether each variable is deep-merged, and so may be partial.
     pub(super) deep: Vec<bool>,
@@ -41,13 +42,13 @@ pub(super) struct Loader<'s> {
 impl<'s> Loader<'s> {
     pub(super) fn new(
         sources: &'s SourceMap,
-        files: Arc<dyn LayerFiles>,
+        files: Arc<dyn Files>,
         variables: Arc<Variables>,
         deep: Vec<bool>,
         directory: String,
     ) -> Self {
         let cache = Mutex::new(Generations::new(CACHED_BYTES));
-        Self { sources, files, variables, deep, directory, cache }
+        Self { sources, files, sops: None, variables, deep, directory, cache }
     }
 
     /// Loads a layer's file. Concurrent requests for the same file share one read.
@@ -93,7 +94,7 @@ impl<'s> Loader<'s> {
             return self.decrypted(layer, &name, &bytes).map(Some);
         }
         let rules = self.rules(false);
-        let text = decoded(layer, &name, bytes)?;
+        let text = decoded(layer, &name, bytes.into_vec())?;
         let read = rules.read(&SourceFile::without_place(name.as_str(), Arc::clone(&text)));
         match read {
             Ok(content) => Ok(Some(content)),
@@ -115,7 +116,7 @@ impl<'s> Loader<'s> {
         path: &str,
     ) -> Option<Failure> {
         let name = format!("{}{path}", self.directory);
-        let text = decoded(layer, &name, self.files.read(path, MAX_READ).ok()??).ok()?;
+        let text = decoded(layer, &name, self.files.read(path, MAX_READ).ok()??.into_vec()).ok()?;
         let rules = Rules { secret_elsewhere: secret, ..self.rules(false) };
         rules.read(&self.sources.add_private(name, text)).err().map(Failure::of_configuration)
     }
@@ -137,7 +138,15 @@ impl<'s> Loader<'s> {
             .or_else(|_| data::read(&self.sources.add_private(name, Arc::clone(&text))))
             .map_err(Failure::of_configuration)?;
         let limit = MAX_READ.saturating_sub(cipher.len() as u64);
-        let plain = self.files.decrypt_sops(cipher, data::is_json(name), limit);
+        let Some(sops) = &self.sops else {
+            let error = FileError::new(Cause::Operation, "no decryptor is configured");
+            return Err(decryption_failure(
+                layer,
+                name,
+                error.with_help("call `Inputs::with_sops`"),
+            ));
+        };
+        let plain = sops.decrypt_sops(cipher, data::is_json(name), limit);
         let plain = plain.map_err(|error| {
             if error.too_large || encrypted.map.get("sops".into()).is_some() {
                 decryption_failure(layer, name, error)
@@ -205,12 +214,7 @@ fn not_encrypted(layer: &Layer, name: &str, text: &str) -> Failure {
     } else {
         ("is not encrypted", format!("run `sops encrypt --in-place {name}`"))
     };
-    let error = FileError {
-        cause: Cause::Operation,
-        too_large: false,
-        message: String::new(),
-        hint: Some(hint),
-    };
+    let error = FileError::new(Cause::Operation, message).with_help(hint);
     file_failure("sops-decrypt", format!("`{name}` {message}"), layer, name, error)
 }
 

@@ -280,9 +280,6 @@ mod tests {
         let template = Template::parse("a/${facts.role}.yaml").expect("sound");
         let error =
             template.path(&json::parse("{\"rolle\": 1}").expect("JSON")).expect_err("missing");
-        assert_eq!(
-            (error.at, error.hint.as_str()),
-            (2..15, "did you mean `rolle`?")
-        );
+        assert_eq!((error.at, error.hint.as_str()), (2..15, "did you mean `rolle`?"));
     }
 }

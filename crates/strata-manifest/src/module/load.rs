@@ -7,9 +7,9 @@ use strata_syntax::{json, parse_body};
 
 use super::source::directory;
 use crate::declaration::Module;
-use crate::expression::{Parsed, Syntax};
+use crate::expression::{ModuleFile, Syntax};
 use crate::failure::file_code;
-use crate::{FileError, ModuleFiles};
+use crate::{Entries, FileError, Files};
 
 /// Loads the root module, then the modules it calls, reading each directory once.
 ///
@@ -17,14 +17,14 @@ use crate::{FileError, ModuleFiles};
 /// missing.
 pub(crate) fn load(
     sources: &SourceMap,
-    files: &dyn ModuleFiles,
+    files: &dyn Files,
     errors: &mut Vec<Diagnostic>,
 ) -> (Vec<Module>, bool) {
     let mut loader = Loader { sources, files, errors, modules: Vec::new(), is_complete: true };
     let mut known = HashMap::new();
     let root = loader.list(".");
     if let Listed::Missing = root {
-        let message = format!("the directory `{}` does not exist", files.shown("."));
+        let message = format!("the directory `{}` does not exist", files.display("."));
         let error = Diagnostic::error("config-directory-missing", message);
         let hint = "pass the directory that contains the `*.hcl` files";
         loader.errors.push(error.hint(hint));
@@ -52,7 +52,7 @@ enum Listed {
 
 struct Loader<'l> {
     sources: &'l SourceMap,
-    files: &'l dyn ModuleFiles,
+    files: &'l dyn Files,
     errors: &'l mut Vec<Diagnostic>,
     modules: Vec<Module>,
     is_complete: bool,
@@ -97,13 +97,13 @@ impl Loader<'_> {
     /// Suggests a `source` that names a similar existing directory.
     fn close_directory(&self, directory: &str, source: &str) -> Option<String> {
         let (above, name) = directory.rsplit_once('/').unwrap_or((".", directory));
-        let names = self.files.directories(above).ok()??;
+        let names = self.files.list(above, Entries::Directories).ok()??;
         let close = did_you_mean(name, names.iter().map(String::as_str))?;
         Some(format!("{}{close}", source.strip_suffix(name)?))
     }
 
     fn list(&mut self, directory: &str) -> Listed {
-        match self.files.list(directory) {
+        match self.files.list(directory, Entries::Files) {
             Ok(Some(names)) => {
                 let of_module = |name: &String| !name.starts_with('.') && is_configuration(name);
                 Listed::Files(names.into_iter().filter(of_module).collect())
@@ -119,18 +119,19 @@ impl Loader<'_> {
     fn module(&mut self, directory: &str, listed: &Listed) {
         let before = self.errors.len();
         let names: &[String] = if let Listed::Files(names) = listed { names } else { &[] };
-        let parsed: Vec<Parsed> =
+        let parsed: Vec<ModuleFile> =
             names.iter().filter_map(|name| self.parse(directory, name)).collect();
         self.is_complete &= self.errors.len() == before;
         if let Listed::Files(names) = listed
             && names.is_empty()
         {
-            let shown = self.files.shown(directory);
+            let shown = self.files.display(directory);
             let message = format!("the directory `{shown}` contains no configuration");
             let error = Diagnostic::error("config-module-empty", message).note(
                 "a module consists of the `.hcl` and `.hcl.json` files directly in its directory",
             );
-            let names = self.files.list(directory).ok().flatten().unwrap_or_default();
+            let names =
+                self.files.list(directory, Entries::Files).ok().flatten().unwrap_or_default();
             let terraform = names.iter().find_map(|name| Some((name, name.strip_suffix(".tf")?)));
             self.errors.push(match terraform {
                 Some((name, stem)) => error.hint(format!("rename `{name}` to `{stem}.hcl`")),
@@ -140,17 +141,17 @@ impl Loader<'_> {
         self.modules.push(Module::read(directory, &parsed, self.errors));
     }
 
-    fn parse(&mut self, directory: &str, name: &str) -> Option<Parsed> {
+    fn parse(&mut self, directory: &str, name: &str) -> Option<ModuleFile> {
         let path = joined(directory, name);
-        let bytes = match self.files.read(&path) {
+        let bytes = match self.files.read(&path, u64::MAX) {
             Ok(bytes) => bytes?,
             Err(error) => {
                 self.unreadable(&path, &error);
                 return None;
             }
         };
-        let shown = self.files.shown(&path);
-        let text = match strata_codec::decode(&shown, bytes.to_vec()) {
+        let shown = self.files.display(&path);
+        let text = match strata_codec::decode(&shown, bytes.into_vec()) {
             Ok(text) => text,
             Err(error) => {
                 self.errors.push(error);
@@ -163,16 +164,16 @@ impl Loader<'_> {
             self.errors.extend(document.diagnostics(&file).iter().cloned());
             // Invalid parts are missing from the document and would cause follow-up errors.
             let is_whole = document.errors().is_empty();
-            return is_whole.then_some(Parsed { file, syntax: Syntax::Json(document) });
+            return is_whole.then_some(ModuleFile { file, syntax: Syntax::Json(document) });
         }
         let tree = parse_body(text);
         let file = self.sources.add(shown, tree.text().clone());
         self.errors.extend(tree.diagnostics(&file).iter().cloned());
-        Some(Parsed { file, syntax: Syntax::Native(tree) })
+        Some(ModuleFile { file, syntax: Syntax::Native(tree) })
     }
 
     fn unreadable(&mut self, path: &str, error: &FileError) {
-        let message = format!("`{}` cannot be read: {}", self.files.shown(path), error.message);
+        let message = format!("`{}` cannot be read: {}", self.files.display(path), error.message);
         let mut found = Diagnostic::error(file_code(error), message);
         found.hint.clone_from(&error.hint);
         self.errors.push(found);

@@ -8,8 +8,8 @@ const ROOTS: [&str; 8] = ["var", "local", "facts", "each", "count", "module", "r
 /// Reports an unknown root name. `meant` is the full reference to a declaration with that name, if
 /// any.
 pub(crate) fn no_root(name: &str, meant: Option<&str>, span: Span) -> Diagnostic {
-    let found = Diagnostic::error("config-reference", format!("`{name}` is not defined"))
-        .at(span, "");
+    let found =
+        Diagnostic::error("config-reference", format!("`{name}` is not defined")).at(span, "");
     match meant.or_else(|| did_you_mean(name, ROOTS)) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
         None => found.hint(format!(
@@ -47,8 +47,8 @@ pub(crate) fn incomplete(form: &str, span: Span) -> Diagnostic {
 }
 
 pub(crate) fn no_instance(root: &str, span: Span) -> Diagnostic {
-    let (form, argument) = if root == "each" { ("each", "for_each") } else { ("count", "count") };
-    Diagnostic::error("config-reference", format!("`{form}` is not available here")).at(span, "").note(
+    let argument = if root == "each" { "for_each" } else { "count" };
+    Diagnostic::error("config-reference", format!("`{root}` is not available here")).at(span, "").note(
         format!(
             "it is only available in the body of a block with `{argument}`, not in the meta-arguments"
         ),

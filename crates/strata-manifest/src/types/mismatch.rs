@@ -106,7 +106,9 @@ impl Problem {
 
     fn hint(&self) -> Option<String> {
         Some(match self {
-            Self::Kind(..) => "write a value of the declared type; values are not converted automatically".into(),
+            Self::Kind(..) => {
+                "write a value of the declared type; values are not converted automatically".into()
+            }
             Self::Null(_) => "set a value, or omit it to use the default".into(),
             Self::NotWhole => "write an integer, or change the type to `string`".into(),
             Self::Missing(name) => format!("add `{name}`, or declare it as `optional(…)`"),

@@ -1,4 +1,18 @@
 //! Reads type expressions such as `object({ port = optional(number, 80) })`.
+//!
+//! They look like HCL's type constraints, but are a different language with a different result:
+//!
+//! | | here | [`strata_eval::type_expression`] |
+//! | --- | --- | --- |
+//! | `resource("type")`, quoted member names | accepted | errors |
+//! | `any` | an error | accepted |
+//! | `optional(number, "80")` | an error | converted to `80` |
+//! | nesting | at most [`MAX_DEPTH`] | the parser's limit |
+//! | result | a span on every part, for "declared here" | no spans, defaults in a separate tree |
+//! | errors | `config-*` | `hcl-type-*`, with the reference's order and ranges |
+//!
+//! One walk for both would branch in every rule. They share the rest: the parser, the unwrapping of
+//! JSON strings and the evaluation of defaults.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -250,9 +264,9 @@ fn unknown(name: &str, span: Span) -> Diagnostic {
     let found = Diagnostic::error("config-type", format!("there is no type `{name}`")).at(span, "");
     match meant {
         Some(meant) => found.hint(format!("did you mean `{}`?", usage(meant))),
-        None if name == "any" => {
-            found.note("every part of a value must have a declared type").hint("use a specific type")
-        }
+        None if name == "any" => found
+            .note("every part of a value must have a declared type")
+            .hint("use a specific type"),
         None => found.hint(format!("the types are {}", names.map(|n| format!("`{n}`")).join(", "))),
     }
 }

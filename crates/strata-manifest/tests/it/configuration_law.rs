@@ -7,38 +7,20 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::SourceMap;
-use strata_manifest::layers::FileError;
-use strata_manifest::{Configuration, ModuleFiles};
+use strata_manifest::{Configuration, Memory};
 use strata_value::{Key, Map, Marks, Value};
 
 /// No text that people write by chance.
 const SECRET: &str = "Xq7$secret";
 
-/// The text is the root module; it may call the module in `m`, and read `a.txt`.
-struct Files(Arc<[u8]>);
-
-const MODULE: &[u8] = b"variable \"v\" {\n  type    = number\n  default = 1\n}\nresource \"r\" \"inner\" { v = var.v }\noutput \"o\" { value = var.v }\n";
-
-impl ModuleFiles for Files {
-    fn list(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
-        Ok(matches!(directory, "." | "m").then(|| vec!["main.hcl".to_owned()]))
-    }
-
-    fn read(&self, path: &str) -> Result<Option<Arc<[u8]>>, FileError> {
-        Ok(match path {
-            "main.hcl" => Some(Arc::clone(&self.0)),
-            "m/main.hcl" => Some(MODULE.into()),
-            "a.txt" => Some(b"${name}\n".as_slice().into()),
-            _ => None,
-        })
-    }
-}
+const MODULE: &str = "variable \"v\" {\n  type    = number\n  default = 1\n}\nresource \"r\" \"inner\" { v = var.v }\noutput \"o\" { value = var.v }\n";
 
 /// Checks the law for a text.
 pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
     let sources = SourceMap::default();
-    let files = Files(text.as_bytes().into());
-    let told = |failure: &strata_manifest::layers::Failure| {
+    let files =
+        Memory::from_iter([("main.hcl", text), ("m/main.hcl", MODULE), ("a.txt", "${name}\n")]);
+    let check_failure = |failure: &strata_manifest::Failure| {
         assert!(!failure.diagnostics.is_empty(), "a failure without an error");
         for error in &failure.diagnostics {
             let shown = format!("{error:?}");
@@ -48,9 +30,9 @@ pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
             }
         }
     };
-    let configuration = match Configuration::load(&sources, Arc::new(files)) {
+    let configuration = match Configuration::new(&sources, Arc::new(files)) {
         Ok(configuration) => configuration,
-        Err(failure) => return told(&failure),
+        Err(failure) => return check_failure(&failure),
     };
     let secret = Value::string(SECRET).marked(Marks::SENSITIVE);
     let facts = [("n", Value::int(3)), ("secret", secret.clone()), ("name", Value::string("web"))];
@@ -66,7 +48,7 @@ pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
     let (first, second) = (compile(), compile());
     assert_eq!(format!("{first:?}"), format!("{second:?}"), "two evaluations differ");
     match first {
-        Err(failure) => told(&failure),
+        Err(failure) => check_failure(&failure),
         Ok(catalog) => {
             let mut seen = HashSet::new();
             for resource in &catalog.resources {

@@ -51,19 +51,19 @@ fn a_module_is_no_cycle_unless_its_own_output_is_needed() {
         )
     };
     check(&calls("\"x\"", "\"${module.m.a}y\""), "b = \"xy\"");
-    let told =
+    let report =
         check_fails(&calls("module.m.b", "module.m.a"), "{}", &["module.m.var.a", "main.hcl:4:"]);
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
+    assert_eq!(report.matches("error[").count(), 1, "{report}");
 }
 
 #[test]
 fn several_cycles_are_told_each_once() {
-    let told = check_fails(
+    let report = check_fails(
         "locals {\n  a = local.b\n  b = local.a\n  c = local.d\n  d = [local.c, local.c]\n}\n",
         "{}",
         &["`local.a`, `local.b`", "`local.c`, `local.d`"],
     );
-    assert_eq!(told.matches("error[").count(), 2, "{told}");
+    assert_eq!(report.matches("error[").count(), 2, "{report}");
 }
 
 #[test]

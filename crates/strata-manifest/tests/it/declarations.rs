@@ -29,8 +29,8 @@ fn variables_say_what_they_are() {
         ("type = string\nnullable = false\ndefault = null", "the default is null"),
         ("type = string\ndefalt = \"x\"", "did you mean `default`"),
     ] {
-        let told = check_fails(&variable(body), "{}", &[expected]);
-        assert!(told.contains("main.hcl:"), "{told}");
+        let report = check_fails(&variable(body), "{}", &[expected]);
+        assert!(report.contains("main.hcl:"), "{report}");
     }
 }
 
@@ -46,7 +46,7 @@ fn mistakes_are_told_together_in_the_order_of_the_text() {
 fn names_are_declared_once() {
     let twice = "==> a.hcl <==\nlocals { a = 1 }\noutput \"o\" { value = 1 }\nresource \"t\" \"n\" {}\nvariable \"v\" {\n  type = string\n  default = \"\"\n}\n";
     let again = "==> b.hcl <==\nlocals { a = 2 }\noutput \"o\" { value = 2 }\nresource \"t\" \"n\" {}\nvariable \"v\" {\n  type = string\n  default = \"\"\n}\n";
-    let told = check_fails(
+    let report = check_fails(
         &format!("{twice}{again}"),
         "{}",
         &[
@@ -57,7 +57,7 @@ fn names_are_declared_once() {
             "the variable `v`",
         ],
     );
-    assert_eq!(told.matches("error[").count(), 4, "{told}");
+    assert_eq!(report.matches("error[").count(), 4, "{report}");
     check("resource \"a\" \"n\" {}\nresource \"b\" \"n\" {}\n", "a.n {}\nb.n {}");
 }
 
@@ -69,8 +69,8 @@ fn names_in_addresses_are_identifiers() {
 
 #[test]
 fn broken_texts_are_told_before_anything_else() {
-    let told = check_fails("locals {\n  a = var.x +\n}\n", "{}", &["main.hcl:"]);
-    assert!(!told.contains("config-reference"), "{told}");
+    let report = check_fails("locals {\n  a = var.x +\n}\n", "{}", &["main.hcl:"]);
+    assert!(!report.contains("config-reference"), "{report}");
     check_fails("varable \"x\" {}\n", "{}", &["did you mean `variable`"]);
 }
 

@@ -107,10 +107,10 @@ fn what_cannot_be_expanded_is_told() {
 
 #[test]
 fn an_error_of_all_instances_is_told_once() {
-    let told = check_fails(
+    let report = check_fails(
         "resource \"a\" \"x\" {\n  count = 3\n  v = facts.missing\n}\noutput \"x\" { value = resource.a.x }\n",
         "{}",
         &["missing"],
     );
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
+    assert_eq!(report.matches("error[").count(), 1, "{report}");
 }

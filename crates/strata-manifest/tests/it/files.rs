@@ -1,6 +1,6 @@
 //! Files that expressions read.
 
-use strata_manifest::layers::Cause;
+use strata_manifest::Cause;
 
 use crate::site::{Files, Site, check_fails, shown};
 
@@ -8,7 +8,7 @@ fn compiled(files: Files) -> String {
     let site = Site::new(files);
     match site.catalog("{}", "{}") {
         Ok(catalog) => shown(&catalog),
-        Err(failure) => site.told(&failure),
+        Err(failure) => site.concise(&failure),
     }
 }
 
@@ -127,6 +127,6 @@ fn errors_of_templates_tell_their_place() {
     let files = Files::of("output \"x\" { value = templatefile(\"t\", { a = 1 }) }\n");
     let site = Site::new(files.with("t", b"first\n  ${b}\n"));
     let failure = site.catalog("{}", "{}").expect_err("there is no b");
-    let told = site.told_in_full(&failure);
-    assert!(told.contains("line 2, column 5: there is no variable `b`"), "{told}");
+    let report = site.rendered(&failure);
+    assert!(report.contains("line 2, column 5: there is no variable `b`"), "{report}");
 }

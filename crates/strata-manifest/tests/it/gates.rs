@@ -34,8 +34,8 @@ fn a_reference_to_what_is_left_out_names_the_gate() {
         "output \"x\" { value = resource.repo.apt.suite }",
         "output \"x\" { value = resource.repo[\"apt\"].id }",
     ] {
-        let told = check_fails(&with(wrong), redhat, &expected);
-        assert_eq!(told.matches("error[").count(), 1, "{told}");
+        let report = check_fails(&with(wrong), redhat, &expected);
+        assert_eq!(report.matches("error[").count(), 1, "{report}");
     }
     for fine in [
         "output \"x\" { value = try(resource.repo.apt.suite, resource.repo.dnf.id) }",
@@ -70,8 +70,8 @@ fn a_module_has_a_gate_as_a_resource_has() {
     assert_eq!(result(&waiting, off, "{}"), "a.b {}\n");
     for needed in ["module.web.port", "module.web"] {
         let files = files(&format!("output \"x\" {{ value = {needed} }}"));
-        let told = check_fails(&files, off, &["`module.web` is left out by its `control` block"]);
-        assert_eq!(told.matches("error[").count(), 1, "{told}");
+        let report = check_fails(&files, off, &["`module.web` is left out by its `control` block"]);
+        assert_eq!(report.matches("error[").count(), 1, "{report}");
     }
 }
 

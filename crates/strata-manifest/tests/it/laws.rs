@@ -107,12 +107,12 @@ proptest! {
                 .collect();
             writeln!(files, "resource \"r\" \"n{at}\" {{ depends_on = [{}] }}", needs.join(", ")).unwrap();
         }
-        let told = result(&files, "{}", "{}");
+        let report = result(&files, "{}", "{}");
         let mut seen = Vec::new();
-        for line in told.lines() {
+        for line in report.lines() {
             let (id, rest) = line.split_once(" {}").expect("a resource");
             for needed in rest.trim_start_matches(" <- ").split(", ").filter(|n| !n.is_empty()) {
-                prop_assert!(seen.contains(&needed), "{needed} comes late in\n{told}");
+                prop_assert!(seen.contains(&needed), "{needed} comes late in\n{report}");
             }
             seen.push(id);
         }

@@ -63,8 +63,8 @@ fn errors_without_end_are_cut_off() {
             )
         })
         .collect();
-    let told = result(&outputs.concat(), "{}", "{}");
-    assert_eq!(told.lines().count(), MAX_ERRORS);
+    let report = result(&outputs.concat(), "{}", "{}");
+    assert_eq!(report.lines().count(), MAX_ERRORS);
 }
 
 #[test]

@@ -109,8 +109,8 @@ fn calls_fit_the_variables_of_the_module() {
         ("source = \"${path.root}/m\"", "a variable cannot be used here"),
         ("source = 5", "`source` must be a text in quotes"),
     ] {
-        let told = check_fails(&call(arguments, variables), "{}", &[expected]);
-        assert!(told.contains("main.hcl:"), "{told}");
+        let report = check_fails(&call(arguments, variables), "{}", &[expected]);
+        assert!(report.contains("main.hcl:"), "{report}");
     }
 }
 

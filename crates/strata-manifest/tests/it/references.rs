@@ -46,10 +46,10 @@ output "k" { value = local[var.port] }
 ==> m/main.hcl <==
 output "out" { value = 1 }
 "#;
-    let told =
+    let report =
         check_fails(files.trim_start(), "{}", &["did you mean `port`?", "did you mean `out`?"]);
     for line in 8..=18 {
-        assert!(told.contains(&format!("main.hcl:{line}:")), "{line} is not in\n{told}");
+        assert!(report.contains(&format!("main.hcl:{line}:")), "{line} is not in\n{report}");
     }
     let lines = result(files.trim_start(), "{}", "{}");
     assert_eq!(

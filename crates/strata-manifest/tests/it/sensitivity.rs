@@ -91,8 +91,8 @@ fn no_error_in_a_generated_block_tells_a_secret() {
         let site = Site::new(Files::of(&files));
         let values = r#"{"pins": {"s3cret-key": "s3cret-value"}}"#;
         let failure = site.catalog("{}", values).expect_err(content);
-        let told = site.told_in_full(&failure) + &format!("{failure:?}");
-        assert!(!told.contains("s3cret"), "{content}:\n{told}");
+        let report = site.rendered(&failure) + &format!("{failure:?}");
+        assert!(!report.contains("s3cret"), "{content}:\n{report}");
     }
 }
 
@@ -116,7 +116,7 @@ fn no_error_tells_a_secret() {
         let files = Files::of(&text).with("t", b"${token.x}");
         let site = Site::new(files);
         let failure = site.catalog("{}", r#"{"token": "s3cret-5"}"#).expect_err(expression);
-        let told = site.told_in_full(&failure) + &format!("{failure:?}");
-        assert!(!told.contains("s3cret"), "{expression}:\n{told}");
+        let report = site.rendered(&failure) + &format!("{failure:?}");
+        assert!(!report.contains("s3cret"), "{expression}:\n{report}");
     }
 }

@@ -1,20 +1,20 @@
 //! A configuration in memory, and what it gives for a host.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::of_data;
-use strata_manifest::layers::{Cause, Failure, FileError};
-use strata_manifest::{Catalog, Configuration, ModuleFiles};
+use strata_manifest::{
+    Catalog, Cause, Configuration, Contents, Entries, Failure, FileError, Memory,
+};
 use strata_value::json::{self, Options, Order};
 use strata_value::{Key, Map, Marks, Value};
 
 /// The files below the directory of the root module.
 #[derive(Clone, Default)]
-pub(crate) struct Files(BTreeMap<String, Arc<[u8]>>);
+pub(crate) struct Files(Memory);
 
 impl Files {
     /// The files of a text, each behind a line `==> NAME <==`; without such a line it is `main.hcl`.
@@ -30,38 +30,23 @@ impl Files {
 
     /// With another file.
     pub(crate) fn with(mut self, name: &str, content: &[u8]) -> Self {
-        self.0.insert(name.to_owned(), content.into());
+        self.0.insert(name, content);
         self
     }
 }
 
-impl ModuleFiles for Files {
-    fn list(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
-        let prefix = if directory == "." { String::new() } else { format!("{directory}/") };
-        let below: Vec<&str> =
-            self.0.keys().filter_map(|path| path.strip_prefix(&prefix)).collect();
-        if below.is_empty() {
-            return Ok(None);
-        }
-        let direct = below.into_iter().filter(|path| !path.contains('/'));
-        Ok(Some(direct.map(str::to_owned).collect()))
+impl strata_manifest::Files for Files {
+    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        self.0.list(directory, entries)
     }
 
-    fn directories(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
-        let prefix = if directory == "." { String::new() } else { format!("{directory}/") };
-        let below = self.0.keys().filter_map(|path| path.strip_prefix(&prefix));
-        let names: BTreeSet<&str> =
-            below.filter_map(|path| path.split_once('/')).map(|(name, _)| name).collect();
-        Ok(Some(names.into_iter().map(str::to_owned).collect()))
-    }
-
-    fn read(&self, path: &str) -> Result<Option<Arc<[u8]>>, FileError> {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
         if path.contains("link") {
             let message = "it is a symbolic link".to_owned();
             let (cause, too_large, hint) = (Cause::Configuration, false, None);
             return Err(FileError { cause, too_large, message, hint });
         }
-        Ok(self.0.get(path).cloned())
+        self.0.read(path, limit)
     }
 }
 
@@ -74,7 +59,7 @@ pub(crate) struct Site {
 impl Site {
     pub(crate) fn new(files: Files) -> Self {
         let sources = SourceMap::default();
-        let configuration = Configuration::load(&sources, Arc::new(files));
+        let configuration = Configuration::new(&sources, Arc::new(files));
         Self { sources, configuration }
     }
 
@@ -83,7 +68,7 @@ impl Site {
         let configuration = self.configuration.as_ref().map_err(Clone::clone)?;
         let (facts, given) = (data(facts), data(values));
         let given = given.as_map().expect("values by name");
-        let value = |variable: &strata_manifest::layers::Variable| {
+        let value = |variable: &strata_manifest::Variable| {
             let given = given.get(variable.name).cloned();
             let value = given.or(variable.default.as_ref().map(|default| default.complete.clone()));
             let marks = if variable.sensitive { Marks::SENSITIVE } else { Marks::NONE };
@@ -94,7 +79,7 @@ impl Site {
     }
 
     /// Failures as people see them, one a line.
-    pub(crate) fn told(&self, failure: &Failure) -> String {
+    pub(crate) fn concise(&self, failure: &Failure) -> String {
         let mut all = Diagnostics::new();
         failure.diagnostics.iter().cloned().for_each(|error| all.push(error));
         let mut text: Vec<String> = all.concise(&self.sources).collect();
@@ -105,7 +90,7 @@ impl Site {
     }
 
     /// Failures with everything that is said of them.
-    pub(crate) fn told_in_full(&self, failure: &Failure) -> String {
+    pub(crate) fn rendered(&self, failure: &Failure) -> String {
         let mut all = Diagnostics::new();
         failure.diagnostics.iter().cloned().for_each(|error| all.push(error));
         let mut text = String::new();
@@ -148,7 +133,7 @@ pub(crate) fn result(files: &str, facts: &str, values: &str) -> String {
     let site = Site::new(Files::of(files));
     match site.catalog(facts, values) {
         Ok(catalog) => shown(&catalog),
-        Err(failure) => site.told(&failure),
+        Err(failure) => site.concise(&failure),
     }
 }
 
@@ -166,11 +151,11 @@ pub(crate) fn check(files: &str, expected: &str) {
 pub(crate) fn check_fails(files: &str, facts: &str, expected: &[&str]) -> String {
     let site = Site::new(Files::of(files));
     let failure = site.catalog(facts, "{}").expect_err("it is wrong");
-    let told = site.told_in_full(&failure);
+    let report = site.rendered(&failure);
     for text in expected {
-        assert!(told.contains(text), "{text:?} is not in\n{told}");
+        assert!(report.contains(text), "{text:?} is not in\n{report}");
     }
-    told
+    report
 }
 
 /// The value of a name, for values by name.

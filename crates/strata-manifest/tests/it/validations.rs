@@ -21,11 +21,11 @@ output "port" { value = 1000 / var.port }
 
 #[test]
 fn a_value_that_breaks_a_rule_stops_what_depends_on_it() {
-    let told = check_fails(PORT, "{}", &["`port` is invalid: The port 0 is none", "main.hcl:6:"]);
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
-    let told = result(PORT, "{}", r#"{"port": 200}"#);
+    let report = check_fails(PORT, "{}", &["`port` is invalid: The port 0 is none", "main.hcl:6:"]);
+    assert_eq!(report.matches("error[").count(), 1, "{report}");
+    let report = result(PORT, "{}", r#"{"port": 200}"#);
     assert_eq!(
-        told,
+        report,
         "main.hcl:10:21: error[config-invalid]: `port` is invalid: The port is above 100"
     );
     assert_eq!(result(PORT, "{}", r#"{"port": 50}"#), "port = 20\n");
@@ -41,20 +41,20 @@ fn all_broken_rules_are_told() {
     let files = rule("a", "var.a == \"a\"")
         + &rule("b", "contains(local.all, var.b)")
         + "locals {\n  all = [\"b\"]\n  length = 1 / (strlen(var.a) - 1)\n}\noutput \"l\" { value = local.length }\n";
-    let told = result(&files, "{}", r#"{"a": "x", "b": "y"}"#);
-    let told: Vec<&str> = told.lines().filter_map(|line| line.split(": ").last()).collect();
-    assert_eq!(told, ["not a", "not b"]);
+    let report = result(&files, "{}", r#"{"a": "x", "b": "y"}"#);
+    let report: Vec<&str> = report.lines().filter_map(|line| line.split(": ").last()).collect();
+    assert_eq!(report, ["not a", "not b"]);
 }
 
 #[test]
 fn variables_of_modules_have_rules_too() {
     let files = "==> main.hcl <==\nmodule \"m\" {\n  source = \"m\"\n  for_each = { good = 1, bad = 0 }\n  n = each.value\n}\noutput \"x\" { value = module.m }\n==> m/main.hcl <==\nvariable \"n\" {\n  type = number\n  validation {\n    condition = var.n > 0\n    error_message = \"It must be positive.\"\n  }\n}\noutput \"share\" { value = 1 / var.n }\n";
-    let told = check_fails(
+    let report = check_fails(
         files,
         "{}",
         &["`n` is invalid: It must be positive", "m/main.hcl:4:", "main.hcl:4:7"],
     );
-    assert_eq!(told.matches("error[").count(), 1, "{told}");
+    assert_eq!(report.matches("error[").count(), 1, "{report}");
 }
 
 #[test]
@@ -76,6 +76,6 @@ fn a_secret_value_is_not_told() {
     let files = "variable \"v\" {\n  type = string\n  sensitive = true\n  validation {\n    condition = strlen(var.v) > 20\n    error_message = \"The token ${var.v} is short.\"\n  }\n}\n";
     let site = Site::new(Files::of(files));
     let failure = site.catalog("{}", r#"{"v": "s3cret"}"#).expect_err("it is short");
-    let told = site.told_in_full(&failure) + &format!("{failure:?}");
-    assert!(!told.contains("s3cret") && told.contains("`v` is invalid"), "{told}");
+    let report = site.rendered(&failure) + &format!("{failure:?}");
+    assert!(!report.contains("s3cret") && report.contains("`v` is invalid"), "{report}");
 }

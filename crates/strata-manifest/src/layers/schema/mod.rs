@@ -81,11 +81,7 @@ impl Reader<'_> {
     fn merge(&mut self, merge: &Value) -> Vec<bool> {
         let mut deep = vec![false; self.variables.len()];
         let Some(map) = merge.as_map() else {
-            self.invalid(
-                CODE,
-                merge,
-                "`merge` must map variable names to `deep` or `replace`",
-            );
+            self.invalid(CODE, merge, "`merge` must map variable names to `deep` or `replace`");
             return deep;
         };
         for entry in map {
@@ -94,7 +90,7 @@ impl Reader<'_> {
                 Some("replace") => {}
                 Some("deep") => deep[at] = self.can_be_deep(at, entry),
                 _ => {
-                    self.invalid(CODE, &entry.value, "a merge strategy must be `deep` or `replace`")
+                    self.invalid(CODE, &entry.value, "a merge strategy must be `deep` or `replace`");
                 }
             }
         }

@@ -13,7 +13,9 @@ impl Reader<'_> {
             self.invalid(
                 REMOVE,
                 remove,
-                format!("`remove` of {owner} must be a list of paths, for example `[[web, headers]]`"),
+                format!(
+                    "`remove` of {owner} must be a list of paths, for example `[[web, headers]]`"
+                ),
             );
             return Vec::new();
         };
@@ -45,7 +47,11 @@ impl Reader<'_> {
         let mut names = Vec::with_capacity(steps.len());
         for step in steps {
             let Some(name) = step.as_str() else {
-                self.invalid(REMOVE, step, format!("a name in `remove` of {owner} must be a string"));
+                self.invalid(
+                    REMOVE,
+                    step,
+                    format!("a name in `remove` of {owner} must be a string"),
+                );
                 return None;
             };
             names.push(Key::new(name));

@@ -2,10 +2,16 @@
 
 use super::site::{Site, check_errors};
 
-const VARIABLES: &str = "\
-port: number = 1
-web: object(port number, hosts list(string), note? string) = {\"port\": 1, \"hosts\": []}
-";
+const VARIABLES: &str = r#"
+variable "port" {
+  type = number
+  default = 1
+}
+variable "web" {
+  type = object({ port = number, hosts = list(string), note = optional(string) })
+  default = {"port": 1, "hosts": []}
+}
+"#;
 
 const TWO: (&str, &str) =
     ("hierarchy.yaml", "merge: {web: deep}\nlayers: [{path: low.yaml}, {path: high.yaml}]\n");
@@ -69,12 +75,12 @@ data/hierarchy.yaml:1:1: error[manifest-schema]: the manifest has no field `laye
 data/vars.yaml:1:6: error[manifest-type]: the member `hosts` is missing (at `[\"web\"]`
 ";
     let site = Site::new(VARIABLES, &files);
-    let mut told: Vec<String> =
-        site.told(&site.resolve("{}").expect_err("wrong")).lines().map(str::to_owned).collect();
+    let mut report: Vec<String> =
+        site.concise(&site.resolve("{}").expect_err("wrong")).lines().map(str::to_owned).collect();
     let mut expected: Vec<String> = expected.lines().map(str::to_owned).collect();
-    told.sort();
+    report.sort();
     expected.sort();
-    assert_eq!(told, expected);
+    assert_eq!(report, expected);
 }
 
 #[test]
@@ -82,8 +88,8 @@ fn what_no_layer_completes_names_those_that_began() {
     let files = [TWO, ("low.yaml", "web: {port: 1}\n"), ("high.yaml", "web: {note: x}\n")];
     let site = Site::new(VARIABLES, &files);
     let failure = site.resolve("{}").expect_err("incomplete");
-    let told = "Configuration\ntypes:2:32: error[manifest-incomplete]: the member `hosts` is missing (at `[\"web\"]`\n";
-    assert_eq!(site.told(&failure), told);
+    let report = "Configuration\ntypes:2:32: error[manifest-incomplete]: the member `hosts` is missing (at `[\"web\"]`\n";
+    assert_eq!(site.concise(&failure), report);
     let notes = &failure.diagnostics[0].notes;
     assert_eq!(notes, &["what there is comes from `low.yaml`, `high.yaml`"]);
 }
@@ -95,14 +101,36 @@ Configuration
 types:1:1: error[manifest-unset]: the variable `a` has no value (help: supply it in a layer (`--data-hierarchy`) or in the file of `--vars-file`, or give it a `default`)
 types:2:1: error[manifest-unset]: the variable `b` has no value (help: supply it in a layer (`--data-hierarchy`) or in the file of `--vars-file`, or give it a `default`)
 ";
-    check_errors("a: string\nb: number not_null\n", &[] as &[(&str, &str)], "{}", expected);
+    check_errors(
+        r#"
+variable "a" { type = string }
+variable "b" {
+  type = number
+  nullable = false
+}
+"#,
+        &[] as &[(&str, &str)],
+        "{}",
+        expected,
+    );
 }
 
 #[test]
 fn null_is_for_nullable_variables() {
     let files = [("vars.yaml", "a: null\nb: null\n")];
     let expected = "Configuration\ndata/vars.yaml:2:4: error[manifest-type]: expected a number, found null (at `[\"b\"]`\n";
-    check_errors("a: string\nb: number not_null\n", &files, "{}", expected);
+    check_errors(
+        r#"
+variable "a" { type = string }
+variable "b" {
+  type = number
+  nullable = false
+}
+"#,
+        &files,
+        "{}",
+        expected,
+    );
 }
 
 #[test]
@@ -281,7 +309,7 @@ fn a_required_layer_must_exist() {
     let site = Site::new(VARIABLES, &files);
     let failure = site.resolve(r#"{"h": "web01"}"#).expect_err("missing");
     assert_eq!(
-        site.told(&failure),
+        site.concise(&failure),
         "Operation\ndata/hierarchy.yaml:2:9: error[manifest-read]: `data/n/web01.yaml` does not exist (help: make the file, or write `optional: true` if hosts may lack it)\n"
     );
     assert_eq!(failure.diagnostics[0].notes, ["it is the file of the layer `n/${facts.h}.yaml`"]);
@@ -289,7 +317,12 @@ fn a_required_layer_must_exist() {
 
 #[test]
 fn below_a_sensitive_variable_nothing_is_named() {
-    let variables = "accounts: map(object(login string, quota number)) sensitive\n";
+    let variables = r#"
+variable "accounts" {
+  type = map(object({ login = string, quota = number }))
+  sensitive = true
+}
+"#;
     for value in [
         "{customer: {login: x, quota: much}}",
         "{customer: {login: x, quota: 1, customer-field: 2}}",
@@ -302,7 +335,7 @@ fn below_a_sensitive_variable_nothing_is_named() {
         ];
         let site = Site::new(variables, &files);
         let failure = site.resolve("{}").expect_err("wrong");
-        let shown = site.shown(&failure) + &site.told(&failure);
+        let shown = site.shown(&failure) + &site.concise(&failure);
         assert!(
             shown.contains("data/low.yaml:1:") && shown.contains("at `[\"accounts\"]`"),
             "{shown}"
@@ -326,7 +359,7 @@ fn many_mistakes_in_one_value_end_somewhere() {
     let list = "x, ".repeat(5_000);
     let layer = format!("l: [{list}]\n");
     let files = [("hierarchy.yaml", "layers: [{path: l.yaml}]\n"), ("l.yaml", &layer)];
-    let site = Site::new("l: list(number)\n", &files);
+    let site = Site::new(r#"variable "l" { type = list(number) }"#, &files);
     let failure = site.resolve("{}").expect_err("no numbers");
-    assert_eq!(failure.diagnostics.len(), strata_manifest::layers::MAX_MISMATCHES);
+    assert_eq!(failure.diagnostics.len(), strata_manifest::limits::MAX_MISMATCHES);
 }

@@ -4,11 +4,16 @@ use strata_value::json;
 
 use super::site::Site;
 
-const VARIABLES: &str = "\
-replicas: number
-web: object(listen object(address string, port number), headers map(string), nets? list(string), note? string)
-zones: list(string) = []
-";
+const VARIABLES: &str = r#"
+variable "replicas" { type = number }
+variable "web" {
+  type = object({ listen = object({ address = string, port = number }), headers = map(string), nets = optional(list(string)), note = optional(string) })
+}
+variable "zones" {
+  type = list(string)
+  default = []
+}
+"#;
 
 const MANIFEST: &str = "\
 merge: {web: deep}
@@ -92,7 +97,15 @@ fn what_replaces_as_a_whole_lists_its_own_leaves() {
         ("vars.yaml", "d: {c: v}\n"),
     ];
     check_text(
-        "r: map(string)\nd: map(string)\ne: map(string)\nf: object(x number, y? number) = {\"x\": 1}\n",
+        r#"
+variable "r" { type = map(string) }
+variable "d" { type = map(string) }
+variable "e" { type = map(string) }
+variable "f" {
+  type = object({ x = number, y = optional(number) })
+  default = {"x": 1}
+}
+"#,
         &files,
         r#"["d","c"] selected --vars-file shadowed high.yaml
 ["e"] selected low.yaml
@@ -114,7 +127,7 @@ fn an_empty_map_is_a_leaf_only_where_nothing_lies_below() {
         ("c.yaml", "m: {y: {n: {}}}\n"),
     ];
     check_text(
-        "m: map(map(map(string)))\n",
+        r#"variable "m" { type = map(map(map(string))) }"#,
         &[
             files[0],
             ("a.yaml", "m: {x: {k: {}, l: {s: t}}, y: {}, z: {k: {}}}\n"),
@@ -139,7 +152,18 @@ fn a_secret_variable_is_its_name() {
         ("b.yaml", "t: ENC # {\"t\": {\"k\": \"hunter2\"}}"),
         ("c.yaml", "t: {}\n"),
     ];
-    let variables = "s: map(string) sensitive\nt: map(string)\nu: map(string) sensitive = {}\n";
+    let variables = r#"
+variable "s" {
+  type = map(string)
+  sensitive = true
+}
+variable "t" { type = map(string) }
+variable "u" {
+  type = map(string)
+  sensitive = true
+  default = {}
+}
+"#;
     check_text(variables, &files, "[\"s\"]\n[\"t\"]\n[\"u\"]");
     let json = Site::new(variables, &files).explain("{}").to_json();
     let json = json::write(&json, &json::Options::default()).expect("plain");

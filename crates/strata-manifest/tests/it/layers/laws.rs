@@ -1,19 +1,43 @@
 //! What holds for any bytes as an input. The fuzzer checks it too (`fuzz/`).
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Format, Severity};
-use strata_manifest::layers::{Extent, Failure, Form, Inputs, NoHandles, Resolved};
+use strata_manifest::types::{Extent, Form, NoHandles};
+use strata_manifest::{Failure, Inputs, Resolved};
 
 use super::site::{Site, revealed};
 
-const VARIABLES: &str = "\
-a: string = \"x\"
-b: list(number) = []
-m: map(map(string)) = {}
-n: number not_null = 1
-o: object(x number, y?=[\"z\"] set(string), p? object(q string, r?=7 number)) = {\"x\": 1}
-s: map(string) sensitive = {\"password\": \"hunter2\"}
-t: tuple(string, bool) = [\"\", true]
-";
+const VARIABLES: &str = r#"
+variable "a" {
+  type = string
+  default = "x"
+}
+variable "b" {
+  type = list(number)
+  default = []
+}
+variable "m" {
+  type = map(map(string))
+  default = {}
+}
+variable "n" {
+  type = number
+  nullable = false
+  default = 1
+}
+variable "o" {
+  type = object({ x = number, y = optional(set(string), ["z"]), p = optional(object({ q = string, r = optional(number, 7) })) })
+  default = {"x": 1}
+}
+variable "s" {
+  type = map(string)
+  sensitive = true
+  default = {"password": "hunter2"}
+}
+variable "t" {
+  type = tuple([string, bool])
+  default = ["", true]
+}
+"#;
 
 const MANIFEST: &[u8] = b"merge: {m: deep, o: deep, s: deep}\nlayers:\n- {path: low.yaml}\n- {path: '${facts.name}', remove: [[m, gone]]}\n- {path: high.yaml, optional: true}\n";
 const LOW: &[u8] = b"m: {gone: {}, kept: {k: v}}\no: {x: 2, p: {q: low}}\ns: {password: hunter2}\n";

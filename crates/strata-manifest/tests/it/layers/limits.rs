@@ -2,13 +2,22 @@
 
 use super::site::Site;
 
-const VARIABLES: &str = "l: list(list(number)) = []\ns: list(string) = []\n";
+const VARIABLES: &str = r#"
+variable "l" {
+  type = list(list(number))
+  default = []
+}
+variable "s" {
+  type = list(string)
+  default = []
+}
+"#;
 
 /// The message of the one error, if there is one.
 fn error(files: &[(&str, String)]) -> Option<String> {
     let site = Site::new(VARIABLES, files);
     let failure = site.resolve("{}").err()?;
-    assert_eq!(failure.diagnostics.len(), 1, "{}", site.told(&failure));
+    assert_eq!(failure.diagnostics.len(), 1, "{}", site.concise(&failure));
     Some(failure.diagnostics[0].message.clone())
 }
 

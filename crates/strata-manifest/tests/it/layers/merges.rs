@@ -2,10 +2,15 @@
 
 use super::site::{Site, check_values};
 
-const WEB: &str = "\
-nets: list(string) = [\"default\"]
-web: object(port number, headers map(string), nets? list(string), note? string, tls? object(cert string, key? string))
-";
+const WEB: &str = r#"
+variable "nets" {
+  type = list(string)
+  default = ["default"]
+}
+variable "web" {
+  type = object({ port = number, headers = map(string), nets = optional(list(string)), note = optional(string), tls = optional(object({ cert = string, key = optional(string) })) })
+}
+"#;
 
 const COMMON: (&str, &str) = (
     "common.yaml",
@@ -41,7 +46,10 @@ fn only_what_is_listed_merges() {
         ("common.yaml", "m: {a: x, b: y}\no: {p: 1, q: 2}\n"),
         ("over.yaml", "m: {b: z}\no: {p: 3}\n"),
     ];
-    let variables = "m: map(string)\no: object(p number, q? number)\n";
+    let variables = r#"
+variable "m" { type = map(string) }
+variable "o" { type = object({ p = number, q = optional(number) }) }
+"#;
     check_values(variables, &files, "{}", r#"{"m":{"b":"z"},"o":{"p":3,"q":null}}"#);
 }
 
@@ -85,7 +93,11 @@ fn facts_choose_layers_and_optional_ones_may_be_missing() {
         ("os/debian.json", "{\"b\": \"debian\", \"c\": \"debian\"}"),
         ("nodes/web01.yaml", "c: node\n"),
     ];
-    let variables = "a: string\nb: string\nc: string\n";
+    let variables = r#"
+variable "a" { type = string }
+variable "b" { type = string }
+variable "c" { type = string }
+"#;
     let facts = r#"{"os": "debian", "host": "web01"}"#;
     check_values(variables, &files, facts, r#"{"a":"common","b":"debian","c":"node"}"#);
     let facts = r#"{"os": "debian", "host": "web02"}"#;
@@ -103,7 +115,11 @@ fn the_vars_file_replaces_whole_values_and_defaults_come_last() {
 
 #[test]
 fn members_left_out_take_their_defaults_and_null_does_not() {
-    let variables = "o: map(object(a?=7 number, b?=[1] list(number), c? string))\n";
+    let variables = r#"
+variable "o" {
+  type = map(object({ a = optional(number, 7), b = optional(list(number), [1]), c = optional(string) }))
+}
+"#;
     let files = [
         ("hierarchy.yaml", "merge: {o: deep}\nlayers: [{path: low.yaml}, {path: high.yaml}]\n"),
         ("low.yaml", "o: {x: {a: 1, c: kept}, y: {}, z: {a: null}}\n"),
@@ -115,7 +131,10 @@ fn members_left_out_take_their_defaults_and_null_does_not() {
 
 #[test]
 fn yaml_and_json_say_the_same() {
-    let variables = "m: map(string)\nn: list(number)\n";
+    let variables = r#"
+variable "m" { type = map(string) }
+variable "n" { type = list(number) }
+"#;
     let yaml = "m: &m {b: \"é\", a: 'yes', <<: x}\nn: [+4, 0x1F, 0o17, 0644, -98765432109876543210987654321098765432109876543210]\n";
     let json = r#"{"n": [4, 31, 15, 644, -98765432109876543210987654321098765432109876543210], "m": {"a": "yes", "b": "e\u0301", "<<": "x"}}"#;
     let expected = r#"{"m":{"<<":"x","a":"yes","b":"é"},"n":[4,31,15,644,-98765432109876543210987654321098765432109876543210]}"#;
@@ -127,15 +146,15 @@ fn yaml_and_json_say_the_same() {
     ] {
         let site = Site::new(variables, &[("hierarchy.yaml", manifest), (name, text)]);
         let resolved = site.inputs().and_then(|inputs| inputs.resolve(&site.facts("{}")));
-        let resolved = resolved.unwrap_or_else(|failure| panic!("{}", site.told(&failure)));
+        let resolved = resolved.unwrap_or_else(|failure| panic!("{}", site.concise(&failure)));
         let value = strata_value::Value::object(resolved.values.clone());
-        let text = strata_eval_json(&value);
+        let text = json_with_integers(&value);
         assert_eq!(text, expected, "{name}");
     }
 }
 
 /// JSON in which numbers are those of HCL.
-fn strata_eval_json(value: &strata_value::Value) -> String {
+fn json_with_integers(value: &strata_value::Value) -> String {
     let whole = value.replace_leaves(&mut |_, leaf| {
         let whole = leaf.as_whole().map(strata_value::BigNumber::Integer);
         Ok::<_, std::convert::Infallible>(whole.map(strata_value::Value::big))

@@ -7,8 +7,20 @@ use proptest::prelude::*;
 
 use super::site::Site;
 
-const VARIABLES: &str =
-    "m: map(map(string)) = {}\nn: number = 0\no: object(a? string, b? map(string)) = {}\n";
+const VARIABLES: &str = r#"
+variable "m" {
+  type = map(map(string))
+  default = {}
+}
+variable "n" {
+  type = number
+  default = 0
+}
+variable "o" {
+  type = object({ a = optional(string), b = optional(map(string)) })
+  default = {}
+}
+"#;
 
 const MANIFEST: &str = "\
 merge: {m: deep, o: deep}
@@ -120,7 +132,7 @@ proptest! {
 
     #[test]
     fn the_order_of_keys_does_not_matter(layers in prop::collection::vec(layer(), 1..4)) {
-        let turned = |text: &String| -> String {
+        let reversed = |text: &String| -> String {
             let mut lines: Vec<&str> = text.split_inclusive('\n').collect();
             lines.reverse();
             lines.concat()
@@ -134,7 +146,7 @@ proptest! {
             files.push(("hierarchy.yaml", &manifest));
             Site::new(VARIABLES, &files).resolve("{}").expect("sound")
         };
-        let backwards: Vec<String> = layers.iter().map(turned).collect();
+        let backwards: Vec<String> = layers.iter().map(reversed).collect();
         prop_assert_eq!(values(&layers), values(&backwards));
     }
 

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use strata_diagnostics::{Diagnostics, Format, SourceMap};
-use strata_manifest::layers::{
-    Cause, Explanation, Failure, FileError, Inputs, LayerFiles, Variables, read_facts,
+use strata_manifest::{
+    Cause, Contents, DecryptSops, Entries, Explanation, Failure, FileError, Files, Inputs,
+    Variables, read_facts,
 };
 use strata_value::{Marks, Value, json};
 use zeroize::Zeroizing;
@@ -18,18 +19,18 @@ use super::declare;
 pub(crate) struct Site {
     pub(crate) sources: SourceMap,
     variables: Arc<Variables>,
-    files: Arc<Memory>,
+    files: Arc<FakeFiles>,
 }
 
 #[derive(Default)]
-pub(crate) struct Memory {
+pub(crate) struct FakeFiles {
     files: BTreeMap<String, Vec<u8>>,
     pub(crate) reads: AtomicUsize,
     pub(crate) decryptions: AtomicUsize,
 }
 
-impl LayerFiles for Memory {
-    fn read(&self, path: &str, limit: u64) -> Result<Option<Vec<u8>>, FileError> {
+impl Files for FakeFiles {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
         self.reads.fetch_add(1, Ordering::Relaxed);
         let Some(content) = self.files.get(path) else { return Ok(None) };
         let fail = |cause, too_large, message: &str| {
@@ -40,10 +41,16 @@ impl LayerFiles for Memory {
             b"A LINK" => fail(Cause::Configuration, false, "it is a symbolic link"),
             b"NO PERMISSION" => fail(Cause::Operation, false, "permission denied"),
             large if large.len() as u64 > limit => fail(Cause::Configuration, true, "it is large"),
-            content => Ok(Some(content.to_vec())),
+            content => Ok(Some(content.to_vec().into())),
         }
     }
 
+    fn list(&self, _: &str, _: Entries) -> Result<Option<Vec<String>>, FileError> {
+        Ok(None)
+    }
+}
+
+impl DecryptSops for FakeFiles {
     /// What stands behind `#` in the cipher is the plain text.
     fn decrypt_sops(
         &self,
@@ -72,7 +79,7 @@ impl Site {
         let sources = SourceMap::default();
         let variables = declare::variables(&sources, variables);
         let files = files.iter().map(|(name, text)| ((*name).to_owned(), text.as_ref().to_vec()));
-        let files = Memory { files: files.collect(), ..Memory::default() };
+        let files = FakeFiles { files: files.collect(), ..FakeFiles::default() };
         Self { sources, variables, files: Arc::new(files) }
     }
 
@@ -80,7 +87,7 @@ impl Site {
         &self.variables
     }
 
-    pub(crate) fn memory(&self) -> &Memory {
+    pub(crate) fn memory(&self) -> &FakeFiles {
         &self.files
     }
 
@@ -93,7 +100,8 @@ impl Site {
         let manifest = add("hierarchy.yaml").or_else(|| add("hierarchy.json"));
         let vars = add("vars.yaml");
         let (variables, files) = (Arc::clone(&self.variables), Arc::clone(&self.files));
-        Inputs::read(&self.sources, manifest.as_deref(), vars.as_deref(), variables, files)
+        Inputs::new(&self.sources, manifest.as_deref(), vars.as_deref(), variables, files)
+            .map(|inputs| inputs.with_sops(self.files.clone()))
     }
 
     pub(crate) fn facts(&self, text: &str) -> Value {
@@ -111,12 +119,12 @@ impl Site {
         let (_, explanation) = self
             .inputs()
             .and_then(|inputs| inputs.explain(&self.facts(facts), true))
-            .unwrap_or_else(|failure| panic!("{}", self.told(&failure)));
+            .unwrap_or_else(|failure| panic!("{}", self.concise(&failure)));
         explanation
     }
 
     /// A failure in one line a diagnostic, behind a line with its cause.
-    pub(crate) fn told(&self, failure: &Failure) -> String {
+    pub(crate) fn concise(&self, failure: &Failure) -> String {
         let mut text = format!("{:?}\n", failure.cause);
         for line in diagnostics(failure).concise(&self.sources) {
             let _ = writeln!(text, "{}", line.split("; help: ").next().unwrap_or_default());
@@ -155,7 +163,7 @@ pub(crate) fn check_values(variables: &str, files: &[(&str, &str)], facts: &str,
     let site = Site::new(variables, files);
     match site.resolve(facts) {
         Ok(values) => assert_eq!(values, expected),
-        Err(failure) => panic!("{}", site.told(&failure)),
+        Err(failure) => panic!("{}", site.concise(&failure)),
     }
 }
 
@@ -163,5 +171,5 @@ pub(crate) fn check_values(variables: &str, files: &[(&str, &str)], facts: &str,
 pub(crate) fn check_errors(variables: &str, files: &[(&str, &str)], facts: &str, expected: &str) {
     let site = Site::new(variables, files);
     let failure = site.resolve(facts).expect_err("it fails");
-    assert_eq!(site.told(&failure), expected);
+    assert_eq!(site.concise(&failure), expected);
 }

@@ -1,10 +1,22 @@
 //! Encrypted layers.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use strata_diagnostics::SourceMap;
+use strata_manifest::{Cause, Inputs, Memory};
+use strata_value::Value;
+
+use super::declare;
 use super::site::{Site, check_errors, check_values, revealed};
 
-const VARIABLES: &str = "db: object(host string, password? string)\nplain: string = \"open\"\n";
+const VARIABLES: &str = r#"
+variable "db" { type = object({ host = string, password = optional(string) }) }
+variable "plain" {
+  type = string
+  default = "open"
+}
+"#;
 const MANIFEST: (&str, &str) = (
     "hierarchy.yaml",
     "merge: {db: deep}\nlayers:\n- path: a.yaml\n- path: s.yaml\n  decrypt: sops\n- path: b.yaml\n  optional: true\n",
@@ -59,10 +71,10 @@ fn plain_text_that_is_no_data_is_told_without_a_word_of_it() {
     ] {
         let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", &format!("x: y #{plain}"))]);
         let failure = site.resolve("{}").expect_err("wrong");
-        let told = site.told(&failure);
+        let report = site.concise(&failure);
         let start = "Configuration\ndata/hierarchy.yaml:4:9: error[sops-output]: what `sops` made of `data/s.yaml` is not acceptable: ";
-        assert!(told.starts_with(&format!("{start}{expected}")), "{told}");
-        assert!(!(told + &site.shown(&failure)).contains("hunter"));
+        assert!(report.starts_with(&format!("{start}{expected}")), "{report}");
+        assert!(!(report + &site.shown(&failure)).contains("hunter"));
     }
 }
 
@@ -71,8 +83,20 @@ fn the_structure_of_the_cipher_is_checked_before_sops_sees_it() {
     let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", "db: ENC\ndb: ENC\n# {}")]);
     let failure = site.resolve("{}").expect_err("twice");
     assert_eq!(
-        site.told(&failure),
+        site.concise(&failure),
         "Configuration\ndata/s.yaml:2:1: error[yaml-duplicate-key]: a key is given twice (help: remove one of them)\n"
     );
     assert_eq!(site.memory().decryptions.load(Ordering::Relaxed), 0);
+}
+
+#[test]
+fn an_encrypted_layer_needs_a_decryptor() {
+    let sources = SourceMap::default();
+    let variables = declare::variables(&sources, VARIABLES);
+    let manifest = sources.add(MANIFEST.0, MANIFEST.1.into());
+    let files = Arc::new(Memory::from_iter([A, ("s.yaml", "sops: {}")]));
+    let inputs = Inputs::new(&sources, Some(&manifest), None, variables, files).expect("valid");
+    let failure = inputs.resolve(&Value::NULL).expect_err("no decryptor");
+    assert_eq!(failure.cause, Cause::Operation);
+    assert_eq!(failure.to_string(), "`s.yaml` cannot be decrypted: no decryptor is configured");
 }

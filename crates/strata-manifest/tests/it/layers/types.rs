@@ -2,14 +2,14 @@
 
 use strata_diagnostics::SourceMap;
 use strata_eval::of_data;
-use strata_manifest::layers::{Extent, Form, Handles, Mismatch, NoHandles, Type};
+use strata_manifest::types::{Extent, Form, Handles, Mismatch, NoHandles, Type};
 use strata_value::{Key, Kind, Map, Marks, Type as ValueType, Value, json};
 
 use super::declare;
 
 fn ty(text: &str) -> Type {
     let sources = SourceMap::default();
-    let variables = declare::variables(&sources, &format!("v: {text}\n"));
+    let variables = declare::variables(&sources, &format!("variable \"v\" {{ type = {text} }}"));
     variables[0].ty.clone()
 }
 
@@ -46,14 +46,18 @@ fn every_type_has_its_values() {
     fits("bool", "false", "false");
     fits("number", "-3", "-3");
     fits("list(string)", r#"["b", "a", "b"]"#, r#"["b","a","b"]"#);
-    fits("tuple(string, number)", r#"["b", 1]"#, r#"["b",1]"#);
+    fits("tuple([string, number])", r#"["b", 1]"#, r#"["b",1]"#);
     fits(
         "map(bool)",
         r#"{"z": true, "": false, "a.b": true}"#,
         r#"{"":false,"a.b":true,"z":true}"#,
     );
-    fits("object(b string, a? number)", r#"{"b": "x"}"#, r#"{"a":null,"b":"x"}"#);
-    fits("list(object(a?=1 number))", r#"[{}, {"a": null}]"#, r#"[{"a":1},{"a":null}]"#);
+    fits("object({ b = string, a = optional(number) })", r#"{"b": "x"}"#, r#"{"a":null,"b":"x"}"#);
+    fits(
+        "list(object({ a = optional(number, 1) }))",
+        r#"[{}, {"a": null}]"#,
+        r#"[{"a":1},{"a":null}]"#,
+    );
 }
 
 #[test]
@@ -63,7 +67,7 @@ fn sets_are_in_the_order_of_their_json() {
     fits("set(bool)", "[true, false, true]", "[false,true]");
     fits("set(list(string))", r#"[["b"], ["a", "c"], ["a"]]"#, r#"[["a","c"],["a"],["b"]]"#);
     fits(
-        "set(object(n number, o?=2 number))",
+        "set(object({ n = number, o = optional(number, 2) }))",
         r#"[{"n": 3}, {"o": 2, "n": 3}, {"n": 12}]"#,
         r#"[{"n":12,"o":2},{"n":3,"o":2}]"#,
     );
@@ -78,9 +82,13 @@ fn collections_are_of_their_declared_kinds() {
     check("list(number)", "[]", ValueType::list(ValueType::Number));
     check("set(string)", "[]", ValueType::set(ValueType::String));
     check("map(bool)", "{}", ValueType::map(ValueType::Bool));
-    check("tuple(bool)", "[true]", ValueType::tuple(vec![ValueType::Bool]));
+    check("tuple([bool])", "[true]", ValueType::tuple(vec![ValueType::Bool]));
     let note = || ValueType::object([("note", ValueType::String)]);
-    check("list(object(note? string))", r#"[{"note": null}]"#, ValueType::list(note()));
+    check(
+        "list(object({ note = optional(string) }))",
+        r#"[{"note": null}]"#,
+        ValueType::list(note()),
+    );
 }
 
 #[test]
@@ -95,14 +103,14 @@ fn nothing_is_converted() {
         ("list(string)", "{}", kind("a list", "a map")),
         ("set(string)", "\"a\"", kind("a set, written as a list", "a string")),
         ("map(string)", "[]", kind("a map", "a list")),
-        ("object(a? string)", "\"a\"", kind("an object", "a string")),
+        ("object({ a = optional(string) })", "\"a\"", kind("an object", "a string")),
         ("string", "null", ": Null(\"a string\")".to_owned()),
         ("number", "1.0", ": NotWhole".to_owned()),
         ("number", "1e3", ": NotWhole".to_owned()),
         ("number", "0.5", ": NotWhole".to_owned()),
-        ("tuple(string)", "[]", ": Length(1, 0)".to_owned()),
-        ("tuple(string)", r#"["a", "b"]"#, ": Length(1, 2)".to_owned()),
-        ("resource", r#"{"id": "file.a"}"#, ": NoHandle(\"file\")".to_owned()),
+        ("tuple([string])", "[]", ": Length(1, 0)".to_owned()),
+        ("tuple([string])", r#"["a", "b"]"#, ": Length(1, 2)".to_owned()),
+        ("resource(\"file\")", r#"{"id": "file.a"}"#, ": NoHandle(\"file\")".to_owned()),
     ] {
         differs(text, value, &[&expected]);
     }
@@ -111,7 +119,7 @@ fn nothing_is_converted() {
 #[test]
 fn all_that_is_wrong_is_told_with_its_path() {
     differs(
-        "object(name string, disks list(object(path string, gib number)), limits? map(number))",
+        "object({ name = string, disks = list(object({ path = string, gib = number })), limits = optional(map(number)) })",
         r#"{"nam": "x", "disks": [{"path": 1}, {"path": "a", "gib": 2, "fs": "y"}], "limits": {"cpu": null}}"#,
         &[
             "disks.0: Missing(\"gib\")",
@@ -126,7 +134,7 @@ fn all_that_is_wrong_is_told_with_its_path() {
 
 #[test]
 fn a_partial_value_may_lack_members_but_not_in_lists() {
-    let text = "object(a string, m map(object(b string, c string)), l list(object(d string)))";
+    let text = "object({ a = string, m = map(object({ b = string, c = string })), l = list(object({ d = string })) })";
     let partial =
         |value: &str| problems(&ty(text).check(&data(value), Extent::Partial, Form::Data));
     assert_eq!(partial("{}"), [""; 0]);
@@ -166,7 +174,7 @@ fn marks_stay_and_what_is_in_them_is_not_named() {
     let map = |entries: &[(&str, Value)]| {
         Value::object(entries.iter().map(|(k, v)| (Key::new(k), v.clone())).collect::<Map>())
     };
-    let text = "object(a string, b map(string), s set(string))";
+    let text = "object({ a = string, b = map(string), s = set(string) })";
     let set = Value::tuple(vec![Value::string("y"), secret(Value::string("x"))]);
     let inner = |n: Value| {
         map(&[
@@ -186,9 +194,9 @@ fn marks_stay_and_what_is_in_them_is_not_named() {
     let found = ty(text).check(&inner(Value::int(1)), Extent::Whole, Form::Hcl(&NoHandles));
     assert_eq!(problems(&found), ["b: Kind(\"a string\", \"an integer\")"]);
     assert!(found[0].secret);
-    let told = found[0].diagnostic("config-type", "v", strata_diagnostics::Span::NONE, false);
-    assert_eq!(told.path.as_deref(), Some("[\"v\"]"));
-    assert!(!told.message.contains("integer") && told.hide_source);
+    let report = found[0].diagnostic("config-type", "v", strata_diagnostics::Span::NONE, false);
+    assert_eq!(report.path.as_deref(), Some("[\"v\"]"));
+    assert!(!report.message.contains("integer") && report.hide_source);
 }
 
 #[test]
@@ -201,12 +209,12 @@ fn a_handle_is_what_the_resources_say() {
     }
     let handle =
         of_data(&data(r#"{"id": "file.a", "type": "file", "name": "a"}"#)).expect("a value");
-    let form_of = One(handle.clone());
-    let complete =
-        ty("list(resource)").complete(&Value::tuple(vec![handle.clone()]), Form::Hcl(&form_of));
+    let handles = One(handle.clone());
+    let complete = ty("list(resource(\"file\"))")
+        .complete(&Value::tuple(vec![handle.clone()]), Form::Hcl(&handles));
     let complete = complete.expect("it fits");
     let Kind::List(list) = complete.kind() else { panic!("a list") };
     assert_eq!(list[0], handle);
     let other = of_data(&data(r#"{"id": "file.b"}"#)).expect("a value");
-    assert!(ty("resource").complete(&other, Form::Hcl(&form_of)).is_err());
+    assert!(ty("resource(\"file\")").complete(&other, Form::Hcl(&handles)).is_err());
 }
