@@ -1,4 +1,4 @@
-//! One gather: all parts at once, each as long as the deadline lets it, merged in their order.
+//! Gathers all sources in parallel under one deadline, then merges them in order.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -6,71 +6,68 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_merge::{Lists, MergeError, NoLog, Strategy};
 use strata_value::Value;
 
 use crate::code;
-use crate::families::{Context, Family, Found};
+use crate::families::{Context, Family, Found, empty_map, record};
 use crate::files::Files;
 use crate::host_files::HostFiles;
-use crate::jobs::{Job, Jobs, Missed};
-use crate::merge::merged;
+use crate::jobs::{Job, JobError, Jobs};
 use crate::options::Options;
-use crate::provider::Provider;
-use crate::record::{empty_map, record};
 
-/// Facts, and what went wrong with some of them.
+/// Gathered facts and any warnings.
 #[derive(Clone, Debug)]
 pub struct Gathered {
-    /// The facts, a map.
+    /// The merged facts, as a map.
     pub facts: Value,
-    /// Warnings, without places: files are named with line and column in the message. None shows what a
-    /// file holds.
+    /// Warnings about skipped sources. They have no spans: any location is part of the message.
+    /// They never show file contents.
     pub warnings: Diagnostics,
 }
 
-/// The last good facts of each part, by its name.
+/// The last successful result of each source, by name.
 pub(crate) type LastGood = BTreeMap<String, Value>;
 
-/// The fact files that the last gather read.
+/// The facts files read by the latest run.
 pub(crate) type ReadFiles = Arc<Mutex<Vec<PathBuf>>>;
 
-/// A part that was begun.
 struct Part {
     name: String,
     job: Job<Found>,
-    /// What stands for it if it gives nothing, and nothing was ever there.
+    /// The fallback if the source has never succeeded.
     empty: Value,
 }
 
-/// Gathers all parts; what fails or is late is what it was the last time.
+/// A source that fails or times out keeps its previous facts.
 pub(crate) fn gather(
     options: &Options,
     providers: &[Arc<dyn Provider>],
     jobs: &Jobs,
     last_good: &mut LastGood,
     read_files: &ReadFiles,
-    patience: Duration,
+    timeout: Duration,
 ) -> Gathered {
-    let deadline = Instant::now() + patience;
+    let deadline = Instant::now() + timeout;
     let context = Context {
         files: HostFiles::of_this_host(),
         jobs: jobs.clone(),
         swap: !options.no_swap_facts,
-        // A family hands over what it has before its own waiting ends.
-        deadline: Instant::now() + patience * 3 / 4,
+        // Leave families time to return partial results before the overall deadline.
+        deadline: Instant::now() + timeout * 3 / 4,
     };
     let families = Family::ALL.map(|family| {
-        let begun = family.is_wanted(options).then(|| begin_family(family, &context));
-        (family, begun)
+        let started = family.is_selected(options).then(|| start_family(family, &context));
+        (family, started)
     });
     let others: Vec<Part> = providers
         .iter()
-        .map(|provider| begin_provider(provider, jobs))
-        .chain([begin_files(options, jobs, read_files)])
+        .map(|provider| start_provider(provider, jobs))
+        .chain([start_files(options, jobs, read_files)])
         .collect();
     let mut all = Gathered { facts: empty_map(), warnings: Diagnostics::new() };
-    for (family, begun) in families {
-        let facts = match begun {
+    for (family, started) in families {
+        let facts = match started {
             Some(part) => part.finish(deadline, last_good, &mut all.warnings),
             None => family.empty(),
         };
@@ -84,28 +81,28 @@ pub(crate) fn gather(
     all
 }
 
-fn begin_family(family: Family, context: &Context) -> Part {
+fn start_family(family: Family, context: &Context) -> Part {
     let context = context.clone();
     let name = format!("{} facts", family.name());
     let job = context.jobs.clone().start(&name, move || family.gather(&context));
     Part { name, job, empty: family.empty() }
 }
 
-fn begin_provider(provider: &Arc<dyn Provider>, jobs: &Jobs) -> Part {
-    let name = format!("facts of `{}`", provider.name());
+fn start_provider(provider: &Arc<dyn Provider>, jobs: &Jobs) -> Part {
+    let name = format!("facts from `{}`", provider.name());
     let provider = Arc::clone(provider);
     let job = jobs.start(&name, move || {
         let facts = provider.facts()?;
         match facts.as_map() {
             Some(_) => Ok((facts, Diagnostics::new())),
-            None => Err(format!("it gave {}, not a map", facts.kind_phrase())),
+            None => Err(format!("expected a map, found {}", facts.kind_phrase())),
         }
     });
     Part { name, job, empty: empty_map() }
 }
 
-fn begin_files(options: &Options, jobs: &Jobs, read_files: &ReadFiles) -> Part {
-    let name = "fact files".to_owned();
+fn start_files(options: &Options, jobs: &Jobs, read_files: &ReadFiles) -> Part {
+    let name = "facts from files".to_owned();
     let system = options.system_config_directory.clone();
     let user = options.user_config_directory.clone();
     let read_files = Arc::clone(read_files);
@@ -118,7 +115,7 @@ fn begin_files(options: &Options, jobs: &Jobs, read_files: &ReadFiles) -> Part {
 }
 
 impl Part {
-    /// The facts of the part: the new ones, else those of the last time, else nothing.
+    /// Waits for the facts, falling back to the previous ones and then to `empty`.
     fn finish(
         self,
         deadline: Instant,
@@ -131,25 +128,24 @@ impl Part {
                 last_good.insert(self.name, facts.clone());
                 return facts;
             }
-            Ok(Err(why)) | Err(Missed::Broken(why)) => Diagnostic::warning(
-                code::GATHER,
-                format!("the {} could not be gathered: {why}", self.name),
-            )
-            .hint("see to the cause, or switch this part off"),
-            Err(Missed::Late) => {
-                Diagnostic::warning(code::LATE, format!("the {} took too long", self.name))
-                    .hint("see whether a mount or a disk is dead, or give more time")
+            Ok(Err(reason)) | Err(JobError::Failed(reason)) => {
+                Diagnostic::warning(code::GATHER, format!("cannot gather {}: {reason}", self.name))
+                    .hint("fix the cause, or disable this source")
             }
-            Err(Missed::StillRunning) => Diagnostic::warning(
+            Err(JobError::TimedOut) => {
+                Diagnostic::warning(code::LATE, format!("timed out gathering {}", self.name))
+                    .hint("check for an unresponsive mount or disk, or raise the timeout")
+            }
+            Err(JobError::StillRunning) => Diagnostic::warning(
                 code::LATE,
-                format!("the {} of an earlier time are not there yet", self.name),
+                format!("an earlier request for {} is still pending", self.name),
             )
-            .note("they were not asked for again")
-            .hint("see whether a mount or a disk is dead"),
+            .note("no new request was made")
+            .hint("check for an unresponsive mount or disk"),
         };
         let (facts, note) = match last_good.get(&self.name) {
-            Some(facts) => (facts.clone(), "the facts of the last time are kept"),
-            None => (self.empty, "the others are there"),
+            Some(facts) => (facts.clone(), "using the previous facts"),
+            None => (self.empty, "other facts are not affected"),
         };
         warnings.push(warning.note(note));
         facts
@@ -157,14 +153,33 @@ impl Part {
 }
 
 impl Gathered {
-    /// Merges more facts over these.
     fn add(&mut self, name: &str, facts: &Value) {
         match merged(&self.facts, facts) {
             Ok(all) => self.facts = all,
-            Err(why) => self.warnings.push(
-                Diagnostic::warning(code::GATHER, format!("the {name} are left out: {why}"))
-                    .hint("make the data flatter"),
+            Err(reason) => self.warnings.push(
+                Diagnostic::warning(code::GATHER, format!("skipping {name}: {reason}"))
+                    .hint("reduce the nesting"),
             ),
         }
     }
+}
+
+/// A custom source of facts.
+///
+/// Providers override the built-in families, and facts files override providers. Each runs on its
+/// own thread, so a failure or timeout does not affect the others.
+pub trait Provider: Send + Sync {
+    /// Returns the name used in warnings. It must be unique within a manager.
+    fn name(&self) -> &str;
+
+    /// Returns a map of facts. The error message must not contain secrets.
+    fn facts(&self) -> Result<Value, String>;
+}
+
+/// Deep-merges `higher` over `lower`. Maps merge, lists concatenate, and any other value, including
+/// null, replaces the lower one. Fails if the data is nested too deeply.
+pub fn merged(lower: &Value, higher: &Value) -> Result<Value, MergeError> {
+    let layers = [higher.clone(), lower.clone()];
+    let merged = strata_merge::merge(&Strategy::Overlay(Lists::Append), &layers, &mut NoLog)?;
+    Ok(merged.unwrap_or(Value::NULL))
 }

@@ -1,14 +1,14 @@
-//! The small files in which a kernel and a distribution describe themselves.
+//! Reads the host's `/proc`, `/sys` and `/etc` files.
 
 use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-/// Most bytes read of one such file. The largest, `/proc/cpuinfo` of a big machine, has about 2 MB.
+/// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine.
 const MAX_BYTES: u64 = 16 << 20;
 
-/// Directories that may be mounted elsewhere, with the variables that say where (README of gopsutil,
-/// "Usage"). The files of a host are often mounted so in a container.
+/// Variables that relocate host directories, typically inside a container. The names come from
+/// gopsutil's README, under "Usage".
 const MOUNTS: &[(&str, &str)] = &[
     ("proc", "HOST_PROC"),
     ("sys", "HOST_SYS"),
@@ -18,88 +18,85 @@ const MOUNTS: &[(&str, &str)] = &[
     ("dev", "HOST_DEV"),
 ];
 
-/// The mounts of this process, and the variable that names the list of the host.
+/// The mount table and the variable that relocates it.
 const MOUNT_INFO: (&str, &str) = ("proc/self/mountinfo", "HOST_PROC_MOUNTINFO");
 
-/// The files of a host by their paths from its root.
+/// A host's files, addressed relative to its root.
 #[derive(Clone, Debug)]
 pub(crate) struct HostFiles {
-    /// What lies in none of the mounts.
+    /// The base for paths outside `mounts`.
     root: PathBuf,
-    /// Where directories and files are, the more exact ones first.
+    /// Relocated paths, most specific first.
     mounts: Vec<(&'static str, PathBuf)>,
 }
 
 impl HostFiles {
-    /// The files of this host, where the variables `HOST_…` say that they are.
+    /// Honors the `HOST_*` variables.
     pub(crate) fn of_this_host() -> Self {
-        Self::where_named(|name| {
+        Self::from_variables(|name| {
             std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from)
         })
     }
 
-    fn where_named(variable: impl Fn(&str) -> Option<PathBuf>) -> Self {
-        // In the `/proc` of another host or container `self` leads nowhere; its first process has its mounts.
+    fn from_variables(variable: impl Fn(&str) -> Option<PathBuf>) -> Self {
+        // `self` does not resolve in another namespace's `/proc`, so use process 1.
         let mount_info = variable(MOUNT_INFO.1)
             .or_else(|| variable("HOST_PROC").map(|proc| proc.join("1/mountinfo")));
-        let usual = |path: &str| Path::new("/").join(path);
+        let default = |path: &str| Path::new("/").join(path);
         let mounts = MOUNTS
             .iter()
-            .map(|(path, name)| (*path, variable(name).unwrap_or_else(|| usual(path))));
+            .map(|(path, name)| (*path, variable(name).unwrap_or_else(|| default(path))));
         Self {
-            root: variable("HOST_ROOT").unwrap_or_else(|| usual("")),
+            root: variable("HOST_ROOT").unwrap_or_else(|| default("")),
             mounts: mount_info.map(|file| (MOUNT_INFO.0, file)).into_iter().chain(mounts).collect(),
         }
     }
 
-    /// Files below another root.
     #[cfg(test)]
     pub(crate) fn below(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into(), mounts: Vec::new() }
     }
 
-    /// Where a file is.
-    fn place(&self, path: &str) -> PathBuf {
+    fn locate(&self, path: &str) -> PathBuf {
         let path = Path::new(path);
         let mount = self.mounts.iter().find_map(|(of, to)| Some((path.strip_prefix(of).ok()?, to)));
         match mount {
-            // To join nothing would add a slash, which the name of a file does not take.
+            // Joining an empty path would add a trailing slash, which is invalid for a file.
             Some((rest, to)) if rest.as_os_str().is_empty() => to.clone(),
             Some((rest, to)) => to.join(rest),
             None => self.root.join(path),
         }
     }
 
-    /// The text of a file, with replacement characters where it is not UTF-8; the error says why not.
+    /// Reads a file, replacing invalid UTF-8.
     pub(crate) fn read(&self, path: &str) -> Result<String, String> {
-        let place = self.place(path);
+        let path = self.locate(path);
         let mut bytes = Vec::new();
-        File::open(&place)
+        File::open(&path)
             .and_then(|file| file.take(MAX_BYTES).read_to_end(&mut bytes))
-            .map_err(|why| format!("cannot read {}: {why}", place.display()))?;
+            .map_err(|reason| format!("cannot read {}: {reason}", path.display()))?;
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
 
-    /// The text of a file; empty if there is none.
+    /// Returns `""` if the file cannot be read.
     pub(crate) fn text(&self, path: &str) -> String {
         self.read(path).unwrap_or_default()
     }
 
-    /// The first line of a file without blanks around it; none if the file is not there or empty.
+    /// Returns the trimmed first line, or `None` if it is empty or unreadable.
     pub(crate) fn line(&self, path: &str) -> Option<String> {
         let text = self.read(path).ok()?;
         let line = text.lines().next()?.trim();
         (!line.is_empty()).then(|| line.to_owned())
     }
 
-    /// Whether something of this name is there.
     pub(crate) fn exists(&self, path: &str) -> bool {
-        self.place(path).exists()
+        self.locate(path).exists()
     }
 
-    /// The names in a directory, in no order; none if it cannot be listed.
+    /// Lists a directory in arbitrary order, ignoring errors.
     pub(crate) fn names(&self, path: &str) -> impl Iterator<Item = String> {
-        let entries = fs::read_dir(self.place(path)).into_iter().flatten();
+        let entries = fs::read_dir(self.locate(path)).into_iter().flatten();
         entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok())
     }
 }
@@ -109,19 +106,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variables_say_where_the_files_of_the_host_are() {
-        let place = |set: &[(&str, &str)], path: &str| {
+    fn variables_relocate_host_files() {
+        let locate = |set: &[(&str, &str)], path: &str| {
             let variable =
                 |name: &str| set.iter().find(|(n, _)| *n == name).map(|(_, path)| path.into());
-            HostFiles::where_named(variable).place(path).display().to_string()
+            HostFiles::from_variables(variable).locate(path).display().to_string()
         };
-        assert_eq!(place(&[], "etc/os-release"), "/etc/os-release");
+        assert_eq!(locate(&[], "etc/os-release"), "/etc/os-release");
         let host = [("HOST_ETC", "/host/etc"), ("HOST_PROC", "/host/proc"), ("HOST_ROOT", "/host")];
-        assert_eq!(place(&host, "etc/os-release"), "/host/etc/os-release");
-        assert_eq!(place(&host, "proc/self/mountinfo"), "/host/proc/1/mountinfo");
-        assert_eq!(place(&host, "sys/class/net"), "/sys/class/net");
-        assert_eq!(place(&host, ".dockerenv"), "/host/.dockerenv");
+        assert_eq!(locate(&host, "etc/os-release"), "/host/etc/os-release");
+        assert_eq!(locate(&host, "proc/self/mountinfo"), "/host/proc/1/mountinfo");
+        assert_eq!(locate(&host, "sys/class/net"), "/sys/class/net");
+        assert_eq!(locate(&host, ".dockerenv"), "/host/.dockerenv");
         let mounts = [("HOST_PROC_MOUNTINFO", "/mounts")];
-        assert_eq!(place(&mounts, "proc/self/mountinfo"), "/mounts");
+        assert_eq!(locate(&mounts, "proc/self/mountinfo"), "/mounts");
     }
 }

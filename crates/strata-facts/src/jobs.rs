@@ -1,4 +1,4 @@
-//! Work that may hang: each piece in a thread of its own, which is left behind when it is late.
+//! Runs work that may hang on its own thread, and abandons the thread on timeout.
 
 use std::collections::BTreeSet;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -6,36 +6,33 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Instant;
 
-/// The pieces of work that run.
+/// The names of the running jobs.
 ///
-/// A thread that hangs in the kernel cannot be ended. So a piece of work of which the last thread
-/// still runs is not begun again: however often facts are gathered, a dead mount costs one thread.
+/// A thread blocked in the kernel cannot be killed, so a job is never restarted while it still
+/// runs. A dead mount then costs one thread, however often facts are gathered.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Jobs(Arc<Mutex<BTreeSet<String>>>);
 
-/// Work that was begun.
-pub(crate) struct Job<T>(Result<Receiver<T>, Missed>);
+pub(crate) struct Job<T>(Result<Receiver<T>, JobError>);
 
-/// Why work gave nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Missed {
-    /// It runs still.
-    Late,
-    /// It was not begun, since that of an earlier gather runs still.
+pub(crate) enum JobError {
+    TimedOut,
+    /// Not started, because an earlier job with the same name is still running.
     StillRunning,
-    /// It ended in a panic, or no thread could be had.
-    Broken(String),
+    /// The job panicked, or its thread could not be spawned.
+    Failed(String),
 }
 
 impl Jobs {
-    /// Begins a piece of work; the name says which is the same.
+    /// Starts a job unless one with the same name is running.
     pub(crate) fn start<T: Send + 'static>(
         &self,
         name: &str,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Job<T> {
         if !self.names().insert(name.to_owned()) {
-            return Job(Err(Missed::StillRunning));
+            return Job(Err(JobError::StillRunning));
         }
         let running = Running { jobs: self.clone(), name: name.to_owned() };
         let (sender, receiver) = channel();
@@ -43,13 +40,13 @@ impl Jobs {
             move || {
                 let result = work();
                 drop(running);
-                // Nobody waits any more when the work was late.
+                // The receiver is gone after a timeout.
                 let _ = sender.send(result);
             },
         );
         Job(match spawned {
             Ok(_) => Ok(receiver),
-            Err(why) => Err(Missed::Broken(format!("no thread for it: {why}"))),
+            Err(reason) => Err(JobError::Failed(format!("cannot start a thread: {reason}"))),
         })
     }
 
@@ -59,17 +56,16 @@ impl Jobs {
 }
 
 impl<T> Job<T> {
-    /// The result, if it comes in time.
-    pub(crate) fn wait_until(self, deadline: Instant) -> Result<T, Missed> {
+    pub(crate) fn wait_until(self, deadline: Instant) -> Result<T, JobError> {
         let left = deadline.saturating_duration_since(Instant::now());
         self.0?.recv_timeout(left).map_err(|error| match error {
-            RecvTimeoutError::Timeout => Missed::Late,
-            RecvTimeoutError::Disconnected => Missed::Broken("it ended in a panic".to_owned()),
+            RecvTimeoutError::Timeout => JobError::TimedOut,
+            RecvTimeoutError::Disconnected => JobError::Failed("the thread panicked".to_owned()),
         })
     }
 }
 
-/// Holds the name of a piece of work as long as it runs, also through a panic.
+/// Releases a job's name when the job ends, even by panic.
 struct Running {
     jobs: Jobs,
     name: String,
@@ -92,13 +88,13 @@ mod tests {
     }
 
     #[test]
-    fn what_hangs_is_left_behind_and_begun_again_only_when_it_has_ended() {
+    fn a_hung_job_restarts_only_after_it_ends() {
         let jobs = Jobs::default();
         let (release, hold) = channel::<()>();
         let job = jobs.start("mount", move || hold.recv());
-        assert_eq!(job.wait_until(soon()).expect_err("it hangs"), Missed::Late);
+        assert_eq!(job.wait_until(soon()).expect_err("it hangs"), JobError::TimedOut);
         let again = jobs.start("mount", || 1);
-        assert_eq!(again.wait_until(soon()), Err(Missed::StillRunning));
+        assert_eq!(again.wait_until(soon()), Err(JobError::StillRunning));
         drop(release);
         let ended = Instant::now() + Duration::from_secs(10);
         while jobs.names().contains("mount") && Instant::now() < ended {
@@ -108,11 +104,11 @@ mod tests {
     }
 
     #[test]
-    fn a_panic_is_told_and_frees_the_name() {
+    fn a_panic_is_reported_and_frees_the_name() {
         let jobs = Jobs::default();
         let late = || Instant::now() + Duration::from_secs(10);
         let job = jobs.start("bad", || -> i32 { std::panic::resume_unwind(Box::new("no")) });
-        assert!(matches!(job.wait_until(late()), Err(Missed::Broken(_))));
+        assert!(matches!(job.wait_until(late()), Err(JobError::Failed(_))));
         assert_eq!(jobs.start("bad", || 3).wait_until(late()), Ok(3));
     }
 }

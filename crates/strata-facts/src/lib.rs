@@ -1,18 +1,16 @@
-//! The facts of a host: what its kernel and files tell, what fact files add, what a caller sets.
+//! Gathers host facts and reads facts files.
 //!
-//! * [`Manager`] gathers, once or anew, within a deadline that a dead mount cannot stretch; it keeps
-//!   the last good facts of what fails, and takes facts that a caller sets or merges.
-//! * [`Options`] switch families off and name the directories of fact files.
-//! * [`fact_files`] reads `facts.json`, `facts.yaml` and `facts.d/` of two directories.
-//! * A [`Provider`] is a further origin of facts.
-//! * [`Hosts`] are the hosts of a text, in any form in which people have facts.
-//! * [`with_facter_names`] adds the names that `facter` has for the facts gathered here.
+//! * [`Manager`] gathers facts within a deadline and caches them.
+//! * [`Options`] selects the built-in families and the facts directories.
+//! * [`Provider`] adds a custom source.
+//! * [`fact_files`] reads `facts.json`, `facts.yaml` and `facts.d/`.
+//! * [`Hosts`] reads facts exported by Facter, Puppet or `PuppetDB`.
+//! * [`with_facter_names`] adds Facter's names, such as `os.family`, to gathered facts.
 //!
-//! All facts are one map of plain data. The built-in families are `host`, `network`, `partition`,
-//! `cpu` and `memory`; every key of a family is always there. What goes wrong is a warning in the
-//! answer, never a failure, and no warning holds the content of a file.
+//! Facts are one map of plain data. The built-in families are `host`, `network`, `partition`, `cpu`
+//! and `memory`, and their keys are always present. Gathering never fails: problems become
+//! warnings, which never show file contents.
 
-mod code;
 mod facter;
 mod families;
 mod files;
@@ -21,17 +19,24 @@ mod host_files;
 mod hosts;
 mod jobs;
 mod manager;
-mod merge;
 mod options;
-mod provider;
-mod record;
 
 pub use facter::with_facter_names;
 pub use files::{fact_files, read_facts};
-pub use gather::Gathered;
+pub use gather::{Gathered, Provider, merged};
 pub use hosts::{Host, Hosts, choose, read_document};
 pub use manager::{Manager, NotAMap};
-pub use merge::merged;
 pub use options::Options;
-pub use provider::Provider;
 pub use strata_diagnostics::messages::FACTS as PAGES;
+
+/// Message codes; `docs/messages/facts.md` explains each.
+mod code {
+
+    use strata_diagnostics::Code;
+
+    pub(crate) const FILE: Code = "facts-file";
+    pub(crate) const SYNTAX: Code = "facts-syntax";
+    pub(crate) const HOST: Code = "facts-host";
+    pub(crate) const GATHER: Code = "facts-gather";
+    pub(crate) const LATE: Code = "facts-late";
+}

@@ -1,4 +1,4 @@
-//! Facts over the life of a program.
+//! Caches and refreshes facts.
 
 use std::error::Error;
 use std::fmt;
@@ -8,39 +8,37 @@ use std::time::Duration;
 
 use strata_value::Value;
 
-use crate::gather::{Gathered, LastGood, ReadFiles, gather};
+use crate::gather::{Gathered, LastGood, Provider, ReadFiles, gather, merged};
 use crate::jobs::Jobs;
-use crate::merge::merged;
 use crate::options::Options;
-use crate::provider::Provider;
 
-/// Gathers facts, once or anew, and keeps what a caller sets.
+/// Gathers and caches facts.
 ///
-/// No call takes longer than the deadline: what does not answer, a dead mount too, is left behind
-/// in a thread of its own and told as a warning. A part that fails has the facts of the last time.
+/// Gathering never exceeds the deadline. An unresponsive source, such as a dead mount, is abandoned
+/// with a warning. A source that fails keeps its previous facts.
 pub struct Manager {
     options: Options,
     providers: Vec<Arc<dyn Provider>>,
     jobs: Jobs,
     last_good: Mutex<LastGood>,
     read_files: ReadFiles,
-    kept: Mutex<Option<Gathered>>,
+    cache: Mutex<Option<Gathered>>,
 }
 
-/// What was given as facts is not a map, or nested too deep to be merged.
+/// The supplied facts are not a map, or are nested too deeply to merge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotAMap(String);
 
 impl fmt::Display for NotAMap {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "the facts cannot be taken: {}; give a map of names and values", self.0)
+        write!(out, "invalid facts: {}", self.0)
     }
 }
 
 impl Error for NotAMap {}
 
 impl Manager {
-    /// A manager that has gathered nothing yet.
+    /// Creates a manager. Facts are gathered on first use.
     pub fn new(options: Options) -> Self {
         Self {
             options,
@@ -48,63 +46,63 @@ impl Manager {
             jobs: Jobs::default(),
             last_good: Mutex::default(),
             read_files: ReadFiles::default(),
-            kept: Mutex::default(),
+            cache: Mutex::default(),
         }
     }
 
-    /// With a further origin of facts; those of a later one win.
+    /// Adds a provider. Later providers win.
     #[must_use]
     pub fn with_provider(mut self, provider: impl Provider + 'static) -> Self {
         self.providers.push(Arc::new(provider));
         self
     }
 
-    /// The facts: gathered by the first call, the same ever after, but for what [`Manager::set`]
-    /// and [`Manager::merge`] change.
+    /// Returns the cached facts, gathering them on first use. Only [`Manager::set`] and
+    /// [`Manager::merge`] change them afterwards.
     pub fn cached(&self) -> Gathered {
-        self.kept_or_gathered(&mut lock(&self.kept)).clone()
+        self.cached_or_gathered(&mut lock(&self.cache)).clone()
     }
 
-    /// The facts of this moment, within the deadline of the options. What is cached does not change.
+    /// Gathers the facts again within [`Options::deadline`], leaving the cache unchanged.
     pub fn fresh(&self) -> Gathered {
         self.fresh_within(self.options.deadline)
     }
 
-    /// The facts of this moment, within a deadline. What is cached does not change.
+    /// Like [`Manager::fresh`], with a custom deadline.
     pub fn fresh_within(&self, deadline: Duration) -> Gathered {
         let last_good = &mut lock(&self.last_good);
         let read_files = &self.read_files;
         gather(&self.options, &self.providers, &self.jobs, last_good, read_files, deadline)
     }
 
-    /// The fact files that were read when facts were last gathered, the lowest first.
+    /// Returns the facts files read by the latest run, lowest priority first.
     pub fn files(&self) -> Vec<PathBuf> {
         lock(&self.read_files).clone()
     }
 
-    /// Puts these facts in place of all that are cached.
+    /// Replaces the cached facts.
     pub fn set(&self, facts: Value) -> Result<(), NotAMap> {
         let warnings = strata_diagnostics::Diagnostics::new();
-        *lock(&self.kept) = Some(Gathered { facts: a_map(facts)?, warnings });
+        *lock(&self.cache) = Some(Gathered { facts: require_map(facts)?, warnings });
         Ok(())
     }
 
-    /// Merges these facts over those that are cached, which are gathered if need be.
+    /// Merges `facts` over the cached facts, gathering those first if necessary.
     pub fn merge(&self, facts: &Value) -> Result<(), NotAMap> {
-        let facts = a_map(facts.clone())?;
-        let kept = &mut lock(&self.kept);
-        let below = self.kept_or_gathered(kept);
-        below.facts = merged(&below.facts, &facts).map_err(|why| NotAMap(why.to_string()))?;
+        let facts = require_map(facts.clone())?;
+        let cache = &mut lock(&self.cache);
+        let below = self.cached_or_gathered(cache);
+        below.facts = merged(&below.facts, &facts).map_err(|reason| NotAMap(reason.to_string()))?;
         Ok(())
     }
 
-    fn kept_or_gathered<'k>(&self, kept: &'k mut Option<Gathered>) -> &'k mut Gathered {
-        kept.get_or_insert_with(|| self.fresh())
+    fn cached_or_gathered<'k>(&self, cache: &'k mut Option<Gathered>) -> &'k mut Gathered {
+        cache.get_or_insert_with(|| self.fresh())
     }
 }
 
 impl fmt::Debug for Manager {
-    /// The options and the names of providers; facts may hold secrets.
+    /// Omits the facts, which may contain secrets.
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let providers: Vec<&str> = self.providers.iter().map(|provider| provider.name()).collect();
         out.debug_struct("Manager")
@@ -114,14 +112,14 @@ impl fmt::Debug for Manager {
     }
 }
 
-fn a_map(facts: Value) -> Result<Value, NotAMap> {
+fn require_map(facts: Value) -> Result<Value, NotAMap> {
     match facts.as_map() {
         Some(_) => Ok(facts),
-        None => Err(NotAMap(format!("they are {}", facts.kind_phrase()))),
+        None => Err(NotAMap(format!("expected a map, found {}", facts.kind_phrase()))),
     }
 }
 
-/// What a panic of another thread left is whole: each lock guards one assignment.
+/// Ignores poisoning: each lock guards a single assignment, so the data stays consistent.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,11 +1,11 @@
-//! What is gathered, and from where.
+//! Options for gathering facts.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// What to gather. The default is everything, with the directories that the environment names.
+/// Selects the facts to gather. The default enables all families and the standard directories.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "each family has a switch of its own")]
+#[expect(clippy::struct_excessive_bools, reason = "one switch per family")]
 pub struct Options {
     /// Leave `host.info` empty.
     pub no_host_facts: bool,
@@ -15,26 +15,27 @@ pub struct Options {
     pub no_partition_facts: bool,
     /// Leave `cpu.info` empty.
     pub no_cpu_facts: bool,
-    /// Leave `memory` empty, swap too.
+    /// Leave `memory` empty, including swap.
     pub no_memory_facts: bool,
     /// Leave `memory.swap` empty.
     pub no_swap_facts: bool,
-    /// The directory of facts that the system has; must be absolute, an empty path is none.
+    /// The system's facts directory. Must be absolute, or empty to disable it.
     pub system_config_directory: PathBuf,
-    /// The directory of facts that the user has, whose facts win; must be absolute, an empty path is none.
+    /// The user's facts directory, which overrides the system's. Must be absolute, or empty to
+    /// disable it.
     pub user_config_directory: PathBuf,
-    /// How long a gather may take.
+    /// The time limit for gathering.
     pub deadline: Duration,
 }
 
 impl Options {
-    /// The directory of the system's facts.
+    /// The default system directory.
     pub const SYSTEM_CONFIG_DIRECTORY: &str = "/etc/choria/ccm";
-    /// How long a gather may take: two seconds.
+    /// The default time limit.
     pub const DEADLINE: Duration = Duration::from_secs(2);
 
-    /// Everything, with [`Options::SYSTEM_CONFIG_DIRECTORY`] and, for the user, `choria/ccm` below this directory
-    /// of configuration (`$XDG_CONFIG_HOME`, or `.config` in the home).
+    /// Enables all families, [`Options::SYSTEM_CONFIG_DIRECTORY`], and `choria/ccm` under
+    /// `config_home` (usually `$XDG_CONFIG_HOME` or `~/.config`).
     pub fn new(config_home: Option<PathBuf>) -> Self {
         Self {
             no_host_facts: false,
@@ -50,7 +51,7 @@ impl Options {
         }
     }
 
-    /// No family and no directory: the ground for a caller who wants only some.
+    /// Disables all families and directories, as a base for enabling a few.
     pub fn none() -> Self {
         Self {
             no_host_facts: true,

@@ -1,13 +1,13 @@
-//! Names and addresses.
+//! Facter's networking facts.
 
 use std::net::{IpAddr, Ipv4Addr};
 
 use strata_value::{Key, Map, Value};
 
 use super::{at, maps, some, text};
-use crate::record::record;
+use crate::families::record;
 
-/// The names at the top, also those that only old hierarchies use.
+/// Returns the top-level facts, including legacy ones.
 pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     let fqdn = text(info, "hostname");
     let (host, domain) = fqdn.split_once('.').unwrap_or((fqdn, ""));
@@ -51,12 +51,12 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     ]
 }
 
-/// An interface with its first address of each kind that other hosts may use, else the first.
+/// Uses the first reachable address of each IP version, falling back to the first address.
 fn described(interface: &Map) -> Value {
     let addresses: Vec<(IpAddr, u32)> =
         maps(Some(interface), "addrs").filter_map(network).collect();
-    let first = |is_wanted: fn(&IpAddr) -> bool| {
-        let all = || addresses.iter().filter(move |(address, _)| is_wanted(address));
+    let first = |is_selected: fn(&IpAddr) -> bool| {
+        let all = || addresses.iter().filter(move |(address, _)| is_selected(address));
         all().find(|(address, _)| crate::families::is_reachable(address)).or_else(|| all().next())
     };
     let (v4, v6) = (first(IpAddr::is_ipv4), first(IpAddr::is_ipv6));
@@ -81,7 +81,7 @@ fn described(interface: &Map) -> Value {
     record(members.into_iter().filter(|(_, value)| !value.is_null()))
 }
 
-/// The address and the prefix of `{addr: 192.0.2.7/24}`.
+/// Parses `{addr: 192.0.2.7/24}`.
 fn network(map: &Map) -> Option<(IpAddr, u32)> {
     let (address, prefix) = text(map, "addr").split_once('/')?;
     Some((address.parse().ok()?, prefix.parse().ok()?))

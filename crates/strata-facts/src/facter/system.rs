@@ -1,11 +1,11 @@
-//! Operating system, kernel, processors and memory.
+//! Facter's operating system, kernel, processor and memory facts.
 
 use strata_value::{Key, Map, Value};
 
 use super::{at, maps, some, text};
-use crate::record::{record, texts};
+use crate::families::{record, strings};
 
-/// Distributions whose names are not their `platform` with a capital letter.
+/// Facter names that differ from the capitalized `platform`.
 const NAMES: &[(&str, &str)] = &[
     ("almalinux", "AlmaLinux"),
     ("arch", "Archlinux"),
@@ -21,7 +21,7 @@ const NAMES: &[(&str, &str)] = &[
     ("xenserver", "XenServer"),
 ];
 
-/// Families by their name in `platformFamily`; others are called as their distribution.
+/// Facter names by `platformFamily`. Other families use the distribution's name.
 const FAMILIES: &[(&str, &str)] = &[
     ("arch", "Archlinux"),
     ("debian", "Debian"),
@@ -31,11 +31,11 @@ const FAMILIES: &[(&str, &str)] = &[
     ("suse", "Suse"),
 ];
 
-/// Systems of virtual machines and containers whose guests `facter` calls otherwise.
+/// Virtualization systems that Facter names differently.
 const GUESTS: &[(&str, &str)] =
     &[("openvz", "openvzve"), ("vbox", "virtualbox"), ("xen", "xenu"), ("", "kvm")];
 
-/// The names at the top, also those that only old hierarchies use.
+/// Returns the top-level facts, including legacy ones.
 pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     let (name, family) = distribution(info);
     let machine = text(info, "kernelArch");
@@ -45,7 +45,7 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
         other => other,
     };
     let version = text(info, "platformVersion");
-    // Both parts of the number are the major version of Ubuntu.
+    // Ubuntu's major version has two parts, for example `24.04`.
     let major = if name == "Ubuntu" { version } else { part(version, 0) };
     let minor = if name == "Ubuntu" { "" } else { part(version, 1) };
     let release = [("full", some(version)), ("major", some(major)), ("minor", some(minor))];
@@ -81,7 +81,6 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     names
 }
 
-/// The name of the distribution and of its family.
 fn distribution(info: &Map) -> (String, String) {
     let called = |names: &[(&str, &str)], name: &str| {
         names.iter().find(|(ours, _)| *ours == name).map(|(_, theirs)| (*theirs).to_owned())
@@ -101,7 +100,7 @@ fn part(version: &str, at: usize) -> &str {
     version.split('.').nth(at).unwrap_or_default()
 }
 
-/// The system of which this is a guest.
+/// Returns the virtualization system if this host is a guest.
 fn guest(info: &Map) -> Option<&str> {
     let system = text(info, "virtualizationSystem");
     let called = GUESTS.iter().find(|(ours, _)| *ours == system).map_or(system, |(_, name)| name);
@@ -121,7 +120,7 @@ fn processors(facts: &Map) -> Vec<(&'static str, Value)> {
     let processors = record([
         ("count", number(count)),
         ("physicalcount", number(packages.len())),
-        ("models", texts(all().map(|processor| text(processor, "modelName")))),
+        ("models", strings(all().map(|processor| text(processor, "modelName")))),
     ]);
     vec![("processors", processors), ("processorcount", number(count))]
 }
@@ -147,7 +146,7 @@ fn memory(facts: &Map) -> Vec<(&'static str, Value)> {
     vec![("memory", record([("system", system)])), ("memorysize", Value::string(size(total)))]
 }
 
-/// A number of bytes with two decimals, as `15.61 GiB`.
+/// Formats a size like `15.61 GiB`.
 fn size(bytes: f64) -> String {
     let mut size = bytes;
     for unit in ["bytes", "KiB", "MiB", "GiB"] {

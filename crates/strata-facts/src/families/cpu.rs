@@ -1,11 +1,11 @@
-//! Processors: what `/proc/cpuinfo` tells, one entry for each that a program can run on.
+//! The `cpu` family: one entry per logical processor in `/proc/cpuinfo`.
 
 use strata_value::Value;
 
+use super::{record, strings};
 use crate::host_files::HostFiles;
-use crate::record::{record, texts};
 
-/// Vendors by the number that ARM processors tell.
+/// Vendors by ARM implementer code.
 const IMPLEMENTERS: &[(&str, &str)] = &[
     ("0x41", "ARM"),
     ("0x42", "Broadcom"),
@@ -24,14 +24,13 @@ const IMPLEMENTERS: &[(&str, &str)] = &[
     ("0xc0", "Ampere"),
 ];
 
-/// The family `cpu`.
 pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
     let text = files.read("proc/cpuinfo")?;
     let list: Vec<Value> = processors(&text).into_iter().map(|cpu| cpu.into_facts(files)).collect();
     Ok(record([("info", Value::list(list))]))
 }
 
-/// The processors of a text of `Name : value` lines; a number of a processor begins the next.
+/// Parses `Name : value` lines. Each processor number starts a new entry.
 fn processors(text: &str) -> Vec<Processor<'_>> {
     let mut all: Vec<Processor<'_>> = Vec::new();
     for line in text.lines() {
@@ -48,7 +47,7 @@ fn processors(text: &str) -> Vec<Processor<'_>> {
     all
 }
 
-/// One processor as the kernel names things, which differs between architectures.
+/// The kernel's names for these fields differ between architectures.
 #[derive(Debug, Default, PartialEq)]
 struct Processor<'t> {
     number: i64,
@@ -104,7 +103,7 @@ impl<'t> Processor<'t> {
             "" => about("topology/core_id").unwrap_or_default(),
             known => known.to_owned(),
         };
-        // What the processor can do tells more than what it does at this moment. In kHz.
+        // The maximum frequency (in kHz) is more useful than the current one.
         let most = about("cpufreq/cpuinfo_max_freq").and_then(|khz| khz.parse::<f64>().ok());
         record([
             ("cpu", Value::int(self.number)),
@@ -114,18 +113,18 @@ impl<'t> Processor<'t> {
             ("stepping", Value::int(self.stepping)),
             ("physicalId", Value::string(self.package)),
             ("coreId", Value::string(core)),
-            // The list has an entry for each.
+            // Each core has its own entry.
             ("cores", Value::int(1)),
             ("modelName", Value::string(self.model_name)),
             ("mhz", Value::float(most.map_or(self.mhz, |khz| khz / 1000.0))),
             ("cacheSize", Value::int(self.cache_kib)),
-            ("flags", texts(self.flags.split([' ', ',']).filter(|flag| !flag.is_empty()))),
+            ("flags", strings(self.flags.split([' ', ',']).filter(|flag| !flag.is_empty()))),
             ("microcode", Value::string(self.microcode)),
         ])
     }
 }
 
-/// The number at the beginning of a text, as `2` of `2.1 (pvr 004e)`; 0 if there is none.
+/// Parses the `2` in `2.1 (pvr 004e)`. Defaults to 0.
 fn leading_number(text: &str) -> i64 {
     let end = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     text[..end].parse().unwrap_or(0)
@@ -159,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn the_highest_frequency_counts_and_the_core_is_looked_up() {
+    fn frequency_and_core_come_from_sysfs() {
         let root = tempfile::tempdir().expect("a directory");
         let cpu = root.path().join("sys/devices/system/cpu/cpu0");
         for (name, text) in [("cpufreq/cpuinfo_max_freq", "3500000\n"), ("topology/core_id", "7\n")]

@@ -1,12 +1,10 @@
-//! The host: names, kernel, times.
+//! The `host` family: host name, kernel, platform and uptime.
 
 use strata_value::Value;
 
-use super::{platform, virtualization};
+use super::{platform, record, virtualization};
 use crate::host_files::HostFiles;
-use crate::record::record;
 
-/// The family `host`.
 pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
     let kernel = Kernel::of_this_host()?;
     let platform = platform::of(files);
@@ -30,7 +28,6 @@ pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
     Ok(record([("info", info)]))
 }
 
-/// What the kernel says of itself.
 struct Kernel {
     host: String,
     release: String,
@@ -40,8 +37,8 @@ struct Kernel {
 impl Kernel {
     #[cfg(unix)]
     fn of_this_host() -> Result<Self, String> {
-        let names = nix::sys::utsname::uname()
-            .map_err(|why| format!("the kernel does not tell its name: {why}"))?;
+        let names =
+            nix::sys::utsname::uname().map_err(|reason| format!("`uname` failed: {reason}"))?;
         let text = |name: &std::ffi::OsStr| name.to_string_lossy().into_owned();
         Ok(Self {
             host: text(names.nodename()),
@@ -51,33 +48,31 @@ impl Kernel {
     }
 
     #[cfg(not(unix))]
-    #[expect(clippy::unnecessary_wraps, reason = "other systems can fail")]
+    #[expect(clippy::unnecessary_wraps, reason = "the Unix version can fail")]
     fn of_this_host() -> Result<Self, String> {
         let host = std::env::var("COMPUTERNAME").unwrap_or_default();
         Ok(Self { host, release: String::new(), machine: std::env::consts::ARCH.to_owned() })
     }
 }
 
-/// Whole seconds of `/proc/uptime`, which has hundredths.
+/// Parses `/proc/uptime`, dropping the fraction of a second.
 fn uptime(text: &str) -> i64 {
     let whole = text.split(['.', ' ']).next().unwrap_or_default();
     whole.parse().unwrap_or(0)
 }
 
-/// The second of the start in `/proc/stat`, since 1970.
+/// Reads the boot time from `/proc/stat`, in Unix seconds.
 fn boot_time(stat: &str) -> i64 {
     let second = stat.lines().find_map(|line| line.strip_prefix("btime ")?.trim().parse().ok());
     second.unwrap_or(0)
 }
 
-/// The number of processes: the directories of `/proc` whose name is a number.
 fn processes(files: &HostFiles) -> i64 {
     let is_number = |name: &String| name.bytes().all(|b| b.is_ascii_digit());
     i64::try_from(files.names("proc").filter(is_number).count()).unwrap_or(i64::MAX)
 }
 
-/// What tells this host from others: the number of the board (only root may read it), else of the
-/// installation, else of this start.
+/// Prefers the product UUID, which only root can read, then the machine ID, then the boot ID.
 fn host_id(files: &HostFiles) -> String {
     let board = files.line("sys/class/dmi/id/product_uuid").map(|id| id.to_lowercase());
     board
@@ -86,7 +81,7 @@ fn host_id(files: &HostFiles) -> String {
         .unwrap_or_default()
 }
 
-/// 32 hexadecimal digits in the groups of a UUID.
+/// Formats 32 hex digits as a UUID.
 fn grouped(id: &str) -> Option<String> {
     let is_id = id.len() == 32 && id.bytes().all(|b| b.is_ascii_hexdigit());
     is_id.then(|| [&id[..8], &id[8..12], &id[12..16], &id[16..20], &id[20..]].join("-"))
@@ -103,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn the_host_is_told_by_the_best_number_there_is() {
+    fn host_id_prefers_the_most_stable_source() {
         let root = tempfile::tempdir().expect("a directory");
         let files = HostFiles::below(root.path());
         let write = |path: &str, text: &str| {

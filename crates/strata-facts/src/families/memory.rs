@@ -1,13 +1,11 @@
-//! Memory: what `/proc/meminfo` tells.
+//! The `memory` family, from `/proc/meminfo`.
 
 use strata_value::Value;
 
-use super::swap;
+use super::{count, percent, record, swap};
 use crate::host_files::HostFiles;
-use crate::record::{count, percent, record};
 
-/// The counts of `memory.virtual` that are taken as they are: the fact and the name in
-/// `/proc/meminfo`. Where the kernel has no such count it is 0.
+/// Facts in `memory.virtual` and their names in `/proc/meminfo`. Missing counters are 0.
 const COUNTS: &[(&str, &str)] = &[
     ("free", "MemFree"),
     ("active", "Active"),
@@ -44,7 +42,6 @@ const COUNTS: &[(&str, &str)] = &[
     ("anonHugePages", "AnonHugePages"),
 ];
 
-/// The family `memory`.
 pub(super) fn gather(files: &HostFiles, with_swap: bool) -> Result<Value, String> {
     let info = MemInfo(files.read("proc/meminfo")?);
     let swap = if with_swap { swap::gather(files, &info) } else { swap::empty() };
@@ -53,9 +50,9 @@ pub(super) fn gather(files: &HostFiles, with_swap: bool) -> Result<Value, String
 
 fn virtual_memory(info: &MemInfo) -> Value {
     let total = info.count("MemTotal");
-    // `free` and its kin count the part of the slab that can be reclaimed as cache.
+    // Tools such as `free` count reclaimable slab as cache.
     let cached = info.count("Cached").saturating_add(info.count("SReclaimable"));
-    // Kernels before 3.14 do not say what is available.
+    // Kernels before 3.14 lack `MemAvailable`.
     let available =
         info.find("MemAvailable").unwrap_or_else(|| info.count("MemFree").saturating_add(cached));
     let used = total.saturating_sub(available);
@@ -73,11 +70,11 @@ fn virtual_memory(info: &MemInfo) -> Value {
     )
 }
 
-/// The text of `/proc/meminfo`: `Name:  number kB` a line.
+/// The contents of `/proc/meminfo`, one `Name:  number kB` per line.
 pub(super) struct MemInfo(String);
 
 impl MemInfo {
-    /// A count, in bytes where the file has a unit; 0 if the kernel has none of this name.
+    /// Returns a counter, in bytes if it has a unit. Defaults to 0.
     pub(super) fn count(&self, name: &str) -> u64 {
         self.find(name).unwrap_or(0)
     }
@@ -107,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn old_kernels_have_available_what_is_free_or_cached() {
+    fn available_falls_back_to_free_plus_cached() {
         let text = "MemTotal: 100 kB\nMemFree: 10 kB\nCached: 20 kB\nSReclaimable: 5 kB\n";
         let facts = virtual_memory(&MemInfo(text.to_owned()));
         let fact =

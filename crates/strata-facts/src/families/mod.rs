@@ -1,7 +1,8 @@
-//! The built-in families of facts.
+//! The built-in fact families.
 
 mod cpu;
 mod host;
+mod interfaces;
 mod memory;
 mod mounts;
 mod network;
@@ -10,19 +11,18 @@ mod platform;
 mod swap;
 mod virtualization;
 
-pub(crate) use network::is_reachable;
-
 use std::time::Instant;
 
 use strata_diagnostics::Diagnostics;
-use strata_value::Value;
+use strata_value::{BigNumber, Key, Map, Value};
 
 use crate::host_files::HostFiles;
 use crate::jobs::Jobs;
 use crate::options::Options;
-use crate::record::{empty_list, empty_map, record};
 
-/// A family of facts; the name is its key among the facts.
+pub(crate) use network::is_reachable;
+
+/// A group of facts under one top-level key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Family {
     Host,
@@ -32,17 +32,16 @@ pub(crate) enum Family {
     Memory,
 }
 
-/// What a family needs to gather.
 #[derive(Clone, Debug)]
 pub(crate) struct Context {
     pub(crate) files: HostFiles,
     pub(crate) jobs: Jobs,
     pub(crate) swap: bool,
-    /// When what was found so far must be handed over.
+    /// When to stop and return partial results.
     pub(crate) deadline: Instant,
 }
 
-/// What a family found, and what it could not find; the error says why there is nothing.
+/// Facts and warnings, or the reason the whole family failed.
 pub(crate) type Found = Result<(Value, Diagnostics), String>;
 
 impl Family {
@@ -59,7 +58,7 @@ impl Family {
         }
     }
 
-    pub(crate) const fn is_wanted(self, options: &Options) -> bool {
+    pub(crate) const fn is_selected(self, options: &Options) -> bool {
         !match self {
             Self::Host => options.no_host_facts,
             Self::Network => options.no_network_facts,
@@ -69,7 +68,7 @@ impl Family {
         }
     }
 
-    /// The family with its keys and nothing in them: of one that is switched off, or could not be gathered.
+    /// Returns the family's keys with empty values, for when it is disabled or fails.
     pub(crate) fn empty(self) -> Value {
         match self {
             Self::Host => record([("info", empty_map())]),
@@ -80,7 +79,6 @@ impl Family {
         }
     }
 
-    /// Asks the host.
     pub(crate) fn gather(self, context: &Context) -> Found {
         let files = &context.files;
         let whole = |facts| Ok((facts, Diagnostics::new()));
@@ -92,4 +90,34 @@ impl Family {
             Self::Memory => whole(memory::gather(files, context.swap)?),
         }
     }
+}
+
+pub(crate) fn record<'k>(fields: impl IntoIterator<Item = (&'k str, Value)>) -> Value {
+    Value::map(fields.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
+}
+
+pub(crate) fn strings<'t>(strings: impl IntoIterator<Item = &'t str>) -> Value {
+    Value::list(strings.into_iter().map(Value::string).collect::<Vec<_>>())
+}
+
+/// Stays exact above `i64::MAX`.
+pub(crate) fn count(n: u64) -> Value {
+    match i64::try_from(n) {
+        Ok(n) => Value::int(n),
+        Err(_) => Value::big(BigNumber::Integer(n.into())),
+    }
+}
+
+/// Returns 0 if `whole` is 0.
+#[expect(clippy::cast_precision_loss, reason = "a percentage need not be exact")]
+pub(crate) fn percent(used: u64, whole: u64) -> Value {
+    Value::float(if whole == 0 { 0.0 } else { used as f64 / whole as f64 * 100.0 })
+}
+
+pub(crate) fn empty_map() -> Value {
+    Value::map(Map::default())
+}
+
+pub(crate) fn empty_list() -> Value {
+    Value::list(Vec::new())
 }

@@ -1,8 +1,7 @@
-//! What is mounted, as `/proc/self/mountinfo` tells.
+//! Parses `/proc/self/mountinfo`.
 
 use crate::host_files::HostFiles;
 
-/// A mount of a device.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Mount {
     pub(super) device: String,
@@ -11,8 +10,8 @@ pub(super) struct Mount {
     pub(super) options: Vec<String>,
 }
 
-/// The mounts of devices of this host, in the order of mounting; those that only the kernel knows (`proc`,
-/// `tmpfs`, network file systems) are left out.
+/// Returns device-backed mounts in mount order, omitting `proc`, `tmpfs`, network mounts and the
+/// like.
 pub(super) fn of_devices(files: &HostFiles) -> Result<Vec<Mount>, String> {
     let text = files.read("proc/self/mountinfo")?;
     let kinds = files.read("proc/filesystems")?;
@@ -22,13 +21,13 @@ pub(super) fn of_devices(files: &HostFiles) -> Result<Vec<Mount>, String> {
     Ok(lines.filter(is_physical).map(|line| line.mount(files)).collect())
 }
 
-/// The name of a kind of file system that lies on a device. (ZFS has its devices for itself.)
+/// Returns the file system type if it is device-backed. ZFS is listed as `nodev` because it manages
+/// its own devices.
 fn device_kind(line: &str) -> Option<&str> {
     let (nodev, name) = line.split_once('\t')?;
     (nodev != "nodev" || name == "zfs").then_some(name)
 }
 
-/// The parts of a line that count.
 struct Line<'t> {
     device_number: &'t str,
     root: &'t str,
@@ -41,14 +40,14 @@ struct Line<'t> {
 impl<'t> Line<'t> {
     /// `36 35 98:0 /root /point rw,noatime [tag]… - ext4 /dev/sda1 rw`
     fn of(line: &'t str) -> Option<Self> {
-        let (place, device) = line.split_once(" - ")?;
-        let mut place = place.split(' ').skip(2);
+        let (mount, device) = line.split_once(" - ")?;
+        let mut mount = mount.split(' ').skip(2);
         let mut device = device.split(' ');
         Some(Self {
-            device_number: place.next()?,
-            root: place.next()?,
-            point: place.next()?,
-            options: place.next()?,
+            device_number: mount.next()?,
+            root: mount.next()?,
+            point: mount.next()?,
+            options: mount.next()?,
             kind: device.next()?,
             source: device.next()?,
         })
@@ -67,7 +66,7 @@ impl<'t> Line<'t> {
         }
     }
 
-    /// The name of the device; of the root of the system the kernel may only know the number.
+    /// Resolves `/dev/root` through its device number.
     fn device(&self, files: &HostFiles) -> String {
         if self.source == "/dev/root" {
             let about = files.text(&format!("sys/dev/block/{}/uevent", self.device_number));
@@ -79,25 +78,24 @@ impl<'t> Line<'t> {
     }
 }
 
-/// A path in which the kernel wrote blanks and backslashes as `\` and three octal digits.
+/// Decodes the kernel's `\ooo` escapes for whitespace and backslashes.
 fn unescaped(path: &str) -> String {
     let mut bytes = Vec::with_capacity(path.len());
     let mut rest = path.as_bytes();
-    while let Some((first, behind)) = rest.split_first() {
+    while let Some((first, after)) = rest.split_first() {
         if *first == b'\\'
-            && let Some(byte) = escaped(behind)
+            && let Some(byte) = escaped(after)
         {
             bytes.push(byte);
-            rest = &behind[3..];
+            rest = &after[3..];
         } else {
             bytes.push(*first);
-            rest = behind;
+            rest = after;
         }
     }
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// The byte that three octal digits at the beginning say.
 fn escaped(text: &[u8]) -> Option<u8> {
     let digits = std::str::from_utf8(text.get(..3)?).ok()?;
     u8::from_str_radix(digits, 8).ok()
@@ -108,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_devices_count_and_paths_are_as_they_are() {
+    fn lists_device_mounts_with_unescaped_paths() {
         let root = tempfile::tempdir().expect("a directory");
         let write = |path: &str, text: &str| {
             let path = root.path().join(path);

@@ -1,28 +1,23 @@
-//! Network interfaces, their addresses, and which of these the default routes use.
+//! The `network` family: interfaces, addresses and default routes.
 
-mod interfaces;
-mod route;
-
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
 use strata_value::Value;
 
+use super::interfaces::{self, Interface, Network};
+use super::{empty_list, record, strings};
 use crate::host_files::HostFiles;
-use crate::record::{empty_list, record, texts};
-use interfaces::{Interface, Network};
 
-/// The family `network` with nothing in it.
 pub(super) fn empty() -> Value {
     network(empty_list(), empty_list(), [None, None])
 }
 
-/// The family `network`.
 pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
     let interfaces = interfaces::of_this_host(files)?;
-    Ok(facts(&interfaces, route::local_ipv4(), route::local_ipv6()))
+    Ok(facts(&interfaces, local_ipv4(), local_ipv6()))
 }
 
-/// The facts of interfaces, of which those with these addresses have the default routes.
+/// `ipv4` and `ipv6` are the source addresses of the default routes.
 fn facts(interfaces: &[Interface], ipv4: Option<IpAddr>, ipv6: Option<IpAddr>) -> Value {
     let owner = |local: Option<IpAddr>| {
         let has =
@@ -72,7 +67,7 @@ fn interface(interface: &Interface) -> Value {
         ("mtu", Value::int(interface.mtu)),
         ("name", Value::string(interface.name.as_str())),
         ("hardwareAddr", Value::string(interface.hardware.as_str())),
-        ("flags", texts(interface.flags.iter().copied())),
+        ("flags", strings(interface.flags.iter().copied())),
         ("addrs", Value::list(interface.networks.iter().map(network).collect::<Vec<_>>())),
     ])
 }
@@ -84,6 +79,28 @@ pub(crate) fn is_reachable(address: &IpAddr) -> bool {
         IpAddr::V6(v6) => v6.is_unicast_link_local(),
     };
     !(is_local || address.is_loopback() || address.is_multicast() || address.is_unspecified())
+}
+
+/// A documentation address (RFC 5737). No host has it, so it uses the default route.
+const PROBE_IPV4: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)), 53);
+/// The same for IPv6 (RFC 3849).
+const PROBE_IPV6: SocketAddr =
+    SocketAddr::new(IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1)), 53);
+
+fn local_ipv4() -> Option<IpAddr> {
+    local("0.0.0.0:0", PROBE_IPV4)
+}
+
+fn local_ipv6() -> Option<IpAddr> {
+    local("[::]:0", PROBE_IPV6)
+}
+
+/// Returns the source address for reaching `far`, if there is a route. Connecting a UDP socket
+/// selects the route without sending anything.
+fn local(own: &str, far: SocketAddr) -> Option<IpAddr> {
+    let socket = UdpSocket::bind(own).ok()?;
+    socket.connect(far).ok()?;
+    Some(socket.local_addr().ok()?.ip())
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Mounted devices and how full they are.
+//! The `partition` family: mounted devices and their usage.
 
 use std::time::{Duration, Instant};
 
@@ -6,15 +6,14 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::Value;
 
 use super::mounts::{self, Mount};
-use super::{Context, Found};
+use super::{Context, Found, count, percent, record, strings};
 use crate::code;
-use crate::jobs::Missed;
-use crate::record::{count, percent, record, texts};
+use crate::jobs::JobError;
 
-/// How long one mount is waited for. A live one answers within a millisecond.
-const PATIENCE: Duration = Duration::from_millis(250);
+/// A healthy mount responds within a millisecond.
+const MOUNT_TIMEOUT: Duration = Duration::from_millis(250);
 
-/// The family `partition`. A mount that does not tell its usage is left out of `usage`.
+/// Omits unresponsive mounts from `usage`, with a warning.
 pub(super) fn gather(context: &Context) -> Found {
     let mounts = mounts::of_devices(&context.files)?;
     let mut warnings = Diagnostics::new();
@@ -22,7 +21,7 @@ pub(super) fn gather(context: &Context) -> Found {
     for mount in &mounts {
         match usage(context, mount) {
             Ok(facts) => usages.push(facts),
-            Err(why) => warnings.push(unanswered(mount, &why)),
+            Err(reason) => warnings.push(usage_warning(mount, &reason)),
         }
     }
     let partitions: Vec<Value> = mounts.iter().map(partition).collect();
@@ -35,34 +34,33 @@ fn partition(mount: &Mount) -> Value {
         ("device", Value::string(mount.device.as_str())),
         ("mountpoint", Value::string(mount.point.as_str())),
         ("fstype", Value::string(mount.kind.as_str())),
-        ("opts", texts(mount.options.iter().map(String::as_str))),
+        ("opts", strings(mount.options.iter().map(String::as_str))),
     ])
 }
 
-/// Asks a mount in a thread of its own: the question to a dead one may never return.
+/// Uses a separate thread, because `statvfs` can block forever on a dead mount.
 fn usage(context: &Context, mount: &Mount) -> Result<Value, String> {
     let point = mount.point.clone();
     let job = context.jobs.start(&format!("mount {point}"), move || Space::of(&point));
-    match job.wait_until(context.deadline.min(Instant::now() + PATIENCE)) {
+    match job.wait_until(context.deadline.min(Instant::now() + MOUNT_TIMEOUT)) {
         Ok(space) => space.map(|space| space.into_facts(mount)),
-        Err(Missed::Late) => Err("it does not answer".to_owned()),
-        Err(Missed::StillRunning) => Err("it has not answered an earlier question yet".to_owned()),
-        Err(Missed::Broken(why)) => Err(why),
+        Err(JobError::TimedOut) => Err("timed out".to_owned()),
+        Err(JobError::StillRunning) => Err("an earlier request is still pending".to_owned()),
+        Err(JobError::Failed(reason)) => Err(reason),
     }
 }
 
-fn unanswered(mount: &Mount, why: &str) -> Diagnostic {
-    let message = format!("the usage of `{}` is not known: {why}", mount.point);
+fn usage_warning(mount: &Mount, reason: &str) -> Diagnostic {
+    let message = format!("cannot get the disk usage of `{}`: {reason}", mount.point);
     Diagnostic::warning(code::GATHER, message)
         .note("`partition.usage` has no entry for it")
-        .hint("see whether the device is alive; unmount it if it is gone")
+        .hint("check the device, and unmount it if it is gone")
 }
 
-/// Bytes and inodes of a file system.
 #[derive(Clone, Copy, Debug)]
 struct Space {
     total: u64,
-    /// What ordinary users may still fill, which is less than what is not used.
+    /// Space available to unprivileged users, which excludes reserved blocks.
     free: u64,
     used: u64,
     inodes: u64,
@@ -72,11 +70,11 @@ struct Space {
 impl Space {
     #[cfg(unix)]
     fn of(point: &str) -> Result<Self, String> {
-        /// Systems have these counts in different widths.
+        /// The field widths vary by platform.
         fn wide(n: impl Into<u64>) -> u64 {
             n.into()
         }
-        let stat = nix::sys::statvfs::statvfs(point).map_err(|why| why.desc().to_owned())?;
+        let stat = nix::sys::statvfs::statvfs(point).map_err(|reason| reason.desc().to_owned())?;
         let size = wide(stat.fragment_size());
         let bytes = |blocks: u64| blocks.saturating_mul(size);
         let blocks = wide(stat.blocks());
@@ -91,7 +89,7 @@ impl Space {
 
     #[cfg(not(unix))]
     fn of(_: &str) -> Result<Self, String> {
-        Err("this operating system is not asked".to_owned())
+        Err("not supported on this operating system".to_owned())
     }
 
     fn into_facts(self, mount: &Mount) -> Value {

@@ -1,8 +1,7 @@
-//! The distribution: its name, family and version.
+//! Detects the distribution's name, family and version.
 
 use crate::host_files::HostFiles;
 
-/// A distribution.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Platform {
     pub(super) name: String,
@@ -10,7 +9,7 @@ pub(super) struct Platform {
     pub(super) version: String,
 }
 
-/// Distributions of one family. The family of any other is not known.
+/// Distributions by family. Unlisted distributions have an empty family.
 const FAMILIES: &[(&str, &[&str])] = &[
     (
         "debian",
@@ -58,8 +57,8 @@ const FAMILIES: &[(&str, &[&str])] = &[
     ("nixos", &["nixos"]),
 ];
 
-/// Distributions made of Debian that have a version of their own, by their `ID`s.
-const OF_DEBIAN: &[(&str, &str)] = &[
+/// Derivatives with their own version numbers, by `ID`.
+const DEBIAN_DERIVATIVES: &[(&str, &str)] = &[
     ("ubuntu", "ubuntu"),
     ("linuxmint", "linuxmint"),
     ("kylin", "Kylin"),
@@ -69,7 +68,7 @@ const OF_DEBIAN: &[(&str, &str)] = &[
     ("deepin", "Deepin"),
 ];
 
-/// The distribution, by the release files that it has; the first that is there counts.
+/// The first release file found wins.
 pub(super) fn of(files: &HostFiles) -> Platform {
     let (name, version) = name_and_version(files);
     let is_of = |(_, members): &&(&str, &[&str])| members.contains(&name.as_str());
@@ -101,10 +100,9 @@ fn name_and_version(files: &HostFiles) -> (String, String) {
     }
 }
 
-/// Debian itself, or what is made of it.
 fn debian(files: &HostFiles, version: String) -> (String, String) {
     let own = [lsb(files), os_release(files)].into_iter().find_map(|(id, version)| {
-        let (_, name) = OF_DEBIAN.iter().find(|(of, _)| of.eq_ignore_ascii_case(&id))?;
+        let (_, name) = DEBIAN_DERIVATIVES.iter().find(|(of, _)| of.eq_ignore_ascii_case(&id))?;
         Some(((*name).to_owned(), version))
     });
     own.unwrap_or_else(|| {
@@ -127,13 +125,13 @@ fn os_release(files: &HostFiles) -> (String, String) {
     (id, setting(&text, "VERSION_ID"))
 }
 
-/// The value of `NAME=value` without quotes; empty if there is none.
+/// Returns the unquoted value of `NAME=value`, or `""`.
 fn setting(text: &str, name: &str) -> String {
     let value = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix('='));
     value.unwrap_or_default().trim().trim_matches(['"', '\'']).to_owned()
 }
 
-/// `redhat` of `Red Hat Enterprise Linux …`, else the first word.
+/// Returns `redhat` for Red Hat itself, and otherwise the first word.
 fn red_hat_name(release: &str) -> String {
     let release = release.to_lowercase();
     if release.contains("red hat") {
@@ -148,9 +146,9 @@ fn version_in(release: &str) -> String {
     if release.contains("rawhide") {
         return "rawhide".to_owned();
     }
-    let behind = release.split_once("release ").map_or("", |(_, behind)| behind);
-    let end = behind.find(|c: char| !(c.is_ascii_digit() || c == '.')).unwrap_or(behind.len());
-    behind[..end].to_owned()
+    let after = release.split_once("release ").map_or("", |(_, after)| after);
+    let end = after.find(|c: char| !(c.is_ascii_digit() || c == '.')).unwrap_or(after.len());
+    after[..end].to_owned()
 }
 
 #[cfg(test)]

@@ -1,12 +1,12 @@
-//! Swap: totals, traffic, devices.
+//! `memory.swap`: totals, paging counters and devices.
 
 use strata_value::Value;
 
 use super::memory::MemInfo;
+use super::{count, empty_map, percent, record};
 use crate::host_files::HostFiles;
-use crate::record::{count, empty_map, percent, record};
 
-/// The counts of traffic: the fact and the name in `/proc/vmstat`.
+/// Paging facts and their names in `/proc/vmstat`.
 const TRAFFIC: &[(&str, &str)] = &[
     ("sin", "pswpin"),
     ("sout", "pswpout"),
@@ -16,15 +16,14 @@ const TRAFFIC: &[(&str, &str)] = &[
     ("pgMajFault", "pgmajfault"),
 ];
 
-/// What the reference takes for a page everywhere, also where the count is not one of pages.
+/// CCM multiplies every counter by this, even those that do not count pages.
 const PAGE_BYTES: u64 = 4096;
 
-/// `memory.swap` when it is switched off.
+/// `memory.swap` when it is disabled.
 pub(super) fn empty() -> Value {
     record([("info", empty_map()), ("devices", empty_map())])
 }
 
-/// `memory.swap`.
 pub(super) fn gather(files: &HostFiles, info: &MemInfo) -> Value {
     let total = info.count("SwapTotal");
     let free = info.count("SwapFree");
@@ -49,13 +48,13 @@ fn bytes(stat: &str, name: &str) -> u64 {
     stat.lines().find_map(number).unwrap_or(0).saturating_mul(PAGE_BYTES)
 }
 
-/// The devices that `/proc/swaps` lists; null if there is none.
+/// Parses `/proc/swaps`. Returns null if there are no devices.
 fn devices(swaps: &str) -> Value {
     let devices: Vec<Value> = swaps.lines().skip(1).filter_map(device).collect();
     if devices.is_empty() { Value::NULL } else { Value::list(devices) }
 }
 
-/// A line: name, kind, size and what is used of it in KiB, priority.
+/// The columns are name, type, size (KiB), used (KiB) and priority.
 fn device(line: &str) -> Option<Value> {
     let mut columns = line.split_whitespace();
     let name = columns.next()?;
@@ -73,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn devices_have_what_is_used_and_what_is_free() {
+    fn devices_report_used_and_free_bytes() {
         let text = "Filename\tType\t\tSize\tUsed\tPriority\n/dev/sda2   partition\t1000\t250\t-2\n";
         let device = record([
             ("name", Value::string("/dev/sda2")),

@@ -1,12 +1,12 @@
-//! Whether this is a virtual machine or a container, or the host of some.
+//! Detects virtual machines, containers and their hosts.
 
 use crate::host_files::HostFiles;
 
-/// The name of the system, and `host` or `guest`; both empty if nothing speaks for one.
-type Verdict = (&'static str, &'static str);
+/// The system and the role (`host` or `guest`). Each is empty if unknown.
+type Detection = (&'static str, &'static str);
 
-/// Modules of the kernel that speak for a system; the first that is loaded counts.
-const MODULES: &[(&str, Verdict)] = &[
+/// Kernel modules that indicate a system. The first match wins.
+const MODULES: &[(&str, Detection)] = &[
     ("kvm", ("kvm", "host")),
     ("hv_util", ("hyperv", "guest")),
     ("vboxdrv", ("vbox", "host")),
@@ -14,19 +14,19 @@ const MODULES: &[(&str, Verdict)] = &[
     ("vmware", ("vmware", "guest")),
 ];
 
-/// Names of processors that only virtual machines have.
+/// Processor models found only in virtual machines.
 const VIRTUAL_PROCESSORS: &[&str] =
     &["QEMU Virtual CPU", "Common KVM processor", "Common 32-bit KVM processor"];
 
-/// Names in the path of a control group that speak for a container.
-const GROUPS: &[(&str, Verdict)] = &[
+/// Substrings of a cgroup path that indicate a container.
+const GROUPS: &[(&str, Detection)] = &[
     ("lxc", ("lxc", "guest")),
     ("docker", ("docker", "guest")),
     ("machine-rkt", ("rkt", "guest")),
 ];
 
-/// The verdict of all evidence: a later piece counts more than those before.
-pub(super) fn of(files: &HostFiles) -> Verdict {
+/// Later evidence overrides earlier evidence.
+pub(super) fn of(files: &HostFiles) -> Detection {
     let (mut system, mut role) = ("", "");
     for (of, part) in evidence(files).into_iter().flatten() {
         if !of.is_empty() {
@@ -39,7 +39,7 @@ pub(super) fn of(files: &HostFiles) -> Verdict {
     (system, role)
 }
 
-fn evidence(files: &HostFiles) -> [Option<Verdict>; 9] {
+fn evidence(files: &HostFiles) -> [Option<Detection>; 9] {
     [
         xen(files),
         first_named(MODULES, &files.text("proc/modules")),
@@ -53,12 +53,12 @@ fn evidence(files: &HostFiles) -> [Option<Verdict>; 9] {
     ]
 }
 
-fn xen(files: &HostFiles) -> Option<Verdict> {
+fn xen(files: &HostFiles) -> Option<Detection> {
     let is_host = files.text("proc/xen/capabilities").contains("control_d");
     files.exists("proc/xen").then_some(("xen", if is_host { "host" } else { "guest" }))
 }
 
-fn open_vz(files: &HostFiles) -> Option<Verdict> {
+fn open_vz(files: &HostFiles) -> Option<Detection> {
     match (files.exists("proc/bc/0"), files.exists("proc/vz")) {
         (true, _) => Some(("openvz", "host")),
         (false, true) => Some(("openvz", "guest")),
@@ -66,14 +66,14 @@ fn open_vz(files: &HostFiles) -> Option<Verdict> {
     }
 }
 
-fn control_group(files: &HostFiles) -> Option<Verdict> {
+fn control_group(files: &HostFiles) -> Option<Detection> {
     let groups = files.read("proc/self/cgroup").ok()?;
     let of_host = || files.exists("usr/bin/lxc-version").then_some(("lxc", "host"));
     first_named(GROUPS, &groups).or_else(of_host)
 }
 
-fn first_named(names: &[(&str, Verdict)], text: &str) -> Option<Verdict> {
-    names.iter().find(|(name, _)| text.contains(name)).map(|(_, verdict)| *verdict)
+fn first_named(names: &[(&str, Detection)], text: &str) -> Option<Detection> {
+    names.iter().find(|(name, _)| text.contains(name)).map(|(_, detection)| *detection)
 }
 
 fn virtual_processor(info: &str) -> bool {
@@ -88,7 +88,7 @@ fn vserver(status: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn check(files: &[(&str, &str)], expected: Verdict) {
+    fn check(files: &[(&str, &str)], expected: Detection) {
         let root = tempfile::tempdir().expect("a directory");
         for (file, text) in files {
             let path = root.path().join(file);
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_piece_of_evidence_counts_more() {
+    fn later_evidence_wins() {
         check(&[], ("", ""));
         let kvm = ("proc/modules", "kvm_amd 1 0 - Live 0x0\nkvm 1 1 kvm_amd, Live 0x0\n");
         check(&[kvm], ("kvm", "host"));

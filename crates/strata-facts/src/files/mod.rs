@@ -1,48 +1,45 @@
-//! Fact files: `facts.json`, `facts.yaml` and `facts.d/` of the system's and the user's directory.
+//! Reads `facts.json`, `facts.yaml` and `facts.d/` from the system and user directories.
 //!
-//! Whoever may write these files decides what a host is, so nothing is followed that could lead
-//! elsewhere: a link is refused, except for the directory itself, which its owner may place.
+//! These files control a host's identity, so symbolic links are rejected. Only the directory itself
+//! may be a link.
 
 mod read;
 
-use std::fs;
-use std::io;
 use std::path::{Component, Path, PathBuf};
+use std::{fs, io};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::Value;
 
 use crate::code;
-use crate::gather::Gathered;
-use crate::merge::merged;
-use crate::record::empty_map;
-
-pub use read::read_facts;
+use crate::families::empty_map;
+use crate::gather::{Gathered, merged};
 use read::{Numbers, read_file};
 
-/// The facts of the files of the system's directory, and over them those of the user's.
+pub use read::read_facts;
+
+/// Reads the facts files in `system`, then merges those in `user` over them.
 ///
-/// In each directory `facts.json` is read, then `facts.yaml`, then the files of `facts.d` that end
-/// in `.json` or `.yaml` (in any case), by the bytes of their names; later facts are merged over
-/// earlier ones. An empty path is no directory. What is not there is not missed; a directory that
-/// is not absolute, a link, a file that cannot be read and a text that is no map of facts are left
-/// out with a warning, and the others count. Numbers are those of [`read_facts`].
+/// Each directory supplies `facts.json`, then `facts.yaml`, then the `.json` and `.yaml` files in
+/// `facts.d` in byte order of their names. Those extensions are case-insensitive. Later files win.
+///
+/// Empty paths and missing files are ignored. Relative directories, symbolic links, and unreadable
+/// or invalid files are skipped with a warning. Numbers follow [`read_facts`].
 pub fn fact_files(system: &Path, user: &Path) -> Gathered {
-    let Files { facts, warnings, .. } = Files::read([system, user], Numbers::OfGo);
+    let Files { facts, warnings, .. } = Files::read([system, user], Numbers::Floats);
     Gathered { facts, warnings }
 }
 
-/// What was read so far.
 pub(crate) struct Files {
     pub(crate) facts: Value,
     pub(crate) warnings: Diagnostics,
-    /// The files whose facts count.
+    /// The files that were merged.
     pub(crate) paths: Vec<PathBuf>,
     numbers: Numbers,
 }
 
 impl Files {
-    /// As [`fact_files`], with numbers as they are written.
+    /// Like [`fact_files`], but keeps JSON integers as integers.
     pub(crate) fn of(system: &Path, user: &Path) -> Self {
         Self::read([system, user], Numbers::AsWritten)
     }
@@ -67,7 +64,7 @@ impl Files {
         let directory = cleaned(directory);
         for name in ["facts.json", "facts.yaml"] {
             let file = directory.join(name);
-            // A link to nothing is no file here; among the files of `facts.d` it is one that is refused.
+            // A dangling link counts as missing here, but causes a warning inside `facts.d`.
             if file.exists() {
                 self.add_file(&file);
             }
@@ -75,7 +72,6 @@ impl Files {
         self.add_fragments(&directory.join("facts.d"));
     }
 
-    /// The files of `facts.d`.
     fn add_fragments(&mut self, directory: &Path) {
         if !directory.exists() {
             return;
@@ -86,7 +82,7 @@ impl Files {
         }
         match fragments(directory) {
             Ok(files) => files.iter().for_each(|file| self.add_file(file)),
-            Err(why) => self.warnings.push(unreadable(directory, &why)),
+            Err(reason) => self.warnings.push(unreadable(directory, &reason)),
         }
     }
 
@@ -102,28 +98,27 @@ impl Files {
                 self.facts = all;
                 self.paths.push(file.to_owned());
             }
-            Ok(Err(why)) => self.warnings.push(
+            Ok(Err(reason)) => self.warnings.push(
                 Diagnostic::warning(
                     code::SYNTAX,
-                    format!("`{}` is left out: {why}", file.display()),
+                    format!("skipping `{}`: {reason}", file.display()),
                 )
-                .hint("make the data flatter"),
+                .hint("reduce the nesting"),
             ),
             Err(warning) => self.warnings.push(*warning),
         }
     }
 }
 
-/// The files of a `facts.d` in the order of their names.
 fn fragments(directory: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory)? {
         let path = entry?.path();
-        let is_wanted = ["json", "yaml"].iter().any(|ending| has_ending(&path, ending));
+        let is_selected = ["json", "yaml"].iter().any(|extension| has_extension(&path, extension));
         // macOS keeps the attributes of `NAME` in `._NAME`.
-        let is_of_macos =
+        let is_apple_double =
             path.file_name().unwrap_or_default().as_encoded_bytes().starts_with(b"._");
-        if is_wanted && !is_of_macos && !is_directory(&path) {
+        if is_selected && !is_apple_double && !is_directory(&path) {
             files.push(path);
         }
     }
@@ -131,23 +126,24 @@ fn fragments(directory: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Whether a name ends in a point and this ending, in any case; `.json` alone does too.
-pub(crate) fn has_ending(path: &Path, ending: &str) -> bool {
+/// Ignores case, and also matches a bare `.json`.
+pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
     let name = path.file_name().unwrap_or_default().as_encoded_bytes();
-    let Some(at) = name.len().checked_sub(ending.len() + 1) else { return false };
-    name[at] == b'.' && name[at + 1..].eq_ignore_ascii_case(ending.as_bytes())
+    let Some(at) = name.len().checked_sub(extension.len() + 1) else { return false };
+    name[at] == b'.' && name[at + 1..].eq_ignore_ascii_case(extension.as_bytes())
 }
 
 fn is_link(path: &Path) -> bool {
-    fs::symlink_metadata(path).is_ok_and(|about| about.is_symlink())
+    fs::symlink_metadata(path).is_ok_and(|metadata| metadata.is_symlink())
 }
 
-/// Whether a path is a directory itself, not by a link.
+/// Does not follow symbolic links.
 fn is_directory(path: &Path) -> bool {
-    fs::symlink_metadata(path).is_ok_and(|about| about.is_dir())
+    fs::symlink_metadata(path).is_ok_and(|metadata| metadata.is_dir())
 }
 
-/// An absolute path without `.` and `..`, taken by their text.
+/// Resolves `.` and `..` lexically. Unlike Go's `path.Clean`, this takes native paths, which need
+/// not be UTF-8.
 fn cleaned(path: &Path) -> PathBuf {
     let mut clean = PathBuf::new();
     for component in path.components() {
@@ -163,20 +159,20 @@ fn cleaned(path: &Path) -> PathBuf {
 }
 
 fn relative(directory: &Path) -> Diagnostic {
-    let message = format!("the directory of facts `{}` is not read", directory.display());
+    let message = format!("skipping the facts directory `{}`", directory.display());
     Diagnostic::warning(code::FILE, message)
-        .note("the path is not absolute, so what it names depends on where the program runs")
-        .hint("give the whole path, from `/`")
+        .note("a relative path depends on the working directory")
+        .hint("use an absolute path")
 }
 
 fn link(path: &Path) -> Diagnostic {
-    Diagnostic::warning(code::FILE, format!("`{}` is not read", path.display()))
-        .note("it is a symbolic link, which could lead to a file of somebody else")
-        .hint("put the file itself there")
+    Diagnostic::warning(code::FILE, format!("skipping `{}`", path.display()))
+        .note("it is a symbolic link, which could point to another user's file")
+        .hint("replace the link with its target")
 }
 
-pub(crate) fn unreadable(path: &Path, why: &io::Error) -> Diagnostic {
-    Diagnostic::warning(code::FILE, format!("cannot read `{}`: {why}", path.display()))
-        .note("its facts are left out")
-        .hint("let this user read it, or remove it")
+pub(crate) fn unreadable(path: &Path, reason: &io::Error) -> Diagnostic {
+    Diagnostic::warning(code::FILE, format!("cannot read `{}`: {reason}", path.display()))
+        .note("its facts are skipped")
+        .hint("make it readable, or remove it")
 }

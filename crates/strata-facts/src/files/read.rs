@@ -1,4 +1,4 @@
-//! The text of a fact file to facts.
+//! Reads one facts file.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _};
@@ -8,39 +8,38 @@ use strata_codec::{Document, Limits, decode, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_value::{Entry, Kind, Map, Origin, Value};
 
-use super::{has_ending, unreadable};
+use super::{has_extension, unreadable};
 use crate::code;
-use crate::record::empty_map;
+use crate::families::empty_map;
 
-/// Why a file is left out.
-type Unfit = Box<Diagnostic>;
+type Rejection = Box<Diagnostic>;
 
-/// What numbers of JSON are.
+/// How to read JSON numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Numbers {
-    /// Integers, or floats if they have a point or an exponent.
+    /// Integers, unless they have a decimal point or an exponent.
     AsWritten,
-    /// Floats, as Go reads them: the vectors of `ccm/file_facts` have them so.
-    OfGo,
+    /// Always floats, as in Go (vectors: `ccm/file_facts`).
+    Floats,
 }
 
-/// The facts of a file that is no link; its ending says whether it is JSON or YAML.
+/// The extension selects JSON or YAML.
 pub(super) fn read_file(
     path: &Path,
     numbers: Numbers,
     warnings: &mut Diagnostics,
-) -> Result<Value, Unfit> {
-    let bytes = read_bytes(path).map_err(|why| Box::new(unreadable(path, &why)))?;
-    read(&path.display().to_string(), bytes, has_ending(path, "json"), numbers, warnings)
+) -> Result<Value, Rejection> {
+    let bytes = read_bytes(path).map_err(|reason| Box::new(unreadable(path, &reason)))?;
+    read(&path.display().to_string(), bytes, has_extension(path, "json"), numbers, warnings)
 }
 
-/// The facts of a text of JSON or YAML, a map.
+/// Parses a JSON or YAML map of facts.
 ///
-/// All numbers of JSON are floats, those of YAML are integers or floats; keys are texts. A JSON text
-/// `null` and a YAML text without content are no facts. The error, a warning of code `facts-…`,
-/// names line and column, and shows nothing of the text.
-pub fn read_facts(name: &str, bytes: Vec<u8>, is_json: bool) -> Result<Value, Unfit> {
-    read(name, bytes, is_json, Numbers::OfGo, &mut Diagnostics::new())
+/// JSON numbers become floats, while YAML keeps integers. Keys are strings. JSON `null` and empty
+/// YAML give an empty map. The error is a `facts-syntax` warning with a line and column but no file
+/// content.
+pub fn read_facts(name: &str, bytes: Vec<u8>, is_json: bool) -> Result<Value, Rejection> {
+    read(name, bytes, is_json, Numbers::Floats, &mut Diagnostics::new())
 }
 
 fn read(
@@ -49,10 +48,10 @@ fn read(
     is_json: bool,
     numbers: Numbers,
     warnings: &mut Diagnostics,
-) -> Result<Value, Unfit> {
-    // A map of its own: the warnings name their places, and facts have no origin.
+) -> Result<Value, Rejection> {
+    // A local source map is enough: warnings spell out their locations, and facts have no origins.
     let sources = SourceMap::default();
-    let text = decode(name, bytes).map_err(|why| Box::new(unfit(name, &why.message)))?;
+    let text = decode(name, bytes).map_err(|reason| Box::new(invalid(name, &reason.message)))?;
     let file = sources.add_private(name, text);
     let limits = Limits::default();
     let read = if is_json {
@@ -60,17 +59,18 @@ fn read(
     } else {
         yaml::read(&file, yaml::Profile::Goccy, &limits).and_then(Document::without_duplicates)
     };
-    let mut document = read.map_err(|why| Box::new(unfit(name, &place_of(&why, &sources))))?;
+    let mut document =
+        read.map_err(|reason| Box::new(invalid(name, &first_error_location(&reason, &sources))))?;
     document.warn_of_later_documents(code::SYNTAX, &file);
     for warning in &document.warnings {
-        let place = warning.primary.as_ref().and_then(|label| sources.describe(label.span));
-        let message = format!("{}: {}", place.as_deref().unwrap_or(name), warning.message);
+        let location = warning.primary.as_ref().and_then(|label| sources.describe(label.span));
+        let message = format!("{}: {}", location.as_deref().unwrap_or(name), warning.message);
         warnings.push(Diagnostic {
             hint: warning.hint.clone(),
             ..Diagnostic::warning(code::SYNTAX, message)
         });
     }
-    facts(&document, is_json, numbers).map_err(|why| Box::new(unfit(name, &why)))
+    facts(&document, is_json, numbers).map_err(|reason| Box::new(invalid(name, &reason)))
 }
 
 fn facts(document: &Document, is_json: bool, numbers: Numbers) -> Result<Value, String> {
@@ -79,14 +79,12 @@ fn facts(document: &Document, is_json: bool, numbers: Numbers) -> Result<Value, 
         return Ok(empty_map());
     }
     match value.as_map() {
-        Some(_) => plain(value, is_json && numbers == Numbers::OfGo),
-        None => Err(format!("it holds {}, not a map of names and values", value.kind_phrase())),
+        Some(_) => plain(value, is_json && numbers == Numbers::Floats),
+        None => Err(format!("expected a map, found {}", value.kind_phrase())),
     }
 }
 
-/// The value as a fact: without origins, and perhaps with floats alone.
-///
-/// The readers bound the depth.
+/// Strips origins and optionally converts numbers to floats. The readers limit the depth.
 fn plain(value: &Value, floats: bool) -> Result<Value, String> {
     Ok(match value.kind() {
         Kind::Map(map) => {
@@ -98,17 +96,17 @@ fn plain(value: &Value, floats: bool) -> Result<Value, String> {
         }
         Kind::Int(_) | Kind::Big(_) | Kind::Float(_) if floats => {
             let number = value.as_f64().filter(|number| number.is_finite());
-            Value::float(number.ok_or("it holds a number beyond the range of floats")?)
+            Value::float(number.ok_or("a number is too large for a 64-bit float")?)
         }
         _ => value.clone().at(Origin::NONE),
     })
 }
 
-/// Where the first error is, and its code: its own message may show a part of the text.
-fn place_of(errors: &Diagnostics, sources: &SourceMap) -> String {
+/// Returns only the location and code, because the message may quote the file.
+fn first_error_location(errors: &Diagnostics, sources: &SourceMap) -> String {
     let Some(first) = errors.iter().next() else { return "it cannot be read".to_owned() };
-    let place = first.primary.as_ref().and_then(|label| sources.resolve(label.span));
-    match place {
+    let location = first.primary.as_ref().and_then(|label| sources.resolve(label.span));
+    match location {
         Some((file, range)) => {
             let (line, column) = file.line_column(range.start as u32);
             format!("line {line}, column {column} ({})", first.code)
@@ -117,21 +115,21 @@ fn place_of(errors: &Diagnostics, sources: &SourceMap) -> String {
     }
 }
 
-fn unfit(name: &str, why: &str) -> Diagnostic {
-    Diagnostic::warning(code::SYNTAX, format!("the facts of `{name}` cannot be used: {why}"))
-        .note("the text is not shown, since it may hold secrets")
-        .hint("correct the file; it must hold one map, as in `{\"role\": \"db\"}` or `role: db`")
+fn invalid(name: &str, reason: &str) -> Diagnostic {
+    Diagnostic::warning(code::SYNTAX, format!("invalid facts in `{name}`: {reason}"))
+        .note("the content is hidden because it may contain secrets")
+        .hint("write a single map, for example `{\"role\": \"db\"}` or `role: db`")
 }
 
-/// The bytes of a regular file of at most [`Limits::BYTES`].
+/// Reads a regular file of at most [`Limits::BYTES`].
 fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
     let file = open(path)?;
-    let about = file.metadata()?;
-    if about.is_dir() {
+    let metadata = file.metadata()?;
+    if metadata.is_dir() {
         return Err(io::ErrorKind::IsADirectory.into());
     }
-    if !about.is_file() {
-        return Err(io::Error::other("it is not a regular file"));
+    if !metadata.is_file() {
+        return Err(io::Error::other("not a regular file"));
     }
     let mut bytes = Vec::new();
     file.take(Limits::BYTES as u64 + 1).read_to_end(&mut bytes)?;
@@ -141,7 +139,7 @@ fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Opens a file, but neither follows a link that was put there meanwhile nor waits for a pipe.
+/// Does not block on a FIFO, or follow a link swapped in after the check.
 fn open(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.read(true);

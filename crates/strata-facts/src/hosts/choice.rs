@@ -1,18 +1,17 @@
-//! One host of several.
+//! Selects one host by name.
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
 
 use super::{Host, Hosts};
 use crate::code;
 
-/// How many hosts an error names.
-const NAMED: usize = 3;
+/// The maximum number of hosts listed in an error.
+const MAX_LISTED: usize = 3;
 
 impl Hosts {
-    /// The host of this name, or the only one there is.
+    /// Returns the host named `wanted`, or the only host if `wanted` is `None`.
     ///
-    /// Facts that belong to no host by name are those of the host that is asked for. `source` is what the error
-    /// calls the text.
+    /// Facts without a host name match any name. `source` names the file in errors.
     pub fn one(mut self, wanted: Option<&str>, source: &str) -> Result<Host, Box<Diagnostic>> {
         let is_clear = !self.are_named || wanted.is_none() && self.all.len() == 1;
         let at = if is_clear {
@@ -26,37 +25,37 @@ impl Hosts {
     }
 }
 
-/// Which of these hosts is wanted. `source` is what the error calls the place where they are.
+/// Returns the index of `wanted` in `names`. `source` names the file or directory in errors.
 pub fn choose(
     names: &[&str],
     wanted: Option<&str>,
     source: &str,
 ) -> Result<usize, Box<Diagnostic>> {
     let found = wanted.and_then(|wanted| names.iter().position(|name| *name == wanted));
-    found.ok_or_else(|| Box::new(unclear(names, wanted, source)))
+    found.ok_or_else(|| Box::new(no_host_chosen(names, wanted, source)))
 }
 
 #[cold]
-fn unclear(names: &[&str], wanted: Option<&str>, source: &str) -> Diagnostic {
-    let some: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
+fn no_host_chosen(names: &[&str], wanted: Option<&str>, source: &str) -> Diagnostic {
+    let some: Vec<String> = names.iter().take(MAX_LISTED).map(|name| format!("`{name}`")).collect();
     let rest = match names.len() - some.len() {
         0 => String::new(),
         more => format!(" and {more} more"),
     };
-    let there = format!("it has {}{rest}", some.join(", "));
+    let there = format!("available hosts: {}{rest}", some.join(", "));
     let Some(wanted) = wanted else {
         let message = match names {
-            [_] => format!("no host of `{source}` is chosen"),
-            _ => format!("`{source}` has the facts of several hosts, and none is chosen"),
+            [_] => format!("no host selected from `{source}`"),
+            _ => format!("`{source}` has facts for several hosts, but none is selected"),
         };
         return Diagnostic::error(code::HOST, message)
             .note(there)
-            .hint("choose one with `--node NAME`");
+            .hint("select one with `--node NAME`");
     };
-    let message = format!("`{source}` has no facts of the host `{wanted}`");
+    let message = format!("`{source}` has no facts for the host `{wanted}`");
     let error = Diagnostic::error(code::HOST, message);
     match did_you_mean(wanted, names.iter().copied()) {
         Some(close) => error.hint(format!("did you mean `{close}`?")),
-        None => error.note(there).hint("choose a host that is there, or add its facts"),
+        None => error.note(there).hint("select an available host, or add facts for this one"),
     }
 }

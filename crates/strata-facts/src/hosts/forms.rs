@@ -1,4 +1,4 @@
-//! Data to hosts.
+//! Recognizes the supported forms of facts files.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,9 +10,9 @@ use super::Host;
 use crate::code;
 
 const FORMS: &str =
-    "give names and values, or what `facter --json`, `puppet facts` or PuppetDB prints";
+    "use a map of facts, or the output of `facter --json`, `puppet facts` or PuppetDB";
 
-/// The hosts of a document in any form, and whether they are known by name.
+/// Returns the document's hosts, and whether they must be selected by name.
 pub(super) fn hosts(
     document: &Document,
     file: &SourceFile,
@@ -26,14 +26,14 @@ pub(super) fn hosts(
         return Ok((vec![host], are_named));
     }
     let Some(list) = value.as_seq() else {
-        let message = format!("expected a mapping of facts, found {}", value.kind_phrase());
-        // Without an option `facter` prints `name => value`.
+        let message = format!("expected a map of facts, found {}", value.kind_phrase());
+        // Plain `facter` prints `name => value`.
         let hint = document.mapping_hint(file).filter(|_| !file.text().contains(" => "));
         let error = Diagnostic::error(code::HOST, message).at(file.span(0..0), "");
         return Err(error.hint(hint.as_deref().unwrap_or(FORMS)).into());
     };
     let hosts = match list.iter().next() {
-        None => return Err(unfit("the list holds no host".to_owned(), file.span(0..0))),
+        None => return Err(invalid("the list of hosts is empty".to_owned(), file.span(0..0))),
         Some(first) if host(first).is_some() => of_hosts(list)?,
         Some(_) => of_facts(list)?,
     };
@@ -42,39 +42,39 @@ pub(super) fn hosts(
 }
 
 #[cold]
-fn unfit(message: String, at: Span) -> Diagnostics {
+fn invalid(message: String, at: Span) -> Diagnostics {
     Diagnostic::error(code::HOST, message).at(at, "").hint(FORMS).into()
 }
 
 #[cold]
-fn unfit_element(message: &str, element: &Value) -> Diagnostics {
-    unfit(message.to_owned(), element.origin().address().map_or(Span::NONE, Span::at))
+fn invalid_element(message: &str, element: &Value) -> Diagnostics {
+    invalid(message.to_owned(), element.origin().address().map_or(Span::NONE, Span::at))
 }
 
-/// A list with an element for each host.
+/// Reads a list with one element per host.
 fn of_hosts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
     let mut names = HashSet::new();
     let one = |element: &Value| {
         let host =
-            host(element).ok_or_else(|| unfit_element("this is not a host with facts", element))?;
+            host(element).ok_or_else(|| invalid_element("expected a host with facts", element))?;
         if names.insert(host.name.clone()) {
             Ok(host)
         } else {
-            Err(unfit_element("this host is listed twice", element))
+            Err(invalid_element("duplicate host", element))
         }
     };
     list.iter().map(one).collect()
 }
 
-/// A list with an element for each fact of each host.
+/// Reads a list with one element per fact.
 fn of_facts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
     let mut hosts: Vec<(Host, Vec<Entry>)> = Vec::new();
-    let mut places = HashMap::new();
+    let mut positions = HashMap::new();
     for element in list {
         let fact = element.as_map().and_then(fact);
-        let (host, entry) =
-            fact.ok_or_else(|| unfit_element("this is not a fact of a host", element))?;
-        let at = *places.entry(host.name.clone()).or_insert_with(|| {
+        let (host, entry) = fact
+            .ok_or_else(|| invalid_element("expected a fact with `name` and `value`", element))?;
+        let at = *positions.entry(host.name.clone()).or_insert_with(|| {
             hosts.push((host, Vec::new()));
             hosts.len() - 1
         });
@@ -83,9 +83,10 @@ fn of_facts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
     Ok(hosts.into_iter().map(|(host, facts)| Host { facts: Map::new(facts), ..host }).collect())
 }
 
-/// An element of the endpoint `facts` of `PuppetDB`: a fact, and its host without facts.
+/// Reads a row from `PuppetDB`'s `facts` endpoint.
 ///
-/// Other endpoints have further members, which give name and value another meaning.
+/// Rejects extra keys, which indicate another endpoint where `name` and `value` mean something
+/// else.
 fn fact(map: &Map) -> Option<(Host, Entry)> {
     let known = ["certname", "environment", "name", "value"].map(Key::new);
     if !map.iter().all(|entry| known.contains(&entry.key)) {
@@ -107,7 +108,7 @@ fn host(value: &Value) -> Option<Host> {
     inventory_entry(map).or_else(|| found_by_puppet(map))
 }
 
-/// An element of the endpoint `inventory` of `PuppetDB`, or of `factsets`, whose facts are
+/// Reads a row from `PuppetDB`'s `inventory` or `factsets` endpoint. The latter wraps the facts as
 /// `{href, data: [{name, value}]}`.
 fn inventory_entry(map: &Map) -> Option<Host> {
     let name = text(map, "certname")?;
@@ -123,7 +124,7 @@ fn inventory_entry(map: &Map) -> Option<Host> {
     Some(Host { name: Some(name), facts, trusted, environment: text(map, "environment") })
 }
 
-/// What `puppet facts find` prints, and a Puppet server keeps.
+/// Reads the output of `puppet facts find`, or a Puppet server's cached facts.
 fn found_by_puppet(map: &Map) -> Option<Host> {
     let name = text(map, "name")?;
     let facts = map.get(Key::new("values"))?.as_map()?.clone();

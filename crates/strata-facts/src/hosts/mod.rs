@@ -1,41 +1,42 @@
-//! Hosts and their facts, from a text in any form in which people have them.
+//! Reads hosts and their facts from a file in one of these forms:
 //!
 //! | form | from |
 //! | --- | --- |
-//! | one mapping of facts | `facter --json`, `facter --yaml`, `puppet facts`, `strata facts` |
+//! | a map of facts | `facter --json`, `facter --yaml`, `puppet facts`, `strata facts` |
 //! | `{name, values, …}` | `puppet facts find`, the files in `yaml/facts/` of a Puppet server |
 //! | a list of `{certname, name, value}` | `PuppetDB`, `/pdb/query/v4/facts` |
 //! | a list of `{certname, facts, trusted, environment}`, or one of them | `PuppetDB`, `/pdb/query/v4/inventory` |
 
 mod choice;
 mod forms;
-mod text;
 
-use strata_codec::yaml::Flavor;
+use std::path::Path;
+
+use strata_codec::yaml::{self, Flavor};
+use strata_codec::{Document, Limits, json};
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_value::Map;
 
 pub use choice::choose;
-pub use text::read_document;
 
-/// A host and what is known of it.
+/// One host from a facts file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Host {
-    /// The name, if the text says it.
+    /// The host's name, if known.
     pub name: Option<String>,
-    /// The facts.
+    /// The host's facts, without any wrapper from the file.
     pub facts: Map,
-    /// What its certificate says, if it is known.
+    /// Trusted facts from the host's certificate, if known.
     pub trusted: Option<Map>,
-    /// The environment, if it is known.
+    /// The Puppet environment, if known.
     pub environment: Option<String>,
 }
 
-/// The hosts of a text.
+/// The hosts in a facts file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Hosts {
     all: Vec<Host>,
-    /// Whether the text is about hosts by name. Facts alone fit whichever host is asked for.
+    /// If false, the facts match any requested host name.
     are_named: bool,
     warnings: Diagnostics,
 }
@@ -47,10 +48,10 @@ impl Host {
 }
 
 impl Hosts {
-    /// Reads the hosts of a text.
+    /// Reads the hosts in a file.
     ///
-    /// Notations are told apart as by [`read_document`]; [`Flavor::Strict`] refuses an empty text. Add the file as a
-    /// private one: then no error shows what is in it.
+    /// Detects the format like [`read_document`]. [`Flavor::Strict`] rejects an empty file. Add the
+    /// file to its source map as private, so that errors never show its contents.
     pub fn read(file: &SourceFile, flavor: Flavor) -> Result<Self, Diagnostics> {
         let document = read_document(file, flavor)?;
         let (all, are_named) = if document.value.is_null() && flavor != Flavor::Strict {
@@ -61,13 +62,52 @@ impl Hosts {
         Ok(Self { all, are_named, warnings: document.warnings })
     }
 
-    /// Warnings about the text, such as a second document that is ignored.
+    /// Returns warnings about the file, such as an ignored second document.
     pub fn warnings(&self) -> &Diagnostics {
         &self.warnings
     }
 
-    /// All hosts, in the order of the text.
+    /// Returns all hosts in source order.
     pub fn all(&self) -> &[Host] {
         &self.all
     }
+}
+
+/// Enough for an inventory of several thousand hosts.
+const MAX_BYTES: usize = 256 << 20;
+
+/// Parses a file as JSON or YAML, judging by its extension and then by its first character.
+///
+/// `flavor` selects the YAML rules.
+pub fn read_document(file: &SourceFile, flavor: Flavor) -> Result<Document, Diagnostics> {
+    let limits = Limits { bytes: MAX_BYTES, ..Limits::default() };
+    let mode = if flavor == Flavor::Strict { json::Mode::Exact } else { json::Mode::Strict };
+    // JSON has no aliases, so the size limit already bounds the number of values.
+    let of_json = Limits { nodes: u32::MAX, ..limits };
+    let as_json = || json::read(file, mode, &of_json);
+    let as_yaml = || {
+        let flavor = if is_ruby_object(file.text()) { Flavor::PsychObjects } else { flavor };
+        let mut document = yaml::read(file, flavor, &limits)?;
+        document.warn_of_later_documents("yaml-documents", file);
+        // goccy rejects duplicate keys.
+        if flavor == Flavor::Goccy { document.without_duplicates() } else { Ok(document) }
+    };
+    let extension = Path::new(file.name()).extension().and_then(|extension| extension.to_str());
+    match extension {
+        Some("json") => as_json(),
+        Some("yaml" | "yml") => as_yaml(),
+        // YAML flow collections can look like JSON.
+        _ if file.text().trim_start().starts_with(['{', '[']) => {
+            as_json().or_else(|errors| as_yaml().map_err(|_| errors))
+        }
+        _ => as_yaml(),
+    }
+}
+
+/// Detects a header such as `--- !ruby/object:Puppet::Node::Facts`.
+fn is_ruby_object(text: &str) -> bool {
+    let first = text.lines().find(|line| !line.is_empty() && !line.starts_with('#'));
+    first
+        .and_then(|line| line.strip_prefix("---"))
+        .is_some_and(|tag| tag.trim_start().starts_with("!ruby/"))
 }

@@ -1,10 +1,10 @@
-//! What holds for any text of facts. Tests and the fuzz target call it.
+//! The property shared by the tests and the `facts` fuzz target.
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Format, SourceMap};
 use strata_facts::{Hosts, with_facter_names};
 
-/// The text gives hosts, or errors that can be shown; names of `facter` never hide a fact.
+/// Any input gives hosts or printable errors, and Facter names never replace a fact.
 pub(crate) fn is_hosts_or_an_error(text: &str) {
     for flavor in [Flavor::PsychObjects, Flavor::Goccy, Flavor::Strict] {
         let sources = SourceMap::default();

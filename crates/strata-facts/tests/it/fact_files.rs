@@ -1,4 +1,4 @@
-//! Fact files: order, merging, what is refused.
+//! Order, merging and rejection of facts files.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -10,7 +10,6 @@ use tempfile::TempDir;
 
 use crate::at;
 
-/// A directory with these files.
 fn directory(files: &[(&str, &str)]) -> TempDir {
     let root = tempfile::tempdir().expect("a directory");
     for (name, text) in files {
@@ -25,7 +24,7 @@ fn read(root: &Path) -> Gathered {
     fact_files(&root.join("sys"), &root.join("user"))
 }
 
-/// The messages of the warnings, with the directory left out.
+/// Returns the warning messages with `root` removed.
 fn messages(root: &Path, gathered: &Gathered) -> Vec<String> {
     let root = format!("{}/", root.display());
     gathered.warnings.iter().map(|w| w.message.replace(&root, "")).collect()
@@ -54,11 +53,11 @@ fn numbers_are_floats_in_json_only() {
     let yaml = read_facts("a", b"n: 5\nf: 1.0\n".to_vec(), false).expect("facts");
     assert_eq!(at(&yaml, "n").map(Value::kind_name), Some("integer"));
     assert_eq!(at(&yaml, "f").map(Value::kind_name), Some("float"));
-    read_facts("a", br#"{"n": 1e400}"#.to_vec(), true).expect_err("beyond floats");
+    read_facts("a", br#"{"n": 1e400}"#.to_vec(), true).expect_err("too large for a float");
 }
 
 #[test]
-fn links_are_refused_but_for_the_directory_itself() {
+fn only_the_directory_may_be_a_link() {
     let root = directory(&[
         ("outside.json", r#"{"a": "outside"}"#),
         ("real/facts.yaml", "b: 1\n"),
@@ -71,12 +70,12 @@ fn links_are_refused_but_for_the_directory_itself() {
     assert_eq!(gathered.facts, read_facts("expected", b"b: 1\n".to_vec(), false).expect("facts"));
     assert_eq!(
         messages(root.path(), &gathered),
-        ["`sys/facts.json` is not read", "`sys/facts.d` is not read"]
+        ["skipping `sys/facts.json`", "skipping `sys/facts.d`"]
     );
 }
 
 #[test]
-fn a_bad_file_leaves_the_others_and_shows_nothing_of_itself() {
+fn an_invalid_file_is_skipped_and_not_quoted() {
     let secret = "hunter2";
     let root = directory(&[
         ("sys/facts.json", "{\"a\": 1,\n \"password\": hunter2}"),
@@ -117,5 +116,5 @@ fn directories_must_be_absolute_and_are_cleaned() {
     let root = directory(&[("sys/facts.yaml", "a: 1\n")]);
     let gathered = fact_files(Path::new("sys"), &root.path().join("gone/../sys/./"));
     assert!(at(&gathered.facts, "a").is_some());
-    assert_eq!(messages(root.path(), &gathered), ["the directory of facts `sys` is not read"]);
+    assert_eq!(messages(root.path(), &gathered), ["skipping the facts directory `sys`"]);
 }

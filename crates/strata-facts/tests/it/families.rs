@@ -1,4 +1,4 @@
-//! The families of this host: every key with a value of its kind.
+//! Checks the keys and types of the built-in families on this host.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -9,7 +9,7 @@ use strata_value::Value;
 
 use crate::at;
 
-/// The built-in families alone.
+/// Enables only the built-in families.
 fn families() -> Options {
     Options {
         no_host_facts: false,
@@ -28,7 +28,7 @@ fn facts_of(options: Options) -> Value {
     facts
 }
 
-/// Checks that a map has exactly these keys, each with a value of its kind.
+/// Checks that a map has exactly these keys and types.
 fn check_record(value: &Value, fields: &[(&str, &str)]) {
     let map = value.as_map().expect("a map");
     let keys: BTreeSet<&str> = map.iter().filter_map(|e| e.key.as_str()).collect();
@@ -47,7 +47,7 @@ fn int(facts: &Value, path: &str) -> i64 {
 }
 
 fn text<'v>(facts: &'v Value, path: &str) -> &'v str {
-    at(facts, path).and_then(Value::as_str).expect("a text")
+    at(facts, path).and_then(Value::as_str).expect("a string")
 }
 
 fn all_of<'k>(kind: &'k str, keys: &'k str) -> Vec<(&'k str, &'k str)> {
@@ -193,7 +193,6 @@ fn memory() {
     }
 }
 
-/// Builds a value from JSON.
 fn json(text: &str) -> Value {
     strata_facts::read_facts("test", text.as_bytes().to_vec(), true).expect("facts")
 }
@@ -230,7 +229,7 @@ fn each_switch_empties_its_own_family() {
         let facts = facts_of(options);
         for (other, _) in switches.iter().filter(|(other, _)| !other.starts_with(path)) {
             let is_empty = at(&facts, other) == at(&nothing, other);
-            // A sandbox may have no mounts of devices.
+            // A sandbox may have no device-backed mounts.
             assert!(!is_empty || *other == "partition", "{other} without {path}");
         }
         assert_eq!(at(&facts, path), at(&nothing, path), "{path}");
@@ -242,9 +241,9 @@ fn gathering_is_quick() {
     let manager = Manager::new(families());
     manager.fresh();
     let least = (0..5).map(|_| {
-        let begun = Instant::now();
+        let started = Instant::now();
         manager.fresh();
-        begun.elapsed()
+        started.elapsed()
     });
     let least = least.min().expect("five runs");
     assert!(least < Duration::from_millis(100), "{least:?}");

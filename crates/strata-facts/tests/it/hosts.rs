@@ -1,4 +1,4 @@
-//! Facts in the forms in which people have them.
+//! The supported forms of facts files.
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, Format, SourceMap};
@@ -16,7 +16,6 @@ fn one(text: &str, wanted: Option<&str>) -> Host {
     hosts.one(wanted, "facts").expect("a host")
 }
 
-/// The fact below these names.
 fn fact(facts: &Map, path: &str) -> Option<Value> {
     at(&Value::map(facts.clone()), path).cloned()
 }
@@ -58,7 +57,7 @@ fn every_form_gives_the_same_host() {
 }
 
 #[test]
-fn what_a_server_of_puppet_keeps_is_read_by_the_rules_of_ruby() {
+fn puppet_server_facts_use_ruby_yaml() {
     for flavor in [Flavor::PsychObjects, Flavor::Goccy, Flavor::Strict] {
         let hosts = read("web1.example.com.yaml", CACHED, flavor).expect("facts");
         let serial = fact(&hosts.all()[0].facts, "serial");
@@ -79,25 +78,25 @@ fn an_inventory_knows_certificate_and_environment() {
 }
 
 #[test]
-fn of_several_hosts_one_must_be_named() {
+fn several_hosts_require_a_name() {
     let error = |wanted| {
         let text = r#"[{"certname": "web1", "facts": {}}, {"certname": "web2", "facts": {}}]"#;
         let hosts = read("facts.json", text, Flavor::Goccy).expect("hosts");
         *hosts.one(wanted, "facts.json").expect_err("no such host")
     };
     let none = error(None);
-    assert_eq!(none.message, "`facts.json` has the facts of several hosts, and none is chosen");
-    assert_eq!(none.notes, ["it has `web1`, `web2`"]);
+    assert_eq!(none.message, "`facts.json` has facts for several hosts, but none is selected");
+    assert_eq!(none.notes, ["available hosts: `web1`, `web2`"]);
     assert_eq!(error(Some("web3")).hint.as_deref(), Some("did you mean `web1`?"));
 }
 
 #[test]
-fn a_text_of_another_form_is_refused_and_not_shown() {
+fn unknown_forms_are_rejected_and_not_quoted() {
     for text in [
         "[]",
         "[hunter2]",
         "hunter2",
-        // Of the endpoint `fact-contents`: the name is a part of a path.
+        // From the `fact-contents` endpoint, where `name` is a path segment.
         r#"[{"certname": "a", "path": ["os", "family"], "name": "family", "value": "hunter2"}]"#,
         r#"[{"certname": "hunter2", "facts": {}}, {"certname": "hunter2", "facts": {}}]"#,
         r#"{"password": "hunter2" "a": 1}"#,
@@ -116,7 +115,7 @@ fn a_text_of_another_form_is_refused_and_not_shown() {
             if let Err(errors) = Hosts::read(&file, flavor) {
                 errors.render(&sources, Format::Terminal, false, &mut shown);
             }
-            // Ruby takes a key that is given twice.
+            // Ruby accepts duplicate keys.
             let is_fine = flavor == Flavor::PsychObjects && text.ends_with(": 2\n");
             assert_eq!(shown.is_empty(), is_fine, "{flavor:?}: {text}");
             assert!(!shown.contains("hunter2"), "{flavor:?}: {shown}");
@@ -125,7 +124,7 @@ fn a_text_of_another_form_is_refused_and_not_shown() {
 }
 
 #[test]
-fn facts_of_strata_have_the_names_of_facter_beside() {
+fn gathered_facts_gain_facter_names() {
     let text = r#"{
         "host": {"info": {"hostname": "web1.example.com", "os": "linux", "platform": "rocky",
             "platformFamily": "rhel", "platformVersion": "9.3", "kernelVersion": "6.1.0-37-amd64",
@@ -146,7 +145,7 @@ fn facts_of_strata_have_the_names_of_facter_beside() {
         ("os.release.major", "9"),
         ("os.architecture", "x86_64"),
         ("osfamily", "RedHat"),
-        // A name that is there stays.
+        // An existing name wins.
         ("os.family", "mine"),
         ("kernel", "Linux"),
         ("kernelrelease", "6.1.0-37-amd64"),

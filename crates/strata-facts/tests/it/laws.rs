@@ -1,4 +1,4 @@
-//! Laws of reading and merging.
+//! Property tests for reading and merging.
 
 use proptest::prelude::*;
 use strata_codec::yaml::Flavor;
@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 
 use super::any_text;
 
-/// Facts as people have them: a few names, so that they meet.
+/// Uses few distinct names, so that keys collide.
 fn facts() -> impl Strategy<Value = Value> {
     map_of(value())
 }
@@ -37,14 +37,14 @@ fn value() -> impl Strategy<Value = Value> {
 
 proptest! {
     #[test]
-    fn nothing_is_the_identity_of_merging(facts in facts()) {
+    fn merging_an_empty_map_changes_nothing(facts in facts()) {
         let nothing = Value::map(Map::default());
         prop_assert_eq!(&merged(&facts, &nothing).unwrap(), &facts);
         prop_assert_eq!(&merged(&nothing, &facts).unwrap(), &facts);
     }
 
     #[test]
-    fn every_name_of_both_is_there_and_the_higher_scalar_wins(low in facts(), high in facts()) {
+    fn merging_keeps_all_keys_and_the_higher_scalar_wins(low in facts(), high in facts()) {
         let all = merged(&low, &high).unwrap();
         let (all, low, high) = (all.as_map().unwrap(), low.as_map().unwrap(), high.as_map().unwrap());
         prop_assert!(all.iter().all(|e| low.get(e.key).is_some() || high.get(e.key).is_some()));

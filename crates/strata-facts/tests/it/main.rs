@@ -1,4 +1,4 @@
-//! What the crate promises, seen from outside.
+//! Integration tests for `strata-facts`.
 
 mod any_text;
 mod fact_files;
@@ -9,7 +9,7 @@ mod manager;
 
 use strata_value::{Key, Value};
 
-/// The value below these keys, divided by dots.
+/// Returns the value at a dotted path.
 fn at<'v>(value: &'v Value, path: &str) -> Option<&'v Value> {
     path.split('.').try_fold(value, |value, key| value.as_map()?.get(Key::new(key)))
 }

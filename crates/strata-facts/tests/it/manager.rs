@@ -1,4 +1,4 @@
-//! The manager: caching, what callers set, what hangs and what fails.
+//! The manager's caching, overrides, timeouts and failures.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -14,14 +14,17 @@ fn facts(yaml: &str) -> Value {
     read_facts("test", yaml.as_bytes().to_vec(), false).expect("facts")
 }
 
-/// A provider that does what a function says, which gets the number of the call.
-struct Own<F>(&'static str, AtomicUsize, F);
+/// A provider backed by a closure that receives the call number.
+struct FnProvider<F>(&'static str, AtomicUsize, F);
 
-fn own<F: Fn(usize) -> Result<Value, String> + Send + Sync>(name: &'static str, give: F) -> Own<F> {
-    Own(name, AtomicUsize::new(0), give)
+fn own<F: Fn(usize) -> Result<Value, String> + Send + Sync>(
+    name: &'static str,
+    give: F,
+) -> FnProvider<F> {
+    FnProvider(name, AtomicUsize::new(0), give)
 }
 
-impl<F: Fn(usize) -> Result<Value, String> + Send + Sync> Provider for Own<F> {
+impl<F: Fn(usize) -> Result<Value, String> + Send + Sync> Provider for FnProvider<F> {
     fn name(&self) -> &str {
         self.0
     }
@@ -71,16 +74,13 @@ fn callers_set_and_merge_what_is_cached() {
     assert!(at(&cached, "memory.swap").is_some());
     manager.set(facts("only: this")).expect("a map");
     assert_eq!(manager.cached().facts, facts("only: this"));
-    let error = manager.set(Value::int(1)).expect_err("no map").to_string();
-    assert_eq!(
-        error,
-        "the facts cannot be taken: they are an integer; give a map of names and values"
-    );
+    let error = manager.set(Value::int(1)).expect_err("not a map").to_string();
+    assert_eq!(error, "invalid facts: expected a map, found an integer");
     assert_eq!(manager.cached().facts, facts("only: this"));
 }
 
 #[test]
-fn a_provider_that_fails_is_told_and_keeps_its_last_good_facts() {
+fn a_failing_provider_warns_and_keeps_its_previous_facts() {
     let manager = Manager::new(Options::none())
         .with_provider(own("good", |_| Ok(facts("good: true"))))
         .with_provider(own("cloud", |call| match call {
@@ -92,7 +92,7 @@ fn a_provider_that_fails_is_told_and_keeps_its_last_good_facts() {
     assert_eq!(at(&before.facts, "good"), Some(&Value::bool(true)));
     assert_eq!(at(&before.facts, "region"), None);
     let messages: Vec<&str> = before.warnings.iter().map(|w| w.message.as_str()).collect();
-    assert_eq!(messages, ["the facts of `cloud` could not be gathered: no answer"]);
+    assert_eq!(messages, ["cannot gather facts from `cloud`: no answer"]);
     assert!(manager.fresh().warnings.is_empty());
     for _ in 0..2 {
         let after = manager.fresh();
@@ -119,10 +119,10 @@ fn a_provider_that_hangs_takes_no_more_than_the_deadline() {
         .with_provider(dead)
         .with_provider(own("good", |_| Ok(facts("good: true"))));
     for _ in 0..3 {
-        let begun = Instant::now();
+        let started = Instant::now();
         let gathered = manager.fresh_within(Duration::from_millis(60));
-        // Far from the time that a hang takes, also on a busy machine.
-        assert!(begun.elapsed() < Duration::from_secs(5), "{:?}", begun.elapsed());
+        // A generous bound, for busy machines.
+        assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
         assert_eq!(at(&gathered.facts, "good"), Some(&Value::bool(true)));
         assert_eq!(at(&gathered.facts, "late"), None);
         assert_eq!(codes(&gathered.warnings), ["facts-late"]);
@@ -130,7 +130,7 @@ fn a_provider_that_hangs_takes_no_more_than_the_deadline() {
     drop(release);
     let ended = Instant::now() + Duration::from_secs(10);
     while at(&manager.fresh().facts, "late").is_none() {
-        assert!(Instant::now() < ended, "it answers again");
+        assert!(Instant::now() < ended, "the provider recovers");
     }
 }
 

@@ -1,7 +1,7 @@
-//! The names that `facter` has for facts of Strata.
+//! Facter-compatible names for gathered facts.
 //!
-//! Hierarchies of Puppet ask for `os.family`, where Strata gathers `host.info.platformFamily` as Choria CCM does.
-//! Forms and values are those of the page "Facter: Core facts" in Puppet's documentation.
+//! Puppet hierarchies use `os.family`, while Strata follows Choria CCM and gathers
+//! `host.info.platformFamily`. Names and values follow "Facter: Core facts" in the Puppet docs.
 
 mod network;
 mod system;
@@ -9,10 +9,10 @@ mod system;
 use strata_merge::{Lists, NoLog, Strategy};
 use strata_value::{Key, Map, Value};
 
-use crate::record::record;
+use crate::families::record;
 
-/// Facts that Strata gathered, with the names of `facter` for them beside. Other facts stay as they are, and so
-/// does every name that is there.
+/// Adds Facter's names to facts that Strata gathered. Existing names win. Facts from other sources
+/// are returned unchanged.
 pub fn with_facter_names(facts: &Map) -> Map {
     let Some(info) =
         at(facts, &["host", "info"]).filter(|info| info.get(Key::new("platformFamily")).is_some())
@@ -23,28 +23,25 @@ pub fn with_facter_names(facts: &Map) -> Map {
     let names = record(names.filter(|(_, value)| !value.is_null()));
     let layers = [Value::map(facts.clone()), names];
     let all = strata_merge::merge(&Strategy::Overlay(Lists::Replace), &layers, &mut NoLog);
-    // The merge fails only if the facts nest too deep, which their user will say.
+    // The merge fails only on deeply nested facts, which the caller will report.
     let all = all.ok().flatten();
     all.and_then(|all| all.as_map().cloned()).unwrap_or_else(|| facts.clone())
 }
 
-/// The map below these names.
 fn at<'f>(facts: &'f Map, path: &[&str]) -> Option<&'f Map> {
     path.iter().try_fold(facts, |map, name| map.get(Key::new(name))?.as_map())
 }
 
-/// A text; empty if there is none.
 fn text<'m>(map: &'m Map, name: &str) -> &'m str {
     map.get(Key::new(name)).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// The elements of a list that are maps.
 fn maps<'m>(map: Option<&'m Map>, name: &str) -> impl Iterator<Item = &'m Map> {
     let list = map.and_then(|map| map.get(Key::new(name))?.as_seq());
     list.into_iter().flatten().filter_map(Value::as_map)
 }
 
-/// A text, or null for an empty one, which is left out.
+/// Maps `""` to null, which callers omit.
 fn some(text: &str) -> Value {
     if text.is_empty() { Value::NULL } else { Value::string(text) }
 }

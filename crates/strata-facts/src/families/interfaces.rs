@@ -1,33 +1,32 @@
-//! The interfaces as the kernel lists them.
+//! Lists network interfaces.
 
 use std::net::IpAddr;
 
 use crate::host_files::HostFiles;
 
-/// A network interface.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Interface {
     pub(super) index: i64,
     pub(super) mtu: i64,
     pub(super) name: String,
-    /// Pairs of hexadecimal digits with colons; empty if it has none.
+    /// The colon-separated MAC address, or `""`.
     pub(super) hardware: String,
     pub(super) flags: Vec<&'static str>,
     pub(super) networks: Vec<Network>,
 }
 
-/// An address of an interface, and how many of its bits name the network.
+/// An address and its prefix length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Network {
     pub(super) address: IpAddr,
     pub(super) prefix: u32,
 }
 
-/// All interfaces by their index, their addresses in the order of the kernel.
+/// Returns the interfaces sorted by index, with addresses in kernel order.
 #[cfg(unix)]
 pub(super) fn of_this_host(files: &HostFiles) -> Result<Vec<Interface>, String> {
     let listed = nix::ifaddrs::getifaddrs()
-        .map_err(|why| format!("the kernel does not list its interfaces: {why}"))?;
+        .map_err(|reason| format!("cannot list network interfaces: {reason}"))?;
     let mut all: Vec<Interface> = Vec::new();
     for entry in listed {
         let at = all.iter().position(|interface| interface.name == entry.interface_name);
@@ -41,10 +40,9 @@ pub(super) fn of_this_host(files: &HostFiles) -> Result<Vec<Interface>, String> 
     Ok(all)
 }
 
-/// None on other systems.
 #[cfg(not(unix))]
 pub(super) fn of_this_host(_: &HostFiles) -> Result<Vec<Interface>, String> {
-    Err("the interfaces of this operating system cannot be listed".to_owned())
+    Err("cannot list network interfaces on this operating system".to_owned())
 }
 
 #[cfg(unix)]
@@ -78,14 +76,13 @@ mod unix {
         }
     }
 
-    /// Adds the address of an entry, if it has one.
     pub(super) fn take_address(interface: &mut Interface, entry: &InterfaceAddress) {
         let Some(storage) = &entry.address else { return };
         if let Some(address) = ip_of(storage) {
             let prefix = entry.netmask.as_ref().and_then(ip_of).map_or(0, ones);
             interface.networks.push(Network { address, prefix });
         } else if let Some(octets) = storage.as_link_addr().and_then(LinkAddr::addr)
-            // A loopback has an address of zeros.
+            // The loopback interface has an all-zero address.
             && octets != [0; 6]
         {
             interface.hardware = octets.map(|octet| format!("{octet:02x}")).join(":");
@@ -97,7 +94,6 @@ mod unix {
         v4.or_else(|| storage.as_sockaddr_in6().map(|of| IpAddr::V6(of.ip())))
     }
 
-    /// The number of ones in a mask.
     fn ones(mask: IpAddr) -> u32 {
         match mask {
             IpAddr::V4(mask) => mask.to_bits().count_ones(),
