@@ -1,4 +1,4 @@
-# What the web servers run: layers in one document.
+# Web server settings, layered in one document.
 hierarchy:
   order:
     - "os:{{ lookup('facts.os') }}"

@@ -1,20 +1,19 @@
-//! How a document was resolved: what became of each level, and what the merge decided.
+//! Traces for `--explain`.
 
 use strata_merge::DecisionLog;
 use strata_value::{Origin, Path, Value};
 
-/// What became of the base and of every entry of `hierarchy.order`, and why.
+/// A record of how a document was resolved.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
-    /// The levels in their order.
+    /// One report per entry of `hierarchy.order`.
     pub levels: Vec<LevelReport>,
-    /// What the merge decided, each with the path below the data.
+    /// The merge decisions, with paths relative to the data.
     pub decisions: DecisionLog,
-    /// The sections that the data is made of, the lowest first.
+    /// The merged sections, lowest priority first.
     layers: Vec<Layer>,
 }
 
-/// A section that the data is made of.
 #[derive(Clone, Debug)]
 struct Layer {
     name: String,
@@ -22,13 +21,11 @@ struct Layer {
 }
 
 impl Trace {
-    /// Adds a section that is put over the others.
     pub(super) fn add_layer(&mut self, name: String, written: &Value) {
         self.layers.push(Layer { name, written: written.clone() });
     }
 
-    /// The name of the section that a value of the data is from, by its path and origin; none if it is from
-    /// none.
+    /// Returns the name of the section that supplied the value with this path and origin.
     pub fn section_of(&self, path: &Path, origin: Origin) -> Option<&str> {
         let is_written =
             |layer: &&Layer| path.get(&layer.written).is_some_and(|value| value.origin() == origin);
@@ -36,30 +33,30 @@ impl Trace {
     }
 }
 
-/// What became of an entry of `hierarchy.order`.
+/// The result of evaluating one entry of `hierarchy.order`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LevelReport {
     /// The entry as written.
     pub entry: String,
-    /// Where it is written; nowhere for the order that counts without a section `hierarchy`.
+    /// The entry's location, or [`Origin::NONE`] for the implicit `default` level.
     pub origin: Origin,
-    /// The name of the section that it asks for; none if it was not rendered.
+    /// The rendered section name. `None` if the entry was skipped, empty or secret.
     pub name: Option<String>,
-    /// What became of it.
+    /// Whether the section was applied.
     pub outcome: Outcome,
 }
 
-/// What becomes of an entry of `hierarchy.order`.
+/// Whether a level was applied, and if not, why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The section there was put over what is below.
+    /// The section at this origin was merged.
     Applied(Origin),
-    /// All expressions of the entry gave null or `""`, or the entry is empty.
+    /// The entry is empty, or all its expressions returned null or `""`.
     Empty,
-    /// The section is that of the data, which is the base.
+    /// The entry names the data section, which is already the base.
     Base,
-    /// There is no section of this name in `overrides`, or it is no map.
+    /// `overrides` has no map with this name.
     NoSection,
-    /// An entry above was applied, and the mode is `first`.
+    /// Skipped, because the merge mode is `first` and an earlier level matched.
     Behind,
 }

@@ -1,43 +1,41 @@
-//! The section `hierarchy`: which overrides count, in which order, merged how.
+//! The `hierarchy` section, which selects the overrides and the merge mode.
 
 use std::fmt::Write as _;
 
-use crate::environment::Scope;
-use crate::interpolate::Template;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_expr::{Environment, ExprError};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
-use super::error::{self, PLACEHOLDER, span};
 use super::explain::{LevelReport, Outcome};
+use super::{PLACEHOLDER, hierarchy_error};
+use crate::environment::Scope;
+use crate::interpolate::Template;
+use crate::message::span;
 
-/// How the sections that count are put over the base.
+/// How the selected sections are merged over the data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Merge {
-    /// The first section that is there gives its top keys, and ends it.
+    /// Only the first matching section applies. It replaces top-level keys.
     First,
-    /// All sections are merged at every level; lists are joined.
+    /// All matching sections are merged recursively, and lists are concatenated.
     Deep,
-    /// Something else, which is an error as soon as a section counts.
+    /// An invalid mode. It is reported only if a section matches.
     Unknown(String),
 }
 
-/// What a document says of its layers.
 #[derive(Debug)]
 pub(super) struct Hierarchy {
     pub(super) order: Vec<Level>,
     pub(super) merge: Merge,
-    /// Where the mode is written.
     pub(super) merge_origin: Origin,
 }
 
 /// An entry of `order`.
 #[derive(Debug)]
 pub(super) struct Level {
-    /// The entry as written.
     pub(super) text: String,
     pub(super) origin: Origin,
-    /// None of an entry without expressions; a mistake counts when the entry is looked at.
+    /// `None` if the entry has no expressions. A compile error is reported when the level is used.
     pub(super) template: Option<Result<Template, ExprError>>,
 }
 
@@ -47,8 +45,7 @@ impl Level {
         Self { text: text.to_owned(), origin, template }
     }
 
-    /// The name of the section that the level asks for, which keeps the marks of what it is made of;
-    /// none if it asks for none.
+    /// Renders the section name, keeping marks. Returns `None` if the level is empty.
     pub(super) fn name(&self, environment: &dyn Environment) -> Result<Option<Value>, ExprError> {
         match &self.template {
             None => Ok((!self.text.is_empty()).then(|| Value::text(&self.text))),
@@ -56,7 +53,7 @@ impl Level {
                 let entry = template.entry(environment)?;
                 Ok(entry.matched.then_some(entry.text))
             }
-            Some(Err(mistake)) => Err(mistake.clone()),
+            Some(Err(error)) => Err(error.clone()),
         }
     }
 
@@ -70,7 +67,7 @@ impl Level {
         }
     }
 
-    /// What became of the level; a name that is marked is not shown.
+    /// Omits the name if it is a secret.
     pub(super) fn report(&self, name: Option<&Value>, outcome: Outcome) -> LevelReport {
         let name = name.and_then(Value::as_str).map(str::to_owned);
         LevelReport { entry: self.text.clone(), origin: self.origin, name, outcome }
@@ -78,9 +75,9 @@ impl Level {
 }
 
 impl Hierarchy {
-    /// The hierarchy of a document; without the section the order is `default` alone.
+    /// Reads `hierarchy`, which defaults to `order: [default]`.
     ///
-    /// Entries in the notation of Hiera are taken as they are, with a warning.
+    /// Hiera's `%{…}` is literal text here, and causes a warning.
     pub(super) fn read(root: &Map, warnings: &mut Diagnostics) -> Result<Self, Diagnostics> {
         let Some(entry) = root.entry(Key::new("hierarchy")) else {
             return Ok(Self {
@@ -91,8 +88,8 @@ impl Hierarchy {
         };
         let Some(section) = entry.value.as_map() else {
             let found = entry.value.kind_phrase();
-            let message = format!("`hierarchy` must be a map, this is {found}");
-            return Err(error::hierarchy(message, entry.key_origin)
+            let message = format!("`hierarchy` must be a map, found {found}");
+            return Err(hierarchy_error(message, entry.key_origin)
                 .hint("write `hierarchy: {order: [default]}`, or leave it out")
                 .into());
         };
@@ -102,7 +99,7 @@ impl Hierarchy {
     }
 }
 
-/// The mode; what is no text counts as absent.
+/// Ignores a `merge` that is not a string.
 fn merge(section: &Map) -> (Merge, Origin) {
     let Some(value) = section.get(Key::new("merge")) else { return (Merge::First, Origin::NONE) };
     let mode = match value.as_str().map(str::to_lowercase).as_deref() {
@@ -118,25 +115,25 @@ fn order(
     origin: Origin,
     warnings: &mut Diagnostics,
 ) -> Result<Vec<Level>, Diagnostics> {
-    let hint = "write the names of sections of `overrides`, as in `order: [default]`";
+    let hint = "list sections of `overrides`, for example `order: [default]`";
     let order = section.get(Key::new("order"));
     let Some(list) = order.and_then(Value::as_seq) else {
         let found = order.map_or_else(|| "missing".to_owned(), Value::kind_phrase);
-        let message = format!("`hierarchy.order` must be a list, it is {found}");
-        if let Some(misspelt) = misspelt(section, "order").filter(|_| order.is_none()) {
-            let hint = format!("did you mean `order` by `{}`?", misspelt.key);
-            return Err(error::hierarchy(message, misspelt.key_origin).hint(hint).into());
+        let message = format!("`hierarchy.order` must be a list, but it is {found}");
+        if let Some(misspelled) = misspelled(section, "order").filter(|_| order.is_none()) {
+            let hint = format!("did you mean `order` instead of `{}`?", misspelled.key);
+            return Err(hierarchy_error(message, misspelled.key_origin).hint(hint).into());
         }
         let at = order.map_or(origin, |order| order.origin().or(origin));
-        return Err(error::hierarchy(message, at).hint(hint).into());
+        return Err(hierarchy_error(message, at).hint(hint).into());
     };
     let mut levels = Vec::with_capacity(list.len());
     let mut errors = Diagnostics::new();
     for element in list {
         let Kind::String(text) = element.kind() else {
             let found = element.kind_phrase();
-            let message = format!("`hierarchy.order` must hold text only, this is {found}");
-            errors.push(error::hierarchy(message, element.origin()).hint(hint));
+            let message = format!("an entry of `hierarchy.order` must be a string, found {found}");
+            errors.push(hierarchy_error(message, element.origin()).hint(hint));
             continue;
         };
         if text.contains("%{") {
@@ -147,28 +144,27 @@ fn order(
     if errors.is_empty() { Ok(levels) } else { Err(errors) }
 }
 
-/// The entry of a map whose key is nearly a name.
-fn misspelt<'m>(map: &'m Map, name: &str) -> Option<&'m Entry> {
+fn misspelled<'m>(map: &'m Map, name: &str) -> Option<&'m Entry> {
     let near = did_you_mean(name, map.iter().filter_map(|entry| entry.key.as_str()))?;
     map.entry(Key::known(near)?)
 }
 
-/// Entries of Hiera such as `os/%{facts.os}.yaml` come along when people move to documents.
+/// People migrating from Hiera often keep entries such as `os/%{facts.os}.yaml`.
 fn placeholder(text: &str, origin: Origin) -> Diagnostic {
-    Diagnostic::warning(PLACEHOLDER, "`%{…}` is no expression in a document, but text")
-        .at(span(origin), "only a section of this very name counts")
+    Diagnostic::warning(PLACEHOLDER, "`%{…}` is not interpolated in a document")
+        .at(span(origin), "matches only a section with this literal name")
         .hint(format!("write `{}`", as_expression(text)))
 }
 
-/// The same entry in the notation of documents.
+/// Rewrites Hiera interpolation as `lookup` expressions.
 fn as_expression(text: &str) -> String {
     let mut out = String::new();
     let mut rest = text;
-    while let Some((before, behind)) = rest.split_once("%{") {
+    while let Some((before, token)) = rest.split_once("%{") {
         out.push_str(before);
-        let Some((name, after)) = behind.split_once('}') else {
+        let Some((name, after)) = token.split_once('}') else {
             out.push_str("%{");
-            rest = behind;
+            rest = token;
             break;
         };
         let name = name.trim().trim_start_matches("::");
@@ -186,7 +182,7 @@ mod tests {
     use super::as_expression;
 
     #[test]
-    fn an_entry_of_hiera_is_shown_as_an_expression() {
+    fn hiera_interpolation_is_rewritten() {
         assert_eq!(
             as_expression("os:%{facts.os}-%{env}"),
             "os:{{ lookup('facts.os') }}-{{ lookup('facts.env') }}"

@@ -1,7 +1,7 @@
-//! Single documents: `data`, `hierarchy.order`, `overrides`, and rules in comments.
+//! Documents: `data`, `hierarchy.order`, `overrides`, and rules in comments.
 //!
-//! A [`Document`] is read once and resolved for any number of hosts. The rules are those of Choria
-//! CCM; source: `conformance/ccm/behaviour.md` sections 3 to 7 and the vectors.
+//! Read a [`Document`] once and resolve it for any number of hosts. The `ccm/resolve` and
+//! `ccm/validate` vectors define the behavior.
 //!
 //! ```
 //! use strata_diagnostics::SourceMap;
@@ -25,26 +25,49 @@
 //! assert!(document.rules().check(&data).is_empty());
 //! ```
 
-mod doubt;
-mod duration;
-mod error;
+mod env;
 mod explain;
-mod fold;
+pub(crate) mod fold;
 mod hierarchy;
-mod keys;
-pub mod manifest;
-mod notation;
+pub(crate) mod lint;
 mod output;
-mod place;
 mod read;
 mod reference;
 mod resolve;
 mod rules;
-mod section;
 
+use strata_diagnostics::{Code, Diagnostic};
+use strata_value::Origin;
+
+use crate::message::span;
+
+pub use env::{Quoting, env};
 pub use explain::{LevelReport, Outcome, Trace};
-pub use output::{Quoting, env, nothing_found, plain_data, query, whole_numbers};
+pub use output::{nothing_found, plain_data, whole_numbers};
 pub use read::{read_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};
-pub use rules::{Rule, Rules};
+pub use rules::{Rule, Rules, UnknownDirective, Violation, ViolationKind};
 pub use strata_diagnostics::messages::DOCUMENTS as PAGES;
+
+// The former path of `crate::manifest`.
+#[doc(hidden)]
+pub use crate::manifest;
+
+// `docs/messages/documents.md` explains these codes.
+const DOCUMENT: Code = "document-structure";
+const HIERARCHY: Code = "document-hierarchy";
+const PLACEHOLDER: Code = "document-placeholder";
+const DIRECTIVE: Code = "document-directive";
+const KEY: Code = "document-key";
+const REFERENCE: Code = "document-reference";
+const NUMBER: Code = "document-number";
+const SECTION: Code = "document-section";
+const NOTHING: Code = "document-nothing";
+const RULE: Code = "document-rule";
+
+const QUERY: Code = "document-query";
+const OUTPUT: Code = "output-format";
+
+fn hierarchy_error(message: impl Into<String>, origin: Origin) -> Diagnostic {
+    Diagnostic::error(HIERARCHY, message).at(span(origin), "")
+}

@@ -1,38 +1,37 @@
-//! Texts to the map that a document is.
+//! Parses documents and data files.
 
 use strata_codec::{Comments, Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
-use super::error::{DOCUMENT, span};
+use super::DOCUMENT;
 use super::fold::{Numbers, fold};
+use crate::message::span;
 
-/// A document as it was read.
-pub(super) struct Text {
-    /// A map; its numbers are folded and its keys are text.
+pub(super) struct Parsed {
+    /// A map with string keys and normalized numbers.
     pub(super) root: Value,
-    /// The comments; those of JSON are none.
+    /// Empty for JSON.
     pub(super) comments: Comments,
     pub(super) warnings: Diagnostics,
 }
 
-/// Whether a text is JSON: it begins with `{` or `[`, whatever its name says.
+/// CCM detects JSON by the first character, not by the file name.
 pub(super) fn is_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '['])
 }
 
-/// Reads a document (`behaviour.md` section 3): JSON, or else YAML as goccy reads it.
-pub(super) fn read(file: &SourceFile) -> Result<Text, Diagnostics> {
+/// Parses JSON, or YAML in the goccy flavor.
+pub(super) fn read(file: &SourceFile) -> Result<Parsed, Diagnostics> {
     let document = read_value(file)?;
     if document.value.as_map().is_none() {
-        return Err(no_map(&document, file).into());
+        return Err(not_a_map(&document, file).into());
     }
     let numbers = if is_json(file.text()) { Numbers::Floats } else { Numbers::Exact };
     let root = fold(&document.value, numbers)?;
-    Ok(Text { root, comments: document.comments, warnings: document.warnings })
+    Ok(Parsed { root, comments: document.comments, warnings: document.warnings })
 }
 
-/// Any value in the notation of documents; its numbers are not folded.
 pub(super) fn read_value(file: &SourceFile) -> Result<strata_codec::Document, Diagnostics> {
     let limits = Limits::default();
     if is_json(file.text()) {
@@ -43,26 +42,26 @@ pub(super) fn read_value(file: &SourceFile) -> Result<strata_codec::Document, Di
     Ok(document)
 }
 
-fn no_map(document: &strata_codec::Document, file: &SourceFile) -> Diagnostic {
+fn not_a_map(document: &strata_codec::Document, file: &SourceFile) -> Diagnostic {
     let found = match document.documents {
         0 => "nothing".to_owned(),
         _ => document.value.kind_phrase(),
     };
-    let place = match span(document.value.origin()) {
-        place if place.is_none() => file.span(0..0),
-        place => place,
+    let location = match span(document.value.origin()) {
+        location if location.is_none() => file.span(0..0),
+        location => location,
     };
-    Diagnostic::error(DOCUMENT, format!("a document is a map, this is {found}"))
-        .at(place, "")
-        .hint(document.mapping_hint(file).as_deref().unwrap_or("write the values below `data:`"))
+    Diagnostic::error(DOCUMENT, format!("a document must be a map, found {found}"))
+        .at(location, "")
+        .hint(document.mapping_hint(file).as_deref().unwrap_or("put the values under `data:`"))
 }
 
-/// A map of data in the notation of documents, as `--data-file` takes it; its numbers are folded.
+/// Reads a JSON or YAML map, such as a `--data-file`. Whole floats become integers.
 pub fn read_data(file: &SourceFile) -> Result<Value, Diagnostics> {
     Ok(read(file)?.root)
 }
 
-/// As [`read_data`], and collects the warnings about the text.
+/// Like [`read_data`], but also collects warnings.
 pub fn read_data_with_warnings(
     file: &SourceFile,
     warnings: &mut Diagnostics,

@@ -1,31 +1,31 @@
-//! Expressions that are always empty.
+//! Warnings about expressions that are always empty.
 //!
-//! While a document is resolved, expressions only see the facts (`behaviour.md` section 5). Anything else is
-//! empty on every host, and the reference does not say so.
+//! During resolution, expressions see only the facts. Any other reference is empty on every host,
+//! which CCM does not report.
 
 use std::collections::HashSet;
 use std::ops::Range;
 
-use crate::environment::Scope;
-use crate::interpolate::Template;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_expr::Reference;
 use strata_value::Origin;
 
-use super::error::REFERENCE;
+use super::REFERENCE;
 use super::hierarchy::Level;
-use super::place::Places;
+use crate::environment::Scope;
+use crate::interpolate::Template;
+use crate::message::Locator;
 
 /// Finds such expressions and reports each name once.
 pub(super) struct Search<'p> {
-    places: &'p Places,
+    locator: &'p Locator,
     known: HashSet<String>,
     pub(super) found: Vec<Diagnostic>,
 }
 
 impl<'p> Search<'p> {
-    pub(super) fn new(places: &'p Places) -> Self {
-        Self { places, known: HashSet::new(), found: Vec::new() }
+    pub(super) fn new(locator: &'p Locator) -> Self {
+        Self { locator, known: HashSet::new(), found: Vec::new() }
     }
 
     /// Checks an entry of `hierarchy.order`.
@@ -35,7 +35,7 @@ impl<'p> Search<'p> {
         }
     }
 
-    /// Checks a string of the data. If it cannot be compiled, that is reported when it is used.
+    /// Checks a string in the data. Compile errors are reported later, when the string is used.
     pub(super) fn text(&mut self, text: &str, origin: Origin) {
         if may_be_empty(text)
             && let Some(Ok(template)) = Template::of(text, Scope::Resolution)
@@ -49,11 +49,10 @@ impl<'p> Search<'p> {
         for reference in template.references() {
             let Some((shown, range, hint)) = always_empty(&reference) else { continue };
             if self.known.insert(shown.clone()) {
-                let prefix = text.get(..range.end).unwrap_or_default();
                 let message = format!("`{shown}` is always empty here");
                 let warning = Diagnostic::warning(REFERENCE, message)
-                    .at(self.places.within(origin, prefix, &range), "")
-                    .note("the expressions of a document only see the facts")
+                    .at(self.locator.within(origin, text, &range), "")
+                    .note("expressions in a document see only the facts")
                     .hint(hint);
                 self.found.push(if is_secret { warning.hide_source() } else { warning });
             }
@@ -72,7 +71,7 @@ fn may_be_empty(text: &str) -> bool {
         || !text.match_indices("lookup").all(asks_for_fact)
 }
 
-/// For a reference that is always empty: its name, its place in the text, and a hint.
+/// Returns the name, range and help for a reference that is always empty.
 fn always_empty(reference: &Reference) -> Option<(String, Range<usize>, String)> {
     match reference {
         Reference::Variable { name, field, range } => {
@@ -111,4 +110,4 @@ fn always_empty(reference: &Reference) -> Option<(String, Range<usize>, String)>
     }
 }
 
-const AS_FACT: &str = "write the value out, or make it a fact";
+const AS_FACT: &str = "use a literal value, or pass it as a fact";

@@ -1,45 +1,46 @@
-//! Documents and their resolution (`behaviour.md` section 4).
+//! Resolves a document for a host.
 
-use crate::environment::Environment;
-use crate::interpolate::ExpansionError;
+use std::sync::OnceLock;
+
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_expr::ExprError;
 use strata_merge::{Decision, DecisionLog, Fold, Lists, Log, NoLog, Strategy};
 use strata_value::{Entry, Key, Map, Step, Value};
 
-use super::doubt::Doubt;
-use super::error;
 use super::explain::{Outcome, Trace};
 use super::hierarchy::{Hierarchy, Level, Merge};
-use super::place::Places;
-use super::read::{self, Text};
+use super::hierarchy_error;
+use super::lint::Linter;
+use super::read::{self, Parsed};
 use super::rules::{self, Rules};
-use super::section::Section;
+use crate::environment::{Environment, Scope};
+use crate::interpolate::{Expansion, ExpansionError};
+use crate::message::Locator;
 
 /// A document, read once and resolved for any number of hosts.
 #[derive(Debug)]
 pub struct Document {
     root: Map,
     data_key: Key,
-    /// None if what is below the data key is no map.
+    /// `None` unless the data key holds a map.
     data: Option<Section>,
     hierarchy: Hierarchy,
     overrides: HashMap<Key, Section>,
     rules: Rules,
     warnings: Diagnostics,
-    places: Places,
+    locator: Locator,
 }
 
 impl Document {
-    /// The key below which the data is, unless the caller says otherwise.
+    /// The default name of the data section.
     pub const DATA_KEY: &'static str = "data";
 
-    /// Reads a document: JSON if it begins with `{` or `[`, else YAML.
+    /// Reads a document as JSON if it starts with `{` or `[`, and as YAML otherwise.
     ///
-    /// All that is wrong with its structure is an error. Comments are read as rules; see [`Rules`].
+    /// Fails if the structure is invalid. Comments may declare [`Rules`].
     pub fn read(file: &SourceFile, data_key: &str) -> Result<Self, Diagnostics> {
-        let Text { root, comments, mut warnings } = read::read(file)?;
+        let Parsed { root, comments, mut warnings } = read::read(file)?;
         let data_key = Key::new(data_key);
         let rules = rules::read(&root, data_key, &comments, file);
         warnings.extend(rules.warnings.iter().cloned());
@@ -48,42 +49,41 @@ impl Document {
         let overrides = overrides(&root)?;
         let data = root.get(data_key).filter(|data| data.as_map().is_some());
         let data = data.cloned().map(Section::new);
-        let places = Places::of(file);
+        let locator = Locator::of(file);
         let data_name = data_key.as_str().unwrap_or(Self::DATA_KEY);
-        let doubt =
-            Doubt { root: &root, data_key: data_name, hierarchy: &hierarchy, places: &places };
-        warnings.extend(doubt.warnings());
-        Ok(Self { root, data_key, data, hierarchy, overrides, rules, warnings, places })
+        let linter =
+            Linter { root: &root, data_key: data_name, hierarchy: &hierarchy, locator: &locator };
+        warnings.extend(linter.warnings());
+        Ok(Self { root, data_key, data, hierarchy, overrides, rules, warnings, locator })
     }
 
-    /// All sections as they are written.
+    /// Returns all sections, unrendered.
     pub fn root(&self) -> &Map {
         &self.root
     }
 
-    /// The rules that its comments give.
+    /// Returns the rules declared in comments.
     pub fn rules(&self) -> &Rules {
         &self.rules
     }
 
-    /// What is likely not meant: comments that are nearly rules, entries in another notation.
+    /// Returns warnings about likely errors, such as misspelled keys or rules.
     pub fn warnings(&self) -> &Diagnostics {
         &self.warnings
     }
 
-    /// Adds to what is likely not meant.
-    pub(super) fn warn(&mut self, warnings: Vec<Diagnostic>) {
+    pub(crate) fn warn(&mut self, warnings: Vec<Diagnostic>) {
         self.warnings.extend(warnings);
     }
 
-    /// The data for a host with these facts, a map; the rules are not checked.
+    /// Returns the merged data for a host, as a map. Does not check the [`Rules`].
     ///
-    /// Expressions see the facts and `lookup` alone.
+    /// Expressions can use only the facts and `lookup`.
     pub fn resolve(&self, environment: &Environment<'_>) -> Result<Value, Diagnostics> {
         self.resolution(environment, &mut NoLog, None)
     }
 
-    /// As [`Document::resolve`], with what became of every level, also of a resolution that fails.
+    /// Like [`Document::resolve`], but also returns a trace, even on failure.
     pub fn explain(&self, environment: &Environment<'_>) -> (Result<Value, Diagnostics>, Trace) {
         let mut decisions = DecisionLog::new();
         let mut trace = Trace::default();
@@ -101,48 +101,47 @@ impl Document {
         log: &mut impl Log,
         mut trace: Option<&mut Trace>,
     ) -> Result<Value, Diagnostics> {
-        // The base, and over it the sections that count.
         let mut layers = vec![match &self.data {
             Some(section) => self.expand(section, environment)?,
             None => Value::map(Map::default()),
         }];
         for level in &self.hierarchy.order {
-            let mut tell = |name: Option<&Value>, outcome: Outcome| {
+            let mut record = |name: Option<&Value>, outcome: Outcome| {
                 if let Some(trace) = &mut trace {
                     trace.levels.push(level.report(name, outcome));
                 }
             };
             if self.hierarchy.merge == Merge::First && layers.len() > 1 {
-                tell(None, Outcome::Behind);
+                record(None, Outcome::Behind);
                 continue;
             }
             let name = level.name(environment);
-            let Some(name) = name.map_err(|mistake| self.level_mistake(level, &mistake))? else {
-                tell(None, Outcome::Empty);
+            let Some(name) = name.map_err(|error| self.level_error(level, &error))? else {
+                record(None, Outcome::Empty);
                 continue;
             };
-            // A name that is made of secrets chooses as any other, and is not shown.
+            // A secret name still selects a section, but the trace omits it.
             let key = name.reveal(name.marks()).as_str().and_then(Key::known);
             if key == Some(self.data_key) && self.data.is_some() {
-                tell(Some(&name), Outcome::Base);
+                record(Some(&name), Outcome::Base);
                 continue;
             }
             let Some(section) = key.and_then(|key| self.overrides.get(&key)) else {
-                tell(Some(&name), Outcome::NoSection);
+                record(Some(&name), Outcome::NoSection);
                 continue;
             };
             layers.push(self.expand(section, environment)?);
             if let Merge::Unknown(mode) = &self.hierarchy.merge {
                 return Err(self.unknown_mode(mode).into());
             }
-            tell(Some(&name), Outcome::Applied(section.written().origin()));
+            record(Some(&name), Outcome::Applied(section.written().origin()));
             if let Some(trace) = &mut trace {
                 trace.add_layer(name.as_str().unwrap_or(&level.text).to_owned(), section.written());
             }
         }
         match (&self.hierarchy.merge, &layers[..]) {
             (Merge::First, [base, first]) => Ok(replace_keys(base, first, log)),
-            _ => put_over_each_other(&layers, log),
+            _ => merge_layers(&layers, log),
         }
     }
 
@@ -151,36 +150,33 @@ impl Document {
         section: &Section,
         environment: &Environment<'_>,
     ) -> Result<Value, Diagnostics> {
-        section.expand(environment).map_err(|mistake| self.value_mistake(section, &mistake))
+        section.expand(environment).map_err(|error| self.value_error(section, &error))
     }
 
-    /// A mistake in a text of a section, at its place in the file.
-    fn value_mistake(&self, section: &Section, mistake: &ExpansionError) -> Diagnostics {
-        let text = mistake.path.get(section.written()).and_then(Value::as_str);
-        let range = &mistake.error.range;
-        let prefix = text.and_then(|text| text.get(..range.end)).unwrap_or_default();
-        mistake.diagnostic(self.places.within(mistake.origin, prefix, range)).into()
+    fn value_error(&self, section: &Section, error: &ExpansionError) -> Diagnostics {
+        let text = error.path.get(section.written()).and_then(Value::as_str);
+        let range = &error.error.range;
+
+        error.diagnostic(self.locator.within(error.origin, text.unwrap_or_default(), range)).into()
     }
 
-    /// A mistake in an entry of the order, at its place in the file.
-    fn level_mistake(&self, level: &Level, mistake: &ExprError) -> Diagnostics {
-        let prefix = level.text.get(..mistake.range.end).unwrap_or_default();
-        mistake.diagnostic(self.places.within(level.origin, prefix, &mistake.range)).into()
+    fn level_error(&self, level: &Level, error: &ExprError) -> Diagnostics {
+        error.diagnostic(self.locator.within(level.origin, &level.text, &error.range)).into()
     }
 
     fn unknown_mode(&self, mode: &str) -> Diagnostic {
-        error::hierarchy(format!("`{mode}` is no mode of merging"), self.hierarchy.merge_origin)
+        hierarchy_error(format!("unknown merge mode `{mode}`"), self.hierarchy.merge_origin)
             .hint("write `merge: first` or `merge: deep`")
     }
 }
 
-/// Data over data, at every level: maps are joined, lists too, and all else replaces what is below.
+/// Deep-merges `over` onto `base`. Maps merge, lists concatenate, and other values are replaced.
 pub fn put_over(base: &Value, over: &Value, log: &mut impl Log) -> Result<Value, Diagnostics> {
-    put_over_each_other(&[base.clone(), over.clone()], log)
+    merge_layers(&[base.clone(), over.clone()], log)
 }
 
-/// As [`put_over`] for any number of layers, from the lowest up.
-fn put_over_each_other(layers: &[Value], log: &mut impl Log) -> Result<Value, Diagnostics> {
+/// Like [`put_over`] for any number of layers, lowest priority first.
+fn merge_layers(layers: &[Value], log: &mut impl Log) -> Result<Value, Diagnostics> {
     let strategy = Strategy::Overlay(Lists::Append);
     let mut fold = Fold::new(&strategy, layers.len(), log);
     let added = layers.iter().try_for_each(|layer| fold.add_above(layer));
@@ -190,7 +186,7 @@ fn put_over_each_other(layers: &[Value], log: &mut impl Log) -> Result<Value, Di
     }
 }
 
-/// The base with the top keys of a section in place of its own.
+/// A shallow merge: top-level keys in `over` replace those in `base`.
 fn replace_keys(base: &Value, over: &Value, log: &mut impl Log) -> Value {
     let (Some(base_map), Some(over_map)) = (base.as_map(), over.as_map()) else {
         return over.clone();
@@ -209,20 +205,45 @@ fn replace_keys(base: &Value, over: &Value, log: &mut impl Log) -> Value {
     Value::map(base_map.with_changes(changes, appended)).at(base.origin())
 }
 
-/// The sections of `overrides` that are maps.
 fn overrides(root: &Map) -> Result<HashMap<Key, Section>, Diagnostics> {
-    // Nothing below it is no overrides, as in a document that is being written; the reference crashes.
+    // An empty `overrides:` is common in an unfinished document, so accept it. CCM crashes.
     let entry = root.entry(Key::new("overrides")).filter(|entry| !entry.value.is_null());
     let Some(entry) = entry else { return Ok(HashMap::new()) };
     let Some(sections) = entry.value.as_map() else {
         let found = entry.value.kind_phrase();
-        let message = format!("`overrides` must be a map, this is {found}");
-        return Err(error::hierarchy(message, entry.key_origin)
-            .hint("name a section in it for each entry of `hierarchy.order`, or leave it out")
+        let message = format!("`overrides` must be a map, found {found}");
+        return Err(hierarchy_error(message, entry.key_origin)
+            .hint("add a section for each entry of `hierarchy.order`, or remove `overrides`")
             .into());
     };
     let maps = sections.iter().filter(|entry| entry.value.as_map().is_some());
-    // A section is where its name is.
+    // Traces point at the section's name.
     let section = |entry: &Entry| Section::new(entry.value.clone().at(entry.key_origin));
     Ok(maps.map(|entry| (entry.key, section(entry))).collect())
+}
+
+/// The data, or a section of the overrides.
+#[derive(Debug)]
+struct Section {
+    value: Value,
+    /// Compiled on first use, so that errors in unselected sections are ignored.
+    expansion: OnceLock<Result<Expansion, ExpansionError>>,
+}
+
+impl Section {
+    fn new(value: Value) -> Self {
+        Self { value, expansion: OnceLock::new() }
+    }
+
+    fn written(&self) -> &Value {
+        &self.value
+    }
+
+    fn expand(&self, environment: &Environment<'_>) -> Result<Value, ExpansionError> {
+        let compile = || Expansion::compile(self.value.clone(), Scope::Resolution);
+        match self.expansion.get_or_init(compile) {
+            Ok(expansion) => expansion.expand(environment),
+            Err(error) => Err(error.clone()),
+        }
+    }
 }

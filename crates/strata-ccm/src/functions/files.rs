@@ -5,19 +5,19 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_value::{Marks, Value};
 
-use super::arguments::{Arguments, Text};
+use super::Arguments;
 use crate::environment::{Environment, Scope};
 use crate::interpolate;
 use crate::jet::{self, Delimiters};
+use crate::message::Unmarked;
 
-/// How many templates functions may render one within the other: `template("a.templ")` whose text has
-/// `template("b.templ")`, and so on.
+/// The maximum depth of nested `template` and `jet` calls.
 pub(crate) const MAX_NESTING: u32 = 8;
 
-/// How many templates functions may render in the life of an environment.
+/// The maximum number of `template` and `jet` calls per environment.
 pub(crate) const MAX_RENDERINGS: u32 = 100_000;
 
-/// The text of a file. More arguments than the path do not count.
+/// Ignores extra arguments.
 pub(super) fn read_file(
     environment: &Environment<'_>,
     arguments: &Arguments<'_>,
@@ -25,17 +25,17 @@ pub(super) fn read_file(
     read(environment, &arguments.text(0, "the path")?)
 }
 
-/// The value of a template: of a text, of a file `*.templ`, or of a file `*.jet` in Jet.
+/// Renders an inline template, a `*.templ` file or a `*.jet` file.
 pub(super) fn template(
     environment: &Environment<'_>,
     arguments: &Arguments<'_>,
 ) -> Result<Value, String> {
     let given = arguments.text(0, "the template")?;
-    if has_ending(&given, ".jet") {
+    if has_extension(&given, ".jet") {
         return render_jet(environment, &given, &Delimiters::default());
     }
     nested(environment, || {
-        let is_file = has_ending(&given, ".templ");
+        let is_file = has_extension(&given, ".templ");
         let source = Source::of(environment, &given, is_file)?;
         let render =
             |text: &str| interpolate::Template::compile(text, Scope::Full)?.value(environment);
@@ -46,14 +46,14 @@ pub(super) fn template(
     })
 }
 
-/// The text of a Jet template, of a text or a file `*.jet`, with chosen delimiters or the usual ones.
+/// Renders an inline Jet template or a `*.jet` file, with optional delimiters.
 pub(super) fn jet(
     environment: &Environment<'_>,
     arguments: &Arguments<'_>,
 ) -> Result<Value, String> {
     if !matches!(arguments.len(), 1 | 3) {
         return Err(format!(
-            "`jet` takes a template, or a template and two delimiters; {} arguments are given",
+            "`jet` takes a template and optionally two delimiters, found {} arguments",
             arguments.len()
         ));
     }
@@ -70,11 +70,11 @@ pub(super) fn jet(
 
 fn render_jet(
     environment: &Environment<'_>,
-    given: &Text,
+    given: &Unmarked,
     delimiters: &Delimiters,
 ) -> Result<Value, String> {
     nested(environment, || {
-        let source = Source::of(environment, given, has_ending(given, ".jet"))?;
+        let source = Source::of(environment, given, has_extension(given, ".jet"))?;
         let value = jet::Template::parse(&source.file, delimiters)
             .and_then(|template| template.render(environment))
             .map_err(|error| {
@@ -86,30 +86,32 @@ fn render_jet(
     })
 }
 
-fn has_ending(text: &Text, ending: &str) -> bool {
-    text.as_str().ends_with(ending)
+fn has_extension(text: &Unmarked, extension: &str) -> bool {
+    text.as_str().ends_with(extension)
 }
 
-fn read(environment: &Environment<'_>, path: &Text) -> Result<Value, String> {
+fn read(environment: &Environment<'_>, path: &Unmarked) -> Result<Value, String> {
     match environment.world.read_file(path.as_str()) {
         Ok(text) => Ok(text.marked(path.marks)),
-        Err(why) if path.marks.is_empty() => Err(why),
-        Err(_) => Err("a file cannot be read; its path is marked, so no more is said".to_owned()),
+        Err(reason) if path.marks.is_empty() => Err(reason),
+        Err(_) => {
+            Err("cannot read a file; details are hidden because its path is secret".to_owned())
+        }
     }
 }
 
-/// Renders a template for a function, within the limits of that.
+/// Runs `render` within [`MAX_NESTING`] and [`MAX_RENDERINGS`].
 fn nested(
     environment: &Environment<'_>,
     render: impl FnOnce() -> Result<Value, String>,
 ) -> Result<Value, String> {
     let nesting = environment.nesting.get();
     if nesting >= MAX_NESTING {
-        return Err(format!("templates render one another in more than {MAX_NESTING} levels"));
+        return Err(format!("template calls are nested more than {MAX_NESTING} levels deep"));
     }
     let renderings = environment.renderings.get();
     if renderings >= MAX_RENDERINGS {
-        return Err(format!("functions render more than {MAX_RENDERINGS} templates"));
+        return Err(format!("more than {MAX_RENDERINGS} template calls"));
     }
     environment.renderings.set(renderings + 1);
     environment.nesting.set(nesting + 1);
@@ -118,16 +120,15 @@ fn nested(
     result
 }
 
-/// The text of a template that a function renders.
 struct Source {
-    /// What it is called in errors.
+    /// The template's name in errors.
     name: String,
     file: Arc<SourceFile>,
     marks: Marks,
 }
 
 impl Source {
-    fn of(environment: &Environment<'_>, given: &Text, is_file: bool) -> Result<Self, String> {
+    fn of(environment: &Environment<'_>, given: &Unmarked, is_file: bool) -> Result<Self, String> {
         let source = |name: String, text: &str, marks| Self {
             name,
             file: SourceMap::default().add("", text.into()),
@@ -139,7 +140,7 @@ impl Source {
         let (text, marks) = read(environment, given)?.unmark();
         match text.as_str() {
             Some(text) => Ok(source(given.shown(), text, marks)),
-            None => Err(format!("the template {} is no UTF-8", given.shown())),
+            None => Err(format!("the template {} is not valid UTF-8", given.shown())),
         }
     }
 
@@ -147,11 +148,13 @@ impl Source {
         self.file.text()
     }
 
-    /// An error in the text, with its place. Of a marked text nothing is said but that it is wrong.
+    /// Formats an error with its location, unless the template is a secret.
     fn failed(&self, message: &str, at: u32, hint: Option<&str>) -> String {
         let name = &self.name;
         if !self.marks.is_empty() {
-            return format!("{name} is wrong; its text is marked, so no more is said");
+            return format!(
+                "{name} has an error; details are hidden because its content is secret"
+            );
         }
         let (line, column) = self.file.line_column(at);
         let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();

@@ -1,11 +1,10 @@
-//! The functions of expressions that are not of the language (`behaviour.md` §10).
+//! The functions that CCM adds to Expr (vectors: `ccm/templates`).
 //!
-//! Arguments may be marked; a result has the marks of all of them, and no error shows one.
+//! A result carries the marks of all arguments. An error is one line without a full stop, and never
+//! shows a secret.
 
-mod arguments;
 mod files;
 mod lookup;
-mod registrations;
 mod services;
 #[cfg(test)]
 mod tests;
@@ -13,9 +12,8 @@ mod tests;
 use strata_value::Value;
 
 use crate::environment::Environment;
-use arguments::Arguments;
+use crate::message::Unmarked;
 
-/// A function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Function {
     Lookup,
@@ -27,7 +25,6 @@ pub(crate) enum Function {
     Registrations,
 }
 
-/// All functions.
 pub(crate) const ALL: [Function; 7] = [
     Function::Lookup,
     Function::ReadFile,
@@ -56,17 +53,15 @@ impl Function {
     }
 }
 
-/// Calls a method of a value that a function gave; `None` if the value does not have it. An error is one line without a full
-/// stop.
+/// Calls a method on a function's result. Returns `None` if there is no such method.
 pub(crate) fn method(of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
-    if name != registrations::PROMETHEUS || !arguments.is_empty() {
+    if name != services::PROMETHEUS || !arguments.is_empty() {
         return None;
     }
     let (of, marks) = of.unmark_deep();
-    Some(registrations::prometheus(&of)?.map(|text| text.marked(marks)))
+    Some(services::prometheus(&of)?.map(|text| text.marked(marks)))
 }
 
-/// Calls a function. An error is one line without a full stop.
 pub(crate) fn call(
     environment: &Environment<'_>,
     function: Function,
@@ -80,5 +75,49 @@ pub(crate) fn call(
         Function::Jet => files::jet(environment, &arguments),
         Function::KvGet => services::kv_get(environment, &arguments),
         Function::Registrations => services::registrations(environment, &arguments),
+    }
+}
+
+struct Arguments<'a> {
+    function: Function,
+    list: &'a [Value],
+}
+
+impl<'a> Arguments<'a> {
+    const fn new(function: Function, list: &'a [Value]) -> Self {
+        Self { function, list }
+    }
+
+    const fn len(&self) -> usize {
+        self.list.len()
+    }
+
+    fn get(&self, at: usize) -> Option<&'a Value> {
+        self.list.get(at)
+    }
+
+    /// Returns a string argument. `what` names it in errors, for example "the path".
+    fn text(&self, at: usize, what: &str) -> Result<Unmarked, String> {
+        let name = self.function.name();
+        let Some(value) = self.list.get(at) else {
+            return Err(format!("`{name}` needs {what}"));
+        };
+        let text = Unmarked::of(value);
+        if text.value.as_str().is_none() {
+            return Err(format!(
+                "{what} of `{name}` must be a string, not {}",
+                text.value.kind_phrase()
+            ));
+        }
+        Ok(text)
+    }
+
+    /// Checks the argument count. `what` lists the parameters for the error.
+    fn expect(&self, count: usize, what: &str) -> Result<(), String> {
+        if self.list.len() == count {
+            return Ok(());
+        }
+        let name = self.function.name();
+        Err(format!("`{name}` takes {count} arguments ({what}), found {}", self.list.len()))
     }
 }

@@ -7,14 +7,13 @@ use super::files::MAX_NESTING;
 use crate::environment::{Environment, Scope, World};
 use crate::interpolate::Template;
 
-/// Files and a bucket, and the log of what was asked for.
 #[derive(Default)]
-struct Shelf {
+struct FakeWorld {
     files: Vec<(&'static str, &'static str)>,
     asked: RefCell<Vec<String>>,
 }
 
-impl World for Shelf {
+impl World for FakeWorld {
     fn read_file(&self, path: &str) -> Result<Value, String> {
         self.asked.borrow_mut().push(path.to_owned());
         let found = self.files.iter().find(|(name, _)| *name == path);
@@ -57,7 +56,7 @@ fn render_in(world: &dyn World, text: &str) -> Result<Value, ExprError> {
 }
 
 fn render(text: &str) -> Result<Value, ExprError> {
-    render_in(&Shelf::default(), text)
+    render_in(&FakeWorld::default(), text)
 }
 
 #[track_caller]
@@ -82,7 +81,7 @@ fn lookup_searches_facts_data_and_environ() {
 }
 
 #[test]
-fn a_number_that_lookup_finds_is_that_of_its_json() {
+fn lookup_converts_numbers_like_json() {
     gives("{{ lookup('data.port') }}", "8080");
     gives("{{ lookup('data.whole') }}", "4");
     gives("{{ lookup('data.ratio') }}", "2.5");
@@ -90,18 +89,18 @@ fn a_number_that_lookup_finds_is_that_of_its_json() {
 }
 
 #[test]
-fn what_lookup_does_not_find_is_the_default() {
+fn lookup_falls_back_to_the_default() {
     gives("{{ lookup('data.nope', 'd') }}", "\"d\"");
     gives("{{ lookup('data.nil', 'd') }}", "null");
-    fails("{{ lookup('data.nope') }}", "finds nothing at `data.nope`, and no default");
-    fails("{{ lookup('data.nope', nil) }}", "finds nothing");
-    fails("{{ lookup('Data.app') }}", "begins with `facts`, `data` or `environ`");
+    fails("{{ lookup('data.nope') }}", "found nothing at `data.nope` and has no default");
+    fails("{{ lookup('data.nope', nil) }}", "found nothing");
+    fails("{{ lookup('Data.app') }}", "must start with `facts`, `data` or `environ`");
     fails("{{ lookup() }}", "0 arguments");
-    fails("{{ lookup(1) }}", "the path of `lookup` must be a text");
+    fails("{{ lookup(1) }}", "the path of `lookup` must be a string");
 }
 
 #[test]
-fn a_plain_path_finds_what_the_whole_language_of_paths_finds() {
+fn the_fast_path_matches_gjson() {
     let root: Map = [(Key::new("data"), Value::map(data()))].into_iter().collect();
     let parts = ["data", "app", "port", "nil", "m", "k", "deep", "list", "nope", "1", "", "#", "*"];
     let parts = parts.into_iter().chain(["@this", "@keys", "m|k", "ratio", "whole"]);
@@ -142,22 +141,22 @@ fn secrets_stay_marked_and_out_of_errors() {
         "{{ jet('[[ ' + Data.secret + ' ]]') }}",
         "{{ template(Data.secret + '.templ') }}",
     ] {
-        fails(text, "marked");
+        fails(text, "secret");
     }
 }
 
 #[test]
-fn files_are_read_by_the_world_alone() {
-    let shelf = Shelf {
+fn files_are_read_through_the_world() {
+    let world = FakeWorld {
         files: vec![
             ("motd", "hi\n"),
             ("p.templ", "${ Data.port }"),
             ("p.jet", "[[ Data.port ]]"),
             ("bad.templ", "x\n é ${ Nope }"),
         ],
-        ..Shelf::default()
+        ..FakeWorld::default()
     };
-    let check = |text: &str, expected: Value| assert_eq!(render_in(&shelf, text), Ok(expected));
+    let check = |text: &str, expected: Value| assert_eq!(render_in(&world, text), Ok(expected));
     check("{{ readFile('motd') }}", Value::string("hi\n"));
     check("{{ file('motd', 1) }}", Value::string("hi\n"));
     check("{{ template('p.templ') }}", Value::int(8080));
@@ -165,36 +164,36 @@ fn files_are_read_by_the_world_alone() {
     check("{{ template('p.jet') }}", Value::string("8080"));
     check("{{ jet('p.jet') }}", Value::string("8080"));
     check("{{ jet('<<Data.app>>', '<<', '>>') }}", Value::string("shop"));
-    assert_eq!(shelf.asked.borrow().len(), 5);
-    let error = render_in(&shelf, "{{ template('bad.templ') }}").expect_err("an unknown name");
+    assert_eq!(world.asked.borrow().len(), 5);
+    let error = render_in(&world, "{{ template('bad.templ') }}").expect_err("an unknown name");
     assert!(error.message.starts_with("in `bad.templ`, line 2, column 7: "), "{}", error.message);
 }
 
 #[test]
 fn templates_that_render_themselves_end_at_a_limit() {
-    let shelf = Shelf {
+    let world = FakeWorld {
         files: vec![
             ("a.templ", "{{ template('a.templ') }}"),
             ("two.templ", "{{ template('two.templ') }}{{ template('two.templ') }}"),
             ("j.jet", "[[ template(\"j.jet\") ]]"),
         ],
-        ..Shelf::default()
+        ..FakeWorld::default()
     };
     for file in ["a.templ", "two.templ", "j.jet"] {
         let text = format!("{{{{ template('{file}') }}}}");
-        let error = render_in(&shelf, &text).expect_err("it never ends");
+        let error = render_in(&world, &text).expect_err("infinite recursion");
         assert!(error.message.contains(&format!("more than {MAX_NESTING} levels")));
     }
 }
 
 #[test]
-fn services_are_asked_with_text_alone() {
+fn service_arguments_must_be_strings() {
     gives("{{ registrations('a', 'b', 'c', 'd') }}", r#"["a", "b", "c", "d"]"#);
     fails("{{ kvGet('b') }}", "takes 2 arguments");
     fails("{{ kvGet('', 'k') }}", "the bucket of `kvGet` is empty");
-    fails("{{ kvGet(1, 'k') }}", "the bucket of `kvGet` must be a text");
+    fails("{{ kvGet(1, 'k') }}", "the bucket of `kvGet` must be a string");
     fails("{{ registrations('a', 'b', 'c', 1) }}", "the address of `registrations`");
-    let error = render_in(&(), "{{ kvGet('b', 'k') }}").expect_err("nothing outside");
+    let error = render_in(&(), "{{ kvGet('b', 'k') }}").expect_err("no services");
     assert!(error.message.contains("no key-value store"), "{}", error.message);
 }
 
@@ -208,17 +207,17 @@ fn the_deepest_templates_within_templates_fit_the_stack() {
         "[[ if true ]]".repeat(100),
         "[[ end ]]".repeat(100)
     );
-    let shelf = Shelf {
+    let world = FakeWorld {
         files: vec![
             ("deep.templ", deep.leak()),
             ("through.templ", format!("${{ {condition} }}").leak()),
             ("deep.jet", deep_jet.leak()),
         ],
-        ..Shelf::default()
+        ..FakeWorld::default()
     };
     for file in ["deep.templ", "through.templ"] {
-        let error = render_in(&shelf, &format!("{{{{ template('{file}') }}}}"));
-        let error = error.expect_err("it never ends");
+        let error = render_in(&world, &format!("{{{{ template('{file}') }}}}"));
+        let error = error.expect_err("infinite recursion");
         assert!(error.message.contains(&format!("more than {MAX_NESTING} levels")), "{error}");
     }
 }

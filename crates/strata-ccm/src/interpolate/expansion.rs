@@ -1,4 +1,4 @@
-//! Values whose texts are templates.
+//! Renders the templates inside lists and maps.
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_expr::{Environment, ExprError, Stage};
@@ -7,9 +7,9 @@ use strata_value::{Kind, Map, Origin, Path, Seq, Step, Value};
 use super::Template;
 use crate::environment::Scope;
 
-/// A value whose texts are templates, at every depth of its lists and maps; keys are none.
+/// A value whose strings, at any depth, are compiled as templates. Keys are not templates.
 ///
-/// What has no expression is shared by all that it gives.
+/// All results share the subtrees that contain no expressions.
 #[derive(Clone, Debug)]
 pub struct Expansion {
     value: Value,
@@ -19,21 +19,20 @@ pub struct Expansion {
 /// Where templates are in a value.
 #[derive(Clone, Debug)]
 enum Shape {
-    /// Nowhere.
     Plain,
     Template(Template),
-    /// In the elements at these positions, of a list or of the values of a map.
+    /// The positions of the list elements or map values that contain templates.
     Within(Vec<(usize, Self)>),
 }
 
-/// What is wrong with a template in a value.
+/// An error in one of a value's templates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpansionError {
-    /// Where the text is in the value.
+    /// The path to the string.
     pub path: Path,
-    /// Where the text is written.
+    /// The string's location.
     pub origin: Origin,
-    /// What is wrong, its range in bytes of the text.
+    /// The error, with a byte range into the string.
     pub error: Box<ExprError>,
 }
 
@@ -42,25 +41,26 @@ impl ExpansionError {
         Self { path: Path::ROOT, origin: value.origin(), error: Box::new(error) }
     }
 
-    /// The same error in a value that holds the one that it was found in.
+    /// Prepends `step` to the path.
     fn within(mut self, step: Step) -> Self {
         self.path = std::iter::once(step).chain(self.path.steps().iter().copied()).collect();
         self
     }
 
-    /// The error as a diagnostic at a span; who knows how the text is written works it out from
-    /// `origin` and the range.
+    /// Converts the error to a diagnostic. The caller derives `span` from `origin` and the error's
+    /// range, since only it knows how the string is quoted.
     pub fn diagnostic(&self, span: Span) -> Diagnostic {
         self.error.diagnostic(span).path(self.path.to_string())
     }
 }
 
 impl Expansion {
-    /// Compiles all texts of a value; marked ones are no templates. The first mistake is the error, as is
-    /// a value that nests deeper than [`Value::MAX_DEPTH`].
+    /// Compiles every string in `value` except secrets.
+    ///
+    /// Stops at the first error. Fails if the value is deeper than [`Value::MAX_DEPTH`].
     pub fn compile(value: Value, scope: Scope) -> Result<Self, ExpansionError> {
         if value.depth() > Value::MAX_DEPTH {
-            let message = format!("the value nests deeper than {} levels", Value::MAX_DEPTH);
+            let message = format!("the value is nested more than {} levels deep", Value::MAX_DEPTH);
             let error = ExprError { stage: Stage::Syntax, message, range: 0..0, hint: None };
             return Err(ExpansionError::at(&value, error));
         }
@@ -68,13 +68,13 @@ impl Expansion {
         Ok(Self { value, shape })
     }
 
-    /// The value as it is written.
+    /// Returns the unrendered value.
     pub const fn written(&self) -> &Value {
         &self.value
     }
 
-    /// The value with every template rendered, as [`Template::value`] does. It has the origins of what is
-    /// written, those of the texts for what they give.
+    /// Renders each template with [`Template::value`]. Each result takes the origin of its
+    /// template.
     pub fn expand(&self, environment: &dyn Environment) -> Result<Value, ExpansionError> {
         self.shape.expand(&self.value, environment)
     }
@@ -154,7 +154,6 @@ fn values(map: &Map) -> impl Iterator<Item = (Step, &Value)> {
     map.iter().map(|entry| (Step::Key(entry.key), &entry.value))
 }
 
-/// The new values at the positions that hold templates.
 fn changes<'v>(
     within: &[(usize, Shape)],
     part: impl Fn(usize) -> (Step, &'v Value),

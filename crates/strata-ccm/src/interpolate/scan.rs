@@ -1,26 +1,26 @@
-//! Where the expressions of a text are (`behaviour.md` §8).
+//! Finds the expressions in a string (vectors: `ccm/templates`).
 //!
-//! `{{` is closed by the first `}}` outside of strings, `${` by the `}` that balances it. What is not
-//! closed is text, and the search goes on behind its opening. There is no escape.
+//! `{{` ends at the first `}}` outside a string literal, and `${` ends at its matching `}`. An
+//! unclosed delimiter is literal text, and scanning resumes after it. There is no escape syntax.
 
 use std::ops::Range;
 
-/// A piece of a template, as bytes of its text.
+/// A byte range of a template.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Piece {
-    /// Text that stands as it is; never empty, but two may follow each other.
+    /// Literal text. Never empty, but two may be adjacent.
     Text(Range<usize>),
-    /// What is within the delimiters, without the white space around it.
+    /// An expression without its delimiters and surrounding whitespace.
     Expression(Range<usize>),
 }
 
-/// Whether a text may hold an expression: a quick look, which errs on the side of yes.
-pub(super) fn may_hold_expression(text: &str) -> bool {
+/// A quick check that may return false positives.
+pub(crate) fn may_hold_expression(text: &str) -> bool {
     let bytes = text.as_bytes();
     bytes.contains(&b'{') && bytes.windows(2).any(|pair| pair == b"{{" || pair == b"${")
 }
 
-/// The pieces of a text in their order. Linear time.
+/// Splits a template in linear time.
 pub(super) fn pieces(text: &str) -> Vec<Piece> {
     let openings = openings(text.as_bytes());
     let mut pieces = Vec::new();
@@ -45,11 +45,11 @@ fn trimmed(text: &str, range: Range<usize>) -> Range<usize> {
     start..start + within.trim().len()
 }
 
-/// `{{` or `${` with its end.
+/// A `{{` or `${`.
 struct Opening {
     at: usize,
     form: Form,
-    /// Where its closing begins.
+    /// The offset of the closing delimiter.
     close: Option<usize>,
 }
 
@@ -68,30 +68,29 @@ impl Form {
     }
 }
 
-/// The quotes of strings; a state of the scanner is one of them, or none.
+/// A scanner state is the index of the open quote, or [`OUTSIDE`].
 const QUOTES: [u8; 3] = [b'"', b'\'', b'`'];
 const OUTSIDE: usize = QUOTES.len();
 
-/// For each state in which one may come to a position, what closes from there.
+/// The closing delimiters reachable from a position, for each scanner state.
 #[derive(Clone, Copy, Default)]
 struct Ahead {
-    /// The next `}}` outside of strings.
+    /// The next `}}` outside a string literal.
     braces: [Option<usize>; QUOTES.len() + 1],
-    /// The `}` that balances what is open: the first of the list. Those behind it balance what is
-    /// open around that.
+    /// The index of the [`Balance`] that closes the innermost open brace.
     balance: [Option<usize>; QUOTES.len() + 1],
 }
 
-/// A `}` outside of strings, and the one that balances what is open around it.
+/// A `}` outside a string literal, linked to the `}` of the enclosing brace.
 struct Balance {
     at: usize,
     outer: Option<usize>,
 }
 
-/// All openings, the last first.
+/// Returns all openings in reverse order.
 ///
-/// Going backwards, each byte adds to what closes behind it; so the ends of all openings are found in
-/// one pass, also where most are not closed.
+/// Scanning backwards finds every closing delimiter in one pass, even if most openings are
+/// unclosed.
 fn openings(text: &[u8]) -> Vec<Opening> {
     let mut openings = Vec::new();
     let mut balances: Vec<Balance> = Vec::new();
@@ -112,7 +111,7 @@ fn openings(text: &[u8]) -> Vec<Opening> {
     openings
 }
 
-/// What closes from a position, given what closes from the next two.
+/// Computes the state at `at` from the states of the next two positions.
 fn step_back(
     text: &[u8],
     at: usize,
@@ -155,7 +154,7 @@ mod tests {
 
     use super::*;
 
-    /// The pieces, expressions in angle brackets.
+    /// Shows expressions in angle brackets.
     fn shown(text: &str) -> String {
         let show = |piece| match piece {
             Piece::Text(range) => text[range].to_owned(),
@@ -194,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn strings_hide_what_closes() {
+    fn delimiters_in_strings_are_ignored() {
         check(r#"{{ "}}" }}"#, r#"<"}}">"#);
         check(r#"{{ "a\"}}" }}"#, r#"<"a\"}}">"#);
         check(r"${ `\` }", r"<`\`>");
@@ -203,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_closed_is_text() {
+    fn unclosed_delimiters_are_literal() {
         check("{{ x } ${ y }", "{{ x } <y>");
         check(r#"{{ "x }} ${ y }"#, r#"{{ "x }} <y>"#);
         check("${ 'x } ${ y }", "${ 'x } <y>");
@@ -211,7 +210,7 @@ mod tests {
         check(r"{{ '\", r"{{ '\");
     }
 
-    /// The definition, forwards from one opening.
+    /// A naive forward scan, used as the oracle.
     fn close(text: &[u8], at: usize, form: Form) -> Option<usize> {
         let (mut at, mut open, mut quote) = (at + 2, 1, None);
         while at < text.len() {
@@ -234,7 +233,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_opening_has_the_end_of_the_definition(text in "[{}$\"'`\\\\ a]{0,40}") {
+        fn the_backward_scan_matches_the_naive_scan(text in "[{}$\"'`\\\\ a]{0,40}") {
             for opening in openings(text.as_bytes()) {
                 prop_assert_eq!(opening.close, close(text.as_bytes(), opening.at, opening.form));
             }

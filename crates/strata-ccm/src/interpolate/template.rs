@@ -1,4 +1,4 @@
-//! Templates.
+//! Compiles and renders a single string.
 
 use std::ops::Range;
 
@@ -9,9 +9,9 @@ use strata_value::{Marks, Value};
 use super::scan::{Piece, may_hold_expression, pieces};
 use crate::environment::Scope;
 
-/// A text with expressions, compiled once and rendered any number of times.
+/// A string with expressions, compiled once and rendered any number of times.
 ///
-/// What an expression gives is not looked at for expressions again.
+/// Results are not scanned for further expressions.
 #[derive(Clone, Debug)]
 pub struct Template {
     parts: Vec<Part>,
@@ -23,26 +23,25 @@ enum Part {
     Expression(Box<Expression>),
 }
 
-/// An expression within a text.
 #[derive(Clone, Debug)]
 struct Expression {
     program: Program,
-    /// Where its text is in that of the template.
+    /// The byte range in the template.
     range: Range<usize>,
 }
 
-/// An entry of a hierarchy, rendered.
+/// A rendered entry of `hierarchy.order`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The text, with the marks of all that is in it.
+    /// The section name, with the marks of its expressions.
     pub text: Value,
-    /// Whether it counts. Without expressions: whether it is not empty; with expressions: whether one of
-    /// them gave something other than null and `""`.
+    /// Whether the level applies: some expression returned a value other than null or `""`. An
+    /// entry without expressions applies unless it is empty.
     pub matched: bool,
 }
 
 impl Template {
-    /// Compiles a text. The first mistake is the error, its range in bytes of this text.
+    /// Compiles `text`. Returns the first error, with a byte range into `text`.
     pub fn compile(text: &str, scope: Scope) -> Result<Self, ExprError> {
         let part = |piece| {
             Ok(match piece {
@@ -58,7 +57,7 @@ impl Template {
         Ok(Self { parts })
     }
 
-    /// Compiles a text if it has expressions: no template is needed for one that has none.
+    /// Like [`Template::compile`], but returns `None` if `text` has no expressions.
     pub fn of(text: &str, scope: Scope) -> Option<Result<Self, ExprError>> {
         if !may_hold_expression(text) {
             return None;
@@ -68,7 +67,7 @@ impl Template {
         (!is_text).then_some(template)
     }
 
-    /// Whether a text may come out, whatever the expressions give.
+    /// Whether the template could render to `text`, treating each expression as a wildcard.
     pub fn may_give(&self, text: &str) -> bool {
         let (mut rest, mut is_free) = (text, false);
         for (at, part) in self.parts.iter().enumerate() {
@@ -87,7 +86,7 @@ impl Template {
         is_free || rest.is_empty()
     }
 
-    /// What its expressions name of their environment, the ranges in bytes of the text.
+    /// Returns the variables and functions used, with byte ranges into the template.
     pub fn references(&self) -> Vec<Reference> {
         let mut all = Vec::new();
         for part in &self.parts {
@@ -106,8 +105,8 @@ impl Template {
         self.parts.iter().all(|part| matches!(part, Part::Text(_)))
     }
 
-    /// The value: that of a lone expression, with its type, and if white space is all that is around
-    /// it; of any other template the text.
+    /// Renders to a value. A single expression, with only whitespace around it, keeps its type. Any
+    /// other template renders to a string.
     pub fn value(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
         match self.lone_expression() {
             Some(expression) => expression.evaluate(environment),
@@ -115,14 +114,14 @@ impl Template {
         }
     }
 
-    /// The text: that between expressions and the text forms of what they give, with the marks of that.
+    /// Renders to a string that carries the marks of all expressions.
     ///
-    /// It is limited to [`MAX_TEXT`](strata_expr::value::MAX_TEXT) bytes.
+    /// The result is limited to [`MAX_TEXT`](strata_expr::value::MAX_TEXT) bytes.
     pub fn text(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
         self.render(environment, &mut |_| {})
     }
 
-    /// The template as an entry of a hierarchy.
+    /// Renders the template as an entry of `hierarchy.order`.
     pub fn entry(&self, environment: &dyn Environment) -> Result<Entry, ExprError> {
         if self.is_text() {
             let text = self.text(environment)?;
@@ -181,7 +180,7 @@ impl Expression {
     }
 }
 
-/// An error of an expression as one of the template around it.
+/// Makes the error's range relative to the template.
 fn moved(mut error: ExprError, expression: &Range<usize>) -> ExprError {
     error.range = expression.start + error.range.start..expression.start + error.range.end;
     error

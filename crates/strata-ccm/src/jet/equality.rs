@@ -1,12 +1,12 @@
-//! `==`.
+//! The `==` operator.
 
 use strata_value::{Kind, Seq, Value};
 
-use super::budget::Budget;
-use super::fault::Result;
+use super::error::Result;
+use super::limits::Budget;
 use super::number::Number;
 
-/// Whether two unmarked values are the same. Values of different kinds never are, except numbers.
+/// Compares two unmarked values. Different kinds are unequal, except for numbers.
 pub(super) fn equal(a: &Value, b: &Value, budget: &mut Budget) -> Result<bool> {
     if a.depth() > Value::MAX_DEPTH || b.depth() > Value::MAX_DEPTH {
         return Ok(a == b);
@@ -39,9 +39,9 @@ pub(super) fn equal(a: &Value, b: &Value, budget: &mut Budget) -> Result<bool> {
         }
         (Kind::Capsule(a), Kind::Capsule(b)) => a == b,
         _ => match (Number::of(a), Number::of(b)) {
-            // The left kind decides: an integer does not see a fraction on the right.
+            // An integer on the left truncates the right operand.
             (Some(Number::Int(a)), Some(b)) => a == b.to_int(),
-            #[expect(clippy::float_cmp, reason = "equality is what is asked for")]
+            #[expect(clippy::float_cmp, reason = "`==` is exact")]
             (Some(a), Some(b)) => a.to_float() == b.to_float(),
             _ => false,
         },

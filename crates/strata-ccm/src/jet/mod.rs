@@ -1,8 +1,8 @@
-//! Jet templates over values.
+//! Jet templates.
 //!
-//! A [`Template`] is parsed once and rendered as often as there are environments. The language is that of
-//! Jet 6.3, without other templates to include, and with two differences: `lookup` takes a default, and
-//! comments are never shown. Maps are ranged over in the order of their keys.
+//! Parse a [`Template`] once and render it any number of times. The language is Jet 6.3 without
+//! includes, and maps iterate in key order. Unlike in CCM, `lookup` accepts a default and comments
+//! are never printed.
 //!
 //! ```
 //! use strata_diagnostics::SourceMap;
@@ -11,7 +11,7 @@
 //!
 //! let text = "[[ range i, name := Data.names ]][[ if i ]], [[ end ]][[ name | upper ]][[ end ]]";
 //! let file = SourceMap::default().add("motd.jet", text.into());
-//! let template = Template::parse(&file, &Delimiters::default()).expect("it has no mistake");
+//! let template = Template::parse(&file, &Delimiters::default()).expect("a valid template");
 //!
 //! let names = Value::list(vec![Value::string("ann"), Value::string("bob")]);
 //! let data: Map = [(Key::new("names"), names)].into_iter().collect();
@@ -19,22 +19,91 @@
 //! assert_eq!(template.render(&environment), Ok(Value::string("ANN, BOB")));
 //! ```
 
-mod budget;
+mod ast;
 mod builtins;
-mod delimiters;
 mod equality;
+mod error;
 mod evaluate;
-mod fault;
 mod lexer;
 mod limits;
-mod node;
 mod number;
 mod parser;
-mod template;
 mod term;
 mod text;
 
-pub use delimiters::Delimiters;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_expr::Environment;
+use strata_value::Value;
+
+use error::{Error, ErrorKind, Location};
+use evaluate::render;
+
+use parser::{Parsed, parse};
+
 pub use limits::{Limits, MAX_NESTING};
 pub use strata_diagnostics::messages::JET as PAGES;
-pub use template::Template;
+
+/// A parsed template, which may be rendered any number of times.
+#[derive(Debug)]
+pub struct Template {
+    file: Arc<SourceFile>,
+    parsed: Parsed,
+}
+
+impl Template {
+    /// Parses a file, stopping at the first error.
+    pub fn parse(file: &Arc<SourceFile>, delimiters: &Delimiters) -> Result<Self, Box<Diagnostic>> {
+        if u32::try_from(file.text().len()).is_err() {
+            let message = "the template is larger than 4 GiB";
+            return Err(
+                Error::new(ErrorKind::OutputSize, Location::default(), message).diagnostic(file)
+            );
+        }
+        match parse(file.text(), delimiters) {
+            Ok(parsed) => Ok(Self { file: Arc::clone(file), parsed }),
+            Err(error) => Err(error.diagnostic(file)),
+        }
+    }
+
+    /// Calls [`Template::render_within`] with the default limits.
+    pub fn render(&self, environment: &dyn Environment) -> Result<Value, Box<Diagnostic>> {
+        self.render_within(environment, Limits::default())
+    }
+
+    /// Renders to a string that carries the marks of every value printed or branched on.
+    ///
+    /// The template sees the environment's `Data`, `Facts` and `Environ`, also in lower case. It
+    /// can call the environment's `lookup`, `readFile`, `file`, `template`, `kvGet` and
+    /// `registrations`.
+    pub fn render_within(
+        &self,
+        environment: &dyn Environment,
+        limits: Limits,
+    ) -> Result<Value, Box<Diagnostic>> {
+        render(&self.parsed, self.file.text(), environment, limits)
+            .map_err(|error| error.diagnostic(&self.file))
+    }
+}
+
+/// The delimiters around an action. The default is `[[` and `]]`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Delimiters {
+    left: String,
+    right: String,
+}
+
+impl Delimiters {
+    /// Creates custom delimiters. An empty string selects Jet's own `{{` or `}}`.
+    pub fn new(left: impl Into<String>, right: impl Into<String>) -> Self {
+        let or = |text: String, own: &str| if text.is_empty() { own.to_owned() } else { text };
+        Self { left: or(left.into(), "{{"), right: or(right.into(), "}}") }
+    }
+}
+
+impl Default for Delimiters {
+    fn default() -> Self {
+        Self::new("[[", "]]")
+    }
+}

@@ -1,14 +1,13 @@
-//! Arithmetic and order.
+//! Arithmetic and ordering.
 //!
-//! The left operand decides: an integer computes in 64 bits, wrapping around, unless the right one is a
-//! float; a float in floats; a text only takes `+`, which appends anything. A right operand that is no
-//! number is made one: a text is read, and (an accident of the reference that is kept) true is 0, false 1.
+//! Two integers use wrapping 64-bit arithmetic; a float on either side makes the result a float.
+//! The right operand is coerced to a number: strings are parsed, true is 0 and false is 1. That
+//! inversion is a Jet quirk, kept for compatibility.
 
 use strata_value::{Kind, Value};
 
-use super::node::Operator;
+use super::ast::Operator;
 
-/// A number.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Number {
     Int(i64),
@@ -16,7 +15,7 @@ pub(super) enum Number {
 }
 
 impl Number {
-    /// The number of an unmarked value. What does not fit 64 bits is a float.
+    /// Converts an unmarked value. Big numbers become floats.
     pub(super) fn of(value: &Value) -> Option<Self> {
         match value.kind() {
             Kind::Int(n) => Some(Self::Int(n)),
@@ -35,7 +34,7 @@ impl Number {
 
     pub(super) const fn to_float(self) -> f64 {
         match self {
-            #[expect(clippy::cast_precision_loss, reason = "the reference rounds as well")]
+            #[expect(clippy::cast_precision_loss, reason = "Jet rounds too")]
             Self::Int(n) => n as f64,
             Self::Float(n) => n,
         }
@@ -58,7 +57,7 @@ impl From<Number> for Value {
     }
 }
 
-/// A float without its fraction; what does not fit is the least integer, as where the reference runs.
+/// Truncates like Go on amd64, where overflow gives `i64::MIN`.
 pub(super) const fn truncated(number: f64) -> i64 {
     if number >= -9_223_372_036_854_775_808.0 && number < 9_223_372_036_854_775_808.0 {
         number as i64
@@ -67,9 +66,7 @@ pub(super) const fn truncated(number: f64) -> i64 {
     }
 }
 
-/// The right operand as a number: read from text, or counted from a truth value.
-///
-/// An error says what is wrong with it.
+/// Coerces the right operand to a number.
 fn right_number(value: &Value, as_integer: bool) -> Result<Number, String> {
     if let Some(number) = Number::of(value) {
         return Ok(number);
@@ -79,18 +76,18 @@ fn right_number(value: &Value, as_integer: bool) -> Result<Number, String> {
         Kind::String(text) if as_integer => text
             .parse()
             .map(Number::Int)
-            .map_err(|_| "the text on the right is no integer".to_owned()),
+            .map_err(|_| "the right operand is a string that is not an integer".to_owned()),
         Kind::String(text) => match text.parse::<f64>() {
             Ok(n) if n.is_finite() || !text.contains(|c: char| c.is_ascii_digit()) => {
                 Ok(Number::Float(n))
             }
-            _ => Err("the text on the right is no number".to_owned()),
+            _ => Err("the right operand is a string that is not a number".to_owned()),
         },
-        _ => Err(format!("the right side is {}, no number", value.kind_phrase())),
+        _ => Err(format!("the right operand must be a number, found {}", value.kind_phrase())),
     }
 }
 
-/// The result of an operator between two unmarked values of which the left is a number.
+/// `right` must be unmarked.
 pub(super) fn arithmetic(
     operator: Operator,
     left: Number,
@@ -108,7 +105,6 @@ pub(super) fn arithmetic(
     }
 }
 
-/// Whether a number on the left is less, greater … than a value.
 pub(super) fn order(operator: Operator, left: Number, right: &Value) -> Result<bool, String> {
     let right = right_number(right, matches!(left, Number::Int(_)))?;
     Ok(match (left, right) {
@@ -152,7 +148,7 @@ fn remainder(a: i64, b: i64) -> Result<Number, String> {
     }
 }
 
-/// Whether the right side of a division is nothing to divide by.
+/// Jet checks the divisor for its type's zero value before coercing it.
 fn is_zero(value: &Value) -> bool {
     match value.kind() {
         Kind::Bool(b) => !b,

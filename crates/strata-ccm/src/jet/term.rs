@@ -1,50 +1,48 @@
-//! What an expression has: mostly a value.
+//! The results of Jet expressions.
 
 use strata_value::{Key, Value};
 
 use super::builtins::Function;
 
-/// The result of an expression.
 #[derive(Clone)]
 pub(super) enum Term {
-    /// Nothing at all: `nil`, or a key that a map does not have. (Null, which is a value, is not.)
+    /// `nil`, or a missing map key. Distinct from the null value.
     Missing,
     Value(Value),
-    /// Data of the environment, which assignments change in place. Only variables hold it.
+    /// A reference to environment data, which assignments modify in place. Only variables hold one.
     Root(Root),
-    /// The environment itself, which `.` is at first.
+    /// The initial value of `.`.
     Environment,
     Function(Function),
-    /// The integers from one up to below another.
+    /// A half-open range from `ints`.
     Integers(i64, i64),
-    /// An error that was caught, as its text.
+    /// The message of a caught error.
     Error(Value),
-    /// Falsehood that prints nothing.
+    /// A false value that prints nothing, returned by `includeIfExists`.
     Hidden,
 }
 
 impl Term {
-    /// The null of a function is nothing.
+    /// A null function result becomes `nil`.
     pub(super) fn of_result(value: Value) -> Self {
         if value.is_null() { Self::Missing } else { Self::Value(value) }
     }
 
-    /// What it is, for messages.
+    /// Describes the term's kind for a message.
     pub(super) fn phrase(&self) -> String {
         match self {
-            Self::Missing => "nothing".to_owned(),
+            Self::Missing => "nil".to_owned(),
             Self::Value(value) => value.kind_phrase(),
             Self::Root(_) => "data".to_owned(),
             Self::Environment => "the environment".to_owned(),
             Self::Function(_) => "a function".to_owned(),
-            Self::Integers(..) => "a row of integers".to_owned(),
+            Self::Integers(..) => "an integer range".to_owned(),
             Self::Error(_) => "an error".to_owned(),
-            Self::Hidden => "a truth value".to_owned(),
+            Self::Hidden => "a boolean".to_owned(),
         }
     }
 }
 
-/// A part of the environment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Root {
     Data,
@@ -55,7 +53,6 @@ pub(super) enum Root {
 impl Root {
     pub(super) const ALL: [Self; 3] = [Self::Data, Self::Facts, Self::Environ];
 
-    /// The name as a field of the environment and as a variable, which may also be in lower case.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Data => "Data",

@@ -1,25 +1,27 @@
-//! The text of values.
+//! Prints values.
 //!
-//! What an action prints is the text form of values, but for floats on their own, which are always in plain
-//! decimal (`10000000`, not `1e+07`), and bytes, which are taken for text.
+//! Actions print like Go's `%v`, with two exceptions. A top-level float has no exponent
+//! (`10000000`, not `1e+07`), and bytes print as a string.
 
 use strata_expr::value::{TextLimit, as_bytes, write_text};
 use strata_value::{Kind, Value};
 
-/// Why a value has no text.
 #[derive(Debug)]
-pub(super) enum NoText {
-    /// It is longer than allowed.
+pub(super) enum Unprintable {
     TooLong,
-    /// What has none.
+    /// Describes the value that cannot be printed.
     Kind(&'static str),
 }
 
-/// Adds what an action prints for a value without marks of its own.
-pub(super) fn print(value: &Value, out: &mut String, limit: usize) -> Result<(), NoText> {
+/// Appends a value as an action prints it. The value must be unmarked at the top level.
+pub(super) fn print(value: &Value, out: &mut String, limit: usize) -> Result<(), Unprintable> {
     if let Some(bytes) = as_bytes(value) {
         let text = std::str::from_utf8(bytes);
-        return push(text.map_err(|_| NoText::Kind("bytes that are no UTF-8"))?, out, limit);
+        return push(
+            text.map_err(|_| Unprintable::Kind("bytes that are not valid UTF-8"))?,
+            out,
+            limit,
+        );
     }
     match value.kind() {
         Kind::Float(number) if number.is_finite() => push(&number.to_string(), out, limit),
@@ -27,23 +29,23 @@ pub(super) fn print(value: &Value, out: &mut String, limit: usize) -> Result<(),
     }
 }
 
-/// Adds the text of a value as a part of another text.
-pub(super) fn write(value: &Value, out: &mut String, limit: usize) -> Result<(), NoText> {
+/// Appends a value as `%v` formats it.
+pub(super) fn write(value: &Value, out: &mut String, limit: usize) -> Result<(), Unprintable> {
     if let Kind::String(text) = value.kind() {
         return push(text, out, limit);
     }
     let mut bytes = Vec::new();
     write_text(value, &mut bytes).map_err(|no| match no {
-        TextLimit::Length => NoText::TooLong,
-        TextLimit::Depth => NoText::Kind("a value that is nested too deep"),
+        TextLimit::Length => Unprintable::TooLong,
+        TextLimit::Depth => Unprintable::Kind("a value that is nested too deeply"),
     })?;
     let text = String::from_utf8(bytes);
-    push(&text.map_err(|_| NoText::Kind("text that is no UTF-8"))?, out, limit)
+    push(&text.map_err(|_| Unprintable::Kind("a string that is not valid UTF-8"))?, out, limit)
 }
 
-fn push(text: &str, out: &mut String, limit: usize) -> Result<(), NoText> {
+fn push(text: &str, out: &mut String, limit: usize) -> Result<(), Unprintable> {
     if out.len() + text.len() > limit {
-        return Err(NoText::TooLong);
+        return Err(Unprintable::TooLong);
     }
     out.push_str(text);
     Ok(())
@@ -64,10 +66,10 @@ mod tests {
             (9_223_372_036_854_775_807.0, "9223372036854776000", "9.223372036854776e+18"),
         ] {
             let mut text = String::new();
-            print(&Value::float(number), &mut text, 100).expect("a float has a text");
+            print(&Value::float(number), &mut text, 100).expect("floats are printable");
             assert_eq!(text, printed);
             text.clear();
-            write(&Value::float(number), &mut text, 100).expect("a float has a text");
+            write(&Value::float(number), &mut text, 100).expect("floats are printable");
             assert_eq!(text, within);
         }
     }
@@ -75,6 +77,6 @@ mod tests {
     #[test]
     fn text_beyond_the_limit_is_refused() {
         let list = Value::list(vec![Value::string("abc"); 10]);
-        assert!(matches!(write(&list, &mut String::new(), 20), Err(NoText::TooLong)));
+        assert!(matches!(write(&list, &mut String::new(), 20), Err(Unprintable::TooLong)));
     }
 }

@@ -1,12 +1,43 @@
-//! Laws of single documents.
+//! Document rules and property tests.
 
 use std::fmt::Write as _;
 
 use proptest::prelude::*;
+use strata_ccm::document::ViolationKind;
+use strata_ccm::{Document, Environment};
+use strata_diagnostics::SourceMap;
+use strata_value::Map;
 
 use crate::document_law::any_text_is_a_document;
 
-/// A value in the flow style of YAML, some of them with expressions.
+#[test]
+fn violations_and_unknown_directives_have_fields() {
+    let text = "\
+data:
+  a: '' # @require
+  b: x # @validate isInt(value)
+  c: x # @validate isIP(value)
+  d: x # @requires
+";
+    let file = SourceMap::default().add("site.yaml", text.into());
+    let document = Document::read(&file, Document::DATA_KEY).unwrap();
+    let data = document.resolve(&Environment::of_facts(Map::default())).unwrap();
+    let rules = document.rules();
+    let violations: Vec<_> =
+        rules.violations(&data).iter().map(|v| (v.rule.key(), v.kind)).collect();
+    assert_eq!(
+        violations,
+        [
+            ("a", ViolationKind::Missing),
+            ("b", ViolationKind::Rejected),
+            ("c", ViolationKind::Error)
+        ]
+    );
+    let unknown: Vec<_> = rules.unknown_directives().iter().map(|d| (&*d.key, &*d.text)).collect();
+    assert_eq!(unknown, [("d", "@requires")]);
+}
+
+/// A YAML flow value that may contain expressions.
 fn value() -> impl Strategy<Value = String> {
     let leaf = prop::sample::select(vec![
         "1",

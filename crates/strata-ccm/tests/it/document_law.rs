@@ -1,13 +1,12 @@
-//! What holds for any text as a single document. The test and the fuzz target call the same check, so
-//! this file must not know which of the two it is in.
+//! The document property shared by the tests and the `document` fuzz target.
 
 use strata_ccm::document::Document;
 use strata_ccm::environment::Environment;
 use strata_diagnostics::{Diagnostics, Format, SourceMap};
 use strata_value::{Kind, Map, Value, json};
 
-/// Any text is a document that resolves, or has mistakes that can be shown. The explanation of a
-/// resolution comes to the same value, with all its origins.
+/// Any input resolves or gives printable errors. `explain` returns the same value and origins as
+/// `resolve`.
 pub(crate) fn any_text_is_a_document(text: &str) {
     let sources = SourceMap::default();
     let file = sources.add("site.yaml", text.into());
@@ -40,7 +39,7 @@ fn show(findings: &Diagnostics, sources: &SourceMap) {
     findings.render(sources, Format::Terminal, false, &mut text);
 }
 
-/// Equal with all origins and in the same order.
+/// Compares values, origins and key order.
 fn same(a: &Value, b: &Value) -> bool {
     a.origin() == b.origin()
         && match (a.kind(), b.kind()) {
@@ -54,7 +53,6 @@ fn same(a: &Value, b: &Value) -> bool {
                         a.key == b.key && a.key_origin == b.key_origin && same(&a.value, &b.value)
                     })
             }
-            // Times of one moment are equal, others of two.
             (Kind::Capsule(a), Kind::Capsule(b)) => a.type_name == b.type_name,
             _ => a == b,
         }

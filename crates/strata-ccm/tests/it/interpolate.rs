@@ -1,4 +1,4 @@
-//! Texts, values and conditions with expressions, as users write them.
+//! Interpolation, expansion and conditions.
 
 use proptest::prelude::*;
 use strata_ccm::environment::{Environment, Scope};
@@ -60,7 +60,7 @@ fn a_lone_expression_keeps_its_type() {
 }
 
 #[test]
-fn expressions_in_a_text_give_text() {
+fn embedded_expressions_render_to_a_string() {
     gives("{{ Facts.cpus }} cores", "\"8 cores\"");
     gives("{{ Facts.cpus }}${ Facts.os }", "\"8linux\"");
     gives("<{{ Facts.none }}|{{ Facts.tags }}|{{ 1e6 }}>", "\"<<nil>|[a b]|1e+06>\"");
@@ -69,13 +69,13 @@ fn expressions_in_a_text_give_text() {
 }
 
 #[test]
-fn what_an_expression_gives_is_not_looked_at_again() {
+fn results_are_not_rescanned() {
     gives("{{ '${' + ' Facts.os }' }}", "\"${ Facts.os }\"");
     gives("{{ '${' }} Facts.os }", "\"${ Facts.os }\"");
 }
 
 #[test]
-fn an_entry_counts_if_something_in_it_does() {
+fn an_entry_matches_if_any_expression_is_not_empty() {
     enters("common", "common", true);
     enters("", "", false);
     enters("os:{{ lookup('facts.os') }}", "os:linux", true);
@@ -91,19 +91,22 @@ fn values_are_expanded_at_every_depth_but_not_their_keys() {
     let written = value(
         r#"{"${ k }": ["x{{ Facts.os }}", {"n": "{{ Facts.cpus }}"}], "plain": [1, "{{ x"]}"#,
     );
-    let expansion = Expansion::compile(written, Scope::Resolution).expect("it has no mistake");
-    let expanded = expansion.expand(&environment()).expect("it has no mistake");
+    let expansion = Expansion::compile(written, Scope::Resolution).expect("a valid template");
+    let expanded = expansion.expand(&environment()).expect("a valid template");
     assert_eq!(expanded, value(r#"{"${ k }": ["xlinux", {"n": 8}], "plain": [1, "{{ x"]}"#));
     let part = |value: &Value| value.step("plain".into()).and_then(Value::as_seq).cloned();
     let (old, new) = (part(expansion.written()), part(&expanded));
-    assert!(old.expect("a list").ptr_eq(&new.expect("a list")), "what has no expression is shared");
+    assert!(
+        old.expect("a list").ptr_eq(&new.expect("a list")),
+        "subtrees without expressions are shared"
+    );
 }
 
 #[test]
-fn a_mistake_in_a_value_is_told_with_its_path_and_place() {
+fn expansion_errors_have_a_path_and_location() {
     let written = value(r#"{"a": [1, {"b": "x ${ Facts.nope.x }"}]}"#);
-    let expansion = Expansion::compile(written, Scope::Resolution).expect("names are right");
-    let error = expansion.expand(&environment()).expect_err("nothing has no fields");
+    let expansion = Expansion::compile(written, Scope::Resolution).expect("valid names");
+    let error = expansion.expand(&environment()).expect_err("nil has no fields");
     assert_eq!(error.path, ["a".into(), 1.into(), "b".into()].into_iter().collect::<Path>());
     assert_eq!(error.error.stage, Stage::Runtime);
     let unknown = value(r#"["{{ nope }}"]"#);
@@ -129,7 +132,7 @@ fn resolution_sees_facts_and_lookup_alone() {
         assert_ne!(error.stage, Stage::Runtime, "{text}");
     }
     let called = compile("{{ $env.GoFunctions() }}").and_then(|t| t.value(&environment()));
-    assert!(called.is_err(), "no function hides in the environment");
+    assert!(called.is_err(), "the environment has no hidden functions");
     gives("{{ Data.x }}", "null");
     gives("{{ Environ.HOME }}", "\"\"");
     gives("{{ lookup('data.x') }}", "\"\"");
@@ -137,7 +140,7 @@ fn resolution_sees_facts_and_lookup_alone() {
 }
 
 #[test]
-fn a_text_with_a_secret_in_it_is_secret() {
+fn interpolating_a_secret_marks_the_result() {
     let environment = environment();
     for text in
         ["{{ Facts.secret }}", "x${ Facts.secret }", "{{ Facts }}y", "{{ [Facts.secret] }}!"]
@@ -148,7 +151,7 @@ fn a_text_with_a_secret_in_it_is_secret() {
         assert_eq!(entry.text.marks(), Marks::SENSITIVE, "{text}");
     }
     let error = compile("{{ Facts.secret + 1 }}").and_then(|t| t.value(&environment));
-    let error = error.expect_err("text and a number");
+    let error = error.expect_err("a string and a number");
     assert!(!format!("{error:?}").contains("hunter2"));
 }
 
@@ -174,7 +177,7 @@ fn a_condition_is_true_or_false() {
 }
 
 #[test]
-fn a_text_that_grows_without_bounds_ends_at_a_limit() {
+fn output_size_is_limited() {
     let text = "{{ repeat('x', 1000000) }}".repeat(20);
     let error = compile(&text).and_then(|template| template.value(&environment()));
     assert!(error.expect_err("20 MB").message.contains("longer than"));
@@ -182,14 +185,14 @@ fn a_text_that_grows_without_bounds_ends_at_a_limit() {
 
 proptest! {
     #[test]
-    fn any_text_is_rendered_or_told(text in r#"([a-z ]|\{\{|\}\}|\$\{|\}|"|'|Facts\.(os|list)|[+.|]|é|lookup\('facts\.os'\)){0,12}"#) {
+    fn any_text_renders_or_fails(text in r#"([a-z ]|\{\{|\}\}|\$\{|\}|"|'|Facts\.(os|list)|[+.|]|é|lookup\('facts\.os'\)){0,12}"#) {
         interpolate_law::any_text_is_rendered_or_told(&text);
     }
 
     #[test]
-    fn a_text_without_expressions_is_itself(text in "[a-z{}$ ]{0,20}") {
+    fn plain_strings_are_unchanged(text in "[a-z{}$ ]{0,20}") {
         if Template::of(&text, Scope::Full).is_none() {
-            let template = compile(&text).expect("a text");
+            let template = compile(&text).expect("a string");
             prop_assert_eq!(template.value(&environment()), Ok(Value::string(text.as_str())));
         }
     }

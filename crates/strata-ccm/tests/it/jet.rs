@@ -1,4 +1,4 @@
-//! Jet templates as users write them.
+//! Jet rendering, errors and limits.
 
 use proptest::prelude::*;
 use strata_ccm::environment::{Environment, World};
@@ -31,21 +31,24 @@ fn render_within(text: &str, limits: Limits) -> Result<Value, Box<Diagnostic>> {
 
 #[track_caller]
 fn check(text: &str, expected: &str) {
-    let value = render_within(text, Limits::default()).expect("the template is right");
+    let value = render_within(text, Limits::default()).expect("a valid template");
     assert_eq!(value, Value::string(expected));
 }
 
-/// The code of the error and the text that it points at.
+/// Checks the error's code and the source it points at.
 #[track_caller]
-fn check_error(text: &str, code: &str, place: &str) {
-    check_error_within(text, Limits::default(), code, place);
+fn check_error(text: &str, code: &str, location: &str) {
+    check_error_within(text, Limits::default(), code, location);
 }
 
 #[track_caller]
-fn check_error_within(text: &str, limits: Limits, code: &str, place: &str) {
-    let error = render_within(text, limits).expect_err("the template is wrong");
-    let span = error.primary.as_ref().expect("an error has a place").span;
-    assert_eq!((error.code, &text[span.start as usize - 1..span.end as usize - 1]), (code, place));
+fn check_error_within(text: &str, limits: Limits, code: &str, location: &str) {
+    let error = render_within(text, limits).expect_err("an invalid template");
+    let span = error.primary.as_ref().expect("the error has a location").span;
+    assert_eq!(
+        (error.code, &text[span.start as usize - 1..span.end as usize - 1]),
+        (code, location)
+    );
 }
 
 #[test]
@@ -68,7 +71,7 @@ fn lookup_takes_a_default() {
 }
 
 #[test]
-fn comments_are_dropped_wherever_they_stand() {
+fn comments_are_always_dropped() {
     check("a{* one *}b", "ab");
     check_error("a{* one", "jet-syntax", "{*");
 }
@@ -86,7 +89,7 @@ fn content_runs_where_it_was_written() {
 }
 
 #[test]
-fn what_fails_within_try_leaves_nothing_behind() {
+fn a_failed_try_is_rolled_back() {
     check(
         "[[ try ]]a[[ x := 1 ]][[ nope ]][[ catch e ]]b[[ isset(x) ]][[ end ]][[ isset(e) ]]",
         "bfalsefalse",
@@ -117,16 +120,16 @@ fn errors_point_at_what_is_wrong() {
 
 #[test]
 fn hints_say_what_to_do() {
-    let hint = |text| render_within(text, Limits::default()).expect_err("it is wrong").hint;
+    let hint = |text| render_within(text, Limits::default()).expect_err("an invalid template").hint;
     assert_eq!(hint("[[ uper(\"a\") ]]").as_deref(), Some("did you mean `upper`?"));
     assert_eq!(
         hint("[[ Data.hosts[len(Data.hosts)-1] ]]").as_deref(),
-        Some("put a space behind the sign")
+        Some("put a space after the operator")
     );
 }
 
 #[test]
-fn what_shows_or_follows_a_secret_is_marked() {
+fn output_that_depends_on_a_secret_is_marked() {
     for text in [
         "[[ Data.token ]]",
         "[[ \"x\" + Data.token ]]",
@@ -139,7 +142,7 @@ fn what_shows_or_follows_a_secret_is_marked() {
         "[[ x := slice(Data.token) ]][[ range x ]][[ . ]][[ end ]]",
         "[[ Data.hosts[len(Data.token) - 7].name ]]",
     ] {
-        let value = render_within(text, Limits::default()).expect("the template is right");
+        let value = render_within(text, Limits::default()).expect("a valid template");
         assert_eq!(value.marks(), Marks::SENSITIVE, "{text}");
     }
     check("[[ Data.hosts[0].name ]]", "web");
@@ -153,7 +156,7 @@ fn errors_do_not_show_secrets() {
         "[[ lookup(Data.token) ]]",
         "[[ Data.token[99] ]]",
     ] {
-        let error = render_within(text, Limits::default()).expect_err("the template is wrong");
+        let error = render_within(text, Limits::default()).expect_err("an invalid template");
         assert!(!format!("{error:?}").contains("hunter2"), "{error:?}");
     }
 }
@@ -176,7 +179,7 @@ fn each_limit_has_a_name() {
     check_error_within("[[ block a() ]][[ yield a() ]][[ end ]]", small, "limit-jet-depth", "a");
     let nested = format!("[[ {}1{} ]]", "(".repeat(200), ")".repeat(200));
     check_error(&nested, "limit-jet-nesting", "(");
-    // A limit is none if it can be caught.
+    // `try` must not catch a limit.
     let caught = "[[ try ]][[ range ints(0, 9000) ]][[ end ]][[ catch ]][[ end ]]";
     check_error_within(caught, small, "limit-jet-steps", "ints(0, 9000)");
 }
@@ -195,7 +198,7 @@ fn deep_and_long_templates_end_within_the_usual_limits() {
 }
 
 #[test]
-fn the_examples_of_a_page_are_wrong_and_right() {
+fn page_examples_behave_as_documented() {
     for page in strata_ccm::jet::PAGES.iter().filter(|page| !page.wrong.is_empty()) {
         let error = render_within(page.wrong, Limits::default()).expect_err(page.code);
         assert_eq!(error.code, page.code, "{}", page.wrong);
@@ -275,7 +278,7 @@ fn token() -> impl Strategy<Value = &'static str> {
     ])
 }
 
-/// One file, which renders itself from the deepest block that there may be.
+/// A file that renders itself from the deepest block allowed.
 struct DeepFile;
 
 impl World for DeepFile {
@@ -292,7 +295,7 @@ impl World for DeepFile {
 fn the_deepest_templates_within_templates_fit_the_stack() {
     let environment = Environment::new(Map::default(), Map::default(), Map::default(), &DeepFile);
     let file = SourceMap::default().add("test.jet", "[[ template(\"deep.jet\") ]]".into());
-    let template = Template::parse(&file, &Delimiters::default()).expect("it is a template");
-    // The innermost fails, since templates render one another in a few levels only; that is caught.
+    let template = Template::parse(&file, &Delimiters::default()).expect("a valid template");
+    // The innermost call hits the nesting limit, and `try` catches that error.
     assert_eq!(template.render(&environment), Ok(Value::string("")));
 }

@@ -1,4 +1,4 @@
-//! The tests of templates.
+//! Integration tests for `strata-ccm`.
 
 mod document;
 mod document_law;

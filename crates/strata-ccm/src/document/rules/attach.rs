@@ -1,19 +1,17 @@
-//! Comments to the keys that they belong to.
+//! Parses rule comments and attaches them to keys.
 
 use strata_codec::Comments;
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_expr::compile;
 use strata_value::{Key, Value};
 
-use super::directive::Directive;
-use super::nodes::{NodeId, Nodes};
-use super::{Rule, Rules, Validation, validators};
-use crate::document::error::DIRECTIVE;
+use super::outline::{ItemId, Outline};
+use super::{Rule, Rules, UnknownDirective, Validation, validators};
+use crate::document::DIRECTIVE;
 
-/// The rules below a data key.
+/// Collects the rules under `data_key`. `root` and `comments` must come from `file`.
 ///
-/// `root` is the document that was read from `file` with these comments. Work is linear in the text
-/// and the number of rules.
+/// Work is linear in the source size and the number of rules.
 pub(in crate::document) fn read(
     root: &Value,
     data_key: Key,
@@ -29,91 +27,95 @@ pub(in crate::document) fn read(
         return Rules::default();
     }
     let mut reader = Reader {
-        nodes: Nodes::of(root, file),
+        outline: Outline::of(root, file),
         file,
         data_key,
         rules: Vec::new(),
         found: Rules::default(),
     };
-    for (place, directive) in directives {
-        reader.attach(place, &directive);
+    for (location, directive) in directives {
+        reader.attach(location, &directive);
     }
     reader.finish()
 }
 
 struct Reader<'f> {
-    nodes: Nodes<'f>,
+    outline: Outline<'f>,
     file: &'f SourceFile,
     data_key: Key,
-    rules: Vec<(NodeId, Rule)>,
+    rules: Vec<(ItemId, Rule)>,
     found: Rules,
 }
 
 impl Reader<'_> {
-    fn attach(&mut self, place: Span, directive: &Directive<'_>) {
-        let at = (place.start - self.file.base()) as usize;
+    fn attach(&mut self, location: Span, directive: &Directive<'_>) {
+        let at = (location.start - self.file.base()) as usize;
         let Some(owner) = self.owner(at) else { return };
         let Some(path) = self.path(owner) else { return };
         let key = key_text(&path);
         if path.iter().any(|key| key.as_str().is_some_and(|name| name.contains(['[', ']']))) {
             self.found.warnings.push(
-                Diagnostic::warning(DIRECTIVE, "a key with brackets has no rules")
-                    .at(place, "")
+                Diagnostic::warning(DIRECTIVE, "rules on a key that contains brackets are ignored")
+                    .at(location, "")
                     .path(key)
                     .hint("rename the key"),
             );
             return;
         }
         if let Directive::Unknown(text) = directive {
-            self.found.warnings.push(unknown(text, place).path(key));
+            self.found.warnings.push(unknown(text, location).path(key.clone()));
+            self.found.unknown.push(UnknownDirective { key, text: (*text).to_owned() });
             return;
         }
         let rule = self.rule(owner, key, path);
         match directive {
             Directive::Validate(text) => {
                 let program = compile(text, validators::names());
-                rule.validation = Some(Validation { text: (*text).to_owned(), place, program });
+                rule.validation = Some(Validation { text: (*text).to_owned(), location, program });
             }
             _ => rule.is_required = true,
         }
     }
 
-    /// The rule of a node, which is made if there is none yet. Comments come in the order of the
-    /// text, so that the node is among the last.
-    fn rule(&mut self, owner: NodeId, key: String, path: Vec<Key>) -> &mut Rule {
-        let at = self.rules.partition_point(|(node, _)| *node < owner);
-        if self.rules.get(at).is_none_or(|(node, _)| *node != owner) {
-            let start = self.nodes.get(owner).at;
-            let place = self.file.span(start..start);
-            let rule = Rule { key, path, place, is_required: false, validation: None };
+    /// Finds or creates the item's rule. Comments arrive in source order, so insertions are near
+    /// the end.
+    fn rule(&mut self, owner: ItemId, key: String, path: Vec<Key>) -> &mut Rule {
+        let at = self.rules.partition_point(|(item, _)| *item < owner);
+        if self.rules.get(at).is_none_or(|(item, _)| *item != owner) {
+            let start = self.outline.get(owner).at;
+            let location = self.file.span(start..start);
+            let rule = Rule { key, path, location, is_required: false, validation: None };
             self.rules.insert(at, (owner, rule));
         }
         &mut self.rules[at].1
     }
 
-    /// The node that a comment belongs to.
-    fn owner(&self, at: usize) -> Option<NodeId> {
-        let next = self.nodes.before(at);
-        let line = self.nodes.line_start(at);
+    fn owner(&self, at: usize) -> Option<ItemId> {
+        let next = self.outline.before(at);
+        let line = self.outline.line_start(at);
         let before = self.file.text()[line..at].trim();
-        if before.is_empty() { self.around(next, at - line) } else { self.behind(next, before) }
+        if before.is_empty() {
+            self.standalone_owner(next, at - line)
+        } else {
+            self.trailing_owner(next, before)
+        }
     }
 
-    /// Of a comment behind something on its line; `next` is the first node after it.
-    fn behind(&self, next: NodeId, before: &str) -> Option<NodeId> {
-        let mut node = next.checked_sub(1)?;
-        let is_in_flow = self.nodes.get(node).in_flow;
+    /// Finds the owner of an end-of-line comment. `next` is the first item after the comment.
+    fn trailing_owner(&self, next: ItemId, before: &str) -> Option<ItemId> {
+        let mut item = next.checked_sub(1)?;
+        let is_in_flow = self.outline.get(item).in_flow;
         match before.as_bytes().last()? {
             b',' | b'{' if is_in_flow || before.ends_with('{') => {
-                return (next < self.nodes.len()).then_some(next);
+                return (next < self.outline.len()).then_some(next);
             }
             // It belongs to the last element, and elements have no rules.
-            b']' if is_in_flow || self.nodes.get(node).is_list => return None,
+            b']' if is_in_flow || self.outline.get(item).is_list => return None,
             b'}' => {
                 for closer in before.bytes().rev() {
                     match closer {
-                        b'}' | b']' if self.nodes.get(node).in_flow => {
-                            node = self.nodes.get(node).parent?;
+                        b'}' | b']' if self.outline.get(item).in_flow => {
+                            item = self.outline.get(item).parent?;
                         }
                         b'}' | b']' | b' ' => {}
                         _ => break,
@@ -122,33 +124,33 @@ impl Reader<'_> {
             }
             _ => {}
         }
-        Some(node)
+        Some(item)
     }
 
-    /// Of a comment on a line of its own: the last key of a map that is not indented more, or the key
-    /// that follows.
-    fn around(&self, next: NodeId, indent: usize) -> Option<NodeId> {
+    /// A comment on its own line belongs to the next key, unless it ends a map. Then it belongs to
+    /// the last key that is not indented further than the comment.
+    fn standalone_owner(&self, next: ItemId, indent: usize) -> Option<ItemId> {
         let mut last = next.checked_sub(1);
-        while let Some(node) = last.filter(|node| self.nodes.column(*node) > indent) {
-            last = self.nodes.get(node).parent;
+        while let Some(item) = last.filter(|item| self.outline.column(*item) > indent) {
+            last = self.outline.get(item).parent;
         }
-        if next == self.nodes.len() {
+        if next == self.outline.len() {
             return last;
         }
         let Some(last) = last else { return Some(next) };
-        let next_parent = self.nodes.get(next).parent;
-        let goes_on = next_parent == Some(last) || next_parent == self.nodes.get(last).parent;
-        Some(if goes_on { next } else { last })
+        let next_parent = self.outline.get(next).parent;
+        let continues = next_parent == Some(last) || next_parent == self.outline.get(last).parent;
+        Some(if continues { next } else { last })
     }
 
-    /// The path of a node below the data key; `None` of what is elsewhere or in a list.
-    fn path(&self, node: NodeId) -> Option<Vec<Key>> {
+    /// Returns the path relative to the data key, or `None` if the item is outside it or in a list.
+    fn path(&self, item: ItemId) -> Option<Vec<Key>> {
         let mut path = Vec::new();
-        let mut at = node;
+        let mut at = item;
         loop {
-            let node = self.nodes.get(at);
-            let key = node.key?;
-            match node.parent {
+            let item = self.outline.get(at);
+            let key = item.key?;
+            match item.parent {
                 Some(parent) => {
                     path.push(key);
                     at = parent;
@@ -178,7 +180,7 @@ fn key_text(path: &[Key]) -> String {
     names.join(".")
 }
 
-fn unknown(text: &str, place: Span) -> Diagnostic {
+fn unknown(text: &str, location: Span) -> Diagnostic {
     let word = text.split_whitespace().next().unwrap_or(text);
     let known = ["@require", "@validate"];
     let hint = match known.iter().find(|known| word.eq_ignore_ascii_case(known)) {
@@ -189,7 +191,57 @@ fn unknown(text: &str, place: Span) -> Diagnostic {
             None => "rules are `@require` and `@validate EXPRESSION`".to_owned(),
         },
     };
-    Diagnostic::warning(DIRECTIVE, format!("`{text}` is no rule, and is ignored"))
-        .at(place, "")
+    Diagnostic::warning(DIRECTIVE, format!("ignoring unknown rule `{text}`"))
+        .at(location, "")
         .hint(hint)
+}
+
+/// A comment that is a rule, or looks like one.
+#[derive(Debug, PartialEq, Eq)]
+enum Directive<'t> {
+    /// `@require`, `@required`.
+    Require,
+    /// `@validate EXPRESSION`.
+    Validate(&'t str),
+    /// Any other comment that starts with `@`.
+    Unknown(&'t str),
+}
+
+impl<'t> Directive<'t> {
+    /// Parses a comment, including its `#`. Returns `None` for an ordinary comment.
+    fn read(comment: &'t str) -> Option<Self> {
+        let text = comment.strip_prefix('#')?.trim();
+        if !text.starts_with('@') {
+            return None;
+        }
+        if matches!(text, "@require" | "@required") {
+            return Some(Self::Require);
+        }
+        Some(match text.strip_prefix("@validate ") {
+            Some(expression) => Self::Validate(expression.trim()),
+            None => Self::Unknown(text),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_directives() {
+        for (comment, expected) in [
+            ("#   @require   ", Some(Directive::Require)),
+            ("#@required", Some(Directive::Require)),
+            ("# @validate  isInt(value)", Some(Directive::Validate("isInt(value)"))),
+            ("# @validate\tx", Some(Directive::Unknown("@validate\tx"))),
+            ("# @validate ", Some(Directive::Unknown("@validate"))),
+            ("# @require x", Some(Directive::Unknown("@require x"))),
+            ("# @Require", Some(Directive::Unknown("@Require"))),
+            ("# note @require", None),
+            ("## @require", None),
+        ] {
+            assert_eq!(Directive::read(comment), expected, "{comment}");
+        }
+    }
 }

@@ -1,31 +1,61 @@
-//! Data against the rules.
+//! Checks data against rules.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_expr::value::{string_of_bytes, write_text};
-
 use strata_value::{Kind, Marks, Value};
 
 use super::validators::Checked;
 use super::{Rule, Rules, Validation};
-use crate::document::error::{RULE, span};
+use crate::document::RULE;
+use crate::message::span;
 
-/// What a validation sees of a scalar: its text.
+/// A rule that the data does not satisfy.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Violation<'r> {
+    /// The rule, with its key and expression.
+    pub rule: &'r Rule,
+    /// How the rule failed.
+    pub kind: ViolationKind,
+    /// The error that [`Rules::check`] reports. Its message follows CCM's wording.
+    pub diagnostic: Diagnostic,
+}
+
+/// How a rule failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ViolationKind {
+    /// A required key is missing, null or `""`.
+    Missing,
+    /// The validation returned false.
+    Rejected,
+    /// The validation raised an error or did not return a boolean.
+    Error,
+}
+
+/// Validations see every scalar as a string.
 fn text_of(value: &Value) -> Value {
     let mut text = Vec::new();
     match write_text(value, &mut text) {
         Ok(_) => string_of_bytes(text),
-        // Only a text that is longer than any limit comes here, and it is its own text.
+        // Only an overlong string can fail, and it needs no conversion.
         Err(_) => value.clone(),
     }
 }
 
 impl Rules {
-    /// Checks data, which is what is resolved with everything merged; all that is wrong with it.
+    /// Checks fully merged data and returns all errors.
     ///
-    /// A required key needs a value other than null and `""`. A validation is skipped for null, lists
-    /// and maps. A message names the rule and never tells the value, whether it is marked or not.
+    /// A required key must not be null or `""`. Validations skip null, lists and maps. Messages
+    /// name the rule but never show the value, even if it is not a secret.
     pub fn check(&self, data: &Value) -> Diagnostics {
-        let mut found = Diagnostics::new();
+        let mut errors = Diagnostics::new();
+        errors.extend(self.violations(data).into_iter().map(|violation| violation.diagnostic));
+        errors
+    }
+
+    /// Like [`Rules::check`], but also returns which rule failed and how.
+    pub fn violations(&self, data: &Value) -> Vec<Violation<'_>> {
+        let mut found = Vec::new();
         for rule in &self.rules {
             rule.check(data, &mut found);
         }
@@ -34,7 +64,7 @@ impl Rules {
 }
 
 impl Rule {
-    fn check(&self, data: &Value, found: &mut Diagnostics) {
+    fn check<'r>(&'r self, data: &Value, found: &mut Vec<Violation<'r>>) {
         let value = self.value(data).filter(|value| !value.reveal(value.marks()).is_null());
         let is_missing = match value {
             None => true,
@@ -42,12 +72,11 @@ impl Rule {
         };
         if self.is_required && is_missing {
             let message = format!("key {:?} is required but has no value", self.key);
-            found.push(self.finding(message, value, self.place).hint("give it a value"));
+            let diagnostic = self.error(message, value, self.location).hint("give it a value");
+            found.push(Violation { rule: self, kind: ViolationKind::Missing, diagnostic });
         }
-        if let (Some(value), Some(validation)) = (value, &self.validation)
-            && let Some(finding) = self.validate(value, validation)
-        {
-            found.push(finding);
+        if let (Some(value), Some(validation)) = (value, &self.validation) {
+            found.extend(self.validate(value, validation));
         }
     }
 
@@ -59,19 +88,19 @@ impl Rule {
         Some(value)
     }
 
-    fn validate(&self, value: &Value, validation: &Validation) -> Option<Diagnostic> {
+    fn validate(&self, value: &Value, validation: &Validation) -> Option<Violation<'_>> {
         let plain = value.reveal(value.marks());
         if matches!(plain.kind(), Kind::List(_) | Kind::Map(_)) {
             return None;
         }
         let result = match &validation.program {
-            // Errors of expressions tell nothing of a marked value.
+            // The mark keeps the value out of expression errors.
             Ok(program) => {
                 program.evaluate(&Checked::new(text_of(&plain).marked(Marks::SENSITIVE)))
             }
-            Err(mistake) => Err(mistake.clone()),
+            Err(error) => Err(error.clone()),
         };
-        let is_mistake = result.is_err();
+        let is_error = result.is_err();
         let reason = match result {
             Ok(result) => {
                 let (result, _) = result.unmark();
@@ -81,32 +110,34 @@ impl Rule {
                     None => Some(format!("expected true or false, found {}", result.kind_phrase())),
                 }
             }
-            Err(mistake) => Some(mistake.message),
+            Err(error) => Some(error.message),
         };
+        let kind = if reason.is_some() { ViolationKind::Error } else { ViolationKind::Rejected };
         let message = match reason {
             None => format!("key {:?} failed validation {:?}", self.key, validation.text),
             Some(reason) => {
                 format!("key {:?} validation {:?} failed: {reason}", self.key, validation.text)
             }
         };
-        let finding = self.finding(message, Some(value), validation.place);
-        let finding = finding.hint("change the value, or the rule");
-        Some(if is_mistake && matches!(plain.kind(), Kind::Int(_) | Kind::Float(_)) {
-            finding.note("`value` is text; `int(value)` and `float(value)` are numbers")
+        let error = self.error(message, Some(value), validation.location);
+        let error = error.hint("change the value or the rule");
+        let diagnostic = if is_error && matches!(plain.kind(), Kind::Int(_) | Kind::Float(_)) {
+            error.note("`value` is a string; convert it with `int(value)` or `float(value)`")
         } else {
-            finding
-        })
+            error
+        };
+        Some(Violation { rule: self, kind, diagnostic })
     }
 
-    /// A finding at the value, or the key if there is none, with the place of the rule.
-    fn finding(&self, message: String, value: Option<&Value>, rule: Span) -> Diagnostic {
+    /// Points at the value, or at the key if the value is missing, and labels the rule.
+    fn error(&self, message: String, value: Option<&Value>, rule: Span) -> Diagnostic {
         let at = value.map_or(Span::NONE, |value| span(value.origin()));
-        let at = if at.is_none() { self.place } else { at };
-        let finding = Diagnostic::error(RULE, message).at(at, "").path(self.key.clone());
-        let finding = if rule == at { finding } else { finding.label(rule, "the rule") };
+        let at = if at.is_none() { self.location } else { at };
+        let error = Diagnostic::error(RULE, message).at(at, "").path(self.key.clone());
+        let error = if rule == at { error } else { error.label(rule, "rule declared here") };
         match value {
-            Some(value) if value.contains_marks() => finding.hide_source(),
-            _ => finding,
+            Some(value) if value.contains_marks() => error.hide_source(),
+            _ => error,
         }
     }
 }

@@ -1,11 +1,8 @@
-//! The rules that comments give to keys, and the check of data against them.
-//!
-//! Source: `conformance/ccm/behaviour.md` section 7.
+//! `@require` and `@validate` rules in comments (vectors: `ccm/validate`).
 
 mod attach;
 mod check;
-mod directive;
-mod nodes;
+mod outline;
 mod validators;
 
 use strata_diagnostics::{Diagnostics, Span};
@@ -13,39 +10,54 @@ use strata_expr::{ExprError, Program};
 use strata_value::Key;
 
 pub(super) use attach::read;
+pub use check::{Violation, ViolationKind};
 
-/// The rules of a document, in the order of its keys.
+/// A document's rules, in source order.
 #[derive(Debug, Default)]
 pub struct Rules {
     rules: Vec<Rule>,
-    /// Comments that look like rules and are none.
+    /// Warnings about ignored `@` comments.
     pub(super) warnings: Diagnostics,
+    unknown: Vec<UnknownDirective>,
 }
 
-/// What comments ask of the value of a key.
+/// A comment that starts with `@` but is not a rule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct UnknownDirective {
+    /// The key the comment is attached to, in the form of [`Rule::key`].
+    pub key: String,
+    /// The comment, from the `@` on.
+    pub text: String,
+}
+
+/// The constraints on one key.
 #[derive(Debug)]
 pub struct Rule {
     key: String,
     path: Vec<Key>,
-    /// Where the key is written.
-    place: Span,
+    location: Span,
     is_required: bool,
     validation: Option<Validation>,
 }
 
-/// An expression that the value must fulfil.
 #[derive(Debug)]
 struct Validation {
     text: String,
-    place: Span,
-    /// A mistake counts only when there is a value to check.
+    location: Span,
+    /// A compile error is reported only if there is a value to check.
     program: Result<Program, ExprError>,
 }
 
 impl Rules {
-    /// The rules, in the order of the keys.
+    /// Iterates over the rules in source order.
     pub fn iter(&self) -> std::slice::Iter<'_, Rule> {
         self.rules.iter()
+    }
+
+    /// Returns the ignored `@` comments. The document has a warning for each.
+    pub fn unknown_directives(&self) -> &[UnknownDirective] {
+        &self.unknown
     }
 }
 
@@ -59,18 +71,18 @@ impl<'r> IntoIterator for &'r Rules {
 }
 
 impl Rule {
-    /// The path of the key below the data, its parts joined by dots; a part that holds one of
-    /// `$ * .` is in single quotes.
+    /// Returns the dotted path relative to the data. Segments that contain `$`, `*` or `.` are
+    /// single-quoted.
     pub fn key(&self) -> &str {
         &self.key
     }
 
-    /// Whether the key needs a value.
+    /// Whether the key has `@require`.
     pub const fn is_required(&self) -> bool {
         self.is_required
     }
 
-    /// The expression that a value must fulfil.
+    /// Returns the `@validate` expression, if any.
     pub fn validation(&self) -> Option<&str> {
         self.validation.as_ref().map(|v| v.text.as_str())
     }

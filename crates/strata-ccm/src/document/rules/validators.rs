@@ -1,44 +1,38 @@
-//! The functions of validations.
+//! The functions available in `@validate` expressions.
 
-mod address;
-mod duration;
-mod hostname;
-mod number;
-mod shell;
-
+use std::borrow::Cow;
+use std::net::{IpAddr, Ipv6Addr};
 use std::sync::OnceLock;
 
 use strata_expr::{Environment, Names, Signature, Type};
 use strata_value::{Key, Value};
 
-/// A function: its two names, and the check of its arguments. An error is a failed validation whose
-/// message tells nothing of the value.
+use crate::duration::nanoseconds;
+
+/// An `Err` fails the validation. Its message must not include the value.
 struct Validator {
     names: [&'static str; 2],
     check: Check,
 }
 
 enum Check {
-    /// Of the value alone.
     One(fn(&str) -> Result<bool, String>),
-    /// Of the value and a pattern.
     Two(fn(&str, &str) -> Result<bool, String>),
 }
 
 const VALIDATORS: &[Validator] = &[
-    Validator { names: ["isIP", "is_ip"], check: Check::One(address::is_ip) },
-    Validator { names: ["isIPv4", "is_ipv4"], check: Check::One(address::is_ipv4) },
-    Validator { names: ["isIPv6", "is_ipv6"], check: Check::One(address::is_ipv6) },
-    Validator { names: ["isInt", "is_int"], check: Check::One(number::is_int) },
-    Validator { names: ["isFloat", "is_float"], check: Check::One(number::is_float) },
-    Validator { names: ["isDuration", "is_duration"], check: Check::One(duration::is_duration) },
+    Validator { names: ["isIP", "is_ip"], check: Check::One(is_ip) },
+    Validator { names: ["isIPv4", "is_ipv4"], check: Check::One(is_ipv4) },
+    Validator { names: ["isIPv6", "is_ipv6"], check: Check::One(is_ipv6) },
+    Validator { names: ["isInt", "is_int"], check: Check::One(is_int) },
+    Validator { names: ["isFloat", "is_float"], check: Check::One(is_float) },
+    Validator { names: ["isDuration", "is_duration"], check: Check::One(is_duration) },
     Validator { names: ["isRegex", "is_regex"], check: Check::Two(is_regex) },
-    Validator { names: ["isShellSafe", "is_shellsafe"], check: Check::One(shell::is_shell_safe) },
-    Validator { names: ["isHostname", "is_hostname"], check: Check::One(hostname::is_hostname) },
-    Validator { names: ["isFQDN", "is_fqdn"], check: Check::One(hostname::is_fqdn) },
+    Validator { names: ["isShellSafe", "is_shellsafe"], check: Check::One(is_shell_safe) },
+    Validator { names: ["isHostname", "is_hostname"], check: Check::One(is_hostname) },
+    Validator { names: ["isFQDN", "is_fqdn"], check: Check::One(is_fqdn) },
 ];
 
-/// The names that a validation may use.
 pub(super) fn names() -> &'static Names {
     static NAMES: OnceLock<Names> = OnceLock::new();
     NAMES.get_or_init(|| {
@@ -61,7 +55,7 @@ fn signatures(validator: &Validator) -> impl Iterator<Item = Signature> {
     })
 }
 
-/// The environment of a validation: the text of the value that is checked.
+/// The environment of a validation, which defines `value` and `Value`.
 pub(super) struct Checked {
     value: Value,
     names: [Key; 2],
@@ -86,7 +80,7 @@ impl Environment for Checked {
             (Check::Two(check), [value, pattern]) => {
                 text(value).and_then(|value| check(value, text(pattern)?))
             }
-            _ => Err(format!("`{function}` takes other arguments")),
+            _ => Err(format!("wrong number of arguments for `{function}`")),
         };
         Some(result.map(|result| {
             arguments.iter().fold(Value::bool(result), |result, argument| {
@@ -98,15 +92,177 @@ impl Environment for Checked {
 }
 
 fn text(value: &Value) -> Result<&str, String> {
-    value.as_str().ok_or_else(|| format!("expected text, found {}", value.kind_phrase()))
+    value.as_str().ok_or_else(|| format!("expected a string, found {}", value.kind_phrase()))
 }
 
-/// Whether a regular expression finds something in the text.
+/// The pattern is not anchored.
 fn is_regex(value: &str, pattern: &str) -> Result<bool, String> {
-    let translated =
-        strata_go::regexp::translate(pattern).map_err(|mistake| mistake.to_string())?;
+    let translated = strata_go::regexp::translate(pattern).map_err(|error| error.to_string())?;
     match regex::Regex::new(&translated.pattern) {
         Ok(regex) => Ok(regex.is_match(value)),
-        Err(_) => Err("the pattern is no regular expression of RE2".to_owned()),
+        Err(_) => Err("the pattern is not a valid RE2 regular expression".to_owned()),
+    }
+}
+
+fn is_ip(text: &str) -> Result<bool, String> {
+    parsed(text).map(|_| true).ok_or_else(|| "not an IP address".to_owned())
+}
+
+/// Also accepts IPv4-mapped IPv6 addresses.
+fn is_ipv4(text: &str) -> Result<bool, String> {
+    match parsed(text) {
+        Some(IpAddr::V4(_)) => Ok(true),
+        Some(IpAddr::V6(address)) if is_mapped(address) => Ok(true),
+        _ => Err("not an IPv4 address".to_owned()),
+    }
+}
+
+/// Rejects IPv4-mapped addresses.
+fn is_ipv6(text: &str) -> Result<bool, String> {
+    match parsed(text) {
+        Some(IpAddr::V6(address)) if !is_mapped(address) => Ok(true),
+        _ => Err("not an IPv6 address".to_owned()),
+    }
+}
+
+fn parsed(text: &str) -> Option<IpAddr> {
+    text.parse().ok()
+}
+
+fn is_mapped(address: Ipv6Addr) -> bool {
+    address.to_ipv4_mapped().is_some()
+}
+
+const MAX_NAME: usize = 253;
+const MAX_LABEL: usize = 63;
+
+/// Follows RFC 1123.
+#[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]
+fn is_hostname(text: &str) -> Result<bool, String> {
+    Ok(text.len() <= MAX_NAME && text.split('.').all(is_label))
+}
+
+fn is_fqdn(text: &str) -> Result<bool, String> {
+    Ok(text.contains('.') && is_hostname(text)?)
+}
+
+fn is_label(label: &str) -> bool {
+    (1..=MAX_LABEL).contains(&label.len())
+        && label.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
+        && !label.starts_with('-')
+        && !label.ends_with('-')
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]
+fn is_int(text: &str) -> Result<bool, String> {
+    Ok(text.parse::<i64>().is_ok())
+}
+
+/// A float: decimal or hexadecimal with an exponent of two, `inf`, `infinity`, `nan` in any case;
+/// underscores between digits. One beyond 64 bits is none.
+#[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]
+fn is_float(text: &str) -> Result<bool, String> {
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let is_word = |word: &str| unsigned.eq_ignore_ascii_case(word);
+    if is_word("inf") || is_word("infinity") {
+        return Ok(true);
+    }
+    if text.eq_ignore_ascii_case("nan") {
+        return Ok(true);
+    }
+    let Some(digits) = without_underscores(unsigned) else { return Ok(false) };
+    let hex = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X"));
+    Ok(hex.map_or_else(|| is_decimal(&digits), is_hexadecimal))
+}
+
+/// The text without underscores, which must stand between digits or behind a prefix.
+fn without_underscores(text: &str) -> Option<Cow<'_, str>> {
+    if !text.contains('_') {
+        return Some(Cow::Borrowed(text));
+    }
+    let is_hex = text.starts_with("0x") || text.starts_with("0X");
+    let is_digit = |b: u8| if is_hex { b.is_ascii_hexdigit() } else { b.is_ascii_digit() };
+    let bytes = text.as_bytes();
+    let fits = |at: usize| {
+        let before = at.checked_sub(1).is_some_and(|i| is_digit(bytes[i]) || is_hex && i == 1);
+        before && bytes.get(at + 1).is_some_and(|b| is_digit(*b))
+    };
+    let all_fit = text.match_indices('_').all(|(at, _)| fits(at));
+    all_fit.then(|| Cow::Owned(text.replace('_', "")))
+}
+
+fn is_decimal(digits: &str) -> bool {
+    let is_number = |b: u8| b.is_ascii_digit() || matches!(b, b'.' | b'e' | b'E' | b'+' | b'-');
+    digits.starts_with(|c: char| c.is_ascii_digit() || c == '.')
+        && digits.bytes().all(is_number)
+        && digits.parse::<f64>().is_ok_and(f64::is_finite)
+}
+
+/// `HEX [. HEX] p [+-] DIGITS`
+fn is_hexadecimal(digits: &str) -> bool {
+    let Some((mantissa, exponent)) = digits.split_once(['p', 'P']) else { return false };
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let is_hex = |text: &str| text.bytes().all(|b| b.is_ascii_hexdigit());
+    let exponent = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
+    is_hex(whole)
+        && is_hex(fraction)
+        && !(whole.is_empty() && fraction.is_empty())
+        && !exponent.is_empty()
+        && exponent.bytes().all(|b| b.is_ascii_digit())
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]
+fn is_duration(text: &str) -> Result<bool, String> {
+    Ok(nanoseconds(text).is_some())
+}
+
+/// Rejects shell metacharacters. Surrounding whitespace is ignored.
+fn is_shell_safe(text: &str) -> Result<bool, String> {
+    let unsafe_character = text
+        .trim()
+        .chars()
+        .find(|c| matches!(c, '`' | '$' | ';' | '|' | '&' | '>' | '<' | '(' | ')' | '\n'));
+    match unsafe_character {
+        None => Ok(true),
+        Some('\n') => Err("may not contain a newline".to_owned()),
+        Some(c) => Err(format!("may not contain `{c}`")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn floats_match_go() {
+        for text in
+            ["1.5", "-1", "1e5", "Inf", "-infinity", "NaN", "0x1p-2", "0x_1.8P3", "1_0", ".5"]
+        {
+            assert_eq!(is_float(text), Ok(true), "{text}");
+        }
+        for text in ["", "bob", "1_", "_1", "1__0", "1e400", "0x1", "1e", ".", "-nan", "+-1", " 1"]
+        {
+            assert_eq!(is_float(text), Ok(false), "{text}");
+        }
+    }
+
+    #[test]
+    fn integers_have_64_bits() {
+        assert_eq!(is_int("+5"), Ok(true));
+        assert_eq!(is_int("9223372036854775807"), Ok(true));
+        for text in ["9223372036854775808", "0x10", "1_000", " 5", "", "1.0"] {
+            assert_eq!(is_int(text), Ok(false), "{text}");
+        }
+    }
+
+    #[test]
+    fn durations_match_ccm() {
+        for text in ["0", "1h", "1d12h", "1.5h", ".5d", "x5m", "5m junk", "1h 30m", "+5m", "100ms"]
+        {
+            assert_eq!(is_duration(text), Ok(true), "{text}");
+        }
+        for text in ["", "10", "bob", "1 h", "1x", "5µs", "1..5h", "1h 2x"] {
+            assert_eq!(is_duration(text), Ok(false), "{text}");
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Functions that write, and escapes of HTML, JavaScript and URLs.
+//! Writer functions, and escaping for HTML, JavaScript and URLs.
 
 use std::fmt::Write as _;
 
@@ -23,7 +23,7 @@ impl Writer {
         }
     }
 
-    /// The text as it is written. As nothing else is escaped, `raw` and `unsafe` change nothing.
+    /// Output is never escaped by default, so `raw` and `unsafe` change nothing.
     pub(crate) fn escape(self, text: &str) -> String {
         match self {
             Self::Raw | Self::Unsafe => text.to_owned(),
@@ -33,7 +33,7 @@ impl Writer {
     }
 }
 
-/// Text for HTML, in which quotes of both kinds are safe too.
+/// Escapes HTML, including both kinds of quotes.
 pub(super) fn html(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -49,7 +49,7 @@ pub(super) fn html(text: &str) -> String {
     out
 }
 
-/// Text for a string of JavaScript, also within HTML.
+/// Escapes a JavaScript string so that it is also safe inside HTML.
 fn javascript(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -73,7 +73,7 @@ fn javascript(text: &str) -> String {
     out
 }
 
-/// Text for the query of a URL.
+/// Escapes a URL query component.
 pub(super) fn query(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for byte in text.bytes() {

@@ -1,53 +1,48 @@
-//! The functions of Jet, and those that the environment supplies.
+//! The table of built-in and environment-supplied functions.
 
 mod escape;
 mod pure;
 
 use strata_value::{Key, Value};
 
-use super::budget::Budget;
-use super::fault::Result;
+use super::error::Result;
+use super::limits::Budget;
+
 pub(super) use escape::Writer;
 
-/// Something that can be called.
 #[derive(Clone)]
 pub(super) enum Function {
-    /// A function of values.
     Pure(&'static Pure),
-    /// A function that looks at its arguments in its own way.
     Special(Special),
-    /// A function of the environment.
     Supplied(&'static Supplied),
-    /// A function that writes to the output.
     Writer(Writer),
-    /// A method without arguments, and what it gives: `Error` of an error that was caught, and those of values.
+    /// A method without arguments, such as a caught error's `Error`, with its precomputed result.
     Method(Key, Value),
 }
 
-/// A function of values; errors of the arguments are found before it runs.
+/// A function that depends only on its arguments, which are checked before `run` is called.
 pub(super) struct Pure {
     pub(super) name: &'static str,
     pub(super) parameters: &'static [Parameter],
     pub(super) run: fn(&[Value], &mut Budget) -> Result<Value>,
 }
 
-/// What an argument must be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Parameter {
     Text,
-    /// A number, of which the fraction does not count.
-    Whole,
+    /// A number, truncated to an integer.
+    Integer,
     Any,
 }
 
-/// A function of the environment: some texts, and perhaps a default.
+/// An environment function that takes `texts` strings and, optionally, a default.
 pub(super) struct Supplied {
     pub(super) name: &'static str,
     pub(super) texts: usize,
     pub(super) default: bool,
 }
 
-/// The functions that look at their arguments in their own way.
+/// Functions that evaluate their own arguments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Special {
     IsSet,
@@ -96,7 +91,6 @@ static SUPPLIED: [Supplied; 6] = [
     Supplied { name: "registrations", texts: 4, default: false },
 ];
 
-/// The function of a name.
 pub(super) fn named(name: &str) -> Option<Function> {
     if let Some(pure) = pure::PURE.iter().find(|pure| pure.name == name) {
         return Some(Function::Pure(pure));
@@ -110,7 +104,6 @@ pub(super) fn named(name: &str) -> Option<Function> {
     Writer::ALL.into_iter().find(|writer| writer.name() == name).map(Function::Writer)
 }
 
-/// The names of all functions.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
     let special = SPECIAL.iter().map(|(name, _)| *name);
     let pure = pure::PURE.iter().map(|pure| pure.name);

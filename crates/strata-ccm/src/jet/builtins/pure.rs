@@ -1,12 +1,12 @@
-//! Functions of values.
+//! String and JSON functions. The caller has already checked the argument types.
 
 use strata_expr::value;
 use strata_value::{Kind, Value};
 
-use super::super::budget::Budget;
-use super::super::fault::{Fault, Mistake, Result};
-use super::Parameter::{Any, Text, Whole};
+use super::Parameter::{Any, Integer, Text};
 use super::{Pure, escape};
+use crate::jet::error::{Error, ErrorKind, Result};
+use crate::jet::limits::Budget;
 
 pub(super) static PURE: [Pure; 12] = [
     Pure { name: "lower", parameters: &[Text], run: |v, b| mapped(v, b, lower) },
@@ -28,20 +28,18 @@ pub(super) static PURE: [Pure; 12] = [
         parameters: &[Text, Text],
         run: |v, _| Ok(Value::bool(text(v, 0).ends_with(text(v, 1)))),
     },
-    Pure { name: "repeat", parameters: &[Text, Whole], run: repeat },
-    Pure { name: "replace", parameters: &[Text, Text, Text, Whole], run: replace },
+    Pure { name: "repeat", parameters: &[Text, Integer], run: repeat },
+    Pure { name: "replace", parameters: &[Text, Text, Text, Integer], run: replace },
     Pure { name: "split", parameters: &[Text, Text], run: split },
     Pure { name: "json", parameters: &[Any], run: |v, b| json(v, b, "") },
     Pure { name: "writeJson", parameters: &[Any], run: |v, b| json(v, b, "\n") },
 ];
 
-/// An argument that was found to be a text.
 fn text(values: &[Value], at: usize) -> &str {
     values.get(at).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// An argument that was found to be a number.
-fn whole(values: &[Value], at: usize) -> i64 {
+fn integer(values: &[Value], at: usize) -> i64 {
     match values.get(at).map(Value::kind) {
         Some(Kind::Int(n)) => n,
         _ => 0,
@@ -49,7 +47,7 @@ fn whole(values: &[Value], at: usize) -> i64 {
 }
 
 fn mapped(values: &[Value], budget: &mut Budget, map: fn(&str) -> String) -> Result<Value> {
-    // No mapping makes a text more than six times as long.
+    // The result is at most six times as long, so this bounds the allocation.
     budget.make_text(text(values, 0).len())?;
     let mapped = map(text(values, 0));
     budget.make_text(mapped.len())?;
@@ -72,19 +70,19 @@ fn lower(text: &str) -> String {
 }
 
 fn repeat(values: &[Value], budget: &mut Budget) -> Result<Value> {
-    let (text, count) = (text(values, 0), whole(values, 1));
+    let (text, count) = (text(values, 0), integer(values, 1));
     let Ok(count) = usize::try_from(count) else {
-        let message = "`repeat` cannot repeat a text less than no times";
-        return Err(Fault::new(Mistake::Call, budget.here, message));
+        let message = "the count for `repeat` must not be negative";
+        return Err(Error::new(ErrorKind::Call, budget.here, message));
     };
     budget.make_text(text.len().saturating_mul(count))?;
     Ok(Value::string(text.repeat(count)))
 }
 
-/// Replaces so many occurrences, all with a negative number.
+/// A negative count replaces all occurrences.
 fn replace(values: &[Value], budget: &mut Budget) -> Result<Value> {
     let (text, old, new) = (text(values, 0), text(values, 1), text(values, 2));
-    let limit = usize::try_from(whole(values, 3)).unwrap_or(usize::MAX);
+    let limit = usize::try_from(integer(values, 3)).unwrap_or(usize::MAX);
     budget.make_text(text.len())?;
     let count = text.matches(old).take(limit).count();
     let removed = count.saturating_mul(old.len());
@@ -94,7 +92,7 @@ fn replace(values: &[Value], budget: &mut Budget) -> Result<Value> {
     Ok(Value::string(text.replacen(old, new, count)))
 }
 
-/// The parts between separators; by an empty one, the characters.
+/// An empty separator splits into characters.
 fn split(values: &[Value], budget: &mut Budget) -> Result<Value> {
     let (text, separator) = (text(values, 0), text(values, 1));
     budget.make_text(text.len())?;
@@ -107,10 +105,10 @@ fn split(values: &[Value], budget: &mut Budget) -> Result<Value> {
     Ok(Value::list(parts.into_iter().map(Value::string).collect::<Vec<_>>()))
 }
 
-/// JSON in one line as Go writes it, with an end behind it.
+/// Encodes compact JSON as Go does, followed by `end`.
 fn json(values: &[Value], budget: &mut Budget, end: &str) -> Result<Value> {
     let json = values.first().map_or_else(|| Ok(String::new()), |value| value::json(value, None));
-    let json = json.map_err(|message| Fault::new(Mistake::Call, budget.here, message))?;
+    let json = json.map_err(|message| Error::new(ErrorKind::Call, budget.here, message))?;
     budget.make_text(json.len())?;
     Ok(Value::string(json + end))
 }

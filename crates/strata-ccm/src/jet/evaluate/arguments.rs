@@ -1,15 +1,14 @@
-//! What a function is called with.
+//! Call arguments, including the piped value.
 
-use super::super::builtins::Parameter;
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::{Arguments, Expression, Kind};
-use super::super::term::Term;
+use crate::jet::ast::{Arguments, Expression, Kind};
+use crate::jet::builtins::Parameter;
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::term::Term;
 
-/// A call: its arguments, and what is piped in.
 pub(super) struct Call<'c, 't> {
     pub(super) arguments: &'t Arguments,
     pub(super) piped: Option<&'c Term>,
-    pub(super) place: Place,
+    pub(super) location: Location,
 }
 
 pub(super) enum Given<'c, 't> {
@@ -18,7 +17,7 @@ pub(super) enum Given<'c, 't> {
 }
 
 impl<'c, 't> Call<'c, 't> {
-    /// Whether what is piped in comes before the arguments.
+    /// The piped value is the first argument unless the call has a `_`.
     fn piped_first(&self) -> Option<&'c Term> {
         self.piped.filter(|_| !self.arguments.has_slot)
     }
@@ -27,7 +26,7 @@ impl<'c, 't> Call<'c, 't> {
         self.arguments.list.len() + usize::from(self.piped_first().is_some())
     }
 
-    /// The argument at a position below [`Call::len`].
+    /// `at` must be less than [`Call::len`].
     pub(super) fn given(&self, at: usize) -> Given<'c, 't> {
         let at = match self.piped_first() {
             Some(term) if at == 0 => return Given::Piped(term),
@@ -46,23 +45,30 @@ impl<'c, 't> Call<'c, 't> {
         if (least..=most).contains(&found) {
             return Ok(());
         }
-        let wanted = match (least, most) {
+        let expected = match (least, most) {
             (least, usize::MAX) => format!("at least {least}"),
             (0, 0) => "none".to_owned(),
             (least, most) if least == most => least.to_string(),
             (least, most) => format!("{least} to {most}"),
         };
-        let message = format!("`{name}` wants arguments: {wanted}; it has {found}");
-        Err(Fault::new(Mistake::Call, self.place, message))
+        let message =
+            format!("wrong number of arguments for `{name}`: expected {expected}, found {found}");
+        Err(Error::new(ErrorKind::Call, self.location, message))
     }
 
-    pub(super) fn wrong(&self, name: &str, at: usize, parameter: Parameter, found: &str) -> Fault {
-        let wanted = match parameter {
-            Parameter::Text => "a text",
-            Parameter::Whole => "a number",
+    pub(super) fn invalid(
+        &self,
+        name: &str,
+        at: usize,
+        parameter: Parameter,
+        found: &str,
+    ) -> Error {
+        let expected = match parameter {
+            Parameter::Text => "a string",
+            Parameter::Integer => "a number",
             Parameter::Any => "a value",
         };
-        let message = format!("argument {} of `{name}` must be {wanted}, and is {found}", at + 1);
-        Fault::new(Mistake::Call, self.place, message)
+        let message = format!("argument {} of `{name}` must be {expected}, found {found}", at + 1);
+        Error::new(ErrorKind::Call, self.location, message)
     }
 }

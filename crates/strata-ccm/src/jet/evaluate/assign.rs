@@ -2,21 +2,21 @@
 
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Value};
 
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::{Expression, Kind, Set, Step, Target};
-use super::super::number::Number;
-use super::super::term::{Root, Term};
 use super::Renderer;
+use crate::jet::ast::{Expression, Kind, Set, Step, Target};
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::number::Number;
+use crate::jet::term::{Root, Term};
 
 impl<'t> Renderer<'t> {
     pub(super) fn assign(&mut self, set: &'t Set) -> Result<()> {
-        self.budget.here = set.place;
-        if let ([value, is_there], [of]) = (set.targets.as_slice(), set.values.as_slice()) {
-            // `value, is_there := map[key]`
+        self.budget.here = set.location;
+        if let ([value, exists], [of]) = (set.targets.as_slice(), set.values.as_slice()) {
+            // `value, exists := map[key]`
             let found = self.expression(of)?;
             let there = Value::bool(!matches!(found, Term::Missing));
             self.set(set.declares, value, found)?;
-            return self.set(set.declares, is_there, Term::Value(there));
+            return self.set(set.declares, exists, Term::Value(there));
         }
         for (target, value) in set.targets.iter().zip(&set.values) {
             let value = self.expression(value)?;
@@ -29,10 +29,10 @@ impl<'t> Renderer<'t> {
         match target {
             Target::Nothing => {}
             Target::Variable(name, _) if declares => self.scopes.declare(*name, term),
-            Target::Variable(name, place) => {
+            Target::Variable(name, location) => {
                 let Some(variable) = self.scopes.get_mut(*name) else {
                     let message = format!("the variable `{name}` is not declared");
-                    return Err(Fault::new(Mistake::Assignment, *place, message)
+                    return Err(Error::new(ErrorKind::Assignment, *location, message)
                         .hint(format!("declare it with `{name} := …`")));
                 };
                 *variable = term;
@@ -42,37 +42,37 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// Sets a field of what a variable holds, or of the environment.
+    /// Sets a field of a variable or of the environment.
     fn set_field(&mut self, field: &'t Expression, term: Term) -> Result<()> {
-        let place = field.place;
+        let location = field.location;
         let value = match term {
             Term::Value(value) => Some(value),
             Term::Missing => None,
             other => {
-                let message = format!("{} cannot be put into data", other.phrase());
-                return Err(Fault::new(Mistake::Assignment, place, message));
+                let message = format!("cannot assign {} to a field", other.phrase());
+                return Err(Error::new(ErrorKind::Assignment, location, message));
             }
         };
-        let Kind::Steps(base, steps) = &field.kind else { return Err(no_place(place)) };
+        let Kind::Steps(base, steps) = &field.kind else { return Err(not_assignable(location)) };
         let mut path = Vec::with_capacity(steps.len());
         for step in steps {
             path.push(match step {
                 Step::Field { name, .. } => name.to_value(),
                 Step::Index(index) => match self.expression(index)? {
                     Term::Value(index) => index,
-                    _ => return Err(no_place(index.place)),
+                    _ => return Err(not_assignable(index.location)),
                 },
-                _ => return Err(no_place(step.place())),
+                _ => return Err(not_assignable(step.location())),
             });
         }
-        let (holder, path) = self.holder(base, &path, place)?;
+        let (holder, path) = self.holder(base, &path, location)?;
         let old = match &holder {
             Holder::Root(root) => self.roots[*root as usize].clone(),
             Holder::Variable(_, value) => value.clone(),
         };
         let new = match path {
             [] => value.unwrap_or(Value::NULL),
-            path => self.changed(&old, path, value, place)?,
+            path => self.changed(&old, path, value, location)?,
         };
         match holder {
             Holder::Root(root) => self.roots[root as usize] = new,
@@ -85,54 +85,53 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// What holds the field: data of the environment, or a variable; and the path within.
     fn holder<'p>(
         &self,
         base: &Expression,
         path: &'p [Value],
-        place: Place,
+        location: Location,
     ) -> Result<(Holder, &'p [Value])> {
         match &base.kind {
             Kind::Name(name) => match self.scopes.get(*name) {
                 Some(Term::Root(root)) => Ok((Holder::Root(*root), path)),
                 Some(Term::Value(value)) => Ok((Holder::Variable(*name, value.clone()), path)),
-                Some(_) => Err(no_place(base.place)),
-                None => Err(Self::unknown_name(*name, base.place)),
+                Some(_) => Err(not_assignable(base.location)),
+                None => Err(Self::unknown_name(*name, base.location)),
             },
             Kind::Context if matches!(self.context, Term::Environment) => {
                 let name = path.first().and_then(Value::as_str).and_then(Key::known);
-                let root = name.and_then(Root::named).ok_or_else(|| no_place(place))?;
+                let root = name.and_then(Root::named).ok_or_else(|| not_assignable(location))?;
                 Ok((Holder::Root(root), &path[1..]))
             }
-            _ => Err(no_place(base.place)),
+            _ => Err(not_assignable(base.location)),
         }
     }
 
-    /// A value with what is at a path replaced, or taken out of its map.
+    /// Returns `old` with the value at `path` replaced, or removed if `new` is `None`.
     fn changed(
         &mut self,
         old: &Value,
         path: &[Value],
         new: Option<Value>,
-        place: Place,
+        location: Location,
     ) -> Result<Value> {
-        let way = path.split_last().map_or(path, |(_, way)| way);
+        let parents = path.split_last().map_or(path, |(_, parents)| parents);
         let mut holders = vec![old.clone()];
-        for step in way {
+        for step in parents {
             let holder = holders.last().unwrap_or(old);
             let index = Term::Value(step.clone());
-            let inner = self.index(&Term::Value(holder.clone()), &index, place)?;
+            let inner = self.index(&Term::Value(holder.clone()), &index, location)?;
             let Term::Value(inner) = inner else {
-                let message = "an assignment leads through a field that does not exist";
-                return Err(Fault::new(Mistake::Access, place, message));
+                let message = "cannot assign through a missing field";
+                return Err(Error::new(ErrorKind::Access, location, message));
             };
             holders.push(inner);
         }
         let mut new = new;
         for (holder, step) in holders.iter().zip(path).rev() {
-            new = Some(self.with_change(holder, step, new, place)?);
+            new = Some(self.with_change(holder, step, new, location)?);
         }
-        new.ok_or_else(|| no_place(place))
+        new.ok_or_else(|| not_assignable(location))
     }
 
     fn with_change(
@@ -140,7 +139,7 @@ impl<'t> Renderer<'t> {
         holder: &Value,
         step: &Value,
         new: Option<Value>,
-        place: Place,
+        location: Location,
     ) -> Result<Value> {
         let (bare, marks) = holder.unmark();
         let (step, step_marks) = step.unmark();
@@ -154,19 +153,18 @@ impl<'t> Renderer<'t> {
                 let at = Number::of(&step).and_then(|n| usize::try_from(n.to_int()).ok());
                 match (at, new) {
                     (Some(at), Some(new)) => Value::list(list.with_changes([(at, new)])),
-                    _ => return Err(no_place(place)),
+                    _ => return Err(not_assignable(location)),
                 }
             }
             _ => {
-                let message = format!("{} has no fields that could be set", holder.kind_phrase());
-                return Err(Fault::new(Mistake::Assignment, place, message));
+                let message = format!("cannot set a field on {}", holder.kind_phrase());
+                return Err(Error::new(ErrorKind::Assignment, location, message));
             }
         };
         Ok(changed.marked(marks | step_marks))
     }
 }
 
-/// Where a field is set.
 enum Holder {
     Root(Root),
     Variable(Key, Value),
@@ -184,7 +182,7 @@ fn with_entry(map: &Map, key: Key, new: Option<Value>) -> Map {
     }
 }
 
-fn no_place(place: Place) -> Fault {
-    Fault::new(Mistake::Assignment, place, "nothing can be assigned to this")
-        .hint("assign to a variable or to a field of one")
+fn not_assignable(location: Location) -> Error {
+    Error::new(ErrorKind::Assignment, location, "invalid assignment target")
+        .hint("assign to a variable or one of its fields")
 }

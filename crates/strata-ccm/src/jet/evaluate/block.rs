@@ -1,41 +1,41 @@
-//! Blocks.
+//! `block` and `yield`.
 
 use strata_value::{Key, Value};
 
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::{Block, Expression, List, Parameter, Yield};
-use super::super::term::Term;
 use super::Renderer;
+use crate::jet::ast::{Block, Expression, List, Parameter, Yield};
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::term::Term;
 
-/// What the user of a block has put into it.
+/// The content that a caller passes to a block.
 #[derive(Clone, Copy)]
 pub(super) struct Content<'t> {
     list: &'t List,
     /// The scope where it was written.
     scope: usize,
-    /// The content of the block around it.
+    /// The enclosing block's content.
     outer: Option<usize>,
 }
 
 impl<'t> Renderer<'t> {
-    /// Shows a block where it is defined: the last definition of its name, with its defaults.
-    pub(super) fn show_block(&mut self, name: Key, place: Place) -> Result<()> {
-        let block = self.block(name, place)?;
+    /// Renders the last block defined with this name, using its default arguments.
+    pub(super) fn render_block(&mut self, name: Key, location: Location) -> Result<()> {
+        let block = self.block(name, location)?;
         let given = block.content.as_ref();
         self.run_block(block, &block.parameters, block.context.as_ref(), given)
     }
 
-    pub(super) fn show_yield(&mut self, yielding: &'t Yield) -> Result<()> {
-        let block = self.block(yielding.name, yielding.place)?;
-        let given = yielding.content.as_ref();
-        self.run_block(block, &yielding.arguments, yielding.context.as_ref(), given)
+    pub(super) fn render_yield(&mut self, yield_statement: &'t Yield) -> Result<()> {
+        let block = self.block(yield_statement.name, yield_statement.location)?;
+        let given = yield_statement.content.as_ref();
+        self.run_block(block, &yield_statement.arguments, yield_statement.context.as_ref(), given)
     }
 
-    fn block(&mut self, name: Key, place: Place) -> Result<&'t Block> {
-        self.budget.here = place;
+    fn block(&mut self, name: Key, location: Location) -> Result<&'t Block> {
+        self.budget.here = location;
         self.template.blocks.get(&name).ok_or_else(|| {
-            let message = format!("there is no block `{name}`");
-            Fault::new(Mistake::UnknownName, place, message)
+            let message = format!("unknown block `{name}`");
+            Error::new(ErrorKind::UnknownName, location, message)
                 .hint(format!("define it with `block {name}()`"))
         })
     }
@@ -47,7 +47,7 @@ impl<'t> Renderer<'t> {
         context: Option<&'t Expression>,
         given: Option<&'t List>,
     ) -> Result<()> {
-        // Without parameters a block sees and sets the variables of its user.
+        // A block without parameters shares its caller's scope.
         let has_scope = !block.parameters.is_empty() || !arguments.is_empty();
         if has_scope {
             self.scopes.open();
@@ -70,13 +70,13 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// Binds arguments, then the defaults of the parameters that have none.
+    /// Binds the arguments, then fills in defaults.
     fn bind(&mut self, block: &'t Block, arguments: &'t [Parameter]) -> Result<()> {
         for argument in arguments {
             let Some(value) = &argument.value else {
                 let name = argument.name.map_or_else(String::new, |name| name.to_string());
                 let message = format!("the parameter `{name}` has no value");
-                return Err(Fault::new(Mistake::Call, argument.place, message)
+                return Err(Error::new(ErrorKind::Call, argument.location, message)
                     .hint(format!("write `{name}=…`")));
             };
             let value = self.expression(value)?;
@@ -97,8 +97,8 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// `yield content`: nothing if the block was given none.
-    pub(super) fn show_content(&mut self, context: Option<&'t Expression>) -> Result<()> {
+    /// Runs `yield content`, which prints nothing if the caller passed no content.
+    pub(super) fn render_content(&mut self, context: Option<&'t Expression>) -> Result<()> {
         let Some(given) = self.content.and_then(|at| self.contents.get(at).copied()) else {
             return Ok(());
         };

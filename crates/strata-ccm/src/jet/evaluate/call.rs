@@ -1,31 +1,29 @@
-//! Calls of functions: those of Jet that need nothing but their arguments, and those of the environment.
+//! Calls pure and environment-supplied functions.
 
 use strata_value::{Marks, Value};
 
-use super::super::builtins::{Function, Parameter, Pure, Supplied};
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::Arguments;
-use super::super::number::Number;
-use super::super::term::Term;
 use super::Renderer;
 use super::arguments::{Call, Given};
+use crate::jet::ast::Arguments;
+use crate::jet::builtins::{Function, Parameter, Pure, Supplied};
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::number::Number;
+use crate::jet::term::Term;
 
 impl<'t> Renderer<'t> {
-    /// Calls a function.
     pub(super) fn call(
         &mut self,
         callee: &Term,
         arguments: &'t Arguments,
         piped: Option<&Term>,
-        place: Place,
+        location: Location,
     ) -> Result<Term> {
         let Term::Function(function) = callee else {
-            let message = format!("{} cannot be called", callee.phrase());
-            return Err(
-                Fault::new(Mistake::Call, place, message).hint("only functions take arguments")
-            );
+            let message = format!("cannot call {}", callee.phrase());
+            return Err(Error::new(ErrorKind::Call, location, message)
+                .hint("only functions take arguments"));
         };
-        let call = Call { arguments, piped, place };
+        let call = Call { arguments, piped, location };
         match function {
             Function::Pure(pure) => self.call_pure(pure, &call),
             Function::Special(special) => self.call_special(*special, &call),
@@ -35,8 +33,10 @@ impl<'t> Renderer<'t> {
                 Ok(Term::Value(value.clone()))
             }
             Function::Writer(writer) => {
-                let message = format!("`{}` writes, and has no value", writer.name());
-                Err(Fault::new(Mistake::Call, place, message).hint("use it as the last of a pipe"))
+                let message =
+                    format!("`{}` writes to the output and returns no value", writer.name());
+                Err(Error::new(ErrorKind::Call, location, message)
+                    .hint("use it as the last stage of a pipe"))
             }
         }
     }
@@ -48,23 +48,23 @@ impl<'t> Renderer<'t> {
         for (at, parameter) in pure.parameters.iter().enumerate() {
             let term = self.argument(call, at)?;
             let Term::Value(value) = term else {
-                return Err(call.wrong(pure.name, at, *parameter, &term.phrase()));
+                return Err(call.invalid(pure.name, at, *parameter, &term.phrase()));
             };
             let (value, own) = value.unmark_deep();
             marks |= own;
             values.push(match (parameter, Number::of(&value)) {
                 (Parameter::Any, _) => value,
                 (Parameter::Text, _) if value.as_str().is_some() => value,
-                (Parameter::Whole, Some(number)) => Value::int(number.to_int()),
-                _ => return Err(call.wrong(pure.name, at, *parameter, &value.kind_phrase())),
+                (Parameter::Integer, Some(number)) => Value::int(number.to_int()),
+                _ => return Err(call.invalid(pure.name, at, *parameter, &value.kind_phrase())),
             });
         }
-        self.budget.here = call.place;
+        self.budget.here = call.location;
         let result = (pure.run)(&values, &mut self.budget)?;
         Ok(Term::of_result(result.marked(marks)))
     }
 
-    /// Calls a function of the environment, whose arguments keep their marks.
+    /// Passes the arguments with their marks.
     fn call_supplied(&mut self, supplied: &Supplied, call: &Call<'_, 't>) -> Result<Term> {
         call.count(supplied.name, supplied.texts, supplied.texts + usize::from(supplied.default))?;
         let mut values = Vec::new();
@@ -73,22 +73,22 @@ impl<'t> Renderer<'t> {
                 Term::Value(value) => {
                     if at < supplied.texts && value.unmark().0.as_str().is_none() {
                         let phrase = value.kind_phrase();
-                        return Err(call.wrong(supplied.name, at, Parameter::Text, &phrase));
+                        return Err(call.invalid(supplied.name, at, Parameter::Text, &phrase));
                     }
                     value
                 }
                 Term::Missing if at >= supplied.texts => Value::NULL,
                 other => {
-                    return Err(call.wrong(supplied.name, at, Parameter::Text, &other.phrase()));
+                    return Err(call.invalid(supplied.name, at, Parameter::Text, &other.phrase()));
                 }
             });
         }
         match self.environment.call(supplied.name, &values) {
             Some(Ok(value)) => Ok(Term::of_result(value)),
-            Some(Err(message)) => Err(Fault::new(Mistake::Function, call.place, message)),
+            Some(Err(message)) => Err(Error::new(ErrorKind::Function, call.location, message)),
             None => {
                 let message = format!("`{}` is not available here", supplied.name);
-                Err(Fault::new(Mistake::UnknownName, call.place, message))
+                Err(Error::new(ErrorKind::UnknownName, call.location, message))
             }
         }
     }
@@ -108,7 +108,7 @@ impl<'t> Renderer<'t> {
     ) -> Result<Value> {
         match self.argument(call, at)? {
             Term::Value(value) => Ok(value),
-            other => Err(call.wrong(name, at, Parameter::Any, &other.phrase())),
+            other => Err(call.invalid(name, at, Parameter::Any, &other.phrase())),
         }
     }
 }

@@ -1,27 +1,27 @@
-//! Nodes.
+//! Statements and control flow.
 
 use strata_value::{Key, Marks, Value};
 
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::{Branch, Catch, List, Node, Range, RangeVariables};
-use super::super::term::Term;
 use super::Renderer;
+use crate::jet::ast::{Branch, Catch, List, Range, RangeVariables, Statement};
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::term::Term;
 
 impl<'t> Renderer<'t> {
-    /// Runs a node. What a list declares has one scope, opened by the first declaration.
-    pub(super) fn node(
+    /// A statement list has one scope, which its first declaration opens.
+    pub(super) fn statement(
         &mut self,
-        node: &'t Node,
+        statement: &'t Statement,
         has_scope: &mut bool,
         returned: &mut bool,
     ) -> Result<()> {
-        match node {
-            Node::Text(place) => {
-                self.budget.here = *place;
-                let text = &self.text[place.range()];
+        match statement {
+            Statement::Text(location) => {
+                self.budget.here = *location;
+                let text = &self.text[location.range()];
                 self.push(text)?;
             }
-            Node::Action { set, pipe } => {
+            Statement::Action { set, pipe } => {
                 if let Some(set) = set {
                     if set.declares && !*has_scope {
                         self.scopes.open();
@@ -33,19 +33,21 @@ impl<'t> Renderer<'t> {
                     self.pipe(pipe)?;
                 }
             }
-            Node::If { branches, otherwise } => self.branches(branches, otherwise, returned)?,
-            Node::Range(range) => self.range(range, returned)?,
-            Node::Try { body, catch } => *returned = self.attempt(body, catch.as_ref())?,
-            Node::Block { name, place } => self.show_block(*name, *place)?,
-            Node::Yield(yielding) => self.show_yield(yielding)?,
-            Node::Content { context } => self.show_content(context.as_ref())?,
-            Node::Include { name } => {
-                self.expression(name)?;
-                let message = "there is no other template that could be included";
-                return Err(Fault::new(Mistake::NoTemplates, name.place, message)
-                    .hint("`template(\"name.jet\")` renders a file"));
+            Statement::If { branches, otherwise } => {
+                self.branches(branches, otherwise, returned)?
             }
-            Node::Return(value) => {
+            Statement::Range(range) => self.range(range, returned)?,
+            Statement::Try { body, catch } => *returned = self.try_catch(body, catch.as_ref())?,
+            Statement::Block { name, location } => self.render_block(*name, *location)?,
+            Statement::Yield(yield_statement) => self.render_yield(yield_statement)?,
+            Statement::Content { context } => self.render_content(context.as_ref())?,
+            Statement::Include { name } => {
+                self.expression(name)?;
+                let message = "`include` is not supported";
+                return Err(Error::new(ErrorKind::NoTemplates, name.location, message)
+                    .hint("use `template(\"name.jet\")` to render a file"));
+            }
+            Statement::Return(value) => {
                 *returned = !matches!(self.expression(value)?, Term::Missing);
             }
         }
@@ -69,7 +71,7 @@ impl<'t> Renderer<'t> {
                 self.assign(set)?;
             }
             let condition = self.expression(&branch.condition)?;
-            if self.decides(&condition) {
+            if self.test_condition(&condition) {
                 chosen = &branch.body;
                 break;
             }
@@ -85,8 +87,8 @@ impl<'t> Renderer<'t> {
 
     fn range(&mut self, range: &'t Range, returned: &mut bool) -> Result<()> {
         let over = self.expression(&range.over)?;
-        self.budget.here = range.over.place;
-        let mut items = Items::of(over, range.over.place)?;
+        self.budget.here = range.over.location;
+        let mut items = Items::of(over, range.over.location)?;
         self.marks |= items.marks;
         let declares = range.variables.as_ref().is_some_and(|variables| variables.declares);
         if declares {
@@ -99,7 +101,7 @@ impl<'t> Renderer<'t> {
             if *returned {
                 break;
             }
-            self.budget.here = range.over.place;
+            self.budget.here = range.over.location;
             self.budget.spend(1)?;
             match &range.variables {
                 None => self.context = element,
@@ -117,7 +119,7 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// One variable is the index, and the element is `.`; with two, `.` stays.
+    /// With one variable, `.` becomes the element. With two, `.` is unchanged.
     fn set_loop_variables(
         &mut self,
         variables: &'t RangeVariables,
@@ -132,14 +134,14 @@ impl<'t> Renderer<'t> {
         Ok(())
     }
 
-    /// Runs nodes of which nothing is left if one fails; then runs the handler.
-    fn attempt(&mut self, body: &'t List, catch: Option<&'t Catch>) -> Result<bool> {
+    /// If `body` fails, discards its output and scopes and runs the handler.
+    fn try_catch(&mut self, body: &'t List, catch: Option<&'t Catch>) -> Result<bool> {
         let (out, depth) = (self.out.len(), self.budget.depth());
         let (scopes, scope) = (self.scopes.count(), self.scopes.current());
         let (contents, shown) = (self.contents.len(), self.content);
         let context = self.context.clone();
-        let fault = match self.list(body) {
-            Err(fault) if fault.mistake().can_be_caught() => fault,
+        let error = match self.list(body) {
+            Err(error) if error.kind().can_be_caught() => error,
             done => return done,
         };
         self.out.truncate(out);
@@ -151,24 +153,23 @@ impl<'t> Renderer<'t> {
         let Some(catch) = catch else { return Ok(false) };
         let Some(name) = catch.error else { return self.list(&catch.body) };
         self.scopes.open();
-        self.scopes.declare(name, Term::Error(Value::string(fault.into_message())));
+        self.scopes.declare(name, Term::Error(Value::string(error.into_message())));
         let returned = self.list(&catch.body)?;
         self.scopes.close();
         Ok(returned)
     }
 }
 
-/// What a loop goes over.
 struct Items {
     source: Source,
     next: usize,
-    /// The marks of what holds the elements.
+    /// The collection's marks.
     marks: Marks,
 }
 
 enum Source {
     Elements(Value),
-    /// Keys and values in the order of the keys.
+    /// Sorted by key.
     Entries(Vec<(Key, Value)>),
     Integers {
         from: i64,
@@ -177,11 +178,11 @@ enum Source {
 }
 
 impl Items {
-    fn of(term: Term, place: Place) -> Result<Self> {
+    fn of(term: Term, location: Location) -> Result<Self> {
         let refuse = |what: &str| {
-            let message = format!("{what} cannot be ranged over");
-            Err(Fault::new(Mistake::Operand, place, message)
-                .hint("range over a list, a map or `ints(from, to)`; ask with `isset` before"))
+            let message = format!("cannot range over {what}");
+            Err(Error::new(ErrorKind::Operand, location, message)
+                .hint("use a list, a map or `ints(from, to)`, or check with `isset` first"))
         };
         let value = match term {
             Term::Integers(from, to) => {

@@ -2,23 +2,22 @@
 
 use strata_value::{Kind as ValueKind, Marks, Value};
 
-use super::super::equality::equal;
-use super::super::fault::{Fault, Mistake, Place, Result};
-use super::super::node::{Expression, Kind, Operator, Step};
-use super::super::number::{Number, arithmetic, order};
-use super::super::term::Term;
-use super::super::text;
 use super::Renderer;
+use crate::jet::ast::{Expression, Kind, Operator, Step};
+use crate::jet::equality::equal;
+use crate::jet::error::{Error, ErrorKind, Location, Result};
+use crate::jet::number::{Number, arithmetic, order};
+use crate::jet::term::Term;
+use crate::jet::text;
 
 impl<'t> Renderer<'t> {
-    /// What an expression has.
     pub(super) fn expression(&mut self, expression: &'t Expression) -> Result<Term> {
-        self.budget.here = expression.place;
+        self.budget.here = expression.location;
         self.budget.spend(1)?;
         match &expression.kind {
             Kind::Nil => Ok(Term::Missing),
             Kind::Literal(value) => Ok(Term::Value(value.clone())),
-            Kind::Name(name) => self.resolve(*name, expression.place),
+            Kind::Name(name) => self.resolve(*name, expression.location),
             Kind::Context => Ok(self.context.clone()),
             Kind::Steps(base, steps) => self.steps(base, steps),
             Kind::Chain(first, rest) => self.chain(first, rest),
@@ -29,7 +28,7 @@ impl<'t> Renderer<'t> {
             }
             Kind::Sign(inner, sign) => {
                 let term = self.expression(inner)?;
-                signed(*sign, &term, expression.place)
+                signed(*sign, &term, expression.location)
             }
             Kind::Conditional(parts) => {
                 let [condition, yes, no] = parts.as_ref();
@@ -45,48 +44,48 @@ impl<'t> Renderer<'t> {
                 })
             }
             Kind::Underscore => {
-                let message = "`_` stands for what is piped in, as an argument of a function";
-                Err(Fault::new(Mistake::Call, expression.place, message))
+                let message = "`_` is only valid as an argument of a piped call";
+                Err(Error::new(ErrorKind::Call, expression.location, message))
             }
         }
     }
 
-    /// Whether a condition holds; all that follows has its marks.
-    pub(super) fn decides(&mut self, condition: &Term) -> bool {
+    /// The output depends on the condition, so it takes the condition's marks.
+    pub(super) fn test_condition(&mut self, condition: &Term) -> bool {
         let (is_true, marks) = truth(condition);
         self.marks |= marks;
         is_true
     }
 
-    /// The steps behind an operand. A field that a map does not have is nothing, but has no fields.
+    /// Applies postfix steps. A missing map key is nil, but accessing a field of it is an error.
     pub(super) fn steps(&mut self, base: &'t Expression, steps: &'t [Step]) -> Result<Term> {
         let mut term = self.expression(base)?;
         for (at, step) in steps.iter().enumerate() {
             self.budget.spend(1)?;
             term = match step {
-                Step::Field { name, strict, place } => {
-                    let found = self.field(&term, *name, *place)?;
-                    let goes_on = matches!(steps.get(at + 1), Some(Step::Field { .. }));
-                    if matches!(found, Term::Missing) && (*strict || goes_on) {
-                        let message = format!("there is no field `{name}`");
-                        return Err(Fault::new(Mistake::Access, *place, message)
-                            .hint("ask with `isset` before"));
+                Step::Field { name, strict, location } => {
+                    let found = self.field(&term, *name, *location)?;
+                    let continues = matches!(steps.get(at + 1), Some(Step::Field { .. }));
+                    if matches!(found, Term::Missing) && (*strict || continues) {
+                        let message = format!("missing field `{name}`");
+                        return Err(Error::new(ErrorKind::Access, *location, message)
+                            .hint("check with `isset` first"));
                     }
                     found
                 }
                 Step::Index(index) => {
-                    let place = index.place;
+                    let location = index.location;
                     let index = self.expression(index)?;
-                    self.index(&term, &index, place)?
+                    self.index(&term, &index, location)?
                 }
-                Step::Slice { from, to, place } => {
+                Step::Slice { from, to, location } => {
                     let from = from.as_ref().map(|e| self.expression(e)).transpose()?;
                     let to = to.as_ref().map(|e| self.expression(e)).transpose()?;
-                    self.slice(&term, from.as_ref(), to.as_ref(), *place)?
+                    self.slice(&term, from.as_ref(), to.as_ref(), *location)?
                 }
-                Step::Call(arguments, place) => {
-                    let place = base.place.to(*place);
-                    self.call(&term, arguments, None, place)?
+                Step::Call(arguments, location) => {
+                    let location = base.location.to(*location);
+                    self.call(&term, arguments, None, location)?
                 }
             };
         }
@@ -107,10 +106,10 @@ impl<'t> Renderer<'t> {
                     Term::Value(Value::bool(is_true).marked(marks))
                 }
                 _ => {
-                    let place = first.place.to(right.place);
+                    let location = first.location.to(right.location);
                     let right = self.expression(right)?;
-                    self.budget.here = place;
-                    self.operate(*operator, &left, &right, place)?
+                    self.budget.here = location;
+                    self.operate(*operator, &left, &right, location)?
                 }
             };
         }
@@ -122,7 +121,7 @@ impl<'t> Renderer<'t> {
         operator: Operator,
         left: &Term,
         right: &Term,
-        place: Place,
+        location: Location,
     ) -> Result<Term> {
         if matches!(operator, Operator::Equal | Operator::NotEqual) {
             let (same, marks) = self.same(left, right)?;
@@ -130,35 +129,37 @@ impl<'t> Renderer<'t> {
             return Ok(Term::Value(result.marked(marks)));
         }
         let (Term::Value(left), Term::Value(right) | Term::Error(right)) = (left, right) else {
-            let wrong = if matches!(left, Term::Value(_)) { right } else { left };
-            return Err(operand(operator, &wrong.phrase(), place));
+            let invalid = if matches!(left, Term::Value(_)) { right } else { left };
+            return Err(operand(operator, &invalid.phrase(), location));
         };
         let ((left, left_marks), (right, right_marks)) = (left.unmark_deep(), right.unmark_deep());
         let marks = left_marks | right_marks;
-        let fault = |message: String| Fault::new(Mistake::Operand, place, message);
+        let error = |message: String| Error::new(ErrorKind::Operand, location, message);
         let result = match (Number::of(&left), left.kind(), operator) {
             (
                 Some(left),
                 _,
                 Operator::Less | Operator::LessEqual | Operator::Greater | Operator::GreaterEqual,
-            ) => Value::bool(order(operator, left, &right).map_err(fault)?),
-            (Some(left), ..) => arithmetic(operator, left, &right).map_err(fault)?.into(),
-            (None, ValueKind::String(text), Operator::Add) => self.joined(text, &right, place)?,
-            _ => return Err(operand(operator, &left.kind_phrase(), place)),
+            ) => Value::bool(order(operator, left, &right).map_err(error)?),
+            (Some(left), ..) => arithmetic(operator, left, &right).map_err(error)?.into(),
+            (None, ValueKind::String(text), Operator::Add) => {
+                self.joined(text, &right, location)?
+            }
+            _ => return Err(operand(operator, &left.kind_phrase(), location)),
         };
         Ok(Term::Value(result.marked(marks)))
     }
 
-    /// A text with the text of any value behind it.
-    fn joined(&mut self, left: &str, right: &Value, place: Place) -> Result<Value> {
+    /// Appends any value to a string.
+    fn joined(&mut self, left: &str, right: &Value, location: Location) -> Result<Value> {
         let mut text = left.to_owned();
         let written = text::write(right, &mut text, self.budget.limits.output);
-        self.written(written, place)?;
+        self.written(written, location)?;
         self.budget.make_text(text.len())?;
         Ok(Value::string(text))
     }
 
-    /// Whether two operands are the same, and their marks. Nothing is the same as null.
+    /// Compares two operands and returns their combined marks. `nil` equals null.
     fn same(&mut self, left: &Term, right: &Term) -> Result<(bool, Marks)> {
         let is_nothing = |term: &Term| match term {
             Term::Missing => Some(Marks::NONE),
@@ -180,8 +181,8 @@ impl<'t> Renderer<'t> {
     }
 }
 
-/// Whether something counts as true, and the marks of that knowledge: all but nothing, null, false, zero
-/// and the empty text; also empty lists and maps.
+/// Returns a term's truthiness and marks. `nil`, null, false, zero and `""` are false. Empty lists
+/// and maps are true.
 pub(super) fn truth(term: &Term) -> (bool, Marks) {
     let value = match term {
         Term::Missing | Term::Hidden => return (false, Marks::NONE),
@@ -204,26 +205,26 @@ fn marks_of(term: &Term) -> Marks {
     if let Term::Value(value) = term { value.marks() } else { Marks::NONE }
 }
 
-fn signed(sign: Operator, term: &Term, place: Place) -> Result<Term> {
+fn signed(sign: Operator, term: &Term, location: Location) -> Result<Term> {
     let Term::Value(value) = term else {
-        return Err(operand(sign, &term.phrase(), place));
+        return Err(operand(sign, &term.phrase(), location));
     };
     let (bare, marks) = value.unmark();
     let number = match (Number::of(&bare), sign) {
         (Some(number), Operator::Add) => number,
         (Some(Number::Int(n)), _) => Number::Int(n.wrapping_neg()),
         (Some(Number::Float(n)), _) => Number::Float(-n),
-        (None, _) => return Err(operand(sign, &value.kind_phrase(), place)),
+        (None, _) => return Err(operand(sign, &value.kind_phrase(), location)),
     };
     Ok(Term::Value(Value::from(number).marked(marks)))
 }
 
-fn operand(operator: Operator, found: &str, place: Place) -> Fault {
+fn operand(operator: Operator, found: &str, location: Location) -> Error {
     let symbol = operator.symbol();
-    let message = format!("`{symbol}` needs numbers, and there is {found}");
-    let fault = Fault::new(Mistake::Operand, place, message);
+    let message = format!("`{symbol}` expects numbers, found {found}");
+    let error = Error::new(ErrorKind::Operand, location, message);
     match operator {
-        Operator::Add => fault.hint("to join texts, begin with a text: `\"\" + a + b`"),
-        _ => fault,
+        Operator::Add => error.hint("to concatenate, start with a string: `\"\" + a + b`"),
+        _ => error,
     }
 }

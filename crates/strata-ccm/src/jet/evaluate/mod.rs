@@ -1,4 +1,4 @@
-//! A template that runs.
+//! The Jet interpreter.
 
 mod access;
 mod arguments;
@@ -14,17 +14,16 @@ mod special;
 use strata_expr::Environment;
 use strata_value::{Key, Marks, Value};
 
-use super::budget::Budget;
-use super::fault::{Fault, Mistake, Place, Result};
-use super::limits::Limits;
-use super::node::List;
+use super::ast::List;
+use super::error::{Error, ErrorKind, Location, Result};
+use super::limits::{Budget, Limits};
 use super::parser::Parsed;
 use super::term::{Root, Term};
-use super::text::{self, NoText};
+use super::text::{self, Unprintable};
 use block::Content;
 use scope::Scopes;
 
-/// Renders a template; the result is a text with the marks of everything it depends on.
+/// Returns a string with the marks of every value it depends on.
 pub(super) fn render(
     template: &Parsed,
     text: &str,
@@ -56,28 +55,28 @@ struct Renderer<'t> {
     environment: &'t dyn Environment,
     budget: Budget,
     out: String,
-    /// The marks of everything that was printed or decided upon.
+    /// The marks of every value printed or branched on.
     marks: Marks,
-    /// The data by [`Root`], which assignments change.
+    /// Indexed by [`Root`]. Assignments modify these copies.
     roots: [Value; 3],
     scopes: Scopes,
-    /// What `.` is.
+    /// The value of `.`.
     context: Term,
-    /// The contents that were given to the blocks that run.
+    /// The content passed to each active block.
     contents: Vec<Content<'t>>,
-    /// Which of them `yield content` shows.
+    /// The index in `contents` that `yield content` renders.
     content: Option<usize>,
 }
 
 impl<'t> Renderer<'t> {
-    /// Runs nodes one after the other; true if the last one that decides has returned.
+    /// Runs the statements. Returns whether a `return` is in effect at the end.
     fn list(&mut self, list: &'t List) -> Result<bool> {
         self.budget.enter()?;
         let mut has_scope = false;
         let mut returned = false;
-        for node in list {
+        for statement in list {
             self.budget.spend(1)?;
-            self.node(node, &mut has_scope, &mut returned)?;
+            self.statement(statement, &mut has_scope, &mut returned)?;
         }
         if has_scope {
             self.scopes.close();
@@ -86,14 +85,13 @@ impl<'t> Renderer<'t> {
         Ok(returned)
     }
 
-    /// Prints what an action gives.
-    fn print(&mut self, term: &Term, place: Place) -> Result<()> {
+    fn print(&mut self, term: &Term, location: Location) -> Result<()> {
         let value = match term {
             Term::Missing | Term::Hidden => return Ok(()),
             Term::Value(value) | Term::Error(value) => value,
             Term::Root(root) => &self.roots[*root as usize],
             Term::Function(_) | Term::Environment | Term::Integers(..) => {
-                return Err(no_text(&term.phrase(), place));
+                return Err(unprintable(&term.phrase(), location));
             }
         };
         let mut out = std::mem::take(&mut self.out);
@@ -102,14 +100,17 @@ impl<'t> Renderer<'t> {
             text::print(&value.reveal(value.marks()), &mut out, self.budget.limits.output);
         self.out = out;
         self.marks |= marks;
-        self.written(printed, place)
+        self.written(printed, location)
     }
 
-    /// The error for a text that could not be written.
-    fn written(&self, result: std::result::Result<(), NoText>, place: Place) -> Result<()> {
+    fn written(
+        &self,
+        result: std::result::Result<(), Unprintable>,
+        location: Location,
+    ) -> Result<()> {
         result.map_err(|no| match no {
-            NoText::TooLong => self.budget.too_large(),
-            NoText::Kind(kind) => no_text(kind, place),
+            Unprintable::TooLong => self.budget.too_large(),
+            Unprintable::Kind(kind) => unprintable(kind, location),
         })
     }
 
@@ -122,6 +123,6 @@ impl<'t> Renderer<'t> {
     }
 }
 
-fn no_text(kind: &str, place: Place) -> Fault {
-    Fault::new(Mistake::Output, place, format!("{kind} cannot be shown as text"))
+fn unprintable(kind: &str, location: Location) -> Error {
+    Error::new(ErrorKind::Output, location, format!("cannot print {kind}"))
 }

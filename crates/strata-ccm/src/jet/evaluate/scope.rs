@@ -1,15 +1,15 @@
-//! Variables.
+//! Variable scopes.
 
 use std::collections::HashMap;
 
 use strata_value::Key;
 
-use super::super::term::{Root, Term};
+use crate::jet::term::{Root, Term};
 
-/// The scopes that are open, of which the current one sees those around it.
+/// A stack of open scopes.
 ///
-/// The content of a block runs in the scope where it was written, which is open but not the last: so
-/// each scope knows the one around it. They close in the opposite order of opening.
+/// Block content runs in the scope where it was written, which may not be the top one. Each scope
+/// therefore records its parent.
 pub(super) struct Scopes {
     open: Vec<Scope>,
     current: usize,
@@ -17,12 +17,12 @@ pub(super) struct Scopes {
 
 #[derive(Default)]
 struct Scope {
-    around: usize,
+    parent: usize,
     variables: HashMap<Key, Term>,
 }
 
 impl Scopes {
-    /// The scope of the environment, with its data under two names each.
+    /// Declares `Data`, `Facts` and `Environ`, and their lower-case aliases.
     pub(super) fn new() -> Self {
         let mut variables = HashMap::new();
         for root in Root::ALL {
@@ -31,34 +31,33 @@ impl Scopes {
                 variables.insert(Key::new(name), Term::Root(root));
             }
         }
-        Self { open: vec![Scope { around: 0, variables }], current: 0 }
+        Self { open: vec![Scope { parent: 0, variables }], current: 0 }
     }
 
     pub(super) fn open(&mut self) {
-        self.open.push(Scope { around: self.current, variables: HashMap::new() });
+        self.open.push(Scope { parent: self.current, variables: HashMap::new() });
         self.current = self.open.len() - 1;
     }
 
-    /// Closes the current scope, which is the last that was opened.
+    /// The current scope must be the top one.
     pub(super) fn close(&mut self) {
-        self.current = self.open.pop().map_or(0, |scope| scope.around);
+        self.current = self.open.pop().map_or(0, |scope| scope.parent);
     }
 
     pub(super) const fn current(&self) -> usize {
         self.current
     }
 
-    /// Makes another open scope the current one.
     pub(super) const fn enter(&mut self, scope: usize) {
         self.current = scope;
     }
 
-    /// How many are open, for [`Scopes::return_to`].
+    /// The stack depth, for [`Scopes::return_to`].
     pub(super) const fn count(&self) -> usize {
         self.open.len()
     }
 
-    /// Closes all but the first `count` and makes one of them the current one.
+    /// Unwinds the stack after a caught error.
     pub(super) fn return_to(&mut self, count: usize, current: usize) {
         self.open.truncate(count);
         self.current = current;
@@ -68,7 +67,7 @@ impl Scopes {
         self.open[self.current].variables.insert(name, term);
     }
 
-    /// Whether the current scope itself has a variable.
+    /// Ignores parent scopes.
     pub(super) fn declares(&self, name: Key) -> bool {
         self.open[self.current].variables.contains_key(&name)
     }
@@ -80,7 +79,7 @@ impl Scopes {
             match scope.variables.get(&name) {
                 Some(term) => return Some(term),
                 None if at == 0 => return None,
-                None => at = scope.around,
+                None => at = scope.parent,
             }
         }
     }
@@ -91,7 +90,7 @@ impl Scopes {
             if at == 0 {
                 return None;
             }
-            at = self.open[at].around;
+            at = self.open[at].parent;
         }
         self.open[at].variables.get_mut(&name)
     }

@@ -1,16 +1,15 @@
-//! Functions of Jet that see more than the values of their arguments: `isset`, `len`, `slice`, `map`, `ints`,
-//! `dump`, and those of other templates, which there are none of.
+//! Functions that evaluate their own arguments, such as `isset`, `map` and `dump`.
 
 use strata_value::{Key, Map, Marks, Value};
 
-use super::super::builtins::{Parameter, Special};
-use super::super::fault::{Fault, Mistake, Result};
-use super::super::node::{Kind, Step};
-use super::super::number::Number;
-use super::super::term::Term;
-use super::super::text;
 use super::Renderer;
 use super::arguments::{Call, Given};
+use crate::jet::ast::{Kind, Step};
+use crate::jet::builtins::{Parameter, Special};
+use crate::jet::error::{Error, ErrorKind, Result};
+use crate::jet::number::Number;
+use crate::jet::term::Term;
+use crate::jet::text;
 
 impl<'t> Renderer<'t> {
     pub(super) fn call_special(&mut self, special: Special, call: &Call<'_, 't>) -> Result<Term> {
@@ -46,36 +45,36 @@ impl<'t> Renderer<'t> {
                     let (bare, marks) = value.unmark();
                     self.marks |= marks;
                     *bound = Number::of(&bare).map(Number::to_int).ok_or_else(|| {
-                        call.wrong(name, at, Parameter::Whole, &value.kind_phrase())
+                        call.invalid(name, at, Parameter::Integer, &value.kind_phrase())
                     })?;
                 }
                 if bounds[1] <= bounds[0] {
-                    let message = "`ints` needs a second number that is greater than the first";
-                    return Err(Fault::new(Mistake::Call, call.place, message));
+                    let message = "the second argument of `ints` must be greater than the first";
+                    return Err(Error::new(ErrorKind::Call, call.location, message));
                 }
                 Ok(Term::Integers(bounds[0], bounds[1]))
             }
             Special::IncludeIfExists => {
                 call.count(name, 1, 2)?;
-                // There is no other template.
+                // There is no template loader, so the template never exists.
                 self.argument(call, 0)?;
                 Ok(Term::Hidden)
             }
             Special::Dump => self.dump(call),
             Special::Exec => {
                 call.count(name, 1, 2)?;
-                let message = "there is no other template that could be executed";
-                Err(Fault::new(Mistake::NoTemplates, call.place, message))
+                let message = "`exec` is not supported";
+                Err(Error::new(ErrorKind::NoTemplates, call.location, message))
             }
         }
     }
 
-    /// A map of keys and values that take turns. A value that is nothing leaves its key out.
+    /// Builds a map from alternating keys and values. A `nil` value omits its key.
     fn map(&mut self, call: &Call<'_, 't>) -> Result<Term> {
         let name = Special::Map.name();
         if call.len() % 2 == 1 {
-            let message = "`map` takes keys and values in turn, and the last key has no value";
-            return Err(Fault::new(Mistake::Call, call.place, message));
+            let message = "the last key passed to `map` has no value";
+            return Err(Error::new(ErrorKind::Call, call.location, message));
         }
         let mut entries: Vec<(Key, Value)> = Vec::with_capacity(call.len() / 2);
         let mut marks = Marks::NONE;
@@ -83,31 +82,32 @@ impl<'t> Renderer<'t> {
             let (key, own) = self.value_argument(call, at, name)?.unmark();
             marks |= own;
             let Some(text) = key.as_str() else {
-                return Err(call.wrong(name, at, Parameter::Text, &key.kind_phrase()));
+                return Err(call.invalid(name, at, Parameter::Text, &key.kind_phrase()));
             };
             let value = self.argument(call, at + 1)?;
             match value {
                 Term::Value(value) => entries.push((Key::new(text), value)),
                 Term::Missing => {}
-                other => return Err(call.wrong(name, at + 1, Parameter::Any, &other.phrase())),
+                other => return Err(call.invalid(name, at + 1, Parameter::Any, &other.phrase())),
             }
         }
         let map: Map = entries.into_iter().collect();
         Ok(Term::Value(Value::map(map).marked(marks)))
     }
 
-    /// The variables of the names that are given, one a line; without names nothing.
+    /// Lists the named variables, one per line.
     fn dump(&mut self, call: &Call<'_, 't>) -> Result<Term> {
         let mut text = String::new();
         let mut marks = Marks::NONE;
         for at in 0..call.len() {
             let (name, own) = self.value_argument(call, at, Special::Dump.name())?.unmark();
-            let found = name.as_str().and_then(Key::known).map(|key| self.resolve(key, call.place));
+            let found =
+                name.as_str().and_then(Key::known).map(|key| self.resolve(key, call.location));
             if let Some(Ok(Term::Value(value))) = found {
                 marks |= own | value.all_marks();
                 text.extend(["\t", name.as_str().unwrap_or_default(), ":="]);
                 let written = text::write(&value, &mut text, self.budget.limits.output);
-                self.written(written, call.place)?;
+                self.written(written, call.location)?;
                 text.extend([" // ", value.kind_name(), "\n"]);
             }
         }
@@ -115,7 +115,7 @@ impl<'t> Renderer<'t> {
         Ok(Term::Value(Value::string(text).marked(marks)))
     }
 
-    /// Whether an argument exists and is not null. Anything but names, fields and indices always is.
+    /// Whether an argument exists and is not null. Only names, fields and indices can be unset.
     fn is_set(&mut self, call: &Call<'_, 't>, at: usize) -> Result<bool> {
         let Given::Expression(expression) = call.given(at) else { return Ok(true) };
         let may_be_unset = match &expression.kind {
@@ -137,8 +137,8 @@ impl<'t> Renderer<'t> {
                 Ok(!bare.is_null())
             }
             Ok(_) => Ok(true),
-            Err(fault) if fault.mistake().can_be_caught() => Ok(false),
-            Err(fault) => Err(fault),
+            Err(error) if error.kind().can_be_caught() => Ok(false),
+            Err(error) => Err(error),
         }
     }
 }
@@ -146,7 +146,7 @@ impl<'t> Renderer<'t> {
 fn length(term: &Term, call: &Call<'_, '_>) -> Result<Term> {
     let refuse = |what: &str| {
         let message = format!("{what} has no length");
-        Err(Fault::new(Mistake::Call, call.place, message))
+        Err(Error::new(ErrorKind::Call, call.location, message))
     };
     let Term::Value(value) = term else { return refuse(&term.phrase()) };
     let (bare, marks) = value.unmark();

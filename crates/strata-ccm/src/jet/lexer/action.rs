@@ -1,11 +1,11 @@
-//! What stands between two delimiters.
+//! Lexes the inside of an action.
 
 use super::token::name_kind;
-use super::{Fault, Lexer, RIGHT_TRIM, TokenKind, is_name, is_space};
+use super::{Error, Lexer, RIGHT_TRIM, TokenKind, is_name, is_space};
 
 impl Lexer<'_> {
-    /// The tokens up to the right delimiter, and that.
-    pub(super) fn action(&mut self) -> Result<(), Fault> {
+    /// Lexes up to and including the right delimiter.
+    pub(super) fn action(&mut self) -> Result<(), Error> {
         let begin = self.pos;
         let mut parentheses = Vec::new();
         loop {
@@ -17,20 +17,20 @@ impl Lexer<'_> {
                     return Ok(());
                 };
                 self.pos = open + 1;
-                let fault = self.mistake(open, "the parenthesis is not closed");
-                return Err(fault.hint("close it with `)`"));
+                let error = self.error(open, "unclosed parenthesis");
+                return Err(error.hint("close it with `)`"));
             }
             let Some(c) = self.peek() else {
                 self.pos = begin;
                 let left = begin.saturating_sub(self.delimiters.left.len());
                 let hint = format!("close it with `{}`", self.delimiters.right);
-                return Err(self.mistake(left, "the action is not closed").hint(hint));
+                return Err(self.error(left, "unclosed action").hint(hint));
             };
             let kind = self.token(c, spaced)?;
             match kind {
                 TokenKind::LeftParen => parentheses.push(start),
                 TokenKind::RightParen if parentheses.pop().is_none() => {
-                    return Err(self.mistake(start, "there is no `(` for this `)`"));
+                    return Err(self.error(start, "unmatched `)`"));
                 }
                 _ => {}
             }
@@ -38,7 +38,7 @@ impl Lexer<'_> {
         }
     }
 
-    /// Skips white space, up to that which belongs to a trim marker.
+    /// Skips whitespace, except the space that starts a trim marker.
     fn spaces(&mut self) -> bool {
         let start = self.pos;
         while !self.rest().starts_with(&self.trimmed_right) && self.peek().is_some_and(is_space) {
@@ -47,7 +47,7 @@ impl Lexer<'_> {
         self.pos > start
     }
 
-    /// The length of the right delimiter that stands here, with its trim marker.
+    /// Returns the length of a right delimiter at this position, and whether it trims.
     fn right_delimiter(&self) -> Option<(usize, bool)> {
         let rest = self.rest();
         if rest.starts_with(&self.trimmed_right) {
@@ -66,8 +66,8 @@ impl Lexer<'_> {
         }
     }
 
-    /// The kind of the token that begins with `c`, behind which the position is then.
-    fn token(&mut self, c: char, spaced: bool) -> Result<TokenKind, Fault> {
+    /// Consumes the token that starts with `c`.
+    fn token(&mut self, c: char, spaced: bool) -> Result<TokenKind, Error> {
         use TokenKind as T;
         let start = self.pos;
         let next = self.rest()[c.len_utf8()..].chars().next();
@@ -75,7 +75,7 @@ impl Lexer<'_> {
         match c {
             '"' | '\'' => return self.quoted(c),
             '`' => return self.raw_string(),
-            '+' | '-' if digit_follows && !self.is_behind_operand(spaced) => return self.number(),
+            '+' | '-' if digit_follows && !self.follows_operand(spaced) => return self.number(),
             '.' if digit_follows => return self.number(),
             '0'..='9' => return self.number(),
             '.' => return self.field(),
@@ -110,16 +110,16 @@ impl Lexer<'_> {
             ' '..='~' => (T::Other, 1),
             _ => {
                 self.pos += c.len_utf8();
-                return Err(self.mistake(start, format!("`{c}` has no meaning in an action")));
+                return Err(self.error(start, format!("unexpected character `{c}`")));
             }
         };
         self.pos += length;
         Ok(kind)
     }
 
-    /// Whether a sign here is an operator even if a digit follows: directly behind a name, a number or
-    /// a text. Behind white space or a closing bracket it belongs to the number.
-    fn is_behind_operand(&self, spaced: bool) -> bool {
+    /// A sign directly after a name, number or string is an operator. After whitespace or a closing
+    /// bracket, it is part of the following number.
+    fn follows_operand(&self, spaced: bool) -> bool {
         use TokenKind as T;
         !spaced
             && self.tokens.last().is_some_and(|last| {
@@ -140,14 +140,14 @@ impl Lexer<'_> {
             })
     }
 
-    fn name(&mut self) -> Result<TokenKind, Fault> {
+    fn name(&mut self) -> Result<TokenKind, Error> {
         let start = self.pos;
         self.take_name();
         self.must_end(start)?;
         Ok(name_kind(&self.text[start..self.pos]))
     }
 
-    fn field(&mut self) -> Result<TokenKind, Fault> {
+    fn field(&mut self) -> Result<TokenKind, Error> {
         let start = self.pos;
         self.pos += 1;
         if self.is_at_end_of_name() {
@@ -163,7 +163,7 @@ impl Lexer<'_> {
         self.pos += rest.find(|c| !is_name(c)).unwrap_or(rest.len());
     }
 
-    fn must_end(&mut self, start: usize) -> Result<(), Fault> {
+    fn must_end(&mut self, start: usize) -> Result<(), Error> {
         if self.is_at_end_of_name() {
             return Ok(());
         }
@@ -172,7 +172,7 @@ impl Lexer<'_> {
         let at = self.pos;
         self.pos += c.len_utf8();
         Err(self
-            .mistake(at, format!("`{c}` cannot follow `{name}`"))
+            .error(at, format!("`{c}` cannot follow `{name}`"))
             .hint("put a space between them"))
     }
 
@@ -184,7 +184,7 @@ impl Lexer<'_> {
         })
     }
 
-    fn quoted(&mut self, quote: char) -> Result<TokenKind, Fault> {
+    fn quoted(&mut self, quote: char) -> Result<TokenKind, Error> {
         let start = self.pos;
         let mut bytes = self.text.bytes().enumerate().skip(start + 1);
         while let Some((at, byte)) = bytes.next() {
@@ -202,29 +202,27 @@ impl Lexer<'_> {
             }
         }
         self.pos = start + 1;
-        Err(self.mistake(start, "the text is not closed").hint(format!("close it with `{quote}`")))
+        Err(self.error(start, "unclosed string").hint(format!("close it with `{quote}`")))
     }
 
-    fn raw_string(&mut self) -> Result<TokenKind, Fault> {
+    fn raw_string(&mut self) -> Result<TokenKind, Error> {
         let start = self.pos;
         let Some(length) = self.text[start + 1..].find('`') else {
             self.pos = start + 1;
-            return Err(self
-                .mistake(start, "the text is not closed")
-                .hint("close it with a backtick"));
+            return Err(self.error(start, "unclosed string").hint("close it with a backtick"));
         };
         self.pos = start + length + 2;
         Ok(TokenKind::RawString)
     }
 
-    /// A number as far as its characters go; whether it is one is seen where its value is made.
-    fn number(&mut self) -> Result<TokenKind, Fault> {
+    /// Finds the end of a number. The parser validates it.
+    fn number(&mut self) -> Result<TokenKind, Error> {
         let start = self.pos;
         self.pos = start + super::number::length(self.rest());
         if self.peek().is_some_and(is_name) {
             self.take_name();
             let text = &self.text[start..self.pos];
-            return Err(self.mistake(start, format!("`{text}` is no number")));
+            return Err(self.error(start, format!("`{text}` is not a valid number")));
         }
         Ok(TokenKind::Number)
     }

@@ -1,27 +1,26 @@
-//! The text of a template to tokens.
+//! The Jet lexer.
 //!
-//! Two modes: text, up to a left delimiter or a comment, and actions. White space next to a delimiter
-//! with a trim marker (`[[- `, ` -]]`) belongs to no token.
+//! It alternates between literal text and actions. A trim marker (`[[- `, ` -]]`) drops the
+//! adjacent whitespace.
 
 mod action;
 mod number;
 mod token;
 
+use super::Delimiters;
+use super::error::{Error, ErrorKind, Location};
+
 pub(super) use number::number;
 pub(super) use token::{Keyword, Token, TokenKind};
 
-use super::delimiters::Delimiters;
-use super::fault::{Fault, Mistake, Place};
-
-/// The tokens of a template.
 pub(super) struct Tokens {
-    /// All tokens; the last is [`TokenKind::End`] or [`TokenKind::Mistake`].
+    /// All tokens; the last is [`TokenKind::End`] or [`TokenKind::Error`].
     pub(super) list: Vec<Token>,
-    /// What is wrong at [`TokenKind::Mistake`].
-    pub(super) mistake: Option<Fault>,
+    /// The error for [`TokenKind::Error`].
+    pub(super) error: Option<Error>,
 }
 
-/// Reads the tokens of a text, up to the first mistake.
+/// Stops at the first error.
 pub(super) fn tokens(text: &str, delimiters: &Delimiters) -> Tokens {
     let mut lexer = Lexer {
         text,
@@ -30,10 +29,10 @@ pub(super) fn tokens(text: &str, delimiters: &Delimiters) -> Tokens {
         pos: 0,
         tokens: Vec::new(),
     };
-    let mistake = lexer.run().err();
-    let end = if mistake.is_some() { TokenKind::Mistake } else { TokenKind::End };
+    let error = lexer.run().err();
+    let end = if error.is_some() { TokenKind::Error } else { TokenKind::End };
     lexer.push(end, lexer.pos, false);
-    Tokens { list: lexer.tokens, mistake }
+    Tokens { list: lexer.tokens, error }
 }
 
 const LEFT_COMMENT: &str = "{*";
@@ -50,15 +49,15 @@ struct Lexer<'a> {
 }
 
 impl<'a> Lexer<'a> {
-    fn run(&mut self) -> Result<(), Fault> {
+    fn run(&mut self) -> Result<(), Error> {
         while self.pos < self.text.len() {
             self.text_mode()?;
         }
         Ok(())
     }
 
-    /// Text up to an action, the action, or a comment.
-    fn text_mode(&mut self) -> Result<(), Fault> {
+    /// Lexes literal text and the action or comment after it.
+    fn text_mode(&mut self) -> Result<(), Error> {
         let start = self.pos;
         let Some(at) = self.next_mark() else {
             self.pos = self.text.len();
@@ -81,7 +80,7 @@ impl<'a> Lexer<'a> {
         self.action()
     }
 
-    /// The next place where an action or a comment begins.
+    /// Finds the next action or comment.
     fn next_mark(&self) -> Option<usize> {
         let bytes = self.text.as_bytes();
         let left = self.delimiters.left.as_bytes();
@@ -91,15 +90,13 @@ impl<'a> Lexer<'a> {
         })
     }
 
-    /// A comment, which is nothing. (The reference shows it if no left delimiter can follow.)
-    fn comment(&mut self) -> Result<(), Fault> {
+    /// Skips a comment. CCM prints it if no left delimiter follows.
+    fn comment(&mut self) -> Result<(), Error> {
         let start = self.pos;
         let begin = start + LEFT_COMMENT.len();
         let Some(length) = self.text[begin..].find(RIGHT_COMMENT) else {
             self.pos = begin;
-            return Err(self
-                .mistake(start, "the comment is not closed")
-                .hint("close it with `*}`"));
+            return Err(self.error(start, "unclosed comment").hint("close it with `*}`"));
         };
         self.pos = begin + length + RIGHT_COMMENT.len();
         Ok(())
@@ -115,24 +112,24 @@ impl<'a> Lexer<'a> {
 
     fn push_text(&mut self, start: usize, end: usize) {
         if start < end {
-            let place = place(start, end);
-            self.tokens.push(Token { kind: TokenKind::Text, place, spaced: false });
+            let location = location(start, end);
+            self.tokens.push(Token { kind: TokenKind::Text, location, spaced: false });
         }
     }
 
-    /// A token from `start` to the current position.
+    /// Adds a token from `start` to the current position.
     fn push(&mut self, kind: TokenKind, start: usize, spaced: bool) {
-        self.tokens.push(Token { kind, place: place(start, self.pos), spaced });
+        self.tokens.push(Token { kind, location: location(start, self.pos), spaced });
     }
 
-    fn mistake(&self, start: usize, message: impl Into<String>) -> Fault {
-        Fault::new(Mistake::Syntax, place(start, self.pos), message)
+    fn error(&self, start: usize, message: impl Into<String>) -> Error {
+        Error::new(ErrorKind::Syntax, location(start, self.pos), message)
     }
 }
 
-/// A template is at most 4 GiB, as [`super::Template::parse`] sees to.
-fn place(start: usize, end: usize) -> Place {
-    Place { start: start as u32, end: end as u32 }
+/// The casts are safe because [`super::Template::parse`] rejects sources over 4 GiB.
+fn location(start: usize, end: usize) -> Location {
+    Location { start: start as u32, end: end as u32 }
 }
 
 fn is_space(c: char) -> bool {

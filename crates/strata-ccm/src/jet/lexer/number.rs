@@ -1,6 +1,6 @@
-//! Numbers.
+//! Number literals.
 
-/// How many bytes of a text belong to the number that it begins with.
+/// Returns the byte length of the number at the start of `text`.
 pub(super) fn length(text: &str) -> usize {
     let bytes = text.as_bytes();
     let mut at = usize::from(matches!(bytes.first(), Some(b'+' | b'-')));
@@ -25,9 +25,7 @@ pub(super) fn length(text: &str) -> usize {
     at
 }
 
-/// The value of a number; an error says what is wrong with it.
-///
-/// Every number of a template is a float. Whole ones may be hexadecimal or, with a leading zero, octal.
+/// Parses a literal, always as a float. Integers may be hexadecimal or, with a leading zero, octal.
 pub(crate) fn number(text: &str) -> Result<f64, &'static str> {
     let (negative, digits) = match text.as_bytes().first() {
         Some(b'-') => (true, &text[1..]),
@@ -35,7 +33,7 @@ pub(crate) fn number(text: &str) -> Result<f64, &'static str> {
         _ => (false, text),
     };
     if digits.contains(['.', 'e', 'E']) && !digits.starts_with("0x") && !digits.starts_with("0X") {
-        let number: f64 = digits.parse().map_err(|_| "it is no number")?;
+        let number: f64 = digits.parse().map_err(|_| "it is malformed")?;
         return if number.is_finite() {
             Ok(if negative { -number } else { number })
         } else {
@@ -47,20 +45,22 @@ pub(crate) fn number(text: &str) -> Result<f64, &'static str> {
         None if digits.len() > 1 && digits.starts_with('0') => (8, &digits[1..]),
         None => (10, digits),
     };
-    whole(negative, digits, base)
+    integer(negative, digits, base)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "whole numbers become floats, as in the reference")]
-fn whole(negative: bool, digits: &str, base: u32) -> Result<f64, &'static str> {
+#[expect(clippy::cast_precision_loss, reason = "Jet converts integer literals to floats")]
+fn integer(negative: bool, digits: &str, base: u32) -> Result<f64, &'static str> {
     use std::num::IntErrorKind::PosOverflow;
-    const TOO_LARGE: &str = "it does not fit 64 bits";
+    const TOO_LARGE: &str = "it does not fit in 64 bits";
     match u64::from_str_radix(digits, base) {
         Ok(n) if !negative => i64::try_from(n).map_or(Ok(n as f64), |n| Ok(n as f64)),
         Ok(n) if n <= 1 << 63 => Ok(n.cast_signed().wrapping_neg() as f64),
         Ok(_) => Err(TOO_LARGE),
         Err(error) if *error.kind() == PosOverflow => Err(TOO_LARGE),
-        Err(_) if base == 8 => Err("a leading zero makes it octal, whose digits end with 7"),
-        Err(_) => Err("it is no number"),
+        Err(_) if base == 8 => {
+            Err("a leading zero makes it octal, which allows only the digits 0 to 7")
+        }
+        Err(_) => Err("it is malformed"),
     }
 }
 
@@ -69,7 +69,7 @@ mod tests {
     use super::number;
 
     #[test]
-    fn numbers_have_the_forms_of_the_reference() {
+    fn number_literals_match_jet() {
         for (text, value) in [
             ("0", 0.0),
             ("010", 8.0),

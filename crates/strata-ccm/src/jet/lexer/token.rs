@@ -1,26 +1,24 @@
 //! Tokens.
 
-use super::super::fault::Place;
+use crate::jet::error::Location;
 
-/// One token of a template.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Token {
     pub(crate) kind: TokenKind,
-    pub(crate) place: Place,
-    /// Whether white space stands before it, inside of an action.
+    pub(crate) location: Location,
+    /// Whether whitespace precedes the token inside an action.
     pub(crate) spaced: bool,
 }
 
-/// What a token is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TokenKind {
-    /// Text outside of actions.
+    /// Literal text between actions.
     Text,
     Left,
     Right,
     /// A name, or `.` alone.
     Identifier,
-    /// A point and a name.
+    /// `.name`.
     Field,
     Underscore,
     Number,
@@ -58,14 +56,13 @@ pub(crate) enum TokenKind {
     RightParen,
     LeftBracket,
     RightBracket,
-    /// A character that begins nothing.
+    /// A character that starts no valid token.
     Other,
-    /// Here the lexer has found a mistake and ended.
-    Mistake,
+    /// The lexer stopped at an error.
+    Error,
     End,
 }
 
-/// A reserved name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Keyword {
     Extends,
@@ -82,11 +79,10 @@ pub(crate) enum Keyword {
     Catch,
     Return,
     Nil,
-    /// Reserved, without meaning: `msg`, `trans`.
+    /// `msg` and `trans`, which are reserved but unused.
     Reserved,
 }
 
-/// The kind of a name: a reserved one, or an identifier.
 pub(super) fn name_kind(name: &str) -> TokenKind {
     use Keyword as K;
     TokenKind::Keyword(match name {

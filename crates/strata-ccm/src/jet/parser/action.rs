@@ -1,31 +1,32 @@
 //! Assignments, pipes and blocks.
 
-use super::super::node::{
-    Arguments, Block, Command, Expression, Kind, Node, Parameter, Pipe, Set, Step, Target, Yield,
-};
 use super::control::Closing;
-use super::{Keyword, Parser, Place, Result, TokenKind, syntax};
+use super::{Keyword, Location, Parser, Result, TokenKind, syntax};
+use crate::jet::ast::{
+    Arguments, Block, Command, Expression, Kind, Parameter, Pipe, Set, Statement, Step, Target,
+    Yield,
+};
 
 impl Parser<'_> {
     /// An assignment, a pipe, or both with `;` between them.
-    pub(super) fn action(&mut self) -> Result<Node> {
+    pub(super) fn action(&mut self) -> Result<Statement> {
         let (set, expression) = self.assignment_or_expression(false)?;
         let first = match expression {
             Some(expression) => expression,
             None if self.take(TokenKind::Semicolon).is_some() => self.expression()?,
             None => {
                 self.expect_right()?;
-                return Ok(Node::Action { set, pipe: None });
+                return Ok(Statement::Action { set, pipe: None });
             }
         };
-        Ok(Node::Action { set, pipe: Some(self.pipe(first)?) })
+        Ok(Statement::Action { set, pipe: Some(self.pipe(first)?) })
     }
 
     fn pipe(&mut self, first: Expression) -> Result<Pipe> {
         let mut commands = vec![self.command(first)?];
         while self.take(TokenKind::Pipe).is_some() {
             if !matches!(self.peek().kind, TokenKind::Identifier | TokenKind::Field) {
-                return Err(self.unexpected("the name of a function"));
+                return Err(self.unexpected("a function name"));
             }
             let callee = self.expression()?;
             commands.push(self.command(callee)?);
@@ -34,17 +35,17 @@ impl Parser<'_> {
             return Ok(Pipe { commands });
         }
         let found = self.peek().kind;
-        let wanted = format!("`|` or `{}`", self.delimiters.right);
-        let fault = self.unexpected(&wanted);
+        let expected = format!("`|` or `{}`", self.delimiters.right);
+        let error = self.unexpected(&expected);
         Err(match found {
-            TokenKind::Number => fault.hint("put a space behind the sign of an operation"),
-            _ => fault,
+            TokenKind::Number => error.hint("put a space after the operator"),
+            _ => error,
         })
     }
 
-    /// A stage of a pipe: `f(a)` and `f: a` are the same.
+    /// Parses a pipe stage. `f(a)` and `f: a` are equivalent.
     fn command(&mut self, expression: Expression) -> Result<Command> {
-        let place = expression.place;
+        let location = expression.location;
         let Expression { kind: Kind::Steps(base, mut steps), .. } = expression else {
             return self.command_with_colon(expression);
         };
@@ -55,31 +56,30 @@ impl Parser<'_> {
         let callee = if steps.is_empty() {
             *base
         } else {
-            Expression { place, kind: Kind::Steps(base, steps) }
+            Expression { location, kind: Kind::Steps(base, steps) }
         };
         match arguments {
-            Some(_) => Ok(Command { callee, arguments, place }),
+            Some(_) => Ok(Command { callee, arguments, location }),
             None => self.command_with_colon(callee),
         }
     }
 
     fn command_with_colon(&mut self, callee: Expression) -> Result<Command> {
-        let place = callee.place;
+        let location = callee.location;
         let arguments = match self.take(TokenKind::Colon) {
             Some(_) => Some(self.arguments()?),
             None => None,
         };
-        Ok(Command { callee, arguments, place })
+        Ok(Command { callee, arguments, location })
     }
 
-    /// Arguments up to what cannot continue them.
     pub(super) fn arguments(&mut self) -> Result<Arguments> {
         let mut arguments = Arguments { list: Vec::new(), has_slot: false };
         while self.peek().kind != TokenKind::RightParen {
             let argument = self.expression()?;
             if matches!(argument.kind, Kind::Underscore) {
                 if arguments.has_slot {
-                    return Err(syntax(argument.place, "what is piped in has a second place `_`"));
+                    return Err(syntax(argument.location, "a call can have only one `_`"));
                 }
                 arguments.has_slot = true;
             }
@@ -100,7 +100,7 @@ impl Parser<'_> {
         if !matches!(self.peek().kind, TokenKind::Comma | TokenKind::Assign) {
             return Ok((None, Some(first)));
         }
-        let place = first.place;
+        let location = first.location;
         let mut left = vec![first];
         while self.take(TokenKind::Comma).is_some() {
             left.push(self.expression()?);
@@ -112,19 +112,20 @@ impl Parser<'_> {
         while self.take(TokenKind::Comma).is_some() {
             values.push(self.expression()?);
         }
-        let set = Set { declares, targets, values, place: place.to(assign.place) };
-        if !in_range && set.targets.len() != set.values.len() && !set.asks_for_presence() {
+        let set = Set { declares, targets, values, location: location.to(assign.location) };
+        if !in_range && set.targets.len() != set.values.len() && !set.is_presence_check() {
             let (targets, values) = (set.targets.len(), set.values.len());
-            let message = format!("the number of variables is {targets}, that of values {values}");
-            return Err(syntax(set.place, message));
+            let message =
+                format!("assignment mismatch: {targets} on the left, {values} on the right");
+            return Err(syntax(set.location, message));
         }
         Ok((Some(set), None))
     }
 
-    /// `block name(parameters) context`, its body, and its content if it has one.
-    pub(super) fn block(&mut self, open: Place) -> Result<Node> {
+    /// Parses `block name(parameters) context`, its body and its optional content.
+    pub(super) fn block(&mut self, open: Location) -> Result<Statement> {
         self.next();
-        let name = self.expect(TokenKind::Identifier, "the name of the block")?;
+        let name = self.expect(TokenKind::Identifier, "a block name")?;
         let key = self.key_of(name);
         let parameters = self.parameters(true)?;
         let context = self.optional_context()?;
@@ -135,18 +136,18 @@ impl Parser<'_> {
             _ => None,
         };
         self.blocks.insert(key, Block { parameters, context, body, content: inner });
-        Ok(Node::Block { name: key, place: name.place })
+        Ok(Statement::Block { name: key, location: name.location })
     }
 
-    /// `yield name(arguments) context`, with content or without, and `yield content`.
-    pub(super) fn yielding(&mut self, open: Place) -> Result<Node> {
+    /// Parses `yield name(arguments) context` with optional content, or `yield content`.
+    pub(super) fn yield_statement(&mut self, open: Location) -> Result<Statement> {
         self.next();
         if self.take(TokenKind::Keyword(Keyword::Content)).is_some() {
             let context = self.optional_context()?;
             self.expect_right()?;
-            return Ok(Node::Content { context });
+            return Ok(Statement::Content { context });
         }
-        let name = self.expect(TokenKind::Identifier, "the name of a block, or `content`")?;
+        let name = self.expect(TokenKind::Identifier, "a block name or `content`")?;
         let arguments = self.parameters(false)?;
         let context = match self.peek().kind {
             TokenKind::Keyword(Keyword::Content) => None,
@@ -155,25 +156,25 @@ impl Parser<'_> {
         let has_content = self.take(TokenKind::Keyword(Keyword::Content)).is_some();
         self.expect_right()?;
         let given = if has_content { Some(self.list(open, &[Closing::End])?.0) } else { None };
-        let (name, place) = (self.key_of(name), name.place);
-        Ok(Node::Yield(Box::new(Yield { name, place, arguments, context, content: given })))
+        let (name, location) = (self.key_of(name), name.location);
+        Ok(Statement::Yield(Box::new(Yield { name, location, arguments, context, content: given })))
     }
 
     fn optional_context(&mut self) -> Result<Option<Expression>> {
         (self.peek().kind != TokenKind::Right).then(|| self.expression()).transpose()
     }
 
-    /// `(name, name = value)`; a use of a block may also give values without names.
+    /// Parses `(name, name = value)`. A `yield` may also pass unnamed values.
     fn parameters(&mut self, declares: bool) -> Result<Vec<Parameter>> {
         self.expect(TokenKind::LeftParen, "`(`")?;
         let mut parameters = Vec::new();
         while self.peek().kind != TokenKind::RightParen {
-            let place = self.peek().place;
+            let location = self.peek().location;
             let follows = self.tokens.get(self.at + 1).map_or(TokenKind::End, |t| t.kind);
             let is_named = self.peek().kind == TokenKind::Identifier
                 && matches!(follows, TokenKind::Comma | TokenKind::RightParen | TokenKind::Assign);
             if !is_named && declares {
-                return Err(self.unexpected("the name of a parameter"));
+                return Err(self.unexpected("a parameter name"));
             }
             let name = if is_named {
                 let token = self.next();
@@ -183,7 +184,7 @@ impl Parser<'_> {
             };
             let has_value = !is_named || self.take(TokenKind::Assign).is_some();
             let value = has_value.then(|| self.expression()).transpose()?;
-            parameters.push(Parameter { name, value, place });
+            parameters.push(Parameter { name, value, location });
             if self.take(TokenKind::Comma).is_none() {
                 break;
             }
@@ -194,8 +195,8 @@ impl Parser<'_> {
 }
 
 impl Set {
-    /// Whether it is `value, is_there := map[key]`.
-    pub(in super::super) fn asks_for_presence(&self) -> bool {
+    /// Whether this is `value, exists := map[key]`.
+    pub(in super::super) fn is_presence_check(&self) -> bool {
         let [value] = self.values.as_slice() else { return false };
         let is_index = matches!(&value.kind, Kind::Steps(_, steps) if matches!(steps.last(), Some(Step::Index(_))));
         self.targets.len() == 2 && is_index
@@ -203,14 +204,14 @@ impl Set {
 }
 
 fn target(expression: Expression, declares: bool) -> Result<Target> {
-    let place = expression.place;
+    let location = expression.location;
     match &expression.kind {
         Kind::Underscore => Ok(Target::Nothing),
-        Kind::Name(name) => Ok(Target::Variable(*name, place)),
+        Kind::Name(name) => Ok(Target::Variable(*name, location)),
         Kind::Steps(_, steps) if !declares && matches!(steps.last(), Some(Step::Field { .. })) => {
             Ok(Target::Field(expression))
         }
-        _ if declares => Err(syntax(place, "only a name can be declared")),
-        _ => Err(syntax(place, "only a variable or a field can be assigned to")),
+        _ if declares => Err(syntax(location, "only a name can be declared")),
+        _ => Err(syntax(location, "only a variable or a field can be assigned to")),
     }
 }

@@ -1,9 +1,9 @@
-//! Templates, and what encloses parts of them.
+//! Statement lists and control flow.
 
-use super::super::node::{Branch, Catch, List, Node, Range, RangeVariables, Set};
-use super::{Fault, Keyword, Mistake, Parser, Place, Result, TokenKind, syntax};
+use super::{Error, ErrorKind, Keyword, Location, Parser, Result, TokenKind, syntax};
+use crate::jet::ast::{Branch, Catch, Expression, List, Range, RangeVariables, Set, Statement};
 
-/// What a list of nodes ended with.
+/// The keyword that ends a statement list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Closing {
     End,
@@ -34,7 +34,7 @@ impl Closing {
 }
 
 impl Parser<'_> {
-    /// A whole template. White space before everything else is dropped, as in the reference.
+    /// Parses a whole template. Like Jet, drops whitespace before the first action.
     pub(super) fn template(&mut self) -> Result<List> {
         while self.peek().kind == TokenKind::Text && self.text_of(self.peek()).trim().is_empty() {
             self.next();
@@ -43,66 +43,65 @@ impl Parser<'_> {
             && self.peek().kind == TokenKind::Left
             && let TokenKind::Keyword(Keyword::Extends | Keyword::Import) = first.kind
         {
-            let message = format!("`{}` finds no other template", self.text_of(*first));
-            return Err(Fault::new(Mistake::NoTemplates, first.place, message)
-                .hint("put the blocks into this template"));
+            let message = format!("`{}` is not supported", self.text_of(*first));
+            return Err(Error::new(ErrorKind::NoTemplates, first.location, message)
+                .hint("define the blocks in this template"));
         }
         let mut list = List::new();
         loop {
             match self.peek().kind {
                 TokenKind::End => return Ok(list),
-                _ => match self.node()? {
-                    Ok(node) => list.push(node),
-                    Err((closing, place)) => {
-                        let message =
-                            format!("there is nothing that this `{}` belongs to", closing.name());
-                        return Err(syntax(place, message));
+                _ => match self.statement()? {
+                    Ok(statement) => list.push(statement),
+                    Err((closing, location)) => {
+                        let message = format!("unmatched `{}`", closing.name());
+                        return Err(syntax(location, message));
                     }
                 },
             }
         }
     }
 
-    /// The nodes up to one of the closings. `open` is the place of what they belong to.
-    pub(super) fn list(&mut self, open: Place, until: &[Closing]) -> Result<(List, Closing)> {
+    /// Parses statements up to one of `until`. `open` is the location of the opening keyword.
+    pub(super) fn list(&mut self, open: Location, until: &[Closing]) -> Result<(List, Closing)> {
         self.nested(|parser| {
             let mut list = List::new();
             loop {
                 if parser.peek().kind == TokenKind::End {
                     let name = &parser.text[open.range()];
                     let (left, right) = (&parser.delimiters.left, &parser.delimiters.right);
-                    return Err(syntax(open, format!("`{name}` is not closed"))
+                    return Err(syntax(open, format!("unclosed `{name}`"))
                         .hint(format!("close it with `{left} end {right}`")));
                 }
-                match parser.node()? {
-                    Ok(node) => list.push(node),
+                match parser.statement()? {
+                    Ok(statement) => list.push(statement),
                     Err((closing, _)) if until.contains(&closing) => return Ok((list, closing)),
-                    Err((closing, place)) => {
+                    Err((closing, location)) => {
                         let name = &parser.text[open.range()];
-                        let message = format!("`{}` does not belong into `{name}`", closing.name());
-                        return Err(syntax(place, message));
+                        let message = format!("unexpected `{}` in `{name}`", closing.name());
+                        return Err(syntax(location, message));
                     }
                 }
             }
         })
     }
 
-    /// Text, an action, or what closes a list. Of a closing only the keyword is taken if more than a
-    /// right delimiter may follow it.
-    fn node(&mut self) -> Result<std::result::Result<Node, (Closing, Place)>> {
+    /// Parses a statement or a closing keyword. For `catch` and `else if`, the caller parses the
+    /// rest of the action.
+    fn statement(&mut self) -> Result<std::result::Result<Statement, (Closing, Location)>> {
         if let Some(text) = self.take(TokenKind::Text) {
-            return Ok(Ok(Node::Text(text.place)));
+            return Ok(Ok(Statement::Text(text.location)));
         }
         self.expect(TokenKind::Left, "text or an action")?;
         let TokenKind::Keyword(keyword) = self.peek().kind else {
             return Ok(Ok(self.action()?));
         };
-        let open = self.peek().place;
+        let open = self.peek().location;
         if let Some(closing) = Closing::of(keyword) {
             self.next();
-            let goes_on = closing == Closing::Catch
+            let continues = closing == Closing::Catch
                 || closing == Closing::Else && self.peek().kind == TokenKind::Keyword(Keyword::If);
-            if !goes_on {
+            if !continues {
                 self.expect_right()?;
             }
             return Ok(Err((closing, open)));
@@ -110,21 +109,21 @@ impl Parser<'_> {
         Ok(Ok(match keyword {
             Keyword::If => self.condition(open)?,
             Keyword::Range => self.range(open)?,
-            Keyword::Try => self.attempt(open)?,
+            Keyword::Try => self.try_catch(open)?,
             Keyword::Block => self.block(open)?,
-            Keyword::Yield => self.yielding(open)?,
+            Keyword::Yield => self.yield_statement(open)?,
             Keyword::Include => self.include()?,
             Keyword::Return => {
                 self.next();
                 let value = self.expression()?;
                 self.expect_right()?;
-                Node::Return(value)
+                Statement::Return(value)
             }
             _ => self.action()?,
         }))
     }
 
-    fn condition(&mut self, open: Place) -> Result<Node> {
+    fn condition(&mut self, open: Location) -> Result<Statement> {
         let mut branches = Vec::new();
         loop {
             self.next();
@@ -139,69 +138,68 @@ impl Parser<'_> {
             let (body, closing) = self.list(open, &[Closing::Else, Closing::End])?;
             branches.push(Branch { set, condition, body });
             if closing == Closing::End {
-                return Ok(Node::If { branches, otherwise: List::new() });
+                return Ok(Statement::If { branches, otherwise: List::new() });
             }
             if self.peek().kind != TokenKind::Keyword(Keyword::If) {
                 let (otherwise, _) = self.list(open, &[Closing::End])?;
-                return Ok(Node::If { branches, otherwise });
+                return Ok(Statement::If { branches, otherwise });
             }
         }
     }
 
-    fn range(&mut self, open: Place) -> Result<Node> {
+    fn range(&mut self, open: Location) -> Result<Statement> {
         self.next();
         let (variables, over) = match self.assignment_or_expression(true)? {
             (Some(set), _) => range_variables(set)?,
             (None, Some(over)) => (None, over),
-            (None, None) => return Err(self.unexpected("what to range over")),
+            (None, None) => return Err(self.unexpected("a value to range over")),
         };
         self.expect_right()?;
         let (body, closing) = self.list(open, &[Closing::Else, Closing::End])?;
         let otherwise = match closing {
             Closing::Else if self.peek().kind == TokenKind::Keyword(Keyword::If) => {
-                return Err(self.unexpected("the end of `else` of a loop"));
+                return Err(self.unexpected("a plain `else` in `range`"));
             }
             Closing::Else => self.list(open, &[Closing::End])?.0,
             _ => List::new(),
         };
-        Ok(Node::Range(Box::new(Range { variables, over, body, otherwise })))
+        Ok(Statement::Range(Box::new(Range { variables, over, body, otherwise })))
     }
 
-    fn attempt(&mut self, open: Place) -> Result<Node> {
+    fn try_catch(&mut self, open: Location) -> Result<Statement> {
         self.next();
         self.expect_right()?;
         let (body, closing) = self.list(open, &[Closing::Catch, Closing::End])?;
         if closing == Closing::End {
-            return Ok(Node::Try { body, catch: None });
+            return Ok(Statement::Try { body, catch: None });
         }
         let error = self.take(TokenKind::Identifier).map(|name| self.key_of(name));
         self.expect_right()?;
         let (handler, _) = self.list(open, &[Closing::End])?;
-        Ok(Node::Try { body, catch: Some(Catch { error, body: handler }) })
+        Ok(Statement::Try { body, catch: Some(Catch { error, body: handler }) })
     }
 
-    fn include(&mut self) -> Result<Node> {
+    fn include(&mut self) -> Result<Statement> {
         self.next();
         let name = self.expression()?;
         if self.peek().kind != TokenKind::Right {
-            // The context that the template would have.
+            // The context argument is unused.
             self.expression()?;
         }
         self.expect_right()?;
-        Ok(Node::Include { name })
+        Ok(Statement::Include { name })
     }
 }
 
-/// The variables of a loop, and what it is over.
-fn range_variables(set: Set) -> Result<(Option<RangeVariables>, super::super::node::Expression)> {
-    let place = set.place;
+fn range_variables(set: Set) -> Result<(Option<RangeVariables>, Expression)> {
+    let location = set.location;
     let mut targets = set.targets.into_iter();
     let mut values = set.values.into_iter();
     match (targets.next(), targets.next(), targets.next(), values.next(), values.next()) {
         (Some(index), element, None, Some(over), None) => {
             Ok((Some(RangeVariables { declares: set.declares, index, element }), over))
         }
-        _ => Err(syntax(place, "a loop sets at most two variables, from one value")
+        _ => Err(syntax(location, "`range` takes at most two variables and one value")
             .hint("write `range index, element := list`")),
     }
 }

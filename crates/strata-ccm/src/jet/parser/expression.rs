@@ -1,9 +1,9 @@
 //! Operators.
 
-use super::super::node::{Expression, Kind, Operator};
 use super::{Parser, Result, TokenKind};
+use crate::jet::ast::{Expression, Kind, Operator};
 
-/// Precedences, from the loosest to the tightest. `&&` and `||` have the same.
+/// Precedence levels, loosest first. `&&` and `||` share a level.
 #[derive(Clone, Copy)]
 enum Level {
     Logical,
@@ -46,7 +46,6 @@ impl Level {
 }
 
 impl Parser<'_> {
-    /// An expression: operators, and a conditional.
     pub(super) fn expression(&mut self) -> Result<Expression> {
         self.nested(|parser| {
             let condition = parser.operators(Level::Logical)?;
@@ -56,8 +55,8 @@ impl Parser<'_> {
             let yes = parser.expression()?;
             parser.expect(TokenKind::Colon, "`:`")?;
             let no = parser.expression()?;
-            let place = condition.place.to(no.place);
-            Ok(Expression { place, kind: Kind::Conditional(Box::new([condition, yes, no])) })
+            let location = condition.location.to(no.location);
+            Ok(Expression { location, kind: Kind::Conditional(Box::new([condition, yes, no])) })
         })
     }
 
@@ -73,27 +72,27 @@ impl Parser<'_> {
             rest.push((operator, operand(self)?));
         }
         let Some((_, last)) = rest.last() else { return Ok(first) };
-        let place = first.place.to(last.place);
-        Ok(Expression { place, kind: Kind::Chain(Box::new(first), rest) })
+        let location = first.location.to(last.location);
+        Ok(Expression { location, kind: Kind::Chain(Box::new(first), rest) })
     }
 
-    /// `!` takes a whole comparison, a sign only an operand.
+    /// `!` applies to a whole comparison, but a sign applies only to an operand.
     fn unary(&mut self) -> Result<Expression> {
         let token = self.peek();
         match token.kind {
             TokenKind::Not => {
                 self.next();
                 let inner = self.nested(|parser| parser.operators(Level::Equality))?;
-                let place = token.place.to(inner.place);
-                Ok(Expression { place, kind: Kind::Not(Box::new(inner)) })
+                let location = token.location.to(inner.location);
+                Ok(Expression { location, kind: Kind::Not(Box::new(inner)) })
             }
             TokenKind::Minus | TokenKind::Plus => {
                 self.next();
                 let sign =
                     if token.kind == TokenKind::Minus { Operator::Subtract } else { Operator::Add };
                 let inner = self.operand()?;
-                let place = token.place.to(inner.place);
-                Ok(Expression { place, kind: Kind::Sign(Box::new(inner), sign) })
+                let location = token.location.to(inner.location);
+                Ok(Expression { location, kind: Kind::Sign(Box::new(inner), sign) })
             }
             _ => self.operand(),
         }

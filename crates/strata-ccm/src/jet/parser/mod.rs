@@ -1,4 +1,4 @@
-//! Tokens to nodes, by recursive descent.
+//! The recursive-descent Jet parser.
 
 mod action;
 mod control;
@@ -10,28 +10,26 @@ use std::collections::HashMap;
 
 use strata_value::Key;
 
-use super::delimiters::Delimiters;
-use super::fault::{Fault, Mistake, Place, Result};
+use super::Delimiters;
+use super::ast::{Block, List};
+use super::error::{Error, ErrorKind, Location, Result};
 use super::lexer::{Keyword, Token, TokenKind, tokens};
 use super::limits::MAX_NESTING;
-use super::node::{Block, List};
 
-/// A parsed template.
 #[derive(Debug)]
 pub(super) struct Parsed {
     pub(super) list: List,
-    /// The blocks by name: of several the last in the text.
+    /// The last definition of a name wins.
     pub(super) blocks: HashMap<Key, Block>,
 }
 
-/// Parses a text.
 pub(super) fn parse(text: &str, delimiters: &Delimiters) -> Result<Parsed> {
     let tokens = tokens(text, delimiters);
     let mut parser = Parser {
         text,
         delimiters,
         tokens: tokens.list,
-        mistake: tokens.mistake,
+        error: tokens.error,
         at: 0,
         nesting: 0,
         blocks: HashMap::new(),
@@ -44,8 +42,8 @@ struct Parser<'a> {
     text: &'a str,
     delimiters: &'a Delimiters,
     tokens: Vec<Token>,
-    /// What the lexer has found at its last token.
-    mistake: Option<Fault>,
+    /// The lexer's error, reported when the parser reaches it.
+    error: Option<Error>,
     at: usize,
     nesting: u32,
     blocks: HashMap<Key, Block>,
@@ -58,62 +56,59 @@ impl<'a> Parser<'a> {
 
     fn next(&mut self) -> Token {
         let token = self.peek();
-        // The last token, the end, is never passed.
+        // Stay on the final token.
         self.at = (self.at + 1).min(self.tokens.len() - 1);
         token
     }
 
-    /// Takes the next token if it is of a kind.
     fn take(&mut self, kind: TokenKind) -> Option<Token> {
         (self.peek().kind == kind).then(|| self.next())
     }
 
-    fn expect(&mut self, kind: TokenKind, wanted: &str) -> Result<Token> {
-        self.take(kind).ok_or_else(|| self.unexpected(wanted))
+    fn expect(&mut self, kind: TokenKind, expected: &str) -> Result<Token> {
+        self.take(kind).ok_or_else(|| self.unexpected(expected))
     }
 
     fn expect_right(&mut self) -> Result<Token> {
         self.take(TokenKind::Right).ok_or_else(|| {
-            let wanted = format!("`{}`", self.delimiters.right);
-            self.unexpected(&wanted)
+            let expected = format!("`{}`", self.delimiters.right);
+            self.unexpected(&expected)
         })
     }
 
     fn text_of(&self, token: Token) -> &'a str {
-        &self.text[token.place.range()]
+        &self.text[token.location.range()]
     }
 
     fn key_of(&self, token: Token) -> Key {
         Key::new(self.text_of(token))
     }
 
-    /// The error that the next token is not what is wanted here.
-    fn unexpected(&mut self, wanted: &str) -> Fault {
+    fn unexpected(&mut self, expected: &str) -> Error {
         let token = self.peek();
         let found = match token.kind {
-            TokenKind::Mistake => {
-                if let Some(mistake) = self.mistake.take() {
-                    return mistake;
+            TokenKind::Error => {
+                if let Some(error) = self.error.take() {
+                    return error;
                 }
-                "a mistake".to_owned()
+                "an invalid token".to_owned()
             }
-            TokenKind::End => "the template ends".to_owned(),
-            TokenKind::Text => "the text begins".to_owned(),
+            TokenKind::End => "the end of the template".to_owned(),
+            TokenKind::Text => "text".to_owned(),
             TokenKind::Keyword(Keyword::Extends | Keyword::Import) => {
                 let message = format!("`{}` must be the first action", self.text_of(token));
-                return syntax(token.place, message);
+                return syntax(token.location, message);
             }
-            _ => format!("there is `{}`", self.text_of(token)),
+            _ => format!("`{}`", self.text_of(token)),
         };
-        syntax(token.place, format!("{found} where {wanted} is expected"))
+        syntax(token.location, format!("expected {expected}, found {found}"))
     }
 
-    /// Parses what is one level deeper.
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
         if self.nesting == MAX_NESTING {
-            let message = format!("more than {MAX_NESTING} levels are nested");
-            return Err(Fault::new(Mistake::Nesting, self.peek().place, message)
-                .hint("make a block of the inner part"));
+            let message = format!("the template is nested more than {MAX_NESTING} levels deep");
+            return Err(Error::new(ErrorKind::Nesting, self.peek().location, message)
+                .hint("move the inner part into a block"));
         }
         self.nesting += 1;
         let result = parse(self);
@@ -122,6 +117,6 @@ impl<'a> Parser<'a> {
     }
 }
 
-fn syntax(place: Place, message: impl Into<String>) -> Fault {
-    Fault::new(Mistake::Syntax, place, message)
+fn syntax(location: Location, message: impl Into<String>) -> Error {
+    Error::new(ErrorKind::Syntax, location, message)
 }

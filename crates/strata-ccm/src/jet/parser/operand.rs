@@ -1,40 +1,40 @@
-//! Terms, and the steps behind them.
+//! Operands and postfix steps.
 
 use strata_value::{Key, Value};
 
-use super::super::lexer::number;
-use super::super::node::{Expression, Kind, Step};
 use super::string::{character, unquote};
 use super::{Keyword, Parser, Result, Token, TokenKind, syntax};
+use crate::jet::ast::{Expression, Kind, Step};
+use crate::jet::lexer::number;
 
 impl Parser<'_> {
-    /// A term with the fields, indices, slices and calls behind it.
+    /// Parses a term followed by fields, indices, slices and calls.
     pub(super) fn operand(&mut self) -> Result<Expression> {
         let term = self.term()?;
         let mut steps = Vec::new();
         loop {
             self.fields(&term, &mut steps)?;
-            let may_go_on = match steps.last() {
+            let may_continue = match steps.last() {
                 None => takes_steps(&term.kind),
                 Some(step) => !matches!(step, Step::Slice { .. }),
             };
             match self.peek().kind {
-                TokenKind::LeftParen if may_go_on => {
+                TokenKind::LeftParen if may_continue => {
                     let open = self.next();
                     let arguments = self.arguments()?;
                     let close = self.expect(TokenKind::RightParen, "`,` or `)`")?;
-                    steps.push(Step::Call(arguments, open.place.to(close.place)));
+                    steps.push(Step::Call(arguments, open.location.to(close.location)));
                 }
-                TokenKind::LeftBracket if may_go_on => steps.push(self.index_or_slice()?),
+                TokenKind::LeftBracket if may_continue => steps.push(self.index_or_slice()?),
                 _ => break,
             }
         }
         let Some(last) = steps.last() else { return Ok(term) };
-        let place = term.place.to(last.place());
-        Ok(Expression { place, kind: join(term, steps) })
+        let location = term.location.to(last.location());
+        Ok(Expression { location, kind: join(term, steps) })
     }
 
-    /// Fields, of which the first stands right behind what it is a field of.
+    /// Parses `.a.b`. No whitespace may precede the first field.
     fn fields(&mut self, term: &Expression, steps: &mut Vec<Step>) -> Result<()> {
         if self.peek().spaced {
             return Ok(());
@@ -42,7 +42,7 @@ impl Parser<'_> {
         let strict = steps.is_empty() && is_field_of_context(&term.kind);
         while let Some(token) = self.take(TokenKind::Field) {
             if steps.is_empty() && matches!(term.kind, Kind::Nil | Kind::Literal(_)) {
-                return Err(syntax(token.place, "a literal has no fields"));
+                return Err(syntax(token.location, "a literal has no fields"));
             }
             steps.push(self.field(token, strict));
         }
@@ -51,7 +51,7 @@ impl Parser<'_> {
 
     fn field(&self, token: Token, strict: bool) -> Step {
         let name = Key::new(&self.text_of(token)[1..]);
-        Step::Field { name, strict, place: token.place }
+        Step::Field { name, strict, location: token.location }
     }
 
     fn index_or_slice(&mut self) -> Result<Step> {
@@ -72,19 +72,19 @@ impl Parser<'_> {
             _ => Some(self.expression()?),
         };
         let close = self.expect_bracket()?;
-        Ok(Step::Slice { from, to, place: open.place.to(close.place) })
+        Ok(Step::Slice { from, to, location: open.location.to(close.location) })
     }
 
     fn expect_bracket(&mut self) -> Result<Token> {
         let found = self.peek();
         self.take(TokenKind::RightBracket).ok_or_else(|| {
-            let fault = self.unexpected("`]`");
+            let error = self.unexpected("`]`");
             match found.kind {
                 TokenKind::Right if self.delimiters.right.starts_with(']') => {
-                    fault.hint("put a space between two `]`")
+                    error.hint("put a space between the two `]`")
                 }
-                TokenKind::Number => fault.hint("put a space behind the sign"),
-                _ => fault,
+                TokenKind::Number => error.hint("put a space after the operator"),
+                _ => error,
             }
         })
     }
@@ -101,29 +101,29 @@ impl Parser<'_> {
                 Kind::Literal(Value::bool(token.kind == TokenKind::True))
             }
             TokenKind::Number => {
-                let number = number(text).map_err(|why| {
-                    syntax(token.place, format!("`{text}` is not allowed: {why}"))
+                let number = number(text).map_err(|reason| {
+                    syntax(token.location, format!("invalid number `{text}`: {reason}"))
                 })?;
                 Kind::Literal(Value::float(number))
             }
             TokenKind::Character => {
-                let c = character(text).map_err(|why| syntax(token.place, why))?;
+                let c = character(text).map_err(|reason| syntax(token.location, reason))?;
                 Kind::Literal(Value::float(f64::from(u32::from(c))))
             }
             TokenKind::String => {
-                let text = unquote(text).map_err(|why| syntax(token.place, why))?;
+                let text = unquote(text).map_err(|reason| syntax(token.location, reason))?;
                 Kind::Literal(Value::string(text))
             }
-            // As in Go, a carriage return is no part of such a text.
+            // As in Go, raw strings drop carriage returns.
             TokenKind::RawString => {
                 Kind::Literal(Value::string(text[1..text.len() - 1].replace('\r', "")))
             }
             TokenKind::Field => {
                 self.next();
                 let step = self.field(token, true);
-                let context = Expression { place: token.place, kind: Kind::Context };
+                let context = Expression { location: token.location, kind: Kind::Context };
                 let kind = Kind::Steps(Box::new(context), vec![step]);
-                return Ok(Expression { place: token.place, kind });
+                return Ok(Expression { location: token.location, kind });
             }
             TokenKind::LeftParen => {
                 self.next();
@@ -134,11 +134,11 @@ impl Parser<'_> {
             _ => return Err(self.unexpected("a value")),
         };
         self.next();
-        Ok(Expression { place: token.place, kind })
+        Ok(Expression { location: token.location, kind })
     }
 }
 
-/// Whether a call or an index may follow a term itself.
+/// Whether the term can be called or indexed.
 fn takes_steps(term: &Kind) -> bool {
     match term {
         Kind::Name(_) | Kind::Context => true,
@@ -153,13 +153,13 @@ fn is_field_of_context(term: &Kind) -> bool {
     matches!(term, Kind::Steps(_, steps) if all_strict(steps))
 }
 
-/// The steps behind a term, together with those that it has itself.
+/// Appends to the term's own steps, which keeps the tree flat.
 fn join(term: Expression, mut steps: Vec<Step>) -> Kind {
     match term.kind {
         Kind::Steps(base, mut own) => {
             own.append(&mut steps);
             Kind::Steps(base, own)
         }
-        kind => Kind::Steps(Box::new(Expression { place: term.place, kind }), steps),
+        kind => Kind::Steps(Box::new(Expression { location: term.location, kind }), steps),
     }
 }

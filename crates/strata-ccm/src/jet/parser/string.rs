@@ -1,6 +1,5 @@
 //! Texts in quotes, by the rules of Go.
 
-/// The text of a literal in double quotes.
 pub(super) fn unquote(literal: &str) -> Result<String, String> {
     let inner = &literal[1..literal.len() - 1];
     if !inner.contains('\\') {
@@ -18,7 +17,6 @@ pub(super) fn unquote(literal: &str) -> Result<String, String> {
     String::from_utf8(bytes).map_err(|_| "the bytes of the text are no UTF-8".to_owned())
 }
 
-/// The character of a literal in single quotes.
 pub(super) fn character(literal: &str) -> Result<char, String> {
     let inner = &literal[1..literal.len() - 1];
     match next(inner, '\'')? {
@@ -61,13 +59,13 @@ fn next(text: &str, quote: char) -> Result<Option<(Piece, &str)>, String> {
 }
 
 fn numeric(text: &str, digits: usize, base: u32, is_char: bool) -> Result<(Piece, &str), String> {
-    let wrong = || format!("this escape needs {digits} digits of a character that exists");
+    let invalid = || format!("this escape needs {digits} digits of a character that exists");
     let code = text.get(..digits).filter(|code| code.chars().all(|c| c.is_digit(base)));
-    let number = code.and_then(|code| u32::from_str_radix(code, base).ok()).ok_or_else(wrong)?;
+    let number = code.and_then(|code| u32::from_str_radix(code, base).ok()).ok_or_else(invalid)?;
     let piece = if is_char {
         char::from_u32(number).map(Piece::Char)
     } else {
         u8::try_from(number).ok().map(Piece::Byte)
     };
-    Ok((piece.ok_or_else(wrong)?, &text[digits..]))
+    Ok((piece.ok_or_else(invalid)?, &text[digits..]))
 }

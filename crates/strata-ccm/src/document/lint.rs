@@ -1,0 +1,178 @@
+//! Warnings about documents that are valid but probably wrong.
+
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_value::{Entry, Key, Kind, Map, Value};
+
+use super::hierarchy::Hierarchy;
+use super::reference::Search;
+use super::{KEY, NUMBER, SECTION};
+use crate::message::{Locator, span};
+
+/// The unused-section check is skipped above this many (section, level) pairs.
+const MAX_PAIRS: usize = 100_000;
+
+pub(super) struct Linter<'d> {
+    pub(super) root: &'d Map,
+    pub(super) data_key: &'d str,
+    pub(super) hierarchy: &'d Hierarchy,
+    pub(super) locator: &'d Locator,
+}
+
+impl Linter<'_> {
+    pub(super) fn warnings(&self) -> Vec<Diagnostic> {
+        let mut found = self.keys();
+        found.extend(self.sections());
+        found.extend(self.values());
+        found
+    }
+
+    /// Finds misspelled or missing sections, and unknown keys in `hierarchy`. In a manifest, the
+    /// schema check reports the latter.
+    fn keys(&self) -> Vec<Diagnostic> {
+        let sections = [self.data_key, "hierarchy", "overrides", "ccm"];
+        let has = |name: &&str| Key::known(name).is_some_and(|key| self.root.get(key).is_some());
+        let mut found = unknown_keys(self.root, &sections, "the document", Report::Typos);
+        if !sections.iter().any(has) && found.is_empty() {
+            found.extend(self.root.entries().first().map(|first| self.no_sections(first)));
+        }
+        let hierarchy = self.root.get(Key::new("hierarchy")).and_then(Value::as_map);
+        if let (Some(hierarchy), false) = (hierarchy, has(&"ccm")) {
+            found.extend(unknown_keys(hierarchy, &["order", "merge"], "`hierarchy`", Report::All));
+        }
+        found
+    }
+
+    fn no_sections(&self, first: &Entry) -> Diagnostic {
+        let data_key = self.data_key;
+        let hint = match self.root.get(Key::new("layers")) {
+            Some(_) => "for a layered manifest, use `strata validate --data-hierarchy`".to_owned(),
+            None => format!("put the values under `{data_key}:`"),
+        };
+        Diagnostic::warning(
+            KEY,
+            format!("the document has no `{data_key}`, so the result is empty"),
+        )
+        .at(span(first.key_origin), "")
+        .hint(hint)
+        .hide_source()
+    }
+
+    /// Sections of `overrides` that no host can select. Names such as `x-common` are for anchors.
+    fn sections(&self) -> Vec<Diagnostic> {
+        let sections = self.root.get(Key::new("overrides")).and_then(Value::as_map);
+        let order = &self.hierarchy.order;
+        let mut found = Vec::new();
+        if sections.is_some_and(|sections| sections.len().saturating_mul(order.len()) > MAX_PAIRS) {
+            return found;
+        }
+        for entry in sections.into_iter().flatten() {
+            let Some(name) = entry.key.as_str() else { continue };
+            let holds_anchors = ["x-", "_", "."].iter().any(|start| name.starts_with(start));
+            if holds_anchors || order.iter().any(|level| level.may_select(name)) {
+                continue;
+            }
+            let message = format!("no level selects the section `{name}`");
+            let close = did_you_mean(name, order.iter().map(|level| level.text.as_str()));
+            let hint = match close {
+                _ if self.root.get(Key::new("hierarchy")).is_none() => {
+                    format!("add `hierarchy: {{order: [{name}]}}`")
+                }
+                Some(close) => format!("did you mean `{close}`?"),
+                None => {
+                    "rename it to match an entry of `hierarchy.order`, or add an entry".to_owned()
+                }
+            };
+            let warning = Diagnostic::warning(SECTION, message).at(span(entry.key_origin), "");
+            found.push(warning.hint(hint).hide_source());
+        }
+        found
+    }
+
+    /// Expressions that are always empty, and octal numbers.
+    fn values(&self) -> Vec<Diagnostic> {
+        let mut search = Search::new(self.locator);
+        self.hierarchy.order.iter().for_each(|level| search.level(level));
+        let sections = ["overrides", self.data_key].map(|name| self.root.get(Key::new(name)));
+        let mut pending: Vec<&Value> = sections.into_iter().flatten().collect();
+        while let Some(value) = pending.pop() {
+            match value.kind() {
+                Kind::String(text) => search.text(text, value.origin()),
+                Kind::List(list) => pending.extend(list.iter().rev()),
+                Kind::Map(map) => pending.extend(map.iter().rev().map(|entry| &entry.value)),
+                _ => search.found.extend(octal_number(value, self.locator)),
+            }
+        }
+        search.found
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Report {
+    All,
+    /// Only near misses of known keys. Other keys may hold notes or anchors.
+    Typos,
+}
+
+/// Warns about keys that CCM silently ignores. `owner` names the map in the message.
+pub(crate) fn unknown_keys(
+    map: &Map,
+    known: &[&str],
+    owner: &str,
+    report: Report,
+) -> Vec<Diagnostic> {
+    let warn = |entry: &Entry| {
+        let name = entry.key.as_str()?;
+        if known.contains(&name) {
+            return None;
+        }
+        let near = did_you_mean(name, known.iter().copied());
+        if near.is_none() && report == Report::Typos {
+            return None;
+        }
+        let hint = match near {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!("remove it; {owner} accepts {}", known.join(", ")),
+        };
+        let message = format!("unknown key `{name}` in {owner}");
+        Some(Diagnostic::warning(KEY, message).at(span(entry.key_origin), "").hint(hint))
+    };
+    map.iter().filter_map(warn).collect()
+}
+
+const NUMBER_NOTE: &str = "without quotes, YAML reads `0644` as 420 and `1.10` as 1.1";
+
+/// Warns if a leading zero makes a number octal. The value is not shown, since it may be a secret.
+fn octal_number(value: &Value, locator: &Locator) -> Option<Diagnostic> {
+    let Kind::Int(_) = value.kind() else { return None };
+    let digits = locator.word(value.origin())?.trim_start_matches(['+', '-']);
+    let after = digits.strip_prefix('0')?;
+    after.starts_with(|c: char| c.is_ascii_digit()).then(|| {
+        number_warning("a leading zero makes this number octal", value)
+            .hint("put it in quotes, or write `0o…` for an octal number")
+    })
+}
+
+/// Warns if a number in a string field converts to a `text` that differs from its source.
+pub(crate) fn lost_notation(
+    field: &str,
+    value: &Value,
+    text: &str,
+    locator: &Locator,
+) -> Option<Diagnostic> {
+    let (Kind::Int(_) | Kind::Float(_) | Kind::Big(_)) = value.kind() else { return None };
+    let written = locator.word(value.origin())?;
+    (!written.is_empty() && written != text).then(|| {
+        number_warning(
+            &format!("`{field}` is read as a number, which changes how it is written"),
+            value,
+        )
+        .hint("put it in quotes")
+    })
+}
+
+fn number_warning(message: &str, value: &Value) -> Diagnostic {
+    Diagnostic::warning(NUMBER, message)
+        .at(span(value.origin()), "")
+        .note(NUMBER_NOTE)
+        .hide_source()
+}

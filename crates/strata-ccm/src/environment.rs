@@ -1,0 +1,200 @@
+//! The facts, data, environment variables and functions available to expressions.
+//!
+//! A [`Scope`] declares the names at compile time, and an [`Environment`] supplies their values.
+//! Functions reach files and services through a [`World`].
+
+use std::cell::Cell;
+use std::sync::LazyLock;
+
+use strata_expr::{Environment as ExprEnvironment, Names, Signature, Type};
+use strata_value::{Key, Map, Value};
+
+use crate::functions::{self, Function};
+
+/// The facts, data and environment variables for one host.
+///
+/// Construction takes constant time, because the maps are shared. Works with any [`Scope`].
+pub struct Environment<'w> {
+    /// The map that `lookup` searches: `facts`, `data` and `environ`, in that order. During
+    /// resolution the last two are null here, but `Data` and `Environ` are empty maps.
+    pub(crate) root: Map,
+    pub(crate) world: &'w dyn World,
+    pub(crate) missing_is_empty: bool,
+    now: Option<i128>,
+    /// The current depth of `template` and `jet` calls.
+    pub(crate) nesting: Cell<u32>,
+    /// The total number of `template` and `jet` calls.
+    pub(crate) renderings: Cell<u32>,
+}
+
+static KEYS: LazyLock<[Key; 3]> = LazyLock::new(|| ["facts", "data", "environ"].map(Key::new));
+
+/// In the same order as [`KEYS`].
+static VARIABLES: LazyLock<[Key; 3]> = LazyLock::new(|| ["Facts", "Data", "Environ"].map(Key::new));
+
+impl Environment<'static> {
+    /// Creates a facts-only environment for resolving documents. `lookup` returns `""` for a
+    /// missing path.
+    pub fn of_facts(facts: Map) -> Self {
+        Self::of_values([Value::map(facts), Value::NULL, Value::NULL], &()).missing_is_empty()
+    }
+}
+
+impl<'w> Environment<'w> {
+    /// Creates an environment for templates. The values in `environ` must be strings.
+    ///
+    /// `lookup` fails on a missing path unless it has a default.
+    pub fn new(facts: Map, data: Map, environ: Map, world: &'w dyn World) -> Self {
+        Self::of_values([facts, data, environ].map(Value::map), world)
+    }
+
+    fn of_values(values: [Value; 3], world: &'w dyn World) -> Self {
+        Self {
+            root: KEYS.into_iter().zip(values).collect(),
+            world,
+            missing_is_empty: false,
+            now: None,
+            nesting: Cell::new(0),
+            renderings: Cell::new(0),
+        }
+    }
+
+    /// Makes `lookup` return `""` for a missing path.
+    #[must_use]
+    pub const fn missing_is_empty(mut self) -> Self {
+        self.missing_is_empty = true;
+        self
+    }
+
+    /// Sets the time for `now()`, in nanoseconds since the Unix epoch.
+    #[must_use]
+    pub const fn at_time(mut self, now: i128) -> Self {
+        self.now = Some(now);
+        self
+    }
+
+    /// Returns the map that expressions see as `Facts`.
+    pub fn facts(&self) -> &Value {
+        self.part(0)
+    }
+
+    /// Returns the map that expressions see as `Data`.
+    pub fn data(&self) -> &Value {
+        self.part(1)
+    }
+
+    /// Returns the map that expressions see as `Environ`.
+    pub fn environ(&self) -> &Value {
+        self.part(2)
+    }
+
+    fn part(&self, at: usize) -> &Value {
+        static EMPTY: LazyLock<Value> = LazyLock::new(|| Value::map(Map::default()));
+        match &self.root.entries()[at].value {
+            value if value.is_null() => &EMPTY,
+            value => value,
+        }
+    }
+}
+
+impl ExprEnvironment for Environment<'_> {
+    fn variable(&self, name: Key) -> Option<&Value> {
+        let at = VARIABLES.iter().position(|variable| *variable == name)?;
+        Some(self.part(at))
+    }
+
+    fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
+        Some(functions::call(self, Function::of_name(function)?, arguments))
+    }
+
+    fn method(&self, of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
+        functions::method(of, name, arguments)
+    }
+
+    fn now(&self) -> Option<i128> {
+        self.now
+    }
+}
+
+/// The names an expression may use. Any other name is a compile error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// For resolving documents: `lookup`, `Facts`, and the empty `Data` and `Environ`.
+    Resolution,
+    /// For manifests and templates: adds the functions that read files and query services.
+    Full,
+}
+
+impl Scope {
+    /// Returns the names to pass to [`strata_expr::compile()`].
+    pub fn names(self) -> &'static Names {
+        static RESOLUTION: LazyLock<Names> = LazyLock::new(|| names(Scope::Resolution));
+        static FULL: LazyLock<Names> = LazyLock::new(|| names(Scope::Full));
+        match self {
+            Self::Resolution => &RESOLUTION,
+            Self::Full => &FULL,
+        }
+    }
+
+    pub(crate) fn has(self, function: Function) -> bool {
+        self == Self::Full || function == Function::Lookup
+    }
+}
+
+fn names(scope: Scope) -> Names {
+    let any = || Type::Map(Box::new(Type::Any));
+    let names = Names::new()
+        .variable("Facts", any())
+        .variable("Data", any())
+        .variable("Environ", Type::Map(Box::new(Type::String)));
+    functions::ALL
+        .into_iter()
+        .filter(|function| scope.has(*function))
+        .fold(names, |names, function| names.function(signature(function)))
+}
+
+/// As in CCM, arguments are checked at call time, so a branch that never runs may be invalid.
+fn signature(function: Function) -> Signature {
+    Signature {
+        name: function.name().to_owned(),
+        parameters: vec![Type::Any],
+        required: 0,
+        variadic: true,
+        result: Type::Any,
+    }
+}
+
+/// Provides files and services to template functions.
+///
+/// Return contents as strings (see [`string_of_bytes`] for invalid UTF-8), and mark secrets. An
+/// error is one line without a full stop. It must name the request and must not contain a secret.
+///
+/// [`string_of_bytes`]: strata_expr::value::string_of_bytes
+pub trait World {
+    /// Reads a file for `readFile`, `file`, `template` or `jet`.
+    ///
+    /// Relative paths start at the document's directory and may contain `..`.
+    fn read_file(&self, path: &str) -> Result<Value, String> {
+        Err(format!("cannot read `{path}`: file access is not available here"))
+    }
+
+    /// Reads a key from a key-value store for `kvGet`. Neither name is empty.
+    fn kv_get(&self, bucket: &str, key: &str) -> Result<Value, String> {
+        Err(format!("cannot read `{key}` from bucket `{bucket}`: no key-value store is connected"))
+    }
+
+    /// Returns the matching services for `registrations`, as a list of maps.
+    fn registrations(
+        &self,
+        cluster: &str,
+        protocol: &str,
+        service: &str,
+        ip: &str,
+    ) -> Result<Value, String> {
+        let expected = format!("`{cluster}`, `{protocol}`, `{service}`, `{ip}`");
+        Err(format!("cannot read the registrations for {expected}: no registry is connected"))
+    }
+}
+
+/// Provides no files and no services.
+impl World for () {}

@@ -1,0 +1,185 @@
+//! Renders a manifest to data and resources.
+
+use strata_diagnostics::Diagnostics;
+use strata_merge::NoLog;
+use strata_value::{Key, Map, Value};
+
+use super::field::Phase;
+use super::inputs::Inputs;
+use super::list::{self, Written};
+use super::read::{Manifest, check_schema};
+use super::resource::Resource;
+use super::template::Renderer;
+use super::{check, jet_file, lint, structure_error};
+use crate::document::{Document, put_over};
+use crate::environment::Environment;
+use crate::message::Locator;
+
+/// A manifest rendered for one host.
+#[derive(Clone, Debug)]
+pub struct Rendered {
+    /// The merged data, as a map.
+    pub data: Value,
+    /// The resources in source order. Never empty.
+    pub resources: Vec<Resource>,
+    /// Whether to stop at the first resource that fails.
+    pub fail_on_error: bool,
+    /// The string to print before applying the resources. May be empty.
+    pub pre_message: Value,
+    /// The string to print afterwards. May be empty.
+    pub post_message: Value,
+}
+
+impl Manifest {
+    /// Renders the manifest for a host.
+    ///
+    /// Resolves the data, merges the [`Inputs`], checks the rules, and merges external data. Then
+    /// renders the messages and non-deferred fields, and validates the resources. Returns all
+    /// errors from the first step that fails.
+    pub fn render(&self, inputs: &Inputs<'_>) -> Result<Rendered, Diagnostics> {
+        self.render_with_warnings(inputs, &mut Diagnostics::new())
+    }
+
+    /// Like [`Manifest::render`], but also collects warnings about `resources_jet_file`.
+    ///
+    /// Warnings about inline resources are in [`Document::warnings`].
+    pub fn render_with_warnings(
+        &self,
+        inputs: &Inputs<'_>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Rendered, Diagnostics> {
+        let data = self.data(inputs)?;
+        let environment = self.environment(inputs, &data);
+        let (list, file) = match (&self.ccm.resources, &self.ccm.jet_file) {
+            (Some(list), _) => (list.clone(), None),
+            (None, Some(path)) => {
+                let (list, file) = jet_file::resources(path, inputs, &environment, warnings)?;
+                (list, Some(file))
+            }
+            (None, None) => {
+                return Err(structure_error("`ccm` has no resources", self.ccm.origin)
+                    .hint("add a `ccm.resources` list, or set `resources_jet_file`")
+                    .into());
+            }
+        };
+        let locator = file.as_deref().map_or_else(|| self.locator.clone(), Locator::of);
+        let mut errors = Diagnostics::new();
+        if file.is_some() {
+            warnings.extend(lint::of_resources(&list, &locator));
+        }
+        let messages = Renderer { environment: &environment, locator: &self.locator };
+        let mut message = |text: &Value, name: &str| {
+            messages.text(text, &format!("ccm.{name}")).unwrap_or_else(|failures| {
+                errors.extend(failures);
+                Value::NULL
+            })
+        };
+        let pre_message = message(&self.ccm.pre_message, "pre_message");
+        let post_message = message(&self.ccm.post_message, "post_message");
+        let written = list::read(&list)?;
+        let mut resources = Vec::with_capacity(written.len());
+        for written in written {
+            match render(written, &environment, &locator, inputs.checks_schema) {
+                Ok(resource) => resources.push(resource),
+                Err(failures) => errors.extend(failures),
+            }
+        }
+        if inputs.checks_schema {
+            errors.extend(check_schema(self.document.root()));
+        }
+        if !errors.is_empty() {
+            errors.sort();
+            return Err(errors);
+        }
+        if resources.is_empty() {
+            return Err(structure_error("a manifest needs at least one resource", list.origin())
+                .hint("add one to `ccm.resources`, for example `- package: {name: zsh, ensure: present}`")
+                .into());
+        }
+        let fail_on_error = self.ccm.fail_on_error;
+        Ok(Rendered { data, resources, fail_on_error, pre_message, post_message })
+    }
+
+    /// Creates the environment for [`Resource::is_managed`] and [`Resource::settle`]. Create a new
+    /// one for each resource.
+    pub fn environment<'a>(&self, inputs: &Inputs<'a>, data: &Value) -> Environment<'a> {
+        let data = data.as_map().cloned().unwrap_or_default();
+        let environ = inputs.environ.cloned().unwrap_or_default();
+        let environment = Environment::new(inputs.facts.clone(), data, environ, inputs.world);
+        match inputs.now {
+            Some(now) => environment.at_time(now),
+            None => environment,
+        }
+    }
+
+    /// Resolves, merges and checks the data.
+    fn data(&self, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
+        let mut data = resolve(&self.document, inputs)?;
+        let mut violations = Diagnostics::new();
+        if let Some(overriding) = inputs.overriding {
+            let over = resolve(overriding, inputs)?;
+            violations.extend(overriding.rules().check(&over));
+            if !violations.is_empty() {
+                return Err(violations);
+            }
+            data = put_over(&data, &over, &mut NoLog)?;
+        }
+        if let Some(over) = inputs.handed_in {
+            data = put_over(&data, over, &mut NoLog)?;
+        }
+        violations.extend(self.document.rules().check(&data));
+        if let Some(overriding) = inputs.overriding {
+            violations.extend(overriding.rules().check(&data));
+        }
+        if !violations.is_empty() {
+            return Err(violations);
+        }
+        match inputs.external {
+            Some(over) => put_over(&data, over, &mut NoLog),
+            None => Ok(data),
+        }
+    }
+}
+
+fn resolve(document: &Document, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
+    let environment = Environment::of_facts(inputs.facts.clone());
+    match inputs.now {
+        Some(now) => document.resolve(&environment.at_time(now)),
+        None => document.resolve(&environment),
+    }
+}
+
+/// Renders a resource's early fields and validates it.
+fn render(
+    written: Written,
+    environment: &Environment<'_>,
+    locator: &Locator,
+    checks_schema: bool,
+) -> Result<Resource, Diagnostics> {
+    let Written { kind, fields, origin, path } = written;
+    let renderer = Renderer { environment, locator };
+    let fields = renderer.fields(kind.fields(), &fields, Phase::Early, &path)?;
+    let resource = Resource { kind, fields, origin, path, locator: locator.clone() };
+    let found = check::check(&resource, checks_schema);
+    if found.is_empty() { Ok(resource) } else { Err(found) }
+}
+
+impl Rendered {
+    /// Returns the structure that `ccm apply --render` prints: the `ccm` section and the data. Each
+    /// resource has the form `KIND: {name: …}`.
+    pub fn to_value(&self) -> Value {
+        let resource = |resource: &Resource| {
+            let kind = Key::new(resource.kind().name());
+            Value::map(Map::from_iter([(kind, resource.properties())]))
+        };
+        let resources = self.resources.iter().map(resource).collect::<Vec<_>>();
+        let ccm = Map::from_iter([
+            (Key::new("fail_on_error"), Value::bool(self.fail_on_error)),
+            (Key::new("resources"), Value::list(resources)),
+        ]);
+        Value::map(Map::from_iter([
+            (Key::new("ccm"), Value::map(ccm)),
+            (Key::new("data"), self.data.clone()),
+        ]))
+    }
+}
