@@ -31,7 +31,8 @@ pub fn env(data: &Value, prefix: &str, quoting: Quoting) -> Result<String, Diagn
         let key = entry.key.to_string().to_uppercase();
         let text = match entry.value.kind() {
             Kind::String(text) => text.to_string(),
-            Kind::Float(n) => decimal(n),
+            Kind::Float(n) if n.is_finite() => format!("{n:.6}"),
+            Kind::Float(n) => strata_go::fmt::float(n),
             _ => written(&entry.value)?,
         };
         lines.push(line(prefix, &key, &text, quoting)?);
@@ -85,16 +86,6 @@ fn variable(name: &str) -> String {
         format!("_{name}")
     } else {
         name
-    }
-}
-
-fn decimal(n: f64) -> String {
-    if n.is_nan() {
-        "NaN".to_owned()
-    } else if n.is_infinite() {
-        if n > 0.0 { "+Inf" } else { "-Inf" }.to_owned()
-    } else {
-        format!("{n:.6}")
     }
 }
 

@@ -43,7 +43,7 @@ use crate::message::span;
 
 pub use env::{Quoting, env};
 pub use explain::{LevelReport, Outcome, Trace};
-pub use output::{nothing_found, plain_data, whole_numbers};
+pub use output::{nothing_found, plain_data, query, whole_numbers};
 pub use read::{read_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};
 pub use rules::{Rule, Rules, UnknownDirective, Violation, ViolationKind};

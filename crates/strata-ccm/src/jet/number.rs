@@ -4,6 +4,7 @@
 //! The right operand is coerced to a number: strings are parsed, true is 0 and false is 1. That
 //! inversion is a Jet quirk, kept for compatibility.
 
+use strata_go::strconv::parse_float;
 use strata_value::{Kind, Value};
 
 use super::ast::Operator;
@@ -28,7 +29,7 @@ impl Number {
     pub(super) const fn to_int(self) -> i64 {
         match self {
             Self::Int(n) => n,
-            Self::Float(n) => truncated(n),
+            Self::Float(n) => strata_go::int64(n),
         }
     }
 
@@ -57,15 +58,6 @@ impl From<Number> for Value {
     }
 }
 
-/// Truncates like Go on amd64, where overflow gives `i64::MIN`.
-pub(super) const fn truncated(number: f64) -> i64 {
-    if number >= -9_223_372_036_854_775_808.0 && number < 9_223_372_036_854_775_808.0 {
-        number as i64
-    } else {
-        i64::MIN
-    }
-}
-
 /// Coerces the right operand to a number.
 fn right_number(value: &Value, as_integer: bool) -> Result<Number, String> {
     if let Some(number) = Number::of(value) {
@@ -77,12 +69,9 @@ fn right_number(value: &Value, as_integer: bool) -> Result<Number, String> {
             .parse()
             .map(Number::Int)
             .map_err(|_| "the right operand is a string that is not an integer".to_owned()),
-        Kind::String(text) => match text.parse::<f64>() {
-            Ok(n) if n.is_finite() || !text.contains(|c: char| c.is_ascii_digit()) => {
-                Ok(Number::Float(n))
-            }
-            _ => Err("the right operand is a string that is not a number".to_owned()),
-        },
+        Kind::String(text) => parse_float(text)
+            .map(Number::Float)
+            .ok_or_else(|| "the right operand is a string that is not a number".to_owned()),
         _ => Err(format!("the right operand must be a number, found {}", value.kind_phrase())),
     }
 }

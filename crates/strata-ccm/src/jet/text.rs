@@ -4,6 +4,7 @@
 //! (`10000000`, not `1e+07`), and bytes print as a string.
 
 use strata_expr::value::{TextLimit, as_bytes, write_text};
+use strata_go::strconv::{FloatFormat, format_float};
 use strata_value::{Kind, Value};
 
 #[derive(Debug)]
@@ -24,7 +25,7 @@ pub(super) fn print(value: &Value, out: &mut String, limit: usize) -> Result<(),
         );
     }
     match value.kind() {
-        Kind::Float(number) if number.is_finite() => push(&number.to_string(), out, limit),
+        Kind::Float(number) => push(&format_float(number, FloatFormat::Fixed), out, limit),
         _ => write(value, out, limit),
     }
 }

@@ -5,6 +5,7 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_expr::value::{string_of_bytes, write_text};
+use strata_go::strconv::parse_float;
 use strata_value::{Entry, Key, Kind, Map, Seq, Value};
 
 use super::check::lifetime;
@@ -129,7 +130,7 @@ fn integer(value: &Value) -> Option<Value> {
         Kind::Null => Some(Value::int(0)),
         Kind::Int(_) => Some(value.clone()),
         Kind::Float(number) => whole(number.trunc()).map(Value::int),
-        Kind::String(text) => whole(text.parse::<f64>().ok()?.trunc()).map(Value::int),
+        Kind::String(text) => whole(parse_float(text)?.trunc()).map(Value::int),
         _ => None,
     }
 }

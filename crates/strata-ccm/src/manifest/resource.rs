@@ -1,7 +1,7 @@
 //! Resources, their `control` conditions and their deferred fields.
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_eval::path::clean;
+use strata_go::path::clean;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::field::{Field, Phase, Presence, Shape};

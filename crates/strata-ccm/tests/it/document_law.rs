@@ -12,7 +12,7 @@ pub(crate) fn any_text_is_a_document(text: &str) {
     let file = sources.add("site.yaml", text.into());
     let document = match Document::read(&file, Document::DATA_KEY) {
         Ok(document) => document,
-        Err(mistakes) => return show(&mistakes, &sources),
+        Err(errors) => return show(&errors, &sources),
     };
     show(document.warnings(), &sources);
     let facts = json::parse(r#"{"site": "a", "role": "web", "n": 2, "list": [1], "none": null}"#);
@@ -26,9 +26,9 @@ pub(crate) fn any_text_is_a_document(text: &str) {
         }
         match &resolved {
             Ok(data) => show(&document.rules().check(data), &sources),
-            Err(mistakes) => {
-                assert!(mistakes.has_errors(), "a failure without an error");
-                show(mistakes, &sources);
+            Err(errors) => {
+                assert!(errors.has_errors(), "a failure without an error");
+                show(errors, &sources);
             }
         }
     }

@@ -64,6 +64,14 @@ fn the_dot_of_a_loop_is_a_value_like_any_other() {
 }
 
 #[test]
+fn literals_and_numeric_strings_follow_go() {
+    check(r#"[[ "\x41\u00e9\n" ]][[ '\101' ]]"#, "Aé\n65");
+    check(r#"[[ 1 + "0x1p2" ]]"#, "5");
+    check_error("[[ '' ]]", "jet-syntax", "''");
+    check_error(r#"[[ "\xff" ]]"#, "jet-syntax", r#""\xff""#);
+}
+
+#[test]
 fn lookup_takes_a_default() {
     check("[[ lookup(\"data.nope\", \"none\") ]]", "none");
     check("[[ lookup(\"data.hosts.0.name\") ]]", "web");

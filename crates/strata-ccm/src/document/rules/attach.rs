@@ -164,7 +164,7 @@ impl Reader<'_> {
     }
 
     fn finish(mut self) -> Rules {
-        self.found.rules = self.rules.into_iter().map(|(_, rule)| rule).collect();
+        self.found.all = self.rules.into_iter().map(|(_, rule)| rule).collect();
         self.found
     }
 }

@@ -56,7 +56,7 @@ impl Rules {
     /// Like [`Rules::check`], but also returns which rule failed and how.
     pub fn violations(&self, data: &Value) -> Vec<Violation<'_>> {
         let mut found = Vec::new();
-        for rule in &self.rules {
+        for rule in &self.all {
             rule.check(data, &mut found);
         }
         found

@@ -15,7 +15,7 @@ pub use check::{Violation, ViolationKind};
 /// A document's rules, in source order.
 #[derive(Debug, Default)]
 pub struct Rules {
-    rules: Vec<Rule>,
+    all: Vec<Rule>,
     /// Warnings about ignored `@` comments.
     pub(super) warnings: Diagnostics,
     unknown: Vec<UnknownDirective>,
@@ -52,7 +52,7 @@ struct Validation {
 impl Rules {
     /// Iterates over the rules in source order.
     pub fn iter(&self) -> std::slice::Iter<'_, Rule> {
-        self.rules.iter()
+        self.all.iter()
     }
 
     /// Returns the ignored `@` comments. The document has a warning for each.

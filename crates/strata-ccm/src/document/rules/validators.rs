@@ -1,10 +1,10 @@
 //! The functions available in `@validate` expressions.
 
-use std::borrow::Cow;
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::OnceLock;
 
 use strata_expr::{Environment, Names, Signature, Type};
+use strata_go::strconv::parse_float;
 use strata_value::{Key, Value};
 
 use crate::duration::nanoseconds;
@@ -158,57 +158,9 @@ fn is_int(text: &str) -> Result<bool, String> {
     Ok(text.parse::<i64>().is_ok())
 }
 
-/// A float: decimal or hexadecimal with an exponent of two, `inf`, `infinity`, `nan` in any case;
-/// underscores between digits. One beyond 64 bits is none.
 #[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]
 fn is_float(text: &str) -> Result<bool, String> {
-    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let is_word = |word: &str| unsigned.eq_ignore_ascii_case(word);
-    if is_word("inf") || is_word("infinity") {
-        return Ok(true);
-    }
-    if text.eq_ignore_ascii_case("nan") {
-        return Ok(true);
-    }
-    let Some(digits) = without_underscores(unsigned) else { return Ok(false) };
-    let hex = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X"));
-    Ok(hex.map_or_else(|| is_decimal(&digits), is_hexadecimal))
-}
-
-/// The text without underscores, which must stand between digits or behind a prefix.
-fn without_underscores(text: &str) -> Option<Cow<'_, str>> {
-    if !text.contains('_') {
-        return Some(Cow::Borrowed(text));
-    }
-    let is_hex = text.starts_with("0x") || text.starts_with("0X");
-    let is_digit = |b: u8| if is_hex { b.is_ascii_hexdigit() } else { b.is_ascii_digit() };
-    let bytes = text.as_bytes();
-    let fits = |at: usize| {
-        let before = at.checked_sub(1).is_some_and(|i| is_digit(bytes[i]) || is_hex && i == 1);
-        before && bytes.get(at + 1).is_some_and(|b| is_digit(*b))
-    };
-    let all_fit = text.match_indices('_').all(|(at, _)| fits(at));
-    all_fit.then(|| Cow::Owned(text.replace('_', "")))
-}
-
-fn is_decimal(digits: &str) -> bool {
-    let is_number = |b: u8| b.is_ascii_digit() || matches!(b, b'.' | b'e' | b'E' | b'+' | b'-');
-    digits.starts_with(|c: char| c.is_ascii_digit() || c == '.')
-        && digits.bytes().all(is_number)
-        && digits.parse::<f64>().is_ok_and(f64::is_finite)
-}
-
-/// `HEX [. HEX] p [+-] DIGITS`
-fn is_hexadecimal(digits: &str) -> bool {
-    let Some((mantissa, exponent)) = digits.split_once(['p', 'P']) else { return false };
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let is_hex = |text: &str| text.bytes().all(|b| b.is_ascii_hexdigit());
-    let exponent = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
-    is_hex(whole)
-        && is_hex(fraction)
-        && !(whole.is_empty() && fraction.is_empty())
-        && !exponent.is_empty()
-        && exponent.bytes().all(|b| b.is_ascii_digit())
+    Ok(parse_float(text).is_some())
 }
 
 #[expect(clippy::unnecessary_wraps, reason = "all validators share one signature")]

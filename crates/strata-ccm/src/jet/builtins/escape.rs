@@ -1,4 +1,4 @@
-//! Writer functions, and escaping for HTML, JavaScript and URLs.
+//! Writer functions, and escaping for HTML and JavaScript.
 
 use std::fmt::Write as _;
 
@@ -68,23 +68,6 @@ fn javascript(text: &str) -> String {
                 let _ = write!(out, "\\u{:04X}", u32::from(c));
             }
             c => out.push(c),
-        }
-    }
-    out
-}
-
-/// Escapes a URL query component.
-pub(super) fn query(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
-                out.push(char::from(byte));
-            }
-            b' ' => out.push('+'),
-            byte => {
-                let _ = write!(out, "%{byte:02X}");
-            }
         }
     }
     out

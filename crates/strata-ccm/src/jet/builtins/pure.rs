@@ -1,6 +1,7 @@
 //! String and JSON functions. The caller has already checked the argument types.
 
 use strata_expr::value;
+use strata_go::{unicode, url};
 use strata_value::{Kind, Value};
 
 use super::Parameter::{Any, Integer, Text};
@@ -17,7 +18,7 @@ pub(super) static PURE: [Pure; 12] = [
         run: |v, b| mapped(v, b, |t| t.trim().to_owned()),
     },
     Pure { name: "html", parameters: &[Text], run: |v, b| mapped(v, b, escape::html) },
-    Pure { name: "url", parameters: &[Text], run: |v, b| mapped(v, b, escape::query) },
+    Pure { name: "url", parameters: &[Text], run: |v, b| mapped(v, b, url::query_escape) },
     Pure {
         name: "hasPrefix",
         parameters: &[Text, Text],
@@ -54,19 +55,12 @@ fn mapped(values: &[Value], budget: &mut Budget, map: fn(&str) -> String) -> Res
     Ok(Value::string(mapped))
 }
 
-/// Character by character, as Go does: what would become two characters stays.
 fn upper(text: &str) -> String {
-    text.chars()
-        .map(|c| {
-            let mut upper = c.to_uppercase();
-            upper.next().filter(|_| upper.next().is_none()).unwrap_or(c)
-        })
-        .collect()
+    text.chars().map(unicode::to_upper).collect()
 }
 
-/// Character by character: a sigma at the end of a word is not special.
 fn lower(text: &str) -> String {
-    text.chars().map(|c| c.to_lowercase().next().unwrap_or(c)).collect()
+    text.chars().map(unicode::to_lower).collect()
 }
 
 fn repeat(values: &[Value], budget: &mut Budget) -> Result<Value> {

@@ -34,7 +34,7 @@ impl<'t> Renderer<'t> {
                 }
             }
             Statement::If { branches, otherwise } => {
-                self.branches(branches, otherwise, returned)?
+                self.branches(branches, otherwise, returned)?;
             }
             Statement::Range(range) => self.range(range, returned)?,
             Statement::Try { body, catch } => *returned = self.try_catch(body, catch.as_ref())?,

@@ -4,7 +4,6 @@ mod action;
 mod control;
 mod expression;
 mod operand;
-mod string;
 
 use std::collections::HashMap;
 

@@ -1,8 +1,8 @@
 //! Operands and postfix steps.
 
+use strata_go::strconv::{self, Unquoted};
 use strata_value::{Key, Value};
 
-use super::string::{character, unquote};
 use super::{Keyword, Parser, Result, Token, TokenKind, syntax};
 use crate::jet::ast::{Expression, Kind, Step};
 use crate::jet::lexer::number;
@@ -161,5 +161,20 @@ fn join(term: Expression, mut steps: Vec<Step>) -> Kind {
             Kind::Steps(base, own)
         }
         kind => Kind::Steps(Box::new(Expression { location: term.location, kind }), steps),
+    }
+}
+
+fn unquote(literal: &str) -> std::result::Result<String, String> {
+    let bytes = strconv::unquote(&literal[1..literal.len() - 1]).map_err(|e| e.to_string())?;
+    String::from_utf8(bytes).map_err(|_| "the string is not valid UTF-8".to_owned())
+}
+
+fn character(literal: &str) -> std::result::Result<char, String> {
+    let content = &literal[1..literal.len() - 1];
+    match strconv::unquote_char(content, '\'') {
+        Ok((Unquoted::Char(c), "")) => Ok(c),
+        Ok((Unquoted::Byte(byte), "")) => Ok(char::from(byte)),
+        Err(error) if !content.is_empty() => Err(error.to_string()),
+        _ => Err("single quotes hold one character; use double quotes for a string".to_owned()),
     }
 }

@@ -1,6 +1,6 @@
 //! Checks `archive` resources.
 
-use strata_eval::path::base;
+use strata_go::path::base;
 
 use super::kinds::has_scheme;
 use super::{Checker, Properties, check_absolute_name, check_clean};

@@ -1,7 +1,7 @@
 //! Health checks, which are either Nagios-style commands or Goss rules.
 
 use strata_diagnostics::Diagnostics;
-use strata_eval::path::base;
+use strata_go::path::base;
 use strata_value::{Key, Map, Seq, Value};
 
 use super::{Checker, Properties};

@@ -7,7 +7,7 @@ mod kinds;
 mod registration;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_eval::path::clean;
+use strata_go::path::clean;
 use strata_value::{Key, Map, Origin, Value};
 
 use super::kind::ResourceKind;

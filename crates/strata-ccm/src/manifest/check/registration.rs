@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use strata_expr::value::duration_text;
+use strata_go::time::format_duration;
 use strata_value::Value;
 
 use super::{Checker, Properties};
@@ -70,5 +70,5 @@ pub(in crate::manifest) fn lifetime(given: &Value) -> Option<Value> {
     if nanoseconds <= 0 {
         return Some(Value::NULL);
     }
-    Some(Value::string(duration_text(nanoseconds)).marked(given.marks()))
+    Some(Value::string(format_duration(nanoseconds)).marked(given.marks()))
 }
