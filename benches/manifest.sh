@@ -4,19 +4,19 @@
 # Usage: benches/manifest.sh [HOSTS…]    default: 1000 10000
 #
 # Needs python3, GNU time (apt-get install time) and ../shared/bench/gen_layers.py: 200 variables, about 3,600
-# leaves a host. Everything of a host is an output, so that a bundle holds all of its data. A run whose
-# result is not whole fails.
+# leaves per host. Every value is an output, so a bundle holds all of its host's data. The script fails
+# if a result is incomplete.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 generator=../shared/bench/gen_layers.py
-[ -e "$generator" ] || { echo "there is no $generator" >&2; exit 1; }
+[ -e "$generator" ] || { echo "$generator not found" >&2; exit 1; }
 cargo build --release --quiet -p strata-cli -p strata-bench --bin strata --bin manifest
 target="${CARGO_TARGET_DIR:-target}/release"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Runs a command; prints what GNU time tells of it behind a name.
+# Runs a command and prints a name followed by its GNU time figures.
 timed() {
     local name=$1 hosts=$2
     shift 2
@@ -42,7 +42,7 @@ for hosts; do
     rm -rf "$work/fleet" "$work/project" "$work/bundles"
 done
 
-# One host, from the start of the process.
+# One host, including process startup.
 example=(examples/webstack --facts examples/webstack/facts/web1.json
     --data-hierarchy examples/webstack/layers/hierarchy.yaml)
 best=1000000000

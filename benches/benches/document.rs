@@ -1,14 +1,13 @@
-//! Reading and resolving a single document, beside the recorded figures of the reference.
+//! Reads and resolves a CCM document, and compares the rates with CCM's recorded ones.
 //!
-//! The document is made here; with `STRATA_BENCH_DOCUMENT=DIR` it is `doc.yaml` of a directory, resolved with
-//! the facts of `facts.json`, as `gen_ccm_doc.py` in `../shared/bench` makes them. Rates are per second of
-//! processor time, the median of some rounds; each checks the digest of its last result.
-//! `cargo bench -p strata-bench --bench document -- NAME` runs one case.
+//! The document is generated. Set `STRATA_BENCH_DOCUMENT=DIR` to use the `doc.yaml` and
+//! `facts.json` from `../shared/bench/gen_ccm_doc.py` instead. Rates are medians per CPU second,
+//! and each round checks its last result. Run one case with
+//! `cargo bench -p strata-bench --bench document -- NAME`.
 //!
-//! The figures of the reference are those of Choria CCM (July 2026) on the document of `gen_ccm_doc.py`, as
-//! the issue of single documents records them: 43 documents a second read and resolved, 128 to 160 resolved
-//! once they are read. The reference is no part of this program: the ratios are not of one run.
-#![expect(clippy::print_stdout, reason = "the figures are its output")]
+//! On that script's document, Choria CCM (July 2026) reads and resolves 43 documents per second, or
+//! resolves 128 to 160 already parsed. CCM does not run here, so the ratios compare separate runs.
+#![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 
 use std::hint::black_box;
 use std::path::Path;
@@ -22,12 +21,11 @@ use strata_diagnostics::SourceMap;
 use strata_expr::compile;
 use strata_value::{Map, Value};
 
-/// The rates of the reference, per second of processor time.
+/// CCM's rates, per CPU second.
 const REFERENCE_READ_AND_RESOLVE: f64 = 43.0;
 const REFERENCE_RESOLVE: f64 = 160.0;
 
-/// What the document that is made here resolves to, worked out independently of this project (by a few lines
-/// of Python: `PyYAML`, and the rules of the merge written anew).
+/// The digest of the expected result, computed independently with `PyYAML` and a separate merge.
 const OWN: u64 = 0xEEF1_7FE1_DD45_6F93;
 
 const ROUNDS: usize = 7;
@@ -47,9 +45,9 @@ fn main() {
     let document = read(&text);
     let found = digest(&resolve(&document, &facts));
     if directory.is_none() {
-        assert_eq!(found, OWN, "not the values that were recorded: 0x{found:016X}");
+        assert_eq!(found, OWN, "unexpected digest 0x{found:016X}");
     }
-    println!("{} bytes, digest 0x{found:016X}; per second of processor time:", text.len());
+    println!("{} bytes, digest 0x{found:016X}; per CPU second:", text.len());
 
     measure("read", None, found, || read(&text), |document| digest(&resolve(document, &facts)));
     let read_and_resolve = || resolve(&read(&text), &facts);
@@ -64,12 +62,12 @@ fn main() {
 
 fn read(text: &Arc<str>) -> Document {
     let file = SourceMap::default().add("doc.yaml", Arc::clone(text));
-    Document::read(&file, Document::DATA_KEY).expect("the document is sound")
+    Document::read(&file, Document::DATA_KEY).expect("a valid document")
 }
 
 fn resolve(document: &Document, facts: &Map) -> Value {
     let environment = Environment::of_facts(facts.clone());
-    document.resolve(&environment).expect("the document is sound")
+    document.resolve(&environment).expect("a valid document")
 }
 
 fn digest(value: &Value) -> u64 {
@@ -78,7 +76,7 @@ fn digest(value: &Value) -> u64 {
     digest.get()
 }
 
-/// An expression that was compiled once.
+/// Measures a precompiled expression.
 fn expression(text: &str, facts: &Map) {
     let program = compile(text, Scope::Resolution.names()).expect("an expression");
     let environment = Environment::of_facts(facts.clone());
@@ -86,7 +84,7 @@ fn expression(text: &str, facts: &Map) {
     measure(text, None, digest(&evaluate()), evaluate, digest);
 }
 
-/// Prints how often something can be done, and how often the reference does it.
+/// Prints an operation's rate next to CCM's.
 fn measure<T>(
     what: &str,
     reference: Option<f64>,
@@ -111,7 +109,7 @@ fn measure<T>(
 }
 
 fn rate<T>(run: &mut impl FnMut() -> T, expected: u64, digest: &impl Fn(&T) -> u64) -> f64 {
-    // Batches that grow, since the clock costs as much as many an evaluation.
+    // Use growing batches, because reading the clock can cost as much as an evaluation.
     let (mut spent, mut count, mut batch) = (Duration::ZERO, 0, 1);
     while spent < ROUND {
         let start = Stopwatch::start();
@@ -122,7 +120,7 @@ fn rate<T>(run: &mut impl FnMut() -> T, expected: u64, digest: &impl Fn(&T) -> u
         spent += start.elapsed();
         count += batch;
         batch *= 2;
-        assert_eq!(digest(&last), expected, "another result than that of the first run");
+        assert_eq!(digest(&last), expected, "the result differs from the first run");
     }
     f64::from(count) / spent.as_secs_f64()
 }

@@ -1,11 +1,10 @@
-//! Evaluating HCL, beside `hcl-rs`.
+//! Compares HCL evaluation with `hcl-rs`.
 //!
-//! The expressions are made here; with `STRATA_BENCH_HCL=DIR` the files `exprs-*.hcl` of a directory
-//! are measured with the variables of `exprs.vars.json` in it. Before they are timed both must give the
-//! same values. A sample is all expressions of a file, evaluated (`strata`, `hcl_rs`) or parsed and
-//! evaluated (`strata_once`, `hcl_rs_once`).
+//! The expressions are generated. Set `STRATA_BENCH_HCL=DIR` to use `exprs-*.hcl` and
+//! `exprs.vars.json` instead. Both libraries must agree before they are timed. A sample evaluates
+//! every expression in a file; the `*_once` cases also parse it.
 
-#![expect(clippy::needless_pass_by_value, reason = "hcl-rs hands the arguments of functions over")]
+#![expect(clippy::needless_pass_by_value, reason = "hcl-rs passes function arguments by value")]
 
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -37,11 +36,11 @@ fn strata_once(bencher: Bencher<'_, '_>, file: &File) {
 
 #[divan::bench(args = files())]
 fn hcl_rs(bencher: Bencher<'_, '_>, file: &File) {
-    let body = hcl::parse(&file.text).expect("the file is sound");
+    let body = hcl::parse(&file.text).expect("a valid file");
     let context = file.context();
     bencher.counter(ItemsCount::new(body.attributes().count())).bench_local(|| {
         let values = body.attributes().map(|a| a.expr().evaluate(&context));
-        values.collect::<Result<Vec<_>, _>>().expect("the expressions are sound")
+        values.collect::<Result<Vec<_>, _>>().expect("valid expressions")
     });
 }
 
@@ -50,9 +49,9 @@ fn hcl_rs_once(bencher: Bencher<'_, '_>, file: &File) {
     let context = file.context();
     let count = file.checked().len();
     bencher.counter(ItemsCount::new(count)).bench_local(|| {
-        let body = hcl::parse(&file.text).expect("the file is sound");
+        let body = hcl::parse(&file.text).expect("a valid file");
         let values = body.attributes().map(|a| a.expr().evaluate(&context));
-        values.collect::<Result<Vec<_>, _>>().expect("the expressions are sound")
+        values.collect::<Result<Vec<_>, _>>().expect("valid expressions")
     });
 }
 
@@ -71,18 +70,18 @@ impl File {
         }
     }
 
-    /// The expressions, once both have given the same values.
+    /// Returns the expressions after checking that both libraries agree.
     fn checked(&self) -> &Expressions {
         self.checked.get_or_init(|| {
             let expressions = Expressions::new(&self.text, self.variables());
-            let body = hcl::parse(&self.text).expect("the file is sound");
+            let body = hcl::parse(&self.text).expect("a valid file");
             let context = self.context();
             let values = expressions.evaluate();
             for (value, attribute) in values.iter().zip(body.attributes()) {
-                let theirs = attribute.expr().evaluate(&context).expect("the expression is sound");
-                let theirs = serde_json::to_value(theirs).expect("it is JSON");
-                let mine = json::write(value, &json::Options::default()).expect("it is JSON");
-                let mine: serde_json::Value = serde_json::from_str(&mine).expect("it is JSON");
+                let theirs = attribute.expr().evaluate(&context).expect("a valid expression");
+                let theirs = serde_json::to_value(theirs).expect("valid JSON");
+                let mine = json::write(value, &json::Options::default()).expect("valid JSON");
+                let mine: serde_json::Value = serde_json::from_str(&mine).expect("valid JSON");
                 assert!(same(&mine, &theirs), "{}: {mine} and {theirs}", attribute.key());
             }
             expressions
@@ -93,13 +92,13 @@ impl File {
         let mut context = Context::new();
         let own = || {
             let value = strata_value::Value::object(strata_bench::variables());
-            json::write(&value, &json::Options::default()).expect("it is JSON")
+            json::write(&value, &json::Options::default()).expect("valid JSON")
         };
         let text = self.variables.clone().unwrap_or_else(own);
         let variables: serde_json::Map<String, serde_json::Value> =
-            serde_json::from_str(&text).expect("it is JSON");
+            serde_json::from_str(&text).expect("valid JSON");
         for (name, value) in variables {
-            let value: hcl::Value = serde_json::from_value(value).expect("it is a value");
+            let value: hcl::Value = serde_json::from_value(value).expect("a serializable value");
             context.declare_var(name, value);
         }
         declare_functions(&mut context);
@@ -113,7 +112,7 @@ impl std::fmt::Display for File {
     }
 }
 
-/// Whether two values are the same; numbers as numbers.
+/// Compares numbers by value, not by representation.
 fn same(a: &serde_json::Value, b: &serde_json::Value) -> bool {
     use serde_json::Value as V;
     match (a, b) {
@@ -152,7 +151,7 @@ fn files() -> Vec<File> {
     files
 }
 
-/// The functions that the expressions use, as far as `hcl-rs` has none of its own.
+/// Declares the functions that the expressions need and `hcl-rs` lacks.
 fn declare_functions(context: &mut Context<'_>) {
     let text = ParamType::String;
     context.declare_func("upper", FuncDef::builder().param(text.clone()).build(upper));
@@ -169,11 +168,11 @@ fn declare_functions(context: &mut Context<'_>) {
 type Returned = Result<hcl::Value, String>;
 
 fn upper(arguments: FuncArgs) -> Returned {
-    Ok(arguments[0].as_str().ok_or("no text")?.to_uppercase().into())
+    Ok(arguments[0].as_str().ok_or("not a string")?.to_uppercase().into())
 }
 
 fn lower(arguments: FuncArgs) -> Returned {
-    Ok(arguments[0].as_str().ok_or("no text")?.to_lowercase().into())
+    Ok(arguments[0].as_str().ok_or("not a string")?.to_lowercase().into())
 }
 
 fn length(arguments: FuncArgs) -> Returned {
@@ -181,24 +180,24 @@ fn length(arguments: FuncArgs) -> Returned {
         hcl::Value::Array(elements) => elements.len(),
         hcl::Value::Object(attributes) => attributes.len(),
         hcl::Value::String(text) => text.chars().count(),
-        _ => return Err("no collection".to_owned()),
+        _ => return Err("not a collection".to_owned()),
     }
     .into())
 }
 
 fn keys(arguments: FuncArgs) -> Returned {
-    let attributes = arguments[0].as_object().ok_or("no object")?;
+    let attributes = arguments[0].as_object().ok_or("not an object")?;
     let mut keys: Vec<String> = attributes.keys().cloned().collect();
     keys.sort();
     Ok(keys.into())
 }
 
 fn join(arguments: FuncArgs) -> Returned {
-    let separator = arguments[0].as_str().ok_or("no text")?;
+    let separator = arguments[0].as_str().ok_or("not a string")?;
     let mut parts = Vec::new();
     for list in arguments.iter().skip(1) {
-        for part in list.as_array().ok_or("no list")? {
-            parts.push(part.as_str().ok_or("no text")?);
+        for part in list.as_array().ok_or("not a list")? {
+            parts.push(part.as_str().ok_or("not a string")?);
         }
     }
     Ok(parts.join(separator).into())
@@ -207,7 +206,7 @@ fn join(arguments: FuncArgs) -> Returned {
 fn concat(arguments: FuncArgs) -> Returned {
     let mut all = Vec::new();
     for list in arguments.iter() {
-        all.extend_from_slice(list.as_array().ok_or("no list")?);
+        all.extend_from_slice(list.as_array().ok_or("not a list")?);
     }
     Ok(all.into())
 }
@@ -222,7 +221,7 @@ fn max(arguments: FuncArgs) -> Returned {
 
 fn extreme(arguments: &FuncArgs, choose: fn(f64, f64) -> f64) -> Returned {
     let numbers = arguments.iter().filter_map(hcl::Value::as_f64);
-    let chosen = numbers.reduce(choose).ok_or("no number")?;
-    let whole = arguments.iter().find(|n| n.as_f64() == Some(chosen)).ok_or("no number")?;
+    let chosen = numbers.reduce(choose).ok_or("not a number")?;
+    let whole = arguments.iter().find(|n| n.as_f64() == Some(chosen)).ok_or("not a number")?;
     Ok(whole.clone())
 }

@@ -1,6 +1,4 @@
-//! Expressions over the facts of a host, compiled once.
-//!
-//! Every case checks what it found.
+//! Evaluates precompiled Expr expressions over a host's facts. Every case checks its result.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -11,7 +9,7 @@ fn main() {
     divan::main();
 }
 
-/// Facts as a host has them, of which an expression reads a few.
+/// A typical host's facts. Each expression reads only a few.
 fn facts() -> Map {
     let text = r#"{"Facts": {"os": {"name": "debian", "family": "debian", "release": {"major": "12"}},
         "hostname": "web01", "processors": {"count": 8}, "role": "web",
@@ -30,34 +28,33 @@ fn evaluate(bencher: Bencher<'_, '_>, text: &str, expected: &Value) {
     });
 }
 
-/// A fact by its path, as levels and templates have it.
+/// Reads a fact by path, as levels and templates do.
 #[divan::bench]
 fn lookup(bencher: Bencher<'_, '_>) {
     evaluate(bencher, "Facts.os.release.major", &Value::string("12"));
 }
 
-/// A fact compared, as gates have it.
+/// Compares a fact, as resource conditions do.
 #[divan::bench]
 fn gate(bencher: Bencher<'_, '_>) {
     let text = "Facts.os.family == 'debian' and Facts.processors.count > 4";
     evaluate(bencher, text, &Value::bool(true));
 }
 
-/// A list searched.
+/// Searches a list.
 #[divan::bench]
 fn search(bencher: Bencher<'_, '_>) {
     let text = "find(Facts.networking.interfaces, .name != 'lo').mtu";
     evaluate(bencher, text, &Value::int(1500));
 }
 
-/// A text put together.
+/// Concatenates strings.
 #[divan::bench]
 fn text(bencher: Bencher<'_, '_>) {
     let text = "Facts.role + '-' + upper(Facts.hostname)";
     evaluate(bencher, text, &Value::string("web-WEB01"));
 }
 
-/// The way from text to a program.
 #[divan::bench]
 fn compilation(bencher: Bencher<'_, '_>) {
     let names = Names::new().variable("Facts", Type::Any);

@@ -1,8 +1,7 @@
-//! Parsing and formatting HCL, beside `hcl-edit`.
+//! Compares HCL parsing and formatting with `hcl-edit`.
 //!
-//! The file is made here; with `STRATA_BENCH_HCL=DIR` all files `*.hcl` and `*.tfvars` of a directory
-//! are measured. `strata` gives a tree with spans, comments and diagnostics, `hcl_edit` one with spans
-//! and comments.
+//! The input is generated. Set `STRATA_BENCH_HCL=DIR` to use its `*.hcl` and `*.tfvars` files
+//! instead. Both parsers keep spans and comments; Strata also collects diagnostics.
 
 use std::{env, fs};
 
@@ -28,7 +27,7 @@ fn strata(bencher: Bencher<'_, '_>, file: &File) {
 fn hcl_edit(bencher: Bencher<'_, '_>, file: &File) {
     let attributes = file.attributes();
     bencher.counter(file.bytes()).bench_local(|| {
-        let body = hcl_edit::parser::parse_body(&file.text).expect("the file is sound");
+        let body = hcl_edit::parser::parse_body(&file.text).expect("a valid file");
         assert_eq!(body.attributes().count(), attributes);
         body
     });
@@ -50,7 +49,7 @@ struct File {
 }
 
 impl File {
-    /// The attributes at the top of the file.
+    /// Counts the top-level attributes.
     fn attributes(&self) -> usize {
         attributes_of(&strata_syntax::parse_body(self.text.as_str()))
     }

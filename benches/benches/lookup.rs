@@ -1,6 +1,6 @@
-//! Lookups in a Hiera 5 tree of five levels, 500 keys and 1,000 hosts; files are in memory.
+//! Lookups in an in-memory Hiera 5 tree with five levels, 500 keys and 1,000 hosts.
 //!
-//! Every case checks what it found: the number of values, and their digest.
+//! Every case checks the number of values and their digest.
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
@@ -8,7 +8,7 @@ use strata_bench::{Digest, Fleet, Shape};
 use strata_hiera::{Dialect, LookupKey, MapScope, Node, Query, Tree};
 use strata_value::Value;
 
-/// The digests of what Puppet 7.23 gives the first host (`benches/peers/puppet.sh` compares it).
+/// Digests of Puppet 7.23's results for the first host, verified by `benches/peers/puppet.sh`.
 const FIRST: u64 = 0x15F4_6D8D_47C9_40FD;
 const DEEP: u64 = 0x642C_8F69_17B7_D265;
 const OPTIONS: u64 = 0x2AE0_5A29_94AB_9F00;
@@ -29,33 +29,33 @@ fn warm_deep(bencher: Bencher<'_, '_>) {
     warm(bencher, &fleet, &fleet.collections(), Some("deep"), DEEP);
 }
 
-/// Each key by its `lookup_options`.
+/// Looks up each key using its `lookup_options`.
 #[divan::bench]
 fn warm_options(bencher: Bencher<'_, '_>) {
     let fleet = fleet(1);
     warm(bencher, &fleet, &keys(&fleet), None, OPTIONS);
 }
 
-/// Every key of a host, as `strata lookup --all` asks for them.
+/// Looks up every key, like `strata lookup --all`.
 #[divan::bench]
 fn all_of_a_host(bencher: Bencher<'_, '_>) {
     let fleet = fleet(1);
     let (tree, scope) = (fleet.tree(), fleet.hosts[0].scope());
     let node = Node::new(&tree, &scope, Dialect::Puppet8);
     let mut wanted = keys(&fleet);
-    assert_eq!(digest(&node, &wanted, None), OPTIONS, "values are not those of Puppet");
+    assert_eq!(digest(&node, &wanted, None), OPTIONS, "the values differ from Puppet's");
     wanted.sort_unstable();
-    let all = node.keys().expect("the tree is sound");
+    let all = node.keys().expect("a valid tree");
     assert_eq!(all.iter().map(LookupKey::as_str).collect::<Vec<_>>(), wanted);
     bencher.counter(ItemsCount::new(500_usize)).bench_local(|| {
         let node = Node::new(&tree, &scope, Dialect::Puppet8);
-        let keys = node.keys().expect("the tree is sound");
+        let keys = node.keys().expect("a valid tree");
         let names: Vec<&str> = keys.iter().map(LookupKey::as_str).collect();
         assert_eq!(count(&node, &names, None), 500);
     });
 }
 
-/// One key, with nothing read before: `hiera.yaml` and five data files (67 KB).
+/// One key with cold caches: reads `hiera.yaml` and five data files (67 KB).
 #[divan::bench]
 fn cold_first_lookup(bencher: Bencher<'_, '_>) {
     let fleet = fleet(1);
@@ -67,7 +67,7 @@ fn cold_first_lookup(bencher: Bencher<'_, '_>) {
     });
 }
 
-/// 1,000 hosts, 50 keys each, in one process with nothing read before: 1,026 files, 4 MB.
+/// 1,000 hosts with 50 keys each, in one process with cold caches: 1,026 files, 4 MB.
 #[divan::bench(sample_count = 20)]
 fn fleet_of_1000(bencher: Bencher<'_, '_>) {
     let fleet = fleet(1000);
@@ -100,7 +100,7 @@ fn warm(bencher: Bencher<'_, '_>, fleet: &Fleet, keys: &[&str], merge: Option<&s
     let (tree, scope): (Tree, MapScope) = (fleet.tree(), fleet.hosts[0].scope());
     let node = Node::new(&tree, &scope, Dialect::Puppet8);
     let found = digest(&node, keys, merge);
-    assert_eq!(found, wanted, "values are not those of Puppet: 0x{found:016X}");
+    assert_eq!(found, wanted, "the values differ from Puppet's: 0x{found:016X}");
     bencher
         .counter(ItemsCount::new(keys.len()))
         .bench_local(|| assert_eq!(count(&node, keys, merge), keys.len()));
@@ -122,7 +122,7 @@ fn ask(node: &Node<'_>, keys: &[&str], merge: Option<&str>, mut answer: impl FnM
     let merge = merge.map(Value::string);
     let query = Query { merge: merge.as_ref(), ..Query::default() };
     for key in keys {
-        let found = node.lookup(&[key], &query).expect("the tree is sound");
+        let found = node.lookup(&[key], &query).expect("a valid tree");
         answer(found.map(|answer| answer.value));
     }
 }

@@ -1,8 +1,8 @@
-//! Deep merge of layers, with the dropping of the result.
+//! Deep-merges layers. The time includes dropping the result.
 //!
-//! 10,000 leaves = 400 keys x 5 maps x 5 leaves, two thirds strings. `typical`: these and four
-//! overlays of 596, 507, 389 and 143 leaves. `full`: five layers of 10,000 leaves each. The layers
-//! stay alive and shared, as those of a cache do.
+//! The base has 10,000 leaves (400 keys x 5 maps x 5 leaves), two thirds of them strings. `typical`
+//! adds overlays of 596, 507, 389 and 143 leaves. `full` merges five complete layers. The layers
+//! stay alive and shared, as they would in a cache.
 
 use divan::Bencher;
 use strata_merge::{DecisionLog, Log, NoLog, Strategy, merge};
@@ -32,7 +32,7 @@ fn full(bencher: Bencher<'_, '_>) {
     run(bencher, &[(); 5].map(|()| Leaves((0..ALL).collect())), || NoLog);
 }
 
-/// The two highest layers have as many leaves, but not the same ones.
+/// The top two layers have the same size but different leaves.
 #[divan::bench]
 fn halves(bencher: Bencher<'_, '_>) {
     let half = |odd| Leaves((0..ALL).filter(|leaf| leaf % 2 == odd).collect());
@@ -46,8 +46,8 @@ fn run<L: Log>(bencher: Bencher<'_, '_>, layers: &[Leaves], log: impl Fn() -> L 
     let all = || merge(&strategy, divan::black_box(&values), &mut log());
     let merged = all().expect("the layers merge").expect("there are layers");
     check(&merged, layers);
-    // Something of its size stays behind it on the heap, as in a program that does more than this:
-    // else the allocator gives the memory back to the system each time.
+    // Keep a similar allocation alive, as a real program would. Otherwise the allocator returns the
+    // memory to the system on every iteration.
     let behind = all();
     drop(merged);
     bencher.bench_local(|| drop(divan::black_box(all())));
@@ -68,7 +68,7 @@ fn check(merged: &Value, layers: &[Leaves]) {
     }
 }
 
-/// The numbers of the leaves a layer has, in order.
+/// The sorted indices of a layer's leaves.
 struct Leaves(Vec<usize>);
 
 impl Leaves {
@@ -94,11 +94,11 @@ impl Leaves {
             if tree.last().is_none_or(|(key, _)| *key != outer) {
                 tree.push((outer, Vec::new()));
             }
-            let maps = &mut tree.last_mut().expect("just made").1;
+            let maps = &mut tree.last_mut().expect("just inserted").1;
             if maps.last().is_none_or(|(key, _)| *key != middle) {
                 maps.push((middle, Vec::new()));
             }
-            maps.last_mut().expect("just made").1.push(entry(inner, value(leaf, number)));
+            maps.last_mut().expect("just inserted").1.push(entry(inner, value(leaf, number)));
         }
         let map = |entries| Value::map(Map::new(entries));
         map(tree
@@ -110,7 +110,6 @@ impl Leaves {
     }
 }
 
-/// A map of leaves, with its key.
 type KeyedLeaves = (Key, Vec<Entry>);
 
 fn path(leaf: usize) -> (Key, Key, Key) {

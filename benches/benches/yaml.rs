@@ -1,7 +1,7 @@
-//! Loading a data file of 1 MB, beside other readers of YAML.
+//! Compares YAML readers on a 1 MB data file.
 //!
-//! `strata_*` make values with origins, and report keys that were given twice. `granit_events` only
-//! runs the parser that Strata uses for what its reader of everyday YAML declines.
+//! The `strata_*` cases build values with origins and report duplicate keys. `granit_events` runs
+//! only the general parser that Strata's fast path falls back to.
 
 use std::sync::Arc;
 
@@ -27,7 +27,7 @@ fn strata_core(bencher: Bencher<'_, '_>) {
     load(bencher, |file| yaml::read(file, yaml::Profile::Core, &Limits::default()));
 }
 
-/// What the reader of everyday YAML declines takes this way.
+/// Measures the fallback path.
 #[divan::bench]
 fn strata_general(bencher: Bencher<'_, '_>) {
     load(bencher, |file| yaml::read_general(file, yaml::Profile::Psych, &Limits::default()));
@@ -37,7 +37,7 @@ fn strata_general(bencher: Bencher<'_, '_>) {
 fn granit_events(bencher: Bencher<'_, '_>) {
     let text = strata_bench::document();
     let scalars = || {
-        let events = Parser::new_from_str(&text).map(|event| event.expect("the document is sound"));
+        let events = Parser::new_from_str(&text).map(|event| event.expect("a valid document"));
         events.filter(|(event, _)| matches!(event, Event::Scalar(..))).count()
     };
     let wanted = leaves_and_keys(&value(&text));
@@ -49,7 +49,7 @@ fn saphyr(bencher: Bencher<'_, '_>) {
     let text = strata_bench::document();
     let wanted = value(&text).as_map().map(strata_value::Map::len);
     bencher.counter(bytes(&text)).bench_local(|| {
-        let documents = Yaml::load_from_str(&text).expect("the document is sound");
+        let documents = Yaml::load_from_str(&text).expect("a valid document");
         assert_eq!(documents[0].as_mapping().map(saphyr::Mapping::len), wanted);
         documents.len()
     });
@@ -62,10 +62,10 @@ fn load<E: std::fmt::Debug>(
     let text = strata_bench::document();
     let file = source(&text);
     let wanted = value(&text);
-    assert_eq!(read(&file).expect("the document is sound").value, wanted);
+    assert_eq!(read(&file).expect("a valid document").value, wanted);
     let size = wanted.as_map().map(strata_value::Map::len);
     bencher.counter(bytes(&text)).bench_local(|| {
-        let document = read(&file).expect("the document is sound");
+        let document = read(&file).expect("a valid document");
         assert_eq!(document.value.as_map().map(strata_value::Map::len), size);
         document
     });
@@ -77,7 +77,7 @@ fn source(text: &str) -> Arc<SourceFile> {
 
 fn value(text: &str) -> Value {
     let read = yaml::read_general(&source(text), yaml::Profile::Core, &Limits::default());
-    read.expect("the document is sound").value
+    read.expect("a valid document").value
 }
 
 fn leaves_and_keys(value: &Value) -> usize {

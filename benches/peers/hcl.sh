@@ -1,10 +1,9 @@
 #!/bin/sh
-# Runs the reference implementation of HCL beside Strata on the same files, and prints the ratios.
-# Needs Go 1.22. The files are those of the generator of ../shared/bench where it is, else one that
-# the benchmarks make.
+# Compares Strata with Go's HCL on the same files, and prints the ratios.
+# Requires Go 1.22. Uses the generator in ../shared/bench if it exists, and otherwise the built-in one.
 #
-# usage: benches/peers/hcl.sh [DIR]     (DIR has files *.hcl and *.tfvars; exprs-*.hcl are evaluated with
-#                                        the variables of exprs.vars.json)
+# usage: benches/peers/hcl.sh [DIR]     (DIR contains *.hcl and *.tfvars; exprs-*.hcl are evaluated with
+#                                        the variables in exprs.vars.json)
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)

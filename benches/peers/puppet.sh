@@ -1,7 +1,7 @@
 #!/bin/sh
-# Runs Puppet and goccy/go-yaml beside Strata on the same data, checks that they give the same
-# values, and prints the ratios. Needs Puppet (Debian, Ubuntu: apt-get install puppet-agent) and, for
-# goccy, Go 1.22; the builds of `cargo build --release` are made if need be.
+# Compares Strata with Puppet and goccy/go-yaml, checks that the values match, and prints the ratios.
+# Requires Puppet (Debian, Ubuntu: apt-get install puppet-agent), and Go 1.22 for goccy.
+# Builds the release binaries if necessary.
 #
 # usage: benches/peers/puppet.sh [HOSTS]     (1000 hosts; takes about two minutes)
 set -eu
@@ -14,7 +14,7 @@ need() {
 }
 need puppet 'install it with `apt-get install puppet-agent` (version 7 or 8)'
 need ruby 'install the Ruby that Puppet runs on, `apt-get install ruby`'
-ruby -rpuppet -e 1 2>/dev/null || { echo "puppet.sh: ruby does not find Puppet's library" >&2; exit 4; }
+ruby -rpuppet -e 1 2>/dev/null || { echo "puppet.sh: ruby cannot find Puppet's library" >&2; exit 4; }
 
 (cd "$root" && cargo build --quiet --release -p strata-cli -p strata-bench --bins)
 bin=${CARGO_TARGET_DIR:-$root/target}/release
@@ -30,7 +30,7 @@ row "" "$(puppet --version | sed 's/^/Puppet /')" Strata ratio
 "$bin/fleet" --generate "$work/site" 5 1000
 mkdir -p "$work/environments" "$work/conf" "$work/var"
 ln -s "$work/site" "$work/environments/production"
-# `puppet lookup` knows no trusted facts.
+# `puppet lookup` has no trusted facts.
 sed -i 's/trusted\.certname/facts.networking.fqdn/' "$work/site/hiera.yaml"
 ruby -rjson -e 'puts JSON.generate(JSON.parse(STDIN.gets)["facts"])' \
     <"$work/site/nodes.jsonl" >"$work/facts.json"
@@ -63,7 +63,7 @@ p=$(get puppet fleet_cpu_s) s=$(get strata fleet_cpu_s)
 row "$hosts hosts x 50 keys, CPU s" "$p" "$s" "$(ratio "$p" "$s")"
 row "the same, peak memory, KiB" "$(get puppet fleet_peak_kib)" "$(get strata fleet_peak_kib)" ""
 
-# The same values on the tree of `cargo bench`, whose digests stand in benches/benches/lookup.rs.
+# Compare values on the `cargo bench` tree, whose digests are in benches/benches/lookup.rs.
 "$bin/fleet" --generate "$work/own" 1
 "$bin/fleet" "$work/own" "$work/strata.json" >/dev/null
 ruby "$here/ruby/lookups.rb" "$work/own" "$work/puppet.json" >/dev/null
@@ -90,5 +90,5 @@ if command -v go >/dev/null 2>&1; then
     p=$(get go load_mb_per_s)
     row "YAML of 1 MB, MB/CPU s (goccy)" "$p" "$s" "$(ratio "$s" "$p")"
 else
-    echo "goccy/go-yaml is left out: Go is missing, see https://go.dev/dl" >&2
+    echo "skipping goccy/go-yaml: Go is missing, see https://go.dev/dl" >&2
 fi

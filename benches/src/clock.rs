@@ -1,10 +1,9 @@
-//! What a process used.
+//! Measures CPU time and peak memory.
 
 use std::fs;
 use std::time::{Duration, Instant};
 
-/// Processor time of this thread, wall time where Linux does not tell it: a busy machine does not
-/// blur it.
+/// Measures this thread's CPU time, which machine load does not distort. Falls back to wall time.
 #[derive(Clone, Copy, Debug)]
 pub struct Stopwatch {
     wall: Instant,
@@ -12,12 +11,12 @@ pub struct Stopwatch {
 }
 
 impl Stopwatch {
-    /// Begins to count.
+    /// Starts measuring.
     pub fn start() -> Self {
         Self { wall: Instant::now(), cpu: cpu_time() }
     }
 
-    /// The time since the start.
+    /// Returns the time used since [`Stopwatch::start`].
     pub fn elapsed(self) -> Duration {
         match (cpu_time(), self.cpu) {
             (Some(now), Some(then)) => now.saturating_sub(then),
@@ -31,7 +30,7 @@ fn cpu_time() -> Option<Duration> {
     text.split(' ').next()?.parse().ok().map(Duration::from_nanos)
 }
 
-/// The greatest size in memory so far, in KiB; none where Linux does not tell it.
+/// Returns the peak resident size in KiB, if the system reports it.
 pub fn peak_memory() -> Option<u64> {
     let text = fs::read_to_string("/proc/self/status").ok()?;
     let line = text.lines().find(|line| line.starts_with("VmHWM:"))?;

@@ -1,8 +1,8 @@
-//! A short name for many values.
+//! Digests for checking benchmark results.
 
 use strata_value::{Value, json};
 
-/// The digest of a run of values: FNV-1a (64 bits) of their JSON, one value a line.
+/// The 64-bit FNV-1a hash of a sequence of values, as JSON lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Digest(u64);
 
@@ -13,7 +13,7 @@ impl Default for Digest {
 }
 
 impl Digest {
-    /// Adds a value, or that there is none.
+    /// Adds a value, or records a missing one.
     pub fn add(&mut self, value: Option<&Value>) {
         let text = value.map_or_else(
             || "-".to_owned(),

@@ -1,14 +1,14 @@
-//! One big data file.
+//! Generates a large data file.
 
 use std::fmt::Write as _;
 
 use crate::random::{Random, WORDS};
 
-/// A YAML document of about 1 MB (10^6 bytes): variables as a site's `common.yaml` has them.
+/// Generates about 1 MB (10^6 bytes) of YAML that resembles a site's `common.yaml`.
 ///
-/// 40 % of them are scalars, 20 % lists of strings, 40 % mappings nested up to three levels. Of the
-/// strings most are plain, a sixth is quoted, a tenth refers to a fact. Every key is different, and
-/// no plain scalar is read otherwise by YAML 1.1 than by 1.2.
+/// The values are 40% scalars, 20% string lists, and 40% maps up to three levels deep. One string
+/// in six is quoted, and one in ten refers to a fact. Keys are unique, and every plain scalar means
+/// the same in YAML 1.1 and 1.2.
 pub fn document() -> String {
     let mut random = Random::new(42);
     let mut out = String::with_capacity(1_010_000);

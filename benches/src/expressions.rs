@@ -1,4 +1,4 @@
-//! Files of HCL whose expressions can all be evaluated.
+//! Generates HCL expressions that evaluate without errors.
 
 use std::fmt::Write as _;
 
@@ -10,8 +10,8 @@ use strata_value::{Key, Map, Value};
 
 use crate::random::{Random, WORDS};
 
-/// A file of about `size` bytes: attributes whose expressions use the variables of [`variables`] and
-/// the functions `upper`, `lower`, `length`, `join`, `min`, `max`, `concat`, `keys`.
+/// Generates about `size` bytes of attributes. They use [`variables`] and the functions `upper`,
+/// `lower`, `length`, `join`, `min`, `max`, `concat` and `keys`.
 pub fn expressions(size: usize) -> String {
     let mut random = Random::new(11);
     let mut out = String::with_capacity(size + 200);
@@ -50,7 +50,7 @@ pub fn expressions(size: usize) -> String {
     out
 }
 
-/// The variables of [`expressions`]: one, `var`, with 8 ports, 16 names, 24 instances, 12 subnets.
+/// Returns `var` for [`expressions`], with 8 ports, 16 names, 24 instances and 12 subnets.
 pub fn variables() -> Map {
     let mut random = Random::new(12);
     let object = |pairs: Vec<(&str, Value)>| {
@@ -94,7 +94,7 @@ pub fn variables() -> Map {
     [(Key::new("var"), var)].into_iter().collect()
 }
 
-/// The expressions of a file, ready to be evaluated.
+/// A file's compiled expressions.
 #[derive(Debug)]
 pub struct Expressions {
     programs: Vec<Program>,
@@ -102,12 +102,11 @@ pub struct Expressions {
 }
 
 impl Expressions {
-    /// Parses a file and compiles its attributes; the variables are those of a JSON object, or
-    /// [`variables`].
+    /// Parses a file and compiles its attributes.
     ///
     /// # Panics
     ///
-    /// If the file or the variables are not sound.
+    /// If the file or the variables are invalid.
     pub fn new(text: &str, variables: Map) -> Self {
         let file = SourceMap::default().add("expressions", text.into());
         let programs = compile(&file);
@@ -119,16 +118,16 @@ impl Expressions {
         self.programs.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no expressions.
     pub fn is_empty(&self) -> bool {
         self.programs.is_empty()
     }
 
-    /// The values of all expressions.
+    /// Evaluates all expressions.
     ///
     /// # Panics
     ///
-    /// If one of them has an error.
+    /// If an expression fails.
     pub fn evaluate(&self) -> Vec<Value> {
         let scope = Scope::new().with_variables(self.variables.clone());
         let scope = scope.with_functions(functions::standard());
@@ -142,7 +141,7 @@ impl Expressions {
 
 fn compile(file: &SourceFile) -> Vec<Program> {
     let tree = parse_body(file.text().clone());
-    assert!(tree.errors().is_empty(), "the file is sound");
+    assert!(tree.errors().is_empty(), "a valid file");
     let body = Body::cast(tree.root()).expect("the root of a file is a body");
     let mut compiler = Compiler::new(file);
     let expressions = body.attributes().filter_map(strata_syntax::ast::Attribute::expression);
@@ -150,16 +149,16 @@ fn compile(file: &SourceFile) -> Vec<Program> {
     compiler.finish_all(roots)
 }
 
-/// Variables from a JSON object.
+/// Reads variables from a JSON object.
 ///
 /// # Panics
 ///
-/// If the text is no JSON object.
+/// If `text` is not a JSON object.
 pub fn variables_of_json(text: &str) -> Map {
     let document = json::parse(text);
     let file = SourceMap::default().add("variables", text.into());
     let mut compiler = Compiler::new(&file).without_templates();
     let root = compiler.add(schema::Expression::Json(document.root()));
-    let value = compiler.finish(root).evaluate(&Scope::new()).expect("the variables are sound");
+    let value = compiler.finish(root).evaluate(&Scope::new()).expect("valid variables");
     value.as_map().expect("the variables are an object").clone()
 }

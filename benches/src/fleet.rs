@@ -1,11 +1,13 @@
-//! A Hiera 5 tree and a fleet of hosts that look keys up in it.
+//! Generates a Hiera 5 tree and a fleet of hosts.
 //!
-//! The levels, highest first: one file for each host, levels driven by the facts `dim1`, `dim2`, …
-//! (with 4, 8, 12, … values), `common.yaml`. `common.yaml` has every key, a file of a dimension a
-//! fifth of them, the file of a host a twentieth. Of 20 keys 8 are strings, 3 integers, 1 a boolean,
-//! 3 lists of four strings, 3 mappings (two scalars, a list of two, a mapping of two), 1 a string
-//! with two facts in it, 1 a string that looks another key up. `lookup_options` ask for a deep
-//! merge of the mappings and a unique merge of the lists, by pattern.
+//! From the top, the levels are a file per host, one level for each fact `dim1`, `dim2`, … (with 4,
+//! 8, 12, … values), and `common.yaml`. `common.yaml` has every key, a dimension file has 20%, and
+//! a host file has 5%.
+//!
+//! Every 20 keys comprise 8 strings, 3 integers, 1 boolean, 3 lists of four strings, 3 maps, 1
+//! string with two facts, and 1 string with a lookup. A map has two scalars, a two-element list and
+//! a two-entry map. Patterns in `lookup_options` select a deep merge for maps and a unique merge
+//! for lists.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -19,14 +21,14 @@ use strata_value::{Key, Map, Value};
 use crate::random::{Random, WORDS};
 use crate::{Host, MemoryFiles};
 
-/// How big a fleet is.
+/// The size of a fleet.
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
-    /// Hosts.
+    /// The number of hosts.
     pub hosts: usize,
-    /// Levels, at least 2.
+    /// The number of levels, at least 2.
     pub levels: usize,
-    /// Keys of `common.yaml`, at least 1.
+    /// The number of keys in `common.yaml`, at least 1.
     pub keys: usize,
 }
 
@@ -39,7 +41,7 @@ impl Default for Shape {
 /// A tree and its hosts.
 #[derive(Clone, Debug)]
 pub struct Fleet {
-    /// The files, by path below the directory of the tree.
+    /// Relative paths and file contents.
     pub files: Vec<(String, String)>,
     /// The hosts.
     pub hosts: Vec<Host>,
@@ -48,7 +50,7 @@ pub struct Fleet {
 }
 
 impl Fleet {
-    /// Makes a fleet; the same shape gives the same bytes.
+    /// Generates a fleet deterministically.
     pub fn generate(shape: Shape) -> Self {
         let mut random = Random::new(1);
         let dimensions: Vec<usize> = (1..shape.levels - 1).map(|d| d * 4).collect();
@@ -80,7 +82,7 @@ impl Fleet {
         Self { files, hosts, keys }
     }
 
-    /// Writes the files, `nodes.jsonl` (one host a line) and `keys.txt` below a directory.
+    /// Writes the tree, `nodes.jsonl` (one host per line) and `keys.txt` to a directory.
     pub fn write_to(&self, directory: &Path) -> io::Result<()> {
         for (name, text) in &self.files {
             let path = directory.join(name);
@@ -95,25 +97,24 @@ impl Fleet {
         fs::write(directory.join("nodes.jsonl"), lines(hosts))
     }
 
-    /// The tree, with its files in memory and nothing read yet.
+    /// Returns an in-memory tree with cold caches.
     pub fn tree(&self) -> Tree {
         Tree::new(layout("/site"), self.memory())
     }
 
-    /// The files in memory, below `/site`.
+    /// Returns the in-memory files, under `/site`.
     pub fn memory(&self) -> Arc<MemoryFiles> {
         let below = |(name, text): &(String, String)| (format!("/site/{name}"), text.clone());
         Arc::new(MemoryFiles::new(self.files.iter().map(below)))
     }
 
-    /// The keys whose values are mappings or lists.
+    /// Returns the keys whose values are maps or lists.
     pub fn collections(&self) -> Vec<&str> {
         let is_collection = |key: &&str| key.ends_with("::map") || key.ends_with("::list");
         self.keys.iter().map(String::as_str).filter(is_collection).collect()
     }
 }
 
-/// A layout with an environment only, that of a directory.
 fn layout(directory: &str) -> Layout {
     Layout {
         environment: Some(format!("{directory}/hiera.yaml")),
@@ -145,7 +146,7 @@ fn word(random: &mut Random) -> String {
     format!("{}-{}", random.pick(&WORDS), random.below(1000))
 }
 
-/// The lines of some keys of a data file.
+/// Generates the YAML for these keys.
 fn data(keys: &[usize], all: usize, random: &mut Random) -> String {
     let mut out = String::new();
     for &number in keys {

@@ -1,12 +1,11 @@
-//! Files of HCL.
+//! Generates HCL files.
 
 use std::fmt::Write as _;
 
 use crate::random::{Random, WORDS};
 
-/// A file of HCL of about `size` bytes, in the manner of Terraform: variables, locals, resources with
-/// nested blocks, comments, templates, heredocs, for-expressions. Nothing is aligned, so that a
-/// formatter has work to do.
+/// Generates about `size` bytes of Terraform-style HCL: variables, locals, nested blocks, comments,
+/// templates, heredocs and `for` expressions. Nothing is aligned, so a formatter has work to do.
 pub fn hcl(size: usize) -> String {
     let mut random = Random::new(7);
     let mut out = String::with_capacity(size + 2_000);

@@ -1,23 +1,23 @@
-//! A host of a fleet, and its line in `nodes.jsonl`.
+//! Hosts and their `nodes.jsonl` format.
 
 use strata_hiera::MapScope;
 use strata_value::{Key, Map, Value, json};
 
-/// A host: who it is, and which keys it asks for.
+/// A host and the keys it looks up.
 #[derive(Clone, Debug)]
 pub struct Host {
-    /// The name.
+    /// The host's certificate name.
     pub certname: String,
     /// The facts.
     pub facts: Map,
     /// The trusted facts.
     pub trusted: Value,
-    /// The keys.
+    /// The keys to look up.
     pub keys: Vec<String>,
 }
 
 impl Host {
-    /// The variables of the host, as Puppet gives them to a node.
+    /// Returns the top-scope variables that Puppet would set.
     pub fn scope(&self) -> MapScope {
         let trusted = Some(self.trusted.clone());
         MapScope::of_node(&self.facts, &Map::default(), trusted, Some("production"))
@@ -32,16 +32,16 @@ impl Host {
                 .and_then(|map| map.get(Key::new(name)))
                 .ok_or_else(|| format!("no `{name}` in {line}"))
         };
-        let keys = part("keys")?.as_seq().ok_or("`keys` is no list")?;
+        let keys = part("keys")?.as_seq().ok_or("`keys` is not a list")?;
         Ok(Self {
-            certname: part("certname")?.as_str().ok_or("`certname` is no text")?.to_owned(),
-            facts: part("facts")?.as_map().ok_or("`facts` is no mapping")?.clone(),
+            certname: part("certname")?.as_str().ok_or("`certname` is not a string")?.to_owned(),
+            facts: part("facts")?.as_map().ok_or("`facts` is not a map")?.clone(),
             trusted: part("trusted")?.clone(),
             keys: keys.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
         })
     }
 
-    /// The line of the host in `nodes.jsonl`.
+    /// Formats the host as a line of `nodes.jsonl`.
     pub fn to_json(&self) -> String {
         let keys: Vec<Value> = self.keys.iter().map(|key| Value::string(key.as_str())).collect();
         let whole: Map = [
@@ -54,6 +54,6 @@ impl Host {
         .map(|(name, value)| (Key::new(name), value))
         .collect();
         json::write(&Value::map(whole), &json::Options::default())
-            .expect("facts of a data set are plain values")
+            .expect("generated facts are plain values")
     }
 }

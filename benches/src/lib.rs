@@ -1,8 +1,8 @@
-//! Data sets for the benchmarks, the same bytes on every run.
+//! Deterministic data sets for the benchmarks.
 //!
-//! [`Fleet`] is a Hiera 5 tree with the hosts that ask it; [`document()`] is one big data file, [`hcl()`] a file of
-//! HCL, [`expressions()`] one whose expressions can all be evaluated,
-//! [`SingleDocument`] a document with layers.
+//! [`Fleet`] is a Hiera 5 tree with hosts, and [`SingleDocument`] is a CCM document. [`document()`]
+//! generates YAML, [`hcl()`] generates HCL to parse, and [`expressions()`] generates HCL to
+//! evaluate.
 
 mod clock;
 mod digest;

@@ -1,15 +1,15 @@
-//! Files that are in memory, so that a benchmark does not measure the disk.
+//! In-memory files, so that benchmarks do not measure the disk.
 
 use std::collections::HashMap;
 
 use strata_hiera::{Files, FilesError};
 
-/// Files by path. Globs are not answered: no data set has any.
+/// Files by path. Globs are unsupported, because no data set uses them.
 #[derive(Clone, Debug, Default)]
 pub struct MemoryFiles(HashMap<String, Vec<u8>>);
 
 impl MemoryFiles {
-    /// Files of these names and contents.
+    /// Creates the files from paths and contents.
     pub fn new(files: impl IntoIterator<Item = (String, String)>) -> Self {
         Self(files.into_iter().map(|(path, text)| (path, text.into_bytes())).collect())
     }
@@ -25,7 +25,7 @@ impl Files for MemoryFiles {
     }
 
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FilesError> {
-        Err(FilesError { message: format!("`{pattern}`: no globs in memory"), hint: None })
+        Err(FilesError { message: format!("`{pattern}`: globs are not supported"), hint: None })
     }
 
     fn list(&self, _directory: &str) -> Result<Vec<String>, FilesError> {

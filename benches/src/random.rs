@@ -16,12 +16,12 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// A number below `limit`, which is not 0.
+    /// Returns a number in `0..limit`. `limit` must not be 0.
     pub(crate) fn below(&mut self, limit: usize) -> usize {
         (self.next() % limit as u64) as usize
     }
 
-    /// A number from `low` to `high`, both included.
+    /// Returns a number in `low..=high`.
     pub(crate) fn between(&mut self, low: usize, high: usize) -> usize {
         low + self.below(high - low + 1)
     }
@@ -30,7 +30,7 @@ impl Random {
         words[self.below(words.len())]
     }
 
-    /// Different numbers below `limit`, in random order.
+    /// Returns `count` distinct numbers below `limit`, in random order.
     pub(crate) fn sample(&mut self, limit: usize, count: usize) -> Vec<usize> {
         let mut all: Vec<usize> = (0..limit).collect();
         for at in 0..count.min(limit) {

@@ -1,4 +1,4 @@
-//! A single document with layers, and the facts of a host.
+//! Generates a CCM document and a host's facts.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -8,12 +8,12 @@ use strata_value::{Key, Map, Value, json};
 
 use crate::random::Random;
 
-/// A document of `data`, `hierarchy` and `overrides`, with the facts that choose its layers.
+/// A CCM document and the facts that select its overrides.
 #[derive(Clone, Debug)]
 pub struct SingleDocument {
     /// The document as YAML.
     pub text: String,
-    /// The facts of the host.
+    /// The host's facts.
     pub facts: Map,
 }
 
@@ -23,11 +23,12 @@ const KEYS: usize = 200;
 const OVERRIDDEN: usize = 40;
 
 impl SingleDocument {
-    /// 20 levels, of which every fifth does not apply, and 200 keys, of which each level overrides 40:
-    /// the shape of `gen_ccm_doc.py` in `../shared/bench`. Merge mode `deep`.
+    /// Generates a deep-merged document with 200 keys and 20 levels, like
+    /// `../shared/bench/gen_ccm_doc.py`. Each level overrides 40 keys, and every fifth level does
+    /// not apply.
     ///
-    /// A tenth of the values are text with an expression; the rest are text, integers, booleans, flow lists
-    /// and flow maps of two levels.
+    /// One value in ten contains an expression. The rest are strings, integers, booleans, flow
+    /// lists and two-level flow maps.
     pub fn generate() -> Self {
         let mut random = Random::new(1);
         let mut text = String::from("hierarchy:\n  merge: deep\n  order:\n");
@@ -61,7 +62,7 @@ impl SingleDocument {
         Self { text, facts: facts.into_iter().collect() }
     }
 
-    /// `doc.yaml` and `facts.json` of a directory, as `gen_ccm_doc.py` makes them.
+    /// Reads the `doc.yaml` and `facts.json` written by `gen_ccm_doc.py`.
     pub fn read_from(directory: &Path) -> io::Result<Self> {
         let text = fs::read_to_string(directory.join("doc.yaml"))?;
         let facts = json::parse(&fs::read_to_string(directory.join("facts.json"))?);
@@ -71,7 +72,7 @@ impl SingleDocument {
     }
 }
 
-/// The value of a key in the data, or in the overrides of a level.
+/// Generates a key's base value, or its override for a level.
 fn value(random: &mut Random, key: usize, level: Option<usize>) -> String {
     let tag = level.map_or_else(|| "base".to_owned(), |level| format!("l{level:02}"));
     let number = level.unwrap_or(0);
@@ -82,7 +83,7 @@ fn value(random: &mut Random, key: usize, level: Option<usize>) -> String {
         2 => ((key + number) % 2 == 1).to_string(),
         3 => format!("[{tag}-item-{key}-0, {tag}-item-{key}-1, {tag}-item-{key}-2]"),
         _ => {
-            // Half of the keys of a level are those of the data, half its own.
+            // Half of a level's keys override the base, and half are new.
             let own = if level.is_some() { "n" } else { "k" };
             let inner = format!("{own}0: {tag}-0, k1: {tag}-1, {own}2: {tag}-2, k3: {tag}-3");
             format!("{{{inner}, sub: {{a: {tag}, list: [{tag}]}}}}")

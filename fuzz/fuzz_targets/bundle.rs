@@ -1,4 +1,4 @@
-//! Any bytes as a bundle, and as the desired state in a bundle whose frame and digest are right.
+//! Fuzzes the bundle reader, with raw bytes and with bytes wrapped in a valid archive and digest.
 #![no_main]
 
 use sha2::{Digest as _, Sha256};
@@ -9,18 +9,18 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     check(&framed(bytes));
 });
 
-/// What is read is written again as it was, and shown without failing.
+/// A bundle that decodes must round-trip and be printable.
 fn check(bytes: &[u8]) {
     if let Ok(bundle) = Bundle::read(bytes) {
-        let again = encode(bundle.catalog()).expect("what was read can be written");
+        let again = encode(bundle.catalog()).expect("a decoded bundle encodes");
         assert_eq!(again.digest, bundle.digest());
-        assert!(again.bytes == bytes, "what was read is written as it was");
+        assert!(again.bytes == bytes, "the bundle round-trips");
         assert!(bundle.catalog_json(true).len() + 512 <= bytes.len());
         let _ = (bundle.catalog_value(false), bundle.catalog_value(true));
     }
 }
 
-/// The desired state `{"outputs":…` without the bracket, in the archive of a bundle without assets.
+/// Wraps a desired state (`{"outputs":…` without the brace) in a bundle with no assets.
 fn framed(state: &[u8]) -> Vec<u8> {
     let mut hash = Sha256::new();
     hash.update(b"{");
@@ -30,8 +30,8 @@ fn framed(state: &[u8]) -> Vec<u8> {
         format!(r#"{{"format":"strata-bundle/1","digest":"sha256:{digest}","#).into_bytes();
     catalog.extend_from_slice(state);
 
-    // The header of any bundle, with another size and checksum.
-    let empty = encode(&strata_manifest::Catalog::default()).expect("a bundle of nothing").bytes;
+    // Reuse an empty bundle's header, with a new size and checksum.
+    let empty = encode(&strata_manifest::Catalog::default()).expect("an empty bundle").bytes;
     let mut bundle = empty[..512].to_vec();
     bundle[124..135].copy_from_slice(format!("{:011o}", catalog.len()).as_bytes());
     bundle[148..156].fill(b' ');

@@ -1,4 +1,4 @@
-//! Any text as a configuration, compiled for a host.
+//! Fuzzes compiling a configuration for a host.
 #![no_main]
 
 #[path = "../../crates/strata-manifest/tests/it/configuration_law.rs"]

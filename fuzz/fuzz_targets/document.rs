@@ -1,4 +1,4 @@
-//! Any text as a single document, resolved for two hosts.
+//! Fuzzes resolving a CCM document for two hosts.
 #![no_main]
 
 #[path = "../../crates/strata-ccm/tests/it/document_law.rs"]

@@ -1,4 +1,4 @@
-//! Any text as an expression.
+//! Fuzzes the Expr language.
 #![no_main]
 
 #[path = "../../crates/strata-expr/tests/it/laws.rs"]

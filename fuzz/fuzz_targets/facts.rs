@@ -1,4 +1,4 @@
-//! Any text as a file of facts.
+//! Fuzzes the facts file reader.
 #![no_main]
 
 #[path = "../../crates/strata-facts/tests/it/any_text.rs"]

@@ -1,8 +1,8 @@
-//! Any text as a GJSON path, up to its first line break, over any text as JSON, behind it.
+//! Fuzzes GJSON. The first line is the path, and the rest is the JSON.
 #![no_main]
 
 #[path = "../../crates/strata-expr/tests/it/gjson/laws.rs"]
-#[expect(dead_code, reason = "the other law needs a value")]
+#[expect(dead_code, reason = "the other property needs a value")]
 mod laws;
 
 libfuzzer_sys::fuzz_target!(|text: &str| {

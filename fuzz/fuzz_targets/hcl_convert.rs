@@ -1,4 +1,4 @@
-//! Any text as HCL or JSON that becomes data, and HCL again.
+//! Fuzzes converting HCL or JSON to data and back to HCL.
 #![no_main]
 
 #[path = "../../crates/strata-edit/tests/convert/convert_law.rs"]

@@ -1,5 +1,5 @@
-//! Any text as a file of HCL that is edited: the file, NUL, and two characters for each edit, which
-//! choose what is done and to what.
+//! Fuzzes HCL edits. The input is a file, a NUL, and two characters per edit that select the
+//! operation and its target.
 #![no_main]
 
 #[path = "../../crates/strata-edit/tests/edit/editing/mod.rs"]

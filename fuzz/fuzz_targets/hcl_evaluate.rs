@@ -1,4 +1,4 @@
-//! Any text as an expression and as a template, evaluated with variables of every kind.
+//! Fuzzes HCL expressions and templates, with variables of every kind.
 #![no_main]
 
 #[path = "../../crates/strata-eval/tests/it/evaluation_law.rs"]

@@ -1,4 +1,4 @@
-//! Any text in the canonical layout of HCL.
+//! Fuzzes the HCL formatter.
 #![no_main]
 
 #[path = "../../crates/strata-edit/tests/format/layout_law.rs"]

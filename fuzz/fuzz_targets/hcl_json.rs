@@ -1,4 +1,4 @@
-//! Any bytes as HCL in JSON.
+//! Fuzzes the HCL JSON parser.
 #![no_main]
 
 mod showing;
@@ -8,16 +8,16 @@ use strata_syntax::json::{Document, Positions, Property, Value, parse_bytes};
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     let document = parse_bytes(bytes);
     let text = document.text();
-    assert_eq!(text.len(), bytes.len(), "offsets are not those of the file");
+    assert_eq!(text.len(), bytes.len(), "offsets do not match the file");
     assert!(std::str::from_utf8(bytes).is_ok() || !document.errors().is_empty());
     check(document.root());
     check_errors(&document);
     let told = showing::check(text, |file| document.diagnostics(file));
     let errors = document.errors();
-    assert!(errors.is_empty() || told > 0, "only what follows from others: {errors:?}");
+    assert!(errors.is_empty() || told > 0, "only follow-on errors: {errors:?}");
 });
 
-/// A value, its parts and its brackets lie in each other, one behind the other.
+/// Checks that child ranges are ordered and lie within their parent.
 fn check(value: Value<'_>) {
     let range = value.range();
     assert!(value.document().text().get(range.clone()).is_some(), "{value:?}");
@@ -40,7 +40,7 @@ fn check(value: Value<'_>) {
     let _ = (value.as_str(), value.as_number(), value.as_bool());
 }
 
-/// The reference tells what is missing at the end one byte behind it.
+/// Like Go's HCL, an error at the end of the input may extend one byte past it.
 fn check_errors(document: &Document) {
     let text = document.text();
     let mut positions = Positions::new(document);

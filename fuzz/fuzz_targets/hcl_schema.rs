@@ -1,4 +1,4 @@
-//! Any text as a body that schemas read: four bytes choose which of its names they have.
+//! Fuzzes reading a body with a schema. Four bytes select the schema's names.
 #![no_main]
 
 #[path = "../../crates/strata-syntax/tests/schema/content_law.rs"]

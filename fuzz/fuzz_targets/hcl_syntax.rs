@@ -1,4 +1,4 @@
-//! Any bytes as a file of HCL; any text as a body, an expression, a template and a traversal.
+//! Fuzzes the HCL parser for files, bodies, expressions, templates and traversals.
 #![no_main]
 
 mod showing;
@@ -10,10 +10,10 @@ use strata_syntax::{
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     let tree = parse_body_bytes(bytes);
-    assert_eq!(tree.text().len(), bytes.len(), "offsets are not those of the file");
+    assert_eq!(tree.text().len(), bytes.len(), "offsets do not match the file");
     check(&tree);
     let Ok(text) = std::str::from_utf8(bytes) else {
-        assert!(!tree.errors().is_empty(), "bytes that are not UTF-8 are no mistake");
+        assert!(!tree.errors().is_empty(), "invalid UTF-8 was not reported");
         return;
     };
     cover(text, &lex(text));
@@ -30,7 +30,7 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     }
 });
 
-/// The tokens are the text, and none of them is empty.
+/// Checks that the tokens cover the source and that none is empty.
 fn cover(text: &str, tokens: &[Token]) {
     let mut at = 0;
     for token in tokens {
@@ -40,11 +40,11 @@ fn cover(text: &str, tokens: &[Token]) {
     assert_eq!(at as usize, text.len(), "the tokens do not reach the end");
 }
 
-/// The leaves are the text, nodes lie in each other, and mistakes have places and words.
+/// Checks that leaves cover the source, nodes nest, and errors have locations and messages.
 fn check(tree: &Tree) {
     let text = tree.text();
     let leaves: String = tree.leaves().map(NodeRef::text).collect();
-    assert_eq!(leaves, **text, "the leaves are not the text");
+    assert_eq!(leaves, **text, "the leaves do not match the source");
     for node in tree.root().descendants() {
         let mut at = node.start();
         for child in node.children() {

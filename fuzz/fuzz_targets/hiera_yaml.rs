@@ -1,8 +1,8 @@
-//! Any bytes as `hiera.yaml`, over small data files, in all dialects.
+//! Fuzzes `hiera.yaml` over small data files, in all dialects.
 #![no_main]
 
 #[path = "../../crates/strata-hiera/tests/it/laws.rs"]
-#[expect(dead_code, reason = "each target uses some of the laws")]
+#[expect(dead_code, reason = "each target uses only some of the properties")]
 mod laws;
 #[path = "../../crates/strata-hiera/tests/it/memory.rs"]
 mod memory;

@@ -1,4 +1,4 @@
-//! Any bytes as HOCON.
+//! Fuzzes the HOCON reader.
 #![no_main]
 
 mod reading;

@@ -1,4 +1,4 @@
-//! Any text as a Jet template, with data of every kind.
+//! Fuzzes Jet templates, with data of every kind.
 #![no_main]
 
 #[path = "../../crates/strata-ccm/tests/it/jet_law.rs"]

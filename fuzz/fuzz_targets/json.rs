@@ -1,4 +1,4 @@
-//! Any bytes as JSON, strict and lenient.
+//! Fuzzes the strict and lenient JSON readers.
 #![no_main]
 
 mod reading;
@@ -9,10 +9,6 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     let strict = reading::check(bytes, |file, limits| json::read(file, Mode::Strict, limits));
     let lenient = reading::check(bytes, |file, limits| json::read(file, Mode::Lenient, limits));
     if let Some(strict) = strict {
-        assert_eq!(
-            lenient,
-            Some(strict),
-            "what is strict JSON means the same to the lenient reader"
-        );
+        assert_eq!(lenient, Some(strict), "both readers agree on strict JSON");
     }
 });

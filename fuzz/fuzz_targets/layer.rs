@@ -1,4 +1,4 @@
-//! Any bytes as a layer.
+//! Fuzzes manifest layers.
 #![no_main]
 
 #[path = "../layered.rs"]

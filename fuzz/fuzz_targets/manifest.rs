@@ -1,4 +1,4 @@
-//! Any bytes as a manifest.
+//! Fuzzes layered manifests.
 #![no_main]
 
 #[path = "../layered.rs"]

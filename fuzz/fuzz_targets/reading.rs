@@ -1,13 +1,13 @@
-//! What holds for every reader.
+//! Properties shared by all data readers.
 
 use strata_codec::{Document, Limits, decode};
 use strata_diagnostics::{Diagnostics, Format, SourceFile, SourceMap};
 use strata_value::{Kind, Value};
 
-/// Small enough that the fuzzer meets each limit.
+/// Small enough that the fuzzer reaches every limit.
 const SMALL: Limits = Limits { depth: 20, nodes: 2_000, bytes: 4_000 };
 
-/// The bytes give a value within the limits, or errors that can be shown.
+/// Checks that the input gives a value within the limits, or printable errors.
 pub fn check(
     bytes: &[u8],
     read: impl Fn(&SourceFile, &Limits) -> Result<Document, Diagnostics>,
@@ -41,7 +41,7 @@ fn show(findings: &Diagnostics, sources: &SourceMap) {
     findings.render(sources, Format::Json, false, &mut text);
 }
 
-/// The depth of a value and the number of values in it.
+/// Returns a value's depth and node count.
 fn size(value: &Value) -> (u64, u64) {
     let add = |(depth, nodes): (u64, u64), value: &Value| {
         let (d, n) = size(value);

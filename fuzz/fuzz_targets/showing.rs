@@ -1,13 +1,13 @@
-//! Findings as people and programs get them.
+//! Checks that diagnostics render.
 
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, Format, SourceFile, SourceMap};
 
-/// Showing more findings of one text than these takes time and tells nothing new.
+/// Rendering more diagnostics per input costs time and finds nothing new.
 const SHOWN: usize = 5;
 
-/// The findings about a text can be shown; gives how many there are.
+/// Renders the diagnostics for `text` and returns their count.
 pub fn check(text: &Arc<str>, find: impl Fn(&SourceFile) -> Diagnostics) -> usize {
     let sources = SourceMap::default();
     let findings = find(&sources.add("any", Arc::clone(text)));

@@ -1,4 +1,4 @@
-//! Any text with expressions.
+//! Fuzzes CCM string interpolation.
 #![no_main]
 
 #[path = "../../crates/strata-ccm/tests/it/interpolate_law.rs"]

@@ -1,4 +1,4 @@
-//! Any bytes as a vars file.
+//! Fuzzes vars files.
 #![no_main]
 
 #[path = "../layered.rs"]

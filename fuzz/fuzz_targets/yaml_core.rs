@@ -1,4 +1,4 @@
-//! Any bytes as YAML in the core schema of YAML 1.2, with and without mercy.
+//! Fuzzes the YAML 1.2 core schema, in lenient and strict modes.
 #![no_main]
 
 mod reading;

@@ -1,4 +1,4 @@
-//! Any bytes as YAML as goccy reads it.
+//! Fuzzes the goccy YAML flavor.
 #![no_main]
 
 mod reading;

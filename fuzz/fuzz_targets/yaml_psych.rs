@@ -1,4 +1,4 @@
-//! Any bytes as YAML in the Psych flavor.
+//! Fuzzes the Psych YAML flavor.
 #![no_main]
 
 mod reading;

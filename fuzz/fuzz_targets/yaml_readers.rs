@@ -1,9 +1,9 @@
-//! The laws of reading YAML.
+//! Properties shared by the YAML targets.
 
 #[path = "../../crates/strata-codec/tests/it/plain_law.rs"]
 mod plain_law;
 #[path = "../../crates/strata-codec/tests/it/support.rs"]
-#[expect(dead_code, reason = "the tests need more of it")]
+#[expect(dead_code, reason = "the tests use the rest")]
 mod support;
 #[path = "../../crates/strata-codec/tests/it/words_law.rs"]
 mod words_law;
@@ -11,7 +11,7 @@ mod words_law;
 use strata_codec::decode;
 use strata_codec::yaml::Flavor;
 
-/// The reader of everyday YAML gives what the general one gives, and no text is lost.
+/// Checks that the fast and general readers agree, and that no input is lost.
 pub fn agree(bytes: &[u8], flavor: Flavor) {
     if let Err(loss) = words_law::keeps_every_word(bytes, flavor) {
         panic!("{loss}");

@@ -1,6 +1,6 @@
 // Loads a YAML file with goccy/go-yaml: goccy FILE VALUES
 //
-// The rate is per second of processor time, that of the garbage collector included.
+// The rate is per CPU second, including garbage collection.
 package main
 
 import (

@@ -1,8 +1,8 @@
 // Parses or formats a file with the reference implementation of HCL, or evaluates the expressions of its
 // attributes: hclsyntax parse|format FILE, hclsyntax evaluate|once FILE VARIABLES
 //
-// The rate is megabytes (10^6) a second of wall time, or expressions a second, as the median of the
-// runs. `once` parses the file each time; VARIABLES is a JSON object.
+// The rate is the median MB (10^6 bytes) or expressions per second of wall time.
+// `once` parses the file each time; VARIABLES is a JSON object.
 package main
 
 import (

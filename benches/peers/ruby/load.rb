@@ -1,6 +1,6 @@
 # Loads a YAML file with Psych, as Puppet does: load.rb FILE VALUES
 #
-# The rate is per second of processor time.
+# The rate is per CPU second.
 require 'yaml'
 require 'json'
 
@@ -12,7 +12,7 @@ seconds = Array.new(9) do
   start = Process.clock_gettime(Process::CLOCK_PROCESS_CPUTIME_ID)
   again = load.call
   taken = Process.clock_gettime(Process::CLOCK_PROCESS_CPUTIME_ID) - start
-  abort 'the file is not read the same way twice' unless again == first
+  abort 'the results differ between runs' unless again == first
   taken
 end
 puts format('load_mb_per_s %.2f', text.bytesize / 1e6 / seconds.sort[4])

@@ -1,8 +1,8 @@
-# Looks keys of a fleet up with Puppet in one process: lookups.rb DIR VALUES
+# Runs a fleet's lookups in one Puppet process: lookups.rb DIR VALUES
 #
-# The same work and the same output as our program `fleet`. The environment and the data files stay
-# in memory over all hosts; each host gets a compiler of its own, as in a server. Rates are lookups
-# per second of processor time, so that a busy machine does not blur them.
+# Matches the work and output of the `fleet` binary. The environment and data files stay cached, and
+# each host gets its own compiler, as on a server. Rates are per CPU second, so that machine load
+# does not distort them.
 require 'puppet'
 require 'json'
 require 'tmpdir'
@@ -17,7 +17,7 @@ def now(clock = Process::CLOCK_PROCESS_CPUTIME_ID)
   Process.clock_gettime(clock)
 end
 
-# Yields a way to look keys up, in the top scope of the host.
+# Yields a lookup function for the host's top scope.
 def with_host(host, environment)
   facts = Puppet::Node::Facts.new(host['certname'], host['facts'])
   node = Puppet::Node.new(host['certname'], facts: facts, environment: environment)
@@ -42,8 +42,7 @@ Dir.mktmpdir do |work|
   environment = Puppet.lookup(:environments).get!('production')
   hosts = File.readlines(File.join(dir, 'nodes.jsonl')).map { |line| JSON.parse(line) }
 
-  # Puppet itself is loaded and warm before the clock starts; the data of this host is not counted
-  # twice, as it is cached by then.
+  # Warm Puppet up before timing. This also caches the first host's data.
   with_host(hosts.first, environment) { |lookup| lookup.call(hosts.first['keys'].first, nil) }
 
   wall = now(WALL)
@@ -57,7 +56,7 @@ Dir.mktmpdir do |work|
   cpu = now - cpu
   wall = now(WALL) - wall
   asked = hosts.sum { |host| host['keys'].size }
-  abort "#{found} keys are found of #{asked}" unless found == asked
+  abort "found only #{found} of #{asked} keys" unless found == asked
   puts "fleet_hosts #{hosts.size}", "fleet_lookups #{asked}"
   puts format('fleet_wall_s %.3f', wall), format('fleet_cpu_s %.3f', cpu)
   puts "fleet_peak_kib #{File.read('/proc/self/status')[/VmHWM:\s*(\d+)/, 1]}"
@@ -72,7 +71,7 @@ Dir.mktmpdir do |work|
       lookups = 0
       start = now
       while now - start < 3
-        keys.each { |key| abort "no value of #{key}" if lookup.call(key, merge).equal?(NONE) }
+        keys.each { |key| abort "no value for #{key}" if lookup.call(key, merge).equal?(NONE) }
         lookups += keys.size
       end
       puts "warm_#{way}_per_s #{(lookups / (now - start)).round}"

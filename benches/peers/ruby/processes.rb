@@ -1,7 +1,7 @@
 # Times whole processes: processes.rb NAME COMMAND NAME COMMAND …
 #
-# The commands run in turns, 15 times, after one turn that is not counted. All must print the same
-# JSON each time. Prints the median wall time and processor time of each, in milliseconds.
+# The commands alternate for 15 rounds after one warm-up round. All must print the same
+# JSON each time. Prints the median wall time and CPU time of each, in milliseconds.
 require 'json'
 require 'open3'
 
@@ -21,7 +21,7 @@ printed = nil
     abort "#{command}: #{err}" unless status.success?
     value = JSON.parse(out)
     printed ||= value
-    abort "#{name} prints #{out} and not #{JSON.generate(printed)}" unless value == printed
+    abort "#{name} printed #{out}, expected #{JSON.generate(printed)}" unless value == printed
     next if round.zero?
 
     walls[name] << wall

@@ -1,10 +1,9 @@
-//! Looks keys of a fleet up in a Hiera 5 tree, and prints how long it takes.
+//! Times a fleet's lookups in a Hiera 5 tree.
 //!
-//! `fleet --generate DIR [HOSTS [KEYS]]` makes a tree; `fleet DIR [VALUES]` measures one, and writes what
-//! the first host gets to the file VALUES, as JSON, to be compared with what Puppet gives.
-//! Rates are per second of processor time.
-//! DIR holds `hiera.yaml`, `data/` and `nodes.jsonl`, as `gen_hiera_fleet.py` makes them too.
-#![expect(clippy::print_stdout, reason = "the figures are its output")]
+//! `fleet --generate DIR [HOSTS [KEYS]]` creates a tree. `fleet DIR [VALUES]` measures it, and
+//! writes the first host's results to VALUES as JSON for comparison with Puppet. Rates are per CPU
+//! second. DIR contains `hiera.yaml`, `data/` and `nodes.jsonl`, as from `gen_hiera_fleet.py`.
+#![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
 use std::error::Error;
@@ -20,7 +19,7 @@ use strata_value::{Key, Map, Value, json};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
-/// The three ways in which the warm lookups ask, and which keys they ask for.
+/// The three warm lookup cases and their merge strategies.
 const WAYS: [(&str, Option<&str>); 3] =
     [("first", Some("first")), ("deep", Some("deep")), ("options", None)];
 const WARM: Duration = Duration::from_millis(700);
@@ -57,7 +56,7 @@ fn measure(directory: &str, values: Option<&str>) -> Result<()> {
     let (wall, cpu) = (wall.elapsed(), cpu.elapsed());
     let asked: usize = hosts.iter().map(|host| host.keys.len()).sum();
     if found != asked {
-        return Err(format!("{found} keys are found of {asked}").into());
+        return Err(format!("found only {found} of {asked} keys").into());
     }
     println!("fleet_hosts {}", hosts.len());
     println!("fleet_lookups {asked}");
@@ -76,7 +75,7 @@ fn tree(directory: &str) -> Tree {
     Tree::new(layout, Arc::new(Files::unconfined()))
 }
 
-/// Looks up the keys of every host; how many are found.
+/// Looks up every host's keys and returns how many were found.
 fn compile(tree: &Tree, hosts: &[Host]) -> Result<usize> {
     let mut found = 0;
     for host in hosts {
@@ -90,7 +89,7 @@ fn compile(tree: &Tree, hosts: &[Host]) -> Result<usize> {
     Ok(found)
 }
 
-/// Warm lookups on one host: the same keys again and again.
+/// Repeats the same lookups on one host.
 fn warm(tree: &Tree, host: &Host, values: Option<&str>) -> Result<()> {
     let scope = host.scope();
     let node = Node::new(tree, &scope, Dialect::Puppet8);
@@ -105,7 +104,7 @@ fn warm(tree: &Tree, host: &Host, values: Option<&str>) -> Result<()> {
 
         let mut answers = Vec::with_capacity(keys.len());
         for key in &keys {
-            let answer = ask(key)?.ok_or_else(|| format!("no value of {key}"))?;
+            let answer = ask(key)?.ok_or_else(|| format!("no value for {key}"))?;
             answers.push((Key::new(key), answer.value));
         }
         given.push((Key::new(way), Value::map(answers.into_iter().collect::<Map>())));
@@ -119,7 +118,7 @@ fn warm(tree: &Tree, host: &Host, values: Option<&str>) -> Result<()> {
         }
         let seconds = start.elapsed().as_secs_f64();
         if found != lookups {
-            return Err(format!("{found} keys are found of {lookups}").into());
+            return Err(format!("found only {found} of {lookups} keys").into());
         }
         println!("warm_{way}_per_s {:.0}", lookups as f64 / seconds);
     }

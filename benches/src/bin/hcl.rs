@@ -1,11 +1,14 @@
-//! Parses or formats a file of HCL again and again, and prints how fast.
+//! Measures HCL throughput.
 //!
-//! `hcl parse FILE` and `hcl format FILE` print megabytes (10^6) a second of wall time, as the
-//! median of the runs; `parse` also the growth of the peak memory by the first run, for each byte of the
-//! source. `hcl evaluate FILE VARIABLES` prints expressions a second, the attributes of the file being
-//! evaluated with the variables of a JSON object; `hcl once` parses the file each time. `hcl --generate
-//! FILE` makes a file of about 1 MB, `hcl --expressions FILE VARIABLES` one with its variables.
-#![expect(clippy::print_stdout, reason = "the figures are its output")]
+//! `hcl parse FILE` and `hcl format FILE` print the median MB (10^6 bytes) per second of wall time.
+//! `parse` also prints the first run's peak memory growth per source byte.
+//!
+//! `hcl evaluate FILE VARIABLES` evaluates the file's attributes with variables from a JSON object,
+//! and prints expressions per second. `hcl once` also parses the file each time.
+//!
+//! `hcl --generate FILE` writes about 1 MB of input. `hcl --expressions FILE VARIABLES` writes
+//! expressions and their variables.
+#![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
 use std::error::Error;
@@ -23,7 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         ["--generate", file] => Ok(fs::write(file, strata_bench::hcl(1_000_000))?),
         ["parse", file] => measure(&fs::read_to_string(file)?, |text| {
             let tree = strata_syntax::parse_body(text);
-            assert!(tree.errors().is_empty(), "the file is sound");
+            assert!(tree.errors().is_empty(), "a valid file");
             tree.len()
         }),
         ["format", file] => {
@@ -51,7 +54,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
 }
 
-/// Evaluates again and again, and prints how many expressions a second.
+/// Prints expressions evaluated per second.
 fn rate(count: usize, evaluate: impl Fn() -> Vec<Value>) -> Result<(), Box<dyn Error>> {
     let first = evaluate();
     let mut seconds = Vec::with_capacity(ROUNDS);
@@ -60,7 +63,7 @@ fn rate(count: usize, evaluate: impl Fn() -> Vec<Value>) -> Result<(), Box<dyn E
         let again = evaluate();
         seconds.push(start.elapsed().as_secs_f64());
         if again != first {
-            return Err("the expressions do not have the same values twice".into());
+            return Err("the results differ between runs".into());
         }
     }
     seconds.sort_by(f64::total_cmp);
@@ -80,7 +83,7 @@ fn measure(text: &str, run: impl Fn(&str) -> usize) -> Result<(), Box<dyn Error>
         let again = run(text);
         seconds.push(start.elapsed().as_secs_f64());
         if again != first {
-            return Err("the file is not read the same way twice".into());
+            return Err("the results differ between runs".into());
         }
     }
     seconds.sort_by(f64::total_cmp);

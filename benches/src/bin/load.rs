@@ -1,8 +1,8 @@
-//! Loads a YAML file again and again, and prints how fast.
+//! Measures YAML throughput.
 //!
-//! `load --generate FILE` makes a file of about 1 MB; `load FILE [VALUES]` measures one by the
-//! Psych profile (per second of processor time), and writes its content to the file VALUES, as JSON.
-#![expect(clippy::print_stdout, reason = "the figures are its output")]
+//! `load --generate FILE` writes about 1 MB of input. `load FILE [VALUES]` prints the rate per CPU
+//! second with the Psych profile, and writes the content to VALUES as JSON.
+#![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
 use std::error::Error;
@@ -39,7 +39,7 @@ fn measure(file: &str, values: Option<&str>) -> Result<(), Box<dyn Error>> {
         let again = read()?;
         seconds.push(start.elapsed().as_secs_f64());
         if again.value != first {
-            return Err("the file is not read the same way twice".into());
+            return Err("the results differ between runs".into());
         }
     }
     seconds.sort_by(f64::total_cmp);

@@ -1,5 +1,5 @@
-//! Makes the layered manifest of a fleet: `manifest FLEET PROJECT`, where FLEET holds what `gen_layers.py` wrote
-//! (its `hiera` layout), and PROJECT is a directory to be.
+//! `manifest FLEET PROJECT` converts the `hiera` layout that `gen_layers.py` wrote in FLEET to a
+//! layered manifest in the new directory PROJECT.
 
 use std::error::Error;
 use std::path::Path;

@@ -1,16 +1,16 @@
-//! A layer of Hiera data as one of a manifest.
+//! Converts Hiera data to a manifest layer.
 
 use strata_value::{Entry, Key, Kind, Map, Value};
 
-/// A layer without the settings of Hiera itself.
+/// Drops Hiera's own settings.
 pub(super) fn layer(value: &Value) -> Option<Value> {
     let tamed = tamed(value)?;
     let data = tamed.as_map()?.iter().filter(|entry| entry.key != Key::new("lookup_options"));
     Some(Value::map(Map::new(data.cloned().collect())))
 }
 
-/// Names of keys are identifiers, floats are integers, and what upper layers add (`…_extra`, of
-/// any type in the generator) is text.
+/// Converts keys to identifiers and floats to integers. The `…_extra` values in upper layers can
+/// have any type, so they become strings.
 fn tamed(value: &Value) -> Option<Value> {
     match value.kind() {
         Kind::Float(n) => {

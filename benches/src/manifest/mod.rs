@@ -1,8 +1,8 @@
-//! A fleet of Hiera data as a layered manifest with typed variables.
+//! Converts a Hiera fleet to a layered manifest with typed variables.
 //!
-//! The generator `gen_layers.py` writes the same layers for several tools, but none for manifests. This
-//! makes them of its Hiera layout: the names of keys become identifiers, the types of the variables are
-//! those of the values, and what a manifest does not have (floats) becomes what it has.
+//! `gen_layers.py` writes the same layers for several tools, but not for manifests. This module
+//! converts its Hiera layout: keys become identifiers, floats become integers, and variable types
+//! are inferred from the values.
 
 mod layer;
 mod shape;
@@ -19,7 +19,7 @@ use strata_value::Value;
 use layer::layer;
 use shape::Shape;
 
-/// The directories of layers, the lowest first, with the fact that chooses a file.
+/// Layer directories, lowest priority first, and the fact that selects a file in each.
 const LEVELS: [(&str, &str); 4] = [
     ("environments", "tier"),
     ("regions", "region"),
@@ -27,8 +27,8 @@ const LEVELS: [(&str, &str); 4] = [
     ("nodes", "networking.fqdn"),
 ];
 
-/// Writes the project of a fleet: `variables.hcl`, `main.hcl`, `data/hierarchy.yaml` and the layers. The facts stay
-/// where they are, one file a host.
+/// Writes `variables.hcl`, `main.hcl`, `data/hierarchy.yaml` and the layers. The per-host facts
+/// files are not copied.
 pub fn manifest(fleet: &Path, project: &Path) -> io::Result<()> {
     let (from, to) = (fleet.join("hiera/data"), project.join("data"));
     let mut shape = Shape::Object(Vec::new());
@@ -39,7 +39,7 @@ pub fn manifest(fleet: &Path, project: &Path) -> io::Result<()> {
         for entry in fs::read_dir(from.join(level))? {
             let path = entry?.path();
             let mut layer = read(&path)?;
-            // A type that knew what single hosts add would grow with the fleet.
+            // Including per-host keys would make the type grow with the fleet.
             if level == "nodes" {
                 layer = shape.known_of(&layer);
             } else {
@@ -61,7 +61,8 @@ fn read(path: &Path) -> io::Result<Value> {
     let document = read.map_err(|errors| {
         io::Error::other(errors.concise(&sources).collect::<Vec<_>>().join("\n"))
     })?;
-    layer(&document.value).ok_or_else(|| io::Error::other(format!("{}: no layer", path.display())))
+    layer(&document.value)
+        .ok_or_else(|| io::Error::other(format!("{}: not a layer", path.display())))
 }
 
 fn write(path: &Path, text: &str) -> io::Result<()> {
@@ -94,7 +95,7 @@ fn variables(shape: &Shape) -> String {
     out
 }
 
-/// The whole data of the host comes out, and some resources whose texts refer to facts and variables.
+/// Outputs all of a host's data, and declares a few resources that use facts and variables.
 fn main(shape: &Shape) -> String {
     let mut out = String::new();
     for member in shape.members() {

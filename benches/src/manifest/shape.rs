@@ -1,10 +1,9 @@
-//! The types that values show.
+//! Infers types from values.
 
 use std::fmt;
 
 use strata_value::{Kind, Map, Value};
 
-/// The type of a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     Text,
@@ -14,7 +13,6 @@ pub(super) enum Shape {
     Object(Vec<Member>),
 }
 
-/// A member of an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Member {
     pub(super) name: String,
@@ -38,7 +36,7 @@ impl Shape {
         }
     }
 
-    /// Adds the members of a layer that are not known yet; those of the common one are required.
+    /// Adds a layer's new members. Members of the common layer are required.
     pub(super) fn learn(&mut self, value: &Value, required: bool) {
         let (Self::Object(members), Some(map)) = (self, value.as_map()) else { return };
         for entry in map {
@@ -52,7 +50,7 @@ impl Shape {
         }
     }
 
-    /// A layer without the members that are not known.
+    /// Drops unknown members from a layer.
     pub(super) fn known_of(&self, value: &Value) -> Value {
         let (Self::Object(members), Some(map)) = (self, value.as_map()) else {
             return value.clone();
