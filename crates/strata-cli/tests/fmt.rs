@@ -1,4 +1,4 @@
-//! `strata fmt` where a console block does not reach: standard input, links, permissions.
+//! Tests of `strata fmt` that console blocks cannot express: standard input, links, permissions.
 
 #![cfg(unix)]
 
@@ -23,8 +23,8 @@ fn strata(directory: &Path, arguments: &[&str], input: &[u8]) -> Output {
         .stderr(Stdio::piped())
         .spawn()
         .expect("strata starts");
-    child.stdin.take().expect("a pipe").write_all(input).expect("it reads");
-    child.wait_with_output().expect("it ends")
+    child.stdin.take().expect("a pipe").write_all(input).expect("strata reads its input");
+    child.wait_with_output().expect("strata exits")
 }
 
 fn directory() -> TempDir {
@@ -58,17 +58,21 @@ fn standard_input_with_errors_comes_out_unchanged() {
 }
 
 #[test]
-fn a_link_stays_and_its_file_is_written_with_its_permissions() {
+fn follows_symlinks_and_preserves_permissions() {
     let directory = directory();
     let (file, link) = (directory.path().join("real.tf"), directory.path().join("link.tf"));
     fs::write(&file, "a=1\n").expect("written");
     fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).expect("set");
     symlink("real.tf", &link).expect("linked");
     assert!(strata(directory.path(), &["link.tf"], b"").status.success());
-    assert!(fs::symlink_metadata(&link).expect("there").is_symlink());
+    assert!(fs::symlink_metadata(&link).expect("the file exists").is_symlink());
     assert_eq!(fs::read_to_string(&file).expect("read"), "a = 1\n");
-    assert_eq!(fs::metadata(&file).expect("there").permissions().mode() & 0o777, 0o640);
-    assert_eq!(fs::read_dir(directory.path()).expect("listed").count(), 2, "nothing is left over");
+    assert_eq!(fs::metadata(&file).expect("the file exists").permissions().mode() & 0o777, 0o640);
+    assert_eq!(
+        fs::read_dir(directory.path()).expect("listed").count(),
+        2,
+        "a temporary file remains"
+    );
 }
 
 #[test]
@@ -82,16 +86,16 @@ fn another_hard_link_keeps_the_old_text() {
     assert_eq!(fs::read_to_string(&link).expect("read"), "a=1\n");
 }
 
-/// Only a superuser can make a file of somebody else; for others the test sees to the group alone.
+/// Only root can give a file to another user. For anyone else, this test checks only the group.
 #[test]
-fn the_owner_stays() {
+fn preserves_the_owner() {
     use std::os::unix::fs::{MetadataExt as _, chown};
 
     let directory = directory();
     let file = directory.path().join("a.tf");
     fs::write(&file, "a=1\n").expect("written");
     let _ = chown(&file, Some(1), Some(1));
-    let owner = |file| fs::metadata(file).map(|of| (of.uid(), of.gid())).expect("there");
+    let owner = |file| fs::metadata(file).map(|of| (of.uid(), of.gid())).expect("the file exists");
     let before = owner(&file);
     assert!(strata(directory.path(), &["a.tf"], b"").status.success());
     assert_eq!(fs::read_to_string(&file).expect("read"), "a = 1\n");
@@ -101,7 +105,7 @@ fn the_owner_stays() {
 #[test]
 fn a_file_that_is_too_large_is_not_read() {
     let directory = directory();
-    let file = fs::File::create(directory.path().join("a.tf")).expect("made");
+    let file = fs::File::create(directory.path().join("a.tf")).expect("created");
     file.set_len((256 << 20) + 1).expect("set");
     let output = strata(directory.path(), &["--message-format", "concise"], b"");
     let message = "error[limit-bytes]: `a.tf` has more than 268435456 bytes";
@@ -112,7 +116,7 @@ fn a_file_that_is_too_large_is_not_read() {
 #[test]
 fn a_directory_may_be_a_link() {
     let directory = directory();
-    fs::create_dir(directory.path().join("real")).expect("made");
+    fs::create_dir(directory.path().join("real")).expect("created");
     fs::write(directory.path().join("real/a.tf"), "a=1\n").expect("written");
     symlink("real", directory.path().join("link")).expect("linked");
     let output = strata(directory.path(), &["--check", "link"], b"");
@@ -120,7 +124,7 @@ fn a_directory_may_be_a_link() {
 }
 
 #[test]
-fn a_file_that_is_read_only_stays_and_is_reported() {
+fn a_read_only_file_is_reported_and_left_unchanged() {
     let directory = directory();
     let file = directory.path().join("a.tf");
     fs::write(&file, "a=1\n").expect("written");
@@ -136,13 +140,13 @@ fn a_file_that_is_read_only_stays_and_is_reported() {
 }
 
 #[test]
-fn a_file_that_has_the_layout_is_not_written() {
+fn a_formatted_file_is_not_rewritten() {
     let directory = directory();
     let file = directory.path().join("a.tf");
     fs::write(&file, "a = 1\n").expect("written");
-    let before = fs::metadata(&file).expect("there");
+    let before = fs::metadata(&file).expect("the file exists");
     assert!(strata(directory.path(), &["a.tf"], b"").status.success());
-    let after = fs::metadata(&file).expect("there");
+    let after = fs::metadata(&file).expect("the file exists");
     let identity = std::os::unix::fs::MetadataExt::ino;
     assert_eq!(identity(&before), identity(&after));
 }
@@ -158,13 +162,13 @@ fn a_file_that_is_not_utf_8_is_reported_with_the_line() {
 }
 
 #[test]
-fn many_files_come_out_in_order() {
+fn files_are_listed_in_order() {
     let directory = directory();
     let mut names: Vec<String> =
         (0..200).map(|at| format!("{}/f{:03}.tf", ["a", "b", "c"][at % 3], at)).collect();
     for name in &names {
         let path = directory.path().join(name);
-        fs::create_dir_all(path.parent().expect("a directory")).expect("made");
+        fs::create_dir_all(path.parent().expect("a directory")).expect("created");
         fs::write(path, "a=1\n").expect("written");
     }
     names.sort();
@@ -175,7 +179,7 @@ fn many_files_come_out_in_order() {
     assert!(strata(directory.path(), &["--check"], b"").stdout.is_empty());
 }
 
-/// Lines of HCL, and of other text that people keep in files with the same endings.
+/// Lines of HCL, and of other languages that turn up in files with HCL extensions.
 const LINES: &[&[u8]] = &[
     b"port=80\n",
     b"hosts=[\"a\",\n\"b\"]\n",
@@ -209,15 +213,15 @@ proptest! {
         for (at, content) in files.iter().enumerate() {
             fs::write(path(at), content).expect("written");
         }
-        let sound = |content: &Vec<u8>| {
+        let formatted = |content: &Vec<u8>| {
             let text = String::from_utf8(content.clone()).ok()?;
             parse_body(&*text).errors().is_empty().then(|| format(&text).into_owned().into_bytes())
         };
         let output = strata(directory.path(), &[], b"");
-        prop_assert_eq!(output.status.success(), files.iter().all(|content| sound(content).is_some()));
+        prop_assert_eq!(output.status.success(), files.iter().all(|content| formatted(content).is_some()));
         for (at, content) in files.iter().enumerate() {
-            let expected = sound(content).unwrap_or_else(|| content.clone());
-            prop_assert_eq!(fs::read(path(at)).expect("there"), expected, "{}", at);
+            let expected = formatted(content).unwrap_or_else(|| content.clone());
+            prop_assert_eq!(fs::read(path(at)).expect("the file exists"), expected, "{}", at);
         }
     }
 }

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use crate::document::File;
 
-/// A directory with the files of a case.
+/// A temporary directory that holds the files of a case.
 pub(crate) struct Site {
     directory: TempDir,
 }
@@ -27,12 +27,11 @@ impl Site {
         Ok(Self { directory })
     }
 
-    /// Where the files are.
     pub(crate) fn directory(&self) -> &Path {
         self.directory.path()
     }
 
-    /// The block as it must be: its commands, each with what it prints now.
+    /// Runs the commands in `block` and returns the block with their actual output.
     pub(crate) fn run(&self, block: &str) -> Result<String, String> {
         let mut out = String::new();
         let mut lines = block.lines();
@@ -40,14 +39,14 @@ impl Site {
             let Some(first) = line.strip_prefix("$ ") else { continue };
             let mut command = first.to_owned();
             out.extend([line, "\n"]);
-            while let Some(begun) = command.strip_suffix('\\') {
+            while let Some(start) = command.strip_suffix('\\') {
                 let more = lines.next().ok_or("a command ends in `\\`")?;
-                command = format!("{begun} {more}");
+                command = format!("{start} {more}");
                 out.extend([more, "\n"]);
             }
             out.push_str(&self.run_one(&command)?);
         }
-        if out.is_empty() { Err("a console block holds no command".to_owned()) } else { Ok(out) }
+        if out.is_empty() { Err("console block has no command".to_owned()) } else { Ok(out) }
     }
 
     fn run_one(&self, command: &str) -> Result<String, String> {
@@ -60,7 +59,7 @@ impl Site {
             process.env_remove(name);
         }
         for word in &words[..program] {
-            let (name, value) = word.split_once('=').ok_or("not `NAME=value`")?;
+            let (name, value) = word.split_once('=').ok_or("expected `NAME=value`")?;
             process.env(name, value);
         }
         let output = process.output().map_err(|e| e.to_string())?;
@@ -78,7 +77,7 @@ impl Site {
         Ok(out)
     }
 
-    /// The text with a line end, and without the name of the directory.
+    /// Marks a missing final newline and replaces the temporary directory with `[DIR]`.
     fn filtered(&self, bytes: &[u8]) -> String {
         let mut text = String::from_utf8_lossy(bytes).into_owned();
         if !text.is_empty() && !text.ends_with('\n') {
@@ -88,7 +87,7 @@ impl Site {
     }
 }
 
-/// The words of a command, quoted as in a shell, without expansion.
+/// Splits a command into words, with shell quoting but no expansion.
 pub(crate) fn words(command: &str) -> Result<Vec<String>, String> {
     let mut words = Vec::new();
     let mut word: Option<String> = None;
@@ -105,5 +104,5 @@ pub(crate) fn words(command: &str) -> Result<Vec<String>, String> {
         }
     }
     words.extend(word);
-    if quote.is_some() { Err(format!("a quote is open in `{command}`")) } else { Ok(words) }
+    if quote.is_some() { Err(format!("unclosed quote in `{command}`")) } else { Ok(words) }
 }

@@ -1,37 +1,34 @@
-//! Reads a document of cases.
+//! Parses a Markdown file of test cases.
 
 use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-/// A Markdown file.
 pub(crate) struct Document {
     pub(crate) cases: Vec<Case>,
 }
 
-/// What stands below one heading.
+/// The blocks under one `##` heading.
 pub(crate) struct Case {
     pub(crate) name: String,
     pub(crate) files: Vec<File>,
     pub(crate) consoles: Vec<Console>,
 }
 
-/// A file of the site.
 #[derive(Clone)]
 pub(crate) struct File {
     pub(crate) name: String,
     pub(crate) text: String,
 }
 
-/// Commands and what they must print.
+/// Commands and their expected output.
 pub(crate) struct Console {
     pub(crate) text: String,
-    /// The lines of the document, the fences not among them.
+    /// The block's lines in the document, excluding the fences.
     pub(crate) lines: Range<usize>,
 }
 
 impl Document {
-    /// Reads a document; the error says what is wrong with it.
     pub(crate) fn read(path: &Path) -> Result<Self, String> {
         let text = fs::read_to_string(path).map_err(|e| format!("{}: {e}", path.display()))?;
         let mut shared: Vec<File> = Vec::new();
@@ -43,7 +40,7 @@ impl Document {
             next += 1;
             if let Some(name) = line.strip_prefix("## ") {
                 if cases.iter().any(|case| case.name == name.trim()) {
-                    return Err(at(next - 1, "there is a case of this name already"));
+                    return Err(at(next - 1, "duplicate case name"));
                 }
                 let name = name.trim().to_owned();
                 cases.push(Case { name, files: shared.clone(), consoles: Vec::new() });
@@ -52,22 +49,24 @@ impl Document {
             let start = next;
             let closes = |line: &&str| line.trim_end() == fence;
             let length = lines[start..].iter().position(closes);
-            let end = start + length.ok_or_else(|| at(start - 1, "this block is not closed"))?;
+            let end = start + length.ok_or_else(|| at(start - 1, "unclosed block"))?;
             next = end + 1;
             let content = lines[start..end].iter().fold(String::new(), |all, l| all + l + "\n");
-            let information = line[fence.len()..].trim();
-            if information == "console" {
-                let case = cases.last_mut().ok_or_else(|| at(start - 1, "there is no case yet"))?;
+            let info = line[fence.len()..].trim();
+            if info == "console" {
+                let case = cases
+                    .last_mut()
+                    .ok_or_else(|| at(start - 1, "console block before the first case"))?;
                 case.consoles.push(Console { text: content, lines: start..end });
-            } else if let Some(name) = file_name(information) {
+            } else if let Some(name) = file_name(info) {
                 let files = cases.last_mut().map_or(&mut shared, |case| &mut case.files);
                 files.retain(|file| file.name != name);
                 files.push(File { name: name.to_owned(), text: content });
             }
         }
         match cases.iter().find(|case| case.consoles.is_empty()) {
-            Some(case) => Err(format!("{}: `{}` runs nothing", path.display(), case.name)),
-            None if cases.is_empty() => Err(format!("{}: no case", path.display())),
+            Some(case) => Err(format!("{}: `{}` has no console block", path.display(), case.name)),
+            None if cases.is_empty() => Err(format!("{}: no cases", path.display())),
             None => Ok(Self { cases }),
         }
     }
@@ -79,7 +78,7 @@ fn fence(line: &str) -> Option<&str> {
     (length >= 3).then(|| &line[..length])
 }
 
-/// The last word, if it can be a file's name: the name of a language has no point and no slash.
-fn file_name(information: &str) -> Option<&str> {
-    information.split_whitespace().next_back().filter(|word| word.contains(['.', '/']))
+/// Returns the last word if it contains a dot or a slash, which language names never do.
+fn file_name(info: &str) -> Option<&str> {
+    info.split_whitespace().next_back().filter(|word| word.contains(['.', '/']))
 }

@@ -1,11 +1,12 @@
-//! Runs the Markdown files below `tests/cases`: a new case needs no Rust. The examples of the README run too.
+//! Runs the Markdown files in `tests/cases` and the examples in the manual. Adding a case takes no
+//! Rust.
 //!
-//! A `##` heading begins a case and names it. Files that stand above the first one are for every
-//! case of the document. In a case,
+//! A `##` heading starts a case and names it. All cases in a document share the files above the
+//! first heading. Within a case:
 //!
-//! * a fenced block whose information ends in a file name (` ```yaml data/common.yaml `, or the
-//!   name alone) is a file of the site, written to an empty directory;
-//! * a ` ```console ` block holds commands and what each must print, run in that directory:
+//! * A fenced block whose info string ends in a file name (` ```yaml data/common.yaml `, or the
+//!   name alone) is written to that file in an empty directory.
+//! * A ` ```console ` block holds commands to run in that directory and their expected output:
 //!
 //! ```console
 //! $ strata lookup port --facts facts.json
@@ -15,13 +16,13 @@
 //! [exit 2]
 //! ```
 //!
-//! Behind a command comes its standard output, then, if there is any, its standard error behind
-//! `[stderr]`, then the exit status unless it is 0. A command that ends in `\` goes on in the next
-//! line; words may be quoted as in a shell, and `NAME=value` before `strata` sets a variable. The
-//! path of the directory is shown as `[DIR]`. Everything else is prose.
+//! Each command is followed by its standard output, then `[stderr]` and any standard error, then
+//! the exit status unless it is 0. A trailing `\` continues a command on the next line. Words can
+//! be quoted as in a shell, and `NAME=value` before `strata` sets an environment variable. The
+//! directory's path appears as `[DIR]`. Everything else is prose.
 //!
-//! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected parts: read the
-//! difference before it is committed.
+//! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output. Review the
+//! diff before you commit it.
 
 mod console;
 mod document;
@@ -48,7 +49,7 @@ fn main() -> ExitCode {
     let mut paths = Vec::new();
     collect(&cases, &mut paths);
     paths.sort();
-    assert!(!paths.is_empty(), "there are no cases below {}", cases.display());
+    assert!(!paths.is_empty(), "no cases in {}", cases.display());
     if std::env::var_os("STRATA_UPDATE").is_some_and(|value| value == "1") {
         for path in &paths {
             update(path);
@@ -75,14 +76,13 @@ fn collect(directory: &Path, paths: &mut Vec<PathBuf>) {
         let path = entry.expect("a directory entry").path();
         if path.is_dir() {
             collect(&path, paths);
-        } else if path.extension().is_some_and(|ending| ending == "md") {
+        } else if path.extension().is_some_and(|extension| extension == "md") {
             paths.push(path);
         }
     }
 }
 
-/// The cases of a document, each a test. What is wrong with the document itself is a test that
-/// fails.
+/// Returns one test per case, or a single failing test if the document is malformed.
 fn trials(cases: &Path, path: &Path) -> Vec<Trial> {
     let name = path.strip_prefix(cases).unwrap_or(path).with_extension("");
     let name = name.display();
@@ -107,20 +107,19 @@ fn check(case: &Case) -> Result<(), Failed> {
     Ok(())
 }
 
-/// The lines that are missing and those that came instead, with a few around them.
 fn difference(expected: &str, got: &str) -> String {
     let lines = TextDiff::from_lines(expected, got);
     format!("{}", lines.unified_diff().context_radius(4).header("expected", "got"))
 }
 
-/// Puts what the commands print now into a document.
-#[expect(clippy::print_stderr, reason = "a program for people who write cases")]
+/// Replaces the expected output in a document with the actual output.
+#[expect(clippy::print_stderr, reason = "reports progress to the author of the cases")]
 fn update(path: &Path) {
     let document = Document::read(path).unwrap_or_else(|message| panic!("{message}"));
-    let text = fs::read_to_string(path).expect("it was read before");
+    let text = fs::read_to_string(path).expect("the document was just read");
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let mut changed = 0;
-    // From the end, so that the lines before keep their numbers.
+    // Work backwards, so that earlier line numbers stay valid.
     for case in document.cases.iter().rev() {
         let site = console::Site::new(&case.files);
         let fresh: Result<Vec<String>, String> = site

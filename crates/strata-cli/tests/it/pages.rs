@@ -1,4 +1,4 @@
-//! Every code has a page, and the examples of a page that hold a command are as said.
+//! Checks that every message code has a page, and runs the commands in the pages' examples.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,8 +9,8 @@ use libtest_mimic::{Failed, Trial};
 use crate::console::Site;
 use crate::document::File;
 
-/// Codes whose mistake no text with a command can show: it lies in bytes, in sizes, in the machine, or in
-/// what only programs that use the libraries do.
+/// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
+/// or the library API.
 const NO_EXAMPLE: [&str; 44] = [
     "bundle-value",
     "config-file-encoding",
@@ -60,8 +60,8 @@ const NO_EXAMPLE: [&str; 44] = [
 
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("pages: every code of the sources has one", every_code_has_a_page),
-        Trial::test("pages: examples are as said", examples_are_as_said),
+        Trial::test("pages: every code in the sources has a page", every_code_has_a_page),
+        Trial::test("pages: examples behave as documented", examples_behave_as_documented),
     ]
 }
 
@@ -76,27 +76,27 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     assert_eq!(listed.len(), codes.len(), "a code has two pages");
     let mut found: BTreeSet<String> = sources.iter().flat_map(|text| codes_of(text)).collect();
     for known in ["usage", "hcl-single-quote", "expr-type"] {
-        assert!(found.contains(known), "`{known}` is not found in the sources: {found:?}");
+        assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
-    // Codes that are written elsewhere begin like one of these.
+    // Also catch codes in other positions, by the prefix of their family.
     let family = |code: &String| Some(format!("\"{}-", code.split_once('-')?.0));
     let families: BTreeSet<String> = found.union(&codes).filter_map(family).collect();
     for (text, family) in sources.iter().flat_map(|text| families.iter().map(move |f| (text, f))) {
-        let begun = text.match_indices(family.as_str());
-        found.extend(begun.filter_map(|(at, _)| code(&text[at + 1..])));
+        let matches = text.match_indices(family.as_str());
+        found.extend(matches.filter_map(|(at, _)| code(&text[at + 1..])));
     }
     let missing: Vec<&String> = found.difference(&codes).collect();
-    if missing.is_empty() { Ok(()) } else { Err(format!("no page of {missing:?}").into()) }
+    if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }
 }
 
-/// Adds the source files below a directory, without the tests at their ends.
+/// Collects the source files under `directory`, without their test modules.
 fn collect_sources(directory: &Path, found: &mut Vec<String>) -> Result<(), Failed> {
     let Ok(entries) = fs::read_dir(directory) else { return Ok(()) };
     for entry in entries {
         let path = entry?.path();
         if path.is_dir() {
             collect_sources(&path, found)?;
-        } else if path.extension().is_some_and(|ending| ending == "rs")
+        } else if path.extension().is_some_and(|extension| extension == "rs")
             && !path.ends_with("tests.rs")
         {
             let text = fs::read_to_string(&path)?;
@@ -106,10 +106,9 @@ fn collect_sources(directory: &Path, found: &mut Vec<String>) -> Result<(), Fail
     Ok(())
 }
 
-/// The codes in a source file: where a diagnostic is made, in constants of the type `Code`, and in functions
-/// that return one.
+/// Finds the codes in diagnostic constructors, `Code` constants and functions that return `Code`.
 fn codes_of(text: &str) -> Vec<String> {
-    let behind = |start: &'static str| {
+    let after = |start: &'static str| {
         text.split(start).skip(1).filter_map(|rest| code(rest.trim_start().strip_prefix('"')?))
     };
     let functions = text.split("-> Code {").skip(1).flat_map(|rest| {
@@ -126,12 +125,12 @@ fn codes_of(text: &str) -> Vec<String> {
         "code:",
     ]
     .into_iter()
-    .flat_map(behind)
+    .flat_map(after)
     .chain(functions)
     .collect()
 }
 
-/// The code that a literal holds, if it is one.
+/// Returns the contents of a string literal if they look like a code.
 fn code(literal: &str) -> Option<String> {
     let code = literal.split('"').next()?;
     let is_code = code.starts_with(|c: char| c.is_ascii_lowercase())
@@ -151,23 +150,23 @@ fn explain(code: &str) -> Result<String, Failed> {
     Ok(shown.strip_prefix(&command).unwrap_or_default().to_owned())
 }
 
-fn examples_are_as_said() -> Result<(), Failed> {
+fn examples_behave_as_documented() -> Result<(), Failed> {
     let (mut shown, mut failures) = (0, Vec::new());
     for code in codes()? {
         let page = explain(&code)?;
         let wrong = example(&page, "Wrong");
         let right = example(&page, "Right");
         if wrong.is_empty() != NO_EXAMPLE.contains(&code.as_str()) {
-            failures.push(format!("{code}: an example is missing, or not to be expected"));
+            failures.push(format!("{code}: add an example, or update `NO_EXAMPLE`"));
         }
-        // The others are run beside the code that they are about.
+        // Examples without a command are tested by the crate that reports the code.
         if wrong.contains("$ strata ") {
             shown += 1;
             for (example, expected) in [(wrong, true), (right, false)] {
                 let output = run(&example)
                     .map_err(|e| format!("{code}: {}", e.message().unwrap_or_default()))?;
                 if output.contains(&format!("[{code}]")) != expected {
-                    failures.push(format!("{code}: {expected} is expected of\n{output}"));
+                    failures.push(format!("{code}: should be reported: {expected}, got\n{output}"));
                 }
             }
         }
@@ -176,14 +175,12 @@ fn examples_are_as_said() -> Result<(), Failed> {
     if failures.is_empty() { Ok(()) } else { Err(failures.join("\n").into()) }
 }
 
-/// The text of the example below a heading.
 fn example(page: &str, heading: &str) -> String {
-    let behind = page.split_once(&format!("\n{heading}:\n\n")).map_or("", |(_, behind)| behind);
-    let lines = behind.lines().map_while(|line| line.strip_prefix("    "));
+    let after = page.split_once(&format!("\n{heading}:\n\n")).map_or("", |(_, after)| after);
+    let lines = after.lines().map_while(|line| line.strip_prefix("    "));
     lines.fold(String::new(), |text, line| text + line + "\n")
 }
 
-/// Runs the command of an example on its files.
 fn run(example: &str) -> Result<String, Failed> {
     let (files, command) = example.split_once("$ ").ok_or("no command")?;
     let files = files.split("==> ").skip(1).map(|file| {

@@ -1,4 +1,4 @@
-//! `strata console` and `strata eval` with standard input that is no terminal.
+//! `strata console` and `strata eval` with piped standard input.
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
@@ -7,14 +7,17 @@ use libtest_mimic::{Failed, Trial};
 
 pub(crate) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("piped: the console answers without prompts", console),
-        Trial::test("piped: the console goes on behind a mistake, and has status 2", mistakes),
-        Trial::test("piped: the console tells of what is not finished", unfinished),
+        Trial::test("piped: the console prints no prompts", console),
+        Trial::test(
+            "piped: the console continues after an error and exits with status 2",
+            continues_after_errors,
+        ),
+        Trial::test("piped: the console reports incomplete input", incomplete_input),
         Trial::test("piped: eval takes an expression, a template or a body", eval),
     ]
 }
 
-/// Runs the program, and compares standard output and status; gives standard error.
+/// Runs the program, checks standard output and the exit status, and returns standard error.
 fn check(arguments: &[&str], input: &str, expected: &str, status: i32) -> Result<String, Failed> {
     let mut child = Command::new(env!("CARGO_BIN_EXE_strata"))
         .args(arguments)
@@ -39,7 +42,7 @@ fn console() -> Result<(), Failed> {
     Ok(())
 }
 
-fn mistakes() -> Result<(), Failed> {
+fn continues_after_errors() -> Result<(), Failed> {
     let errors = check(&["console"], "1 + nope\n40 + 2\n:nope\nx = ]\n", "42\n", 2)?;
     assert_eq!(errors.matches("error[").count(), 3, "{errors}");
     assert!(errors.contains("1 | 1 + nope\n  |     ^^^^"), "{errors}");
@@ -47,7 +50,7 @@ fn mistakes() -> Result<(), Failed> {
     Ok(())
 }
 
-fn unfinished() -> Result<(), Failed> {
+fn incomplete_input() -> Result<(), Failed> {
     let errors = check(&["console"], "1\n[1,\n2\n", "1\n", 2)?;
     assert!(errors.contains("hcl-unclosed-bracket"), "{errors}");
     Ok(())

@@ -1,4 +1,4 @@
-//! `strata console` on a terminal: a pseudo-terminal types, and reads what is shown.
+//! Drives `strata console` through a pseudo-terminal.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,8 +9,8 @@ use rexpect::reader::Options;
 use rexpect::session::{PtySession, spawn_with_options};
 use tempfile::TempDir;
 
-/// How long an answer may take, in milliseconds, on a busy machine.
-const PATIENCE: u64 = 30_000;
+/// Generous, to allow for a busy machine.
+const TIMEOUT_MS: u64 = 30_000;
 
 const UP: &str = "\x1b[A";
 
@@ -21,18 +21,18 @@ type Test = fn(&Home) -> Result<(), Failed>;
 pub(crate) fn trials() -> Vec<Trial> {
     let tests: [(&str, Test); 13] = [
         ("an expression is evaluated", expression),
-        ("an open bracket, a heredoc and an operator go on in the next line", several_lines),
-        ("lines that come all at once are each evaluated", at_once),
+        ("input continues after an open bracket, heredoc or operator", several_lines),
+        ("pasted lines are evaluated one by one", pasted_lines),
         ("Tab completes variables, attributes and functions", completion),
         ("an open call shows its arguments", arguments),
         ("an assignment defines a variable", assignment),
-        ("lines are there in the next session, and only for their owner", history),
-        ("--no-history keeps nothing", no_history),
-        ("Ctrl-C drops the line and keeps the session", interrupt),
-        ("Ctrl-C ends an evaluation and keeps the session", interrupt_evaluation),
-        ("Ctrl-D and :quit leave", leave),
-        ("a mistake is underlined, and the session goes on", mistake),
-        ("commands answer", commands),
+        ("history persists and is readable only by its owner", history),
+        ("--no-history saves nothing", no_history),
+        ("Ctrl-C discards the line and keeps the session", interrupt),
+        ("Ctrl-C interrupts an evaluation and keeps the session", interrupt_evaluation),
+        ("Ctrl-D and :quit exit", leave),
+        ("an error is underlined and the session continues", error),
+        ("colon commands", commands),
     ];
     let trial = |(name, test): (&str, Test)| {
         Trial::test(format!("console on a terminal: {name}"), move || test(&Home::new()?))
@@ -40,7 +40,7 @@ pub(crate) fn trials() -> Vec<Trial> {
     tests.into_iter().map(trial).collect()
 }
 
-/// A directory to work in, and to keep the history in.
+/// The working directory, which also holds the history.
 struct Home(TempDir);
 
 impl Home {
@@ -58,45 +58,43 @@ impl Home {
         let mut command = Command::new(env!("CARGO_BIN_EXE_strata"));
         command.arg("console").args(arguments).current_dir(&self.0);
         command.env("XDG_STATE_HOME", self.0.path()).env("TERM", "xterm").env("NO_COLOR", "1");
-        let options = Options::new().timeout_ms(Some(PATIENCE)).strip_ansi_escape_codes(true);
+        let options = Options::new().timeout_ms(Some(TIMEOUT_MS)).strip_ansi_escape_codes(true);
         let mut console = Console(spawn_with_options(command, options)?);
         console.prompt()?;
         Ok(console)
     }
 }
 
-/// A running console.
 struct Console(PtySession);
 
 impl Console {
-    /// Waits until it is ready for a line.
+    /// Waits for the prompt.
     fn prompt(&mut self) -> Result<(), Failed> {
         self.0.exp_regex("[\r\n]> ")?;
         Ok(())
     }
 
-    /// Presses keys.
     fn press(&mut self, keys: &str) -> Result<(), Failed> {
         self.0.send(keys)?;
         self.0.flush()?;
         Ok(())
     }
 
-    /// Types a line, and waits for an answer and the prompt behind it.
+    /// Types a line, then waits for `answer` and the next prompt.
     fn ask(&mut self, line: &str, answer: &str) -> Result<(), Failed> {
         self.press(&format!("{line}\r"))?;
         self.answers(answer)
     }
 
-    /// Waits for an answer and the prompt behind it.
+    /// Waits for `answer` and the next prompt.
     fn answers(&mut self, answer: &str) -> Result<(), Failed> {
         self.shows(answer)?;
         self.prompt()
     }
 
-    /// Waits until a text is shown.
+    /// Waits for `text` to appear.
     fn shows(&mut self, text: &str) -> Result<(), Failed> {
-        self.0.exp_string(text).map_err(|error| format!("{text:?} is not shown: {error}"))?;
+        self.0.exp_string(text).map_err(|error| format!("{text:?} did not appear: {error}"))?;
         Ok(())
     }
 
@@ -105,16 +103,16 @@ impl Console {
         Ok(())
     }
 
-    /// Leaves; the exit status must be 0.
+    /// Presses Ctrl-D and expects exit status 0.
     fn leave(mut self) -> Result<(), Failed> {
         self.control('d')?;
         self.ends()
     }
 
-    /// Waits for the end; the exit status must be 0.
+    /// Waits for the console to exit with status 0.
     fn ends(mut self) -> Result<(), Failed> {
         self.0.exp_eof()?;
-        // `Exited(process, status)`: its type is not exported.
+        // rexpect does not export the type of `Exited(process, status)`.
         let ended = format!("{:?}", self.0.process().wait()?);
         if ended.starts_with("Exited") && ended.ends_with(", 0)") {
             Ok(())
@@ -144,8 +142,8 @@ fn several_lines(home: &Home) -> Result<(), Failed> {
     console.leave()
 }
 
-/// As from a terminal that pastes without saying so, or from who types faster than it answers.
-fn at_once(home: &Home) -> Result<(), Failed> {
+/// Simulates a terminal without bracketed paste, or a user who types ahead.
+fn pasted_lines(home: &Home) -> Result<(), Failed> {
     let mut console = home.console(&[])?;
     console.press("x = <<EOT\ra\rEOT\rupper(x)\r40 + 2\r")?;
     console.answers("\"A\\n\"")?;
@@ -230,7 +228,7 @@ fn interrupt_evaluation(home: &Home) -> Result<(), Failed> {
     console.press("x = range(1000)\r")?;
     console.prompt()?;
     console.press("length([for a in x : length([for b in x : length([for c in x : c])])])\r")?;
-    // The line is echoed before it is evaluated, which takes far longer than the key.
+    // The echo comes before the evaluation, which runs long enough for Ctrl-C to arrive.
     console.shows("c])])])")?;
     console.control('c')?;
     console.answers("hcl-")?;
@@ -248,7 +246,7 @@ fn leave(home: &Home) -> Result<(), Failed> {
     Ok(())
 }
 
-fn mistake(home: &Home) -> Result<(), Failed> {
+fn error(home: &Home) -> Result<(), Failed> {
     let mut console = home.console(&["--vars", "vars.yaml"])?;
     console.press("1 + servce\r")?;
     console.shows("there is no variable `servce`")?;
@@ -256,7 +254,7 @@ fn mistake(home: &Home) -> Result<(), Failed> {
     console.answers("did you mean `service`?")?;
     console.ask("]", "[hcl-")?;
     console.ask("40 + 2", "42")?;
-    // People have seen what was wrong.
+    // Errors in an interactive session do not affect the exit status.
     console.leave()
 }
 

@@ -1,4 +1,5 @@
-//! Errors in data other than layers: Hiera data, documents, facts, and data files given as another kind of file.
+//! Errors outside layers: in Hiera data, documents, facts, and data files passed as another kind of
+//! file.
 
 use libtest_mimic::Trial;
 use proptest::prelude::*;
@@ -7,13 +8,12 @@ use super::run::Run;
 use super::tree::Tree;
 use super::{Random, property};
 
-/// Files with mistakes, `$0` to `$3` stand for secrets; and the commands that find them.
+/// Invalid files and the commands that read them. `$0` to `$3` are placeholders for secrets.
 struct Data {
     name: &'static str,
-    /// The file that is wrong.
+    /// The name of the invalid file.
     file: &'static str,
-    /// Other files.
-    beside: &'static [(&'static str, &'static str)],
+    other_files: &'static [(&'static str, &'static str)],
     texts: &'static [&'static str],
     commands: &'static [&'static [&'static str]],
 }
@@ -23,7 +23,7 @@ const HIERA: &[(&str, &str)] = &[
     ("facts.json", "{\"role\": \"web\"}\n"),
 ];
 
-/// Mistakes that any YAML may have.
+/// Errors that can occur in any YAML file.
 const YAML: &[&str] = &[
     "p:$0\nq: 1\n",
     "p: $0: x\n",
@@ -62,7 +62,7 @@ const DATA: &[Data] = &[
     Data {
         name: "Hiera data",
         file: "data/common.yaml",
-        beside: HIERA,
+        other_files: HIERA,
         texts: YAML,
         commands: &[
             &["lookup", "p"],
@@ -71,9 +71,9 @@ const DATA: &[Data] = &[
         ],
     },
     Data {
-        name: "the meaning of Hiera data",
+        name: "semantic errors in Hiera data",
         file: "data/common.yaml",
-        beside: HIERA,
+        other_files: HIERA,
         texts: &[
             "p: \"$0 %{facts.nosuch} $1\"\n",
             "p: \"$0 %{lookup('x} $1\"\n",
@@ -98,7 +98,7 @@ const DATA: &[Data] = &[
     Data {
         name: "hiera.yaml",
         file: "hiera.yaml",
-        beside: &[("data/a.yaml", "p: ENC[PKCS7,MIIB]\n")],
+        other_files: &[("data/a.yaml", "p: ENC[PKCS7,MIIB]\n")],
         texts: &[
             "version: 5\nhierarchy: [{name: a, lookup_key: vault, options: {token: $0}}]\n",
             "version: 5\nhierarchy: [{name: a, lookup_key: vault, token: $0}]\n",
@@ -111,9 +111,9 @@ const DATA: &[Data] = &[
         commands: &[&["lookup", "p"], &["lookup", "--all"]],
     },
     Data {
-        name: "the data of a template",
+        name: "template data",
         file: "data.yaml",
-        beside: &[("a.txt", "{{ int(Data.p) }}"), ("a.tmpl", "${data.p + data.q[0]}")],
+        other_files: &[("a.txt", "{{ int(Data.p) }}"), ("a.tmpl", "${data.p + data.q[0]}")],
         texts: &["p: $0\nq: [$1]\n", "{\"p\": \"$0\", \"q\": \"$1\"}\n"],
         commands: &[
             &["render", "a.txt", "--data", "data.yaml"],
@@ -123,14 +123,14 @@ const DATA: &[Data] = &[
     Data {
         name: "a document",
         file: "site.yaml",
-        beside: &[],
+        other_files: &[],
         texts: YAML,
         commands: &[&["resolve", "site.yaml"], &["resolve", "site.yaml", "--explain"]],
     },
     Data {
-        name: "the meaning of a document",
+        name: "semantic errors in a document",
         file: "site.yaml",
-        beside: &[],
+        other_files: &[],
         texts: &[
             "data:\n  # @validate len(value) > 99\n  p: $0\n",
             "data:\n  # @validate isIPv4(value)\n  p: $0\n",
@@ -158,7 +158,7 @@ const DATA: &[Data] = &[
     Data {
         name: "facts",
         file: "facts.yaml",
-        beside: &[
+        other_files: &[
             ("hiera.yaml", "version: 5\nhierarchy: [{name: common, path: common.yaml}]\n"),
             ("data/common.yaml", "p: 1\n"),
             ("site.yaml", "data: {p: 1}\n"),
@@ -171,12 +171,12 @@ const DATA: &[Data] = &[
             &["validate", ".", "--facts", "facts.yaml"],
         ],
     },
-    // None of them leads to a connection.
+    // All of these fail before connecting.
     #[cfg(feature = "nats")]
     Data {
         name: "a NATS context",
         file: ".config/nats/context/prod.json",
-        beside: &[],
+        other_files: &[],
         texts: &[
             "{\"user\": \"a\", \"password\": \"$0\" \"token\": \"$1\"}\n",
             "{\"url\": [\"$0\"], \"token\": \"$1\"}\n",
@@ -186,9 +186,9 @@ const DATA: &[Data] = &[
         commands: &[&["resolve", "kv://bucket/key", "--context", "prod"]],
     },
     Data {
-        name: "data that is named as something else",
+        name: "data passed as another kind of file",
         file: "data/values.yaml",
-        beside: &[
+        other_files: &[
             ("facts.json", "{}\n"),
             ("conf/main.hcl", "output \"a\" { value = 1 }\n"),
             ("hiera.yaml", "version: 5\nhierarchy: [{name: common, path: common.yaml}]\n"),
@@ -212,24 +212,24 @@ pub(super) fn trials() -> impl Iterator<Item = Trial> {
     })
 }
 
-/// Every text with one command and one form of messages.
+/// Runs each invalid file with one command and one message format.
 fn check(data: &Data, random: &Random) -> Result<(), TestCaseError> {
     let secrets = &random.secrets;
     for (at, text) in data.texts.iter().enumerate() {
         let text =
             (0..4).fold((*text).to_owned(), |text, n| text.replace(&format!("${n}"), &secrets[n]));
-        let beside = data.beside.iter().map(|(name, text)| (*name, (*text).to_owned()));
-        let tree = Tree::of(beside.chain([(data.file, text.clone())]));
-        let way = random.ways[0].index(data.commands.len());
-        let command = data.commands[(way + at) % data.commands.len()];
-        let run = Run::plain(&tree, command, random.shown);
+        let other_files = data.other_files.iter().map(|(name, text)| (*name, (*text).to_owned()));
+        let tree = Tree::of(other_files.chain([(data.file, text.clone())]));
+        let choice = random.choices[0].index(data.commands.len());
+        let command = data.commands[(choice + at) % data.commands.len()];
+        let run = Run::plain(&tree, command, random.message_options);
         prop_assert!(
             matches!(run.status, Some(0..=4)),
-            "{command:?} gives {:?}: {}",
+            "{command:?} exited with {:?}: {}",
             run.status,
             run.messages
         );
-        run.tells_none_of(&secrets[..4])
+        run.check_messages(&secrets[..4])
             .map_err(|error| TestCaseError::fail(format!("{command:?} on {text:?}: {error}")))?;
     }
     Ok(())

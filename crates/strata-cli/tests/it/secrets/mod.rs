@@ -1,9 +1,11 @@
-//! No message holds a secret: random ones are planted in layers, encrypted layers, vars files, Hiera data, documents
-//! and facts, mistakes are made with them, and every stream of every command is searched, and the arguments of every
-//! process while it runs.
+//! Checks that no message contains a secret.
+//!
+//! The tests plant random secrets in layers, encrypted layers, vars files, Hiera data, documents
+//! and facts, and provoke errors near them. They then search each command's output, and the
+//! arguments of every process that ran meanwhile.
 
 mod data;
-mod mistakes;
+mod errors;
 mod run;
 mod tree;
 
@@ -12,36 +14,32 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
 
-use mistakes::MISTAKES;
+use errors::ERRORS;
 use run::Run;
 use tree::{SECRETS, Tree};
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let mistakes = MISTAKES.iter().map(|mistake| {
-        let name = format!("secrets: {}", mistake.name);
-        Trial::test(name, || property(4, |random| with_mistake(mistake, random)))
+    let errors = ERRORS.iter().map(|case| {
+        let name = format!("secrets: {}", case.name);
+        Trial::test(name, || property(4, |random| with_error(case, random)))
     });
     let others = [
-        Trial::test("secrets: a successful run", || property(6, without_mistake)),
-        Trial::test("secrets: --reveal shows them, so there is something to find", || {
-            property(1, revealed)
-        }),
+        Trial::test("secrets: a successful run", || property(6, without_error)),
+        Trial::test("secrets: --reveal shows the planted secrets", || property(1, revealed)),
     ];
-    mistakes.chain(others).chain(data::trials()).collect()
+    errors.chain(others).chain(data::trials()).collect()
 }
 
-/// What a case is made of.
+/// The random inputs of one case.
 #[derive(Clone, Debug)]
 struct Random {
     secrets: Vec<String>,
-    /// Which of the ways of asking are taken.
-    ways: Vec<Index>,
-    /// How messages are shown.
-    shown: &'static [&'static str],
+    /// Selects the commands to run.
+    choices: Vec<Index>,
+    message_options: &'static [&'static str],
 }
 
-/// The ways in which messages are shown.
-const SHOWN: [&[&str]; 6] = [
+const MESSAGE_OPTIONS: [&[&str]; 6] = [
     &[],
     &["-v"],
     &["-q", "--message-format", "concise"],
@@ -53,12 +51,10 @@ const SHOWN: [&[&str]; 6] = [
 fn random() -> impl Strategy<Value = Random> {
     let secret = "[a-z][A-Za-z0-9]{15}";
     let secrets = prop::collection::hash_set(secret, SECRETS).prop_map(Vec::from_iter);
-    let ways = prop::collection::vec(any::<Index>(), 2);
-    (secrets, ways, select(&SHOWN[..])).prop_map(|(secrets, ways, shown)| Random {
-        secrets,
-        ways,
-        shown,
-    })
+    let choices = prop::collection::vec(any::<Index>(), 2);
+    (secrets, choices, select(&MESSAGE_OPTIONS[..])).prop_map(
+        |(secrets, choices, message_options)| Random { secrets, choices, message_options },
+    )
 }
 
 fn property(
@@ -72,7 +68,7 @@ fn property(
         .map_err(|e| e.to_string().into())
 }
 
-/// The commands of a failing or succeeding run, behind the arguments of the project.
+/// Commands to run on the project. [`Run::project`] adds the input options.
 const COMMANDS: [&[&str]; 5] = [
     &["validate"],
     &["validate", "--explain-inputs"],
@@ -81,58 +77,58 @@ const COMMANDS: [&[&str]; 5] = [
     &["compile", "--fleet"],
 ];
 
-fn with_mistake(mistake: &mistakes::Mistake, random: &Random) -> Result<(), TestCaseError> {
-    let tree = Tree::new(&random.secrets, (mistake.files)(&random.secrets));
-    for way in &random.ways {
-        let command = way.get(&COMMANDS);
-        let run = Run::project(&tree, command, random.shown);
+fn with_error(case: &errors::ErrorCase, random: &Random) -> Result<(), TestCaseError> {
+    let tree = Tree::new(&random.secrets, (case.files)(&random.secrets));
+    for choice in &random.choices {
+        let command = choice.get(&COMMANDS);
+        let run = Run::project(&tree, command, random.message_options);
         prop_assert!(
             matches!(run.status, Some(1 | 2)),
-            "{command:?} gives {:?}: {}",
+            "{command:?} exited with {:?}: {}",
             run.status,
             run.output
         );
-        run.holds_none_of(&random.secrets)?;
+        run.check_output(&random.secrets)?;
     }
     Ok(())
 }
 
-fn without_mistake(random: &Random) -> Result<(), TestCaseError> {
+fn without_error(random: &Random) -> Result<(), TestCaseError> {
     let tree = Tree::new(&random.secrets, Vec::new());
     let mut seen = false;
     for command in COMMANDS {
-        let run = Run::project(&tree, command, random.shown);
+        let run = Run::project(&tree, command, random.message_options);
         prop_assert_eq!(run.status, Some(0), "{:?}: {}", command, run.output);
-        run.holds_none_of(&random.secrets)?;
+        run.check_output(&random.secrets)?;
         seen |= run.processes.iter().any(|line| line.contains("decrypt"));
     }
-    prop_assert!(seen, "no run of sops was seen");
+    prop_assert!(seen, "sops never appeared in the process list");
     for command in [
         &["bundle", "show", "a.bundle"][..],
         &["bundle", "show", "a.bundle", "--format", "yaml"],
         &["bundle", "verify", "a.bundle"],
     ] {
-        let run = Run::plain(&tree, command, random.shown);
+        let run = Run::plain(&tree, command, random.message_options);
         prop_assert_eq!(run.status, Some(0), "{}", run.output);
-        run.holds_none_of(&random.secrets)?;
+        run.check_output(&random.secrets)?;
     }
     tree.flip_byte("a.bundle");
     for command in [&["bundle", "show", "a.bundle"][..], &["bundle", "verify", "a.bundle"]] {
-        let run = Run::plain(&tree, command, random.shown);
+        let run = Run::plain(&tree, command, random.message_options);
         prop_assert_eq!(run.status, Some(2), "{}", run.output);
-        run.holds_none_of(&random.secrets)?;
+        run.check_output(&random.secrets)?;
     }
     Ok(())
 }
 
-/// What is planted comes out if it is asked for.
+/// Proves that the other tests have something to find.
 fn revealed(random: &Random) -> Result<(), TestCaseError> {
     let tree = Tree::new(&random.secrets, Vec::new());
     let compiled = Run::project(&tree, &["compile", "--out", "a.bundle"], &[]);
     prop_assert_eq!(compiled.status, Some(0), "{}", compiled.output);
-    let shown = Run::plain(&tree, &["bundle", "show", "a.bundle", "--reveal"], &[]);
+    let bundle = Run::plain(&tree, &["bundle", "show", "a.bundle", "--reveal"], &[]);
     for (at, secret) in random.secrets.iter().enumerate().take(tree::VALUES) {
-        prop_assert!(shown.output.contains(secret), "the secret {} is not in the bundle", at);
+        prop_assert!(bundle.output.contains(secret), "secret {} is not in the bundle", at);
     }
     Ok(())
 }

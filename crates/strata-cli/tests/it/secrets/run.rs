@@ -1,4 +1,4 @@
-//! One run of the program, with everything that can be seen of it.
+//! Runs the program and records everything that could leak a secret.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,20 +11,20 @@ use proptest::test_runner::TestCaseError;
 
 use super::tree::Tree;
 
-/// What was seen.
 pub(super) struct Run {
     pub(super) status: Option<i32>,
     /// Standard output and standard error.
     pub(super) output: String,
-    /// Standard error alone, for commands that are asked for secrets.
+    /// Standard error alone, for commands whose result is meant to contain secrets.
     pub(super) messages: String,
-    /// The arguments of all processes of the machine while it ran.
+    /// The command lines of all processes seen during the run.
     pub(super) processes: BTreeSet<String>,
 }
 
 impl Run {
-    /// A command on the project; `--fleet` stands for all hosts, and their directory.
-    pub(super) fn project(tree: &Tree, command: &[&str], shown: &[&str]) -> Self {
+    /// Runs a command on the project. The pseudo-option `--fleet` expands to `--hosts` and
+    /// `--out-dir`.
+    pub(super) fn project(tree: &Tree, command: &[&str], message_options: &[&str]) -> Self {
         let mut arguments = vec![command[0].to_owned(), ".".to_owned()];
         let fleet = command.contains(&"--fleet");
         if fleet {
@@ -36,17 +36,17 @@ impl Run {
         let inputs = ["--data-hierarchy", "data/hierarchy.yaml", "--vars-file", "vars.yaml"];
         arguments.extend(inputs.map(str::to_owned));
         let rest = command[1..].iter().filter(|word| **word != "--fleet");
-        arguments.extend(rest.chain(shown).map(|word| (*word).to_owned()));
-        // What an earlier command of the case made is in the way.
+        arguments.extend(rest.chain(message_options).map(|word| (*word).to_owned()));
+        // `compile` refuses to overwrite the bundle from an earlier command.
         if command.contains(&"a.bundle") {
             let _ = fs::remove_file(tree.path().join("a.bundle"));
         }
         Self::of(tree, &arguments)
     }
 
-    /// A command as it is.
-    pub(super) fn plain(tree: &Tree, command: &[&str], shown: &[&str]) -> Self {
-        let arguments = command.iter().chain(shown).map(|word| (*word).to_owned());
+    /// Runs a command without the project's input options.
+    pub(super) fn plain(tree: &Tree, command: &[&str], message_options: &[&str]) -> Self {
+        let arguments = command.iter().chain(message_options).map(|word| (*word).to_owned());
         Self::of(tree, &arguments.collect::<Vec<_>>())
     }
 
@@ -69,30 +69,31 @@ impl Run {
             reader(child.stderr.take().expect("a pipe")),
         ];
         let (status, processes) = watch(&mut child);
-        let [answer, messages] = readers.map(|reader| reader.join().expect("it reads"));
+        let [answer, messages] =
+            readers.map(|reader| reader.join().expect("the stream is readable"));
         Self { status, output: answer + &messages, messages, processes }
     }
 
-    /// Fails if a secret is anywhere.
-    pub(super) fn holds_none_of(&self, secrets: &[String]) -> Result<(), TestCaseError> {
-        self.shows_none_of(&self.output, secrets)
+    /// Fails if either stream or a command line contains a secret.
+    pub(super) fn check_output(&self, secrets: &[String]) -> Result<(), TestCaseError> {
+        self.check_no_leak(&self.output, secrets)
     }
 
-    /// Fails if a secret is in a message.
-    pub(super) fn tells_none_of(&self, secrets: &[String]) -> Result<(), TestCaseError> {
-        self.shows_none_of(&self.messages, secrets)
+    /// Fails if standard error or a command line contains a secret.
+    pub(super) fn check_messages(&self, secrets: &[String]) -> Result<(), TestCaseError> {
+        self.check_no_leak(&self.messages, secrets)
     }
 
-    /// A part of a secret would be too much, too, and so would another spelling.
-    fn shows_none_of(&self, text: &str, secrets: &[String]) -> Result<(), TestCaseError> {
+    /// Half a secret also counts as a leak, as does its upper-case or Base64 form.
+    fn check_no_leak(&self, text: &str, secrets: &[String]) -> Result<(), TestCaseError> {
         for secret in secrets {
             let (begin, end) = secret.split_at(8);
             for form in [begin, end, &begin.to_uppercase(), &base64(secret)] {
                 if text.contains(form) {
-                    return Err(TestCaseError::fail(format!("`{secret}` is shown:\n{text}")));
+                    return Err(TestCaseError::fail(format!("`{secret}` leaked:\n{text}")));
                 }
                 if let Some(line) = self.processes.iter().find(|line| line.contains(form)) {
-                    return Err(TestCaseError::fail(format!("a secret is an argument: {line}")));
+                    return Err(TestCaseError::fail(format!("secret on a command line: {line}")));
                 }
             }
         }
@@ -100,7 +101,7 @@ impl Run {
     }
 }
 
-/// The Base64 text of the first nine bytes.
+/// Encodes the first nine bytes.
 fn base64(text: &str) -> String {
     const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let groups = text.as_bytes()[..9].chunks(3);
@@ -113,24 +114,24 @@ fn base64(text: &str) -> String {
 fn reader(mut stream: impl std::io::Read + Send + 'static) -> thread::JoinHandle<String> {
     thread::spawn(move || {
         let mut bytes = Vec::new();
-        stream.read_to_end(&mut bytes).expect("it reads");
+        stream.read_to_end(&mut bytes).expect("the stream is readable");
         String::from_utf8_lossy(&bytes).into_owned()
     })
 }
 
-/// Waits for the end, and looks at what runs meanwhile.
+/// Samples the process list until `child` exits.
 fn watch(child: &mut Child) -> (Option<i32>, BTreeSet<String>) {
     let mut seen = BTreeSet::new();
     loop {
-        for entry in fs::read_dir("/proc").expect("there is /proc").flatten() {
+        for entry in fs::read_dir("/proc").expect("/proc is mounted").flatten() {
             let mut line = Vec::new();
             let opened = fs::File::open(entry.path().join("cmdline"));
-            // A process may end while it is looked at.
+            // The process may have exited already.
             if opened.is_ok_and(|mut file| file.read_to_end(&mut line).is_ok()) {
                 seen.insert(String::from_utf8_lossy(&line).replace('\0', " "));
             }
         }
-        if let Some(status) = child.try_wait().expect("it can be waited for") {
+        if let Some(status) = child.try_wait().expect("the child's status is available") {
             return (status.code(), seen);
         }
         thread::sleep(Duration::from_millis(10));

@@ -1,4 +1,4 @@
-//! A project with secrets in every place where one may be.
+//! A project with a secret in every place that can hold one.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -6,26 +6,25 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
-/// How many secrets there are, and how many of them are values that a bundle holds. The last is what `sops` says
-/// on standard error.
+/// The number of secrets. All end up in the bundle except the last, which `sops` prints to standard
+/// error.
 pub(super) const SECRETS: usize = 12;
 pub(super) const VALUES: usize = SECRETS - 1;
 
-/// The files of a run, on disk.
 pub(super) struct Tree(TempDir);
 
 impl Tree {
-    /// The project, with some of its files replaced or added.
+    /// Writes the project, with `changed` files replaced or added.
     pub(super) fn new(secrets: &[String], changed: Vec<(&str, String)>) -> Self {
         Self::of(files(secrets).into_iter().chain(changed))
     }
 
-    /// These files alone; of two with one name the last.
+    /// Writes only `files`. If two have the same name, the last wins.
     pub(super) fn of<'n>(files: impl Iterator<Item = (&'n str, String)>) -> Self {
         let tree = Self(tempfile::tempdir().expect("a directory"));
         for (name, text) in files {
             let path = tree.path().join(name);
-            fs::create_dir_all(path.parent().expect("it is below")).expect("made");
+            fs::create_dir_all(path.parent().expect("a parent directory")).expect("created");
             fs::write(&path, text).expect("written");
             if name.starts_with("bin/") {
                 fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("set");
@@ -38,7 +37,7 @@ impl Tree {
         self.0.path()
     }
 
-    /// A directory that is not there yet.
+    /// Returns an unused directory name.
     pub(super) fn fresh(&self) -> PathBuf {
         let mut n = 0;
         while self.path().join(format!("out{n}")).exists() {
@@ -49,7 +48,7 @@ impl Tree {
 
     pub(super) fn flip_byte(&self, name: &str) {
         let path = self.path().join(name);
-        let mut bytes = fs::read(&path).expect("it is there");
+        let mut bytes = fs::read(&path).expect("the file exists");
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;
         fs::write(&path, bytes).expect("written");
@@ -79,7 +78,7 @@ fn files(s: &[String]) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// What `sops` prints.
+/// The decrypted layer that `sops` prints.
 pub(super) fn vault(s: &[String]) -> String {
     format!(
         r#"{{"vault": {{"key": "{}", "pins": ["{}", "{}"], "extra": {{"{}": "{}"}}}}}}"#,
@@ -87,7 +86,7 @@ pub(super) fn vault(s: &[String]) -> String {
     )
 }
 
-/// A stand-in for `sops`, which stays long enough to be seen.
+/// A fake `sops` that runs long enough to appear in the process list.
 pub(super) fn sops(output: &str, s: &[String], status: u8) -> String {
     format!(
         "#!/bin/sh\ncat > /dev/null\necho 'the key is {}' >&2\nsleep 0.1\ncat <<'END'\n{output}\nEND\nexit {status}\n",

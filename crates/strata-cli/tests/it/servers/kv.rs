@@ -1,4 +1,4 @@
-//! Documents and values of a NATS server.
+//! Documents and values from a NATS server.
 
 use libtest_mimic::{Failed, Trial};
 
@@ -32,10 +32,10 @@ server [[ one.Address ]]:[[ one.Port ]] weight [[ 256 - one.Priority ]]
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: a document of a bucket is resolved", resolved),
-        Trial::test("servers: what is not in a bucket is told", failures),
-        Trial::test("servers: the password for NATS is never shown", password),
-        Trial::test("servers: a manifest asks buckets and registrations", rendered),
+        Trial::test("servers: resolves a document from a bucket", resolved),
+        Trial::test("servers: reports missing keys and buckets", failures),
+        Trial::test("servers: the NATS password is never shown", password),
+        Trial::test("servers: a manifest reads buckets and registrations", rendered),
     ]
 }
 

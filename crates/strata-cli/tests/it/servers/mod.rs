@@ -1,7 +1,7 @@
-//! Documents of servers that the tests start: `strata resolve` and `strata render` as users type them.
+//! Runs `strata resolve` and `strata render` against local test servers.
 //!
-//! The servers are those of the tests of `strata-sources`. In what is compared `[HOST]` stands for the address
-//! of the server.
+//! The servers come from the tests of `strata-sources`. In console blocks, `[HOST]` is the server's
+//! address.
 
 mod kv;
 #[path = "../../../../strata-sources/tests/it/nats_server.rs"]
@@ -9,7 +9,7 @@ mod nats_server;
 mod planted;
 mod proxy;
 mod web;
-#[expect(dead_code, reason = "the tests of strata-sources need more")]
+#[expect(dead_code, reason = "shared with the tests of strata-sources")]
 #[path = "../../../../strata-sources/tests/it/web.rs"]
 mod web_server;
 
@@ -26,7 +26,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         .collect()
 }
 
-/// A directory with files, from which a server is asked.
+/// A working directory and the address of a server.
 struct Client {
     site: Site,
     address: String,
@@ -40,8 +40,8 @@ impl Client {
         Ok(Self { site: Site::new(&files)?, address: address.to_owned() })
     }
 
-    /// Runs the commands of a console block and compares it. Each has the directory for its home, where fetched
-    /// documents are kept, and no proxy.
+    /// Runs a console block and compares its output. Commands use the directory as their home,
+    /// which holds the document cache, and reach the server without a proxy.
     fn check(&self, expected: &str) -> Result<(), Failed> {
         let environment = self.environment();
         let block = expected.replace("$ ", &environment).replace("[HOST]", &self.address);
@@ -50,7 +50,6 @@ impl Client {
         if got == expected { Ok(()) } else { Err(difference(expected, &got).into()) }
     }
 
-    /// What a command prints.
     fn printed(&self, command: &str) -> Result<String, Failed> {
         let block = format!("{}{}", self.environment(), command.replace("[HOST]", &self.address));
         let got = self.site.run(&block)?;

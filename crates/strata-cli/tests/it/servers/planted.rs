@@ -1,4 +1,4 @@
-//! Secrets in contexts, variables and addresses reach no message, whatever goes wrong.
+//! Checks that secrets in NATS contexts, environment variables and URLs never reach a message.
 
 use std::net::TcpListener;
 
@@ -7,10 +7,10 @@ use libtest_mimic::{Failed, Trial};
 use super::Client;
 use super::web_server::{Web, answer};
 
-/// What is planted, and as Base64 has it at the start of a text.
+/// The secret, and the start of its Base64 encoding.
 const PLANTED: [&str; 2] = ["PL4NTED", "UEw0TlRFR"];
 
-/// Contexts with a secret in each setting, in each form that people and programs write.
+/// Context settings that hold a secret, in every form found in practice.
 const SETTINGS: [&str; 16] = [
     r#""creds": "data:;base64,UEw0TlRFRA==""#,
     r#""creds": "data:;base64,UEw0TlRFRA=""#,
@@ -32,13 +32,13 @@ const SETTINGS: [&str; 16] = [
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: secrets of contexts are never shown", contexts),
-        Trial::test("servers: secrets of variables are never shown", variables),
-        Trial::test("servers: secrets of addresses are never shown", addresses),
+        Trial::test("servers: secrets in contexts are never shown", contexts),
+        Trial::test("servers: secrets in environment variables are never shown", variables),
+        Trial::test("servers: secrets in URLs are never shown", addresses),
     ]
 }
 
-/// Runs a command that must fail without a planted secret in what it prints.
+/// Checks that a command fails without printing the secret.
 fn check(client: &Client, command: &str) -> Result<(), Failed> {
     let printed = client.printed(command)?;
     let is_shown = PLANTED.iter().any(|secret| printed.contains(secret));
@@ -48,7 +48,7 @@ fn check(client: &Client, command: &str) -> Result<(), Failed> {
     Ok(())
 }
 
-/// An address where nobody listens.
+/// Returns an address with no listener.
 fn free() -> Result<String, Failed> {
     Ok(TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string())
 }
@@ -80,10 +80,10 @@ fn variables() -> Result<(), Failed> {
 }
 
 fn addresses() -> Result<(), Failed> {
-    // A server that repeats what it was asked.
+    // This server echoes the credentials or the path.
     let web = Web::plain(|asked| {
-        let said = asked.authorization.as_deref().unwrap_or(&asked.path);
-        answer(403, &[], format!("{said} may not read this\n"))
+        let echoed = asked.authorization.as_deref().unwrap_or(&asked.path);
+        answer(403, &[], format!("{echoed} may not read this\n"))
     });
     let client = Client::new(&web.address.to_string(), &[])?;
     for address in [

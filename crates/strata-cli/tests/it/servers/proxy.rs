@@ -1,4 +1,4 @@
-//! Web servers behind proxies, as the environment names them.
+//! Proxies configured through environment variables.
 
 use std::net::TcpListener;
 
@@ -9,13 +9,13 @@ use super::web_server::{Answer, Asked, Web, answer};
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: a proxy is asked for the whole address", forwarded),
-        Trial::test("servers: a proxy is asked for nothing else", direct),
-        Trial::test("servers: nothing goes round a proxy that does not help", refused),
+        Trial::test("servers: a proxy receives the absolute URL", forwarded),
+        Trial::test("servers: a proxy is used only where it applies", direct),
+        Trial::test("servers: a failing proxy is not bypassed", refused),
     ]
 }
 
-/// A proxy that knows one document, which lies on a host that only it knows.
+/// A proxy that serves one document from a host that only it can reach.
 fn proxy(asked: &Asked) -> Answer {
     match asked.path.as_str() {
         "http://config.invalid/site.yaml" => answer(200, &[], "data: {port: 80}\n"),
@@ -23,7 +23,7 @@ fn proxy(asked: &Asked) -> Answer {
         "http://config.invalid/old.yaml" => {
             answer(302, &[("Location", "http://config.invalid/site.yaml")], "")
         }
-        // What it says as a web server, and the answer to `CONNECT`.
+        // A direct request, then everything else, including `CONNECT`.
         "/site.yaml" => answer(200, &[], "data: {port: 8080}\n"),
         _ => answer(403, &[], "not allowed\n"),
     }
@@ -54,7 +54,7 @@ error[fetch]: cannot fetch `http://config.invalid/other.yaml`: the server forbid
 
 fn direct() -> Result<(), Failed> {
     let web = Web::plain(proxy);
-    // Free, and nobody listens.
+    // An address with no listener.
     let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
     for environment in [
         format!("HTTPS_PROXY=http://{free}"),

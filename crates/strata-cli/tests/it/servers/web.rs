@@ -1,4 +1,4 @@
-//! Documents of a web server.
+//! Documents from a web server.
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -17,17 +17,17 @@ overrides:
   env:prod: {port: 443}
 ";
 
-/// `ann:s3cret`, as a browser sends it.
+/// The `Authorization` header for `ann:s3cret`.
 const ANN: &str = "Basic YW5uOnMzY3JldA==";
 
 pub(super) fn trials() -> Vec<Trial> {
     vec![
-        Trial::test("servers: a document of the web is resolved", resolved),
-        Trial::test("servers: credentials of an address are sent, and never shown", credentials),
-        Trial::test("servers: what a web server answers is told", failures),
-        Trial::test("servers: a document of the web that is none is told", no_documents),
-        Trial::test("servers: a document that did not change is not sent again", kept),
-        Trial::test("servers: a template is rendered with a document of the web", rendered),
+        Trial::test("servers: resolves a document over HTTP", resolved),
+        Trial::test("servers: credentials in a URL are sent but never shown", credentials),
+        Trial::test("servers: reports HTTP errors", failures),
+        Trial::test("servers: reports a response that is not a document", invalid_documents),
+        Trial::test("servers: an unchanged document is not downloaded again", cached),
+        Trial::test("servers: renders a template with a document fetched over HTTP", rendered),
     ]
 }
 
@@ -122,7 +122,7 @@ error[usage]: no source serves `ftp://[HOST]/site.yaml`; give a file (`./` befor
 [exit 2]
 ",
     )?;
-    // Free, and nobody listens.
+    // An address with no listener.
     let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
     Client::new(&free, &[])?.check(
         r"$ strata resolve http://[HOST]/site.yaml
@@ -133,7 +133,7 @@ error[fetch]: cannot fetch `http://[HOST]/site.yaml`: the connection was refused
     )
 }
 
-fn no_documents() -> Result<(), Failed> {
+fn invalid_documents() -> Result<(), Failed> {
     let web = Web::plain(route);
     client(&web)?.check(
         r"$ strata resolve http://[HOST]/empty.yaml
@@ -158,7 +158,7 @@ error[yaml-syntax]: this is HTML or XML, not YAML
     )
 }
 
-fn kept() -> Result<(), Failed> {
+fn cached() -> Result<(), Failed> {
     let changed = Arc::new(AtomicBool::new(false));
     let is_changed = Arc::clone(&changed);
     let web = Web::plain(move |asked| match asked.if_none_match.as_deref() {
@@ -172,8 +172,8 @@ fn kept() -> Result<(), Failed> {
     let once = "$ strata resolve http://[HOST]/site.yaml\n{\"port\":80}\n";
     client.check(once)?;
     client.check(once)?;
-    let marks: Vec<_> = web.asked().into_iter().map(|asked| asked.if_none_match).collect();
-    assert_eq!(marks, [None, Some("\"1\"".to_owned())]);
+    let etags: Vec<_> = web.asked().into_iter().map(|asked| asked.if_none_match).collect();
+    assert_eq!(etags, [None, Some("\"1\"".to_owned())]);
     changed.store(true, Ordering::Relaxed);
     client.check("$ strata resolve http://[HOST]/site.yaml\n{\"port\":8080}\n")?;
     drop(web);
