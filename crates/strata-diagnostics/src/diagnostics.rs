@@ -63,9 +63,9 @@ impl Diagnostics {
 
     /// Appends all diagnostics to `out`, in the order of [`Diagnostics::sort`].
     ///
-    /// Each one ends with a newline. `colour` only affects `Format::Terminal`.
+    /// Each one ends with a newline. `color` only affects `Format::Terminal`.
     #[cfg_attr(not(feature = "terminal"), expect(unused_variables, reason = "terminal only"))]
-    pub fn render(&self, sources: &SourceMap, format: Format, colour: bool, out: &mut String) {
+    pub fn render(&self, sources: &SourceMap, format: Format, color: bool, out: &mut String) {
         let mut ordered: Vec<&Diagnostic> = self.0.iter().collect();
         ordered.sort_by_key(|d| primary_span(d));
         for (at, diagnostic) in ordered.into_iter().enumerate() {
@@ -75,7 +75,7 @@ impl Diagnostics {
                     if at > 0 {
                         out.push('\n');
                     }
-                    crate::terminal::render(diagnostic, sources, colour)
+                    crate::terminal::render(diagnostic, sources, color)
                 }
                 Format::Concise => crate::concise::line(diagnostic, sources),
                 #[cfg(feature = "json")]

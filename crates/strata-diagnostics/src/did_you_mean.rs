@@ -1,4 +1,4 @@
-//! Suggestions for misspelt names.
+//! Suggestions for misspelled names.
 
 /// Longer names get no suggestion, which bounds the quadratic comparison.
 const MAX_LEN: usize = 100;

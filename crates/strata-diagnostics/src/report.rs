@@ -64,9 +64,9 @@ impl Report {
 
     /// Renders the report with annotated source lines. Values in data files stay masked.
     #[cfg(feature = "terminal")]
-    pub fn render(&self, colour: bool) -> String {
+    pub fn render(&self, color: bool) -> String {
         let mut out = String::new();
-        self.diagnostics.render(&self.sources, crate::Format::Terminal, colour, &mut out);
+        self.diagnostics.render(&self.sources, crate::Format::Terminal, color, &mut out);
         out
     }
 }

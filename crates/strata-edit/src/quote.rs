@@ -1,11 +1,11 @@
-//! Text in quotes.
+//! String literals.
 
 use std::fmt::Write as _;
 
-/// A quoted template that stands for a text as it is (HCL native syntax, "Template Literals").
+/// Quotes a string as an HCL literal (specification, "Template Literals").
 ///
-/// `"` and `\` are escaped, so are `${` and `%{` by doubling their sign, and every character that
-/// does not print, as `\n`, `\r`, `\t`, `\uXXXX` or `\UXXXXXXXX`.
+/// This escapes `"`, `\`, `${` and `%{`. Unprintable characters become `\n`, `\r`, `\t`, `\uXXXX`
+/// or `\UXXXXXXXX`.
 pub fn quote(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     quote_into(text, &mut out);
@@ -18,7 +18,6 @@ pub(crate) fn quote_into(text: &str, out: &mut String) {
     out.push('"');
 }
 
-/// The same without the quotes.
 pub(crate) fn escape_into(text: &str, out: &mut String) {
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
@@ -36,7 +35,7 @@ pub(crate) fn escape_into(text: &str, out: &mut String) {
 }
 
 fn escape_number(number: u32, out: &mut String) {
-    // Writing to a text cannot fail.
+    // Writing to a `String` cannot fail.
     let _ = if number < 0x1_0000 {
         write!(out, "\\u{number:04x}")
     } else {
@@ -61,7 +60,7 @@ mod tests {
     use super::quote;
 
     #[test]
-    fn what_does_not_print_is_escaped() {
+    fn unprintable_characters_are_escaped() {
         let rows = [
             ("a\"b\\c\nd\te\r", r#""a\"b\\c\nd\te\r""#),
             ("${x}%{y}$z%", "\"$${x}%%{y}$z%\""),

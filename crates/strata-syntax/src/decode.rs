@@ -7,16 +7,13 @@ use memchr::{memchr, memchr2};
 
 use crate::error::ErrorKind;
 
-/// What a backslash and the characters behind it stand for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Escape {
-    /// One character.
     Char(char),
-    /// It is no escape of the language.
-    Wrong(ErrorKind),
+    Invalid(ErrorKind),
 }
 
-/// The first escape at or behind an offset, and its bytes.
+/// Finds the first backslash escape at or after `from`.
 pub(crate) fn next_escape(text: &str, from: usize) -> Option<(Range<usize>, Escape)> {
     let start = from + memchr(b'\\', text.as_bytes().get(from..)?)?;
     let rest = &text[start + 1..];
@@ -28,28 +25,26 @@ pub(crate) fn next_escape(text: &str, from: usize) -> Option<(Range<usize>, Esca
         Some(c @ ('"' | '\\')) => simple(c),
         Some('u') => unicode(rest, start, 4, ErrorKind::EscapeUnicodeShort),
         Some('U') => unicode(rest, start, 8, ErrorKind::EscapeUnicodeLong),
-        Some(c) => (start..start + 1 + c.len_utf8(), Escape::Wrong(ErrorKind::EscapeUnknown)),
-        None => (start..start + 1, Escape::Wrong(ErrorKind::EscapeUnknown)),
+        Some(c) => (start..start + 1 + c.len_utf8(), Escape::Invalid(ErrorKind::EscapeUnknown)),
+        None => (start..start + 1, Escape::Invalid(ErrorKind::EscapeUnknown)),
     })
 }
 
-/// `\uXXXX` or `\UXXXXXXXX`; `rest` begins with the `u`.
+/// Decodes `\uXXXX` or `\UXXXXXXXX`. `rest` starts at the `u`.
 fn unicode(rest: &str, start: usize, len: usize, short: ErrorKind) -> (Range<usize>, Escape) {
     let digits = rest[1..].bytes().take(len).take_while(u8::is_ascii_hexdigit).count();
     let range = start..start + 2 + digits;
     if digits < len {
-        return (range, Escape::Wrong(short));
+        return (range, Escape::Invalid(short));
     }
     let number = u32::from_str_radix(&rest[1..=digits], 16).ok();
     match number.and_then(char::from_u32) {
         Some(c) => (range, Escape::Char(c)),
-        None => (range, Escape::Wrong(ErrorKind::EscapeNoCharacter)),
+        None => (range, Escape::Invalid(ErrorKind::EscapeNoCharacter)),
     }
 }
 
-/// The meaning of one leaf of literal text in quotes; borrowed if nothing is escaped.
-///
-/// Escapes that are wrong lose their backslash.
+/// Decodes a quoted literal token. Invalid escapes lose their backslash.
 pub(crate) fn decode_quoted(text: &str) -> Cow<'_, str> {
     if let Some(escaped) = decode_sign(text) {
         return Cow::Borrowed(escaped);
@@ -62,10 +57,10 @@ pub(crate) fn decode_quoted(text: &str) -> Cow<'_, str> {
         out.push_str(&text[at..range.start]);
         match escape {
             Escape::Char(c) => out.push(c),
-            Escape::Wrong(ErrorKind::EscapeUnknown) => {
+            Escape::Invalid(ErrorKind::EscapeUnknown) => {
                 out.push_str(&text[range.start + 1..range.end]);
             }
-            Escape::Wrong(_) => out.push_str(&text[range.clone()]),
+            Escape::Invalid(_) => out.push_str(&text[range.clone()]),
         }
         at = range.end;
     }
@@ -73,10 +68,10 @@ pub(crate) fn decode_quoted(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// The meaning of one leaf of literal text outside of quotes; borrowed if nothing is escaped in it.
+/// Decodes an unquoted literal token.
 ///
-/// The lexer makes a leaf of its own of each escape, but for those behind a lone carriage return:
-/// there a leaf goes on to the end of the text, as in the reference, and signs count in pairs.
+/// Each escape is normally its own token. After a lone carriage return, however, one token runs to
+/// the end of the input, and `$` and `%` are matched in pairs, as in Go HCL.
 pub(crate) fn decode_plain(text: &str) -> Cow<'_, str> {
     if let Some(escaped) = decode_sign(text) {
         return Cow::Borrowed(escaped);
@@ -101,7 +96,7 @@ pub(crate) fn decode_plain(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// `${…` for `$${…` and `%{…` for `%%{…`, at the start of a leaf.
+/// Unescapes a leading `$${` or `%%{`.
 fn decode_sign(text: &str) -> Option<&str> {
     (text.starts_with("$${") || text.starts_with("%%{")).then(|| &text[1..])
 }
@@ -111,7 +106,7 @@ mod tests {
     use super::{decode_plain, decode_quoted};
 
     #[test]
-    fn escapes_stand_for_characters() {
+    fn escapes_are_decoded() {
         let rows = [
             ("plain", "plain"),
             (r"a\nb\t\\", "a\nb\t\\"),
@@ -128,9 +123,9 @@ mod tests {
         }
     }
 
-    /// What Go HCL 2.24 makes of these.
+    /// The expected results come from Go HCL 2.24.
     #[test]
-    fn signs_behind_a_carriage_return_count_in_pairs() {
+    fn escapes_pair_up_after_a_carriage_return() {
         let rows = [
             ("\rb $${x} c", "\rb ${x} c"),
             ("\r$$${x}", "\r$$${x}"),

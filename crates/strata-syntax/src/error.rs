@@ -1,17 +1,18 @@
-//! What can be wrong with a text.
+//! Native syntax errors.
 
-/// One mistake: what, where, and the other place that it has to do with.
+/// A syntax error and its location.
 ///
-/// It is small and holds no text; [`Tree::diagnostics`](crate::Tree::diagnostics) says it in words.
+/// To stay small it holds no message. [`Parsed::diagnostics`](crate::Parsed::diagnostics) builds
+/// one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SyntaxError {
-    /// What is wrong.
+    /// The kind of error.
     pub kind: ErrorKind,
-    /// The byte offset at which it is wrong.
+    /// The byte offset where the error starts.
     pub start: u32,
-    /// The offset behind it.
+    /// The byte offset just past the error.
     pub end: u32,
-    /// Start and end of another place: where the bracket was opened, where the name was set first.
+    /// A related byte range, such as the opening bracket or the first definition of a name.
     pub other: Option<(u32, u32)>,
 }
 
@@ -23,7 +24,7 @@ impl SyntaxError {
 
 macro_rules! errors {
     ($($(#[$meta:meta])* $name:ident $code:literal,)*) => {
-        /// The kinds of mistakes.
+        /// The kind of a [`SyntaxError`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum ErrorKind {
@@ -31,14 +32,14 @@ macro_rules! errors {
         }
 
         impl ErrorKind {
-            /// The code under which it is explained; related kinds share one.
+            /// Returns the message code. Related kinds share a code.
             pub const fn code(self) -> &'static str {
                 match self {
                     $(Self::$name => $code,)*
                 }
             }
 
-            /// All kinds, for tests and for the pages of codes.
+            /// Every kind, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
         }
     };
@@ -59,74 +60,74 @@ errors! {
     Semicolon "hcl-semicolon",
     /// `&`, `|`, `^` or `~`.
     BitwiseOperator "hcl-bitwise-operator",
-    /// A line end within quotes.
+    /// A newline in a quoted string.
     NewlineInQuotes "hcl-newline-in-quotes",
-    /// A text of 4 GiB or more.
+    /// Input of 4 GiB or more.
     TooLarge "hcl-limit-size",
     /// Nested deeper than [`MAX_DEPTH`](crate::MAX_DEPTH).
     TooDeep "hcl-limit-depth",
 
-    /// A backslash with a character that makes no escape.
+    /// An unknown escape sequence.
     EscapeUnknown "hcl-escape",
     /// `\u` without four hexadecimal digits.
     EscapeUnicodeShort "hcl-escape",
     /// `\U` without eight hexadecimal digits.
     EscapeUnicodeLong "hcl-escape",
-    /// The number of an escape is no character.
+    /// An escape that is not a Unicode scalar value.
     EscapeNoCharacter "hcl-escape",
-    /// A number of a form that does not exist.
+    /// A malformed number.
     InvalidNumber "hcl-number",
 
-    /// Something else where an attribute or block must begin.
+    /// A token that cannot start an attribute or block.
     ItemExpected "hcl-item-expected",
-    /// A brace that closes nothing.
+    /// An unmatched closing brace.
     StrayBrace "hcl-stray-brace",
-    /// A quoted name where an attribute must begin.
+    /// A quoted attribute name.
     QuotedName "hcl-quoted-name",
-    /// A name with nothing that makes it an attribute or a block.
+    /// A name followed by neither `=` nor a block.
     EqualsExpected "hcl-equals-expected",
     /// `name: value` in a body.
     ColonInBody "hcl-colon-in-body",
-    /// Something behind an attribute on its line.
+    /// Extra tokens after an attribute.
     NewlineAfterAttribute "hcl-newline-expected",
-    /// A comma behind an attribute.
+    /// A comma after an attribute.
     CommaAfterAttribute "hcl-comma-after-attribute",
-    /// Something behind a block on its line.
+    /// Extra tokens after a block.
     NewlineAfterBlock "hcl-newline-expected",
     /// An attribute that is set twice.
     DuplicateAttribute "hcl-duplicate-attribute",
     /// `type "label" =`
     BlockHeaderEqual "hcl-block-header",
-    /// A block whose brace is not on the line of its type.
+    /// A newline before a block's opening brace.
     BlockHeaderNewline "hcl-block-header",
-    /// Something else between type and brace.
+    /// An unexpected token in a block header.
     BlockHeader "hcl-block-header",
     /// A block without a closing brace.
     UnclosedBlock "hcl-unclosed-block",
-    /// A block in a block on one line.
+    /// A block nested in a single-line block.
     OneLineBlockNested "hcl-one-line-block",
-    /// A comma in a block on one line.
+    /// A comma in a single-line block.
     OneLineBlockComma "hcl-one-line-block",
-    /// A block that begins on one line and goes on below.
+    /// A newline in a single-line block.
     OneLineBlockNewline "hcl-one-line-block",
-    /// Something behind the attribute of a block on one line.
+    /// Extra tokens after the attribute in a single-line block.
     OneLineBlock "hcl-one-line-block",
     /// `${` or `%{` in a label.
     TemplateInLabel "hcl-template-in-label",
 
-    /// Something else where an expression must begin.
+    /// A token that cannot start an expression.
     ExpressionExpected "hcl-expression-expected",
-    /// `<<` that begins no heredoc.
+    /// `<<` without a valid heredoc marker.
     HeredocMarker "hcl-heredoc-marker",
     /// `/*` without `*/`.
     UnclosedComment "hcl-unclosed-comment",
-    /// The text ends where an expression must begin.
+    /// End of input instead of an expression.
     ExpressionAtEnd "hcl-expression-expected",
-    /// Something behind the expression that is the whole text.
+    /// Extra tokens after a standalone expression.
     ExtraCharacters "hcl-extra-characters",
     /// A conditional without `:`.
     ConditionalColon "hcl-conditional",
-    /// A parenthesis that is not closed.
+    /// An unclosed parenthesis.
     UnclosedParenthesis "hcl-unclosed-bracket",
     /// A dot without a name.
     AttributeName "hcl-attribute-name",
@@ -136,7 +137,7 @@ errors! {
     NestedSplat "hcl-splat",
     /// `[*` without `]`.
     SplatBracket "hcl-splat",
-    /// An index that is not closed.
+    /// An unclosed index.
     IndexBracket "hcl-unclosed-bracket",
     /// `::` without a name.
     FunctionName "hcl-function-call",
@@ -144,15 +145,15 @@ errors! {
     CallParenthesis "hcl-function-call",
     /// `...` before another argument.
     EllipsisNotLast "hcl-function-call",
-    /// A call that is not closed.
+    /// An unclosed function call.
     UnclosedCall "hcl-unclosed-bracket",
     /// No comma between arguments.
     ArgumentComma "hcl-comma-expected",
-    /// A list that is not closed.
+    /// An unclosed list.
     UnclosedTuple "hcl-unclosed-bracket",
     /// No comma between the elements of a list.
     ElementComma "hcl-comma-expected",
-    /// An object that is not closed.
+    /// An unclosed object.
     UnclosedObject "hcl-unclosed-bracket",
     /// A key without a value.
     ItemValue "hcl-object-item",
@@ -160,13 +161,13 @@ errors! {
     ItemSeparator "hcl-object-item",
     /// No comma or newline between the items of an object.
     ItemComma "hcl-comma-expected",
-    /// `for` without the name of a variable.
+    /// `for` without a variable name.
     ForVariable "hcl-for",
     /// `for` without `in`.
     ForIn "hcl-for",
     /// `for` without `:`.
     ForColon "hcl-for",
-    /// Something behind the parts of a `for`.
+    /// Extra tokens at the end of a `for` expression.
     ForEnd "hcl-for",
     /// `=>` in a list.
     ForTupleKey "hcl-for",
@@ -175,37 +176,37 @@ errors! {
     /// An object without `=>`.
     ForObjectKey "hcl-for",
 
-    /// A quoted text that is not closed.
+    /// An unclosed string.
     UnclosedQuote "hcl-unclosed-quote",
     /// A heredoc without its closing marker.
     UnclosedHeredoc "hcl-unclosed-heredoc",
-    /// Something that cannot stand in a template.
+    /// An unexpected token in a template.
     UnexpectedInTemplate "hcl-template",
-    /// An interpolation that is not closed.
+    /// An unclosed interpolation.
     UnclosedInterpolation "hcl-unclosed-interpolation",
-    /// `${ a:`, likely of another language.
+    /// `${ a:`, probably meant for another language.
     InterpolationColon "hcl-interpolation",
-    /// Something behind the expression of an interpolation.
+    /// Extra tokens in an interpolation.
     InterpolationExtra "hcl-interpolation",
     /// `%{` without a keyword.
     DirectiveExpected "hcl-directive",
     /// `%{` with an unknown keyword.
     UnknownDirective "hcl-directive",
-    /// Something behind the parts of a directive.
+    /// Extra tokens in a directive.
     DirectiveExtra "hcl-directive",
-    /// A directive without its end.
+    /// A missing `endif` or `endfor`.
     UnclosedDirective "hcl-unclosed-directive",
-    /// An end or `else` without a beginning.
+    /// An `else`, `endif` or `endfor` with no open directive.
     StrayDirective "hcl-stray-directive",
-    /// An end or `else` that does not fit what is open.
+    /// An `else`, `endif` or `endfor` that does not match the open directive.
     UnexpectedDirective "hcl-stray-directive",
 
-    /// A traversal that begins with no name.
+    /// A traversal that does not start with a name.
     TraversalRoot "hcl-traversal",
-    /// Something else behind a step of a traversal.
+    /// An unexpected token after a traversal step.
     TraversalStep "hcl-traversal",
-    /// An index of a traversal that is no literal.
+    /// A traversal index that is not a literal.
     TraversalIndex "hcl-traversal",
-    /// A splat where none may stand.
+    /// A splat in a traversal that does not allow one.
     TraversalSplat "hcl-splat",
 }

@@ -1,12 +1,12 @@
-//! The kinds of leaves and nodes.
+//! Token and node kinds.
 
 macro_rules! kinds {
     ($($(#[$meta:meta])* $name:ident $text:literal,)*) => {
-        /// What a leaf or a node of the tree is.
+        /// The kind of a token or node.
         ///
-        /// The lexer makes leaves of the kinds up to [`SyntaxKind::Invalid`]; the parser gives some
-        /// identifiers a narrower kind ([`Variable`](SyntaxKind::Variable),
-        /// [`Keyword`](SyntaxKind::Keyword), …) and adds the nodes.
+        /// The lexer produces the kinds up to [`SyntaxKind::Invalid`]. The parser adds inner nodes
+        /// and refines some identifiers, for example to [`Variable`](SyntaxKind::Variable) or
+        /// [`Keyword`](SyntaxKind::Keyword).
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
         #[repr(u8)]
         pub enum SyntaxKind {
@@ -14,7 +14,7 @@ macro_rules! kinds {
         }
 
         impl SyntaxKind {
-            /// What people call it, as in `` `}` `` or `a newline`.
+            /// Returns a description for messages, such as `` `}` `` or `a newline`.
             pub const fn describe(self) -> &'static str {
                 match self {
                     $(Self::$name => $text,)*
@@ -29,8 +29,8 @@ kinds! {
     /// The byte order mark at the start of a file.
     ByteOrderMark "a byte order mark",
     /// Spaces and tabs.
-    Whitespace "white space",
-    /// `# …` or `// …`, without its line end.
+    Whitespace "whitespace",
+    /// `# …` or `// …`, without the newline.
     LineComment "a comment",
     /// `/* … */`.
     BlockComment "a comment",
@@ -38,7 +38,7 @@ kinds! {
     Newline "a newline",
 
     // Words.
-    /// An identifier that is a name: of an attribute, block type, label, function, step.
+    /// An identifier that names an attribute, block type, label, function or traversal step.
     Ident "a name",
     /// A number.
     Number "a number",
@@ -59,16 +59,16 @@ kinds! {
 
     // Templates.
     /// `"` that begins a template.
-    QuoteOpen "a quoted text",
+    QuoteOpen "a string",
     /// `"` that ends a template.
     QuoteClose "`\"`",
-    /// `<<EOT` or `<<-EOT` with its line end.
+    /// `<<EOT` or `<<-EOT`, including the newline.
     HeredocOpen "a heredoc",
-    /// The line of the closing marker, with the spaces around it, without its line end.
+    /// The closing marker and its surrounding spaces, without the newline.
     HeredocClose "the end of a heredoc",
-    /// Literal text in quotes; may hold escapes.
+    /// Literal text in quotes, which may contain escapes.
     QuotedText "text",
-    /// Literal text of a heredoc or a bare template; may hold `$${` and `%%{`.
+    /// Literal text in a heredoc or bare template, which may contain `$${` and `%%{`.
     PlainText "text",
     /// `${` or `${~`
     InterpolationOpen "`${`",
@@ -123,8 +123,8 @@ kinds! {
     /// `,`
     Comma "`,`",
 
-    // Tokens that are mistakes wherever they stand.
-    /// Line ends within quotes, which are not allowed.
+    // Tokens that are always errors.
+    /// One or more newlines inside a quoted string.
     QuotedNewline "a newline",
     /// `&`
     Ampersand "`&`",
@@ -140,13 +140,13 @@ kinds! {
     Backtick "a backtick",
     /// `'`
     Apostrophe "`'`",
-    /// Any other character, or a text that no token begins with.
-    Invalid "a character that is not used in the language",
+    /// Any other input that cannot start a token.
+    Invalid "an invalid character",
 
-    /// The end of the text; never in a tree.
+    /// The end of input. Never appears in a tree.
     EndOfFile "the end of the file",
 
-    // Leaves with a role, made by the parser.
+    // Identifiers refined by the parser.
     /// An identifier that refers to a variable.
     Variable "a variable",
     /// `true`
@@ -155,7 +155,7 @@ kinds! {
     False "`false`",
     /// `null`
     Null "`null`",
-    /// `for`, `in`, `if`, `else`, `endif`, `endfor` where they have their meaning.
+    /// `for`, `in`, `if`, `else`, `endif` or `endfor` in keyword position.
     Keyword "a keyword",
 
     // Nodes: structure.
@@ -165,33 +165,33 @@ kinds! {
     Attribute "an attribute",
     /// `type "label" { … }`
     Block "a block",
-    /// A quoted label of a block, or a quoted key of a traversal.
+    /// A quoted block label, or a quoted key in a standalone traversal.
     Label "a label",
-    /// The root of a text that is one expression.
+    /// The root of a standalone expression.
     ExpressionRoot "an expression",
-    /// The root of a text that is one traversal.
+    /// The root of a standalone traversal.
     TraversalRoot "a traversal",
 
     // Nodes: expressions.
     /// `"…"`
-    QuotedTemplate "a quoted text",
+    QuotedTemplate "a string",
     /// `<<EOT … EOT`
     Heredoc "a heredoc",
-    /// The root of a text that is one template.
+    /// The root of a standalone template.
     BareTemplate "a template",
     /// `[a, b]`
     Tuple "a list",
     /// `{ a = b }`
     Object "an object",
     /// `a = b` in an object.
-    ObjectItem "an item of an object",
+    ObjectItem "an object item",
     /// `[for v in c : v]`
     ForTuple "a `for` expression",
     /// `{for k, v in c : k => v}`
     ForObject "a `for` expression",
     /// `name(a, b...)`
     Call "a function call",
-    /// An operand with steps behind it: `a.b[0].*.c`.
+    /// An operand followed by steps: `a.b[0].*.c`.
     Traversal "a reference",
     /// `.name`
     AttributeStep "an attribute access",
@@ -205,7 +205,7 @@ kinds! {
     FullSplat "a splat",
     /// `-a` or `!a`
     Unary "an operation",
-    /// Operands with operators of one precedence between them: `a + b - c`.
+    /// A chain of operators with equal precedence: `a + b - c`.
     Binary "an operation",
     /// `a ? b : c`
     Conditional "a conditional",
@@ -230,30 +230,31 @@ kinds! {
     /// `%{ endfor }`
     EndForMarker "`%{ endfor }`",
 
-    // Nodes: what is wrong.
-    /// Tokens that fit nowhere.
+    // Nodes: errors.
+    /// Tokens skipped during error recovery.
     Error "an error",
-    /// An expression that is missing; empty.
+    /// An empty placeholder for a missing expression.
     Missing "a missing expression",
 }
 
 impl SyntaxKind {
-    /// Whether it is white space, a comment, or a byte order mark. A newline is not: it may end an item.
+    /// Returns whether this is whitespace, a comment or a byte order mark. Newlines are not trivia,
+    /// because they can end an item.
     pub const fn is_trivia(self) -> bool {
         (self as u8) < Self::Newline as u8
     }
 
-    /// Whether it is a comment.
+    /// Returns whether this is a line or block comment.
     pub const fn is_comment(self) -> bool {
         matches!(self, Self::LineComment | Self::BlockComment)
     }
 
-    /// Whether it is a leaf, which has text of its own and no children.
+    /// Returns whether this is a token rather than an inner node.
     pub const fn is_leaf(self) -> bool {
         (self as u8) < Self::Body as u8
     }
 
-    /// Whether it is an expression.
+    /// Returns whether this is an expression.
     pub const fn is_expression(self) -> bool {
         matches!(
             self,

@@ -1,23 +1,24 @@
-//! HCL text to a lossless tree.
+//! A lossless, error-tolerant HCL parser.
 //!
-//! The text of HCL's native syntax becomes a [`Tree`]: one flat array of nodes, white space, comments
-//! and mistakes included. Parsing never fails; what is wrong is listed beside the tree, several
-//! mistakes at once, and told in words by [`Tree::diagnostics`]. Nothing here knows what a text
-//! means: names stay names.
+//! Native syntax parses into a [`Tree`], a flat array of nodes that keeps whitespace, comments and
+//! invalid input. Parsing never fails, and reports all errors together. This crate does not
+//! evaluate anything. "Go HCL" in these docs is the reference implementation, `hashicorp/hcl`.
 //!
-//! * [`parse_body`] reads a file, [`parse_expression`], [`parse_template`], [`parse_traversal_abs`]
-//!   and [`parse_traversal_partial`] read smaller texts.
-//! * [`lex`] gives the tokens alone.
-//! * [`ast`] has a typed view for each production of the grammar.
-//! * [`Positions`] tells lines and columns as the language counts them.
-//! * [`pages`] explains each code.
+//! * [`Parsed`] parses a named file and reports its errors.
+//! * [`parse_body`], [`parse_expression`], [`parse_template`], [`parse_traversal_abs`] and
+//!   [`parse_traversal_partial`] parse plain strings.
+//! * [`ast`] has a typed view for each grammar production.
+//! * [`json`] parses the JSON syntax, and [`schema`] reads bodies in either syntax.
+//! * [`lex`] returns only the tokens.
+//! * [`Positions`] converts byte offsets to lines and columns.
+//! * [`pages()`] explains each message code.
 //!
 //! ```
 //! use strata_syntax::{Positions, ast::{Body, Expression}, parse_body};
 //!
 //! let tree = parse_body("service \"web\" {\n  port = 8_0\n  name = \"${var.name}\" # public\n}\n");
 //!
-//! // Several mistakes may be found; the rest is read as usual.
+//! // Parsing continues after an error.
 //! let error = tree.errors()[0];
 //! assert_eq!(error.kind.code(), "hcl-newline-expected");
 //! assert_eq!(Positions::new(&tree).at(error.start).line, 2);
@@ -29,7 +30,7 @@
 //! let body = Body::cast(tree.root()).expect("the root of a file is a body");
 //! let service = body.blocks().next().expect("it has a block");
 //! assert_eq!(service.labels().next().expect("it has a label").value(), "web");
-//! let name = service.body().and_then(|body| body.attribute("name")).expect("it is there");
+//! let name = service.body().and_then(|body| body.attribute("name")).expect("it has a name");
 //! let Some(Expression::Template(template)) = name.expression() else { panic!("a template") };
 //! assert!(matches!(template.wrapped(), Some(Expression::Traversal(_))));
 //! ```
@@ -38,11 +39,12 @@
     not(test),
     expect(
         clippy::enum_glob_use,
-        reason = "code that is all about kinds reads better with their names alone"
+        reason = "the lexer and parser read better with unqualified kinds"
     )
 )]
 
 pub mod ast;
+mod compat;
 mod decode;
 mod error;
 pub mod json;

@@ -1,25 +1,27 @@
-//! A node in eight bytes.
+//! The eight-byte node representation.
 
 use crate::SyntaxKind;
 
-/// A node or leaf of an array in preorder whose leaves are a text without gaps.
+/// A node or token in the preorder array.
 ///
-/// It ends where the node behind its subtree begins, so its end need not be stored. Its size is
-/// stored in three bytes; a node that is larger begins where its first child does, and has its size
-/// in the place of its start.
+/// Tokens leave no gaps, so a node ends where the node after its subtree starts. Storing the end
+/// too made a 10 MB parse spend half its time on page faults.
+///
+/// The subtree size normally fits in three bytes. A larger node stores its size in the start field
+/// and takes its start from its first child.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Node {
+pub(crate) struct PackedNode {
     start_or_size: u32,
     size: [u8; 3],
     kind: SyntaxKind,
 }
 
-/// From this size on, a node has it in the place of its start.
+/// Subtree sizes from here up go in the start field.
 const LARGE: u32 = 0xFF_FFFF;
 
-impl Node {
-    /// A node with the number of nodes in its subtree, itself included. One with more than itself
-    /// has its first child next to it, which begins where it does.
+impl PackedNode {
+    /// `size` includes the node itself. If it exceeds 1, the next node must be the first child and
+    /// have the same start.
     #[inline]
     pub(crate) fn new(kind: SyntaxKind, size: u32, start: u32) -> Self {
         let start_or_size = if size < LARGE { start } else { size };
@@ -27,7 +29,7 @@ impl Node {
         Self { start_or_size, size: [a, b, c], kind }
     }
 
-    /// A leaf, or a node of which nothing but the start is known yet.
+    /// Creates a leaf, or a placeholder for a node that is still open.
     #[inline]
     pub(crate) const fn leaf(kind: SyntaxKind, start: u32) -> Self {
         Self { start_or_size: start, size: [1, 0, 0], kind }
@@ -43,13 +45,13 @@ impl Node {
         Self { kind, ..self }
     }
 
-    /// The start; `None` if it is that of the next node.
+    /// Returns `None` for a large node, which starts where the next node does.
     #[inline]
     pub(crate) fn start(self) -> Option<u32> {
         (self.stored_size() < LARGE).then_some(self.start_or_size)
     }
 
-    /// The number of nodes in its subtree, itself included.
+    /// Returns the number of nodes in the subtree, including this one.
     #[inline]
     pub(crate) fn size(self) -> u32 {
         let size = self.stored_size();
@@ -65,18 +67,18 @@ impl Node {
 
 #[cfg(test)]
 mod tests {
-    use super::{LARGE, Node};
+    use super::{LARGE, PackedNode};
     use crate::SyntaxKind;
 
     #[test]
     fn a_node_takes_8_bytes() {
-        assert_eq!(size_of::<Node>(), 8);
+        assert_eq!(size_of::<PackedNode>(), 8);
     }
 
     #[test]
     fn sizes_and_starts_are_kept() {
         for size in [1, 255, 256, LARGE - 1, LARGE, LARGE + 1, u32::MAX] {
-            let node = Node::new(SyntaxKind::Tuple, size, 7);
+            let node = PackedNode::new(SyntaxKind::Tuple, size, 7);
             assert_eq!((node.kind(), node.size()), (SyntaxKind::Tuple, size));
             assert_eq!(node.start(), (size < LARGE).then_some(7));
         }

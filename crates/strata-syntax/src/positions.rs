@@ -1,58 +1,57 @@
-//! Lines and columns as the language counts them.
+//! Lines and columns as Go HCL counts them.
 
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::decode::next_escape;
 use crate::{SyntaxKind, Tree};
 
-/// A place in a text.
+/// A line, column and byte offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Position {
-    /// The line, from 1. `\n` ends a line, with or without `\r` before it.
+    /// The 1-based line number. Lines end in `\n` or `\r\n`.
     pub line: u32,
-    /// The column, from 1, in grapheme clusters. They are counted from the start of each token, so
-    /// a combining mark at the start of a token has a column of its own. A byte order mark has none.
+    /// The 1-based column, in grapheme clusters. Clusters never span tokens, so a combining mark
+    /// that starts a token takes a column. A byte order mark takes none.
     pub column: u32,
-    /// The byte offset, from 0.
+    /// The 0-based byte offset.
     pub byte: u32,
 }
 
 impl Position {
-    /// The beginning of a text.
+    /// The start of a file.
     pub const START: Self = Self { line: 1, column: 1, byte: 0 };
 }
 
-/// Finds lines and columns of byte offsets in a tree.
+/// Converts byte offsets in a tree to lines and columns.
 ///
-/// Asked for offsets in ascending order, all answers together cost one walk over the tree.
+/// Queries in ascending order take one pass over the tree in total.
 #[derive(Debug)]
 pub struct Positions<'t> {
     tree: &'t Tree,
     origin: Position,
     line_starts: Vec<u32>,
-    /// The last line asked for, from 0.
+    /// The 0-based line of the previous query.
     line: usize,
-    /// A place in that line at which a token begins, the node from which on to look for that token,
-    /// and the columns before it.
+    /// A token start on that line. The search resumes at `node`, and `columns` is the width so far.
     at: u32,
     node: usize,
     columns: u32,
 }
 
 impl<'t> Positions<'t> {
-    /// For a text that begins at line 1, column 1, byte 0.
+    /// Creates a converter that starts at [`Position::START`].
     pub fn new(tree: &'t Tree) -> Self {
         Self::from_origin(tree, Position::START)
     }
 
-    /// For a text that begins elsewhere, as an expression cut from a file does.
+    /// Creates a converter for source embedded in a larger file at `origin`.
     pub fn from_origin(tree: &'t Tree, origin: Position) -> Self {
         let ends = memchr::memchr_iter(b'\n', tree.text().as_bytes());
         let line_starts = std::iter::once(0).chain(ends.map(|end| end as u32 + 1)).collect();
         Self { tree, origin, line_starts, line: 0, at: 0, node: 0, columns: 0 }
     }
 
-    /// The place of an offset; one behind the end of the text is that of the end.
+    /// Returns the position of an offset, clamped to the end of the text.
     pub fn at(&mut self, offset: u32) -> Position {
         let offset = offset.min(self.tree.text().len() as u32);
         let line = self.line_starts.partition_point(|start| *start <= offset) - 1;
@@ -69,18 +68,17 @@ impl<'t> Positions<'t> {
         Position { line: line as u32 + self.origin.line, column, byte: offset + self.origin.byte }
     }
 
-    /// The last node that begins at or before an offset, or the leaf before it.
+    /// Returns the index of the last leaf that starts at or before `offset`.
     fn node_at(&self, offset: u32) -> usize {
-        let (mut behind, mut end) = (0, self.tree.len());
-        while behind < end {
-            let middle = usize::midpoint(behind, end);
-            if self.tree.start_of(middle) <= offset { behind = middle + 1 } else { end = middle }
+        let (mut low, mut end) = (0, self.tree.len());
+        while low < end {
+            let middle = usize::midpoint(low, end);
+            if self.tree.start_of(middle) <= offset { low = middle + 1 } else { end = middle }
         }
-        let nodes = &self.tree.nodes[..behind];
+        let nodes = &self.tree.nodes[..low];
         nodes.iter().rposition(|node| node.kind().is_leaf()).unwrap_or(0)
     }
 
-    /// The columns from the start of the line to an offset in it.
     fn columns_to(&mut self, offset: u32) -> u32 {
         let mut inside = 0;
         while self.at < offset {
@@ -104,7 +102,7 @@ impl<'t> Positions<'t> {
     }
 }
 
-/// The columns of a token, or of what of it lies in one line.
+/// Returns the width of a token, or of one line of it.
 fn width(kind: SyntaxKind, text: &str) -> u32 {
     match kind {
         SyntaxKind::ByteOrderMark => 0,
@@ -113,7 +111,7 @@ fn width(kind: SyntaxKind, text: &str) -> u32 {
     }
 }
 
-/// The columns of the beginning of a token. In quotes each escape counts for itself.
+/// Returns the width of a token's first `len` bytes. In quotes, escapes are measured separately.
 fn width_within(kind: SyntaxKind, text: &str, len: u32) -> u32 {
     let len = len as usize;
     let before = text.get(..len).unwrap_or_default();

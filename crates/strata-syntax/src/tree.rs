@@ -1,56 +1,60 @@
-//! The tree: one flat array of nodes in preorder.
+//! The syntax tree, stored as a flat array in preorder.
+//!
+//! The leaves are the tokens, so there is no separate token table. Nodes hold neither text nor
+//! parent pointers. Operator chains and traversal steps are stored as siblings, so a long chain
+//! never makes the tree deep.
 
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::node::Node;
+use crate::node::PackedNode;
 use crate::{SyntaxError, SyntaxKind};
 
-/// A parsed text: every byte of it, in order, and what was found wrong.
+/// A lossless syntax tree, with its source text and errors.
 ///
-/// Parsing never fails: what fits nowhere stands in nodes of kind [`SyntaxKind::Error`]. The leaves,
-/// trivia included, put together are the text. A tree is immutable; a clone copies its array, so share
-/// it by reference or in an `Arc`.
+/// Parsing never fails: unexpected input goes into [`SyntaxKind::Error`] nodes. Concatenating the
+/// leaves, including trivia, reproduces the source. A tree is immutable, and cloning copies its
+/// nodes, so share it by reference or in an `Arc`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Tree {
     pub(crate) text: Arc<str>,
-    pub(crate) nodes: Vec<Node>,
+    pub(crate) nodes: Vec<PackedNode>,
     pub(crate) errors: Vec<SyntaxError>,
 }
 
 impl Tree {
-    /// The text that was parsed.
+    /// Returns the source text.
     pub fn text(&self) -> &Arc<str> {
         &self.text
     }
 
-    /// The root; it spans the whole text.
+    /// Returns the root, which spans the whole source.
     pub fn root(&self) -> NodeRef<'_> {
         NodeRef { tree: self, index: 0 }
     }
 
-    /// What is wrong, by position; empty if the text is right.
+    /// Returns the syntax errors, sorted by position.
     pub fn errors(&self) -> &[SyntaxError] {
         &self.errors
     }
 
-    /// The number of nodes, leaves included.
+    /// Returns the number of nodes, including leaves.
     pub fn len(&self) -> usize {
         self.nodes.len()
     }
 
-    /// Whether it has no node; a tree has at least its root.
+    /// Always returns `false`, because every tree has a root.
     pub fn is_empty(&self) -> bool {
         self.nodes.is_empty()
     }
 
-    /// The node with an index in preorder, as [`NodeRef::index`] tells it.
+    /// Returns the node at a preorder index. See [`NodeRef::index`].
     pub fn node(&self, index: usize) -> Option<NodeRef<'_>> {
         (index < self.nodes.len()).then_some(NodeRef { tree: self, index: index as u32 })
     }
 
-    /// Where the node with an index begins; that behind the last one would begin at the end.
+    /// Returns a node's start offset, or the source length for an index past the last node.
     #[inline]
     pub(crate) fn start_of(&self, index: usize) -> u32 {
         match self.nodes.get(index).map(|node| node.start()) {
@@ -60,21 +64,22 @@ impl Tree {
         }
     }
 
-    /// The start of a node that does not know its own.
+    /// A large node stores no start, so use that of its first descendant that does.
     #[cold]
     fn start_of_large(&self, index: usize) -> u32 {
         let nodes = self.nodes.get(index..).unwrap_or_default();
         nodes.iter().find_map(|node| node.start()).unwrap_or(0)
     }
 
-    /// All leaves in order; put together they are the text.
+    /// Iterates over all tokens. Concatenating them reproduces the source.
     pub fn leaves(&self) -> impl Iterator<Item = NodeRef<'_>> {
         self.root().leaves()
     }
 
-    /// The nodes from the root to the leaf that holds the byte at an offset, the root first.
+    /// Returns the path from the root to the leaf that contains `offset`.
     ///
-    /// At the end of the text it is the last leaf. Costs the children looked at on the way.
+    /// The end of the source maps to the last leaf. The cost is linear in the number of children
+    /// along the path.
     pub fn path_to(&self, offset: u32) -> Vec<NodeRef<'_>> {
         let mut path = vec![self.root()];
         let holds = |node: &NodeRef<'_>| {
@@ -109,7 +114,7 @@ impl fmt::Debug for Tree {
     }
 }
 
-/// A node of a tree, by reference; as cheap to copy as two words.
+/// A two-word reference to a node in a [`Tree`].
 #[derive(Clone, Copy)]
 pub struct NodeRef<'t> {
     tree: &'t Tree,
@@ -117,78 +122,78 @@ pub struct NodeRef<'t> {
 }
 
 impl<'t> NodeRef<'t> {
-    fn node(self) -> Node {
+    fn node(self) -> PackedNode {
         self.tree.nodes[self.index as usize]
     }
 
-    /// What it is.
+    /// Returns the node's kind.
     pub fn kind(self) -> SyntaxKind {
         self.node().kind()
     }
 
-    /// The byte offset of its first byte; trivia around it is outside.
+    /// Returns the offset of the first byte. Surrounding trivia is not part of a node.
     pub fn start(self) -> u32 {
         self.tree.start_of(self.index as usize)
     }
 
-    /// The byte offset behind its last byte.
+    /// Returns the offset just past the last byte.
     pub fn end(self) -> u32 {
         self.tree.start_of((self.index + self.node().size()) as usize)
     }
 
-    /// Its bytes in the text.
+    /// Returns the byte range in the source.
     pub fn range(self) -> Range<usize> {
         self.start() as usize..self.end() as usize
     }
 
-    /// Its text, trivia within it included.
+    /// Returns the node's source text, including inner trivia.
     pub fn text(self) -> &'t str {
         self.tree.text.get(self.range()).unwrap_or_default()
     }
 
-    /// Its place in preorder; the root has 0.
+    /// Returns the preorder index. The root is 0.
     pub fn index(self) -> usize {
         self.index as usize
     }
 
-    /// The tree it belongs to.
+    /// Returns the tree that contains this node.
     pub fn tree(self) -> &'t Tree {
         self.tree
     }
 
-    /// Whether it is a leaf, a token of the text.
+    /// Returns whether this is a token rather than an inner node.
     pub fn is_leaf(self) -> bool {
         self.kind().is_leaf()
     }
 
-    /// Its children in order, trivia included.
+    /// Iterates over the children, including trivia.
     pub fn children(self) -> Children<'t> {
         let index = self.index;
         Children { tree: self.tree, next: index + 1, end: index + self.node().size() }
     }
 
-    /// Its children without white space, comments and newlines.
+    /// Iterates over the children, skipping whitespace, comments and newlines.
     pub fn significant(self) -> impl Iterator<Item = NodeRef<'t>> + use<'t> {
         self.children().filter(|c| !c.kind().is_trivia() && c.kind() != SyntaxKind::Newline)
     }
 
-    /// The first child of a kind.
+    /// Returns the first child of this kind.
     pub fn child(self, kind: SyntaxKind) -> Option<NodeRef<'t>> {
         self.children().find(|child| child.kind() == kind)
     }
 
-    /// The children that are expressions, in order.
+    /// Iterates over the children that are expressions.
     pub fn expressions(self) -> impl Iterator<Item = NodeRef<'t>> + use<'t> {
         self.children().filter(|child| child.kind().is_expression())
     }
 
-    /// It and all nodes below it, in preorder.
+    /// Iterates over this node and its descendants, in preorder.
     pub fn descendants(self) -> impl Iterator<Item = NodeRef<'t>> + use<'t> {
         let tree = self.tree;
         (self.index..self.index + self.node().size()).map(move |index| NodeRef { tree, index })
     }
 
-    /// All leaves below it, or itself, in order.
+    /// Iterates over the tokens in this subtree.
     pub fn leaves(self) -> impl Iterator<Item = NodeRef<'t>> + use<'t> {
         self.descendants().filter(|node| node.is_leaf())
     }
@@ -208,7 +213,7 @@ impl fmt::Debug for NodeRef<'_> {
     }
 }
 
-/// The children of a node, in order.
+/// An iterator over a node's children.
 #[derive(Clone, Debug)]
 pub struct Children<'t> {
     tree: &'t Tree,

@@ -173,7 +173,7 @@ impl<'d> Draft<'d> {
         Excerpt { first_line, locations: locations.collect(), text }
     }
 
-    /// A single line between two labelled lines is shown too.
+    /// A single line between two labeled lines is shown too.
     fn is_between(&self, line: usize) -> bool {
         self.windows.contains_key(&(line - 1)) && self.windows.contains_key(&(line + 1))
     }

@@ -18,7 +18,7 @@ const MAX_LABELS: usize = 20;
 /// A fix that changes or adds more lines than this shows only its title.
 const MAX_FIX_LINES: usize = 20;
 
-pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, colour: bool) -> String {
+pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, color: bool) -> String {
     let locations = locations(diagnostic, sources);
     let primary_file = locations.first().map(|location| Arc::clone(&location.file));
     let (hidden, shown): (Vec<_>, Vec<_>) = locations
@@ -55,7 +55,7 @@ pub(crate) fn render(diagnostic: &Diagnostic, sources: &SourceMap, colour: bool)
         (Some(fix), None) => report.push(main.element(Level::HELP.message(visible(&fix.title)))),
         (None, _) => report.push(main),
     }
-    let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
+    let renderer = if color { Renderer::styled() } else { Renderer::plain() };
     let text = headers.substitute(&renderer.term_width(WIDTH + WIDTH / 2).render(&report));
     if primary_file.is_none() { without_gutter(&text) } else { text }
 }

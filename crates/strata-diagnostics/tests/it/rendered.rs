@@ -295,13 +295,13 @@ b.yaml:1:1: error[in-b]: third
 }
 
 #[test]
-fn colour_is_used_only_when_asked_for() {
+fn color_is_used_only_when_asked_for() {
     let sources = SourceMap::default();
     let file = users(&sources);
     let all = Diagnostics::from(Diagnostic::error("e", "m").at(file.span(0..3), "here"));
-    let render = |colour| {
+    let render = |color| {
         let mut out = String::new();
-        all.render(&sources, Format::Terminal, colour, &mut out);
+        all.render(&sources, Format::Terminal, color, &mut out);
         out
     };
     assert!(render(true).contains("\u{1b}["));

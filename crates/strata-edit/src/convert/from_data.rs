@@ -1,4 +1,4 @@
-//! Data to HCL: HCL JSON, or plain values.
+//! Converts HCL JSON or plain data to native syntax.
 
 use std::collections::BTreeMap;
 
@@ -13,28 +13,28 @@ use super::value::{key, write_source};
 use crate::edit::embeddable;
 use crate::format::format;
 
-/// How data becomes HCL.
+/// Options for converting data to HCL.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// What its texts mean.
+    /// Whether strings are templates or literals.
     pub texts: Texts,
-    /// The properties that are blocks, at any depth, each with its number of labels. All others are
-    /// attributes: without a schema nothing else can be told.
+    /// The property names to treat as blocks, at any depth, with their label counts. All others
+    /// become attributes, since data alone cannot distinguish the two.
     pub blocks: BTreeMap<String, usize>,
 }
 
-/// Data as a file in the layout of the formatter.
+/// Writes a value as a formatted HCL file.
 ///
-/// An object whose keys are all names becomes a body; any other value becomes an expression. With
-/// [`Texts::Templates`] properties of a body named `//` are comments, and a text that is no template
-/// is an error. Errors have the code `convert-…`, and the place of the value if it has one.
+/// An object whose keys are all identifiers becomes a body. Any other value becomes an expression.
+/// With [`Texts::Templates`], `//` properties of a body become comments, and every string must be a
+/// valid template. Errors use the `convert-…` codes and point at the value's origin, if it has one.
 pub fn data_to_hcl(value: &Value, options: &Options) -> Result<String, Diagnostics> {
     let mut writer = Writer { options, errors: Diagnostics::new(), out: String::new() };
     let is_name = |name: &str| is_identifier(name) || writer.options.is_comment(name);
     let body = value.as_map().filter(|map| map.iter().all(|e| is_name(&e.key.to_string())));
     if value.depth() >= MAX_DEPTH {
-        let error = Diagnostic::error("limit-depth", "the data is nested too deep for HCL");
-        return Err(error.hint("make it flatter").into());
+        let error = Diagnostic::error("limit-depth", "the data is nested too deeply for HCL");
+        return Err(error.hint("reduce the nesting").into());
     }
     if let Some(map) = body {
         writer.body(map);
@@ -46,7 +46,7 @@ pub fn data_to_hcl(value: &Value, options: &Options) -> Result<String, Diagnosti
 }
 
 impl Options {
-    /// Whether a property of a body is a comment (HCL JSON specification, "Structural Elements").
+    /// See the HCL JSON specification, "Structural Elements".
     pub(super) fn is_comment(&self, name: &str) -> bool {
         self.texts == Texts::Templates && name == "//"
     }
@@ -61,17 +61,17 @@ struct Writer<'o> {
 impl Writer<'_> {
     fn body(&mut self, map: &Map) {
         let start = self.out.len();
-        let mut behind_block = false;
+        let mut after_block = false;
         for entry in map {
             let name = entry.key.to_string();
             let labels = self.options.blocks.get(&name);
-            let apart = self.out.len() > start && (behind_block || labels.is_some());
-            let written = self.apart(apart, |writer| {
+            let separated = self.out.len() > start && (after_block || labels.is_some());
+            let written = self.separated(separated, |writer| {
                 if writer.options.is_comment(&name) {
                     writer.comment(&entry.value);
                 } else if !is_identifier(&name) {
-                    let message = format!("`{name}` is no name in a body");
-                    writer.refuse(&entry.value, "convert-name", message);
+                    let message = format!("`{name}` is not a valid attribute or block name");
+                    writer.reject(&entry.value, "convert-name", message);
                 } else if let Some(labels) = labels {
                     writer.blocks(&name, *labels, "", &entry.value);
                 } else {
@@ -81,16 +81,15 @@ impl Writer<'_> {
                 }
             });
             if written {
-                behind_block = labels.is_some();
+                after_block = labels.is_some();
             }
         }
     }
 
-    /// Writes something, with an empty line before it if it is to stand apart; says whether there was
-    /// anything.
-    fn apart(&mut self, apart: bool, write: impl FnOnce(&mut Self)) -> bool {
+    /// Runs `write`, optionally after a blank line, and returns whether it wrote anything.
+    fn separated(&mut self, separated: bool, write: impl FnOnce(&mut Self)) -> bool {
         let before = self.out.len();
-        if apart {
+        if separated {
             self.out.push('\n');
         }
         let start = self.out.len();
@@ -102,8 +101,8 @@ impl Writer<'_> {
         written
     }
 
-    /// A comment may be any value (HCL JSON specification, "Structural Elements"): a string is its lines, a list
-    /// one comment after the other, and anything else stays JSON.
+    /// A comment may be any value (HCL JSON specification, "Structural Elements"). Strings are
+    /// written line by line, lists element by element, and other values as JSON.
     fn comment(&mut self, value: &Value) {
         if let Some(list) = value.as_seq() {
             return list.iter().for_each(|element| self.comment(element));
@@ -115,13 +114,14 @@ impl Writer<'_> {
         }
     }
 
-    /// Blocks of a type, whose `labels` labels are still to come; `header` holds those before.
+    /// Writes the blocks of one type. `labels` counts the remaining labels, and `header` holds the
+    /// earlier ones.
     fn blocks(&mut self, block_type: &str, labels: usize, header: &str, value: &Value) {
         match value.kind() {
             Kind::List(list) | Kind::Tuple(list) => {
                 let mut written = false;
                 for element in list {
-                    written |= self.apart(written, |writer| {
+                    written |= self.separated(written, |writer| {
                         writer.blocks(block_type, labels, header, element);
                     });
                 }
@@ -131,7 +131,7 @@ impl Writer<'_> {
                 for entry in map {
                     let label = super::quote(&entry.key.to_string());
                     let header = format!("{header} {label}");
-                    written |= self.apart(written, |writer| {
+                    written |= self.separated(written, |writer| {
                         writer.blocks(block_type, labels - 1, &header, &entry.value);
                     });
                 }
@@ -144,8 +144,8 @@ impl Writer<'_> {
             Kind::Null => {}
             _ => {
                 let what = value.kind_phrase();
-                let message = format!("a block `{block_type}` must be an object, not {what}");
-                self.refuse(value, "convert-block", message);
+                let message = format!("a `{block_type}` block must be an object, not {what}");
+                self.reject(value, "convert-block", message);
             }
         }
     }
@@ -180,14 +180,18 @@ impl Writer<'_> {
                 self.out.push('}');
             }
             _ => {
-                if let Err(why) = write_source(value, &mut self.out) {
-                    self.refuse(value, "convert-value", format!("the value has no HCL: {why}"));
+                if let Err(reason) = write_source(value, &mut self.out) {
+                    self.reject(
+                        value,
+                        "convert-value",
+                        format!("cannot write the value as HCL: {reason}"),
+                    );
                 }
             }
         }
     }
 
-    /// A key of an object; in HCL JSON it is a template too.
+    /// In HCL JSON, object keys are templates too.
     fn key(&mut self, name: &str, value: &Value) -> String {
         if self.options.texts == Texts::Plain || !name.contains("${") && !name.contains("%{") {
             return key(name);
@@ -203,18 +207,18 @@ impl Writer<'_> {
         }
     }
 
-    /// A text that is a template, as an expression.
+    /// Converts a template string to a native expression.
     fn template(&mut self, text: &str, value: &Value) -> String {
         let tree = parse_template(text);
         if let Some(error) = tree.errors().first() {
-            let why = error.diagnostic(text, &|_, _| Span::NONE);
+            let reason = error.diagnostic(text, &|_, _| Span::NONE);
             self.errors.push(
                 Diagnostic::error(
                     "convert-template",
-                    format!("the text is no template: {}", why.message),
+                    format!("the string is not a valid template: {}", reason.message),
                 )
-                .at(place(value), "")
-                .hint("write `$${` and `%%{` for `${` and `%{`, or convert it as plain data"),
+                .at(span_of(value), "")
+                .hint("escape `${` as `$${` and `%{` as `%%{`, or convert the file as plain data"),
             );
             return String::new();
         }
@@ -228,18 +232,17 @@ impl Writer<'_> {
         quoted_source(&pieces)
     }
 
-    fn refuse(&mut self, value: &Value, code: &'static str, message: String) {
-        self.errors.push(Diagnostic::error(code, message).at(place(value), ""));
+    fn reject(&mut self, value: &Value, code: &'static str, message: String) {
+        self.errors.push(Diagnostic::error(code, message).at(span_of(value), ""));
     }
 }
 
-/// Whether an expression begins with a variable called `for`. After `[` that word begins another kind of expression
-/// (HCL native syntax, "Collection Values").
+/// Detects a leading variable named `for`, which after `[` would start a `for` expression
+/// (specification, "Collection Values").
 fn begins_with_for(source: &str) -> bool {
     source.starts_with("for") && lex(source).first().is_some_and(|token| token.end == 3)
 }
 
-/// Where a value was written.
-fn place(value: &Value) -> Span {
+fn span_of(value: &Value) -> Span {
     value.origin().address().map_or(Span::NONE, Span::at)
 }

@@ -1,4 +1,4 @@
-//! JSON to values with exact numbers.
+//! Reads JSON into values, keeping numbers exact.
 
 use std::collections::HashMap;
 
@@ -7,16 +7,17 @@ use strata_syntax::Parsed;
 use strata_syntax::json::{Document, Value as Json, ValueKind};
 use strata_value::{Key, Map, Origin, Value};
 
-use super::number::number;
-use super::refusal::same_name;
+use super::structure::duplicate_name;
+use super::to_data::number;
 use super::{Options, Texts};
 
-/// The value of a JSON text. Numbers are exact, as HCL has them; a key that is given twice is an error,
-/// since one of its values would be lost. `file` holds the text, for places.
+/// Converts a JSON file to a value.
 ///
-/// With [`Texts::Templates`] the text is a body (HCL JSON specification, "Structural Elements"): the
-/// objects of an array at the root are one body, and a block property that is given twice holds the
-/// blocks of both.
+/// Numbers stay exact, as in HCL. A duplicate key is an error, because one of its values would be
+/// lost.
+///
+/// With [`Texts::Templates`], the file is a body (HCL JSON specification, "Structural Elements").
+/// The objects in a top-level array then form one body, and repeated block properties are combined.
 pub fn from_json(parsed: &Parsed<Document>, options: &Options) -> Result<Value, Report> {
     json_to_data(parsed, parsed.file(), options).map_err(|errors| parsed.report(errors))
 }
@@ -39,7 +40,7 @@ pub fn json_to_data(
     if reader.errors.is_empty() { Ok(value) } else { Err(reader.errors) }
 }
 
-/// Reads values; the parser bounds how deep they are.
+/// The parser's depth limit bounds this reader's recursion.
 struct Reader<'a> {
     file: &'a SourceFile,
     options: &'a Options,
@@ -58,9 +59,9 @@ impl Reader<'_> {
         }
     }
 
-    /// The body that objects are together.
+    /// Combines objects into one body.
     fn body<'t>(&mut self, objects: impl IntoIterator<Item = Json<'t>>) -> Value {
-        let mut places: HashMap<Key, usize> = HashMap::new();
+        let mut indexes: HashMap<Key, usize> = HashMap::new();
         let mut entries: Vec<(Key, Vec<Value>)> = Vec::new();
         for property in objects.into_iter().flat_map(Json::properties) {
             let name = property.name();
@@ -70,20 +71,22 @@ impl Reader<'_> {
                 None => self.value(property.value()),
             };
             let key = Key::new(&name);
-            let place = *places.entry(key).or_insert(entries.len());
-            match entries.get_mut(place) {
+            let index = *indexes.entry(key).or_insert(entries.len());
+            match entries.get_mut(index) {
                 None => entries.push((key, vec![value])),
                 Some((_, values)) if labels.is_some() || self.options.is_comment(&name) => {
                     values.push(value);
                 }
-                Some(_) => self.errors.push(same_name(&name, property.name_range(), self.file)),
+                Some(_) => {
+                    self.errors.push(duplicate_name(&name, property.name_range(), self.file));
+                }
             }
         }
-        let entries = entries.into_iter().map(|(key, values)| (key, together(values)));
+        let entries = entries.into_iter().map(|(key, values)| (key, combine(values)));
         Value::object(entries.collect::<Map>())
     }
 
-    /// Blocks of a type, whose labels are still to come.
+    /// Reads the blocks of one type, with `labels` levels of labels remaining.
     fn blocks(&mut self, json: Json<'_>, labels: usize) -> Value {
         let value = match json.kind() {
             ValueKind::Array => {
@@ -111,7 +114,7 @@ impl Reader<'_> {
                     let name = property.name();
                     let key = Key::new(&name);
                     if !names.insert(key) {
-                        self.errors.push(same_name(&name, property.name_range(), self.file));
+                        self.errors.push(duplicate_name(&name, property.name_range(), self.file));
                     }
                     entries.push((key, self.value(property.value())));
                 }
@@ -134,7 +137,7 @@ impl Reader<'_> {
     }
 }
 
-/// Blocks by their labels, in an array if a label comes again: the order stays.
+/// Groups blocks by label. If a label repeats, uses an array to preserve their order.
 fn by_label(entries: Vec<(Key, Value)>) -> Value {
     let names: std::collections::HashSet<Key> = entries.iter().map(|(key, _)| *key).collect();
     if names.len() == entries.len() {
@@ -144,8 +147,8 @@ fn by_label(entries: Vec<(Key, Value)>) -> Value {
     Value::tuple(entries.into_iter().map(one).collect::<Vec<Value>>())
 }
 
-/// All blocks of one property that was given several times.
-fn together(mut values: Vec<Value>) -> Value {
+/// Combines the values of a repeated property.
+fn combine(mut values: Vec<Value>) -> Value {
     if values.len() == 1 {
         return values.pop().unwrap_or(Value::NULL);
     }

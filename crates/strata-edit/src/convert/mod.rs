@@ -1,8 +1,10 @@
-//! HCL to and from other notations, without evaluation.
+//! Converts between HCL and data, without evaluating anything.
 //!
-//! [`hcl_to_data`] and [`json_to_data`] make a value of a file, [`data_to_hcl`] a file of a value; the readers and writers
-//! of JSON and YAML do the rest. [`body_to_data`] leaves open what the value of an expression is. Between HCL and JSON the JSON profile of HCL
-//! ([`Texts::Templates`]) keeps every expression; plain data holds literals only.
+//! [`from_hcl`] and [`from_json`] turn a file into a value, and [`data_to_hcl`] does the reverse.
+//! Any JSON or YAML reader or writer can do the rest. [`body_to_data`] lets the caller supply each
+//! expression's value.
+//!
+//! HCL JSON ([`Texts::Templates`]) preserves every expression. Plain data can only hold literals.
 //!
 //! ```
 //! use strata_edit::convert::{Options, Texts, data_to_hcl, from_hcl};
@@ -24,8 +26,6 @@
 
 mod from_data;
 mod json;
-mod number;
-mod refusal;
 mod structure;
 mod template;
 mod to_data;

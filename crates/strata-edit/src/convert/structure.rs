@@ -1,21 +1,20 @@
-//! Attributes and blocks to data.
+//! Converts the structure of a body to data.
 
 use std::collections::HashMap;
 use std::ops::Range;
 
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_syntax::ast::{self, Body, Expression, Item};
 use strata_value::{Key, Map, Value};
 
-use super::refusal::{same_name, too_deep};
-
-/// A body as an object, with a value for each expression in it.
+/// Converts a body in `file` to an object, calling `value` for each attribute's expression.
 ///
-/// Attributes and blocks are properties in the order in which they first come. A block is an object
-/// below its type and its labels, a tuple of objects if there are several of the same (HCL JSON
-/// specification, "Structural Elements"). `file` holds the text of the body, for places. The errors are
-/// those of the expressions, and those of the structure: names that come twice, too many labels, and
-/// blocks that nest too deep.
+/// Attributes and block types become properties, in order of first appearance. A block becomes an
+/// object nested under its type and labels, and repeated blocks become a tuple (HCL JSON
+/// specification, "Structural Elements").
+///
+/// Returns the errors from `value`, plus any for duplicate names, too many labels or excessive
+/// nesting.
 pub fn body_to_data(
     body: Body<'_>,
     file: &SourceFile,
@@ -29,7 +28,7 @@ pub fn body_to_data(
     if structure.errors.is_empty() { Ok(object) } else { Err(structure.errors) }
 }
 
-/// The greatest number of labels of a block; each is a level of nesting.
+/// Each label adds a level of nesting, so their number is limited.
 const MAX_LABELS: usize = 32;
 
 struct Structure<'f, 'e> {
@@ -46,18 +45,18 @@ enum Property {
 impl Structure<'_, '_> {
     fn body(&mut self, body: Body<'_>) -> Value {
         let mut properties: Vec<(&str, Property)> = Vec::new();
-        let mut places: HashMap<&str, usize> = HashMap::new();
+        let mut indexes: HashMap<&str, usize> = HashMap::new();
         for item in body.items() {
             match item {
                 Item::Attribute(attribute) => {
                     let name = attribute.name();
                     let value = attribute.expression().map(|e| self.expression(e));
-                    if places.insert(name, properties.len()).is_some() {
-                        self.errors.push(same_name(name, attribute.name_range(), self.file));
+                    if indexes.insert(name, properties.len()).is_some() {
+                        self.errors.push(duplicate_name(name, attribute.name_range(), self.file));
                     }
                     properties.push((name, Property::Attribute(value.unwrap_or(Value::NULL))));
                 }
-                Item::Block(block) => self.block(block, &mut properties, &mut places),
+                Item::Block(block) => self.block(block, &mut properties, &mut indexes),
             }
         }
         let entries = properties.into_iter().map(|(name, property)| {
@@ -74,7 +73,7 @@ impl Structure<'_, '_> {
         &mut self,
         block: ast::Block<'t>,
         properties: &mut Vec<(&'t str, Property)>,
-        places: &mut HashMap<&'t str, usize>,
+        indexes: &mut HashMap<&'t str, usize>,
     ) {
         let name = block.block_type();
         let labels: Vec<String> = block.labels().map(|label| label.value().into_owned()).collect();
@@ -83,11 +82,11 @@ impl Structure<'_, '_> {
             return;
         }
         let value = block.body().map_or(Value::NULL, |body| self.body(body));
-        let place = *places.entry(name).or_insert(properties.len());
-        match properties.get_mut(place) {
+        let index = *indexes.entry(name).or_insert(properties.len());
+        match properties.get_mut(index) {
             None => properties.push((name, Property::Blocks(vec![(labels, value)]))),
             Some((_, Property::Blocks(blocks))) => blocks.push((labels, value)),
-            Some(_) => self.errors.push(same_name(name, block.type_range(), self.file)),
+            Some(_) => self.errors.push(duplicate_name(name, block.type_range(), self.file)),
         }
     }
 
@@ -99,8 +98,8 @@ impl Structure<'_, '_> {
     }
 }
 
-/// Blocks of one type below their labels from the `level`th on. Their order is kept: what cannot be
-/// one object without changing it is an array.
+/// Nests blocks of one type under their labels, from index `level` on. Uses an array wherever an
+/// object would reorder them.
 fn nested(blocks: &[(Vec<String>, Value)], level: usize) -> Value {
     let label = |block: &(Vec<String>, Value)| block.0.get(level).cloned();
     let object = |label: &str, run: Range<usize>| {
@@ -116,10 +115,10 @@ fn nested(blocks: &[(Vec<String>, Value)], level: usize) -> Value {
         }
     }
     let mut labels: Vec<&str> = runs.iter().filter_map(|(label, _)| label.as_deref()).collect();
-    let all_labelled = labels.len() == runs.len();
+    let all_labeled = labels.len() == runs.len();
     labels.sort_unstable();
     labels.dedup();
-    if all_labelled && labels.len() == runs.len() {
+    if all_labeled && labels.len() == runs.len() {
         let entries = runs
             .iter()
             .filter_map(|(label, run)| label.as_deref().map(|label| object(label, run.clone())));
@@ -139,4 +138,21 @@ fn nested(blocks: &[(Vec<String>, Value)], level: usize) -> Value {
         Ok([only]) => only,
         Err(several) => Value::tuple(several),
     }
+}
+
+pub(super) fn duplicate_name(name: &str, range: Range<usize>, file: &SourceFile) -> Diagnostic {
+    Diagnostic::error("convert-name", format!("`{name}` is used twice"))
+        .at(file.span(range), "")
+        .note("an object cannot have duplicate keys")
+        .hint("rename one of them, or put repeated blocks in a list")
+}
+
+pub(super) fn too_deep(range: Range<usize>, file: &SourceFile) -> Diagnostic {
+    let limit = Value::MAX_DEPTH;
+    Diagnostic::error(
+        "limit-depth",
+        format!("collections are nested more than {limit} levels deep"),
+    )
+    .at(file.span(range), "")
+    .hint("reduce the nesting or use fewer labels")
 }

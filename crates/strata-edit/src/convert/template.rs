@@ -1,4 +1,4 @@
-//! Templates as rows of text and sequences.
+//! Converts templates between their quoted and JSON forms.
 
 use strata_syntax::SyntaxKind::{
     ElseMarker, EndForMarker, EndIfMarker, ForDirective, ForMarker, IfDirective, IfMarker,
@@ -10,16 +10,15 @@ use unicode_segmentation::UnicodeSegmentation as _;
 
 use crate::quote::escape_into;
 
-/// A part of a template, what its markers strip and its indentation taken away already.
+/// A template part, after strip markers and heredoc indentation are applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Piece<'t> {
-    /// Text, escapes decoded.
+    /// Decoded literal text.
     Text(String),
     /// `${ … }` or one `%{ … }`.
     Sequence(NodeRef<'t>),
 }
 
-/// The pieces of a template, in order.
 pub(super) fn pieces(template: Template<'_>) -> Vec<Piece<'_>> {
     let mut pieces = Vec::new();
     let mut strip = false;
@@ -30,17 +29,17 @@ pub(super) fn pieces(template: Template<'_>) -> Vec<Piece<'_>> {
             pieces.push(Piece::Text(text.to_owned()));
             strip = false;
         } else {
-            if let Some(text) = stand_in(node) {
+            if let Some(text) = escaped_literal(node) {
                 pieces.push(Piece::Text(text.to_owned()));
                 strip = false;
                 continue;
             }
-            let (before, behind) = strips(node);
+            let (before, after) = strips(node);
             if before && let Some(Piece::Text(text)) = pieces.last_mut() {
                 text.truncate(text.trim_end().len());
             }
             pieces.push(Piece::Sequence(node));
-            strip = behind;
+            strip = after;
         }
     }
     if template.is_flush() {
@@ -49,9 +48,8 @@ pub(super) fn pieces(template: Template<'_>) -> Vec<Piece<'_>> {
     pieces
 }
 
-/// The text that an interpolation stands for which [`source`] writes where the text itself would
-/// mean something else.
-fn stand_in(node: NodeRef<'_>) -> Option<&'static str> {
+/// Decodes the interpolations that [`source`] writes for literals that have no other escape.
+fn escaped_literal(node: NodeRef<'_>) -> Option<&'static str> {
     match node.text() {
         "${\"$\"}" => Some("$"),
         "${\"%\"}" => Some("%"),
@@ -61,7 +59,7 @@ fn stand_in(node: NodeRef<'_>) -> Option<&'static str> {
     }
 }
 
-/// The text that the pieces are; `None` if one of them is no text.
+/// Joins the pieces if they are all literal.
 pub(super) fn literal(pieces: &[Piece<'_>]) -> Option<String> {
     pieces
         .iter()
@@ -69,14 +67,14 @@ pub(super) fn literal(pieces: &[Piece<'_>]) -> Option<String> {
         .collect()
 }
 
-/// The pieces as the source of a template without quotes, as a text of HCL JSON is one.
+/// Writes an unquoted template, as used in HCL JSON strings.
 pub(super) fn bare_source(pieces: &[Piece<'_>]) -> String {
     source(pieces, Signs { dollar: "${\"$\"}", percent: "${\"%\"}" }, |text, signs, out| {
         let mut chars = text.chars().peekable();
         while let Some(c) = chars.next() {
             match (c, chars.peek()) {
                 ('$' | '%', Some('{')) => out.extend([c, c]),
-                // Behind one that ends no line nothing is read as a template.
+                // The lexer treats everything after a lone carriage return as literal.
                 ('\r', next) if next != Some(&'\n') => signs.push_sequence("${\"\\r\"}", out),
                 _ => out.push(c),
             }
@@ -84,13 +82,12 @@ pub(super) fn bare_source(pieces: &[Piece<'_>]) -> String {
     })
 }
 
-/// The pieces as a quoted template.
 pub(super) fn quoted_source(pieces: &[Piece<'_>]) -> String {
     let signs = Signs { dollar: "\\u0024", percent: "\\u0025" };
     format!("\"{}\"", source(pieces, signs, |text, _, out| escape_into(text, out)))
 }
 
-/// What is written for the signs that would make an escape with a sequence behind them.
+/// Replacements for a `$` or `%` that would otherwise escape the sequence after it.
 #[derive(Clone, Copy)]
 struct Signs {
     dollar: &'static str,
@@ -106,7 +103,7 @@ impl Signs {
     }
 }
 
-/// Texts by `write`, sequences as they are written.
+/// Writes literals with `write` and copies sequences from the source.
 fn source(pieces: &[Piece<'_>], signs: Signs, write: impl Fn(&str, Signs, &mut String)) -> String {
     let mut out = String::new();
     let mut text = String::new();
@@ -125,13 +122,13 @@ fn source(pieces: &[Piece<'_>], signs: Signs, write: impl Fn(&str, Signs, &mut S
         && pieces.len() > 1
         && sequence(*only) == out
     {
-        // An interpolation alone would not become text.
+        // A lone interpolation would not be converted to a string.
         out.push_str("${\"\"}");
     }
     out
 }
 
-/// The text of a sequence, without the marks that strip, which have had their effect.
+/// Returns a sequence's source without its strip markers, which are already applied.
 fn sequence(node: NodeRef<'_>) -> String {
     let leaves = node.children().filter(|child| child.is_leaf());
     let open = leaves.clone().next().map_or("", NodeRef::text);
@@ -142,7 +139,7 @@ fn sequence(node: NodeRef<'_>) -> String {
     format!("{}{inner}{}", open.trim_end_matches('~'), close.trim_start_matches('~'))
 }
 
-/// Text parts and sequences in the order of the text; directives taken apart.
+/// Flattens a template into literals, interpolations and directive markers.
 fn sequence_nodes(template: NodeRef<'_>) -> Vec<NodeRef<'_>> {
     let mut found = Vec::new();
     let mut open = vec![template.children()];
@@ -174,7 +171,7 @@ fn is_piece(kind: SyntaxKind) -> bool {
     )
 }
 
-/// Whether a sequence strips the text before it and behind it.
+/// Returns whether a sequence strips whitespace before and after itself.
 fn strips(node: NodeRef<'_>) -> (bool, bool) {
     let leaf = |found: Option<NodeRef<'_>>| found.map_or("", NodeRef::text).to_owned();
     let open = leaf(node.children().next());
@@ -182,8 +179,8 @@ fn strips(node: NodeRef<'_>) -> (bool, bool) {
     (open.ends_with('~'), close.starts_with('~'))
 }
 
-/// Takes away the indentation that all lines of a flush heredoc share (specification, "Template
-/// Expressions"). Blank lines do not count, nor do they lose anything.
+/// Removes the common indentation of a `<<-` heredoc (specification, "Template Expressions"). Blank
+/// lines are ignored and left unchanged.
 fn flush(pieces: &mut [Piece<'_>]) {
     let mut least = usize::MAX;
     let mut starts = Vec::new();

@@ -1,32 +1,28 @@
-//! HCL to data: HCL JSON, or plain values.
+//! Converts native syntax to HCL JSON or plain data.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile};
 use strata_syntax::SyntaxKind::{self, False, Null, Number, True};
 use strata_syntax::ast::{self, Body, Expression, UnaryOperator};
 use strata_syntax::{NodeRef, Parsed, Tree, parse_expression};
-use strata_value::{Key, Map, Value};
+use strata_value::{BigNumber, Key, Map, Value};
 
-use super::body_to_data;
-use super::number::number;
-use super::refusal::{no_literal, same_name, too_deep};
+use super::structure::{body_to_data, duplicate_name, too_deep};
 use super::template::{bare_source, literal, pieces};
 
-/// What texts of JSON mean.
+/// How to interpret strings in data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Texts {
-    /// Templates, as the JSON profile of HCL has it: `"${a}"` is the expression `a`.
+    /// Strings are templates, as in HCL JSON: `"${a}"` is the expression `a`.
     Templates,
-    /// Just text, as in any other JSON or YAML.
+    /// Strings are literal, as in ordinary JSON or YAML.
     Plain,
 }
 
-/// A file as data (HCL JSON specification, "Structural Elements").
+/// Converts an HCL file to a value, structured as [`body_to_data`] describes.
 ///
-/// Attributes and blocks are properties in the order in which they first come. A block is an object
-/// below its type and its labels, an array of objects if there are several of the same. Comments are
-/// left out. With [`Texts::Templates`] an expression that is no literal becomes the text `${…}`; with
-/// [`Texts::Plain`] it is an error of code `convert-…`. A text that is no body but an expression gives
-/// the value of that. `file` holds the text of the tree, for places.
+/// Comments are dropped. A non-literal expression becomes the string `${…}` with
+/// [`Texts::Templates`], or a `convert-…` error with [`Texts::Plain`]. A file that holds a single
+/// expression instead of a body converts to that expression's value.
 pub fn from_hcl(parsed: &Parsed, texts: Texts) -> Result<Value, Report> {
     hcl_to_data(parsed, parsed.file(), texts).map_err(|errors| parsed.report(errors))
 }
@@ -66,7 +62,7 @@ impl Converter<'_> {
                 match (literal(&pieces), self.texts) {
                     (Some(text), Texts::Plain) => Value::string(text),
                     (_, Texts::Templates) => Value::string(bare_source(&pieces)),
-                    (None, Texts::Plain) => self.refuse(no_literal(expression, self.file)),
+                    (None, Texts::Plain) => self.reject(not_literal(expression, self.file)),
                 }
             }
             Expression::Tuple(tuple) => {
@@ -98,7 +94,7 @@ impl Converter<'_> {
             _ => number(&format!("{sign}{}", node.text())).unwrap_or_else(|| {
                 let error = Diagnostic::error("convert-number", "the number is out of range")
                     .at(self.file.span(node.range()), "");
-                self.refuse(error)
+                self.reject(error)
             }),
         }
     }
@@ -111,14 +107,14 @@ impl Converter<'_> {
             let name = self.key(item, key);
             let value = self.expression(value);
             if !seen.insert(name.clone()) {
-                self.errors.push(same_name(&name, key.range(), self.file));
+                self.errors.push(duplicate_name(&name, key.range(), self.file));
             }
             entries.push((Key::new(&name), value));
         }
         Value::object(entries.into_iter().collect::<Map>())
     }
 
-    /// A key: a name stands for itself, all else is an expression.
+    /// A bare name is a literal key. Any other key is an expression.
     fn key(&mut self, item: ast::ObjectItem<'_>, key: Expression<'_>) -> String {
         if let Some(name) = item.key_name() {
             return name.to_owned();
@@ -130,18 +126,48 @@ impl Converter<'_> {
         }
     }
 
-    /// An expression that is no literal.
+    /// Converts a non-literal expression.
     fn code(&mut self, expression: Expression<'_>) -> Value {
         if self.texts == Texts::Plain {
-            return self.refuse(no_literal(expression, self.file));
+            return self.reject(not_literal(expression, self.file));
         }
         let node = expression.node();
         let heredoc = node.leaves().last().is_some_and(|l| l.kind() == SyntaxKind::HeredocClose);
         Value::string(format!("${{{}{}}}", node.text(), if heredoc { "\n" } else { "" }))
     }
 
-    fn refuse(&mut self, error: Diagnostic) -> Value {
+    fn reject(&mut self, error: Diagnostic) -> Value {
         self.errors.push(error);
         Value::NULL
     }
+}
+
+/// Parses a decimal number exactly, so `1e3` is an integer. Returns `None` if it is out of range.
+pub(super) fn number(text: &str) -> Option<Value> {
+    // An integer cannot represent negative zero.
+    let integer = text.parse().ok().filter(|n| *n != 0 || !text.starts_with('-'));
+    if let Some(integer) = integer {
+        return Some(Value::int(integer));
+    }
+    let number = BigNumber::from_decimal(text)?;
+    Some(match number.to_i64() {
+        Some(0) if text.starts_with('-') => Value::float(-0.0),
+        Some(integer) => Value::int(integer),
+        None => Value::big(number),
+    })
+}
+
+fn not_literal(expression: Expression<'_>, file: &SourceFile) -> Diagnostic {
+    let (code, what) = match expression {
+        Expression::Variable(_) | Expression::Traversal(_) => ("convert-reference", "a reference"),
+        Expression::Call(_) => ("convert-call", "a function call"),
+        Expression::Template(_) => ("convert-template", "a template with interpolation"),
+        Expression::For(_) => ("convert-for", "a `for` expression"),
+        Expression::Conditional(_) => ("convert-conditional", "a conditional"),
+        _ => ("convert-operation", "an operation"),
+    };
+    Diagnostic::error(code, format!("{what} has no value until it is evaluated"))
+        .at(file.span(expression.range()), "")
+        .note("plain data can only hold literal values")
+        .hint("convert to HCL JSON, which keeps expressions, or replace it with its value")
 }

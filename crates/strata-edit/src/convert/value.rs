@@ -1,4 +1,4 @@
-//! Values to expressions.
+//! Writes values as HCL.
 
 use strata_syntax::{MAX_DEPTH, is_identifier};
 use strata_value::{CapsuleData, Kind, Map, Value, json};
@@ -7,21 +7,22 @@ use crate::edit::ValueError;
 use crate::format::format;
 use crate::quote::quote_into;
 
-/// A value as an expression in the layout of the formatter: lists on one line, objects with an item on each.
-/// Numbers and strings are exact; the order of keys is that of the value.
+/// Writes a value as a formatted expression, with lists on one line and one object item per line.
+///
+/// Numbers, strings and key order are preserved exactly.
 pub fn value_to_expression(value: &Value) -> Result<String, ValueError> {
     let mut out = String::new();
     write_source(value, &mut out)?;
     Ok(format(&out).into_owned())
 }
 
-/// Whether a key can stand bare in an object: an identifier, but not `for`, which would begin
-/// another kind of expression.
+/// An unquoted `for` would start a `for` expression.
 fn is_bare_key(key: &str) -> bool {
     is_identifier(key) && key != "for"
 }
 
-/// A map as the attributes of a body, one a line; `None` if a key is no name of an attribute.
+/// Writes a map as a body with one attribute per line. Returns `None` if a key is not an
+/// identifier.
 pub fn map_to_body(map: &Map) -> Option<Result<String, ValueError>> {
     let names = map.iter().all(|entry| is_identifier(&entry.key.to_string()));
     names.then(|| {
@@ -35,7 +36,7 @@ pub fn map_to_body(map: &Map) -> Option<Result<String, ValueError>> {
     })
 }
 
-/// The source of a value, in no particular layout. Its line ends are all between tokens.
+/// Writes unformatted source. Newlines only occur between tokens, so it is safe to indent.
 pub(crate) fn write_source(value: &Value, out: &mut String) -> Result<(), ValueError> {
     if value.depth() >= MAX_DEPTH { Err(ValueError::TooDeep) } else { expression(value, out) }
 }
@@ -78,7 +79,7 @@ fn expression(value: &Value, out: &mut String) -> Result<(), ValueError> {
     Ok(())
 }
 
-/// A key as it stands in an object.
+/// Quotes an object key if necessary.
 pub(crate) fn key(text: &str) -> String {
     if is_bare_key(text) {
         return text.to_owned();
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_have_an_item_a_line() {
+    fn objects_have_one_item_per_line() {
         check(
             r#"{"a b":1,"c":{"d":[{"e":1}]},"x":1,"long":[2,[3]],"for":{}}"#,
             "{\n  \"a b\" = 1\n  c = {\n    d = [{\n      e = 1\n    }]\n  }\n  x     = 1\n  \
@@ -116,12 +117,12 @@ mod tests {
     }
 
     #[test]
-    fn lists_of_objects_are_laid_out_as_the_formatter_does() {
+    fn lists_of_objects_are_formatted() {
         check(r#"[{"a":1},{"b":2}]"#, "[{\n  a = 1\n  }, {\n  b = 2\n}]");
     }
 
     #[test]
-    fn what_has_no_expression_is_told() {
+    fn unrepresentable_values_are_errors() {
         let marked = Value::string("s3cret").marked(strata_value::Marks::SENSITIVE);
         let error = value_to_expression(&Value::list(vec![marked])).expect_err("it is secret");
         assert_eq!(error, ValueError::Marked);

@@ -1,4 +1,4 @@
-//! Blocks: appended, renamed, removed, emptied.
+//! Appending, renaming, removing and clearing blocks.
 
 use strata_syntax::MAX_DEPTH;
 use strata_syntax::SyntaxKind::{LBrace, RBrace};
@@ -6,31 +6,31 @@ use strata_syntax::SyntaxKind::{LBrace, RBrace};
 use super::attribute::checked_name;
 use super::change::TextEdit;
 use super::error::{EditError, ValueError};
-use super::path::{BlockPath, ItemName, Place};
+use super::path::{BlockPath, ItemName, ResolvedBody};
 use super::{Document, Expr, Position};
 use crate::format::columns;
 use crate::quote::quote;
 
-/// A block that is to be appended.
+/// A block for [`Document::append_block`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NewBlock {
-    /// The type.
+    /// The block type, such as `resource`.
     pub block_type: String,
     /// The labels, which are written in quotes.
     pub labels: Vec<String>,
     /// The attributes in order.
     pub attributes: Vec<(String, Expr)>,
-    /// The blocks behind them.
+    /// The nested blocks, written after the attributes.
     pub blocks: Vec<NewBlock>,
 }
 
-/// Labels as they stand behind a type.
+/// Quotes each label and prefixes it with a space.
 fn header_labels<L: AsRef<str>>(labels: &[L]) -> String {
     labels.iter().flat_map(|label| [" ".to_owned(), quote(label.as_ref())]).collect()
 }
 
 impl NewBlock {
-    /// Writes it, each line with its end.
+    /// Writes the block, including its final newline.
     fn write(
         &self,
         document: &Document,
@@ -68,14 +68,14 @@ impl NewBlock {
 }
 
 impl Document {
-    /// Puts new lines at the end of a body. They are made for the indentation of the place.
+    /// Appends lines to a body. The callback receives the indentation to use.
     fn append(
         &mut self,
         path: &BlockPath,
         lines: impl FnOnce(&Self, &str) -> Result<String, EditError>,
     ) -> Result<bool, EditError> {
-        self.together(|draft| {
-            draft.spread(path)?;
+        self.transaction(|draft| {
+            draft.expand(path)?;
             let Some(slot) = draft.slot(path, &Position::End) else { return Ok(false) };
             let lines = lines(draft, &slot.indent)?;
             draft.commit(&[slot.fill(&lines)])?;
@@ -92,12 +92,12 @@ impl Document {
         })
     }
 
-    /// Appends an empty line at the end of a body. If the last line has no end it gets one instead,
-    /// and so it is with a block on one line.
+    /// Appends a blank line to a body. If the last line is unterminated, or the body is a
+    /// single-line block, only ends that line.
     pub fn append_newline(&mut self, path: &BlockPath) -> Result<bool, EditError> {
         let before = self.text().len();
-        self.together(|draft| {
-            draft.spread(path)?;
+        self.transaction(|draft| {
+            draft.expand(path)?;
             if draft.text().len() != before {
                 return Ok(true);
             }
@@ -109,7 +109,7 @@ impl Document {
         })
     }
 
-    /// Appends lines of comments at the end of a body.
+    /// Appends comment lines to a body.
     pub fn append_comment(&mut self, path: &BlockPath, text: &str) -> Result<bool, EditError> {
         super::comment::checked_lines(text)?;
         self.append(path, |document, indent| {
@@ -122,14 +122,14 @@ impl Document {
         })
     }
 
-    /// Replaces the labels of a block; all are written in quotes. Comments between the old labels
-    /// go with them.
+    /// Replaces a block's labels with quoted ones. Comments between the old labels are removed.
     pub fn set_labels<L: AsRef<str>>(
         &mut self,
         path: &BlockPath,
         labels: &[L],
     ) -> Result<bool, EditError> {
-        let Some(block) = Place::find(self.tree(), path).and_then(|place| place.block) else {
+        let Some(block) = ResolvedBody::find(self.tree(), path).and_then(|resolved| resolved.block)
+        else {
             return Ok(false);
         };
         let header = block.type_range().end..block.def_range().end;
@@ -152,7 +152,8 @@ impl Document {
     /// Replaces the type of a block.
     pub fn set_type(&mut self, path: &BlockPath, block_type: &str) -> Result<bool, EditError> {
         checked_name(block_type)?;
-        let Some(block) = Place::find(self.tree(), path).and_then(|place| place.block) else {
+        let Some(block) = ResolvedBody::find(self.tree(), path).and_then(|resolved| resolved.block)
+        else {
             return Ok(false);
         };
         let edit = TextEdit::replace(block.type_range(), block_type);
@@ -160,16 +161,16 @@ impl Document {
         Ok(true)
     }
 
-    /// Removes a block with its comments and its lines; tells whether there was one.
+    /// Removes a block, including its comments and lines. Returns whether it existed.
     pub fn remove_block(&mut self, path: &BlockPath) -> Result<bool, EditError> {
         let Some((last, outer)) = path.0.split_last() else { return Ok(false) };
         self.remove_item(&BlockPath(outer.to_vec()), &ItemName::Block(last.clone()))
     }
 
-    /// Removes everything in a body: `b {}` is left of a block, nothing of a file.
+    /// Removes everything in a body, leaving `b {}` or an empty file.
     pub fn clear(&mut self, path: &BlockPath) -> Result<bool, EditError> {
-        let Some(place) = Place::find(self.tree(), path) else { return Ok(false) };
-        let brace = |kind| place.block.and_then(|block| block.node().child(kind));
+        let Some(resolved) = ResolvedBody::find(self.tree(), path) else { return Ok(false) };
+        let brace = |kind| resolved.block.and_then(|block| block.node().child(kind));
         let range = match (brace(LBrace), brace(RBrace)) {
             (Some(open), Some(close)) => open.end() as usize..close.start() as usize,
             _ => 0..self.text().len(),

@@ -1,13 +1,13 @@
-//! Changes of a text.
+//! Text edits and change tracking.
 
 use std::ops::Range;
 
-/// One replacement: what bytes of a text become.
+/// A replacement of a byte range.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TextEdit {
-    /// The bytes that are replaced; empty to insert.
+    /// The range to replace. An empty range inserts.
     pub range: Range<usize>,
-    /// The text in their place.
+    /// The new text.
     pub text: String,
 }
 
@@ -25,10 +25,9 @@ impl TextEdit {
     }
 }
 
-/// The text with edits made.
+/// Applies edits, such as those from [`Document::changes`](super::Document::changes).
 ///
-/// The edits are sorted by position and do not overlap, as [`Document::changes`](super::Document::changes)
-/// gives them; `None` if they are not so, or do not fit the text.
+/// Returns `None` if they are unsorted, overlap, or are not valid ranges of `text`.
 pub fn apply(text: &str, edits: &[TextEdit]) -> Option<String> {
     let added: usize = edits.iter().map(|edit| edit.text.len()).sum();
     let mut out = String::with_capacity(text.len() + added);
@@ -42,7 +41,7 @@ pub fn apply(text: &str, edits: &[TextEdit]) -> Option<String> {
     Some(out)
 }
 
-/// A text as pieces of what it was and of what is new.
+/// A piece table: the current text as original ranges and inserted strings.
 #[derive(Clone, Debug)]
 pub(super) struct Pieces(Vec<Piece>);
 
@@ -60,7 +59,7 @@ impl Piece {
         }
     }
 
-    /// The part of it that lies in a range of its own bytes.
+    /// `range` is relative to this piece.
     fn part(&self, range: Range<usize>) -> Self {
         match self {
             Self::Kept(kept) => Self::Kept(kept.start + range.start..kept.start + range.end),
@@ -70,12 +69,11 @@ impl Piece {
 }
 
 impl Pieces {
-    /// All of a text, unchanged.
     pub(super) fn whole(len: usize) -> Self {
         Self(vec![Piece::Kept(0..len)])
     }
 
-    /// With a further edit, whose bytes are those of the text as it is now.
+    /// Records an edit whose range refers to the current text.
     pub(super) fn change(&mut self, edit: &TextEdit) {
         let mut pieces = Vec::with_capacity(self.0.len() + 2);
         let mut start = 0;
@@ -101,7 +99,7 @@ impl Pieces {
         self.0 = pieces;
     }
 
-    /// The edits of the text of `len` bytes that they began as.
+    /// Returns the net edits to the original text, which had `len` bytes.
     pub(super) fn edits(&self, len: usize) -> Vec<TextEdit> {
         let mut edits = Vec::new();
         let mut at = 0;
@@ -130,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn later_edits_are_told_in_terms_of_the_first_text() {
+    fn changes_are_relative_to_the_original() {
         let text = "abcdefgh";
         let mut pieces = Pieces::whole(text.len());
         let mut now = text.to_owned();
@@ -140,7 +138,7 @@ mod tests {
             TextEdit::remove(6..8),
             TextEdit::insert(8, "!"),
         ] {
-            now = apply(&now, std::slice::from_ref(&edit)).expect("it fits");
+            now = apply(&now, std::slice::from_ref(&edit)).expect("the edit is in range");
             pieces.change(&edit);
             assert_eq!(apply(text, &pieces.edits(text.len())).as_deref(), Some(&*now));
         }
@@ -148,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn edits_that_do_not_fit_are_refused() {
+    fn invalid_edits_are_rejected() {
         assert_eq!(apply("ab", &[TextEdit::remove(1..9)]), None);
         assert_eq!(apply("é", &[TextEdit::remove(1..2)]), None);
         assert_eq!(apply("ab", &[TextEdit::remove(1..2), TextEdit::insert(0, "x")]), None);

@@ -1,4 +1,4 @@
-//! Comments of items: read, set, removed.
+//! Reading, setting and removing an item's comments.
 
 use strata_syntax::SyntaxKind::{BlockComment, LineComment, Newline, Whitespace};
 use strata_syntax::{NodeRef, SyntaxKind, ast, lex};
@@ -7,29 +7,31 @@ use super::Document;
 use super::change::TextEdit;
 use super::error::EditError;
 use super::expression::{ends_in_heredoc, expression_of};
-use super::extent::{Extent, indentation, leaves_behind};
-use super::path::{BlockPath, ItemName, Place};
+use super::extent::{Extent, indentation, leaves_after};
+use super::path::{BlockPath, ItemName, ResolvedBody};
 
 impl Document {
-    /// The comments directly before an item, each as it is written; `None` if there is no such item.
+    /// Returns the comments directly before an item, verbatim, or `None` if the item does not
+    /// exist.
     ///
-    /// These are line comments on the lines above without an empty line between, and inline comments
-    /// on the line of the item. An inline comment on a line of its own ends the run.
+    /// These are the line comments immediately above it and any `/* */` comments before it on its
+    /// line. A blank line ends the run, as does a `/* */` comment on its own line.
     pub fn lead_comments(&self, path: &BlockPath, item: &ItemName) -> Option<Vec<&str>> {
-        let node = Place::find(self.tree(), path)?.item(item)?;
+        let node = ResolvedBody::find(self.tree(), path)?.item(item)?;
         Some(Extent::of(node).leads.into_iter().map(NodeRef::text).collect())
     }
 
-    /// The comments behind an item on the line of its end, each as it is written; `None` if there is
-    /// no such item.
+    /// Returns the comments after an item on its last line, verbatim, or `None` if the item does
+    /// not exist.
     pub fn trailing_comments(&self, path: &BlockPath, item: &ItemName) -> Option<Vec<&str>> {
-        let node = Place::find(self.tree(), path)?.item(item)?;
+        let node = ResolvedBody::find(self.tree(), path)?.item(item)?;
         Some(Extent::of(node).trails.into_iter().map(NodeRef::text).collect())
     }
 
-    /// Replaces the comments directly before an item; none removes them.
+    /// Replaces the comments directly before an item. An empty list removes them.
     ///
-    /// A line comment gets a line of its own, an inline comment stands before what comes next.
+    /// Each line comment gets its own line. A `/* */` comment shares a line with whatever follows
+    /// it.
     pub fn set_lead_comments(
         &mut self,
         path: &BlockPath,
@@ -37,9 +39,9 @@ impl Document {
         comments: &[&str],
     ) -> Result<bool, EditError> {
         let kinds = checked(comments)?;
-        self.together(|draft| {
+        self.transaction(|draft| {
             if kinds.contains(&LineComment) {
-                draft.spread(path)?;
+                draft.expand(path)?;
             }
             let Some(node) = find(draft, path, item) else { return Ok(false) };
             let extent = Extent::of(node);
@@ -47,7 +49,7 @@ impl Document {
             let indent = indentation(draft.tree(), first);
             let mut text = String::new();
             for (comment, kind) in comments.iter().zip(&kinds) {
-                text.push_str(&draft.given(comment));
+                text.push_str(&draft.adapt_line_ends(comment));
                 if *kind == LineComment {
                     text.extend([draft.line_end(), indent]);
                 } else {
@@ -60,10 +62,10 @@ impl Document {
         })
     }
 
-    /// Replaces the comments behind an item on the line of its end; none removes them.
+    /// Replaces the comments after an item on its last line. An empty list removes them.
     ///
-    /// Only the last one may be a line comment. An expression that ends in a heredoc is put in
-    /// parentheses, since nothing can stand behind the marker.
+    /// Only the last may be a line comment. Nothing can follow a heredoc marker, so an expression
+    /// that ends in one is parenthesized.
     pub fn set_trailing_comments(
         &mut self,
         path: &BlockPath,
@@ -76,18 +78,18 @@ impl Document {
                 comments.get(at).copied().unwrap_or("").to_owned(),
             ));
         }
-        self.together(|draft| {
+        self.transaction(|draft| {
             if kinds.contains(&LineComment) {
-                draft.spread(path)?;
+                draft.expand(path)?;
             }
             let Some(node) = find(draft, path, item) else { return Ok(false) };
             let extent = Extent::of(node);
             let end = node.end() as usize;
             let old = extent.trails.first().zip(extent.trails.last());
-            let text = draft.given(&comments.join(" "));
-            // Spaces behind it would become a part of a line comment.
+            let text = draft.adapt_line_ends(&comments.join(" "));
+            // Trailing spaces would become part of a line comment.
             let until = |node: NodeRef<'_>| {
-                let spaces = leaves_behind(node).take_while(|leaf| leaf.kind() == Whitespace);
+                let spaces = leaves_after(node).take_while(|leaf| leaf.kind() == Whitespace);
                 let last = spaces.last().filter(|_| kinds.contains(&LineComment));
                 last.unwrap_or(node).end() as usize
             };
@@ -112,16 +114,16 @@ impl Document {
 }
 
 fn find<'t>(document: &'t Document, path: &BlockPath, item: &ItemName) -> Option<NodeRef<'t>> {
-    Place::find(document.tree(), path)?.item(item)
+    ResolvedBody::find(document.tree(), path)?.item(item)
 }
 
-/// Where the expression of an attribute begins, if it ends in a heredoc.
+/// Returns the start of an attribute's expression if it ends in a heredoc.
 fn heredoc(item: NodeRef<'_>) -> Option<usize> {
     let expression = ast::Attribute::cast(item).and_then(expression_of)?;
     ends_in_heredoc(expression).then(|| expression.start() as usize)
 }
 
-/// The kinds of comments; each text must be one.
+/// Checks that each string is exactly one comment, and returns their kinds.
 fn checked(comments: &[&str]) -> Result<Vec<SyntaxKind>, EditError> {
     let kind = |comment: &&str| match lex(comment).as_slice() {
         [token] if token.kind.is_comment() => Ok(token.kind),
@@ -130,7 +132,7 @@ fn checked(comments: &[&str]) -> Result<Vec<SyntaxKind>, EditError> {
     comments.iter().map(kind).collect()
 }
 
-/// A text of nothing but comments, spaces and line ends.
+/// Checks that `text` contains comments and otherwise only whitespace.
 pub(super) fn checked_lines(text: &str) -> Result<(), EditError> {
     let tokens = lex(text);
     let good = tokens

@@ -1,4 +1,4 @@
-//! A file that is edited.
+//! An editable HCL file.
 
 use std::sync::Arc;
 
@@ -6,31 +6,30 @@ use strata_syntax::{Tree, parse_body};
 
 use super::change::{Pieces, TextEdit, apply};
 use super::error::EditError;
-use super::expression::words;
+use super::expression::describe_error;
 
-/// A file and the changes made to it.
+/// An HCL file and the changes made to it.
 ///
-/// Each operation changes as few bytes as it can: everything else stays byte for byte. An operation
-/// tells `true` if it did what was asked for, `false` if what it is about is not there; an error is a
-/// mistake of the call, and leaves the document as it was. A file with syntax errors can be edited as
-/// far as it is understood.
+/// Each operation changes as few bytes as possible. It returns `Ok(true)` on success and
+/// `Ok(false)` if its target does not exist. Invalid arguments cause an error and leave the
+/// document unchanged. In a file with syntax errors, the parts that parsed can still be edited.
 #[derive(Clone, Debug)]
 pub struct Document {
     original: Arc<str>,
     tree: Tree,
     pieces: Pieces,
     line_end: &'static str,
-    /// Whether all line ends of the original are `\r\n`.
+    /// Whether the original uses only `\r\n` line endings.
     carriage_returns: bool,
 }
 
 impl Document {
-    /// Parses the text of a file.
+    /// Parses a file for editing.
     pub fn parse(text: impl Into<Arc<str>>) -> Self {
         Self::of(parse_body(text))
     }
 
-    /// The document of a tree whose root is a body.
+    /// Starts editing a tree from [`parse_body`].
     pub fn of(tree: Tree) -> Self {
         let text = Arc::clone(tree.text());
         let first = text.find('\n');
@@ -45,31 +44,31 @@ impl Document {
         }
     }
 
-    /// The text as it is now.
+    /// Returns the current text.
     pub fn text(&self) -> &str {
         self.tree.text()
     }
 
-    /// The tree of the text as it is now.
+    /// Returns the current syntax tree.
     pub fn tree(&self) -> &Tree {
         &self.tree
     }
 
-    /// What was changed, as edits of the text that was parsed, sorted by position.
+    /// Returns all changes as edits to the original text, sorted by position.
     pub fn changes(&self) -> Vec<TextEdit> {
         self.pieces.edits(self.original.len())
     }
 
-    /// Makes edits of the text as it is now, sorted by position.
+    /// Applies sorted edits to the current text and reparses it.
     pub(super) fn commit(&mut self, edits: &[TextEdit]) -> Result<(), EditError> {
         let Some(text) = apply(self.text(), edits) else {
-            return Err(EditError::Breaks("the edits do not fit".to_owned()));
+            return Err(EditError::Breaks("the edits overlap or are out of range".to_owned()));
         };
         let tree = parse_body(text);
         if let (true, Some(error)) = (self.tree.errors().is_empty(), tree.errors().first()) {
-            return Err(EditError::Breaks(words(&tree, *error)));
+            return Err(EditError::Breaks(describe_error(&tree, *error)));
         }
-        // From the end, so that the bytes before keep their numbers.
+        // Go backwards, so that earlier offsets stay valid.
         for edit in edits.iter().rev() {
             self.pieces.change(edit);
         }
@@ -77,8 +76,8 @@ impl Document {
         Ok(())
     }
 
-    /// Does several steps, or none of them.
-    pub(super) fn together(
+    /// Keeps the changes only if `steps` returns `Ok(true)`.
+    pub(super) fn transaction(
         &mut self,
         steps: impl FnOnce(&mut Self) -> Result<bool, EditError>,
     ) -> Result<bool, EditError> {
@@ -90,20 +89,19 @@ impl Document {
         Ok(done)
     }
 
-    /// The line end of the file; `\n` if it has none.
+    /// Returns the file's first line ending, or `\n` if it has none.
     pub(super) fn line_end(&self) -> &'static str {
         self.line_end
     }
 
-    /// A new text with the line ends of the file.
+    /// Converts generated text to the file's line endings.
     #[cfg(feature = "convert")]
     pub(super) fn with_line_ends(&self, text: &str) -> String {
         if self.line_end == "\n" { text.to_owned() } else { text.replace('\n', self.line_end) }
     }
 
-    /// A text of the caller. It gets the line ends of the file if they are all `\r\n` there; a file
-    /// that has both shows no will.
-    pub(super) fn given(&self, text: &str) -> String {
+    /// Converts the caller's text to `\r\n`, but only if the file uses it consistently.
+    pub(super) fn adapt_line_ends(&self, text: &str) -> String {
         if self.carriage_returns && !text.contains("\r\n") {
             text.replace('\n', "\r\n")
         } else {

@@ -1,4 +1,4 @@
-//! What an attribute is set to.
+//! Expressions to assign to attributes.
 
 use strata_diagnostics::Span;
 use strata_syntax::SyntaxKind::{Attribute, HeredocClose};
@@ -13,37 +13,36 @@ use super::error::EditError;
 #[cfg(feature = "convert")]
 use crate::convert::value_to_expression;
 
-/// A mistake in words, with its code.
-pub(super) fn words(tree: &Tree, error: SyntaxError) -> String {
-    let told = error.diagnostic(tree.text(), &|_, _| Span::NONE);
-    format!("{} ({})", told.message, told.code)
+pub(super) fn describe_error(tree: &Tree, error: SyntaxError) -> String {
+    let diagnostic = error.diagnostic(tree.text(), &|_, _| Span::NONE);
+    format!("{} ({})", diagnostic.message, diagnostic.code)
 }
 
-/// What an attribute is set to.
+/// The new expression for an attribute.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(not(feature = "convert"), non_exhaustive)]
 pub enum Expr {
-    /// A value, written as the formatter lays it out.
+    /// A value, written in canonical format. Needs the `convert` feature.
     #[cfg(feature = "convert")]
     Value(Value),
-    /// The source text of an expression, written as it is given.
+    /// Expression source, written verbatim.
     Text(String),
-    /// A reference, as `var.region` or `list[0].name`.
+    /// A reference, such as `var.region` or `list[0].name`.
     Reference(String),
 }
 
 impl Expr {
-    /// The source text of an expression.
+    /// Creates an expression from HCL source. Use [`quote`](super::quote) for a string literal.
     pub fn text(text: impl Into<String>) -> Self {
         Self::Text(text.into())
     }
 
-    /// A reference.
+    /// Creates a reference, such as `var.region`.
     pub fn reference(text: impl Into<String>) -> Self {
         Self::Reference(text.into())
     }
 
-    /// The text of the expression on a line that is indented by `indent`.
+    /// Returns the source for a line indented by `indent`.
     #[cfg_attr(not(feature = "convert"), expect(unused_variables, reason = "only values indent"))]
     pub(super) fn write(&self, document: &Document, indent: &str) -> Result<String, EditError> {
         match self {
@@ -52,7 +51,7 @@ impl Expr {
                 let text = value_to_expression(value)?.replace('\n', &format!("\n{indent}"));
                 Ok(document.with_line_ends(&text))
             }
-            Self::Text(text) => source(text).map(|text| document.given(&text)),
+            Self::Text(text) => source(text).map(|text| document.adapt_line_ends(&text)),
             Self::Reference(text) => {
                 let text = text.trim();
                 if !parse_traversal_abs(text).errors().is_empty() {
@@ -71,37 +70,36 @@ impl From<Value> for Expr {
     }
 }
 
-/// The source of an expression, fit to stand in an attribute: what goes on behind a line end that
-/// would end the attribute is put in parentheses.
+/// Validates expression source, adding parentheses if a newline in it would end the attribute.
 fn source(text: &str) -> Result<String, EditError> {
     let error = |reason: &str| EditError::Expression {
         text: text.trim().to_owned(),
         reason: reason.to_owned(),
     };
-    // The marker of a heredoc needs the line end.
+    // A heredoc's closing marker needs a newline after it.
     let tree = parse_expression(format!("{text}\n"));
     if let Some(first) = tree.errors().first() {
-        return Err(error(&words(&tree, *first)));
+        return Err(error(&describe_error(&tree, *first)));
     }
     let Some(node) = tree.root().expressions().next() else { return Err(error("it is empty")) };
     let outside = tree.root().children().any(|child| child.kind().is_comment());
     if outside {
-        return Err(error("a comment stands outside of it; set it as a comment of the item"));
+        return Err(error("it has a leading or trailing comment; set that on the item instead"));
     }
-    Ok(if stands_in_attribute(node.text()) {
+    Ok(if fits_in_attribute(node.text()) {
         node.text().to_owned()
     } else {
         format!("({})", with_line_end(node))
     })
 }
 
-fn stands_in_attribute(text: &str) -> bool {
+fn fits_in_attribute(text: &str) -> bool {
     let tree = parse_body(format!("x = {text}\n"));
     let mut items = tree.root().significant();
     tree.errors().is_empty() && items.next().is_some_and(|item| item.kind() == Attribute)
 }
 
-/// The text of an expression; one that ends in a heredoc gets the line end that this needs.
+/// Appends the newline that a trailing heredoc needs.
 fn with_line_end(node: NodeRef<'_>) -> String {
     let line_end = match node.text() {
         _ if !ends_in_heredoc(node) => "",
@@ -111,19 +109,18 @@ fn with_line_end(node: NodeRef<'_>) -> String {
     format!("{}{line_end}", node.text())
 }
 
-/// Whether nothing may follow on the line of its end.
 pub(super) fn ends_in_heredoc(node: NodeRef<'_>) -> bool {
     node.leaves().last().is_some_and(|leaf| leaf.kind() == HeredocClose)
 }
 
-/// An expression in parentheses if it ends in a heredoc, so that something may follow on its line.
-pub(super) fn closed(text: String, document: &Document) -> String {
+/// Parenthesizes an expression that ends in a heredoc, so that more can follow on its line.
+pub(super) fn parenthesize_heredoc(text: String, document: &Document) -> String {
     let tree = parse_expression(format!("{text}\n"));
     let heredoc = tree.root().expressions().next().is_some_and(ends_in_heredoc);
     if heredoc { format!("({text}{})", document.line_end()) } else { text }
 }
 
-/// The source of an expression, fit to stand anywhere in another one; `None` if it is none.
+/// Makes expression source safe to embed in another expression. Returns `None` if it is invalid.
 #[cfg(feature = "convert")]
 pub(crate) fn embeddable(text: &str) -> Option<String> {
     let text = source(text).ok()?;
@@ -132,7 +129,6 @@ pub(crate) fn embeddable(text: &str) -> Option<String> {
     Some(if heredoc { format!("({text}\n)") } else { text })
 }
 
-/// The expression of an attribute.
 pub(super) fn expression_of(attribute: ast::Attribute<'_>) -> Option<NodeRef<'_>> {
     attribute.expression().map(ast::Expression::node)
 }

@@ -1,4 +1,4 @@
-//! What belongs to an item: its comments and its line.
+//! Finds the comments and lines that belong to an item.
 
 use std::ops::Range;
 
@@ -7,21 +7,20 @@ use strata_syntax::SyntaxKind::{
 };
 use strata_syntax::{NodeRef, Tree};
 
-/// An item with the comments that belong to it.
+/// An item and its comments.
 ///
-/// Lead comments are the unbroken run of comments directly before the item: line comments on the
-/// lines above without an empty line between, and inline comments on the line of the item. Trailing
-/// comments are those behind it on the line of its end.
+/// Lead comments are the line comments immediately above the item, plus inline comments before it
+/// on its line. Trailing comments follow it on its last line.
 pub(super) struct Extent<'t> {
     pub(super) node: NodeRef<'t>,
     pub(super) leads: Vec<NodeRef<'t>>,
     pub(super) trails: Vec<NodeRef<'t>>,
-    /// The bytes of its lines, line end included. In a block on one line, the bytes from its first
-    /// comment to its last.
+    /// The item's lines, including the final newline. In a single-line block, only the item and its
+    /// comments.
     pub(super) lines: Range<usize>,
-    /// Whether it begins a line of its own.
+    /// Whether the item is the first thing on its line.
     pub(super) owns_line: bool,
-    /// Whether its line has an end.
+    /// Whether a newline follows the item and its comments.
     pub(super) ends_line: bool,
 }
 
@@ -40,7 +39,7 @@ impl<'t> Extent<'t> {
         let mut trails = Vec::new();
         let mut end = node.end() as usize;
         let mut ends_line = false;
-        for leaf in leaves_behind(node) {
+        for leaf in leaves_after(node) {
             match leaf.kind() {
                 Whitespace => continue,
                 LineComment | BlockComment => trails.push(leaf),
@@ -55,7 +54,7 @@ impl<'t> Extent<'t> {
         Self { node, leads, trails, lines: start..end, owns_line, ends_line }
     }
 
-    /// The bytes from its first comment to its last, without the spaces around them.
+    /// Returns the range of the item and its comments, without surrounding whitespace.
     pub(super) fn content(&self) -> Range<usize> {
         let start = self.leads.first().unwrap_or(&self.node).start();
         let end = self.trails.last().unwrap_or(&self.node).end();
@@ -65,7 +64,7 @@ impl<'t> Extent<'t> {
 
 fn leads(node: NodeRef<'_>) -> Vec<NodeRef<'_>> {
     let mut found = Vec::new();
-    // The comments of a line above, of which it is not known yet whether they have it to themselves.
+    // Comments on an earlier line, which only count if no code precedes them.
     let mut pending = Vec::new();
     let mut same_line = true;
     let mut at = node;
@@ -91,32 +90,30 @@ fn leads(node: NodeRef<'_>) -> Vec<NodeRef<'_>> {
     found
 }
 
-/// The leaf before a node.
 pub(super) fn leaf_before(node: NodeRef<'_>) -> Option<NodeRef<'_>> {
     let tree = node.tree();
     (0..node.index()).rev().filter_map(|index| tree.node(index)).find(|node| node.is_leaf())
 }
 
-/// The leaves behind a node.
-pub(super) fn leaves_behind(node: NodeRef<'_>) -> impl Iterator<Item = NodeRef<'_>> {
+pub(super) fn leaves_after(node: NodeRef<'_>) -> impl Iterator<Item = NodeRef<'_>> {
     let tree = node.tree();
     let next = node.descendants().last().map_or(node.index(), NodeRef::index) + 1;
     (next..tree.len()).filter_map(|index| tree.node(index)).filter(|node| node.is_leaf())
 }
 
-/// Whether a line end follows a node, spaces aside, as a heredoc needs it.
+/// Checks that only spaces separate a node from the next newline, as a heredoc requires.
 pub(super) fn ends_its_line(node: NodeRef<'_>) -> bool {
-    let mut behind = leaves_behind(node).filter(|leaf| leaf.kind() != Whitespace);
-    behind.next().is_some_and(|leaf| leaf.kind() == Newline)
+    let mut after = leaves_after(node).filter(|leaf| leaf.kind() != Whitespace);
+    after.next().is_some_and(|leaf| leaf.kind() == Newline)
 }
 
-/// Whether the braces of a block stand on one line, or nothing but spaces between them.
+/// Checks whether the block opened by this brace is a single-line block.
 pub(super) fn is_on_one_line(open: NodeRef<'_>) -> bool {
-    let mut behind = leaves_behind(open).filter(|leaf| !leaf.kind().is_trivia());
-    behind.next().is_some_and(|leaf| leaf.kind() == RBrace || leaf.kind() != Newline)
+    let mut after = leaves_after(open).filter(|leaf| !leaf.kind().is_trivia());
+    after.next().is_some_and(|leaf| leaf.kind() == RBrace || leaf.kind() != Newline)
 }
 
-/// The white space that the line of an offset begins with.
+/// Returns the leading whitespace of the line that contains `offset`.
 pub(super) fn indentation(tree: &Tree, offset: usize) -> &str {
     let text = tree.text();
     let start = text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |at| at + 1);
@@ -125,8 +122,8 @@ pub(super) fn indentation(tree: &Tree, offset: usize) -> &str {
     line.get(..len).unwrap_or_default()
 }
 
-/// A text cut from the tree, its lines indented by `to` where they were by `from`. Lines of heredocs
-/// and of comments stay as they are.
+/// Copies a range of the source, replacing the indentation `from` with `to`. Lines inside heredocs
+/// and comments are unchanged.
 pub(super) fn reindented(tree: &Tree, cut: Range<usize>, from: &str, to: &str) -> String {
     let text = tree.text().get(cut.clone()).unwrap_or_default();
     if from == to {

@@ -1,4 +1,4 @@
-//! Edits of HCL files that touch nothing but what they are about.
+//! Edits HCL files while preserving their comments and formatting.
 //!
 //! ```
 //! use strata_edit::edit::{BlockPath, Document, Expr, ItemName};
@@ -12,7 +12,7 @@
 //!      }\n",
 //! );
 //!
-//! // Walk it.
+//! // List the top-level items.
 //! let body = Body::cast(document.tree().root()).ok_or("no body")?;
 //! let names: Vec<&str> = body
 //!     .items()
@@ -28,7 +28,7 @@
 //! document.set_attribute(&web, "port", &Expr::text("443"))?;
 //! document.set_trailing_comments(&web, &ItemName::attribute("port"), &["// with TLS"])?;
 //!
-//! // Print it: all else is as it was.
+//! // Everything else is unchanged.
 //! assert_eq!(
 //!     document.text(),
 //!     "region   =   \"eu\"   # keep me\n\

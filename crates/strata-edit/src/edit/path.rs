@@ -1,19 +1,19 @@
-//! Where an item stands.
+//! Paths to bodies and items.
 
 use strata_syntax::ast::{Attribute, Block, Body, Item, Label};
 use strata_syntax::{NodeRef, Tree};
 
-/// The first block of a type with exactly these labels in a body.
+/// Selects the first block in a body with this type and exactly these labels.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BlockStep {
-    /// The type.
+    /// The block type, such as `resource`.
     pub block_type: String,
-    /// The labels, escapes decoded.
+    /// The decoded labels.
     pub labels: Vec<String>,
 }
 
 impl BlockStep {
-    /// A step to a block.
+    /// Creates a step from a block type and labels.
     pub fn new<L: Into<String>>(
         block_type: impl Into<String>,
         labels: impl IntoIterator<Item = L>,
@@ -28,17 +28,17 @@ impl BlockStep {
     }
 }
 
-/// The way from the file inwards to the body of a block; empty for the file itself.
+/// The path from the top of a file to a block's body. An empty path selects the file itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct BlockPath(pub Vec<BlockStep>);
 
 impl BlockPath {
-    /// The body of the file.
+    /// Returns the path to the file's top-level body.
     pub const fn root() -> Self {
         Self(Vec::new())
     }
 
-    /// One step further in.
+    /// Extends the path into a nested block.
     #[must_use]
     pub fn block<L: Into<String>>(
         mut self,
@@ -50,22 +50,22 @@ impl BlockPath {
     }
 }
 
-/// An item of a body, by name.
+/// Selects an attribute or block in a body.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ItemName {
-    /// The attribute of a name.
+    /// The attribute with this name.
     Attribute(String),
-    /// The first block of a type with exactly these labels.
+    /// The first block with this type and exactly these labels.
     Block(BlockStep),
 }
 
 impl ItemName {
-    /// The attribute of a name.
+    /// Selects an attribute by name.
     pub fn attribute(name: impl Into<String>) -> Self {
         Self::Attribute(name.into())
     }
 
-    /// The first block of a type with these labels.
+    /// Selects the first block with this type and these labels.
     pub fn block<L: Into<String>>(
         block_type: impl Into<String>,
         labels: impl IntoIterator<Item = L>,
@@ -74,25 +74,24 @@ impl ItemName {
     }
 }
 
-/// The body of a file or of a block in it.
+/// The body that a path resolves to.
 #[derive(Clone, Copy)]
-pub(super) struct Place<'t> {
+pub(super) struct ResolvedBody<'t> {
     pub(super) body: Body<'t>,
-    /// The block that the body is of; `None` for the file.
+    /// The enclosing block, or `None` at the top level.
     pub(super) block: Option<Block<'t>>,
 }
 
-impl<'t> Place<'t> {
-    /// What a path selects.
+impl<'t> ResolvedBody<'t> {
     pub(super) fn find(tree: &'t Tree, path: &BlockPath) -> Option<Self> {
-        let mut place = Self { body: Body::cast(tree.root())?, block: None };
+        let mut resolved = Self { body: Body::cast(tree.root())?, block: None };
         for step in &path.0 {
-            let block = place.block(step)?;
-            // A block without both braces has no inside that can be told.
+            let block = resolved.block(step)?;
+            // Without both braces, the extent of the body is unknown.
             block.close_range()?;
-            place = Self { body: block.body()?, block: Some(block) };
+            resolved = Self { body: block.body()?, block: Some(block) };
         }
-        Some(place)
+        Some(resolved)
     }
 
     pub(super) fn attribute(self, name: &str) -> Option<Attribute<'t>> {
@@ -103,7 +102,6 @@ impl<'t> Place<'t> {
         self.body.blocks().find(|block| step.is(*block))
     }
 
-    /// The node of an item.
     pub(super) fn item(self, name: &ItemName) -> Option<NodeRef<'t>> {
         Some(match name {
             ItemName::Attribute(name) => Item::Attribute(self.attribute(name)?).node(),

@@ -1,4 +1,4 @@
-//! Where a new line goes.
+//! Insertion points for new lines.
 
 use std::ops::Range;
 
@@ -10,72 +10,71 @@ use super::Document;
 use super::change::TextEdit;
 use super::error::EditError;
 use super::extent::{Extent, indentation, is_on_one_line, leaf_before};
-use super::path::{BlockPath, ItemName, Place};
+use super::path::{BlockPath, ItemName, ResolvedBody};
 
-/// Where in a body an item is put.
+/// Where to put an item in a body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Position {
-    /// Behind everything.
+    /// At the end of the body.
     #[default]
     End,
     /// Before an item and its comments.
     Before(ItemName),
-    /// Behind an item and its comments.
+    /// After an item and its comments.
     After(ItemName),
 }
 
-/// A place for new lines.
+/// An insertion point.
 pub(super) struct Slot {
     range: Range<usize>,
-    /// What must stand before the new lines.
+    /// Text to insert before the new lines.
     before: String,
-    /// What must stand behind them.
-    behind: String,
-    /// The indentation of an item here.
+    /// Text to insert after them.
+    after: String,
+    /// The indentation for a new item.
     pub(super) indent: String,
 }
 
 impl Slot {
-    /// The edit that puts lines here, each with its end.
+    /// Returns the edit that inserts `lines`, which must end in a newline.
     pub(super) fn fill(&self, lines: &str) -> TextEdit {
-        TextEdit::replace(self.range.clone(), format!("{}{lines}{}", self.before, self.behind))
+        TextEdit::replace(self.range.clone(), format!("{}{lines}{}", self.before, self.after))
     }
 
-    /// Whether a line must be ended first.
+    /// Returns whether the preceding line needs a newline first.
     pub(super) fn ends_a_line(&self) -> bool {
         !self.before.is_empty()
     }
 
-    /// The byte at which it begins.
     pub(super) fn start(&self) -> usize {
         self.range.start
     }
 }
 
 impl Document {
-    /// The place of a position in a body whose block is spread over lines; `None` if there is none.
+    /// Resolves a position. The enclosing block must already span multiple lines.
     pub(super) fn slot(&self, path: &BlockPath, position: &Position) -> Option<Slot> {
-        let place = Place::find(self.tree(), path)?;
-        let (item, behind) = match position {
-            Position::End => return Some(self.end_slot(place)),
+        let resolved = ResolvedBody::find(self.tree(), path)?;
+        let (item, after) = match position {
+            Position::End => return Some(self.end_slot(resolved)),
             Position::Before(item) => (item, false),
             Position::After(item) => (item, true),
         };
-        let extent = Extent::of(place.item(item)?);
-        let at = if behind { extent.lines.end } else { extent.lines.start };
-        let before = if behind && !extent.ends_line { self.line_end() } else { "" };
+        let extent = Extent::of(resolved.item(item)?);
+        let at = if after { extent.lines.end } else { extent.lines.start };
+        let before = if after && !extent.ends_line { self.line_end() } else { "" };
         let indent = indentation(self.tree(), extent.content().start);
         Some(Slot {
             range: at..at,
             before: before.to_owned(),
-            behind: String::new(),
+            after: String::new(),
             indent: indent.to_owned(),
         })
     }
 
-    fn end_slot(&self, place: Place<'_>) -> Slot {
+    fn end_slot(&self, resolved: ResolvedBody<'_>) -> Slot {
         let tree = self.tree();
-        let close = place.block.and_then(|block| block.node().child(RBrace));
+        let close = resolved.block.and_then(|block| block.node().child(RBrace));
         let end = close.map_or(tree.text().len(), |close| close.start() as usize);
         let last = match close {
             Some(close) => leaf_before(close),
@@ -88,48 +87,47 @@ impl Document {
             None => true,
         };
         let start = space.map_or(end, |space| space.start() as usize);
-        let indent = self.indent_within(place);
+        let indent = self.indent_within(resolved);
         let line_end = self.line_end().to_owned();
         if fresh {
-            Slot { range: start..start, before: String::new(), behind: String::new(), indent }
-        } else if let Some(block) = place.block {
-            // A comment stands before the brace on its line.
+            Slot { range: start..start, before: String::new(), after: String::new(), indent }
+        } else if let Some(block) = resolved.block {
+            // A comment precedes the brace on its line.
             let outer = indentation(tree, block.range().start).to_owned();
-            Slot { range: start..end, before: line_end, behind: outer, indent }
+            Slot { range: start..end, before: line_end, after: outer, indent }
         } else {
-            Slot { range: end..end, before: line_end, behind: String::new(), indent }
+            Slot { range: end..end, before: line_end, after: String::new(), indent }
         }
     }
 
-    /// The indentation of the items of a body: that of its last item, or one step more than that of
-    /// its block.
-    pub(super) fn indent_within(&self, place: Place<'_>) -> String {
-        let Some(block) = place.block else { return String::new() };
+    /// Uses the last item's indentation, or else one level more than the block's.
+    pub(super) fn indent_within(&self, resolved: ResolvedBody<'_>) -> String {
+        let Some(block) = resolved.block else { return String::new() };
         let outer = indentation(self.tree(), block.range().start);
-        let last = place.body.items().last().map(|item| Extent::of(item.node()));
+        let last = resolved.body.items().last().map(|item| Extent::of(item.node()));
         match last.filter(|extent| extent.owns_line) {
             Some(extent) => indentation(self.tree(), extent.content().start).to_owned(),
             None => format!("{outer}{}", self.indent_step(outer)),
         }
     }
 
-    /// A tab where tabs indent, else two spaces.
+    /// Returns a tab if the file is indented with tabs, or else two spaces.
     pub(super) fn indent_step(&self, outer: &str) -> &'static str {
         let tabs = outer.starts_with('\t')
             || outer.is_empty() && self.text().contains("\n\t") && !self.text().contains("\n ");
         if tabs { "\t" } else { "  " }
     }
 
-    /// Spreads a block that stands on one line over several.
-    pub(super) fn spread(&mut self, path: &BlockPath) -> Result<(), EditError> {
-        let block = Place::find(self.tree(), path).and_then(|place| place.block);
-        match block.and_then(|block| self.spread_edits(block)) {
+    /// Expands a single-line block to multiple lines.
+    pub(super) fn expand(&mut self, path: &BlockPath) -> Result<(), EditError> {
+        let block = ResolvedBody::find(self.tree(), path).and_then(|resolved| resolved.block);
+        match block.and_then(|block| self.expand_edits(block)) {
             Some(edits) => self.commit(&edits),
             None => Ok(()),
         }
     }
 
-    fn spread_edits(&self, block: Block<'_>) -> Option<Vec<TextEdit>> {
+    fn expand_edits(&self, block: Block<'_>) -> Option<Vec<TextEdit>> {
         let brace = |kind| block.node().child(kind);
         let (open, close) = (brace(LBrace)?, brace(RBrace)?);
         if !is_on_one_line(open) {
@@ -151,23 +149,23 @@ impl Document {
         ])
     }
 
-    /// The column at which the sign of a new attribute aligns with the lines before it, if they are
-    /// aligned as the formatter aligns them and the name leaves room.
+    /// Returns the padded name width that aligns a new `=` with the lines above, if they are
+    /// canonically aligned and the name fits.
     pub(super) fn aligned_width(
         &self,
-        place: Place<'_>,
+        resolved: ResolvedBody<'_>,
         slot: &Slot,
         name: usize,
     ) -> Option<usize> {
         let mut offset = None;
         let mut aligned = false;
         let mut reach = slot.start();
-        for node in items_from_end(place) {
+        for node in items_from_end(resolved) {
             let extent = Extent::of(node);
             if extent.lines.end != reach || !extent.ends_line {
                 break;
             }
-            let Some((width, at)) = sign_column(self.tree(), node) else { break };
+            let Some((width, at)) = equals_column(self.tree(), node) else { break };
             if *offset.get_or_insert(at) != at {
                 return None;
             }
@@ -181,13 +179,13 @@ impl Document {
     }
 }
 
-fn items_from_end(place: Place<'_>) -> impl Iterator<Item = NodeRef<'_>> {
-    let items: Vec<NodeRef<'_>> = place.body.items().map(Item::node).collect();
+fn items_from_end(resolved: ResolvedBody<'_>) -> impl Iterator<Item = NodeRef<'_>> {
+    let items: Vec<NodeRef<'_>> = resolved.body.items().map(Item::node).collect();
     items.into_iter().rev()
 }
 
-/// The columns of the name of an attribute on one line, and those before its sign.
-fn sign_column(tree: &Tree, node: NodeRef<'_>) -> Option<(usize, usize)> {
+/// Returns the width of a single-line attribute's name, and the column of its `=`.
+fn equals_column(tree: &Tree, node: NodeRef<'_>) -> Option<(usize, usize)> {
     let attribute = strata_syntax::ast::Attribute::cast(node)?;
     let sign = attribute.equals_range()?;
     let text = tree.text();

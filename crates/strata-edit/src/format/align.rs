@@ -1,19 +1,19 @@
-//! The columns of consecutive lines: where their `=` and their trailing comments stand.
+//! Aligns `=` and trailing comments across consecutive lines.
 
 use super::layout::Gap;
 
-/// What of a line takes part in alignment. Widths are in columns.
+/// The parts of a line that are aligned. Widths are in columns.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Cells {
-    /// The width of what stands before the `=`, or before the comment, with the indentation.
+    /// The width before the `=` or comment, including indentation.
     pub(super) lead: u32,
-    /// The gap before `=`, and the width from `=` on, without the comment and the gap before it.
+    /// The gap before `=`, and the width from `=` to the end of the value.
     pub(super) assign: Option<(usize, u32)>,
     /// The gap before the comment.
     pub(super) comment: Option<usize>,
 }
 
-/// The lines since the last one that aligns nothing.
+/// A run of lines that each have an assignment or a trailing comment.
 #[derive(Debug, Default)]
 pub(super) struct Chain(Vec<Cells>);
 
@@ -22,10 +22,10 @@ impl Chain {
         self.0.push(cells);
     }
 
-    /// Aligns the lines and forgets them.
+    /// Aligns the lines and clears the run.
     ///
-    /// Both kinds of cells have runs of their own: a line without comment parts the comments
-    /// around it, but not the `=`.
+    /// Assignments and comments align independently: a line without a comment splits only the run
+    /// of comments.
     pub(super) fn close(&mut self, gaps: &mut [Gap]) {
         for run in self.0.chunk_by_mut(|a, b| a.assign.is_some() == b.assign.is_some()) {
             align_assignments(run, gaps);
@@ -42,7 +42,7 @@ impl Chain {
     }
 }
 
-/// Aligns `=`; afterwards the lead of each line reaches to its comment.
+/// Aligns `=`, then extends each line's `lead` up to its comment.
 fn align_assignments(run: &mut [Cells], gaps: &mut [Gap]) {
     let widest = run.iter().map(|line| line.lead).max().unwrap_or(0);
     for line in run {

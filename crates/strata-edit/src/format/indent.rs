@@ -1,17 +1,16 @@
-//! How far lines are indented.
+//! Indentation.
 
-/// The indentation of one more open line.
+/// Spaces per level.
 const STEP: u32 = 2;
 
-/// The lines that opened brackets which are not closed yet: how many each.
+/// The number of unclosed brackets at each indentation level.
 ///
-/// A line that opens several brackets indents what follows by one step only, and what closes them
-/// goes back by one.
+/// A line that opens several brackets adds only one level, which ends when they are all closed.
 #[derive(Debug, Default)]
 pub(super) struct Indents(Vec<u32>);
 
 impl Indents {
-    /// The spaces before a line that opens `net` more brackets than it closes.
+    /// Returns the indentation of a line that opens `net` more brackets than it closes.
     pub(super) fn next_line(&mut self, net: i32) -> u32 {
         if net < 0 {
             self.close(net.unsigned_abs());
@@ -42,7 +41,7 @@ mod tests {
     use super::Indents;
 
     #[test]
-    fn several_brackets_of_a_line_are_one_step() {
+    fn brackets_on_one_line_indent_once() {
         let mut indents = Indents::default();
         let spaces = [3, 0, -1, -1, 1, -2, -5, 0].map(|net| indents.next_line(net));
         assert_eq!(spaces, [0, 2, 2, 2, 2, 0, 0, 0]);

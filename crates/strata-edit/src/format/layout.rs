@@ -1,4 +1,4 @@
-//! From tokens to the gaps between them.
+//! Computes the whitespace between tokens.
 
 use strata_syntax::SyntaxKind::{
     self, BlockComment, ByteOrderMark, Equal, Ident, LineComment, Newline, Whitespace,
@@ -7,13 +7,12 @@ use strata_syntax::{Token, lex};
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::align::{Cells, Chain};
-use super::glue::would_glue;
 use super::indent::Indents;
 use super::line::Line;
-use super::spacing::{Spacing, is_sign_after, spacing};
+use super::spacing::{Spacing, is_sign_after, spacing, would_merge};
 use super::{FREE_GROWTH, MAX_GROWTH};
 
-/// The place between two tokens, and how many spaces are to stand there.
+/// The range between two tokens, and the number of spaces it should contain.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Gap {
     pub(super) start: u32,
@@ -21,12 +20,12 @@ pub(super) struct Gap {
     pub(super) spaces: u32,
 }
 
-/// The gaps that are not as they are to be, in order; none if the layout is beyond the limit.
+/// Returns the gaps that need changing, in order, or none if they would exceed the growth limit.
 pub(super) fn changed_gaps(text: &str) -> Vec<Gap> {
     let mut layout = Layout::new(text);
     layout.run(&lex(text));
     let mut gaps = layout.gaps;
-    gaps.retain(|gap| !is_so(text, gap.start, gap.end, gap.spaces));
+    gaps.retain(|gap| !has_spaces(text, gap.start, gap.end, gap.spaces));
     let grown: u64 = gaps.iter().map(|gap| u64::from(gap.spaces)).sum();
     if grown > FREE_GROWTH + MAX_GROWTH * text.len() as u64 {
         gaps.clear();
@@ -34,16 +33,15 @@ pub(super) fn changed_gaps(text: &str) -> Vec<Gap> {
     gaps
 }
 
-/// Whether a range of the text is so many spaces.
 #[inline]
-fn is_so(text: &str, start: u32, end: u32, spaces: u32) -> bool {
+fn has_spaces(text: &str, start: u32, end: u32, spaces: u32) -> bool {
     end - start == spaces
         && text.as_bytes()[start as usize..end as usize].iter().all(|b| *b == b' ')
 }
 
 struct Layout<'t> {
     text: &'t str,
-    /// Whether each byte of a token is a column.
+    /// Whether every byte takes exactly one column.
     plain: bool,
     gaps: Vec<Gap>,
     line: Line,
@@ -87,12 +85,11 @@ impl<'t> Layout<'t> {
         }
         self.end_line();
         self.chain.close(&mut self.gaps);
-        // White space at the end of the text stays, as many columns as it has bytes.
+        // Whitespace at the end of the file is kept, as one space per byte.
         self.gap(gap_start, start, start - gap_start);
     }
 
-    /// Whether a comment behind other tokens ends its line, as the reference sees it: a comment
-    /// between `/*` and `*/` does so only at the end of the text.
+    /// As in Go HCL, a `/* */` comment only counts as trailing at the end of the file.
     fn is_trailing(&self, kind: SyntaxKind, rest: &[Token]) -> bool {
         let ends = kind == LineComment || rest.iter().all(|token| token.kind == Whitespace);
         ends && self.line.first.is_some()
@@ -103,7 +100,6 @@ impl<'t> Layout<'t> {
         self.gaps.len() - 1
     }
 
-    /// Adds a token of a line.
     #[inline]
     fn token(&mut self, kind: SyntaxKind, gap_start: u32, start: u32, end: u32) {
         let Some((last, last_start)) = self.line.last else {
@@ -127,21 +123,20 @@ impl<'t> Layout<'t> {
         if kind == Equal && self.line.equal.is_none() {
             let gap = self.gap(gap_start, start, spaces);
             self.line.note_equal(gap, spaces);
-        } else if !is_so(self.text, gap_start, start, spaces) {
+        } else if !has_spaces(self.text, gap_start, start, spaces) {
             self.gap(gap_start, start, spaces);
         }
         let width = self.width(start, end);
         self.line.push(kind, start, width);
     }
 
-    /// Whether a gap may not vanish.
+    /// Checks whether removing a gap would merge two tokens.
     fn must_stay(&self, right: SyntaxKind, gap_start: u32, start: u32) -> bool {
         let Some((left, _)) = self.line.last.filter(|_| gap_start != start) else { return false };
-        would_glue(self.line.before, left, right, &self.text[start as usize..])
+        would_merge(self.line.before, left, right, &self.text[start as usize..])
     }
 
-    /// Ends a line. White space goes, unless a stray carriage return would then be part of the
-    /// line end.
+    /// Ends a line and trims trailing whitespace, unless that would turn a stray `\r` into `\r\n`.
     fn newline(&mut self, gap_start: u32, start: u32) {
         if gap_start != start {
             let stays = self.text[..gap_start as usize].ends_with('\r');
@@ -150,14 +145,14 @@ impl<'t> Layout<'t> {
         self.end_line();
     }
 
-    /// Indents the line that ends here, and aligns those before it unless it goes on with them.
+    /// Indents the finished line, then adds it to the alignment run or closes the run.
     fn end_line(&mut self) {
         let line = std::mem::take(&mut self.line);
         let Some(first) = line.first else {
             self.chain.close(&mut self.gaps);
             return;
         };
-        let indent = self.indents.next_line(line.net_indent()).max(self.least_indent(first));
+        let indent = self.indents.next_line(line.net_indent()).max(self.min_indent(first));
         self.gaps[first].spaces = indent;
         let assignment = line.assignment();
         if assignment.is_none() && line.comment.is_none() {
@@ -171,9 +166,9 @@ impl<'t> Layout<'t> {
         });
     }
 
-    /// One space before a byte order mark that is none, since it stands behind white space or
-    /// another; at the very beginning it would become one.
-    fn least_indent(&self, first: usize) -> u32 {
+    /// Keeps one space before a stray U+FEFF, which would become a byte order mark at the start of
+    /// the file.
+    fn min_indent(&self, first: usize) -> u32 {
         let Gap { start, end, .. } = self.gaps[first];
         u32::from(start == 0 && end != 0 && self.text[end as usize..].starts_with('\u{feff}'))
     }
@@ -183,7 +178,6 @@ impl<'t> Layout<'t> {
     }
 }
 
-/// The number of grapheme clusters.
 fn columns(token: &str) -> u32 {
     if token.is_ascii() && !token.contains('\r') {
         return token.len() as u32;

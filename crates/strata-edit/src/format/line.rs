@@ -1,10 +1,9 @@
-//! One line while its tokens come in.
+//! The state of the line being formatted.
 
 use strata_syntax::SyntaxKind;
 
 use super::spacing::brackets;
 
-/// What is known of a line so far.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Line {
     /// The gap before the first token.
@@ -19,14 +18,14 @@ pub(super) struct Line {
     pub(super) equal: Option<Equal>,
     /// The gap before a trailing comment.
     pub(super) comment: Option<usize>,
-    /// Brackets opened less brackets closed.
+    /// Brackets opened minus brackets closed.
     net: i32,
-    /// The same up to the first heredoc: what follows that does not indent.
+    /// Like `net`, but only up to the first heredoc. Later brackets do not affect indentation.
     net_indent: i32,
     heredoc: bool,
 }
 
-/// The `=` of a line, and what the line was before it.
+/// A line's first `=`, and the state of the line before it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Equal {
     /// The gap before it.
@@ -40,7 +39,7 @@ pub(super) struct Equal {
 }
 
 impl Line {
-    /// Adds a token that is no trailing comment.
+    /// Adds any token except a trailing comment.
     #[inline]
     pub(super) fn push(&mut self, kind: SyntaxKind, start: u32, width: u32) {
         let change = brackets(kind);
@@ -54,7 +53,7 @@ impl Line {
         self.last = Some((kind, start));
     }
 
-    /// Notes the `=` that comes next, behind `spaces` in the given gap.
+    /// Records an upcoming `=`, preceded by `spaces` spaces in `gap`.
     pub(super) fn note_equal(&mut self, gap: usize, spaces: u32) {
         self.equal = Some(Equal {
             gap,
@@ -65,12 +64,12 @@ impl Line {
         });
     }
 
-    /// The `=` if what follows it closes all that it opens, so that it is aligned.
+    /// Returns the `=` if it should be aligned, which requires balanced brackets after it.
     pub(super) fn assignment(&self) -> Option<Equal> {
         self.equal.filter(|equal| equal.net == self.net)
     }
 
-    /// How many brackets count for the indentation of the lines that follow.
+    /// Returns the bracket balance that determines the indentation of the following lines.
     pub(super) fn net_indent(&self) -> i32 {
         self.assignment().map_or(self.net_indent, |equal| equal.net_indent)
     }

@@ -1,9 +1,11 @@
-//! HCL text in its canonical layout.
+//! Formats HCL in the canonical style.
 //!
-//! The layout is that of the reference formatter. It is made from tokens, not from the tree, so that
-//! it exists for files with mistakes too. Only the spaces between tokens change: how far a line is
-//! indented, whether two tokens stand apart, and where the `=` and the trailing comments of
-//! consecutive lines are aligned. Line breaks, comments and literal text stay as they are.
+//! The output matches Go HCL's formatter byte for byte, since that is what existing repositories
+//! contain. Like Go HCL, this works on tokens rather than the tree, so it also handles files with
+//! errors.
+//!
+//! Only the spaces between tokens change: indentation, spacing, and the alignment of `=` and
+//! trailing comments. Line breaks, comments and literals are preserved.
 //!
 //! ```
 //! use strata_edit::format::format;
@@ -13,8 +15,6 @@
 //! ```
 
 mod align;
-mod doubt;
-mod glue;
 mod indent;
 mod layout;
 mod line;
@@ -23,25 +23,28 @@ mod spacing;
 use std::borrow::Cow;
 
 use strata_diagnostics::{Edit, Span};
-use strata_syntax::Tree;
+use strata_syntax::SyntaxKind::{
+    DirectiveOpen, HeredocClose, HeredocOpen, InterpolationOpen, Less, QuoteClose, QuoteOpen,
+    QuotedNewline, SequenceClose,
+};
+use strata_syntax::{Tree, lex};
 use unicode_segmentation::UnicodeSegmentation as _;
 
-pub use doubt::literals_are_clear;
 use layout::{Gap, changed_gaps};
 
-/// How many times as long as the text its layout may be, beyond [`FREE_GROWTH`].
+/// The maximum growth from formatting, as a multiple of the input size, on top of [`FREE_GROWTH`].
 ///
-/// Indentation and alignment can ask for a number of spaces that grows with the square of the
-/// text; no file of people comes near the limit.
+/// Indentation and alignment can grow quadratically with the input. Real files never approach this
+/// limit.
 pub const MAX_GROWTH: u64 = 32;
 
-/// How many bytes longer than the text its layout may always be.
+/// The number of bytes that formatting may always add.
 pub const FREE_GROWTH: u64 = 1 << 20;
 
-/// The text in the canonical layout; borrowed if it has it already.
+/// Formats HCL source. Borrows the input if it is already formatted.
 ///
-/// It never fails: of a text with mistakes the lines are laid out as far as their tokens tell. A
-/// byte order mark is dropped. A text whose layout is beyond [`MAX_GROWTH`] is given back as it is.
+/// This never fails: invalid source is formatted according to its tokens. A byte order mark is
+/// removed. Input that would exceed [`MAX_GROWTH`] is returned unchanged.
 pub fn format(text: &str) -> Cow<'_, str> {
     let gaps = changed_gaps(text);
     if gaps.is_empty() {
@@ -59,10 +62,10 @@ pub fn format(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// The layout of a file for a program that writes it; `None` if the file has errors.
+/// Formats a parsed file, or returns `None` if it has errors. Use this before overwriting a file.
 ///
-/// A file that does not parse must stay as it is. It may be in another language, or a template that another
-/// program fills in, and then spaces that mean nothing in HCL may have a meaning.
+/// A file that does not parse may be a template or in another language, where its spaces could be
+/// significant.
 ///
 /// ```
 /// use strata_edit::format::format_file;
@@ -75,17 +78,17 @@ pub fn format_file(tree: &Tree) -> Option<Cow<'_, str>> {
     tree.errors().is_empty().then(|| format(tree.text()))
 }
 
-/// The edits that give the text the canonical layout, in order, each of one gap between tokens.
+/// Returns the formatting changes as sorted edits, one per gap between tokens.
 ///
-/// `origin` is the address of the first byte of the text, as in a
-/// [`SourceFile`](strata_diagnostics::SourceFile); 0 gives offsets in the text.
+/// `origin` is the address of the first byte, as in a
+/// [`SourceFile`](strata_diagnostics::SourceFile). Pass 0 to get plain byte offsets.
 ///
 /// ```
 /// use strata_edit::format::edits;
 ///
 /// let edits = edits("a=  1\n", 0);
-/// let places: Vec<_> = edits.iter().map(|e| (e.span.start, e.span.end, e.text.as_str())).collect();
-/// assert_eq!(places, [(1, 1, " "), (2, 4, " ")]);
+/// let gaps: Vec<_> = edits.iter().map(|e| (e.span.start, e.span.end, e.text.as_str())).collect();
+/// assert_eq!(gaps, [(1, 1, " "), (2, 4, " ")]);
 /// ```
 pub fn edits(text: &str, origin: u32) -> Vec<Edit> {
     let edit = |gap: &Gap| Edit {
@@ -95,7 +98,34 @@ pub fn edits(text: &str, origin: u32) -> Vec<Edit> {
     changed_gaps(text).iter().map(edit).collect()
 }
 
-/// The columns of a name, as the formatter counts them.
+/// Returns whether all quotes, heredocs and template sequences are properly closed.
+///
+/// If they are not, literal text may be lexed as code, and [`format()`] may change its spaces. To
+/// overwrite files safely, use [`format_file`], which rejects any file with errors.
+pub fn literals_are_clear(text: &str) -> bool {
+    let (mut quotes, mut heredocs, mut sequences) = (0_i64, 0_i64, 0_i64);
+    let mut after_less = false;
+    for token in lex(text) {
+        let is_less = token.kind == Less;
+        match token.kind {
+            QuotedNewline => return false,
+            // A malformed heredoc opener, such as `<<EOT ` with a trailing space.
+            Less if after_less => return false,
+            QuoteOpen => quotes += 1,
+            QuoteClose => quotes -= 1,
+            HeredocOpen => heredocs += 1,
+            HeredocClose => heredocs -= 1,
+            InterpolationOpen | DirectiveOpen => sequences += 1,
+            // `~}` lexes as `SequenceClose` even outside a sequence.
+            SequenceClose => sequences -= 1,
+            _ => {}
+        }
+        after_less = is_less;
+    }
+    (quotes, heredocs, sequences) == (0, 0, 0)
+}
+
+/// Returns the width of a name, as the formatter measures it.
 pub(crate) fn columns(text: &str) -> usize {
     if text.is_ascii() { text.len() } else { text.graphemes(true).count() }
 }

@@ -1,4 +1,4 @@
-//! Whether a space stands between two tokens of a line.
+//! The spacing between adjacent tokens on a line.
 
 use strata_syntax::SyntaxKind::{
     self, Ampersand, AndAnd, Apostrophe, Backtick, Bang, BangEqual, BlockComment, Caret, Colon,
@@ -9,33 +9,31 @@ use strata_syntax::SyntaxKind::{
     Semicolon, SequenceClose, Slash, Star, Tilde,
 };
 
-/// What the kinds of two neighbouring tokens say about the space between them.
+/// The spacing that a pair of token kinds calls for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub(super) enum Spacing {
-    /// None.
     Joined,
     /// One space.
     Apart,
-    /// Behind a minus: one space unless it is a sign.
+    /// One space after a binary minus, none after a unary one.
     Minus,
-    /// Behind a word that stands before a bracket: one space if it is the `in` of a `for`.
+    /// Between an identifier and a bracket: one space only after the `in` of a `for`.
     Word,
 }
 
-/// What stands between `left` and `right`.
 #[inline]
 pub(super) fn spacing(left: SyntaxKind, right: SyntaxKind) -> Spacing {
     TABLE[left as usize % KINDS][right as usize % KINDS]
 }
 
-/// How many brackets a token opens; -1 if it closes one.
+/// Returns 1 for an opening bracket, -1 for a closing one, and otherwise 0.
 #[inline]
 pub(super) fn brackets(kind: SyntaxKind) -> i32 {
     i32::from(opens(kind)) - i32::from(closes(kind))
 }
 
-/// Whether a minus with this token before it is a sign; none begins a cell.
+/// Checks whether a minus after this token is unary. `None` means that the minus comes first.
 pub(super) fn is_sign_after(before: Option<SyntaxKind>) -> bool {
     let Some(before) = before else { return true };
     let arithmetic = matches!(before, Plus | Minus | Star | Slash | Percent);
@@ -46,8 +44,8 @@ pub(super) fn is_sign_after(before: Option<SyntaxKind>) -> bool {
     arithmetic || comparison || logic || separator
 }
 
-/// The rule itself: the first that fits.
-#[expect(clippy::match_same_arms, reason = "the order of the arms is the rule")]
+/// The first matching rule wins.
+#[expect(clippy::match_same_arms, reason = "the order of the arms matters")]
 const fn rule(left: SyntaxKind, right: SyntaxKind) -> Spacing {
     use Spacing::{Apart, Joined, Word};
     match (left, right) {
@@ -62,7 +60,7 @@ const fn rule(left: SyntaxKind, right: SyntaxKind) -> Spacing {
         (Minus, _) => Spacing::Minus,
         (LBrace, RBrace) => Joined,
         (LBrace, _) | (_, RBrace) => Apart,
-        // An object that is all of an interpolation: `${ {} }`.
+        // An interpolated object: `${ {} }`.
         (InterpolationOpen | DirectiveOpen, LBrace) | (RBrace, SequenceClose) => Apart,
         _ if opens(left) => Joined,
         (Ident, _) if closes(right) => Word,
@@ -71,7 +69,6 @@ const fn rule(left: SyntaxKind, right: SyntaxKind) -> Spacing {
     }
 }
 
-/// Whether the place between two tokens is within literal text.
 const fn is_literal(left: SyntaxKind, right: SyntaxKind) -> bool {
     matches!(left, QuoteOpen | QuotedText | HeredocOpen | PlainText)
         || matches!(right, QuoteClose | QuotedText | HeredocClose | PlainText)
@@ -86,12 +83,12 @@ const fn closes(kind: SyntaxKind) -> bool {
     matches!(kind, RBrace | RBracket | RParen | SequenceClose)
 }
 
-/// At least the number of kinds of tokens; a power of two, so that no index is out of bounds.
+/// At least the number of token kinds, and a power of two so that indexing needs no bounds check.
 const KINDS: usize = 64;
 
-/// The kinds that the lexer makes and that the rule looks at; any other is as good as a comment.
+/// The token kinds that have table entries. All others default to one space.
 #[rustfmt::skip]
-const LOOKED_AT: [SyntaxKind; 50] = [
+const TOKEN_KINDS: [SyntaxKind; 50] = [
     Newline, Ident, Number, LBrace, RBrace, LBracket, RBracket, LParen, RParen, QuoteOpen,
     QuoteClose, HeredocOpen, HeredocClose, QuotedText, PlainText, InterpolationOpen,
     DirectiveOpen, SequenceClose, Star, Slash, Percent, Plus, Minus, Equal, EqualEqual, BangEqual,
@@ -100,14 +97,14 @@ const LOOKED_AT: [SyntaxKind; 50] = [
     Apostrophe, Invalid, BlockComment,
 ];
 
-/// The rule for each pair: one load instead of a dozen branches a token.
+/// Precomputes [`rule`], replacing a dozen branches per token with one load.
 static TABLE: [[Spacing; KINDS]; KINDS] = {
     let mut table = [[Spacing::Apart; KINDS]; KINDS];
     let mut left = 0;
-    while left < LOOKED_AT.len() {
+    while left < TOKEN_KINDS.len() {
         let mut right = 0;
-        while right < LOOKED_AT.len() {
-            let pair = (LOOKED_AT[left], LOOKED_AT[right]);
+        while right < TOKEN_KINDS.len() {
+            let pair = (TOKEN_KINDS[left], TOKEN_KINDS[right]);
             table[pair.0 as usize][pair.1 as usize] = rule(pair.0, pair.1);
             right += 1;
         }
@@ -115,3 +112,47 @@ static TABLE: [[Spacing; KINDS]; KINDS] = {
     }
     table
 };
+
+/// Checks whether two tokens would lex differently without a space between them.
+///
+/// Go HCL removes such a space and merges the tokens. That only happens in invalid source or in
+/// `a.0 .1`. We keep one space, so formatting never changes the tokens.
+///
+/// `before` is the token before `left`, and `rest` is the source from `right` onwards.
+pub(super) fn would_merge(
+    before: Option<SyntaxKind>,
+    left: SyntaxKind,
+    right: SyntaxKind,
+    rest: &str,
+) -> bool {
+    match (left, right) {
+        (Bang, Equal | EqualEqual | FatArrow)
+        | (Dot | Ellipsis, Dot | Ellipsis)
+        | (Tilde, SequenceClose) => true,
+        (InterpolationOpen | DirectiveOpen, _) => rest.starts_with('~'),
+        (Number, Dot) => continues_number(rest),
+        (Number, Ellipsis) => ends_in_dot(rest) && continues_number(rest),
+        (Dot, Number | Ident) => {
+            matches!(before, Some(Number | Dot | Ellipsis)) && continues_number(rest)
+        }
+        _ => false,
+    }
+}
+
+/// Checks whether the leading dots end in a `.` token. A final `...` would get a space after it
+/// anyway.
+fn ends_in_dot(rest: &str) -> bool {
+    rest.bytes().take_while(|byte| *byte == b'.').count() % 3 != 0
+}
+
+/// Checks whether `rest`, which may start with dots, would continue a preceding number.
+fn continues_number(rest: &str) -> bool {
+    let mut chars = rest.trim_start_matches('.').chars();
+    match chars.next() {
+        Some('0'..='9') => true,
+        // Accept an exponent whose sign is spaced apart, since formatting may have added that
+        // space.
+        Some('e' | 'E') => !chars.next().is_some_and(|c| c.is_alphabetic() || c == '_'),
+        _ => false,
+    }
+}

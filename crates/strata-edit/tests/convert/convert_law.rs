@@ -1,5 +1,4 @@
-//! What holds for the conversion of any text. It panics if the law is broken; a test and a fuzz
-//! target call it, so this file must not know which of the two it is in.
+//! Conversion properties that hold for any input. Shared by a test and a fuzz target.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,8 +10,7 @@ use strata_edit::format::format;
 use strata_syntax::{NodeRef, ast, json, parse_body};
 use strata_value::Value;
 
-/// A text that is HCL or JSON becomes data, the data HCL, and that the same data again; or it is
-/// told why not.
+/// HCL or JSON either survives a round trip through data and HCL, or is rejected with an error.
 pub(crate) fn any_text_is_converted_or_told(text: &str) {
     let text: Arc<str> = text.into();
     let sources = SourceMap::default();
@@ -22,10 +20,10 @@ pub(crate) fn any_text_is_converted_or_told(text: &str) {
         match hcl_to_data(&tree, &file, texts) {
             Ok(data) => {
                 if let Some(blocks) = blocks(tree.root()) {
-                    comes_back(&data, &Options { texts, blocks });
+                    check_round_trip(&data, &Options { texts, blocks });
                 }
             }
-            Err(errors) => told(&errors, &sources),
+            Err(errors) => check_errors(&errors, &sources),
         }
     }
     let document = json::parse(text);
@@ -33,16 +31,15 @@ pub(crate) fn any_text_is_converted_or_told(text: &str) {
         let options = Options { texts, blocks: [("a".to_owned(), 0), ("b".to_owned(), 1)].into() };
         match json_to_data(&document, &file, &options) {
             Ok(data) if texts == Plain => {
-                comes_back(&data, &Options { texts, blocks: BTreeMap::new() });
+                check_round_trip(&data, &Options { texts, blocks: BTreeMap::new() });
             }
             Ok(data) => is_stable(&data, &options, &sources),
-            Err(errors) => told(&errors, &sources),
+            Err(errors) => check_errors(&errors, &sources),
         }
     }
 }
 
-/// Each block type with its number of labels; `None` if data cannot tell which properties are
-/// blocks, since a name is used in several ways.
+/// Returns each block type's label count, or `None` if a name is used in conflicting ways.
 fn blocks(root: NodeRef<'_>) -> Option<BTreeMap<String, usize>> {
     let mut found: BTreeMap<String, usize> = BTreeMap::new();
     for block in root.descendants().filter_map(ast::Block::cast) {
@@ -57,8 +54,7 @@ fn blocks(root: NodeRef<'_>) -> Option<BTreeMap<String, usize>> {
     is_clear.then_some(found)
 }
 
-/// The HCL of data means the data.
-fn comes_back(data: &Value, options: &Options) {
+fn check_round_trip(data: &Value, options: &Options) {
     let hcl = match data_to_hcl(data, options) {
         Ok(hcl) => hcl,
         Err(errors) => {
@@ -66,25 +62,28 @@ fn comes_back(data: &Value, options: &Options) {
             return;
         }
     };
-    assert_eq!(format(&hcl), hcl, "the layout is another");
+    assert_eq!(format(&hcl), hcl, "the output is not formatted");
     let again = data_of(&hcl, options.texts);
-    assert_eq!(shown(&again, options.texts), shown(data, options.texts), "it comes back as {hcl}");
+    assert_eq!(
+        shown(&again, options.texts),
+        shown(data, options.texts),
+        "the round trip changed it: {hcl}"
+    );
 }
 
-/// Data whose texts are templates becomes HCL that stays as it is.
+/// HCL generated from HCL JSON is unchanged by another round trip.
 fn is_stable(data: &Value, options: &Options, sources: &SourceMap) {
     match data_to_hcl(data, options) {
-        // A property `//` is a comment.
+        // A `//` property becomes a comment.
         Ok(hcl) if !hcl.contains('#') => {
             let again = data_to_hcl(&data_of(&hcl, Templates), options);
             assert!(again.is_ok_and(|again| again == hcl), "it is not stable: {hcl}");
         }
         Ok(_) => {}
-        Err(errors) => told(&errors, sources),
+        Err(errors) => check_errors(&errors, sources),
     }
 }
 
-/// The data of HCL that was made from data.
 fn data_of(hcl: &str, texts: Texts) -> Value {
     let file = SourceMap::default().add("again", hcl.into());
     let data = hcl_to_data(&parse_body(hcl), &file, texts);
@@ -95,8 +94,8 @@ fn codes(errors: &Diagnostics) -> Vec<&'static str> {
     errors.iter().map(|error| error.code).collect()
 }
 
-/// A value in full; where texts are templates without spaces, which are laid out in expressions, and
-/// without byte order marks, of which a template drops the one that it begins with.
+/// Prints a value for comparison. In templates, this ignores spaces, which formatting changes, and
+/// byte order marks, which parsing may drop.
 fn shown(value: &Value, texts: Texts) -> String {
     let shown = format!("{value:?}");
     if texts == Plain {
@@ -106,11 +105,11 @@ fn shown(value: &Value, texts: Texts) -> String {
     }
 }
 
-/// A refusal has errors, which have places in the file.
-fn told(errors: &Diagnostics, sources: &SourceMap) {
-    assert!(errors.has_errors(), "it is refused without a word");
+/// A failed conversion has errors, and they point into the file.
+fn check_errors(errors: &Diagnostics, sources: &SourceMap) {
+    assert!(errors.has_errors(), "it failed without an error");
     for error in errors {
-        let place = error.primary.as_ref().and_then(|label| sources.resolve(label.span));
-        assert!(place.is_some(), "{error:?}");
+        let location = error.primary.as_ref().and_then(|label| sources.resolve(label.span));
+        assert!(location.is_some(), "{error:?}");
     }
 }

@@ -12,7 +12,7 @@ fn check(json: &str, texts: Texts, expected: &str) {
 }
 
 #[test]
-fn an_object_is_a_body_in_the_layout_of_the_formatter() {
+fn an_object_becomes_a_formatted_body() {
     check(
         r#"{"a":1,"long":[true,null,"x"],"o":{"k":1,"l m":{"for":2}},"e":{}}"#,
         Plain,
@@ -23,7 +23,7 @@ fn an_object_is_a_body_in_the_layout_of_the_formatter() {
 }
 
 #[test]
-fn texts_are_templates_in_hcl_json_only() {
+fn strings_are_templates_only_in_hcl_json() {
     check(r#"{"a":"${x}","b":"x ${y}\n$${z}"}"#, Templates, "a = x\nb = \"x ${y}\\n$${z}\"\n");
     check(r#"{"a":"${x}"}"#, Plain, "a = \"$${x}\"\n");
     check(
@@ -56,7 +56,7 @@ fn comments_of_any_form_are_kept() {
 }
 
 #[test]
-fn what_has_no_hcl_is_refused() {
+fn unrepresentable_data_is_rejected() {
     assert_eq!(to_hcl(r#"{"a":"${"}"#, Templates, &[]), Err(vec!["convert-template"]));
     assert_eq!(to_hcl(r#"{"a":{"b":"${x"}}"#, Templates, &[]), Err(vec!["convert-template"]));
     assert_eq!(
@@ -74,7 +74,7 @@ fn what_has_no_hcl_is_refused() {
 }
 
 #[test]
-fn numbers_of_json_are_exact() {
+fn json_numbers_are_exact() {
     let text =
         r#"{"a":0.12345678901234567890123,"b":1e3,"c":-0,"d":123456789012345678901234567890}"#;
     let sources = strata_diagnostics::SourceMap::default();
@@ -84,24 +84,23 @@ fn numbers_of_json_are_exact() {
         strata_edit::convert::json_to_data(&document, &file, &options(Plain, &[])).expect("JSON");
     let hcl = strata_edit::convert::data_to_hcl(&value, &crate::options(Plain, &[]));
     assert_eq!(
-        hcl.expect("it has HCL"),
+        hcl.expect("it converts to HCL"),
         "a = 0.12345678901234567890123\nb = 1000\nc = -0.0\nd = 123456789012345678901234567890\n"
     );
 }
 
 #[test]
-fn a_key_of_json_that_is_given_twice_is_told() {
+fn duplicate_json_keys_are_errors() {
     let text = r#"{"a": {"b": 1, "b": 2}}"#;
     let sources = strata_diagnostics::SourceMap::default();
     let file = sources.add("f", text.into());
     let document = strata_syntax::json::parse(text);
     let errors = strata_edit::convert::json_to_data(&document, &file, &options(Plain, &[]))
-        .expect_err("it is lost");
+        .expect_err("a value would be lost");
     let lines: Vec<String> = errors.concise(&sources).collect();
-    assert!(lines[0].starts_with("f:1:16: error[convert-name]: `b` stands for two"), "{lines:?}");
+    assert!(lines[0].starts_with("f:1:16: error[convert-name]: `b` is used twice"), "{lines:?}");
 }
 
-/// JSON of the JSON profile as HCL.
 fn from_json(text: &str, blocks: &[(&str, usize)]) -> Result<String, Vec<&'static str>> {
     let file = strata_diagnostics::SourceMap::default().add("f", text.into());
     let document = strata_syntax::json::parse(text);
@@ -112,7 +111,7 @@ fn from_json(text: &str, blocks: &[(&str, usize)]) -> Result<String, Vec<&'stati
 }
 
 #[test]
-fn objects_of_an_array_at_the_root_are_one_body() {
+fn a_root_array_is_one_body() {
     let body = Ok("a = 1\nb = 2\n".to_owned());
     assert_eq!(from_json(r#"[{"a": 1}, {"b": 2}]"#, &[]), body);
     assert_eq!(from_json(r#"[{"a": 1}, {"a": 2}]"#, &[]), Err(vec!["convert-name"]));
@@ -120,7 +119,7 @@ fn objects_of_an_array_at_the_root_are_one_body() {
 }
 
 #[test]
-fn a_block_property_that_is_given_twice_holds_the_blocks_of_both() {
+fn repeated_block_properties_are_combined() {
     let blocks = Ok("s \"x\" {\n}\n\ns \"y\" {\n}\n\ns \"x\" {\n  a = 1\n}\n".to_owned());
     let schema = [("s", 1)];
     assert_eq!(
@@ -139,7 +138,7 @@ fn a_block_property_that_is_given_twice_holds_the_blocks_of_both() {
 }
 
 #[test]
-fn null_is_no_block() {
+fn null_produces_no_block() {
     assert_eq!(
         from_json(r#"{"s": null, "t": {"x": null}}"#, &[("s", 0), ("t", 1)]),
         Ok(String::new())
@@ -147,7 +146,7 @@ fn null_is_no_block() {
 }
 
 #[test]
-fn what_is_no_block_has_each_name_once() {
+fn only_blocks_may_repeat() {
     let twice = Err(vec!["convert-name"]);
     assert_eq!(from_json(r#"{"a": {"s": 1, "s": 2}}"#, &[("s", 0)]), twice);
     assert_eq!(from_json(r#"{"s": {"a": 1, "a": 2}}"#, &[("s", 0)]), twice);

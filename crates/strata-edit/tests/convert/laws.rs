@@ -1,4 +1,4 @@
-//! Laws of conversion, on generated data.
+//! Property tests for conversion.
 
 use std::sync::Arc;
 
@@ -56,16 +56,16 @@ fn read(text: &str, texts: Texts) -> Value {
 proptest! {
     #[test]
     fn data_to_hcl_and_back_is_identity(value in body()) {
-        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it has HCL");
+        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it converts to HCL");
         prop_assert_eq!(format(&hcl), &*hcl);
         prop_assert_eq!(format!("{:?}", read(&hcl, Plain)), format!("{value:?}"), "{}", hcl);
     }
 
     #[test]
     fn hcl_to_hcl_json_and_back_keeps_the_file(value in body()) {
-        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it has HCL");
+        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it converts to HCL");
         let data = read(&hcl, Templates);
-        let again = data_to_hcl(&data, &options(Templates, &[])).expect("it has HCL");
+        let again = data_to_hcl(&data, &options(Templates, &[])).expect("it converts to HCL");
         prop_assert_eq!(again, hcl);
     }
 
@@ -84,7 +84,7 @@ proptest! {
     }
 
     #[test]
-    fn texts_are_converted_or_told(
+    fn any_text_converts_or_fails_cleanly(
         text in "[a-c{}=\"$%<E~\r\n \\[\\]\\\\().1-]{0,60}",
         json in "[{]\"a\": [\\[{]?[\"a{}:,\\[\\]$%\\\\n 1.e-]{0,20}[}\\]]{0,3}[}]",
     ) {
@@ -93,26 +93,26 @@ proptest! {
     }
 
     #[test]
-    fn files_are_converted_or_told(value in body(), labels in "[a$%{}]{0,4}") {
+    fn files_convert_or_fail_cleanly(value in body(), labels in "[a$%{}]{0,4}") {
         let json = strata_value::json::write(&value, &strata_value::json::Options::default());
-        any_text_is_converted_or_told(&json.expect("JSON can say it"));
-        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it has HCL");
+        any_text_is_converted_or_told(&json.expect("it is valid as JSON"));
+        let hcl = data_to_hcl(&value, &options(Plain, &[])).expect("it converts to HCL");
         any_text_is_converted_or_told(&hcl);
         any_text_is_converted_or_told(&format!("blk {} {{\n{hcl}}}\nblk \"b\" {{\n}}\n", quote(&labels)));
     }
 
     #[test]
-    fn a_quoted_text_means_the_text(text in text()) {
+    fn quoting_round_trips(text in text()) {
         let tree = parse_expression(quote(&text));
         prop_assert!(tree.errors().is_empty());
         let Some(Expression::Template(template)) = tree.root().expressions().find_map(Expression::cast) else {
-            return Err(TestCaseError::fail("it is no template"));
+            return Err(TestCaseError::fail("it is not a template"));
         };
         prop_assert_eq!(meaning(template), Some(text));
     }
 }
 
-/// The text of a template; `None` if it has a sequence.
+/// Returns a template's string if it is entirely literal.
 fn meaning(template: Template<'_>) -> Option<String> {
     let parts = template.parts().map(|part| match part {
         strata_syntax::ast::Part::Text(text) => Some(text.value().into_owned()),
@@ -123,7 +123,7 @@ fn meaning(template: Template<'_>) -> Option<String> {
 
 /// Found by fuzzing.
 #[test]
-fn spaces_of_expressions_are_laid_out() {
+fn expressions_are_formatted() {
     for text in ["a = n+e\nb = \"${n+e}\"\n", "E<a"] {
         any_text_is_converted_or_told(text);
     }

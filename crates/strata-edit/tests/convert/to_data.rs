@@ -30,12 +30,12 @@ fn expressions_become_templates() {
         Templates,
         r#"{"a":"${var.x}","b":"$${a} ${b}%%{c}","c":["${f(1)}",2],"d":{"${k}":"${v}","${x}-y":1},"e":"${-x}"}"#,
     );
-    // A sign before a sequence must not make an escape of it.
+    // A literal `$` must not escape the sequence after it.
     check("a = \"\\u0024${x}\"\n", Templates, r#"{"a":"${\"$\"}${x}"}"#);
 }
 
 #[test]
-fn text_means_itself_in_plain_data() {
+fn strings_are_literal_in_plain_data() {
     check("a = \"$${x}\"\n", Plain, r#"{"a":"${x}"}"#);
     check("a = \"$${x}\"\n", Templates, r#"{"a":"$${x}"}"#);
 }
@@ -49,12 +49,12 @@ fn heredocs_are_exact() {
 }
 
 #[test]
-fn what_markers_strip_is_gone() {
+fn strip_markers_are_applied() {
     check("a = \"x\\n ${~ y ~} z\"\n", Templates, r#"{"a":"x${ y }z"}"#);
     check(
         "a = <<E\n%{ if a ~}\n  x\n%{ else }\ny\n%{~ endif }\nE\n",
         Templates,
-        // Each line is a text of its own, of which the marker strips the next one only.
+        // Each line is a separate token, and the marker strips only the next one.
         r#"{"a":"%{ if a }  x\n%{ else }\ny%{ endif }\n"}"#,
     );
 }
@@ -66,18 +66,18 @@ fn blocks_nest_by_type_and_labels() {
         Plain,
         r#"{"a":1,"s":{"x":{"y":{"b":2},"z":{}},"w":{"y":{}}},"t":[{},{}]}"#,
     );
-    // The order of blocks is worth more than the shorter form.
+    // Preserving block order takes priority over the shorter form.
     check("s a {}\ns b {}\ns a {}\n", Plain, r#"{"s":[{"a":{}},{"b":{}},{"a":{}}]}"#);
     check("s {}\ns a {}\ns {}\ns {}\n", Plain, r#"{"s":[{},{"a":{}},{},{}]}"#);
 }
 
 #[test]
-fn an_expression_alone_has_its_value() {
+fn a_standalone_expression_converts() {
     check("[1,\n 2]", Plain, "[1,2]");
 }
 
 #[test]
-fn what_has_no_value_is_refused_with_its_place() {
+fn non_literals_are_rejected_with_a_location() {
     let text =
         "a = [1, f(x)]\nb = x.y\nc = \"a${b}\"\nd = 1 + 2\ne = [for x in y : x]\nf = a ? b : c\n";
     let errors = to_json(text, Plain).expect_err("it is not plain");
@@ -96,20 +96,20 @@ fn what_has_no_value_is_refused_with_its_place() {
 }
 
 #[test]
-fn a_name_for_two_things_is_refused() {
+fn conflicting_names_are_rejected() {
     for text in ["a = 1\na {}\n", "a {}\na = 1\n", "x = { a = 1, a = 2 }\n"] {
-        let errors = to_json(text, Templates).expect_err("a name stands for two things");
+        let errors = to_json(text, Templates).expect_err("a name is used twice");
         assert!(errors[0].contains("convert-name"), "{errors:?}");
     }
 }
 
 #[test]
-fn a_broken_file_is_told() {
+fn syntax_errors_are_reported() {
     let errors = to_json("a = \nb = 'x'\n", Plain).expect_err("it is broken");
     assert!(errors[0].starts_with("f:1:"), "{errors:?}");
 }
 
 #[test]
-fn an_interpolation_that_makes_text_still_does() {
+fn string_conversion_is_preserved() {
     check("a = \"${x ~} \"\n", Templates, r#"{"a":"${x }${\"\"}"}"#);
 }

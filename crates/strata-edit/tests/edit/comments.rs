@@ -1,4 +1,4 @@
-//! Comments of items.
+//! Reading and editing comments.
 
 use strata_edit::edit::{Document, EditError, ItemName};
 
@@ -9,13 +9,13 @@ fn x() -> ItemName {
 }
 
 #[test]
-fn comments_are_read_as_they_belong() {
+fn comments_attach_to_the_right_item() {
     let document = Document::parse(
         "# far\n\n# one\n/* two */ # three\n/* four */ x = 1 /* five */ # six\n# seven\nb {\n} # eight\n",
     );
-    let lead = document.lead_comments(&at(""), &x()).expect("it is there");
+    let lead = document.lead_comments(&at(""), &x()).expect("the item exists");
     assert_eq!(lead, ["# one", "/* two */", "# three", "/* four */"]);
-    let trail = document.trailing_comments(&at(""), &x()).expect("it is there");
+    let trail = document.trailing_comments(&at(""), &x()).expect("the item exists");
     assert_eq!(trail, ["/* five */", "# six"]);
     let b = ItemName::block("b", [""; 0]);
     assert_eq!(document.lead_comments(&at(""), &b), Some(vec!["# seven"]));
@@ -61,7 +61,7 @@ fn trailing_comments_are_set_and_removed() {
 }
 
 #[test]
-fn what_is_no_comment_is_refused() {
+fn invalid_comments_are_rejected() {
     let mut document = Document::parse("x = 1\n");
     for text in ["c", "# a\nb = 2", "# a\n", "/* a", ""] {
         let refused = document.set_lead_comments(&at(""), &x(), &[text]);

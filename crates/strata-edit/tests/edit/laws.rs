@@ -1,11 +1,11 @@
-//! Laws of edits, on generated files.
+//! Property tests for edits.
 
 use proptest::prelude::*;
 use strata_edit::edit::Document;
 
 use crate::editing::any_file_is_edited;
 
-/// A file of attributes and blocks in any layout: comments, blank lines, odd spaces, heredocs.
+/// Generates files with comments, blank lines, irregular spacing and heredocs.
 fn file() -> impl Strategy<Value = String> {
     let line_end = prop_oneof![3 => Just("\n"), 1 => Just("\r\n")];
     (body(3), line_end).prop_map(|(text, line_end)| text.replace('\n', line_end))
@@ -43,13 +43,13 @@ fn item(depth: u32) -> BoxedStrategy<String> {
         return prop_oneof![4 => attribute, 1 => heredoc, 1 => one_line].boxed();
     }
     let block = (lead, space, body(depth - 1), trail).prop_map(|(lead, s, body, trail)| {
-        // The names within must not be named again.
+        // Nested items already have their names.
         format!("{lead}{s}NAME \"l\"{s}{{\n{body}{s}}}{trail}\n")
     });
     prop_oneof![4 => attribute, 1 => heredoc, 1 => one_line, 2 => block].boxed()
 }
 
-/// What is done in each edit, and to what.
+/// Generates pairs of operation and target.
 fn edits() -> impl Strategy<Value = Vec<(usize, usize)>> {
     prop::collection::vec((0..1_000_usize, 0..10_000_usize), 1..6)
 }
@@ -62,7 +62,7 @@ proptest! {
     }
 
     #[test]
-    fn a_file_with_mistakes_is_edited(
+    fn a_file_with_errors_is_edited(
         text in "[ab{}=\"#$\n/*\\[\\]\u{e9} 1<E-]{0,40}",
         edits in edits(),
     ) {
@@ -70,8 +70,8 @@ proptest! {
     }
 }
 
-/// Found by fuzzing: each broke a law once.
+/// Regressions found by fuzzing.
 #[test]
-fn files_that_were_edited_wrongly() {
+fn fuzz_regressions() {
     any_file_is_edited("a = 1\nb = 2 // z\r", [(6, 2), (6, 1)]);
 }

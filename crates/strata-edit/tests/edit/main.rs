@@ -1,14 +1,14 @@
-//! Edits of HCL files.
+//! Tests for editing.
 
 mod comments;
 mod editing;
 mod laws;
-mod places;
+mod placement;
 mod values;
 
 use strata_edit::edit::{BlockPath, Document, EditError};
 
-/// The path of blocks without labels, as `a/b`; empty for the file.
+/// Parses a path of unlabeled blocks, such as `a/b`.
 fn at(path: &str) -> BlockPath {
     let steps = path.split('/').filter(|step| !step.is_empty());
     steps.fold(BlockPath::root(), |path, step| {
@@ -18,7 +18,7 @@ fn at(path: &str) -> BlockPath {
     })
 }
 
-/// Makes an edit, which must do something, and compares the text.
+/// Applies an edit that must succeed, and checks the resulting text.
 #[track_caller]
 fn check(text: &str, edit: impl FnOnce(&mut Document) -> Result<bool, EditError>, expected: &str) {
     let mut document = Document::parse(text);

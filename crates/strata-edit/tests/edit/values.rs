@@ -1,4 +1,4 @@
-//! What attributes are set to, and mistakes of calls.
+//! Setting attributes, and invalid arguments.
 
 use strata_edit::edit::{Document, EditError, Expr, NewBlock};
 use strata_value::{Value, json};
@@ -6,7 +6,7 @@ use strata_value::{Value, json};
 use crate::{at, check};
 
 #[test]
-fn an_object_is_written_with_the_indentation_of_its_place() {
+fn objects_follow_the_surrounding_indentation() {
     let value = Expr::Value(json::parse(r#"{"a":1,"long":[{"x":2}]}"#).expect("JSON"));
     check(
         "b {\n    x=1 # c\n}\n",
@@ -16,7 +16,7 @@ fn an_object_is_written_with_the_indentation_of_its_place() {
 }
 
 #[test]
-fn a_heredoc_that_something_follows_is_put_in_parentheses() {
+fn a_mid_line_heredoc_is_parenthesized() {
     let heredoc = Expr::text("<<E\nx\nE");
     check("a = 1\n", |d| d.set_attribute(&at(""), "a", &heredoc), "a = <<E\nx\nE\n");
     check("a = 1", |d| d.set_attribute(&at(""), "a", &heredoc), "a = (<<E\nx\nE\n)");
@@ -29,14 +29,14 @@ fn a_heredoc_that_something_follows_is_put_in_parentheses() {
 }
 
 #[test]
-fn an_expression_that_would_end_with_its_line_is_put_in_parentheses() {
+fn a_multi_line_expression_is_parenthesized() {
     check("", |d| d.set_attribute(&at(""), "a", &Expr::text("1\n+ 2")), "a = (1\n+ 2)\n");
 }
 
 type Call<'a> = &'a dyn Fn(&mut Document) -> Result<bool, EditError>;
 
 #[test]
-fn mistakes_name_what_is_wrong_and_change_nothing() {
+fn invalid_arguments_change_nothing() {
     let one = Expr::Value(Value::int(1));
     let deep = (0..300).fold(NewBlock::default(), |inner, _| NewBlock {
         block_type: "b".to_owned(),
@@ -44,18 +44,21 @@ fn mistakes_name_what_is_wrong_and_change_nothing() {
         ..NewBlock::default()
     });
     let calls: [(Call<'_>, &str); 10] = [
-        (&|d| d.set_attribute(&at(""), "a b", &one), "`a b` is no name"),
-        (&|d| d.rename_attribute(&at(""), "a", "1"), "`1` is no name"),
-        (&|d| d.set_type(&at("b"), "\""), "`\"` is no name"),
-        (&|d| d.set_attribute(&at(""), "a", &Expr::text("1 +")), "`1 +` is no expression"),
-        (&|d| d.set_attribute(&at(""), "a", &Expr::text("1 # c")), "a comment stands outside"),
+        (&|d| d.set_attribute(&at(""), "a b", &one), "`a b` is not a valid name"),
+        (&|d| d.rename_attribute(&at(""), "a", "1"), "`1` is not a valid name"),
+        (&|d| d.set_type(&at("b"), "\""), "`\"` is not a valid name"),
+        (&|d| d.set_attribute(&at(""), "a", &Expr::text("1 +")), "`1 +` is not a valid expression"),
+        (&|d| d.set_attribute(&at(""), "a", &Expr::text("1 # c")), "a leading or trailing comment"),
         (
             &|d| d.set_attribute(&at(""), "a", &Expr::text("1\nb = 2")),
-            "`1\nb = 2` is no expression",
+            "`1\nb = 2` is not a valid expression",
         ),
-        (&|d| d.set_attribute(&at(""), "a", &Expr::reference("a + b")), "`a + b` is no reference"),
-        (&|d| d.append_comment(&at(""), "x = 1\n"), "`x = 1` is no comment"),
-        (&|d| d.append_block(&at(""), &deep), "nested too deep"),
+        (
+            &|d| d.set_attribute(&at(""), "a", &Expr::reference("a + b")),
+            "`a + b` is not a reference",
+        ),
+        (&|d| d.append_comment(&at(""), "x = 1\n"), "`x = 1` is not a comment"),
+        (&|d| d.append_block(&at(""), &deep), "nested too deeply"),
         (
             &|d| {
                 d.append_block(
@@ -84,7 +87,7 @@ fn mistakes_name_what_is_wrong_and_change_nothing() {
 }
 
 #[test]
-fn what_is_not_there_is_told_and_changes_nothing() {
+fn missing_targets_change_nothing() {
     let one = Expr::Value(Value::int(1));
     let text = "a = 1\nb = 2\n";
     let mut document = Document::parse(text);
@@ -97,7 +100,7 @@ fn what_is_not_there_is_told_and_changes_nothing() {
 }
 
 #[test]
-fn a_broken_file_is_edited_where_it_is_understood() {
+fn valid_parts_of_a_broken_file_are_editable() {
     let mut document = Document::parse("a = \nb = 2\nc {\n  d = 3\n}\n");
     assert_eq!(document.set_attribute(&at("c"), "d", &Expr::text("4")), Ok(true));
     assert_eq!(document.text(), "a = \nb = 2\nc {\n  d = 4\n}\n");

@@ -1,4 +1,4 @@
-//! Cases that neither vectors nor real files hold.
+//! Cases that the vectors and the corpus do not cover.
 
 use std::borrow::Cow;
 
@@ -11,12 +11,12 @@ fn check(text: &str, expected: &str) {
 }
 
 #[test]
-fn a_text_that_has_the_layout_is_not_copied() {
+fn formatted_input_is_not_copied() {
     assert!(matches!(format("a  = 1\nbb = 2 # c\n"), Cow::Borrowed(_)));
 }
 
 #[test]
-fn spaces_that_part_tokens_stay() {
+fn spaces_that_separate_tokens_stay() {
     check("a = b.0 .1\n", "a = b.0 .1\n");
     check("a = 1 .5\n", "a = 1 .5\n");
     check("a = ! = b\n", "a = ! = b\n");
@@ -24,7 +24,7 @@ fn spaces_that_part_tokens_stay() {
 }
 
 #[test]
-fn a_mark_that_is_no_byte_order_mark_does_not_become_one() {
+fn a_stray_feff_does_not_become_a_bom() {
     check("\u{feff}a=1\n", "a = 1\n");
     check("\u{feff}\u{feff}a=1\n", " \u{feff} a = 1\n");
 }
@@ -35,7 +35,7 @@ fn a_stray_carriage_return_does_not_become_part_of_a_line_end() {
 }
 
 #[test]
-fn layouts_that_would_be_far_longer_than_the_text_are_not_made() {
+fn growth_is_limited() {
     let deep = "[\n".repeat(100_000);
     assert!(matches!(format(&deep), Cow::Borrowed(_)));
     let wide = format!("{} = 1\n{}", "a".repeat(100_000), "b = 1\n".repeat(100_000));
@@ -43,14 +43,14 @@ fn layouts_that_would_be_far_longer_than_the_text_are_not_made() {
 }
 
 #[test]
-fn deep_nesting_of_real_size_is_laid_out() {
+fn realistic_deep_nesting_is_formatted() {
     let open = "b {\n".repeat(200);
     let formatted = format(&open);
     assert!(formatted.ends_with(&format!("\n{}b {{\n", " ".repeat(398))));
 }
 
 #[test]
-fn it_is_clear_what_is_literal() {
+fn unclosed_literals_are_detected() {
     for text in
         ["", "a = \"${b[\"c\"]}\"\n", "a = <<E\n\"\nE\n", "b {\n", "a = ]\n", "a = 1 < < 2\n"]
     {

@@ -1,11 +1,11 @@
-//! What holds for every text.
+//! Property tests for the formatter.
 
 use proptest::prelude::*;
 
 use crate::layout_law::{any_text_has_a_layout, only_sound_files_change};
 use crate::vector_inputs;
 
-/// Pieces that make, put together, most of what the lexer and the layout tell apart.
+/// Fragments whose combinations cover most lexer and formatter rules.
 const PIECES: &[&str] = &[
     "a",
     "in",
@@ -78,7 +78,7 @@ fn soup() -> impl Strategy<Value = String> {
     prop::collection::vec(prop::sample::select(PIECES), 0..30).prop_map(|pieces| pieces.concat())
 }
 
-/// A text of the vectors with a piece put in and a few characters taken out.
+/// Mutates a vector's input by inserting a fragment and deleting a few characters.
 fn mutated() -> impl Strategy<Value = String> {
     let mut texts = vector_inputs();
     texts.push("a = 1\nbb {\n  c = [\n  1, 2] # d\n}\n".to_owned());
@@ -118,9 +118,9 @@ proptest! {
     }
 }
 
-/// Found by fuzzing: each broke the law once.
+/// Regressions found by fuzzing.
 #[test]
-fn texts_that_were_laid_out_wrongly() {
+fn fuzz_regressions() {
     for text in ["2 ......2", "2 ...... 2", "2 ....2", "1 .......e5", "2 ....... 2"] {
         any_text_has_a_layout(text);
     }

@@ -1,34 +1,33 @@
-//! What holds for the layout of any text. The laws panic if they are broken; a test and a fuzz target
-//! call them, so this file must not know which of the two it is in.
+//! Formatter properties that hold for any input. Shared by a test and a fuzz target.
 
 use strata_edit::format::{edits, format, format_file, literals_are_clear};
 use strata_syntax::{SyntaxKind, lex, parse_body};
 
-/// A second run changes nothing, only spaces change, tokens stay, and the edits say the same.
+/// Formatting is idempotent, changes only spaces, preserves tokens and agrees with `edits`.
 pub(crate) fn any_text_has_a_layout(text: &str) {
     let formatted = format(text);
     assert_eq!(format(&formatted), formatted, "a second run changes it");
-    assert_eq!(ink(&formatted), ink(text), "more than spaces changed");
-    // Behind a forgotten quote text looks like code.
+    assert_eq!(without_spaces(&formatted), without_spaces(text), "more than spaces changed");
+    // After a missing quote, literal text is lexed as code.
     if literals_are_clear(text) {
         assert_eq!(tokens(&formatted), tokens(text), "the tokens changed");
-        assert!(literals_are_clear(&formatted), "what is literal became unclear");
+        assert!(literals_are_clear(&formatted), "a literal is no longer closed");
     }
     let mut edited = String::new();
     let mut at = 0;
     for edit in edits(text, 0) {
         let (start, end) = (edit.span.start as usize, edit.span.end as usize);
         assert!(at <= start, "edits overlap or are not in order");
-        assert!(ink(&text[start..end]).is_empty(), "an edit takes more than spaces");
+        assert!(without_spaces(&text[start..end]).is_empty(), "an edit removes more than spaces");
         assert_ne!(text[start..end], edit.text, "an edit changes nothing");
         edited.extend([&text[at..start], &edit.text]);
         at = end;
     }
     edited.push_str(&text[at..]);
-    assert_eq!(edited, formatted, "the edits do something else");
+    assert_eq!(edited, formatted, "the edits disagree with the formatted text");
 }
 
-/// A file that does not parse has no layout to be written; any other one still parses in it, to the same tokens.
+/// `format_file` rejects invalid files. Valid files still parse afterwards, with the same tokens.
 pub(crate) fn only_sound_files_change(text: &str) {
     let tree = parse_body(text);
     let layout = format_file(&tree);
@@ -39,7 +38,7 @@ pub(crate) fn only_sound_files_change(text: &str) {
     }
 }
 
-/// The kinds and texts of all tokens but white space and the byte order mark.
+/// Returns all tokens except whitespace and the byte order mark.
 fn tokens(text: &str) -> Vec<(SyntaxKind, &str)> {
     let mut start = 0;
     let mut tokens = Vec::new();
@@ -53,7 +52,6 @@ fn tokens(text: &str) -> Vec<(SyntaxKind, &str)> {
     tokens
 }
 
-/// What is neither space, tab nor byte order mark.
-fn ink(text: &str) -> String {
+fn without_spaces(text: &str) -> String {
     text.chars().filter(|c| !matches!(c, ' ' | '\t' | '\u{feff}')).collect()
 }

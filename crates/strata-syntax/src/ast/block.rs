@@ -20,53 +20,53 @@ impl<'t> Block<'t> {
         self.0.child(Ident)
     }
 
-    /// The type.
+    /// Returns the block type, such as `resource`.
     pub fn block_type(self) -> &'t str {
         self.type_node().map_or("", NodeRef::text)
     }
 
-    /// The bytes of the type.
+    /// Returns the byte range of the block type.
     pub fn type_range(self) -> Range<usize> {
         self.type_node().map_or_else(|| self.range(), NodeRef::range)
     }
 
-    /// The labels in order.
+    /// Iterates over the labels.
     pub fn labels(self) -> impl Iterator<Item = Label<'t>> {
         let header = self.0.children().skip(1).take_while(|child| child.kind() != LBrace);
         header.filter_map(Label::cast)
     }
 
-    /// The bytes of the opening brace.
+    /// Returns the byte range of the opening brace.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, LBrace)
     }
 
-    /// The bytes of the closing brace.
+    /// Returns the byte range of the closing brace.
     pub fn close_range(self) -> Option<Range<usize>> {
         child_range(self.0, RBrace)
     }
 
-    /// The bytes from the type to the end of the last label, or of the type if there is none.
+    /// Returns the byte range of the header: the type and any labels.
     pub fn def_range(self) -> Range<usize> {
         let whole = self.type_range();
         let end = self.labels().last().map_or(whole.end, |label| label.range().end);
         whole.start..end
     }
 
-    /// The body.
+    /// Returns the body between the braces.
     pub fn body(self) -> Option<Body<'t>> {
         self.0.children().find_map(Body::cast)
     }
 
-    /// Whether an attribute stands on the line of the opening brace.
+    /// Returns whether an attribute is on the same line as the opening brace.
     pub fn is_one_line(self) -> bool {
         let body = self.body().map(Body::node);
         body.and_then(|body| body.children().next())
             .is_some_and(|c| c.kind() != SyntaxKind::Newline)
     }
 
-    /// The range that messages give the body: with both braces, or, if it stands on one line, that
-    /// of its attribute.
+    /// Returns the body's range for diagnostics. This includes both braces, except in a single-line
+    /// block, where it covers only the attribute.
     pub fn body_range(self) -> Option<Range<usize>> {
         match self.body().filter(|_| self.is_one_line()) {
             Some(body) => body.attributes().next().map(super::Attribute::range),
@@ -76,17 +76,17 @@ impl<'t> Block<'t> {
 }
 
 view! {
-    /// A label of a block, quoted or bare. Its range includes the quotes.
+    /// A quoted or bare block label. Its range includes the quotes.
     Label: Label | Ident
 }
 
 impl<'t> Label<'t> {
-    /// Whether it stands in quotes.
+    /// Returns whether the label is quoted.
     pub fn is_quoted(self) -> bool {
         self.0.kind() == SyntaxKind::Label
     }
 
-    /// The text that it stands for, escapes decoded.
+    /// Returns the label with its escapes decoded.
     pub fn value(self) -> Cow<'t, str> {
         if !self.is_quoted() {
             return Cow::Borrowed(self.0.text());

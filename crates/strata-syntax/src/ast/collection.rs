@@ -11,12 +11,12 @@ view! {
 }
 
 impl<'t> Tuple<'t> {
-    /// The elements in order.
+    /// Iterates over the elements.
     pub fn elements(self) -> impl Iterator<Item = Expression<'t>> {
         self.0.children().filter_map(Expression::cast)
     }
 
-    /// The bytes of the opening bracket.
+    /// Returns the byte range of the opening bracket.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, LBracket)
     }
@@ -28,12 +28,12 @@ view! {
 }
 
 impl<'t> Object<'t> {
-    /// The items in order; a key may come twice.
+    /// Iterates over the items, including those with duplicate keys.
     pub fn items(self) -> impl Iterator<Item = ObjectItem<'t>> {
         self.0.children().filter_map(ObjectItem::cast)
     }
 
-    /// The bytes of the opening brace.
+    /// Returns the byte range of the opening brace.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, LBrace)
     }
@@ -45,12 +45,12 @@ view! {
 }
 
 impl<'t> ObjectItem<'t> {
-    /// The key. A plain variable stands for its name as a text; in parentheses it is evaluated.
+    /// Returns the key. A bare name is a literal string, while a parenthesized name is evaluated.
     pub fn key(self) -> Option<Expression<'t>> {
         self.0.expressions().next().and_then(Expression::cast)
     }
 
-    /// The name that the key is, if it is a plain name.
+    /// Returns the key if it is a bare name.
     pub fn key_name(self) -> Option<&'t str> {
         match self.key()? {
             Expression::Variable(variable) => Some(variable.name()),
@@ -61,12 +61,12 @@ impl<'t> ObjectItem<'t> {
         }
     }
 
-    /// The bytes of `=` or `:`.
+    /// Returns the byte range of the `=` or `:`.
     pub fn separator_range(self) -> Option<Range<usize>> {
         child_range(self.0, Equal).or_else(|| child_range(self.0, Colon))
     }
 
-    /// The value.
+    /// Returns the expression after the separator.
     pub fn value(self) -> Option<Expression<'t>> {
         let value = self.0.expressions().nth(1);
         value.filter(|value| value.kind() != Missing).and_then(Expression::cast)

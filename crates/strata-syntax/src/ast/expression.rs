@@ -33,7 +33,7 @@ pub enum Expression<'t> {
 }
 
 impl<'t> Expression<'t> {
-    /// The view of a node, if it is an expression that is not missing.
+    /// Returns a view of `node` if it is an expression other than `Missing`.
     pub fn cast(node: NodeRef<'t>) -> Option<Self> {
         use SyntaxKind as K;
         Some(match node.kind() {
@@ -55,7 +55,7 @@ impl<'t> Expression<'t> {
         })
     }
 
-    /// The node.
+    /// Returns the underlying node.
     pub fn node(self) -> NodeRef<'t> {
         match self {
             Self::Literal(view) => view.node(),
@@ -73,7 +73,7 @@ impl<'t> Expression<'t> {
         }
     }
 
-    /// Its bytes in the text.
+    /// Returns the byte range in the source.
     pub fn range(self) -> std::ops::Range<usize> {
         self.node().range()
     }
@@ -90,19 +90,19 @@ view! {
 }
 
 impl<'t> Variable<'t> {
-    /// The name.
+    /// Returns the variable name.
     pub fn name(self) -> &'t str {
         self.0.text()
     }
 }
 
 view! {
-    /// `(a)`. The parentheses keep `a` as it is, and belong to the range.
+    /// `(a)`. The range includes the parentheses, which do not affect the value.
     Parenthesised: Parenthesised
 }
 
 impl<'t> Parenthesised<'t> {
-    /// The expression within.
+    /// Returns the inner expression.
     pub fn expression(self) -> Option<Expression<'t>> {
         self.0.children().find_map(Expression::cast)
     }

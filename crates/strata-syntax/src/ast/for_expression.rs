@@ -17,14 +17,13 @@ view! {
 /// The variables that a `for` binds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ForNames<'t> {
-    /// The key or index, if it is asked for.
+    /// The key or index variable, if there is one.
     pub key: Option<NodeRef<'t>>,
-    /// The element.
+    /// The element variable.
     pub value: NodeRef<'t>,
 }
 
 impl<'t> ForNames<'t> {
-    /// The names among the children of a `for`, which stand before `in`.
     pub(super) fn of(node: NodeRef<'t>) -> Option<Self> {
         let before = node.children().take_while(|c| c.kind() != Keyword || c.text() != "in");
         let mut names = before.filter(|c| c.kind() == Ident);
@@ -37,55 +36,54 @@ impl<'t> ForNames<'t> {
 }
 
 impl<'t> For<'t> {
-    /// Whether it makes an object.
+    /// Returns whether the result is an object rather than a tuple.
     pub fn is_object(self) -> bool {
         self.0.kind() == SyntaxKind::ForObject
     }
 
-    /// The variables that it binds.
+    /// Returns the loop variables.
     pub fn names(self) -> Option<ForNames<'t>> {
         ForNames::of(self.0)
     }
 
-    /// What it goes over.
+    /// Returns the collection after `in`.
     pub fn collection(self) -> Option<Expression<'t>> {
-        self.behind(|child| child.kind() == Keyword && child.text() == "in")
+        self.after(|child| child.kind() == Keyword && child.text() == "in")
     }
 
-    /// The key of each item; there is one in an object only.
+    /// Returns the expression before `=>`. Only the object form has one.
     pub fn key(self) -> Option<Expression<'t>> {
         self.0.child(FatArrow)?;
-        self.behind(|child| child.kind() == Colon)
+        self.after(|child| child.kind() == Colon)
     }
 
-    /// The value of each item.
+    /// Returns the expression that produces each value.
     pub fn value(self) -> Option<Expression<'t>> {
         let before = if self.0.child(FatArrow).is_some() { FatArrow } else { Colon };
-        self.behind(|child| child.kind() == before)
+        self.after(|child| child.kind() == before)
     }
 
-    /// Whether values of one key are gathered (`...`).
+    /// Returns whether values are grouped by key (`...`).
     pub fn is_grouping(self) -> bool {
         self.0.child(Ellipsis).is_some()
     }
 
-    /// Which items are taken.
+    /// Returns the condition after `if`.
     pub fn condition(self) -> Option<Expression<'t>> {
-        self.behind(|child| child.kind() == Keyword && child.text() == "if")
+        self.after(|child| child.kind() == Keyword && child.text() == "if")
     }
 
-    /// The bytes of the opening bracket.
+    /// Returns the byte range of the opening bracket.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, if self.is_object() { LBrace } else { LBracket })
     }
 
-    /// The bytes of the closing bracket.
+    /// Returns the byte range of the closing bracket.
     pub fn close_range(self) -> Option<Range<usize>> {
         child_range(self.0, if self.is_object() { RBrace } else { RBracket })
     }
 
-    /// The expression right behind a child.
-    fn behind(self, found: impl Fn(NodeRef<'t>) -> bool) -> Option<Expression<'t>> {
+    fn after(self, found: impl Fn(NodeRef<'t>) -> bool) -> Option<Expression<'t>> {
         let mut rest = self.0.significant().skip_while(|child| !found(*child)).skip(1);
         rest.next().and_then(Expression::cast)
     }

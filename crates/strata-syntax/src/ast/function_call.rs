@@ -18,7 +18,8 @@ impl<'t> Call<'t> {
         head.filter(|child| matches!(child.kind(), Ident | ColonColon))
     }
 
-    /// The name, with `::` between its parts and no spaces; borrowed if it is written so.
+    /// Returns the function name, without any whitespace around `::`. Allocates only to remove
+    /// some.
     pub fn name(self) -> Cow<'t, str> {
         let range = self.name_range();
         let written = self.0.tree().text().get(range).unwrap_or_default();
@@ -29,28 +30,28 @@ impl<'t> Call<'t> {
         Cow::Owned(self.name_parts().map(NodeRef::text).collect())
     }
 
-    /// The bytes of the name.
+    /// Returns the byte range of the name.
     pub fn name_range(self) -> Range<usize> {
         let start = self.range().start;
         start..self.name_parts().last().map_or(start, |part| part.end() as usize)
     }
 
-    /// The arguments in order.
+    /// Iterates over the arguments.
     pub fn arguments(self) -> impl Iterator<Item = Expression<'t>> {
         self.0.children().filter_map(Expression::cast)
     }
 
-    /// Whether the last argument is expanded (`...`).
+    /// Returns whether the last argument is expanded with `...`.
     pub fn is_expanding(self) -> bool {
         self.0.child(Ellipsis).is_some()
     }
 
-    /// The bytes of the opening parenthesis.
+    /// Returns the byte range of the opening parenthesis.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, LParen)
     }
 
-    /// The bytes of the closing parenthesis.
+    /// Returns the byte range of the closing parenthesis.
     pub fn close_range(self) -> Option<Range<usize>> {
         child_range(self.0, RParen)
     }

@@ -1,9 +1,8 @@
-//! Typed views of nodes, one for each production of the grammar.
+//! Typed views of nodes, one per grammar production.
 //!
-//! A view is a node reference that is known to be of its kind. Its accessors give an `Option` where
-//! a broken text may lack the part; in a tree without errors they give it.
+//! A view is a node reference whose kind has been checked. Accessors return `Option` for parts that
+//! invalid source may lack. In a tree without errors, required parts are always present.
 
-mod attribute;
 mod block;
 mod body;
 mod collection;
@@ -15,9 +14,8 @@ mod segments;
 mod template;
 mod traversal;
 
-pub use attribute::Attribute;
 pub use block::{Block, Label};
-pub use body::{Body, Item};
+pub use body::{Attribute, Body, Item};
 pub use collection::{Object, ObjectItem, Tuple};
 pub use expression::{Expression, Literal, Parenthesised, Variable};
 pub use for_expression::{For, ForNames};
@@ -35,17 +33,17 @@ macro_rules! view {
         pub struct $name<'t>(crate::NodeRef<'t>);
 
         impl<'t> $name<'t> {
-            /// The view of a node, if the node is of the kind.
+            /// Returns a view of `node` if it has the right kind.
             pub fn cast(node: crate::NodeRef<'t>) -> Option<Self> {
                 matches!(node.kind(), $(crate::SyntaxKind::$kind)|+).then_some(Self(node))
             }
 
-            /// The node.
+            /// Returns the underlying node.
             pub fn node(self) -> crate::NodeRef<'t> {
                 self.0
             }
 
-            /// Its bytes in the text.
+            /// Returns the byte range in the source.
             pub fn range(self) -> std::ops::Range<usize> {
                 self.0.range()
             }
@@ -54,7 +52,6 @@ macro_rules! view {
 }
 use view;
 
-/// The bytes of a child of a kind.
 fn child_range(
     node: crate::NodeRef<'_>,
     kind: crate::SyntaxKind,

@@ -9,7 +9,7 @@ view! {
     Unary: Unary
 }
 
-/// What stands before one operand.
+/// A prefix operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UnaryOperator {
     /// `-`
@@ -19,12 +19,12 @@ pub enum UnaryOperator {
 }
 
 impl<'t> Unary<'t> {
-    /// The leaf of the operator.
+    /// Returns the operator token.
     pub fn operator_node(self) -> Option<NodeRef<'t>> {
         self.0.children().next()
     }
 
-    /// The operator.
+    /// Returns the operator.
     pub fn operator(self) -> Option<UnaryOperator> {
         match self.operator_node()?.kind() {
             SyntaxKind::Minus => Some(UnaryOperator::Negate),
@@ -33,19 +33,19 @@ impl<'t> Unary<'t> {
         }
     }
 
-    /// The operand.
+    /// Returns the operand.
     pub fn operand(self) -> Option<Expression<'t>> {
         self.0.children().find_map(Expression::cast)
     }
 }
 
 view! {
-    /// Operands with operators of one precedence between them: `a + b - c` (specification,
-    /// "Operations"). It is read from the left: `(a + b) - c`.
+    /// A chain of operators with equal precedence: `a + b - c` (specification, "Operations").
+    /// Chains are left-associative: `(a + b) - c`.
     Binary: Binary
 }
 
-/// What stands between two operands.
+/// An infix operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BinaryOperator {
     /// `||`
@@ -77,7 +77,7 @@ pub enum BinaryOperator {
 }
 
 impl BinaryOperator {
-    /// The operator that a leaf of a kind is.
+    /// Returns the operator for a token kind.
     pub fn of(kind: SyntaxKind) -> Option<Self> {
         use SyntaxKind as K;
         Some(match kind {
@@ -100,12 +100,12 @@ impl BinaryOperator {
 }
 
 impl<'t> Binary<'t> {
-    /// The first operand.
+    /// Returns the leftmost operand.
     pub fn first(self) -> Option<Expression<'t>> {
         self.0.children().next().and_then(Expression::cast)
     }
 
-    /// The operators and the operands behind them, from the left.
+    /// Iterates from left to right over each operator, its token and its right operand.
     pub fn rest(self) -> impl Iterator<Item = (BinaryOperator, NodeRef<'t>, Expression<'t>)> {
         let mut children = self.0.significant();
         std::iter::from_fn(move || {
@@ -129,17 +129,17 @@ impl<'t> Conditional<'t> {
         self.0.expressions().nth(at).and_then(Expression::cast)
     }
 
-    /// What decides.
+    /// Returns the expression before `?`.
     pub fn condition(self) -> Option<Expression<'t>> {
         self.part(0)
     }
 
-    /// The result if the condition holds.
+    /// Returns the expression between `?` and `:`.
     pub fn if_true(self) -> Option<Expression<'t>> {
         self.part(1)
     }
 
-    /// The result if it does not.
+    /// Returns the expression after `:`.
     pub fn if_false(self) -> Option<Expression<'t>> {
         self.part(2)
     }

@@ -1,4 +1,4 @@
-//! What a template says, once white space is taken away where its markers ask for it.
+//! Templates after whitespace stripping.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -9,49 +9,49 @@ use super::{Expression, ForNames, Interpolation, Template, TextPart};
 use crate::NodeRef;
 use crate::SyntaxKind as K;
 
-/// A part of a template whose literal text is final: escapes are decoded, `~` and `<<-` have taken
-/// their white space away, and neighbouring texts are one.
+/// A template part with its final literal text: escapes are decoded, `~` and `<<-` are applied, and
+/// adjacent literals are joined.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Segment<'t> {
-    /// Literal text; borrowed if nothing was decoded or joined. It may be empty.
+    /// Literal text, possibly empty.
     Text {
-        /// The text.
+        /// The text, borrowed unless it had to be decoded or joined.
         value: Cow<'t, str>,
-        /// The bytes it is written in.
+        /// The byte range in the source.
         range: Range<usize>,
     },
     /// `${ a }`
     Interpolation(Interpolation<'t>),
     /// `%{ if a }…%{ else }…%{ endif }`
     If {
-        /// The node of the directive.
+        /// The directive's node.
         node: NodeRef<'t>,
-        /// What decides.
+        /// The condition after `if`.
         condition: Option<Expression<'t>>,
-        /// The segments that are taken if the condition holds.
+        /// The segments used when the condition is true.
         then: Vec<Segment<'t>>,
-        /// The segments that are taken if it does not.
+        /// The segments after `else`.
         otherwise: Vec<Segment<'t>>,
     },
     /// `%{ for v in c }…%{ endfor }`
     For {
-        /// The node of the directive.
+        /// The directive's node.
         node: NodeRef<'t>,
-        /// The variables that it binds.
+        /// The loop variables.
         names: Option<ForNames<'t>>,
-        /// What it goes over.
+        /// The collection after `in`.
         collection: Option<Expression<'t>>,
-        /// The segments that are repeated.
+        /// The segments repeated for each element.
         body: Vec<Segment<'t>>,
     },
 }
 
 impl<'t> Template<'t> {
-    /// The segments of the template in order.
+    /// Returns the template's segments.
     ///
-    /// `${~`, `~}` and their like take white space from the leaf of text beside them only, which in
-    /// a heredoc is the rest of a line. `<<-` takes from each line as many leading white-space
-    /// characters as the line with the fewest has, lines of white space not counted.
+    /// A strip marker (`~`) trims only the adjacent text token, which in a heredoc never extends
+    /// past one line. `<<-` removes the smallest indentation among non-blank lines, counted in
+    /// whitespace characters.
     pub fn segments(self) -> Vec<Segment<'t>> {
         let mut flat = Vec::new();
         flatten(self.node(), &mut flat);
@@ -62,7 +62,7 @@ impl<'t> Template<'t> {
         nest(&mut join(flat).into_iter(), &mut None)
     }
 
-    /// The text, if the template is nothing but text.
+    /// Returns the string if the template has no interpolations or directives.
     pub fn literal(self) -> Option<Cow<'t, str>> {
         let mut children = self.node().children().filter(|child| !is_frame(child.kind()));
         let text = match (children.next(), children.next()) {
@@ -76,8 +76,8 @@ impl<'t> Template<'t> {
         }
     }
 
-    /// The expression, if the template is one interpolation and nothing else: `"${a}"` is `a`, not a
-    /// text.
+    /// Returns the expression if the template is a single interpolation. `"${a}"` evaluates to `a`
+    /// without conversion to a string.
     pub fn wrapped(self) -> Option<Expression<'t>> {
         let mut children = self.node().children().filter(|child| !is_frame(child.kind()));
         match (children.next(), children.next()) {
@@ -92,7 +92,7 @@ fn is_frame(kind: K) -> bool {
         || matches!(kind, K::QuoteOpen | K::QuoteClose | K::HeredocOpen | K::HeredocClose)
 }
 
-/// A template read from left to right, directives not yet nested.
+/// A template part in source order, before directives are nested.
 enum Flat<'t> {
     Text(Cow<'t, str>, Range<usize>),
     Interpolation(Interpolation<'t>),
@@ -117,12 +117,12 @@ fn flatten<'t>(parent: NodeRef<'t>, out: &mut Vec<Flat<'t>>) {
     }
 }
 
-/// Takes away the white space beside markers with `~`.
+/// Applies the `~` strip markers.
 fn strip(flat: &mut [Flat<'_>]) {
     for at in 0..flat.len() {
-        let (before, behind) = match &flat[at] {
+        let (before, after) = match &flat[at] {
             Flat::Text(..) => continue,
-            Flat::Interpolation(view) => (view.strips_before(), view.strips_behind()),
+            Flat::Interpolation(view) => (view.strips_before(), view.strips_after()),
             Flat::Marker(marker, _) => super::template::strips(*marker),
         };
         if let Some(Flat::Text(text, _)) =
@@ -131,7 +131,7 @@ fn strip(flat: &mut [Flat<'_>]) {
             let len = text.trim_end().len();
             keep(text, 0..len);
         }
-        if let Some(Flat::Text(text, _)) = flat.get_mut(at + 1).filter(|_| behind) {
+        if let Some(Flat::Text(text, _)) = flat.get_mut(at + 1).filter(|_| after) {
             let start = text.len() - text.trim_start().len();
             let end = text.len();
             keep(text, start..end);
@@ -139,7 +139,6 @@ fn strip(flat: &mut [Flat<'_>]) {
     }
 }
 
-/// Cuts a text without copying it if it is borrowed.
 fn keep(text: &mut Cow<'_, str>, range: Range<usize>) {
     match text {
         Cow::Borrowed(text) => *text = &text[range],
@@ -150,7 +149,7 @@ fn keep(text: &mut Cow<'_, str>, range: Range<usize>) {
     }
 }
 
-/// Takes away the indentation that all lines have in common.
+/// Removes the common indentation.
 fn flush(flat: &mut [Flat<'_>]) {
     let mut least = None;
     let mut line_start = true;
@@ -178,18 +177,17 @@ fn flush(flat: &mut [Flat<'_>]) {
     }
 }
 
-/// Makes one text of neighbouring texts.
 fn join(flat: Vec<Flat<'_>>) -> Vec<Flat<'_>> {
     let mut joined: Vec<Flat<'_>> = Vec::with_capacity(flat.len());
     for part in flat {
         match (joined.last_mut(), part) {
-            (Some(Flat::Text(text, range)), Flat::Text(more, behind)) => {
+            (Some(Flat::Text(text, range)), Flat::Text(more, after)) => {
                 if text.is_empty() {
                     *text = more;
                 } else if !more.is_empty() {
                     text.to_mut().push_str(&more);
                 }
-                range.end = behind.end;
+                range.end = after.end;
             }
             (_, part) => joined.push(part),
         }
@@ -197,8 +195,8 @@ fn join(flat: Vec<Flat<'_>>) -> Vec<Flat<'_>> {
     joined
 }
 
-/// Nests directives again, up to the marker that divides or ends the one that is open, which is put
-/// into `end`. Their depth is bound by [`MAX_DEPTH`](crate::MAX_DEPTH).
+/// Rebuilds nested directives, stopping at an `else` or end marker and storing its kind in `end`.
+/// [`MAX_DEPTH`](crate::MAX_DEPTH) bounds the recursion.
 fn nest<'t>(parts: &mut std::vec::IntoIter<Flat<'t>>, end: &mut Option<K>) -> Vec<Segment<'t>> {
     let mut segments = Vec::new();
     while let Some(part) = parts.next() {
@@ -243,7 +241,7 @@ mod tests {
     use super::{Segment, Template};
     use crate::{SyntaxKind, parse_expression, parse_template};
 
-    /// The literal texts in order, interpolations as `@`, directives in brackets.
+    /// Prints literals unchanged, interpolations as `@` and directives in brackets.
     fn show(segments: &[Segment<'_>], out: &mut String) {
         for segment in segments {
             match segment {
@@ -272,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn markers_take_white_space_from_the_leaf_beside_them() {
+    fn strip_markers_trim_the_adjacent_token() {
         let rows = [
             ("a ${b} c", "a @ c"),
             ("a ${~b~} c", "a@c"),
@@ -310,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn plain_texts_and_wrapped_expressions_are_known() {
+    fn detects_literals_and_wrapped_expressions() {
         let rows = [
             (r#""""#, Some(""), false),
             (r#""a""#, Some("a"), false),

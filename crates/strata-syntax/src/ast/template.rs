@@ -8,11 +8,11 @@ use crate::SyntaxKind::{self, *};
 use crate::decode::{decode_plain, decode_quoted};
 
 view! {
-    /// `"…"`, a heredoc, or a text that is one template (specification, "Templates").
+    /// A quoted string, heredoc or standalone template (specification, "Templates").
     Template: QuotedTemplate | Heredoc | BareTemplate
 }
 
-/// What a template is made of.
+/// A template part, as written in the source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part<'t> {
     /// Literal text.
@@ -26,7 +26,7 @@ pub enum Part<'t> {
 }
 
 impl<'t> Part<'t> {
-    /// The view of a node, if it is a part.
+    /// Returns a view of `node` if it is a template part.
     pub fn cast(node: NodeRef<'t>) -> Option<Self> {
         Some(match node.kind() {
             QuotedText | PlainText => Self::Text(TextPart::cast(node)?),
@@ -37,7 +37,7 @@ impl<'t> Part<'t> {
         })
     }
 
-    /// The node.
+    /// Returns the underlying node.
     pub fn node(self) -> NodeRef<'t> {
         match self {
             Self::Text(view) => view.node(),
@@ -49,22 +49,22 @@ impl<'t> Part<'t> {
 }
 
 impl<'t> Template<'t> {
-    /// The parts in order, as written.
+    /// Iterates over the parts, without stripping whitespace.
     pub fn parts(self) -> impl Iterator<Item = Part<'t>> {
         self.0.children().filter_map(Part::cast)
     }
 
-    /// Whether it is a heredoc.
+    /// Returns whether this is a heredoc.
     pub fn is_heredoc(self) -> bool {
         self.0.kind() == Heredoc
     }
 
-    /// Whether it is a heredoc whose indentation is taken away (`<<-`).
+    /// Returns whether this is an indented heredoc (`<<-`).
     pub fn is_flush(self) -> bool {
         self.0.child(HeredocOpen).is_some_and(|open| open.text().starts_with("<<-"))
     }
 
-    /// The marker of a heredoc, as `EOT`.
+    /// Returns the heredoc marker, such as `EOT`.
     pub fn marker(self) -> Option<&'t str> {
         let open = self.0.child(HeredocOpen)?.text();
         Some(open.trim_start_matches('<').trim_start_matches('-').trim_end_matches(['\r', '\n']))
@@ -72,13 +72,13 @@ impl<'t> Template<'t> {
 }
 
 view! {
-    /// One leaf of literal text. The lexer ends one at each `$` and `%`, at each escaped `$${` or
-    /// `%%{`, and outside of quotes at each line end.
+    /// A token of literal text. The lexer splits literals at each `$`, `%`, `$${` and `%%{`, and
+    /// outside quotes at each newline.
     TextPart: QuotedText | PlainText
 }
 
 impl<'t> TextPart<'t> {
-    /// The text that it stands for, escapes decoded; borrowed if there is none.
+    /// Returns the text with its escapes decoded. Borrows if there are none.
     pub fn value(self) -> Cow<'t, str> {
         match self.0.kind() {
             QuotedText => decode_quoted(self.0.text()),
@@ -87,12 +87,12 @@ impl<'t> TextPart<'t> {
     }
 }
 
-/// Whether a marker takes white space away before and behind it.
+/// Returns whether a marker strips whitespace before and after itself.
 pub(super) fn strips(node: NodeRef<'_>) -> (bool, bool) {
     let mut children = node.children().filter(|c| !c.kind().is_trivia());
     let before = children.next().is_some_and(|open| open.text().ends_with('~'));
-    let behind = children.last().is_some_and(|c| c.kind() == SequenceClose && c.text() == "~}");
-    (before, behind)
+    let after = children.last().is_some_and(|c| c.kind() == SequenceClose && c.text() == "~}");
+    (before, after)
 }
 
 view! {
@@ -101,18 +101,18 @@ view! {
 }
 
 impl<'t> Interpolation<'t> {
-    /// The expression.
+    /// Returns the inner expression.
     pub fn expression(self) -> Option<Expression<'t>> {
         self.0.children().find_map(Expression::cast)
     }
 
-    /// Whether it takes the white space of the text before it away (`${~`).
+    /// Returns whether `${~` strips the preceding whitespace.
     pub fn strips_before(self) -> bool {
         strips(self.0).0
     }
 
-    /// Whether it takes the white space of the text behind it away (`~}`).
-    pub fn strips_behind(self) -> bool {
+    /// Returns whether `~}` strips the following whitespace.
+    pub fn strips_after(self) -> bool {
         strips(self.0).1
     }
 }
@@ -123,21 +123,21 @@ view! {
 }
 
 impl<'t> IfDirective<'t> {
-    /// What decides.
+    /// Returns the condition after `if`.
     pub fn condition(self) -> Option<Expression<'t>> {
         self.0.child(IfMarker)?.children().find_map(Expression::cast)
     }
 
-    /// The parts that are taken if the condition holds.
+    /// Iterates over the parts used when the condition is true.
     pub fn then_parts(self) -> impl Iterator<Item = Part<'t>> {
         let before = self.0.children().take_while(|child| child.kind() != ElseMarker);
         before.filter_map(Part::cast)
     }
 
-    /// The parts that are taken if it does not.
+    /// Iterates over the parts after `else`.
     pub fn else_parts(self) -> impl Iterator<Item = Part<'t>> {
-        let behind = self.0.children().skip_while(|child| child.kind() != ElseMarker);
-        behind.filter_map(Part::cast)
+        let after = self.0.children().skip_while(|child| child.kind() != ElseMarker);
+        after.filter_map(Part::cast)
     }
 }
 
@@ -147,17 +147,17 @@ view! {
 }
 
 impl<'t> ForDirective<'t> {
-    /// The variables that it binds.
+    /// Returns the loop variables.
     pub fn names(self) -> Option<ForNames<'t>> {
         ForNames::of(self.0.child(ForMarker)?)
     }
 
-    /// What it goes over.
+    /// Returns the collection after `in`.
     pub fn collection(self) -> Option<Expression<'t>> {
         self.0.child(ForMarker)?.children().find_map(Expression::cast)
     }
 
-    /// The parts that are repeated.
+    /// Iterates over the loop body.
     pub fn parts(self) -> impl Iterator<Item = Part<'t>> {
         self.0.children().filter_map(Part::cast)
     }

@@ -5,23 +5,22 @@ use crate::NodeRef;
 use crate::SyntaxKind;
 
 view! {
-    /// An operand and the steps behind it: `a.b[0].*.c` (specification, "Index Operator",
-    /// "Attribute Access Operator", "Splat Operators").
+    /// An operand followed by steps: `a.b[0].*.c` (specification, "Index Operator", "Attribute
+    /// Access Operator", "Splat Operators").
     ///
-    /// The steps are flat. What a splat applies to each element is: behind [`Step::AttributeSplat`]
-    /// the attributes and legacy indexes that follow without another step between; behind
-    /// [`Step::FullSplat`] all steps that follow.
+    /// The steps form a flat list. [`Step::FullSplat`] applies all remaining steps to each element.
+    /// [`Step::AttributeSplat`] applies only the attributes and legacy indexes directly after it.
     Traversal: Traversal | TraversalRoot
 }
 
 /// One step of a traversal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step<'t> {
-    /// `.name`; the name.
+    /// `.name`, holding the name.
     Attribute(NodeRef<'t>),
-    /// `.0`; the number.
+    /// `.0`, holding the number.
     LegacyIndex(NodeRef<'t>),
-    /// `[key]`; the key, which in a text that is one traversal may be a quoted label.
+    /// `[key]`, holding the key. In a standalone traversal, a quoted key is a `Label` node.
     Index(NodeRef<'t>),
     /// `.*`
     AttributeSplat,
@@ -30,7 +29,7 @@ pub enum Step<'t> {
 }
 
 impl<'t> Step<'t> {
-    /// The step that a node is, if it is whole.
+    /// Returns a view of `node` if it is a complete step.
     pub fn cast(node: NodeRef<'t>) -> Option<Self> {
         let inner = || node.significant().nth(1);
         Some(match node.kind() {
@@ -51,12 +50,12 @@ impl<'t> Step<'t> {
 }
 
 impl<'t> Traversal<'t> {
-    /// What the steps begin at.
+    /// Returns the operand before the first step.
     pub fn base(self) -> Option<Expression<'t>> {
         self.0.children().find_map(Expression::cast)
     }
 
-    /// The steps in order, each with its node.
+    /// Iterates over the steps and their nodes.
     pub fn steps(self) -> impl Iterator<Item = (NodeRef<'t>, Step<'t>)> {
         self.0.children().filter_map(|node| Some((node, Step::cast(node)?)))
     }

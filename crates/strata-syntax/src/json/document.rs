@@ -1,4 +1,4 @@
-//! A JSON text as a flat array of nodes.
+//! A JSON document as a flat array of nodes.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -7,12 +7,11 @@ use std::sync::Arc;
 
 use super::{JsonError, Offsets, string};
 
-/// What a node is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NodeKind {
     Object,
     Array,
-    /// The name of a property; its value follows.
+    /// A property name. The next node is its value.
     Name,
     String,
     Number,
@@ -22,40 +21,39 @@ pub(super) enum NodeKind {
     Invalid,
 }
 
-/// A node in 16 bytes.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Node {
+pub(super) struct JsonNode {
     pub(super) kind: NodeKind,
-    /// The number of nodes in its subtree, itself included.
+    /// The number of nodes in the subtree, including this one.
     pub(super) size: u32,
     pub(super) start: u32,
     pub(super) end: u32,
 }
 
-/// A JSON text that was read, with the places of all names and values.
+/// A parsed JSON document, with the location of every name and value.
 ///
-/// Reading never fails: what is wrong is told by [`Document::errors`]; a value that could not be read
-/// is [`ValueKind::Invalid`]. Properties of one name are all kept, and in order. A clone shares.
+/// Parsing never fails: [`Document::errors`] lists the errors, and a malformed value becomes
+/// [`ValueKind::Invalid`]. Duplicate properties are kept, in source order. Cloning is cheap.
 #[expect(clippy::rc_buffer, reason = "a slice would have to be copied out of the vector")]
 #[derive(Clone)]
 pub struct Document {
     pub(super) text: Arc<str>,
-    pub(super) nodes: Arc<Vec<Node>>,
+    pub(super) nodes: Arc<Vec<JsonNode>>,
     pub(super) errors: Arc<[JsonError]>,
 }
 
 impl Document {
-    /// The text that was read.
+    /// Returns the source text.
     pub fn text(&self) -> &Arc<str> {
         &self.text
     }
 
-    /// The value that the text is.
+    /// Returns the top-level value.
     pub fn root(&self) -> Value<'_> {
         Value { document: self, index: 0 }
     }
 
-    /// What is wrong, in the order of [`JsonError::range`]; empty if the text is right.
+    /// Returns the syntax errors, sorted by [`JsonError::range`].
     pub fn errors(&self) -> &[JsonError] {
         &self.errors
     }
@@ -70,14 +68,14 @@ impl fmt::Debug for Document {
     }
 }
 
-/// What a value is.
+/// The type of a JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ValueKind {
     /// `{…}`
     Object,
     /// `[…]`
     Array,
-    /// A text in quotes.
+    /// `"…"`
     String,
     /// A number, of any size.
     Number,
@@ -85,11 +83,11 @@ pub enum ValueKind {
     Bool,
     /// `null`
     Null,
-    /// What could not be read.
+    /// A value that failed to parse.
     Invalid,
 }
 
-/// A value in a document, by reference; as cheap to copy as two words.
+/// A two-word reference to a value in a [`Document`].
 #[derive(Clone, Copy)]
 pub struct Value<'d> {
     document: &'d Document,
@@ -97,7 +95,7 @@ pub struct Value<'d> {
 }
 
 impl<'d> Value<'d> {
-    fn node(self) -> &'d Node {
+    fn node(self) -> &'d JsonNode {
         &self.document.nodes[self.index as usize]
     }
 
@@ -105,12 +103,12 @@ impl<'d> Value<'d> {
         self.document.text.get(self.range()).unwrap_or_default()
     }
 
-    /// The document it belongs to.
+    /// Returns the document that contains this value.
     pub fn document(self) -> &'d Document {
         self.document
     }
 
-    /// What it is.
+    /// Returns the value's type.
     pub fn kind(self) -> ValueKind {
         match self.node().kind {
             NodeKind::Object => ValueKind::Object,
@@ -123,32 +121,32 @@ impl<'d> Value<'d> {
         }
     }
 
-    /// Its bytes in the text, quotes and brackets included.
+    /// Returns the byte range, including quotes and brackets.
     pub fn range(self) -> Range<usize> {
         self.node().start as usize..self.node().end as usize
     }
 
-    /// The bytes of the opening bracket of an object or array, of other values all bytes.
+    /// Returns the byte range of the opening bracket, or of the whole value if it has none.
     pub fn start_range(self) -> Range<usize> {
         let Range { start, end } = self.range();
         let bracketed = matches!(self.kind(), ValueKind::Object | ValueKind::Array);
         start..if bracketed { start + 1 } else { end }
     }
 
-    /// The bytes of the closing bracket of an object or array, of other values all bytes.
+    /// Returns the byte range of the closing bracket, or of the whole value if it has none.
     pub fn end_range(self) -> Range<usize> {
         let Range { start, end } = self.range();
         let bracketed = matches!(self.kind(), ValueKind::Object | ValueKind::Array);
-        // What was not closed has only its opening bracket.
+        // An unclosed collection covers only its opening bracket.
         if bracketed { end.saturating_sub(1).max(start)..end } else { start..end }
     }
 
-    /// The elements of an array in order; nothing for other values.
+    /// Iterates over an array's elements. Other values have none.
     pub fn elements(self) -> impl Iterator<Item = Value<'d>> + use<'d> {
         self.children().filter(move |_| self.node().kind == NodeKind::Array)
     }
 
-    /// The properties of an object in order, those of one name too; nothing for other values.
+    /// Iterates over an object's properties, including duplicates. Other values have none.
     pub fn properties(self) -> impl Iterator<Item = Property<'d>> + use<'d> {
         let names = self.children().filter(|child| child.node().kind == NodeKind::Name);
         names.map(|name| Property { name })
@@ -163,23 +161,23 @@ impl<'d> Value<'d> {
         })
     }
 
-    /// The text of a string, escapes decoded. Half of a surrogate pair stands for U+FFFD.
+    /// Returns a string's decoded contents. An unpaired surrogate becomes U+FFFD.
     pub fn as_str(self) -> Option<Cow<'d, str>> {
         (self.kind() == ValueKind::String).then(|| string::decode(self.text()))
     }
 
-    /// Where the text of a string stands in the file.
+    /// Returns the map from offsets in the decoded string to offsets in the file.
     pub fn offsets(self) -> Option<Offsets> {
         let is_string = self.kind() == ValueKind::String;
         is_string.then(|| Offsets::new(self.text(), self.range().start))
     }
 
-    /// A number as it is written.
+    /// Returns a number's source text.
     pub fn as_number(self) -> Option<&'d str> {
         (self.kind() == ValueKind::Number).then(|| self.text())
     }
 
-    /// The truth of `true` and `false`.
+    /// Returns the value if it is a boolean.
     pub fn as_bool(self) -> Option<bool> {
         match self.node().kind {
             NodeKind::True => Some(true),
@@ -203,34 +201,34 @@ impl fmt::Debug for Value<'_> {
     }
 }
 
-/// A property of an object, by reference.
+/// A reference to an object property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Property<'d> {
     name: Value<'d>,
 }
 
 impl<'d> Property<'d> {
-    /// The name, escapes decoded.
+    /// Returns the decoded name.
     pub fn name(self) -> Cow<'d, str> {
         string::decode(self.name.text())
     }
 
-    /// Where the text of the name stands in the file.
+    /// Returns the map from offsets in the decoded name to offsets in the file.
     pub fn name_offsets(self) -> Offsets {
         Offsets::new(self.name.text(), self.name.range().start)
     }
 
-    /// The bytes of the name, quotes included.
+    /// Returns the byte range of the name, including its quotes.
     pub fn name_range(self) -> Range<usize> {
         self.name.range()
     }
 
-    /// The value.
+    /// Returns the property's value.
     pub fn value(self) -> Value<'d> {
         Value { document: self.name.document, index: self.name.index + 1 }
     }
 
-    /// The bytes from the name to the end of the value.
+    /// Returns the byte range from the name to the end of the value.
     pub fn range(self) -> Range<usize> {
         self.name.range().start..self.value().range().end
     }
@@ -238,10 +236,10 @@ impl<'d> Property<'d> {
 
 #[cfg(test)]
 mod tests {
-    use super::Node;
+    use super::JsonNode;
 
     #[test]
     fn a_node_takes_16_bytes() {
-        assert_eq!(size_of::<Node>(), 16);
+        assert_eq!(size_of::<JsonNode>(), 16);
     }
 }

@@ -1,24 +1,28 @@
-//! What can be wrong with a JSON text.
+//! JSON syntax errors and their messages.
 
 use std::ops::Range;
 
-/// One mistake in a JSON text.
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
+
+use super::Document;
+
+/// A JSON syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JsonError {
-    /// What is wrong.
+    /// The kind of error.
     pub kind: ErrorKind,
-    /// The bytes at which the reference reports it, which can be far behind the mistake itself;
-    /// [`Positions::of_error`](super::Positions::of_error) tells its line and column.
+    /// The byte range that Go HCL reports, which can be well past the cause.
+    /// [`Positions::of_error`](super::Positions::of_error) gives its line and column.
     pub range: Range<usize>,
-    /// The bytes that are wrong.
+    /// The byte range that caused the error.
     pub cause: Range<usize>,
-    /// Whether it likely only follows from the mistake before it.
+    /// Whether this is probably a consequence of an earlier error.
     pub follows: bool,
 }
 
 macro_rules! errors {
     ($($(#[$meta:meta])* $name:ident $code:literal $message:literal $hint:literal,)*) => {
-        /// The kinds of mistakes.
+        /// The kind of a [`JsonError`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum ErrorKind {
@@ -26,123 +30,152 @@ macro_rules! errors {
         }
 
         impl ErrorKind {
-            /// The code under which it is explained; related kinds share one.
+            /// Returns the message code. Related kinds share a code.
             pub const fn code(self) -> &'static str {
                 match self {
                     $(Self::$name => $code,)*
                 }
             }
 
-            /// What is wrong, in one line.
-            pub(super) const fn message(self) -> &'static str {
+            const fn message(self) -> &'static str {
                 match self {
                     $(Self::$name => $message,)*
                 }
             }
 
-            /// What to do.
-            pub(super) const fn hint(self) -> &'static str {
+            const fn hint(self) -> &'static str {
                 match self {
                     $(Self::$name => $hint,)*
                 }
             }
 
-            /// All kinds, for tests and for the pages of codes.
+            /// Every kind, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
         }
     };
 }
 
 errors! {
-    /// A text of 4 GiB or more.
+    /// Input of 4 GiB or more.
     TooLarge "hcl-limit-size"
-        "the file is too large" "split it into files of less than 4 GiB",
+        "the file is too large" "split it into files smaller than 4 GiB",
     /// Bytes that are not UTF-8.
     Encoding "hcl-encoding"
-        "this is not UTF-8" "save the file in that encoding",
+        "invalid UTF-8" "save the file as UTF-8",
     /// Nested deeper than [`MAX_DEPTH`](crate::MAX_DEPTH).
     TooDeep "hcl-limit-depth"
-        "objects and arrays are nested too deep" "nest them at most 256 deep",
+        "objects and arrays are nested too deeply" "use at most 256 levels",
     /// The root is neither an object nor an array.
     Root "hcl-json-root"
-        "the file must be a JSON object or an array of objects" "put braces around what it holds",
-    /// Something behind the root.
+        "the file must be a JSON object or an array of objects" "wrap the contents in an object",
+    /// Extra content after the root value.
     Extra "hcl-json-extra"
-        "something stands behind the end of the JSON value" "remove it, or put it inside the value",
+        "unexpected content after the JSON value" "remove it, or put it inside the value",
 
-    /// The text ends where a value must begin.
+    /// End of input instead of a value.
     ValueAtEnd "hcl-json-value"
-        "the file ends where a value must stand" "write the value, and close what is still open",
+        "expected a value, found the end of the file" "add the value and close any open brackets",
     /// A property without a value.
     PropertyValue "hcl-json-value"
-        "the property has no value" "write a value behind the colon, such as `null`",
-    /// A `]` where a value must stand.
+        "the property has no value" "add a value after the colon, such as `null`",
+    /// A `]` instead of a value.
     ElementValue "hcl-json-value"
-        "a value must stand before the bracket" "write the value, or remove the bracket",
-    /// A character that begins no value.
+        "expected a value, found `]`" "add a value or remove the bracket",
+    /// A character that cannot start a value.
     ValueStart "hcl-json-value"
-        "no value begins with this"
-        "a value is an object, an array, a number, `true`, `false`, `null`, or a text in double quotes",
+        "expected a value"
+        "use an object, array, number, double-quoted string, `true`, `false` or `null`",
     /// `'`
     SingleQuote "hcl-json-quote"
-        "single quotes are no JSON" "write double quotes",
+        "JSON does not allow single quotes" "use double quotes",
     /// A comment.
     Comment "hcl-json-comment"
-        "JSON has no comments" "write it as a property named `\"//\"`",
+        "JSON does not allow comments" "use a property named `\"//\"` instead",
     /// A byte order mark.
     ByteOrderMark "hcl-json-byte-order-mark"
         "the file begins with a byte order mark" "save it as UTF-8 without a byte order mark",
-    /// A word that is no keyword.
+    /// A bare word other than `true`, `false` or `null`.
     Keyword "hcl-json-keyword"
-        "this word is no JSON value" "put double quotes around a text",
-    /// A number of a form that JSON has not.
+        "this word is not a JSON value" "if it is a string, put it in double quotes",
+    /// A malformed number.
     Number "hcl-json-number"
-        "this is no JSON number"
-        "write decimal digits, without `+` or leading zeros, with digits on both sides of a point",
+        "invalid JSON number"
+        "use decimal digits, with no `+` or leading zeros, and digits on both sides of any `.`",
 
-    /// A name that is no string.
+    /// A property name that is not a string.
     PropertyName "hcl-json-property-name"
-        "the name of a property must be a text in double quotes" "put double quotes around the name",
+        "a property name must be a double-quoted string" "put double quotes around the name",
     /// A name without a colon.
     Colon "hcl-json-colon"
-        "a colon must stand between name and value" "write `:` behind the name",
-    /// `=` in place of the colon.
+        "expected `:` after the property name" "add `:` between the name and the value",
+    /// `=` instead of a colon.
     EqualsForColon "hcl-json-colon"
-        "JSON writes a colon between name and value" "write `:` in place of `=`",
-    /// A name alone.
+        "expected `:`, found `=`" "replace `=` with `:`",
+    /// A name with neither a colon nor a value.
     NameAlone "hcl-json-colon"
-        "the name has no value"
-        "write `:` and a value behind it, or brackets around a list in place of braces",
+        "the property has no value"
+        "add `:` and a value, or use square brackets for a list",
     /// Properties or elements without a comma between them.
     Comma "hcl-json-comma"
-        "a comma is missing before this" "write `,` before it",
+        "missing comma" "add `,` before this item",
     /// A comma before the closing bracket.
     TrailingComma "hcl-json-trailing-comma"
-        "no comma may stand before the closing bracket" "remove the comma",
+        "JSON does not allow a trailing comma" "remove the comma",
     /// A colon in an array.
     ColonInArray "hcl-json-colon-in-array"
-        "an array has no names" "write braces in place of the brackets, or remove the name",
-    /// An object that is not closed.
+        "array elements cannot have names" "use braces for an object, or remove the name",
+    /// An unclosed object.
     UnclosedObject "hcl-json-unclosed"
-        "the object is not closed" "write `}` at its end",
-    /// An array that is not closed.
+        "the object is not closed" "close it with `}`",
+    /// An unclosed array.
     UnclosedArray "hcl-json-unclosed"
-        "the array is not closed" "write `]` at its end",
+        "the array is not closed" "close it with `]`",
     /// An object that ends with `]`.
     ObjectMismatch "hcl-json-mismatch"
-        "an object ends with a brace" "write `}` in place of `]`",
+        "expected `}` to close the object, found `]`" "replace `]` with `}`",
     /// An array that ends with `}`.
     ArrayMismatch "hcl-json-mismatch"
-        "an array ends with a bracket" "write `]` before the brace",
+        "expected `]` to close the array, found `}`" "add `]` before the brace",
 
     /// A string that is not closed on its line.
     UnclosedString "hcl-json-unclosed-string"
-        "the text in quotes is not closed"
-        "write `\"` at its end, and a line end or tab within it as `\\n` or `\\t`",
-    /// A backslash with a character that makes no escape.
+        "the string is not closed"
+        "close it with `\"`, and escape newlines and tabs as `\\n` and `\\t`",
+    /// An unknown escape sequence.
     Escape "hcl-json-escape"
-        "JSON has no such escape" "write `\\\\` for a backslash",
+        "invalid JSON escape sequence" "write `\\\\` for a backslash",
     /// `\u` without four hexadecimal digits.
     UnicodeEscape "hcl-json-escape"
         "`\\u` needs four hexadecimal digits" "write four digits, as in `\\u00e9`",
+}
+
+impl Document {
+    /// Returns the errors as diagnostics that point at their causes, omitting follow-on errors.
+    ///
+    /// `file` must contain this document's text. [`Parsed`](crate::Parsed) keeps the two together.
+    pub fn diagnostics(&self, file: &SourceFile) -> Diagnostics {
+        let mut diagnostics = Diagnostics::new();
+        for error in self.errors().iter().filter(|error| !error.follows) {
+            diagnostics.push(self.diagnostic(error, file));
+        }
+        diagnostics.sort();
+        diagnostics
+    }
+
+    fn diagnostic(&self, error: &JsonError, file: &SourceFile) -> Diagnostic {
+        let kind = error.kind;
+        let found =
+            Diagnostic::error(kind.code(), kind.message()).at(file.span(error.cause.clone()), "");
+        let word = self.text().get(error.cause.clone()).unwrap_or_default();
+        match kind {
+            ErrorKind::Keyword if matches!(word, "NaN" | "Infinity" | "undefined") => {
+                found.note(format!("`{word}` is JavaScript, not JSON")).hint("write `null`")
+            }
+            ErrorKind::Keyword => match did_you_mean(word, ["false", "true", "null"]) {
+                Some(suggestion) => found.hint(format!("write `{suggestion}`")),
+                None => found.hint(kind.hint()),
+            },
+            _ => found.hint(kind.hint()),
+        }
+    }
 }

@@ -1,7 +1,7 @@
-//! HCL in JSON: a JSON text with the places of all its parts.
+//! HCL's JSON syntax, parsed with source locations.
 //!
-//! The text is read as JSON (RFC 8259) and nothing more: no comments, no trailing commas. What its
-//! objects mean as bodies is told by [`schema`](crate::schema).
+//! The parser accepts strict JSON (RFC 8259), without comments or trailing commas. The
+//! [`schema`](crate::schema) module interprets objects as bodies.
 //!
 //! ```
 //! use strata_syntax::json;
@@ -13,12 +13,8 @@
 //! assert_eq!(service.name_range(), 1..10);
 //! ```
 
-mod bytes;
-mod diagnostics;
 mod document;
 mod error;
-#[cfg(test)]
-mod pages;
 mod parser;
 mod positions;
 mod scanner;
@@ -26,28 +22,65 @@ mod string;
 
 use std::sync::Arc;
 
-pub use bytes::parse_bytes;
 pub use document::{Document, Property, Value, ValueKind};
 pub use error::{ErrorKind, JsonError};
 pub use positions::Positions;
-pub(crate) use strata_diagnostics::messages::HCL_JSON as PAGES;
 pub use string::Offsets;
 
-use document::{Node, NodeKind};
+use document::{JsonNode, NodeKind};
 
-/// Reads a JSON text. Never fails; [`Document::errors`] tells what is wrong.
+/// Parses JSON in linear time. Never fails; check [`Document::errors`].
 ///
-/// Works in time linear in the text. Objects and arrays may be nested
-/// [`MAX_DEPTH`](crate::MAX_DEPTH) deep, and the text may have [`MAX_TEXT`](crate::MAX_TEXT) bytes. Of
-/// the mistakes the first [`MAX_ERRORS`](crate::MAX_ERRORS) are kept, and what is not closed.
+/// Nesting is limited to [`MAX_DEPTH`](crate::MAX_DEPTH) levels and input to
+/// [`MAX_TEXT`](crate::MAX_TEXT) bytes. The document keeps the first
+/// [`MAX_ERRORS`](crate::MAX_ERRORS) errors, plus any for unclosed brackets.
 pub fn parse(text: impl Into<Arc<str>>) -> Document {
     let text = text.into();
     let (nodes, errors) = if text.len() > crate::MAX_TEXT {
-        let invalid = Node { kind: NodeKind::Invalid, size: 1, start: 0, end: 0 };
+        let invalid = JsonNode { kind: NodeKind::Invalid, size: 1, start: 0, end: 0 };
         let kind = ErrorKind::TooLarge;
         (vec![invalid], vec![JsonError { kind, range: 0..0, cause: 0..0, follows: false }])
     } else {
         parser::parse(&text)
     };
     Document { text, nodes: Arc::new(nodes), errors: errors.into() }
+}
+
+/// Replaces each invalid byte. It is one byte long, legal in strings and meaningless elsewhere.
+const SUBSTITUTE: char = '\u{7f}';
+
+/// Like [`parse`], but takes bytes and reports invalid UTF-8 as errors.
+///
+/// Each invalid byte becomes U+007F in the document's text, so offsets still match the file. Go HCL
+/// instead reads such bytes in strings as U+FFFD.
+pub fn parse_bytes(bytes: &[u8]) -> Document {
+    match std::str::from_utf8(bytes) {
+        Ok(text) => parse(text),
+        Err(_) => parse_lossy(bytes),
+    }
+}
+
+fn parse_lossy(bytes: &[u8]) -> Document {
+    let mut text = String::with_capacity(bytes.len());
+    let mut errors = Vec::new();
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        let start = text.len();
+        text.extend(chunk.invalid().iter().map(|_| SUBSTITUTE));
+        let range = start..text.len();
+        if !range.is_empty() && errors.len() < crate::MAX_ERRORS {
+            let (kind, cause) = (ErrorKind::Encoding, range.clone());
+            errors.push(JsonError { kind, range, cause, follows: false });
+        }
+    }
+    let mut document = parse(text);
+    let found = document.errors.iter().filter(|error| {
+        // The encoding error already covers the substitute character.
+        !errors.iter().any(|encoding| encoding.cause.start == error.cause.start)
+    });
+    let found: Vec<JsonError> = found.cloned().collect();
+    errors.extend(found);
+    errors.sort_by_key(|error| (error.range.start, error.range.end));
+    document.errors = errors.into();
+    document
 }

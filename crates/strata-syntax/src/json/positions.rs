@@ -1,4 +1,4 @@
-//! Lines and columns as the reference counts them in JSON.
+//! Lines and columns in JSON, as Go HCL counts them.
 
 use unicode_segmentation::UnicodeSegmentation;
 
@@ -6,47 +6,47 @@ use super::scanner::{Scanner, Token, TokenKind};
 use super::{Document, ErrorKind, JsonError};
 use crate::Position;
 
-/// Finds lines and columns of byte offsets in a JSON text.
+/// Converts byte offsets in a JSON document to lines and columns.
 ///
-/// Outside strings a tab is two columns and a carriage return none; in strings a column is a
-/// grapheme cluster, of which none goes across a quote or backslash. Asked for offsets in ascending
-/// order, all answers of [`Positions::at`] together cost one walk over the text.
+/// Outside strings, a tab takes two columns and a carriage return none. Inside strings, columns
+/// count grapheme clusters, which break at quotes and backslashes. Calling [`Positions::at`] with
+/// ascending offsets takes one pass over the text in total.
 #[derive(Debug)]
 pub struct Positions<'t> {
     text: &'t str,
     line_starts: Vec<u32>,
-    /// The last line asked for, from 0.
+    /// The 0-based line of the previous query.
     line: usize,
-    /// An offset in it that is outside strings, and the columns before it.
+    /// An offset on that line, outside any string. `columns` is the width before it.
     at: usize,
     columns: u32,
 }
 
 impl<'t> Positions<'t> {
-    /// For a text that begins at line 1, column 1.
+    /// Creates a converter that starts at line 1, column 1.
     pub fn new(document: &'t Document) -> Self {
         let text = &**document.text();
-        // A string has no line end, so each line can be read for itself.
+        // Strings cannot span lines, so each line can be scanned independently.
         let ends = memchr::memchr_iter(b'\n', text.as_bytes()).map(|end| end as u32 + 1);
         let line_starts = std::iter::once(0).chain(ends).collect();
         Self { text, line_starts, line: 0, at: 0, columns: 0 }
     }
 
-    /// The place of an offset; one behind the end of the text is that of the end.
+    /// Returns the position of an offset, clamped to the end of the text.
     pub fn at(&mut self, offset: usize) -> Position {
-        self.place(offset, false)
+        self.position(offset, false)
     }
 
-    /// The place at which the reference reports a mistake. Within a string it counts bytes.
+    /// Returns the position that Go HCL reports for an error. Inside a string, columns count bytes.
     pub fn of_error(&mut self, error: &JsonError) -> Position {
         let in_string = matches!(
             error.kind,
             ErrorKind::Escape | ErrorKind::UnicodeEscape | ErrorKind::UnclosedString
         );
-        self.place(error.range.start, in_string)
+        self.position(error.range.start, in_string)
     }
 
-    fn place(&mut self, offset: usize, bytes: bool) -> Position {
+    fn position(&mut self, offset: usize, bytes: bool) -> Position {
         let offset = offset.min(self.text.len());
         let line = self.line_starts.partition_point(|start| *start as usize <= offset) - 1;
         if line != self.line || offset < self.at || bytes {
@@ -66,7 +66,7 @@ impl<'t> Positions<'t> {
                 return self.columns + self.blank(offset);
             }
             let before = self.columns + self.blank(token.start);
-            // Nothing behind an invalid one is a token.
+            // Scanning stops at an invalid token.
             if token.kind == TokenKind::Invalid || bytes && token.end >= offset {
                 return before + (offset - token.start) as u32;
             }
@@ -78,7 +78,7 @@ impl<'t> Positions<'t> {
         }
     }
 
-    /// The columns from the current place to an offset, with nothing but blanks between.
+    /// Returns the width of the whitespace between `self.at` and `offset`.
     fn blank(&self, offset: usize) -> u32 {
         let blanks = self.text.as_bytes().get(self.at..offset).unwrap_or_default();
         let width = |b: &u8| match b {
@@ -90,7 +90,7 @@ impl<'t> Positions<'t> {
     }
 }
 
-/// The columns of a token or of its beginning.
+/// Returns the width of a token or a prefix of it.
 fn width(token: Token, bytes: &[u8]) -> u32 {
     if token.kind != TokenKind::String || bytes.is_ascii() {
         return bytes.len() as u32;
@@ -107,14 +107,14 @@ mod tests {
     use crate::json::parse;
 
     #[test]
-    fn columns_are_those_of_the_reference() {
+    fn columns_match_go_hcl() {
         let document = parse("{\t\"e\u{301}\\n\":\r\n\t 1}");
         let mut positions = Positions::new(&document);
-        // A tab is two columns; e and its accent are one, the escape two.
+        // The tab takes two columns, the accented e one, and the escape two.
         let columns: Vec<(u32, u32)> = [1, 2, 6, 8, 9, 10, 11, 12, 13, 14]
             .into_iter()
             .map(|offset| positions.at(offset))
-            .map(|place| (place.line, place.column))
+            .map(|position| (position.line, position.column))
             .collect();
         let wanted =
             [(1, 2), (1, 4), (1, 6), (1, 8), (1, 9), (1, 10), (1, 10), (2, 1), (2, 3), (2, 4)];
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_in_strings_are_told_by_bytes() {
+    fn error_columns_in_strings_count_bytes() {
         let document = parse("{\"a\": \"\u{e9}\\q\"}");
         let mut positions = Positions::new(&document);
         let error = &document.errors()[0];

@@ -1,8 +1,7 @@
-//! Tokens of JSON, with more taken into a token than JSON allows, so that messages can name it.
+//! The JSON scanner. It accepts malformed tokens whole, so that errors can describe them.
 
 use std::ops::Range;
 
-/// What a token is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TokenKind {
     BraceOpen,
@@ -11,20 +10,18 @@ pub(super) enum TokenKind {
     BracketClose,
     Comma,
     Colon,
-    /// `=`, which is none of JSON but what people write who think of native syntax.
+    /// Not JSON, but a common habit from native syntax.
     Equals,
-    /// From the quote to the closing one, or to where a text breaks off.
+    /// Possibly unterminated.
     String,
-    /// What looks like a number.
+    /// Possibly malformed.
     Number,
-    /// A word.
     Word,
-    /// A character that begins no token. Nothing behind it is read.
+    /// A character that cannot start a token. Scanning stops here.
     Invalid,
     End,
 }
 
-/// A token and its bytes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Token {
     pub(super) kind: TokenKind,
@@ -38,7 +35,6 @@ impl Token {
     }
 }
 
-/// Reads one token after the other.
 #[derive(Clone, Debug)]
 pub(super) struct Scanner<'t> {
     bytes: &'t [u8],
@@ -51,7 +47,7 @@ impl<'t> Scanner<'t> {
         Self { bytes, at, ended: false }
     }
 
-    /// The next token; [`TokenKind::End`] again and again at the end.
+    /// Returns the next token. At the end of input, keeps returning [`TokenKind::End`].
     pub(super) fn next(&mut self) -> Token {
         if self.ended {
             return Token { kind: TokenKind::End, start: self.at, end: self.at };
@@ -86,7 +82,7 @@ impl<'t> Scanner<'t> {
     }
 }
 
-/// Up to the closing quote, or to the control character or the end before it.
+/// Scans to the closing quote, a control character or the end of input.
 fn string_len(text: &[u8]) -> usize {
     let mut at = 1;
     while let Some(skipped) = text[at..].iter().position(|b| matches!(b, b'"' | b'\\' | 0..=0x1F)) {
@@ -109,7 +105,7 @@ fn word_len(text: &[u8]) -> usize {
     text.iter().take_while(|b| b.is_ascii_alphabetic() || **b == b'_').count()
 }
 
-/// Whether a text is a number as JSON writes it (RFC 8259, section 6).
+/// Checks the number grammar of RFC 8259, section 6.
 pub(super) fn is_number(text: &[u8]) -> bool {
     let text = text.strip_prefix(b"-").unwrap_or(text);
     let (whole, rest) = digits(text);
@@ -138,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_those_of_json() {
+    fn numbers_follow_the_json_grammar() {
         for good in ["0", "-0", "10", "1.50", "1e3", "1E+3", "-1.5e-10"] {
             assert!(is_number(good.as_bytes()), "{good}");
         }

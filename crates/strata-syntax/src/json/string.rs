@@ -1,18 +1,18 @@
-//! What stands between the quotes of JSON strings.
+//! Validation and decoding of JSON strings.
 
 use std::borrow::Cow;
 use std::ops::Range;
 
 use super::ErrorKind;
 
-/// What is wrong with a string token: where it is, and the offset behind it within the token.
+/// An error in a string. Offsets are relative to the token.
 pub(super) struct StringError {
     pub(super) kind: ErrorKind,
     pub(super) cause: Range<usize>,
-    pub(super) behind: usize,
+    pub(super) after: usize,
 }
 
-/// The first mistake in a token that begins with a quote.
+/// Finds the first error in a string token.
 pub(super) fn string_error(token: &str) -> Option<StringError> {
     let bytes = token.as_bytes();
     let mut at = 1;
@@ -28,7 +28,7 @@ pub(super) fn string_error(token: &str) -> Option<StringError> {
             _ => {
                 let len = token[at + 1..].chars().next().map_or(1, char::len_utf8);
                 let cause = at..at + 1 + len;
-                return Some(StringError { kind: ErrorKind::Escape, cause, behind: at + 2 });
+                return Some(StringError { kind: ErrorKind::Escape, cause, after: at + 2 });
             }
         };
         let found = bytes[at + 2..].iter().take(digits).take_while(|b| b.is_ascii_hexdigit());
@@ -40,18 +40,18 @@ pub(super) fn string_error(token: &str) -> Option<StringError> {
             return Some(StringError {
                 kind: ErrorKind::UnicodeEscape,
                 cause: at..end,
-                behind: end + 1,
+                after: end + 1,
             });
         }
         at = end;
     }
     let whole = 0..bytes.len();
-    Some(StringError { kind: ErrorKind::UnclosedString, cause: whole, behind: bytes.len() })
+    Some(StringError { kind: ErrorKind::UnclosedString, cause: whole, after: bytes.len() })
 }
 
-/// The meaning of a string token with its quotes; borrowed if nothing is escaped.
+/// Decodes a string token, including its quotes.
 ///
-/// Half of a surrogate pair stands for U+FFFD. Escapes that are wrong are left as they are.
+/// An unpaired surrogate becomes U+FFFD. Invalid escapes are left unchanged.
 pub(super) fn decode(token: &str) -> Cow<'_, str> {
     let text = token.strip_prefix('"').unwrap_or(token);
     let text = text.strip_suffix('"').unwrap_or(text);
@@ -69,18 +69,18 @@ pub(super) fn decode(token: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// Where the text of a string stands in the file.
+/// Maps offsets in a decoded string to offsets in the file.
 #[derive(Clone, Debug)]
 pub struct Offsets {
-    /// The byte behind the opening quote.
+    /// The file offset just past the opening quote.
     start: usize,
-    /// For each escape the offset behind its character in the text, and the bytes that escapes up to
-    /// there take more than their characters.
+    /// For each escape: the decoded offset just past it, and the total bytes saved by decoding so
+    /// far.
     escapes: Vec<(usize, usize)>,
 }
 
 impl Offsets {
-    /// Of a token with its quotes, which begins at a byte of the file.
+    /// `token` includes its quotes and starts at file offset `start`.
     pub(super) fn new(token: &str, start: usize) -> Self {
         let mut escapes = Vec::new();
         let (mut at, mut more) = (1, 0);
@@ -93,7 +93,7 @@ impl Offsets {
         Self { start: start + 1, escapes }
     }
 
-    /// The byte of the file at which a byte of the text stands.
+    /// Converts an offset in the decoded string to an offset in the file.
     pub fn in_file(&self, offset: usize) -> usize {
         let before = self.escapes.partition_point(|(end, _)| *end <= offset);
         let more = before.checked_sub(1).map_or(0, |last| self.escapes[last].1);
@@ -101,7 +101,7 @@ impl Offsets {
     }
 }
 
-/// The character of the escape that a text begins with, and the length of the escape.
+/// Decodes a leading escape into its character and source length.
 fn escape(text: &str) -> (char, usize) {
     match text.as_bytes().get(1) {
         Some(b'b') => ('\u{8}', 2),
@@ -127,7 +127,7 @@ fn unicode(text: &str) -> (char, usize) {
     }
 }
 
-/// The number of `\uXXXX`.
+/// Parses `\uXXXX`.
 fn code_unit(text: &str) -> Option<u16> {
     let digits = text.strip_prefix("\\u")?.get(..4)?;
     digits.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u16::from_str_radix(digits, 16).ok())?
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn the_text_is_found_in_the_file() {
+    fn decoded_offsets_map_to_the_file() {
         let token = r#""aé\u00e9\nb\ud83d\ude00c""#;
         let offsets = Offsets::new(token, 10);
         for (offset, c) in decode(token).char_indices() {
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_mistake_is_found() {
+    fn finds_the_first_error() {
         for (token, kind, cause) in [
             (r#""a\qb\x""#, ErrorKind::Escape, 2..4),
             (r#""\é""#, ErrorKind::Escape, 1..4),

@@ -1,4 +1,4 @@
-//! The rules of code: everything outside of literal text.
+//! Lexing outside literal text.
 
 use memchr::{memchr, memmem};
 
@@ -6,7 +6,7 @@ use super::identifier::{identifier_len, is_continue};
 use super::{Lexer, Mode};
 use crate::SyntaxKind::{self, *};
 
-/// The ASCII characters that go on an identifier.
+/// The ASCII characters that can continue an identifier.
 static WORD: [bool; 256] = {
     let mut table = [false; 256];
     let mut byte = 0;
@@ -19,9 +19,8 @@ static WORD: [bool; 256] = {
 };
 
 impl Lexer<'_> {
-    /// One token of code, which begins with the given byte.
     #[inline(always)]
-    #[expect(clippy::inline_always, reason = "a tenth of all instructions of parsing")]
+    #[expect(clippy::inline_always, reason = "saves a tenth of the parser's instructions")]
     pub(super) fn code(&mut self, first: u8) -> SyntaxKind {
         match first {
             b'a'..=b'z' | b'A'..=b'Z' | b'_' => self.word(1),
@@ -52,13 +51,13 @@ impl Lexer<'_> {
 
     fn whitespace(&mut self) -> SyntaxKind {
         let rest = &self.bytes[self.at..];
-        // Indentation is most of it: eight spaces at once.
+        // Most whitespace is indentation, so skip eight spaces at a time.
         let indent = rest.chunks_exact(8).take_while(|chunk| *chunk == b"        ").count() * 8;
         let more = rest[indent..].iter().position(|b| !matches!(b, b' ' | b'\t'));
         self.take(more.map_or(rest.len(), |more| indent + more), Whitespace)
     }
 
-    /// The rest of an identifier of which the first `len` bytes are known.
+    /// Finishes an identifier whose first `len` bytes are already checked.
     #[inline]
     fn word(&mut self, len: usize) -> SyntaxKind {
         let rest = &self.bytes[self.at + len..];
@@ -80,9 +79,9 @@ impl Lexer<'_> {
         }
     }
 
-    /// A number: digits, dots and exponents in any order, whose last is no dot.
+    /// Lexes any sequence of digits, dots and exponents that does not end in a dot.
     ///
-    /// The lexer takes more than the grammar allows, such as `1.2.3`, so that it can be named.
+    /// This accepts malformed numbers such as `1.2.3`, so that the parser can report them whole.
     #[inline]
     fn number(&mut self) -> SyntaxKind {
         let mut end = 1;
@@ -122,7 +121,7 @@ impl Lexer<'_> {
                 if let Some(len) = memmem::find(&self.bytes[self.at + 2..], b"*/") {
                     return self.take(len + 4, BlockComment);
                 }
-                // As in the reference, a comment that nothing closes is no comment.
+                // As in Go HCL, an unclosed `/*` is not a comment.
                 self.no_comment_end = self.at;
                 self.take(1, Slash)
             }
@@ -131,7 +130,7 @@ impl Lexer<'_> {
     }
 
     fn close_brace(&mut self, len: usize) -> SyntaxKind {
-        // A `~}` is never a plain brace, so that the parser can say what is wrong with it.
+        // `~}` is never a plain brace, which lets the parser report a stray one precisely.
         let other = if len == 1 { RBrace } else { SequenceClose };
         match &mut self.mode {
             Mode::Sequence { braces: 0 } => {
@@ -146,7 +145,7 @@ impl Lexer<'_> {
         }
     }
 
-    /// `<`, `<=`, or the beginning of a heredoc: `<<`, perhaps `-`, an identifier, a line end.
+    /// Lexes `<`, `<=` or a heredoc opener: `<<`, an optional `-`, an identifier and a newline.
     fn less(&mut self) -> SyntaxKind {
         match self.peek(1) {
             b'=' => return self.take(2, LessEqual),

@@ -1,18 +1,18 @@
-//! What an identifier is.
+//! Identifiers.
 
 use unicode_id_start::{is_id_continue, is_id_start};
 
-/// Whether the whole text is one identifier.
+/// Returns whether `text` is a single identifier.
 ///
-/// An identifier begins with `ID_Start` or `_` and continues with `ID_Continue` or `-`, as of Unicode
-/// 17 (HCL native syntax, "Identifiers"). A byte order mark before it is ignored, as at the beginning
-/// of any text.
+/// An identifier starts with `ID_Start` or `_` and continues with `ID_Continue` or `-`, as defined
+/// by Unicode 17 (specification, "Identifiers"). A leading byte order mark is ignored, as in any
+/// input.
 pub fn is_identifier(text: &str) -> bool {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     identifier_len(text) == text.len() && !text.is_empty()
 }
 
-/// The length of the identifier that the text begins with; 0 if there is none.
+/// Returns the length of the leading identifier, or 0.
 pub(super) fn identifier_len(text: &str) -> usize {
     let mut chars = text.char_indices();
     match chars.next() {
@@ -22,12 +22,10 @@ pub(super) fn identifier_len(text: &str) -> usize {
     chars.find(|(_, c)| !is_continue(*c)).map_or(text.len(), |(at, _)| at)
 }
 
-/// Whether an identifier may begin with it.
 fn is_start(c: char) -> bool {
     c == '_' || is_id_start(c)
 }
 
-/// Whether it may follow the first character of an identifier.
 pub(super) fn is_continue(c: char) -> bool {
     c == '-' || is_id_continue(c)
 }
@@ -37,12 +35,12 @@ mod tests {
     use super::is_identifier;
 
     #[test]
-    fn identifiers_are_those_of_unicode_17() {
+    fn identifiers_follow_unicode_17() {
         for good in ["a", "_", "a-b", "a1", "größe", "日本", "a-", "__", "ℕ", "a\u{301}", "Ა"]
         {
             assert!(is_identifier(good), "{good}");
         }
-        assert!(is_identifier("می\u{200c}خواهم"), "words of Persian have joiners");
+        assert!(is_identifier("می\u{200c}خواهم"), "Persian words contain joiners");
         for bad in ["", "1", "-a", "a b", "a.b", "é!", "\u{301}", "🦀", "a ", "\u{200c}a"] {
             assert!(!is_identifier(bad), "{bad}");
         }

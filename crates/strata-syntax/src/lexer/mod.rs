@@ -1,9 +1,8 @@
-//! Text to tokens.
+//! The lexer.
 //!
-//! The lexer is a total function: every text is a row of tokens without gaps, white space, comments
-//! and errors included. Templates make it modal: within quotes and heredocs other rules hold than
-//! in code, and `${` leads back into code. It knows nothing of the grammar, so it can be used alone,
-//! as for highlighting.
+//! Lexing never fails, and the tokens cover the whole input, including whitespace, comments and
+//! errors. The lexer is modal: quotes and heredocs switch to template rules, and `${` switches
+//! back. It does not depend on the parser, so it can be used alone, for example for highlighting.
 
 mod code;
 mod identifier;
@@ -12,23 +11,23 @@ mod template;
 use crate::SyntaxKind;
 pub use identifier::is_identifier;
 
-/// One token. It begins where the token before it ends.
+/// A token, which starts where the previous one ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token {
-    /// What it is.
+    /// The kind of token.
     pub kind: SyntaxKind,
-    /// The byte offset behind its last byte.
+    /// The byte offset just past the token.
     pub end: u32,
 }
 
-/// The tokens of a body or an expression; put together they are the text.
+/// Splits a body or expression into tokens that cover the whole input.
 ///
-/// Of a text of 4 GiB or more only the first [`MAX_TEXT`] bytes are read.
+/// Input beyond [`MAX_TEXT`] bytes is ignored.
 pub fn lex(text: &str) -> Vec<Token> {
     collect(Lexer::new(text))
 }
 
-/// The tokens of a template that stands alone, without quotes.
+/// Splits a standalone, unquoted template into tokens.
 pub fn lex_template(text: &str) -> Vec<Token> {
     collect(Lexer::template(text))
 }
@@ -44,44 +43,44 @@ fn collect(mut lexer: Lexer<'_>) -> Vec<Token> {
     }
 }
 
-/// The greatest length of a text in bytes; offsets are `u32`.
+/// The maximum input length in bytes, so that offsets fit in a `u32`.
 pub const MAX_TEXT: usize = u32::MAX as usize - 1;
 
-/// A lexer over a text, one token at a time.
 pub(crate) struct Lexer<'t> {
     text: &'t str,
     bytes: &'t [u8],
     at: usize,
     mode: Mode,
     outer: Vec<Mode>,
-    /// The last token of text in quotes has a backslash.
+    /// Whether the last quoted literal contained a backslash.
     escaped: bool,
-    /// No `*/` stands at or behind this offset; saves looking for it again and again.
+    /// There is no `*/` at or after this offset. Remembering that avoids repeated searches.
     no_comment_end: usize,
 }
 
-/// The rules that hold at a place.
 #[derive(Clone, Copy)]
 enum Mode {
-    /// Code at the top.
     Code,
-    /// Code in `${ }` or `%{ }`, and how many braces are open in it.
-    Sequence { braces: u32 },
-    /// A template in quotes.
+    /// Code inside `${ }` or `%{ }`, with the number of open braces.
+    Sequence {
+        braces: u32,
+    },
     Quoted,
-    /// A heredoc: where its marker stands, and whether a line begins here.
-    Heredoc { marker: u32, len: u32, line_start: bool },
-    /// A template that is the whole text.
+    /// A heredoc, with the offset and length of its marker.
+    Heredoc {
+        marker: u32,
+        len: u32,
+        line_start: bool,
+    },
+    /// A standalone template.
     Bare,
 }
 
 impl<'t> Lexer<'t> {
-    /// A lexer for a body or an expression.
     pub(crate) fn new(text: &'t str) -> Self {
         Self::with_mode(text, Mode::Code)
     }
 
-    /// A lexer for a template that is the whole text.
     pub(crate) fn template(text: &'t str) -> Self {
         Self::with_mode(text, Mode::Bare)
     }
@@ -100,20 +99,19 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    /// The offset behind the last token.
+    /// Returns the end of the last token.
     pub(crate) fn offset(&self) -> u32 {
         self.at as u32
     }
 
-    /// Whether the token of text in quotes that was read last has a backslash.
     #[inline]
     pub(crate) fn has_escape(&self) -> bool {
         self.escaped
     }
 
-    /// Reads one token and says what it is; [`SyntaxKind::EndOfFile`] at the end, again and again.
+    /// Lexes one token. At the end of input, keeps returning [`SyntaxKind::EndOfFile`].
     #[inline(always)]
-    #[expect(clippy::inline_always, reason = "a tenth of all instructions of parsing")]
+    #[expect(clippy::inline_always, reason = "saves a tenth of the parser's instructions")]
     pub(crate) fn next_kind(&mut self) -> SyntaxKind {
         let Some(first) = self.bytes.get(self.at).copied() else {
             return SyntaxKind::EndOfFile;
@@ -124,23 +122,21 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    /// Goes back to the line end that was read last within quotes, and leaves the quotes there, as if
-    /// they were closed.
+    /// Rewinds to a newline inside quotes and continues as if the string had been closed before it.
     pub(crate) fn leave_quotes_at(&mut self, offset: u32) {
         self.at = offset as usize;
         self.pop();
     }
 
-    /// Takes the quote that was read last for the end of the template around the interpolation that
-    /// it stands in.
+    /// Treats the quote just lexed inside an interpolation as closing the enclosing template.
     pub(crate) fn leave_template_at_quote(&mut self) {
-        // The text that the quote would begin, the interpolation, and the template.
+        // Pop the string that the quote opened, the interpolation and the template.
         for _ in 0..3 {
             self.pop();
         }
     }
 
-    /// The byte at a distance; 0 behind the end.
+    /// Looks ahead, returning 0 past the end of input.
     #[inline]
     fn peek(&self, distance: usize) -> u8 {
         self.bytes.get(self.at + distance).copied().unwrap_or(0)
@@ -163,14 +159,13 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    /// The whole character at the current place as one token.
+    /// Consumes one whole character as a token.
     fn character(&mut self, kind: SyntaxKind) -> SyntaxKind {
         let len = self.text[self.at..].chars().next().map_or(1, char::len_utf8);
         self.take(len, kind)
     }
 }
 
-/// As much of the text as offsets reach.
 fn limited(text: &str) -> &str {
     if text.len() <= MAX_TEXT {
         return text;

@@ -1,11 +1,10 @@
-//! The rules of literal text: within quotes, in heredocs, and in templates that stand alone.
+//! Lexing of literal text in quotes, heredocs and standalone templates.
 
 use memchr::memchr3;
 
 use super::{Lexer, Mode};
 use crate::SyntaxKind::{self, *};
 
-/// The characters at which plain text in quotes may end.
 static ENDS_TEXT: [bool; 256] = {
     let mut table = [false; 256];
     let ends = *b"\"$%\\\r\n";
@@ -18,7 +17,7 @@ static ENDS_TEXT: [bool; 256] = {
 };
 
 impl Lexer<'_> {
-    /// One token of literal text or a sign that ends it; it begins with the given byte.
+    /// Lexes literal text or the delimiter that ends it.
     pub(super) fn literal(&mut self, first: u8) -> SyntaxKind {
         if matches!(first, b'$' | b'%') && self.peek(1) == b'{' {
             return self.sequence_open(first);
@@ -33,7 +32,7 @@ impl Lexer<'_> {
         }
     }
 
-    /// `${`, `%{`, each perhaps with `~`.
+    /// Lexes `${` or `%{`, with an optional `~`.
     fn sequence_open(&mut self, first: u8) -> SyntaxKind {
         if let Mode::Heredoc { line_start, .. } = &mut self.mode {
             *line_start = false;
@@ -43,7 +42,7 @@ impl Lexer<'_> {
         self.take(len, if first == b'$' { InterpolationOpen } else { DirectiveOpen })
     }
 
-    /// The length of an escape, `$${` or `%%{`, each perhaps with `~`; 0 if there is none here.
+    /// Returns the length of `$${` or `%%{` with an optional `~`, or 0 if neither is next.
     fn escape_len(&self, sign: u8) -> usize {
         match (self.peek(1) == sign, self.peek(2), self.peek(3)) {
             (true, b'{', b'~') => 4,
@@ -52,9 +51,9 @@ impl Lexer<'_> {
         }
     }
 
-    /// The length of a sign that begins nothing, outside of quotes.
+    /// Returns the token length for a lone `$` or `%` outside quotes.
     ///
-    /// The reference joins it with the character behind it if the line ends then.
+    /// Go HCL includes the next character if it is the last on the line.
     fn sign_len(&self) -> usize {
         let joined = self.peek(1).is_ascii() && matches!(self.peek(2), b'\r' | b'\n');
         if joined { 2 } else { 1 }
@@ -80,7 +79,7 @@ impl Lexer<'_> {
         }
     }
 
-    /// Text up to a quote, a sign, or a line end; a backslash takes the next character with it.
+    /// Lexes up to an unescaped quote, `$` or `%`, or up to a newline.
     #[inline]
     fn quoted_text(&mut self) -> SyntaxKind {
         let rest = &self.bytes[self.at..];
@@ -93,7 +92,7 @@ impl Lexer<'_> {
                 break;
             };
             len += plain;
-            // Whatever follows a backslash is one character; its further bytes are no ASCII.
+            // Skipping one byte after a backslash is enough, as continuation bytes are never ASCII.
             let escape =
                 rest[len] == b'\\' && !matches!(rest.get(len + 1), None | Some(b'\r' | b'\n'));
             if !escape {
@@ -105,7 +104,7 @@ impl Lexer<'_> {
         if len == 0 { self.take(1, Invalid) } else { self.take(len, QuotedText) }
     }
 
-    /// What is left of a line of a heredoc, or the line of its closing marker.
+    /// Lexes the rest of a heredoc line, or the closing marker.
     fn heredoc_line(
         &mut self,
         first: u8,
@@ -129,7 +128,7 @@ impl Lexer<'_> {
         let line = &self.text[self.at..self.at + content];
         if line_start && line.trim() == &self.text[marker] {
             self.pop();
-            // The newline behind the marker ends the item that the heredoc stands in.
+            // Leave the newline after the marker, which ends the enclosing item.
             return self.take(content, HeredocClose);
         }
         self.set_line_start(true);
@@ -149,7 +148,7 @@ impl Lexer<'_> {
         self.take(escape + end, PlainText)
     }
 
-    /// A carriage return that ends no line: nothing behind it can be read, as in the reference.
+    /// As in Go HCL, a lone carriage return makes the rest of the input invalid.
     fn stray_carriage_return(&mut self, before: usize, rest: usize) -> SyntaxKind {
         self.set_line_start(false);
         if before > 0 { self.take(before, PlainText) } else { self.take(rest, Invalid) }
@@ -177,7 +176,7 @@ impl Lexer<'_> {
         let ends_line = rest.get(end) == Some(&b'\n');
         let content = if ends_line && end > 0 && rest[end - 1] == b'\r' { end - 1 } else { end };
         match memchr::memchr(b'\r', &rest[..content]) {
-            // As in the reference, all that is left is one token then.
+            // As in Go HCL, the rest of the input becomes one token.
             Some(0) => self.take(rest.len(), PlainText),
             Some(stray) => self.take(stray, PlainText),
             None => self.take(end + usize::from(ends_line), PlainText),
@@ -185,7 +184,7 @@ impl Lexer<'_> {
     }
 }
 
-/// The length of the line end at an offset; 0 if there is none.
+/// Returns the length of the line ending at `at`, or 0.
 fn line_end(text: &[u8], at: usize) -> usize {
     match text.get(at..) {
         Some([b'\n', ..]) => 1,

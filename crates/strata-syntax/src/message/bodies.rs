@@ -1,179 +1,172 @@
-//! Bodies, attributes and blocks.
+//! Messages for bodies, attributes and blocks.
 
-use super::{About, Replacement, Words};
+use super::{Context, Replacement, Wording};
 use crate::error::ErrorKind as E;
 
-pub(super) fn words(about: &About<'_>) -> Option<Words> {
-    Some(match about.error.kind {
-        E::ItemExpected => item_expected(about),
-        E::StrayBrace => Words::new("this brace closes nothing")
-            .hint("delete it, or look for a block above that is closed too early"),
-        E::QuotedName => quoted_name(about),
-        E::EqualsExpected => equals_expected(about),
-        E::ColonInBody => colon(about),
-        E::NewlineAfterAttribute => newline_expected(about),
-        E::CommaAfterAttribute => Words::new("attributes are separated by newlines, not by commas")
-            .other("behind this attribute")
-            .hint("delete the comma, and put each attribute on a line of its own")
-            .fix("delete the comma", about.replaced("")),
-        E::NewlineAfterBlock => {
-            Words::new(format!("expected a newline behind the block, found {}", about.found()))
-                .other("the block begins here")
-                .hint("put what follows on a line of its own")
+pub(super) fn message(cx: &Context<'_>) -> Option<Wording> {
+    Some(match cx.error.kind {
+        E::ItemExpected => item_expected(cx),
+        E::StrayBrace => Wording::new("unmatched closing brace")
+            .hint("remove it, or check whether a block above closes too early"),
+        E::QuotedName => quoted_name(cx),
+        E::EqualsExpected => equals_expected(cx),
+        E::ColonInBody => colon(cx),
+        E::NewlineAfterAttribute => newline_expected(cx),
+        E::CommaAfterAttribute => {
+            Wording::new("attributes are separated by newlines, not by commas")
+                .other("after this attribute")
+                .hint("remove the comma and put each attribute on its own line")
+                .fix("remove the comma", cx.replaced(""))
         }
-        E::DuplicateAttribute => Words::new(format!("`{}` is set twice", about.here()))
+        E::NewlineAfterBlock => {
+            Wording::new(format!("expected a newline after the block, found {}", cx.found()))
+                .other("the block begins here")
+                .hint("move the rest to a new line")
+        }
+        E::DuplicateAttribute => Wording::new(format!("`{}` is set twice", cx.here()))
             .label("set again here")
             .other("first set here")
-            .hint("keep one of the two"),
-        E::BlockHeaderEqual => Words::new("a block has no `=`")
-            .label("this makes it an attribute")
-            .other("begins like a block, since labels follow")
-            .hint("delete the `=` for a block; for an attribute write one name before it"),
-        E::BlockHeaderNewline => Words::new(format!(
-            "`{}` is neither an attribute nor a block",
-            about.there()
-        ))
-        .label("the line ends before `{`")
-        .other("begins like a block")
-        .hint("put `{` on the line of the block's type; for an attribute write `name = value`"),
-        E::BlockHeader => Words::new(format!("expected a label or `{{`, found {}", about.found()))
+            .hint("remove one of them"),
+        E::BlockHeaderEqual => Wording::new("unexpected `=` in a block header")
+            .label("only attributes use `=`")
+            .other("the labels make this a block")
+            .hint("remove the `=` for a block, or the labels for an attribute"),
+        E::BlockHeaderNewline => {
+            Wording::new(format!("`{}` is neither an attribute nor a block", cx.related()))
+                .label("the line ends before `{`")
+                .other("this looks like a block type")
+                .hint("put `{` on the same line as the block type, or write `name = value`")
+        }
+        E::BlockHeader => Wording::new(format!("expected a label or `{{`, found {}", cx.found()))
             .other("the block begins here")
-            .hint("put labels in quotes, then `{`"),
-        E::UnclosedBlock => unclosed_block(about),
-        E::OneLineBlockNested => {
-            Words::new("a block on one line holds a single attribute, and no block")
-                .hint("put each item on a line of its own, and `}` below them")
-        }
-        E::OneLineBlockComma => Words::new("a block on one line holds a single attribute")
+            .hint("quote each label, then open the block with `{`"),
+        E::UnclosedBlock => unclosed_block(cx),
+        E::OneLineBlockNested => Wording::new("a single-line block cannot contain another block")
+            .hint("put each item and the closing `}` on separate lines"),
+        E::OneLineBlockComma => Wording::new("a single-line block can contain only one attribute")
             .other("the block begins here")
-            .hint("put each attribute on a line of its own, without commas, and `}` below them"),
-        E::OneLineBlockNewline => {
-            Words::new("a block that begins with an attribute on its first line ends on that line")
-                .label("the line ends here")
-                .other("the block begins here")
-                .hint("put a newline behind `{`, or close the block with `}` on the same line")
-        }
-        E::OneLineBlock => Words::new(format!("expected `}}`, found {}", about.found()))
-            .other("a block on one line begins here")
-            .hint("put each item on a line of its own, and `}` below them"),
-        E::TemplateInLabel => {
-            Words::new("a label cannot be computed").other("the label begins here").hint(format!(
-                "write the text itself; for a plain `{0}` write `{1}{0}`",
-                about.here(),
-                &about.here()[..1.min(about.here().len())]
-            ))
-        }
+            .hint("put each attribute and the closing `}` on separate lines, without commas"),
+        E::OneLineBlockNewline => Wording::new("a single-line block must close on the same line")
+            .label("the line ends here")
+            .other("the block begins here")
+            .hint("add a newline after `{`, or close the block with `}` on the same line"),
+        E::OneLineBlock => Wording::new(format!("expected `}}`, found {}", cx.found()))
+            .other("the single-line block begins here")
+            .hint("put each item and the closing `}` on separate lines"),
+        E::TemplateInLabel => Wording::new("a label must be a literal string")
+            .other("the label begins here")
+            .hint(format!(
+                "use a fixed string, or escape `{0}` as `{1}{0}`",
+                cx.here(),
+                &cx.here()[..1.min(cx.here().len())]
+            )),
         _ => return None,
     })
 }
 
-fn item_expected(about: &About<'_>) -> Words {
-    let words = Words::new(format!("expected an attribute or a block, found {}", about.found()));
-    if about.here() == "{" && about.before().trim().is_empty() {
-        return words.hint(
-            "if the file is JSON, let its name end in `.json`; in HCL a file has no braces around it",
-        );
+fn item_expected(cx: &Context<'_>) -> Wording {
+    let message = Wording::new(format!("expected an attribute or a block, found {}", cx.found()));
+    if cx.here() == "{" && cx.before().trim().is_empty() {
+        return message
+            .hint("remove the outer braces, or use the `.json` extension if the file is JSON");
     }
-    words.hint("begin with a name: `name = value` or `type \"label\" {`")
+    message.hint("begin with a name: `name = value` or `type \"label\" {`")
 }
 
-fn quoted_name(about: &About<'_>) -> Words {
-    let words = Words::new("a name in quotes begins no attribute")
-        .note("only labels of blocks and keys of objects may stand in quotes");
-    let line = about.rest().lines().next().unwrap_or_default();
+fn quoted_name(cx: &Context<'_>) -> Wording {
+    let message = Wording::new("an attribute name cannot be quoted")
+        .note("quotes are allowed on block labels and object keys");
+    let line = cx.rest().lines().next().unwrap_or_default();
     let name = line.get(1..).and_then(|rest| rest.split_once('"'));
     match name.filter(|(name, _)| crate::is_identifier(name)) {
         Some((name, _)) => {
-            let start = about.error.start;
+            let start = cx.error.start;
             let end = start + 1 + name.len() as u32;
-            words.hint(format!("write `{name}` without the quotes")).fix(
-                "delete the quotes",
+            message.hint(format!("write `{name}` without the quotes")).fix(
+                "remove the quotes",
                 vec![Replacement(start, start + 1, ""), Replacement(end, end + 1, "")],
             )
         }
-        None => {
-            words.hint("write a plain name, or put the pair into an object: `{ \"key\" = value }`")
-        }
+        None => message
+            .hint("use an identifier, or move the pair into an object: `{ \"key\" = value }`"),
     }
 }
 
-fn equals_expected(about: &About<'_>) -> Words {
-    let name = about.here();
-    let words = Words::new(format!(
-        "expected `=` or a block behind `{name}`, found {}",
-        about.found_there()
+fn equals_expected(cx: &Context<'_>) -> Wording {
+    let name = cx.here();
+    let message = Wording::new(format!(
+        "expected `=` or a block after `{name}`, found {}",
+        cx.found_related()
     ));
-    match about.there() {
-        "==" => words
-            .other("this compares")
+    match cx.related() {
+        "==" => message
+            .other("this is a comparison")
             .hint(format!("write `{name} =` to set it"))
-            .fix("write `=`", vec![replacement(about, "=")]),
-        "." => {
-            words.hint("an attribute has a plain name; put pairs with other names into an object")
-        }
-        "[" => words.hint("an element cannot be set alone; set the whole attribute"),
-        "(" => words.hint(format!("a function is called in a value: `name = {name}(…)`")),
-        _ => words
+            .fix("write `=`", vec![replacement(cx, "=")]),
+        "." => message.hint("attribute names cannot contain dots; use an object with a quoted key"),
+        "[" => message.hint("set the whole attribute instead of one element"),
+        "(" => message.hint(format!("assign the result to an attribute: `name = {name}(…)`")),
+        _ => message
             .hint(format!("write `{name} = value` for an attribute, or `{name} {{` for a block")),
     }
 }
 
-fn replacement(about: &About<'_>, text: &'static str) -> Replacement {
-    let (start, end) = about.error.other.unwrap_or_default();
+fn replacement(cx: &Context<'_>, text: &'static str) -> Replacement {
+    let (start, end) = cx.error.other.unwrap_or_default();
     Replacement(start, end, text)
 }
 
-fn colon(about: &About<'_>) -> Words {
-    let behind = about.error.other.and_then(|(_, end)| about.text.get(end as usize..));
-    let sign = if behind.is_some_and(|rest| rest.starts_with('=')) { "" } else { " =" };
-    Words::new(format!("`{}` is set with `:`", about.here()))
+fn colon(cx: &Context<'_>) -> Wording {
+    let after = cx.error.other.and_then(|(_, end)| cx.text.get(end as usize..));
+    let sign = if after.is_some_and(|rest| rest.starts_with('=')) { "" } else { " =" };
+    Wording::new(format!("expected `=` after `{}`, found `:`", cx.here()))
         .other("write `=` here")
-        .note("`:` separates key and value in objects only")
-        .hint(format!("write `{} = value`", about.here()))
-        .fix("write `=`", vec![replacement(about, sign)])
+        .note("`:` can replace `=` only inside objects")
+        .hint(format!("write `{} = value`", cx.here()))
+        .fix("write `=`", vec![replacement(cx, sign)])
 }
 
-fn newline_expected(about: &About<'_>) -> Words {
-    let words =
-        Words::new(format!("expected a newline behind the attribute, found {}", about.found()))
+fn newline_expected(cx: &Context<'_>) -> Wording {
+    let message =
+        Wording::new(format!("expected a newline after the attribute, found {}", cx.found()))
             .other("the attribute begins here");
-    match about.here() {
-        "=" => words.hint("write `==` to compare; an attribute is set once"),
-        "!" => words.hint("write `!=` to compare, or put `!` before its operand"),
-        "and" => words.hint("write `&&`"),
-        "or" => words.hint("write `||`"),
-        "}" => words.hint("put `}` on a line of its own"),
-        "'" | "\"" => words.hint("join texts in one template, as in `\"${a}${b}\"`"),
-        "{" => words.hint("write a block without `=`"),
-        _ => words.hint(match about.before() {
+    match cx.here() {
+        "=" => message.hint("write `==` to compare; assignments cannot be chained"),
+        "!" => message.hint("write `!=` to compare, or put `!` before its operand"),
+        "and" => message.hint("write `&&`"),
+        "or" => message.hint("write `||`"),
+        "}" => message.hint("put `}` on its own line"),
+        "'" | "\"" => message.hint("join strings with a template, such as `\"${a}${b}\"`"),
+        "{" => message.hint("remove the `=` if this is a block"),
+        _ => message.hint(match cx.before() {
             before if before.ends_with(|c: char| c.is_ascii_digit()) => {
-                "write the number in decimal digits alone, or put a text in quotes"
+                "use only decimal digits in a number, or quote it to make it a string"
             }
-            before if before.ends_with('"') => "write `\\\"` for a quote within a text",
+            before if before.ends_with('"') => "escape a quote inside a string as `\\\"`",
             before if ends_in_word(before, "if") => {
                 "write a conditional as `condition ? value : other`"
             }
             before if ends_in_word(before, "not") => "write `!` for \"not\"",
-            _ => "put what follows on a line of its own, or an operator between",
+            _ => "move the rest to a new line, or add an operator",
         }),
     }
 }
 
-/// Whether the value that ends here is this word alone.
+/// Checks whether the attribute's value so far is exactly `word`.
 fn ends_in_word(before: &str, word: &str) -> bool {
     let rest = before.trim_end().strip_suffix(word);
     rest.is_some_and(|rest| rest.trim_end().ends_with('='))
 }
 
-fn unclosed_block(about: &About<'_>) -> Words {
-    let words = Words::new("this block is not closed").hint("close it with `}`");
-    // Behind an earlier mistake the place is the end of the file, and the brace is the other one.
-    if about.here() == "{" {
-        return words
+fn unclosed_block(cx: &Context<'_>) -> Wording {
+    let message = Wording::new("this block is not closed").hint("close it with `}`");
+    // After an earlier error, the primary location is the end of the file instead of the brace.
+    if cx.here() == "{" {
+        return message
             .label("`{` without `}`")
-            .note("if its `}` seems to be there, a brace within the block is missing");
+            .note("the missing `}` may belong to a nested block or object");
     }
-    Words::new("a block is not closed")
+    Wording::new("a block is not closed")
         .label("the file ends here")
         .other("the block is opened here")
         .hint("close it with `}`")

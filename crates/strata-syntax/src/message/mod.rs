@@ -1,4 +1,4 @@
-//! Mistakes in words.
+//! Converts syntax errors to diagnostics.
 
 mod bodies;
 mod expressions;
@@ -10,47 +10,50 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Edit, Fix, SourceFile, S
 use crate::{SyntaxError, Tree};
 
 impl Tree {
-    /// What is wrong, in words, with places in the file that the text is of.
+    /// Returns the syntax errors as diagnostics.
+    ///
+    /// `file` must contain this tree's text. [`Parsed`](crate::Parsed) keeps the two together.
     pub fn diagnostics(&self, file: &SourceFile) -> Diagnostics {
-        let place = |start: u32, end: u32| file.span(start as usize..end as usize);
+        let span_of = |start: u32, end: u32| file.span(start as usize..end as usize);
         let mut diagnostics = Diagnostics::new();
         for error in self.errors() {
-            diagnostics.push(error.diagnostic(self.text(), &place));
+            diagnostics.push(error.diagnostic(self.text(), &span_of));
         }
         diagnostics
     }
 }
 
 impl SyntaxError {
-    /// The mistake in words. `text` is the text that was parsed; `place` tells the span of a range
-    /// of it, so that texts cut from other files can be shown in those.
-    pub fn diagnostic(&self, text: &str, place: &dyn Fn(u32, u32) -> Span) -> Diagnostic {
-        let about = About { error: *self, text };
-        let words = tokens::words(&about)
-            .or_else(|| bodies::words(&about))
-            .or_else(|| expressions::words(&about))
-            .or_else(|| templates::words(&about))
-            .unwrap_or_else(|| Words::new("this is not valid here"));
-        words.into_diagnostic(self, place)
+    /// Builds the diagnostic for this error in `text`.
+    ///
+    /// `span_of` maps a byte range of `text` to a span, so that errors in embedded source can point
+    /// into the enclosing file.
+    pub fn diagnostic(&self, text: &str, span_of: &dyn Fn(u32, u32) -> Span) -> Diagnostic {
+        let cx = Context { error: *self, text };
+        let message = tokens::message(&cx)
+            .or_else(|| bodies::message(&cx))
+            .or_else(|| expressions::message(&cx))
+            .or_else(|| templates::message(&cx))
+            .unwrap_or_else(|| Wording::new("invalid syntax"));
+        message.into_diagnostic(self, span_of)
     }
 }
 
-/// The words for a mistake.
-struct Words {
+/// A diagnostic's wording, before it has spans.
+struct Wording {
     message: String,
-    /// What stands at the place.
     label: &'static str,
-    /// What stands at the other place.
+    /// The label for the related location.
     other: &'static str,
     note: Option<&'static str>,
     hint: Option<String>,
     fix: Option<(String, Vec<Replacement>)>,
 }
 
-/// A range of bytes and what it becomes.
+/// Start offset, end offset and new text.
 struct Replacement(u32, u32, &'static str);
 
-impl Words {
+impl Wording {
     fn new(message: impl Into<String>) -> Self {
         Self { message: message.into(), label: "", other: "", note: None, hint: None, fix: None }
     }
@@ -75,18 +78,22 @@ impl Words {
         Self { fix: Some((title.into(), edits)), ..self }
     }
 
-    fn into_diagnostic(self, error: &SyntaxError, place: &dyn Fn(u32, u32) -> Span) -> Diagnostic {
+    fn into_diagnostic(
+        self,
+        error: &SyntaxError,
+        span_of: &dyn Fn(u32, u32) -> Span,
+    ) -> Diagnostic {
         let code: Code = error.kind.code();
         let mut diagnostic =
-            Diagnostic::error(code, self.message).at(place(error.start, error.end), self.label);
+            Diagnostic::error(code, self.message).at(span_of(error.start, error.end), self.label);
         if let Some((start, end)) = error.other.filter(|_| !self.other.is_empty()) {
-            diagnostic = diagnostic.label(place(start, end), self.other);
+            diagnostic = diagnostic.label(span_of(start, end), self.other);
         }
         diagnostic.notes.extend(self.note.map(str::to_owned));
         diagnostic.hint = self.hint;
         diagnostic.fix = self.fix.map(|(title, edits)| {
             let edit = |Replacement(start, end, text)| Edit {
-                span: place(start, end),
+                span: span_of(start, end),
                 text: String::from(text),
             };
             Fix { title, edits: edits.into_iter().map(edit).collect() }
@@ -95,56 +102,52 @@ impl Words {
     }
 }
 
-/// A mistake and the text around it.
-struct About<'t> {
+/// An error and the source it refers to.
+struct Context<'t> {
     error: SyntaxError,
     text: &'t str,
 }
 
-impl<'t> About<'t> {
-    /// The text at the place.
+impl<'t> Context<'t> {
+    /// Returns the source at the primary location.
     fn here(&self) -> &'t str {
         self.text.get(self.error.start as usize..self.error.end as usize).unwrap_or_default()
     }
 
-    /// The text before the place.
     fn before(&self) -> &'t str {
         self.text.get(..self.error.start as usize).unwrap_or_default()
     }
 
-    /// The text behind the beginning of the place.
+    /// Returns the source from the start of the error onwards.
     fn rest(&self) -> &'t str {
         self.text.get(self.error.start as usize..).unwrap_or_default()
     }
 
-    /// The text at the other place.
-    fn there(&self) -> &'t str {
+    /// Returns the source at the related location.
+    fn related(&self) -> &'t str {
         let (start, end) = self.error.other.unwrap_or_default();
         self.text.get(start as usize..end as usize).unwrap_or_default()
     }
 
-    /// What stands at the place, as people call it.
     fn found(&self) -> String {
         describe(self.here())
     }
 
-    /// What stands at the other place, as people call it.
-    fn found_there(&self) -> String {
-        describe(self.there())
+    fn found_related(&self) -> String {
+        describe(self.related())
     }
 
-    /// Replaces what stands at the place.
     fn replaced(&self, text: &'static str) -> Vec<Replacement> {
         vec![Replacement(self.error.start, self.error.end, text)]
     }
 }
 
-/// What people call a token. The contents of texts and numbers are not repeated.
+/// Describes a token without quoting the contents of strings or numbers.
 fn describe(token: &str) -> String {
     match token.chars().next() {
         None => "the end of the file".to_owned(),
         Some('\n' | '\r' | '#') => "the end of the line".to_owned(),
-        Some('"') => "a quoted text".to_owned(),
+        Some('"') => "a string".to_owned(),
         Some('0'..='9') => "a number".to_owned(),
         Some('<') if token.len() > 2 => "a heredoc".to_owned(),
         Some('/') if token.len() > 1 => "the end of the line".to_owned(),

@@ -1,92 +1,95 @@
-//! Templates.
+//! Messages for templates.
 
 use strata_diagnostics::did_you_mean;
 
-use super::{About, Words};
+use super::{Context, Wording};
 use crate::error::ErrorKind as E;
 
 const DIRECTIVES: [&str; 5] = ["if", "else", "endif", "for", "endfor"];
 
-pub(super) fn words(about: &About<'_>) -> Option<Words> {
-    Some(match about.error.kind {
-        E::UnclosedQuote => Words::new("this text is not closed")
-            .label("no `\"` before here")
+pub(super) fn message(cx: &Context<'_>) -> Option<Wording> {
+    Some(match cx.error.kind {
+        E::UnclosedQuote => Wording::new("this string is not closed")
+            .label("expected a closing `\"`")
             .other("it begins here")
             .hint("close it with `\"`"),
-        E::UnclosedHeredoc => unclosed_heredoc(about),
-        E::UnexpectedInTemplate => Words::new(format!("{} cannot stand here", about.found()))
-            .hint("look for a `${` or `%{` before it that is closed too early"),
-        E::UnclosedInterpolation => Words::new("an interpolation is not closed")
+        E::UnclosedHeredoc => unclosed_heredoc(cx),
+        E::UnexpectedInTemplate => Wording::new(format!("{} is not allowed here", cx.found()))
+            .hint("check whether an earlier `${` or `%{` closes too soon"),
+        E::UnclosedInterpolation => Wording::new("an interpolation is not closed")
             .other("opened here")
-            .hint("close it with `}`; write `$${` for a plain `${`"),
-        E::InterpolationColon => Words::new("`:` cannot stand in an interpolation like this")
+            .hint("close it with `}`, or write `$${` for a literal `${`"),
+        E::InterpolationColon => Wording::new("unexpected `:` in an interpolation")
             .other("the interpolation begins here")
-            .note("`${name:…}` is known from shells; here an expression stands in it")
+            .note("`${name:…}` is shell syntax; HCL expects an expression")
             .hint("write `$${` to keep it as plain text"),
-        E::InterpolationExtra => Words::new(format!("expected `}}`, found {}", about.found()))
+        E::InterpolationExtra => Wording::new(format!("expected `}}`, found {}", cx.found()))
             .other("the interpolation begins here")
             .hint("close the interpolation with `}`, or write `$${` to keep it as plain text"),
-        E::DirectiveExpected => Words::new(format!("expected a keyword, found {}", about.found()))
+        E::DirectiveExpected => Wording::new(format!("expected a keyword, found {}", cx.found()))
             .other("the directive begins here")
-            .hint("write `if`, `else`, `endif`, `for` or `endfor`; write `%%{` for a plain `%{`"),
-        E::UnknownDirective => unknown_directive(about),
-        E::DirectiveExtra => directive_extra(about),
-        E::UnclosedDirective => Words::new("a directive has no end")
+            .hint(
+                "use `if`, `else`, `endif`, `for` or `endfor`, or write `%%{` for a literal `%{`",
+            ),
+        E::UnknownDirective => unknown_directive(cx),
+        E::DirectiveExtra => directive_extra(cx),
+        E::UnclosedDirective => Wording::new("a directive is not closed")
             .label("the template ends here")
             .other("it begins here")
-            .hint("write `%{ endif }` behind an `if`, `%{ endfor }` behind a `for`"),
-        E::StrayDirective => Words::new("this directive ends nothing")
-            .hint("delete it, or write `%{ if … }` or `%{ for … }` before it"),
-        E::UnexpectedDirective => Words::new("this directive does not fit the one that is open")
-            .other("open since here")
+            .hint("close `if` with `%{ endif }` and `for` with `%{ endfor }`"),
+        E::StrayDirective => Wording::new("this directive has no matching `if` or `for`")
+            .hint("remove it, or add `%{ if … }` or `%{ for … }` before it"),
+        E::UnexpectedDirective => Wording::new("this directive does not match the open one")
+            .other("opened here")
             .note("`if` takes one `else` and ends with `endif`; `for` ends with `endfor`")
-            .hint("end the inner directive before the outer one"),
+            .hint("close the inner directive before the outer one"),
         _ => return None,
     })
 }
 
-fn unclosed_heredoc(about: &About<'_>) -> Words {
-    let open = about.there();
+fn unclosed_heredoc(cx: &Context<'_>) -> Wording {
+    let open = cx.related();
     let marker = open.trim_start_matches('<').trim_start_matches('-').trim_end();
-    let words = Words::new("this heredoc is not closed")
-        .label("no closing marker before here")
+    let message = Wording::new("this heredoc is not closed")
+        .label("expected the closing marker")
         .other("it begins here");
-    let (_, start) = about.error.other.unwrap_or_default();
-    let body = about.text.get(start as usize..).unwrap_or_default();
+    let (_, start) = cx.error.other.unwrap_or_default();
+    let body = cx.text.get(start as usize..).unwrap_or_default();
     if body.lines().last().is_some_and(|line| line.trim() == marker) && !body.ends_with('\n') {
-        return words
-            .note("the line of the closing marker must end with a newline")
-            .hint(format!("end the line of `{marker}` with a newline"));
+        return message
+            .note("a newline must follow the closing marker")
+            .hint(format!("add a newline after `{marker}`"));
     }
     if body.lines().any(|line| line.trim_start().starts_with(marker)) {
-        return words
-            .note("the closing marker stands alone on its line")
-            .hint(format!("put `{marker}` on a line of its own, with nothing behind it"));
+        return message
+            .note("the closing marker must be alone on its line")
+            .hint(format!("move everything after `{marker}` to the next line"));
     }
-    words.hint(format!("write `{marker}` alone on a line behind it"))
+    message.hint(format!("close it with `{marker}` on its own line"))
 }
 
-fn unknown_directive(about: &About<'_>) -> Words {
-    let name = about.here();
-    let words = Words::new(format!("there is no directive `{name}`"));
+fn unknown_directive(cx: &Context<'_>) -> Wording {
+    let name = cx.here();
+    let message = Wording::new(format!("unknown directive `{name}`"));
     match name {
-        "elseif" | "elif" | "elsif" => words
-            .hint("write `%{ else }%{ if … }` and end both, or use a conditional: `${a ? b : c}`"),
-        "end" => words.hint("write `%{ endif }` or `%{ endfor }`"),
+        "elseif" | "elif" | "elsif" => message.hint(
+            "write `%{ else }%{ if … }` and close both, or use a conditional: `${a ? b : c}`",
+        ),
+        "end" => message.hint("write `%{ endif }` or `%{ endfor }`"),
         _ => match did_you_mean(name, DIRECTIVES) {
-            Some(close) => words.hint(format!("did you mean `{close}`?")),
-            None => words.hint(
-                "write `if`, `else`, `endif`, `for` or `endfor`; write `%%{` for a plain `%{`",
+            Some(close) => message.hint(format!("did you mean `{close}`?")),
+            None => message.hint(
+                "use `if`, `else`, `endif`, `for` or `endfor`, or write `%%{` for a literal `%{`",
             ),
         },
     }
 }
 
-fn directive_extra(about: &About<'_>) -> Words {
-    let words = Words::new(format!("expected `}}`, found {}", about.found()))
+fn directive_extra(cx: &Context<'_>) -> Wording {
+    let message = Wording::new(format!("expected `}}`, found {}", cx.found()))
         .other("the directive begins here");
-    if about.here() == "if" {
-        return words.hint("there is no `else if`: write `%{ else }%{ if … }` and end both");
+    if cx.here() == "if" {
+        return message.hint("there is no `else if`: write `%{ else }%{ if … }` and close both");
     }
-    words.hint("close the directive with `}`")
+    message.hint("close the directive with `}`")
 }

@@ -5,7 +5,7 @@ use crate::SyntaxKind::*;
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// `Block = Identifier (StringLit|Identifier)* "{" … "}" Newline`, of which the type is read.
+    /// `Block = Identifier (StringLit|Identifier)* "{" … "}" Newline`, starting after the type.
     pub(super) fn block(&mut self, mark: Mark, name: (u32, u32), in_block: bool) {
         loop {
             match self.current {
@@ -51,13 +51,13 @@ impl Parser<'_> {
         }
     }
 
-    /// Whether a brace is the first thing behind the newline that is the next token.
+    /// The current token must be a newline.
     fn brace_begins_next_line(&self) -> bool {
-        let behind = self.text.get(self.end as usize..).unwrap_or_default();
-        behind.trim_start_matches([' ', '\t']).starts_with('{')
+        let after = self.text.get(self.end as usize..).unwrap_or_default();
+        after.trim_start_matches([' ', '\t']).starts_with('{')
     }
 
-    /// What stands between the braces, and the closing one.
+    /// Parses the body and its closing brace.
     fn block_body(&mut self, open: (u32, u32)) {
         let names = self.names.len();
         let body = self.open();
@@ -87,7 +87,7 @@ impl Parser<'_> {
                     self.error_here_with(ErrorKind::OneLineBlockNewline, open);
                 }
                 self.set_recovery();
-                // As if the first item stood on a line of its own.
+                // Recover as if the first item were on its own line.
                 self.items(Some(open));
             }
             EndOfFile if !self.recovery => self.unclosed_block(open),
@@ -120,7 +120,7 @@ impl Parser<'_> {
         self.skip_item(true);
     }
 
-    /// A quoted label, in which no template may stand; also a quoted key of a traversal.
+    /// Parses a quoted label or traversal key, which cannot contain template sequences.
     pub(super) fn label(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);

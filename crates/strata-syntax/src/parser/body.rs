@@ -12,8 +12,8 @@ impl Parser<'_> {
         self.check_duplicates(names);
     }
 
-    /// The items of a body: attributes and blocks up to the end of the file, or to the brace that
-    /// closes the block, whose opening brace is given.
+    /// Parses items up to the closing brace or the end of the file. `block` is the range of the
+    /// opening brace, if any.
     pub(super) fn items(&mut self, block: Option<(u32, u32)>) {
         loop {
             match self.current {
@@ -26,13 +26,12 @@ impl Parser<'_> {
                     }
                     return;
                 }
-                _ => self.no_item(block.is_some()),
+                _ => self.expected_item(block.is_some()),
             }
         }
     }
 
-    /// The mistake of a block without an end. It stands at the brace, unless it may follow from an
-    /// earlier one.
+    /// Reports an unclosed block at its opening brace, unless an earlier error may be the cause.
     pub(super) fn unclosed_block(&mut self, open: (u32, u32)) {
         if self.unclosed {
             return;
@@ -46,8 +45,7 @@ impl Parser<'_> {
         self.set_recovery();
     }
 
-    /// What begins no item.
-    fn no_item(&mut self, in_block: bool) {
+    fn expected_item(&mut self, in_block: bool) {
         self.recovery = false;
         self.error_here(match self.current {
             QuoteOpen => ErrorKind::QuotedName,
@@ -78,9 +76,9 @@ impl Parser<'_> {
         }
     }
 
-    /// `Attribute = Identifier "=" Expression Newline`, of which the name is read.
+    /// `Attribute = Identifier "=" Expression Newline`, starting after the name.
     ///
-    /// In a block on one line the brace takes the place of the newline.
+    /// In a single-line block, the closing brace replaces the newline.
     pub(super) fn attribute(
         &mut self,
         mark: super::Mark,
@@ -91,11 +89,11 @@ impl Parser<'_> {
         self.bump();
         let count = self.error_count;
         self.expression();
-        self.build.settle();
+        self.build.insert_wraps();
         self.close(mark, Attribute);
         self.add_name(name);
-        if self.lost(count) {
-            if !self.at_attribute_of_line() {
+        if self.out_of_sync(count) {
+            if !self.at_attribute_start() {
                 self.skip_heredoc();
                 self.skip_item(in_block);
             }

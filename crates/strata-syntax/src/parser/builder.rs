@@ -1,36 +1,36 @@
-//! Where nodes are collected while parsing.
+//! Builds the node array during parsing.
 
 use crate::SyntaxKind;
-use crate::node::Node;
+use crate::node::PackedNode;
 
-/// Nodes in preorder, and the nodes that must be put around others afterwards.
+/// Nodes in preorder, plus parents waiting to be inserted.
 ///
-/// Whether an operand belongs to an operation is known only behind it, when its nodes stand in the
-/// array already. Such a node becomes a [`Wrap`], and all wraps of an item are put into place by
-/// one pass at its end; so building stays linear.
+/// The parser only recognizes an operation after its first operand is in the array. It records the
+/// parent as a [`Wrap`] and inserts all wraps in one pass at the end of the item, which keeps
+/// building linear.
 #[derive(Default)]
 pub(super) struct Builder {
-    pub(super) nodes: Vec<Node>,
+    pub(super) nodes: Vec<PackedNode>,
     wraps: Vec<Wrap>,
-    /// The number of nodes up to the last token that is no trivia.
-    solid: usize,
-    /// The offset behind that token.
-    solid_end: u32,
+    /// The number of nodes up to and including the last non-trivia token.
+    significant_len: usize,
+    /// The end offset of that token.
+    significant_end: u32,
     text_len: usize,
 }
 
-/// Room is made for this much of a text at first; how dense it is tells how much the rest needs.
-const FIRST_PART: usize = 1 << 16;
+/// Capacity is first reserved for this many bytes. Their node density then predicts the rest.
+const SAMPLE_BYTES: usize = 1 << 16;
 
 struct Wrap {
-    /// The node before which it stands.
+    /// The index to insert at.
     at: u32,
-    /// When it came; of two at one place the later one is the outer one.
+    /// Creation order. At the same index, later wraps enclose earlier ones.
     order: u32,
-    node: Node,
+    node: PackedNode,
 }
 
-/// A place in the nodes at which a node begins.
+/// The start of a node under construction.
 #[derive(Clone, Copy)]
 pub(super) struct Mark {
     index: u32,
@@ -38,7 +38,7 @@ pub(super) struct Mark {
     start: u32,
 }
 
-/// A node that is put around those since its mark.
+/// A handle to an open [`Wrap`].
 #[derive(Clone, Copy)]
 pub(super) struct Wrapping {
     wrap: u32,
@@ -46,10 +46,9 @@ pub(super) struct Wrapping {
 }
 
 impl Builder {
-    /// Makes room for the first nodes of a text of a length.
-    pub(super) fn expect_text(&mut self, len: usize) {
+    pub(super) fn reserve_for(&mut self, len: usize) {
         self.text_len = len;
-        self.nodes.reserve(len.min(FIRST_PART) / 2 + 8);
+        self.nodes.reserve(len.min(SAMPLE_BYTES) / 2 + 8);
     }
 
     #[inline]
@@ -57,57 +56,57 @@ impl Builder {
         if self.nodes.len() == self.nodes.capacity() {
             self.grow(start as usize);
         }
-        self.nodes.push(Node::leaf(kind, start));
+        self.nodes.push(PackedNode::leaf(kind, start));
     }
 
-    /// Makes room for all of the text, if the rest of it is as dense as what was read.
+    /// Reserves capacity for the remaining input, assuming the same node density as so far.
     #[cold]
     fn grow(&mut self, read: usize) {
         let left = self.text_len.saturating_sub(read) as u64;
         let expected = left * self.nodes.len() as u64 / read.max(1) as u64;
-        // A little more, so that a rest that is slightly denser needs no second growth.
+        // Add a margin, so that slightly denser input does not reallocate again.
         let more = expected + expected / 50 + 64;
         self.nodes.reserve_exact(more.min(self.text_len as u64 * 2 + 64) as usize);
     }
 
-    /// A leaf that belongs to the node that is open.
+    /// Adds a token to the open node.
     #[inline]
     pub(super) fn token(&mut self, kind: SyntaxKind, start: u32, end: u32) {
         self.push(kind, start);
-        self.solid = self.nodes.len();
-        self.solid_end = end;
+        self.significant_len = self.nodes.len();
+        self.significant_end = end;
     }
 
-    /// A leaf that belongs to the outermost node that it may belong to.
+    /// Adds trivia, which attaches to the outermost node possible.
     #[inline]
     pub(super) fn trivia(&mut self, kind: SyntaxKind, start: u32) {
         self.push(kind, start);
     }
 
-    /// The last node, trivia included.
-    pub(super) fn last(&self) -> Option<Node> {
+    pub(super) fn last(&self) -> Option<PackedNode> {
         self.nodes.last().copied()
     }
 
-    /// The offset behind the last token that is no trivia.
-    pub(super) fn solid_end(&self) -> u32 {
-        self.solid_end
+    pub(super) fn significant_end(&self) -> u32 {
+        self.significant_end
     }
 
-    /// Gives another kind to the last token that is no trivia.
+    /// Changes the kind of the last non-trivia token.
     pub(super) fn rename_last(&mut self, kind: SyntaxKind) {
-        if let Some(node) = self.solid.checked_sub(1).and_then(|at| self.nodes.get_mut(at)) {
+        if let Some(node) =
+            self.significant_len.checked_sub(1).and_then(|at| self.nodes.get_mut(at))
+        {
             *node = node.with_kind(kind);
         }
     }
 
-    /// Remembers a place, at which the next token begins at `start`.
+    /// `start` is the offset of the next token.
     #[inline]
     pub(super) fn mark(&self, start: u32) -> Mark {
         Mark { index: self.nodes.len() as u32, wraps: self.wraps.len() as u32, start }
     }
 
-    /// Begins a node, whose kind is told when it is closed.
+    /// Opens a node. Its kind is set when it closes.
     #[inline]
     pub(super) fn open(&mut self, start: u32) -> Mark {
         let mark = self.mark(start);
@@ -115,14 +114,13 @@ impl Builder {
         mark
     }
 
-    /// Ends a node behind the last token.
     #[inline]
     pub(super) fn close(&mut self, mark: Mark, kind: SyntaxKind) {
         let size = self.size(mark);
-        self.nodes[mark.index as usize] = Node::new(kind, size, mark.start);
+        self.nodes[mark.index as usize] = PackedNode::new(kind, size, mark.start);
     }
 
-    /// Takes back a node that was opened if nothing stands in it; says whether it did.
+    /// Discards an open node if it is empty, and returns whether it was.
     pub(super) fn cancel_empty(&mut self, mark: Mark) -> bool {
         let empty = self.nodes.len() == mark.index as usize + 1;
         if empty {
@@ -131,42 +129,39 @@ impl Builder {
         empty
     }
 
-    /// An empty node.
     pub(super) fn empty(&mut self, kind: SyntaxKind, at: u32) {
         self.token(kind, at, at);
     }
 
-    /// Begins a node around what has been built since the mark.
+    /// Opens a parent around everything built since `mark`.
     pub(super) fn wrap(&mut self, mark: Mark) -> Wrapping {
         let wrap = self.wraps.len() as u32;
-        let node = Node::leaf(SyntaxKind::Error, mark.start);
+        let node = PackedNode::leaf(SyntaxKind::Error, mark.start);
         self.wraps.push(Wrap { at: mark.index, order: wrap, node });
         Wrapping { wrap, mark }
     }
 
-    /// Ends such a node behind the last token.
     pub(super) fn close_wrap(&mut self, wrapping: Wrapping, kind: SyntaxKind) {
-        let node = Node::new(kind, self.size(wrapping.mark), wrapping.mark.start);
+        let node = PackedNode::new(kind, self.size(wrapping.mark), wrapping.mark.start);
         self.wraps[wrapping.wrap as usize].node = node;
     }
 
-    /// The size of what has been built since a mark, the wraps around it included.
+    /// Counts the nodes built since `mark`, including pending wraps.
     #[inline]
     fn size(&self, mark: Mark) -> u32 {
-        let nodes = (self.solid as u32).saturating_sub(mark.index);
+        let nodes = (self.significant_len as u32).saturating_sub(mark.index);
         if nodes == 0 { 1 } else { nodes + self.wraps.len() as u32 - mark.wraps }
     }
 
-    /// Puts all wraps into place. No node that was opened before the first of them may be closed
-    /// before.
-    pub(super) fn settle(&mut self) {
+    /// Inserts all pending wraps. Call this before closing the item that contains them.
+    pub(super) fn insert_wraps(&mut self) {
         if self.wraps.is_empty() {
             return;
         }
         self.wraps.sort_unstable_by_key(|wrap| (wrap.at, u32::MAX - wrap.order));
         let mut read = self.nodes.len();
         let mut write = read + self.wraps.len();
-        self.nodes.resize(write, Node::leaf(SyntaxKind::Error, 0));
+        self.nodes.resize(write, PackedNode::leaf(SyntaxKind::Error, 0));
         for wrap in self.wraps.iter().rev() {
             let at = wrap.at as usize;
             write -= read - at;
@@ -175,18 +170,18 @@ impl Builder {
             write -= 1;
             self.nodes[write] = wrap.node;
         }
-        self.solid += self.wraps.len();
+        self.significant_len += self.wraps.len();
         self.wraps.clear();
     }
 
-    /// The nodes, the first of which becomes the root over all of a text.
-    pub(super) fn finish(mut self, kind: SyntaxKind) -> Vec<Node> {
-        self.settle();
+    /// Returns the nodes, with the first one as the root of the whole input.
+    pub(super) fn finish(mut self, kind: SyntaxKind) -> Vec<PackedNode> {
+        self.insert_wraps();
         let size = self.nodes.len() as u32;
         if let Some(root) = self.nodes.first_mut() {
-            *root = Node::new(kind, size, 0);
+            *root = PackedNode::new(kind, size, 0);
         }
-        // A little room is left: giving it back costs more than it is worth.
+        // Shrinking is only worthwhile when there is a lot of spare capacity.
         if self.nodes.capacity() - self.nodes.len() > self.nodes.len() / 16 {
             self.nodes.shrink_to_fit();
         }

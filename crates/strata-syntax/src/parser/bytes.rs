@@ -1,4 +1,4 @@
-//! Texts that may not be UTF-8.
+//! Parsing input that may not be valid UTF-8.
 
 use std::sync::Arc;
 
@@ -6,25 +6,23 @@ use super::{MAX_ERRORS, parse_body, parse_expression, parse_template};
 use crate::error::{ErrorKind, SyntaxError};
 use crate::tree::Tree;
 
-/// What stands in the text for a byte that is no part of a character: as long as the byte, and
-/// nothing that the language uses.
+/// Replaces each invalid byte. It is one byte long and has no meaning in HCL.
 const SUBSTITUTE: char = '\u{1a}';
 
-/// Parses a file as [`parse_body`] does, and lists bytes that are not UTF-8 among the mistakes.
+/// Like [`parse_body`], but takes bytes and reports invalid UTF-8 as errors.
 ///
-/// If there are such bytes, the text of the tree has U+001A (substitute) in place of each, so that
-/// offsets are those of the file. The reference overlooks such bytes in comments; here they are
-/// mistakes everywhere.
+/// Each invalid byte becomes U+001A in the tree's text, so offsets still match the file. Unlike Go
+/// HCL, this also rejects invalid bytes in comments.
 pub fn parse_body_bytes(bytes: &[u8]) -> Tree {
     parse_bytes(bytes, parse_body)
 }
 
-/// As [`parse_expression`], of bytes; see [`parse_body_bytes`].
+/// Like [`parse_expression`], but takes bytes. See [`parse_body_bytes`].
 pub fn parse_expression_bytes(bytes: &[u8]) -> Tree {
     parse_bytes(bytes, parse_expression)
 }
 
-/// As [`parse_template`], of bytes; see [`parse_body_bytes`].
+/// Like [`parse_template`], but takes bytes. See [`parse_body_bytes`].
 pub fn parse_template_bytes(bytes: &[u8]) -> Tree {
     parse_bytes(bytes, parse_template)
 }

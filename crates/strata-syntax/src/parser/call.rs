@@ -12,7 +12,7 @@ impl Parser<'_> {
         self.call_rest(name);
     }
 
-    /// What stands behind the first name.
+    /// Parses everything after the first identifier.
     pub(super) fn call_rest(&mut self, name: (u32, u32)) {
         while self.eat(ColonColon) {
             if !self.at(Ident) {
@@ -34,7 +34,7 @@ impl Parser<'_> {
         }
     }
 
-    /// The arguments and the closing parenthesis; says whether all is well.
+    /// Parses the arguments and `)`. Returns `false` on error.
     fn arguments(&mut self, open: (u32, u32), newlines: bool) -> bool {
         loop {
             if self.at(RParen) {
@@ -43,7 +43,7 @@ impl Parser<'_> {
             }
             let count = self.error_count;
             self.expression();
-            if self.lost(count) {
+            if self.out_of_sync(count) {
                 return false;
             }
             match self.current {

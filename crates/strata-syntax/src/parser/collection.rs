@@ -22,7 +22,7 @@ impl Parser<'_> {
         self.close(mark, Tuple);
     }
 
-    /// The elements and the closing bracket; says whether all is well.
+    /// Parses the elements and `]`. Returns `false` on error.
     fn elements(&mut self, open: (u32, u32), newlines: bool) -> bool {
         loop {
             if self.at(RBracket) {
@@ -31,7 +31,7 @@ impl Parser<'_> {
             }
             let count = self.error_count;
             self.expression();
-            if self.lost(count) {
+            if self.out_of_sync(count) {
                 return false;
             }
             match self.current {
@@ -68,7 +68,7 @@ impl Parser<'_> {
         self.close(mark, Object);
     }
 
-    /// The items and the closing brace; says whether all is well.
+    /// Parses the items and `}`. Returns `false` on error.
     fn object_items(&mut self, open: (u32, u32), newlines: bool) -> bool {
         loop {
             match self.current {
@@ -83,9 +83,9 @@ impl Parser<'_> {
                 _ => {}
             }
             let item = self.open();
-            let well = self.object_item(open);
+            let ok = self.object_item(open);
             self.close(item, ObjectItem);
-            if !well {
+            if !ok {
                 return false;
             }
             match self.current {
@@ -108,7 +108,7 @@ impl Parser<'_> {
     fn object_item(&mut self, open: (u32, u32)) -> bool {
         let count = self.error_count;
         self.expression();
-        if self.lost(count) {
+        if self.out_of_sync(count) {
             return false;
         }
         if !matches!(self.current, Equal | Colon) {
@@ -124,19 +124,19 @@ impl Parser<'_> {
         self.bump();
         let count = self.error_count;
         self.expression();
-        !self.lost(count)
+        !self.out_of_sync(count)
     }
 
-    /// Skips to the closing bracket, unless it was forgotten.
+    /// Skips to the closing bracket, unless it appears to be missing.
     pub(super) fn recover_from_bracket(&mut self, closing: crate::SyntaxKind, newlines: bool) {
-        if !newlines || !self.at_attribute_of_line() {
+        if !newlines || !self.at_attribute_start() {
             return self.recover_to(closing, newlines);
         }
         self.set_recovery();
         self.newlines = newlines;
     }
 
-    /// The mistake of a bracket without an end, at the bracket.
+    /// Reports an error at the opening bracket.
     pub(super) fn unclosed(&mut self, kind: ErrorKind, open: (u32, u32)) {
         self.error_with(kind, open, (self.start, self.end));
     }

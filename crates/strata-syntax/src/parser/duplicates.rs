@@ -1,9 +1,8 @@
-//! Attributes that are set twice in one body.
+//! Detects duplicate attributes in a body.
 
 use super::Parser;
 use crate::error::ErrorKind;
 
-/// The name of an attribute in its body.
 #[derive(Clone, Copy)]
 pub(super) struct Name {
     hash: u32,
@@ -11,20 +10,19 @@ pub(super) struct Name {
     end: u32,
 }
 
-/// Up to this number of names each is compared with each.
-const FEW: usize = 8;
+/// Bodies with up to this many names use pairwise comparison.
+const MAX_PAIRWISE: usize = 8;
 
 impl Parser<'_> {
-    /// Remembers the name of an attribute of the body that is being read.
     #[inline]
     pub(super) fn add_name(&mut self, (start, end): (u32, u32)) {
         let bytes = &self.text.as_bytes()[start as usize..end as usize];
         self.names.push(Name { hash: hash(bytes), start, end });
     }
 
-    /// Ends a body whose names begin at an index: names what is set twice, and forgets them.
+    /// Reports duplicates in `names[from..]`, then drops those names.
     pub(super) fn check_duplicates(&mut self, from: usize) {
-        if self.names.len() - from <= FEW {
+        if self.names.len() - from <= MAX_PAIRWISE {
             for second in from + 1..self.names.len() {
                 let name = self.names[second];
                 let same = |first: &&Name| first.hash == name.hash && self.is_same(first, &name);
@@ -38,7 +36,7 @@ impl Parser<'_> {
         self.names.truncate(from);
     }
 
-    /// Sorts the names by hash, so that equal ones come together.
+    /// Sorts by hash to make equal names adjacent.
     fn check_many(&mut self, from: usize) {
         let names = self.names.split_off(from);
         let keys =
@@ -48,7 +46,7 @@ impl Parser<'_> {
         for group in keys.chunk_by(|a, b| a >> 32 == b >> 32).filter(|group| group.len() > 1) {
             let mut group: Vec<Name> =
                 group.iter().map(|key| names[*key as u32 as usize]).collect();
-            // Nearly always they are equal; an adversary's text may differ, so they are sorted too.
+            // Crafted input can force hash collisions, so sort each group too.
             let text = self.text;
             group.sort_by_key(|name| (&text[name.start as usize..name.end as usize], name.start));
             let mut first = group[0];
@@ -67,12 +65,12 @@ impl Parser<'_> {
     }
 
     fn duplicate(&mut self, first: Name, second: Name) {
-        let places = ((second.start, second.end), (first.start, first.end));
-        self.error_with(ErrorKind::DuplicateAttribute, places.0, places.1);
+        let ranges = ((second.start, second.end), (first.start, first.end));
+        self.error_with(ErrorKind::DuplicateAttribute, ranges.0, ranges.1);
     }
 }
 
-/// A quick hash: names that differ in their ends or lengths differ in it nearly always.
+/// A fast hash that almost always separates names with different endings or lengths.
 #[inline]
 fn hash(bytes: &[u8]) -> u32 {
     let mut hash = bytes.len() as u64;

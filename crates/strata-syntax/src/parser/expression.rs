@@ -5,7 +5,6 @@ use crate::SyntaxKind::{self, *};
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// A text that is one expression.
     pub(super) fn whole_expression(&mut self) {
         self.expression();
         if !self.at(EndOfFile) && !self.recovery {
@@ -22,17 +21,17 @@ impl Parser<'_> {
         let mark = self.mark();
         let count = self.error_count;
         self.operand();
-        // Most expressions are a term.
-        if (precedence(self.current) > 0 || self.at(Question)) && !self.lost(count) {
+        // Fast path: most expressions are a single term.
+        if (precedence(self.current) > 0 || self.at(Question)) && !self.out_of_sync(count) {
             self.operation(mark, 1);
-            if self.at(Question) && !self.lost(count) {
+            if self.at(Question) && !self.out_of_sync(count) {
                 self.conditional(mark);
             }
         }
         self.depth -= 1;
     }
 
-    /// Leaves out what is nested too deeply.
+    /// Reports and skips an expression that exceeds the depth limit.
     pub(super) fn too_deep(&mut self) {
         if !self.recovery {
             self.error_here(ErrorKind::TooDeep);
@@ -41,15 +40,15 @@ impl Parser<'_> {
         self.build.empty(Missing, self.start);
     }
 
-    /// `Conditional = Expression "?" Expression ":" Expression`, of which the condition is read; the
-    /// last one may be another.
+    /// `Conditional = Expression "?" Expression ":" Expression`, starting after the condition. The
+    /// last expression may be another conditional.
     fn conditional(&mut self, mark: Mark) {
         let question = (self.start, self.end);
         let wrap = self.build.wrap(mark);
         self.bump();
         let count = self.error_count;
         self.expression();
-        if !self.lost(count) {
+        if !self.out_of_sync(count) {
             if self.eat(Colon) {
                 self.expression();
             } else {
@@ -59,10 +58,9 @@ impl Parser<'_> {
         self.build.close_wrap(wrap, Conditional);
     }
 
-    /// Operators that bind at least as strongly as the level, each with the operand behind it; the
-    /// first operand is read.
+    /// Parses operators with a precedence of at least `least`, starting after the first operand.
     ///
-    /// All operators of one precedence in a row make one node, to be read from the left.
+    /// A run of operators with equal precedence becomes one left-associative node.
     fn operation(&mut self, mark: Mark, least: u8) {
         loop {
             let level = precedence(self.current);
@@ -75,10 +73,10 @@ impl Parser<'_> {
                 let mark = self.mark();
                 let count = self.error_count;
                 self.operand();
-                if !self.lost(count) {
+                if !self.out_of_sync(count) {
                     self.operation(mark, level + 1);
                 }
-                if self.lost(count) {
+                if self.out_of_sync(count) {
                     return self.build.close_wrap(wrap, Binary);
                 }
             }
@@ -86,7 +84,7 @@ impl Parser<'_> {
         }
     }
 
-    /// A term with its traversal, perhaps behind `-` or `!`.
+    /// Parses a term and its steps, with any leading `-` or `!`.
     #[inline]
     fn operand(&mut self) {
         if matches!(self.current, Minus | Bang) { self.unary() } else { self.term_with_steps() }
@@ -105,7 +103,7 @@ impl Parser<'_> {
     }
 }
 
-/// How strongly an operator binds; 0 for what is none. (Table in "Operations".)
+/// Returns a binary operator's precedence (specification, "Operations"), or 0 for other tokens.
 #[inline]
 fn precedence(kind: SyntaxKind) -> u8 {
     match kind {

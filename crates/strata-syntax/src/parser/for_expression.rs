@@ -5,7 +5,7 @@ use crate::SyntaxKind::*;
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// What stands behind the bracket, and the closing one; the next token is `for`.
+    /// Parses from the `for` keyword through the closing bracket.
     pub(super) fn for_expression(&mut self, open: (u32, u32), object: bool, newlines: bool) {
         let closing = if object { RBrace } else { RBracket };
         self.bump_as(Keyword);
@@ -14,14 +14,14 @@ impl Parser<'_> {
         }
     }
 
-    /// Says whether all is well, the closing bracket read.
+    /// Returns `true` if parsing succeeded and consumed the closing bracket.
     fn for_parts(&mut self, open: (u32, u32), object: bool, newlines: bool) -> bool {
         if !self.for_names(ErrorKind::ForVariable, ErrorKind::ForIn, open) {
             return false;
         }
         let count = self.error_count;
         self.expression();
-        if self.lost(count) || !self.for_token(Colon, ErrorKind::ForColon, open) {
+        if self.out_of_sync(count) || !self.for_token(Colon, ErrorKind::ForColon, open) {
             return false;
         }
 
@@ -32,7 +32,7 @@ impl Parser<'_> {
         if arrow {
             value = self.ranged_expression();
         }
-        if self.lost(count) {
+        if self.out_of_sync(count) {
             return false;
         }
         let ellipsis = self.at(Ellipsis).then_some((self.start, self.end));
@@ -41,7 +41,7 @@ impl Parser<'_> {
             self.bump_as(Keyword);
             let count = self.error_count;
             self.expression();
-            if self.lost(count) {
+            if self.out_of_sync(count) {
                 return false;
             }
         }
@@ -66,7 +66,7 @@ impl Parser<'_> {
         closed
     }
 
-    /// `Identifier ("," Identifier)? "in"`; says whether all is well.
+    /// `Identifier ("," Identifier)? "in"`. Returns `false` on error.
     pub(super) fn for_names(
         &mut self,
         no_name: ErrorKind,
@@ -100,6 +100,6 @@ impl Parser<'_> {
     fn ranged_expression(&mut self) -> (u32, u32) {
         let start = self.start;
         self.expression();
-        (start, self.build.solid_end().max(start))
+        (start, self.build.significant_end().max(start))
     }
 }

@@ -1,8 +1,8 @@
-//! Tokens to a tree.
+//! The native syntax parser.
 //!
-//! A parser by recursive descent over the tokens as they come; each function is named for the
-//! production it reads. Which mistake is found first, and where, follows the reference; behind the
-//! first one an item of a body is skipped to the end of its line, and the rest is read as usual.
+//! This is a recursive descent parser that lexes on demand, with one function per production. The
+//! first error and its location match Go HCL. After an error, the parser skips to the end of the
+//! item's line and continues.
 
 mod block;
 mod body;
@@ -28,22 +28,25 @@ use crate::tree::Tree;
 use builder::{Builder, Mark};
 pub use bytes::{parse_body_bytes, parse_expression_bytes, parse_template_bytes};
 
-/// How deep blocks, brackets, templates and unary operators may be nested in each other.
+/// The maximum nesting of blocks, brackets, templates and unary operators.
+///
+/// Go HCL has no limit and eventually overflows its stack. Here, deeper nesting is an ordinary
+/// syntax error.
 pub const MAX_DEPTH: u32 = 256;
 
-/// The greatest number of mistakes that are kept of one text.
+/// The maximum number of errors kept per input.
 pub const MAX_ERRORS: usize = 1000;
 
-/// Parses a file: attributes and blocks. The root is a [`Body`](SyntaxKind::Body).
+/// Parses a file of attributes and blocks. The root is a [`Body`](SyntaxKind::Body).
 ///
-/// A text longer than [`MAX_TEXT`] is not read: the tree is empty and has the error.
+/// Input longer than [`MAX_TEXT`] produces an empty tree with one error.
 pub fn parse_body(text: impl Into<Arc<str>>) -> Tree {
     parse(text.into(), Entry::File)
 }
 
-/// Parses one expression; newlines in it mean nothing.
+/// Parses a single expression, ignoring newlines.
 ///
-/// The root is an [`ExpressionRoot`](SyntaxKind::ExpressionRoot), whose only expression it is.
+/// The root is an [`ExpressionRoot`](SyntaxKind::ExpressionRoot) that contains the expression.
 pub fn parse_expression(text: impl Into<Arc<str>>) -> Tree {
     parse(text.into(), Entry::Expression)
 }
@@ -62,12 +65,11 @@ pub fn parse_traversal_abs(text: impl Into<Arc<str>>) -> Tree {
     parse(text.into(), Entry::Traversal { splats: false })
 }
 
-/// Parses a traversal in which `[*]` may stand for any index.
+/// Parses a traversal that may use `[*]` as a wildcard index.
 pub fn parse_traversal_partial(text: impl Into<Arc<str>>) -> Tree {
     parse(text.into(), Entry::Traversal { splats: true })
 }
 
-/// What a text is as a whole.
 #[derive(Clone, Copy)]
 enum Entry {
     File,
@@ -99,37 +101,37 @@ fn parse(text: Arc<str>, entry: Entry) -> Tree {
         Entry::Template => parser.whole_template(),
         Entry::Traversal { splats } => parser.whole_traversal(splats),
     }
-    parser.swallow_rest();
+    parser.skip_rest();
     let errors = parser.sorted_errors();
     let nodes = parser.build.finish(root);
     Tree { text, nodes, errors }
 }
 
-#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own about the place")]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 struct Parser<'t> {
     text: &'t str,
     lexer: Lexer<'t>,
     build: Builder,
-    /// The token that is to be read next, never trivia.
+    /// The lookahead token, which is never trivia.
     current: SyntaxKind,
     start: u32,
     end: u32,
-    /// Whether newlines are tokens here; else they are trivia.
+    /// Whether newlines are significant rather than trivia.
     newlines: bool,
     depth: u32,
-    /// Something is wrong with this item; what follows from it is not told again.
+    /// The current item has an error, so follow-on errors are suppressed.
     recovery: bool,
-    /// Something was wrong before; what points back behind it must not come first.
+    /// An earlier error exists, so later ones must not point before it and sort first.
     recovered: bool,
-    /// The end of the text was met within something that is not closed, and that was told.
+    /// An unclosed construct has already been reported at the end of input.
     unclosed: bool,
-    /// What was found wrong with tokens.
+    /// Errors from the lexer.
     lexical: Vec<SyntaxError>,
-    /// What was found wrong with their order.
+    /// Errors from the parser.
     errors: Vec<SyntaxError>,
-    /// How many mistakes of their order were found, kept or not.
+    /// The number of parser errors, including those dropped over the limit.
     error_count: usize,
-    /// An apostrophe was told, and the next one is likely to close the text it opened.
+    /// An opening single quote was reported, so its closing quote is not.
     apostrophe: bool,
     names: Vec<duplicates::Name>,
 }
@@ -137,7 +139,7 @@ struct Parser<'t> {
 impl<'t> Parser<'t> {
     fn new(text: &'t str, lexer: Lexer<'t>, newlines: bool) -> Self {
         let mut build = Builder::default();
-        build.expect_text(text.len());
+        build.reserve_for(text.len());
         Self {
             text,
             lexer,
@@ -158,13 +160,11 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// Whether the next token is of a kind.
     #[inline]
     fn at(&self, kind: SyntaxKind) -> bool {
         self.current == kind
     }
 
-    /// Whether the next token is this word.
     fn at_word(&self, word: &str) -> bool {
         self.current == Ident && self.current_text() == word
     }
@@ -173,13 +173,11 @@ impl<'t> Parser<'t> {
         &self.text[self.start as usize..self.end as usize]
     }
 
-    /// Takes the next token into the tree.
     #[inline]
     fn bump(&mut self) {
         self.bump_as(self.current);
     }
 
-    /// Takes the next token into the tree under another kind.
     #[inline]
     fn bump_as(&mut self, kind: SyntaxKind) {
         if self.current != EndOfFile {
@@ -188,7 +186,6 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// Takes the next token if it is of a kind; says whether it did.
     fn eat(&mut self, kind: SyntaxKind) -> bool {
         let found = self.at(kind);
         if found {
@@ -197,11 +194,11 @@ impl<'t> Parser<'t> {
         found
     }
 
-    /// Finds the next token; trivia before it goes into the tree.
-    // The loop over trivia is the hottest of the parser: the lexer is to be part of it.
+    /// Moves to the next significant token, adding any trivia to the tree.
+    // This is the parser's hottest loop, so the lexer must be inlined into it.
     #[inline(never)]
     fn advance(&mut self) {
-        // The kinds are ordered: trivia, then newlines, then the rest, mistakes last.
+        // Kinds are ordered: trivia, newline, ordinary tokens, error tokens.
         let least = Newline as u8 + u8::from(!self.newlines);
         loop {
             let start = self.lexer.offset();
@@ -213,13 +210,13 @@ impl<'t> Parser<'t> {
             }
             (self.current, self.start, self.end) = (kind, start, end);
             if kind >= QuotedNewline && kind != EndOfFile {
-                self.unusable_token(kind);
+                self.invalid_token(kind);
             }
             return;
         }
     }
 
-    /// Changes whether newlines matter, from the next token on; gives what was before.
+    /// Sets whether newlines are significant, and returns the previous setting.
     fn set_newlines(&mut self, newlines: bool) -> bool {
         let before = std::mem::replace(&mut self.newlines, newlines);
         if !newlines && self.at(Newline) {
@@ -229,7 +226,7 @@ impl<'t> Parser<'t> {
         before
     }
 
-    /// Takes the closing token, behind which newlines matter as they did outside.
+    /// Consumes a closing token and restores the outer newline setting.
     #[inline]
     fn bump_closing(&mut self, newlines: bool) {
         self.newlines = newlines;
@@ -251,9 +248,9 @@ impl<'t> Parser<'t> {
         self.build.close(mark, kind);
     }
 
-    /// The byte at a distance behind the next token; 0 behind the end of the text.
+    /// Peeks past the lookahead token, returning 0 at the end of input.
     #[inline]
-    fn byte_behind(&self, distance: usize) -> u8 {
+    fn byte_after(&self, distance: usize) -> u8 {
         self.text.as_bytes().get(self.end as usize + distance).copied().unwrap_or(0)
     }
 }

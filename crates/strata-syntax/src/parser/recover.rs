@@ -1,20 +1,19 @@
-//! Mistakes, and how the parser goes on behind them.
+//! Error reporting and recovery.
 
 use super::{MAX_ERRORS, Parser};
 use crate::SyntaxKind::{self, *};
 use crate::error::{ErrorKind, SyntaxError};
 use crate::lexer::is_identifier;
-use crate::node::Node;
+use crate::node::PackedNode;
 
 impl Parser<'_> {
-    /// Notes a mistake.
     pub(super) fn error(&mut self, kind: ErrorKind, start: u32, end: u32) {
         self.report(SyntaxError::new(kind, start, end));
     }
 
-    /// Notes a mistake that has to do with another place, such as a bracket that was opened.
-    pub(super) fn error_with(&mut self, kind: ErrorKind, place: (u32, u32), other: (u32, u32)) {
-        self.report(SyntaxError { other: Some(other), ..SyntaxError::new(kind, place.0, place.1) });
+    /// Records an error with a related location, such as the opening bracket.
+    pub(super) fn error_with(&mut self, kind: ErrorKind, range: (u32, u32), other: (u32, u32)) {
+        self.report(SyntaxError { other: Some(other), ..SyntaxError::new(kind, range.0, range.1) });
     }
 
     fn report(&mut self, error: SyntaxError) {
@@ -24,44 +23,43 @@ impl Parser<'_> {
         }
     }
 
-    /// The place of the next token. The newline behind a comment is shown as that comment.
+    /// Returns the range of the lookahead token. For a newline after a comment, it includes the
+    /// comment.
     pub(super) fn here(&self) -> (u32, u32) {
         let last = self.build.last().filter(|last| self.at(Newline) && last.kind() == LineComment);
-        (last.and_then(Node::start).unwrap_or(self.start), self.end)
+        (last.and_then(PackedNode::start).unwrap_or(self.start), self.end)
     }
 
-    /// Notes a mistake at the next token.
     pub(super) fn error_here(&mut self, kind: ErrorKind) {
         let (start, end) = self.here();
         self.error(self.refined(kind), start, end);
     }
 
-    /// Notes a mistake at the next token and the bracket that it has to do with.
     pub(super) fn error_here_with(&mut self, kind: ErrorKind, other: (u32, u32)) {
         self.error_with(self.refined(kind), self.here(), other);
     }
 
-    /// A better name for a mistake at the next token, if what stands there tells more.
+    /// Picks a more specific error kind where the source allows.
     fn refined(&self, kind: ErrorKind) -> ErrorKind {
         use ErrorKind as E;
         let before = self.start.checked_sub(1).and_then(|at| self.text.as_bytes().get(at as usize));
         match (self.current, kind) {
-            // A comment that is closed is one token.
+            // A closed comment would have been a single token.
             (
                 Slash,
                 E::ItemExpected
                 | E::ExpressionExpected
                 | E::NewlineAfterAttribute
                 | E::NewlineAfterBlock,
-            ) if self.byte_behind(0) == b'*' => E::UnclosedComment,
+            ) if self.byte_after(0) == b'*' => E::UnclosedComment,
             (Star, E::ExpressionExpected) if before == Some(&b'/') => E::UnclosedComment,
-            (Less, E::ExpressionExpected) if self.byte_behind(0) == b'<' => E::HeredocMarker,
+            (Less, E::ExpressionExpected) if self.byte_after(0) == b'<' => E::HeredocMarker,
             _ => kind,
         }
     }
 
-    /// Tells what is not closed where the text ends instead of going on with a value; called from
-    /// within to without, of which the first counts.
+    /// Attaches an opening bracket to an unexpected end of input. The innermost bracket calls this
+    /// first and wins.
     pub(super) fn ends_within(&mut self, open: (u32, u32)) {
         if let Some(last) = self.errors.last_mut()
             && last.kind == ErrorKind::ExpressionAtEnd
@@ -70,8 +68,8 @@ impl Parser<'_> {
         }
     }
 
-    /// Whether something went wrong since the count, so badly that the place is unsure.
-    pub(super) fn lost(&self, count: usize) -> bool {
+    /// Returns whether an error since `count` left the parser out of sync.
+    pub(super) fn out_of_sync(&self, count: usize) -> bool {
         self.recovery && self.error_count > count
     }
 
@@ -80,9 +78,8 @@ impl Parser<'_> {
         self.recovered = true;
     }
 
-    /// Notes a token that the language does not use.
     #[cold]
-    pub(super) fn unusable_token(&mut self, kind: SyntaxKind) {
+    pub(super) fn invalid_token(&mut self, kind: SyntaxKind) {
         let error = match kind {
             Ampersand | Pipe | Caret | Tilde => ErrorKind::BitwiseOperator,
             Semicolon => ErrorKind::Semicolon,
@@ -105,9 +102,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Skips to the token that closes what is open, and takes it; newlines matter behind it as told.
-    ///
-    /// Pairs of the same brackets on the way are skipped as a whole.
+    /// Skips past the matching `closing` token, then restores the newline setting.
     pub(super) fn recover_to(&mut self, closing: SyntaxKind, newlines: bool) {
         self.skip_until(closing);
         self.newlines = newlines;
@@ -116,7 +111,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Skips to such a token, which is not taken.
+    /// Skips up to the matching `closing` token without consuming it.
     pub(super) fn skip_until(&mut self, closing: SyntaxKind) {
         self.set_recovery();
         let mark = self.open();
@@ -143,23 +138,23 @@ impl Parser<'_> {
         self.close_error(mark);
     }
 
-    /// Goes on at a line end within quotes as if the quotes were closed before it: a quote is more
-    /// often forgotten than a text meant to have several lines.
+    /// Treats a newline inside quotes as the end of the string. A missing quote is more likely than
+    /// an intended multi-line string.
     pub(super) fn leave_quotes(&mut self) {
-        // The token was told already.
+        // The token is already among the lexical errors.
         self.error_count += 1;
         self.set_recovery();
         self.lexer.leave_quotes_at(self.start);
         self.advance();
     }
 
-    /// Whether the next token begins a line and looks like the name of an attribute. In brackets
-    /// where no name can stand this tells that they were not closed.
-    pub(super) fn at_attribute_of_line(&self) -> bool {
+    /// Checks for `name =` at the start of a line. Inside brackets, this suggests a missing closing
+    /// bracket.
+    pub(super) fn at_attribute_start(&self) -> bool {
         let text = self.text.as_bytes();
         let before = text[..self.start as usize].iter().rev().find(|b| !matches!(b, b' ' | b'\t'));
-        let behind = text[self.end as usize..].trim_ascii_start();
-        let sets = match behind {
+        let after = text[self.end as usize..].trim_ascii_start();
+        let sets = match after {
             [b'=', next, ..] => !matches!(next, b'=' | b'>'),
             [b'='] => true,
             _ => false,
@@ -167,8 +162,8 @@ impl Parser<'_> {
         self.at(Ident) && before == Some(&b'\n') && sets
     }
 
-    /// Skips the rest of an item of a body: to the end of its line, or, in a block, to the brace that
-    /// closes the block. Brackets that are opened on the way are skipped as a whole.
+    /// Skips to the end of the item's line or to the block's closing brace. Bracketed groups are
+    /// skipped whole.
     pub(super) fn skip_item(&mut self, in_block: bool) {
         self.set_recovery();
         self.newlines = true;
@@ -192,11 +187,10 @@ impl Parser<'_> {
         self.close_error(mark);
     }
 
-    /// Skips the text of what was meant as a heredoc and begins none, up to the line of its marker:
-    /// it is no code.
+    /// Skips the body of a heredoc with a malformed opener, so that it is not parsed as code.
     pub(super) fn skip_heredoc(&mut self) {
-        let Some(end) = self.end_of_missed_heredoc() else { return };
-        let told = self.lexical.len();
+        let Some(end) = self.malformed_heredoc_end() else { return };
+        let reported = self.lexical.len();
         let mark = self.open();
         while self.start < end && !self.at(EndOfFile) {
             if self.at(QuotedNewline) {
@@ -205,13 +199,13 @@ impl Parser<'_> {
                 self.bump();
             }
         }
-        self.lexical.truncate(told);
+        self.lexical.truncate(reported);
         self.close_error(mark);
     }
 
-    /// Where the line of the marker begins, if the mistake found last is one of a heredoc and the
-    /// line is near.
-    fn end_of_missed_heredoc(&self) -> Option<u32> {
+    /// Finds the closing marker's line, if the last error was a malformed heredoc and the marker is
+    /// nearby.
+    fn malformed_heredoc_end(&self) -> Option<u32> {
         let last = self.errors.last().filter(|_| self.errors.len() < MAX_ERRORS)?;
         let text = self.text.get(last.start as usize..)?;
         if last.kind != ErrorKind::HeredocMarker {
@@ -226,7 +220,7 @@ impl Parser<'_> {
                 return Some(last.start + at as u32);
             }
             at += line.len();
-            if at > MISSED_HEREDOC {
+            if at > MAX_MARKER_SEARCH {
                 break;
             }
         }
@@ -239,8 +233,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Takes all tokens that are left.
-    pub(super) fn swallow_rest(&mut self) {
+    pub(super) fn skip_rest(&mut self) {
         if !self.at(EndOfFile) {
             let mark = self.open();
             while !self.at(EndOfFile) {
@@ -250,8 +243,7 @@ impl Parser<'_> {
         }
     }
 
-    /// All mistakes by position; at one place only the first is told, those of tokens before those
-    /// of their order.
+    /// Sorts errors by position and keeps one per offset, preferring lexical errors.
     pub(super) fn sorted_errors(&mut self) -> Vec<SyntaxError> {
         let mut errors = std::mem::take(&mut self.lexical);
         errors.append(&mut self.errors);
@@ -262,16 +254,14 @@ impl Parser<'_> {
     }
 }
 
-/// How many bytes behind `<<` the marker is looked for if the heredoc is none; at most
+/// How many bytes to search for the end of a malformed heredoc. The search runs at most
 /// [`MAX_ERRORS`] times.
-const MISSED_HEREDOC: usize = 1 << 16;
+const MAX_MARKER_SEARCH: usize = 1 << 16;
 
-/// Whether a token opens what the other one closes.
 fn opens(kind: SyntaxKind, closing: SyntaxKind) -> bool {
     closing_of(kind) == Some(closing)
 }
 
-/// The token that closes what a token opens.
 fn closing_of(kind: SyntaxKind) -> Option<SyntaxKind> {
     Some(match kind {
         LBrace => RBrace,
@@ -284,11 +274,11 @@ fn closing_of(kind: SyntaxKind) -> Option<SyntaxKind> {
     })
 }
 
-/// The brackets that are open, each as the token that closes it.
+/// The open brackets, stored as their closing tokens.
 #[derive(Default)]
 struct Brackets {
     stack: Vec<SyntaxKind>,
-    /// How many of each closing token are waited for, so that a stray one costs no search.
+    /// The count of each token in `stack`, so that a stray one needs no search.
     waiting: [u32; CLOSING.len()],
 }
 
@@ -301,7 +291,7 @@ impl Brackets {
             self.stack.push(closing);
             self.count(closing, 1);
         } else if self.waits_for(kind) {
-            // What was opened within is given up with it.
+            // Abandon any inner brackets that are still open.
             while let Some(closed) = self.stack.pop() {
                 self.count(closed, u32::MAX);
                 if closed == kind {

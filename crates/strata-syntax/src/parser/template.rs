@@ -8,23 +8,22 @@ use crate::error::ErrorKind;
 /// A directive that is not closed yet.
 struct Open {
     wrap: Wrapping,
-    place: (u32, u32),
+    range: (u32, u32),
     kind: Directive,
 }
 
 #[derive(Clone, Copy, PartialEq)]
 enum Directive {
     If,
-    /// An `if` whose `else` was read.
+    /// An `if` after its `else`.
     Else,
     For,
 }
 
-/// The template that is being read.
+/// The state of the template being parsed.
 struct Template {
-    /// The token that ends it.
     closing: SyntaxKind,
-    /// Its first token.
+    /// The range of the first token.
     first: (u32, u32),
     directives: Vec<Open>,
 }
@@ -36,7 +35,7 @@ impl Parser<'_> {
         let open = (self.start, self.end);
         self.bump();
         let first = (self.start, self.end);
-        // Most texts have nothing but text.
+        // Fast path: most strings are a single literal.
         if self.at(QuotedText) {
             self.quoted_text();
         }
@@ -57,13 +56,12 @@ impl Parser<'_> {
         self.close(mark, Heredoc);
     }
 
-    /// A text that is one template.
     pub(super) fn whole_template(&mut self) {
         let first = (self.start, self.end);
         self.parts((self.start, self.start), first, EndOfFile);
     }
 
-    /// The parts of a template and the token that closes it.
+    /// Parses the template's parts and its closing token.
     fn parts(&mut self, open: (u32, u32), first: (u32, u32), closing: SyntaxKind) {
         let mut template = Template { closing, first, directives: Vec::new() };
         let newlines = self.newlines;
@@ -89,7 +87,7 @@ impl Parser<'_> {
             }
         }
         while let Some(open) = template.directives.pop() {
-            self.error_here_with(ErrorKind::UnclosedDirective, open.place);
+            self.error_here_with(ErrorKind::UnclosedDirective, open.range);
             self.close_directive(&open);
         }
         if self.at(closing) {
@@ -97,7 +95,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Skips to the end of the template, which is not taken.
+    /// Skips up to the closing token without consuming it.
     fn skip_to(&mut self, closing: SyntaxKind) {
         self.set_recovery();
         let mark = self.open();
@@ -119,14 +117,14 @@ impl Parser<'_> {
         if self.at(SequenceClose) {
             self.bump_closing(newlines);
         } else {
-            let told = !self.recovery;
-            if told {
+            let reported = !self.recovery;
+            if reported {
                 self.unclosed_interpolation(template, open);
             } else {
                 self.ends_within(open);
             }
-            if told && self.at(QuoteOpen) && template.closing == QuoteClose {
-                // It was meant to close the template.
+            if reported && self.at(QuoteOpen) && template.closing == QuoteClose {
+                // The quote was probably meant to close the template.
                 self.set_recovery();
                 self.newlines = newlines;
                 self.lexer.leave_template_at_quote();
@@ -150,18 +148,18 @@ impl Parser<'_> {
         }
     }
 
-    /// `%{ … }`: one marker, which begins, divides or ends a directive.
+    /// Parses one `%{ … }` marker.
     fn directive(&mut self, template: &mut Template) {
         let marker = self.mark();
         let mark = self.open();
-        let place = (self.start, self.end);
+        let range = (self.start, self.end);
         let newlines = self.set_newlines(false);
         self.bump();
-        let Some((kind, well)) = self.directive_head(place) else {
+        let Some((kind, ok)) = self.directive_head(range) else {
             self.recover_to(SequenceClose, newlines);
             return self.close(mark, Error);
         };
-        if !well {
+        if !ok {
             self.recover_to(SequenceClose, newlines);
             return self.close(mark, Error);
         }
@@ -174,7 +172,7 @@ impl Parser<'_> {
             self.bump_closing(newlines);
         } else {
             if !self.recovery {
-                self.error_here_with(ErrorKind::DirectiveExtra, place);
+                self.error_here_with(ErrorKind::DirectiveExtra, range);
             }
             self.recover_to(SequenceClose, newlines);
         }
@@ -182,19 +180,19 @@ impl Parser<'_> {
         match begun {
             Some(_) if template.directives.len() as u32 + self.depth >= MAX_DEPTH => {
                 if !self.recovery {
-                    self.error(ErrorKind::TooDeep, place.0, place.1);
+                    self.error(ErrorKind::TooDeep, range.0, range.1);
                 }
                 self.skip_to(template.closing);
             }
             Some(kind) => {
                 let wrap = self.build.wrap(marker);
-                template.directives.push(Open { wrap, place, kind });
+                template.directives.push(Open { wrap, range, kind });
             }
-            None => self.divide_or_end(template, kind, place),
+            None => self.match_directive(template, kind, range),
         }
     }
 
-    /// The keyword and what belongs to it; the flag says whether the marker counts.
+    /// Parses the keyword and its operands. The flag is `false` if they are malformed.
     fn directive_head(&mut self, open: (u32, u32)) -> Option<(SyntaxKind, bool)> {
         let kind = match (self.current, self.current_text()) {
             (Ident, "if") => IfMarker,
@@ -216,24 +214,24 @@ impl Parser<'_> {
             }
         };
         self.bump_as(Keyword);
-        let mut well = true;
+        let mut ok = true;
         match kind {
             IfMarker => self.expression(),
             ForMarker => {
-                well = self.for_names(ErrorKind::ForVariable, ErrorKind::ForIn, open);
-                if well {
+                ok = self.for_names(ErrorKind::ForVariable, ErrorKind::ForIn, open);
+                if ok {
                     self.expression();
                 }
             }
             _ => {}
         }
-        Some((kind, well))
+        Some((kind, ok))
     }
 
-    /// Brings an `else`, `endif` or `endfor` together with what is open.
-    fn divide_or_end(&mut self, template: &mut Template, kind: SyntaxKind, place: (u32, u32)) {
+    /// Matches an `else`, `endif` or `endfor` with the open directive.
+    fn match_directive(&mut self, template: &mut Template, kind: SyntaxKind, range: (u32, u32)) {
         let Some(open) = template.directives.last_mut() else {
-            return self.error(ErrorKind::StrayDirective, place.0, place.1);
+            return self.error(ErrorKind::StrayDirective, range.0, range.1);
         };
         if kind == ElseMarker && open.kind == Directive::If {
             open.kind = Directive::Else;
@@ -244,9 +242,9 @@ impl Parser<'_> {
             EndForMarker => open.kind == Directive::For,
             _ => false,
         };
-        let other = open.place;
+        let other = open.range;
         if !fits {
-            self.error_with(ErrorKind::UnexpectedDirective, place, other);
+            self.error_with(ErrorKind::UnexpectedDirective, range, other);
         }
         if let Some(open) = template.directives.pop() {
             self.close_directive(&open);

@@ -5,7 +5,7 @@ use crate::SyntaxKind::{self, *};
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// `ExprTerm`, one of its kinds.
+    /// `ExprTerm`
     pub(super) fn term(&mut self) {
         match self.current {
             Ident => self.name(),
@@ -14,12 +14,12 @@ impl Parser<'_> {
             HeredocOpen => self.heredoc(),
             LBracket => self.tuple(),
             LBrace => self.object(),
-            LParen => self.parenthesised(),
-            _ => self.no_term(),
+            LParen => self.parenthesized(),
+            _ => self.expected_term(),
         }
     }
 
-    fn no_term(&mut self) {
+    fn expected_term(&mut self) {
         if !self.recovery {
             self.error_here(match self.current {
                 EndOfFile => ErrorKind::ExpressionAtEnd,
@@ -30,16 +30,16 @@ impl Parser<'_> {
         self.build.empty(Missing, self.start);
     }
 
-    /// A variable, a literal value, or a function call, all of which begin with a name.
+    /// Parses a term that starts with an identifier: a variable, keyword literal or function call.
     #[inline]
     fn name(&mut self) {
-        match self.byte_behind(0) {
+        match self.byte_after(0) {
             b'(' => {
                 let mark = self.open();
                 self.call();
                 return self.close(mark, Call);
             }
-            b':' if self.byte_behind(1) == b':' => {
+            b':' if self.byte_after(1) == b':' => {
                 let mark = self.open();
                 self.call();
                 return self.close(mark, Call);
@@ -50,7 +50,7 @@ impl Parser<'_> {
         let name = (self.start, self.end);
         let kind = word_kind(self.current_text());
         self.bump_as(kind);
-        // The name and the parenthesis may stand apart.
+        // Whitespace may separate the name from the parenthesis.
         if matches!(self.current, LParen | ColonColon) {
             let wrap = self.build.wrap(mark);
             self.build.rename_last(Ident);
@@ -59,8 +59,8 @@ impl Parser<'_> {
         }
     }
 
-    /// `"(" Expression ")"`; newlines mean nothing in it.
-    fn parenthesised(&mut self) {
+    /// `"(" Expression ")"`, ignoring newlines.
+    fn parenthesized(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);
         let newlines = self.set_newlines(false);
@@ -81,7 +81,6 @@ impl Parser<'_> {
     }
 }
 
-/// What a name is that stands for a value.
 #[inline]
 fn word_kind(text: &str) -> SyntaxKind {
     match text.as_bytes() {

@@ -1,4 +1,4 @@
-//! Escapes and numbers: what is checked of the text of a token.
+//! Validation of escapes and numbers.
 
 use super::Parser;
 use crate::SyntaxKind::{Number, QuotedText};
@@ -6,7 +6,6 @@ use crate::decode::{Escape, next_escape};
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// Literal text in quotes, with its escapes checked.
     #[inline]
     pub(super) fn quoted_text(&mut self) {
         debug_assert!(self.at(QuotedText));
@@ -22,12 +21,11 @@ impl Parser<'_> {
         let mut at = 0;
         while let Some((range, escape)) = next_escape(text, at) {
             at = range.end;
-            let Escape::Wrong(kind) = escape else { continue };
+            let Escape::Invalid(kind) = escape else { continue };
             self.error(kind, base + range.start as u32, base + range.end as u32);
         }
     }
 
-    /// A number, with its form checked.
     #[inline]
     pub(super) fn number(&mut self) {
         if !is_number(self.current_text().as_bytes()) {
@@ -37,8 +35,8 @@ impl Parser<'_> {
     }
 }
 
-/// `digits ("." digits)? (("e"|"E") ("+"|"-")? digits)?`, where a dot may stand right before the
-/// exponent. The exponent is bound to what the reference can represent.
+/// `digits ("." digits)? (("e"|"E") ("+"|"-")? digits)?`, also allowing a dot directly before the
+/// exponent. The exponent is limited to what Go HCL can represent.
 fn is_number(text: &[u8]) -> bool {
     let digits = |text: &[u8]| text.iter().take_while(|b| b.is_ascii_digit()).count();
     let mut rest = &text[digits(text)..];

@@ -1,5 +1,5 @@
-//! Steps behind a term (specification, "Index Operator", "Attribute Access Operator", "Splat
-//! Operators"), and texts that are one traversal.
+//! Traversal steps (specification, "Index Operator", "Attribute Access Operator", "Splat
+//! Operators") and standalone traversals.
 
 use memchr::memchr;
 
@@ -8,13 +8,13 @@ use crate::SyntaxKind::*;
 use crate::error::ErrorKind;
 
 impl Parser<'_> {
-    /// A term and the steps behind it; with steps they make one flat node.
+    /// Parses a term and any steps after it, which form one flat node.
     #[inline]
     pub(super) fn term_with_steps(&mut self) {
-        // A name is most often followed by a step right away, or by none.
-        let step_follows = || match self.byte_behind(0) {
+        // Fast path: a step usually follows its name without whitespace.
+        let step_follows = || match self.byte_after(0) {
             b'[' => true,
-            b'.' => self.byte_behind(1) != b'.',
+            b'.' => self.byte_after(1) != b'.',
             _ => false,
         };
         if self.at(Ident) && step_follows() {
@@ -33,7 +33,7 @@ impl Parser<'_> {
     }
 
     fn steps(&mut self) {
-        // Behind `.*` a dot continues the splat, with rules of its own until something else comes.
+        // Dot steps directly after `.*` continue the splat and have their own rules.
         let mut splat = None;
         loop {
             match self.current {
@@ -47,7 +47,7 @@ impl Parser<'_> {
         }
     }
 
-    /// `.name`, `.0` or `.*`. `splat` is the star of a splat that this continues.
+    /// Parses `.name`, `.0` or `.*`. `splat` is the range of the `*` that this step continues.
     fn dot_step(&mut self, splat: &mut Option<(u32, u32)>) {
         let mark = self.open();
         self.bump();
@@ -98,7 +98,7 @@ impl Parser<'_> {
             self.expression();
             (IndexStep, newlines, count)
         };
-        if self.at(RBracket) && !self.lost(count) {
+        if self.at(RBracket) && !self.out_of_sync(count) {
             self.bump_closing(newlines);
         } else if self.recovery {
             self.recover_to(RBracket, newlines);
@@ -108,8 +108,8 @@ impl Parser<'_> {
         self.close(mark, kind);
     }
 
-    /// Something stands before the closing bracket. As in the reference, the mistake is shown at that
-    /// bracket, or at the end of the text if there is none.
+    /// Reports extra tokens before `]`. As in Go HCL, the error points at the bracket, or at the
+    /// end of input if there is none.
     fn unclosed_step(&mut self, kind: crate::SyntaxKind, open: (u32, u32), newlines: bool) {
         let error =
             if kind == FullSplat { ErrorKind::SplatBracket } else { ErrorKind::IndexBracket };
@@ -122,14 +122,14 @@ impl Parser<'_> {
         self.newlines = newlines;
     }
 
-    /// A text that is one traversal; with `splats` `[*]` may stand for an index.
+    /// Parses a standalone traversal. `splats` allows `[*]` as an index.
     pub(super) fn whole_traversal(&mut self, splats: bool) {
         if !self.at(Ident) {
             return self.error_here(ErrorKind::TraversalRoot);
         }
         self.bump_as(Variable);
         while !self.at(EndOfFile) {
-            let well = match self.current {
+            let ok = match self.current {
                 Dot => self.attribute_of_traversal(),
                 LBracket => self.index_of_traversal(splats),
                 _ => {
@@ -137,7 +137,7 @@ impl Parser<'_> {
                     false
                 }
             };
-            if !well {
+            if !ok {
                 return;
             }
         }

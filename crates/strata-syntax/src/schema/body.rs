@@ -1,4 +1,4 @@
-//! The seam between native syntax and JSON.
+//! A body in either syntax.
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -6,7 +6,7 @@ use std::ops::Range;
 use super::{Attribute, Content, Schema, SchemaError, from_json, from_native};
 use crate::{Tree, ast, json};
 
-/// A body: a file, or what a block holds; or what is left of one behind a partial schema.
+/// The contents of a file or block, or what remains after [`Body::partial_content`].
 #[derive(Clone, Debug)]
 pub struct Body<'t> {
     pub(super) source: Source<'t>,
@@ -15,12 +15,12 @@ pub struct Body<'t> {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Source<'t> {
-    /// A body, which a broken text may lack, and the offset at which messages let it begin.
+    /// The body, which invalid source may lack, and its start offset for diagnostics.
     Native(Option<ast::Body<'t>>, usize),
     Json(json::Value<'t>),
 }
 
-/// What schemas have taken out of a body. In JSON all names are in `attributes`.
+/// Names consumed by earlier schemas. For JSON, they are all in `attributes`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Hidden {
     pub(super) attributes: HashSet<String>,
@@ -32,31 +32,31 @@ impl<'t> Body<'t> {
         Self { source, hidden: Hidden::default() }
     }
 
-    /// The body of a file of native syntax.
+    /// Returns the body of a native syntax file.
     pub fn of_tree(tree: &'t Tree) -> Self {
         let body = ast::Body::cast(tree.root());
         let start = body.map_or(0, |body| body.file_range().start);
         Self::new(Source::Native(body, start))
     }
 
-    /// The body of a block of native syntax.
+    /// Returns the body of a native syntax block.
     pub fn of_block(block: ast::Block<'t>) -> Self {
         let start = block.body_range().map_or(block.range().end, |range| range.start);
         Self::new(Source::Native(block.body(), start))
     }
 
-    /// The body that a JSON text is.
+    /// Returns the body of a JSON file.
     pub fn of_json(document: &'t json::Document) -> Self {
         Self::of_value(document.root())
     }
 
-    /// The body that a JSON value is: an object, or an array of objects that together are one.
+    /// Treats a JSON object, or an array of objects, as one body.
     pub fn of_value(value: json::Value<'t>) -> Self {
         Self::new(Source::Json(value))
     }
 
-    /// The body as it is written in native syntax; `None` for JSON, and where the text lacks it. What a
-    /// schema has taken out is still there.
+    /// Returns the native syntax node, including items that a schema has consumed. Returns `None`
+    /// for JSON or a missing body.
     pub fn native(&self) -> Option<ast::Body<'t>> {
         match self.source {
             Source::Native(body, _) => body,
@@ -64,10 +64,10 @@ impl<'t> Body<'t> {
         }
     }
 
-    /// What the schema names; anything else in the body is an error.
+    /// Extracts the items in `schema` and reports all others as errors.
     ///
-    /// The content holds what fits, also where there are errors. They are in the order of the text.
-    /// Takes time linear in the body and the schema, and for each unknown name that of the schema.
+    /// Valid items are returned even if there are errors, which are in source order. Takes time
+    /// linear in the body and schema, plus one pass over the schema per unknown name.
     pub fn content(&self, schema: &Schema) -> (Content<'t>, Vec<SchemaError>) {
         let (content, rest, mut errors) = self.partial_content(schema);
         match self.source {
@@ -82,10 +82,10 @@ impl<'t> Body<'t> {
         (content, errors)
     }
 
-    /// What the schema names, and a body with the rest.
+    /// Extracts the items in `schema` and returns the rest as a new body.
     ///
-    /// What the content holds is not in the rest any more, nor is any block of a type of the schema.
-    /// A required attribute that was taken before is missing.
+    /// The rest excludes the extracted attributes and every block whose type is in the schema. A
+    /// required attribute that an earlier schema consumed counts as missing.
     pub fn partial_content(&self, schema: &Schema) -> (Content<'t>, Self, Vec<SchemaError>) {
         let mut errors = Vec::new();
         let mut content = Content {
@@ -106,9 +106,9 @@ impl<'t> Body<'t> {
         (content, rest, errors)
     }
 
-    /// All attributes, in the order of the text; a block is an error.
+    /// Returns all attributes in source order. A block is an error.
     ///
-    /// As in the reference, a block of native syntax is one even if a schema has taken it before.
+    /// As in Go HCL, this includes native syntax blocks that an earlier schema consumed.
     pub fn just_attributes(&self) -> (Vec<Attribute<'t>>, Vec<SchemaError>) {
         match self.source {
             Source::Native(body, _) => from_native::attributes(body, &self.hidden),
@@ -116,8 +116,8 @@ impl<'t> Body<'t> {
         }
     }
 
-    /// Where messages say that something is missing: in native syntax the beginning of the body, in
-    /// JSON the bracket that closes the object or opens the array.
+    /// Returns where to report a missing item. In native syntax this is the start of the body. In
+    /// JSON it is the object's `}` or the array's `[`.
     pub fn missing_item_range(&self) -> Range<usize> {
         match self.source {
             Source::Native(_, start) => start..start,

@@ -1,4 +1,4 @@
-//! What a schema found in a body.
+//! The result of applying a schema.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -6,53 +6,53 @@ use std::ops::Range;
 use super::Body;
 use crate::{ast, json};
 
-/// What a schema found in a body. All ranges are bytes of the text of the body.
+/// The items that matched a schema. All ranges are byte ranges in the source.
 #[derive(Clone, Debug)]
 pub struct Content<'t> {
-    /// The attributes in the order of the text, each name once.
+    /// The attributes in source order, without duplicates.
     pub attributes: Vec<Attribute<'t>>,
-    /// The blocks in the order of the text.
+    /// The blocks in source order.
     pub blocks: Vec<Block<'t>>,
-    /// Where messages say that something is missing.
+    /// Where to report a missing item.
     pub missing_item_range: Range<usize>,
 }
 
 impl<'t> Content<'t> {
-    /// The attribute of a name.
+    /// Returns the attribute with this name.
     pub fn attribute(&self, name: &str) -> Option<&Attribute<'t>> {
         self.attributes.iter().find(|attribute| attribute.name == name)
     }
 
-    /// The blocks of a type in the order of the text.
+    /// Iterates over the blocks of one type, in source order.
     pub fn blocks_of<'c>(&'c self, block_type: &'c str) -> impl Iterator<Item = &'c Block<'t>> {
         self.blocks.iter().filter(move |block| block.block_type == block_type)
     }
 }
 
-/// An attribute.
+/// An attribute in either syntax.
 #[derive(Clone, Debug)]
 pub struct Attribute<'t> {
-    /// The name.
+    /// The attribute name.
     pub name: Cow<'t, str>,
-    /// The bytes of the name; in JSON with its quotes.
+    /// The range of the name, including the quotes in JSON.
     pub name_range: Range<usize>,
-    /// The bytes from the name to the end of the expression.
+    /// The range from the name to the end of the expression.
     pub range: Range<usize>,
-    /// What it is set to; nothing if the text is broken there.
+    /// The expression, or `None` if it failed to parse.
     pub expression: Option<Expression<'t>>,
 }
 
 /// An expression, not yet evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expression<'t> {
-    /// Of native syntax.
+    /// A native syntax expression.
     Native(ast::Expression<'t>),
-    /// Of JSON; a string in it is a template.
+    /// A JSON value, whose strings are templates.
     Json(json::Value<'t>),
 }
 
 impl Expression<'_> {
-    /// Its bytes.
+    /// Returns the byte range in the source.
     pub fn range(self) -> Range<usize> {
         match self {
             Self::Native(expression) => expression.range(),
@@ -61,26 +61,27 @@ impl Expression<'_> {
     }
 }
 
-/// A block.
+/// A block in either syntax.
 #[derive(Clone, Debug)]
 pub struct Block<'t> {
-    /// The type.
+    /// The block type, such as `resource`.
     pub block_type: Cow<'t, str>,
-    /// The labels, as many as the schema names.
+    /// One label for each label name in the schema.
     pub labels: Vec<Label<'t>>,
-    /// The bytes of the type; in JSON those of the property, quotes included.
+    /// The range of the type. In JSON, this is the quoted property name.
     pub type_range: Range<usize>,
-    /// The bytes of the header; in JSON the bracket that opens the body or the array of bodies.
+    /// The range of the header. In JSON, this is the bracket that opens the body or array of
+    /// bodies.
     pub def_range: Range<usize>,
-    /// The body.
+    /// The block's contents, ready for another schema.
     pub body: Body<'t>,
 }
 
-/// A label of a block.
+/// A block label.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label<'t> {
-    /// The text that it stands for.
+    /// The decoded label.
     pub value: Cow<'t, str>,
-    /// Its bytes, quotes included.
+    /// The range, including any quotes.
     pub range: Range<usize>,
 }

@@ -1,69 +1,69 @@
-//! How a body can fail to fit a schema.
+//! Schema errors.
 
 use std::ops::Range;
 
-/// One way in which a body does not fit a schema.
+/// A mismatch between a body and a schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaError {
-    /// What is wrong.
+    /// The kind of error.
     pub kind: ErrorKind,
-    /// The bytes at which it is wrong.
+    /// The byte range of the error.
     pub range: Range<usize>,
-    /// The bytes of another place: where the name was set first, the header of the block.
+    /// A related range, such as the first definition or the block header.
     pub other: Option<Range<usize>>,
-    /// The name of the argument, the type of the block, or the name of the label.
+    /// The argument name, block type or label name.
     pub name: String,
-    /// What was likely meant.
+    /// A likely correction.
     pub suggestion: Option<Suggestion>,
-    /// The names of the labels that the block must have.
+    /// The label names that the block requires.
     pub labels: Vec<String>,
 }
 
-/// What was likely meant in place of an unknown name.
+/// A likely correction for an unknown name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Suggestion {
-    /// This name.
+    /// A similar name in the schema.
     Name(String),
-    /// A block of the name, not an argument.
+    /// The name is a block type, not an argument.
     Block,
-    /// An argument of the name, not a block.
+    /// The name is an argument, not a block type.
     Argument,
 }
 
-/// The ways in which a body does not fit.
+/// The kind of a [`SchemaError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ErrorKind {
-    /// An argument that the schema does not know.
+    /// An argument that is not in the schema.
     UnsupportedArgument,
-    /// A block of a type that the schema does not know.
+    /// A block type that is not in the schema.
     UnsupportedBlock,
-    /// A property in JSON that is neither an argument nor a type of blocks.
+    /// A JSON property that is neither an argument nor a block type.
     UnsupportedProperty,
-    /// An argument that must be there.
+    /// A required argument is missing.
     MissingArgument,
-    /// An argument that is set twice, as JSON allows.
+    /// An argument is set twice, which the JSON parser accepts.
     DuplicateArgument,
-    /// A block where only arguments may stand.
+    /// A block where only arguments are allowed.
     UnexpectedBlock,
-    /// A block with fewer labels than it must have.
+    /// A block with too few labels.
     MissingLabel,
-    /// A block with more labels than it may have.
+    /// A block with too many labels.
     ExtraLabel,
-    /// In JSON: something else where an object, or an array of objects, must stand for a body.
+    /// A JSON body that is not an object or an array of objects.
     BodyType,
-    /// In JSON: something else where an object must stand for a body of arguments alone.
+    /// A JSON body of only arguments that is not an object.
     ArgumentsType,
-    /// In JSON: something else where the names of an object must be the labels of blocks.
+    /// A JSON value that should be an object keyed by block labels.
     LabelType,
-    /// In JSON: no property whose name could be the label of a block.
+    /// A JSON value with no property to use as the block label.
     NoLabel,
-    /// In JSON: something else where an object or array must stand for blocks.
+    /// A JSON block that is not an object or array.
     BlockType,
 }
 
 impl ErrorKind {
-    /// All kinds, for tests and for the pages of codes.
+    /// Every kind, in declaration order.
     pub const ALL: &[Self] = &[
         Self::UnsupportedArgument,
         Self::UnsupportedBlock,
@@ -80,7 +80,7 @@ impl ErrorKind {
         Self::BlockType,
     ];
 
-    /// The code under which it is explained; related kinds share one.
+    /// Returns the message code. Related kinds share a code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::UnsupportedArgument | Self::UnsupportedProperty => "hcl-unsupported-argument",
@@ -115,7 +115,6 @@ impl SchemaError {
     }
 }
 
-/// Brings errors into the order of their places.
 pub(super) fn sort(errors: &mut [SchemaError]) {
     errors.sort_by_key(|error| (error.range.start, error.range.end));
 }

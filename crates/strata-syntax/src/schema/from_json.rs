@@ -1,8 +1,8 @@
-//! Bodies of JSON.
+//! Applies schemas to JSON.
 //!
-//! An object is a body, and so is an array of objects, which together are one. A property `"//"` is
-//! a comment. For blocks each label is one level of objects, the labels being their names; below
-//! them an object is one block, an array one block for each element, `null` none.
+//! A body is an object or an array of objects, and a `"//"` property is a comment. Each block label
+//! adds one level of objects, keyed by label. Below the labels, an object is one block, an array is
+//! one block per element, and `null` is no block.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -15,10 +15,9 @@ use super::{
 };
 use crate::json::{Property, Value, ValueKind};
 
-/// The name of properties that are comments.
 const COMMENT: &str = "//";
 
-/// Takes what a schema names.
+/// Extracts the items in the schema.
 pub(super) fn take<'t>(
     value: Value<'t>,
     hidden: &mut Hidden,
@@ -53,13 +52,13 @@ pub(super) fn take<'t>(
     for missing in
         schema.attributes.iter().filter(|a| a.required && first[a.name.as_str()].is_none())
     {
-        let place = content.missing_item_range.clone();
-        errors.push(SchemaError::new(ErrorKind::MissingArgument, &missing.name, place));
+        let range = content.missing_item_range.clone();
+        errors.push(SchemaError::new(ErrorKind::MissingArgument, &missing.name, range));
     }
     hidden.attributes.extend(used);
 }
 
-/// What is neither in a schema nor hidden.
+/// Reports the items that no schema has consumed.
 pub(super) fn leftovers(
     value: Value<'_>,
     hidden: &Hidden,
@@ -71,7 +70,7 @@ pub(super) fn leftovers(
         .filter(|name| !hidden.attributes.contains(*name))
         .chain(schema.blocks.iter().map(|block| block.block_type.as_str()))
         .collect();
-    // Values of wrong types were reported when the schema took its part.
+    // `take` has already reported type errors.
     for property in properties(value, ErrorKind::BodyType, "", &mut Vec::new()) {
         let name = property.name();
         if name == COMMENT || hidden.attributes.contains(&*name) {
@@ -86,15 +85,15 @@ pub(super) fn leftovers(
     }
 }
 
-/// All properties that are not hidden.
+/// Returns the attributes that no schema has consumed.
 pub(super) fn attributes<'t>(
     value: Value<'t>,
     hidden: &Hidden,
 ) -> (Vec<Attribute<'t>>, Vec<SchemaError>) {
     let (mut found, mut errors) = (Vec::new(), Vec::new());
     if value.kind() != ValueKind::Object {
-        let place = value.start_range();
-        errors.push(SchemaError::new(ErrorKind::ArgumentsType, "", place));
+        let range = value.start_range();
+        errors.push(SchemaError::new(ErrorKind::ArgumentsType, "", range));
     }
     let mut first = HashMap::new();
     for property in value.properties() {
@@ -112,7 +111,7 @@ pub(super) fn attributes<'t>(
     (found, errors)
 }
 
-/// The properties of an object or of all objects of an array; anything else is of the wrong type.
+/// Returns the properties of an object or an array of objects. Any other value is an error.
 fn properties<'t>(
     value: Value<'t>,
     kind: ErrorKind,
@@ -142,17 +141,17 @@ fn properties<'t>(
     }
 }
 
-/// The blocks of one property.
+/// Collects the blocks under one property.
 struct Blocks<'a, 't> {
     header: Property<'t>,
-    /// The labels on the way to the value.
+    /// The labels on the path to the current value.
     labels: Vec<Label<'t>>,
     content: &'a mut Content<'t>,
     errors: &'a mut Vec<SchemaError>,
 }
 
 impl<'t> Blocks<'_, 't> {
-    /// Each label left is a level of objects. No deeper than the text is.
+    /// Descends one level per remaining label. The parser's depth limit bounds the recursion.
     fn unpack(&mut self, value: Value<'t>, labels_left: &[String]) {
         let Some((label, deeper)) = labels_left.split_first() else {
             return self.bodies(value);
@@ -176,8 +175,8 @@ impl<'t> Blocks<'_, 't> {
             ValueKind::Object => self.block(value, value),
             ValueKind::Array => value.elements().for_each(|element| self.block(value, element)),
             _ => {
-                let (name, place) = (self.header.name(), value.start_range());
-                self.errors.push(SchemaError::new(ErrorKind::BlockType, name, place));
+                let (name, range) = (self.header.name(), value.start_range());
+                self.errors.push(SchemaError::new(ErrorKind::BlockType, name, range));
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Bodies of native syntax.
+//! Applies schemas to native syntax.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -11,7 +11,7 @@ use super::{
 };
 use crate::ast;
 
-/// Takes what a schema names.
+/// Extracts the items in the schema.
 pub(super) fn take<'t>(
     body: Option<ast::Body<'t>>,
     hidden: &mut Hidden,
@@ -27,7 +27,7 @@ pub(super) fn take<'t>(
         match item {
             ast::Item::Attribute(found) => {
                 let name = found.name();
-                // A second one of the name is an error of the text.
+                // The parser has already reported duplicates.
                 if let Some(taken @ false) = wanted.get_mut(name)
                     && hidden.attributes.insert(name.to_owned())
                 {
@@ -47,12 +47,12 @@ pub(super) fn take<'t>(
     }
     hidden.blocks.extend(schema.blocks.iter().map(|block| block.block_type.clone()));
     for missing in schema.attributes.iter().filter(|a| a.required && !wanted[a.name.as_str()]) {
-        let place = content.missing_item_range.clone();
-        errors.push(SchemaError::new(ErrorKind::MissingArgument, &missing.name, place));
+        let range = content.missing_item_range.clone();
+        errors.push(SchemaError::new(ErrorKind::MissingArgument, &missing.name, range));
     }
 }
 
-/// What is neither in a schema nor hidden.
+/// Reports the items that no schema has consumed.
 pub(super) fn leftovers(
     body: Option<ast::Body<'_>>,
     hidden: &Hidden,
@@ -91,7 +91,7 @@ pub(super) fn leftovers(
     }
 }
 
-/// All attributes that are not hidden.
+/// Returns the attributes that no schema has consumed.
 pub(super) fn attributes<'t>(
     body: Option<ast::Body<'t>>,
     hidden: &Hidden,
@@ -106,7 +106,6 @@ pub(super) fn attributes<'t>(
     (found, unexpected.into_iter().collect())
 }
 
-/// What is wrong with the labels of a block.
 fn label_error(block: ast::Block<'_>, names: &[String]) -> Option<SchemaError> {
     let mut found = 0;
     for label in block.labels() {
@@ -116,8 +115,8 @@ fn label_error(block: ast::Block<'_>, names: &[String]) -> Option<SchemaError> {
         }
         found += 1;
     }
-    let place = block.open_range().unwrap_or_else(|| block.def_range());
-    let missing = || SchemaError::new(ErrorKind::MissingLabel, block.block_type(), place);
+    let range = block.open_range().unwrap_or_else(|| block.def_range());
+    let missing = || SchemaError::new(ErrorKind::MissingLabel, block.block_type(), range);
     (found < names.len()).then(|| missing().with_labels(names).with_other(block.def_range()))
 }
 

@@ -1,18 +1,18 @@
-//! The errors in words.
+//! Messages for schema errors.
 
 use strata_diagnostics::{Diagnostic, SourceFile};
 
 use super::{ErrorKind, SchemaError, Suggestion};
 
 impl SchemaError {
-    /// The error for people. `file` holds the text of the body.
+    /// Builds the diagnostic. `file` is the file that the body was parsed from.
     pub fn diagnostic(&self, file: &SourceFile) -> Diagnostic {
         let (message, label) = self.message();
         let mut found =
             Diagnostic::error(self.kind.code(), message).at(file.span(self.range.clone()), label);
         if let Some(other) = &self.other {
             let label = match self.kind {
-                ErrorKind::DuplicateArgument => "it was set here first",
+                ErrorKind::DuplicateArgument => "first set here",
                 _ => "in this block",
             };
             found = found.label(file.span(other.clone()), label);
@@ -27,44 +27,43 @@ impl SchemaError {
         let name = &self.name;
         match self.kind {
             ErrorKind::UnsupportedArgument => {
-                (format!("there is no argument `{name}` here"), "unknown argument")
+                (format!("unsupported argument `{name}`"), "unknown argument")
             }
             ErrorKind::UnsupportedBlock => {
-                (format!("there are no `{name}` blocks here"), "unknown type of block")
+                (format!("unsupported block type `{name}`"), "unknown block type")
             }
             ErrorKind::UnsupportedProperty => {
                 (format!("`{name}` is neither an argument nor a block here"), "unknown name")
             }
             ErrorKind::MissingArgument => {
-                (format!("the argument `{name}` is missing"), "it must be set in here")
+                (format!("the argument `{name}` is missing"), "required here")
             }
             ErrorKind::DuplicateArgument => {
                 (format!("the argument `{name}` is set twice"), "set again")
             }
             ErrorKind::UnexpectedBlock => {
-                (format!("only arguments may stand here, not the block `{name}`"), "a block")
+                (format!("unexpected block `{name}`"), "only arguments are allowed here")
             }
             ErrorKind::MissingLabel => {
                 (format!("the block `{name}` has too few labels"), "a label is missing before this")
             }
             ErrorKind::ExtraLabel => {
-                (format!("the block `{name}` has too many labels"), "one label too many")
+                (format!("the block `{name}` has too many labels"), "extra label")
             }
             ErrorKind::BodyType => {
-                ("an object, or an array of objects, must stand here".to_owned(), "not an object")
+                ("expected an object or an array of objects".to_owned(), "not an object")
             }
             ErrorKind::ArgumentsType => {
-                ("an object with arguments must stand here".to_owned(), "not an object")
+                ("expected an object of arguments".to_owned(), "not an object")
             }
-            ErrorKind::LabelType => (
-                format!("an object, whose names are the label `{name}`, must stand here"),
-                "not an object",
-            ),
+            ErrorKind::LabelType => {
+                (format!("expected an object keyed by the `{name}` label"), "not an object")
+            }
             ErrorKind::NoLabel => {
-                (format!("the label `{name}` of the block is missing"), "no name in here")
+                (format!("the block's `{name}` label is missing"), "expected at least one property")
             }
             ErrorKind::BlockType => (
-                format!("`{name}` is a block: an object, or an array of objects, must stand here"),
+                format!("expected an object or an array of objects for the block `{name}`"),
                 "not an object",
             ),
         }
@@ -73,16 +72,18 @@ impl SchemaError {
     fn hint(&self) -> Option<String> {
         let name = &self.name;
         match (&self.suggestion, self.kind) {
-            (Some(Suggestion::Name(meant)), _) => Some(format!("did you mean `{meant}`?")),
+            (Some(Suggestion::Name(suggestion)), _) => {
+                Some(format!("did you mean `{suggestion}`?"))
+            }
             (Some(Suggestion::Block), _) => {
                 Some(format!("`{name}` is a block: write `{name} {{ … }}` without `=`"))
             }
             (Some(Suggestion::Argument), _) => {
                 Some(format!("`{name}` is an argument: write `{name} = …`"))
             }
-            (None, ErrorKind::MissingLabel | ErrorKind::ExtraLabel) => Some(self.labels_wanted()),
+            (None, ErrorKind::MissingLabel | ErrorKind::ExtraLabel) => Some(self.labels_hint()),
             (None, ErrorKind::NoLabel) => {
-                Some(format!("write an object whose names are the label `{name}`"))
+                Some(format!("use an object keyed by the `{name}` label"))
             }
             (None, ErrorKind::DuplicateArgument) => Some("remove one of them".to_owned()),
             (None, ErrorKind::UnexpectedBlock) => {
@@ -93,9 +94,9 @@ impl SchemaError {
         }
     }
 
-    fn labels_wanted(&self) -> String {
+    fn labels_hint(&self) -> String {
         if self.labels.is_empty() {
-            return "this block has no labels".to_owned();
+            return "this block takes no labels".to_owned();
         }
         let labels: Vec<String> = self.labels.iter().map(|label| format!("\"{label}\"")).collect();
         format!("write `{} {} {{`", self.name, labels.join(" "))

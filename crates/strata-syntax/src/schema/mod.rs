@@ -1,9 +1,8 @@
-//! Bodies read by a schema, alike for native syntax and JSON.
+//! Reads bodies with a schema, in either native syntax or JSON.
 //!
-//! Native syntax tells attributes from blocks; JSON does not, so only a [`Schema`] says what a body
-//! holds. [`Body::content`] wants everything in the body to be in the schema;
-//! [`Body::partial_content`] leaves the rest for another schema; [`Body::just_attributes`] takes a
-//! body that has attributes of any name.
+//! JSON does not distinguish attributes from blocks, so a [`Schema`] has to say which is which.
+//! [`Body::content`] rejects anything outside the schema. [`Body::partial_content`] leaves the rest
+//! for another schema. [`Body::just_attributes`] accepts attributes with any name.
 //!
 //! ```
 //! use strata_syntax::schema::{Body, Schema};
@@ -28,63 +27,60 @@ mod error;
 mod from_json;
 mod from_native;
 mod message;
-#[cfg(test)]
-mod pages;
 mod suggestion;
 
 pub use body::Body;
 pub use content::{Attribute, Block, Content, Expression, Label};
 pub use error::{ErrorKind, SchemaError, Suggestion};
-pub(crate) use strata_diagnostics::messages::HCL_SCHEMA as PAGES;
 
-/// What may stand in a body.
+/// The attributes and blocks that a body may contain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Schema {
-    /// The attributes, in the order in which names are suggested.
+    /// The allowed attributes. Suggestions prefer earlier entries.
     pub attributes: Vec<AttributeSchema>,
-    /// The blocks; of a type that is listed twice the last one counts.
+    /// The allowed block types. If a type is listed twice, the last entry wins.
     pub blocks: Vec<BlockSchema>,
 }
 
-/// An attribute of a schema.
+/// An attribute in a [`Schema`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AttributeSchema {
-    /// Its name.
+    /// The attribute name.
     pub name: String,
-    /// Whether it must be there.
+    /// Whether omitting the attribute is an error.
     pub required: bool,
 }
 
-/// A type of blocks of a schema.
+/// A block type in a [`Schema`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockSchema {
-    /// The type.
+    /// The block type, such as `resource`.
     pub block_type: String,
-    /// What each label names, as in `["type", "name"]`; a block must have as many.
+    /// The label names, such as `["type", "name"]`. A block must have exactly this many labels.
     pub labels: Vec<String>,
 }
 
 impl Schema {
-    /// With nothing in it.
+    /// Creates an empty schema.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// With an attribute that must be there.
+    /// Adds a required attribute.
     #[must_use]
     pub fn required(mut self, name: impl Into<String>) -> Self {
         self.attributes.push(AttributeSchema { name: name.into(), required: true });
         self
     }
 
-    /// With an attribute that may be there.
+    /// Adds an optional attribute.
     #[must_use]
     pub fn optional(mut self, name: impl Into<String>) -> Self {
         self.attributes.push(AttributeSchema { name: name.into(), required: false });
         self
     }
 
-    /// With blocks of a type, any number of them.
+    /// Adds a block type, which may occur any number of times.
     #[must_use]
     pub fn block<L: Into<String>>(
         mut self,

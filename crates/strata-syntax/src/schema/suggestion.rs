@@ -1,12 +1,10 @@
-//! Names that were likely meant, as the reference finds them.
+//! Suggestions for unknown names.
 //!
-//! The diagnostics of other parts of Strata use `strata_diagnostics::did_you_mean`; here the same
-//! name as the reference's is wanted.
+//! These must match Go HCL's suggestions, so they do not use `strata_diagnostics::did_you_mean`.
 
-/// More changes make it another name.
-const FARTHEST: usize = 2;
+const MAX_DISTANCE: usize = 2;
 
-/// The first candidate that is at most two changes of a character away.
+/// Returns the first candidate within two edits.
 pub(super) fn nearest<'c>(
     name: &str,
     candidates: impl IntoIterator<Item = &'c str>,
@@ -15,28 +13,29 @@ pub(super) fn nearest<'c>(
     candidates.into_iter().find(|candidate| is_near(&name, candidate))
 }
 
-/// Whether the Levenshtein distance is at most [`FARTHEST`]. Linear in the shorter of the two.
+/// Checks that the Levenshtein distance is at most [`MAX_DISTANCE`], in time linear in the shorter
+/// name.
 fn is_near(name: &[char], candidate: &str) -> bool {
-    let candidate: Vec<char> = candidate.chars().take(name.len() + FARTHEST + 1).collect();
-    if name.len().abs_diff(candidate.len()) > FARTHEST {
+    let candidate: Vec<char> = candidate.chars().take(name.len() + MAX_DISTANCE + 1).collect();
+    if name.len().abs_diff(candidate.len()) > MAX_DISTANCE {
         return false;
     }
     // Only a band around the diagonal of the table can hold small distances.
-    let far = FARTHEST + 1;
+    let far = MAX_DISTANCE + 1;
     let mut last: Vec<usize> = (0..=candidate.len()).map(|column| column.min(far)).collect();
     let mut row = vec![far; candidate.len() + 1];
     for (at, letter) in name.iter().enumerate() {
-        let first = (at + 1).saturating_sub(FARTHEST).max(1);
-        let behind = (at + 1 + FARTHEST).min(candidate.len());
+        let first = (at + 1).saturating_sub(MAX_DISTANCE).max(1);
+        let after = (at + 1 + MAX_DISTANCE).min(candidate.len());
         row[first - 1] = if first == 1 { (at + 1).min(far) } else { far };
-        for column in first..=behind {
+        for column in first..=after {
             let replaced = last[column - 1] + usize::from(*letter != candidate[column - 1]);
-            let above = if column <= at + FARTHEST { last[column] + 1 } else { far };
+            let above = if column <= at + MAX_DISTANCE { last[column] + 1 } else { far };
             row[column] = replaced.min(above).min(row[column - 1] + 1).min(far);
         }
         std::mem::swap(&mut last, &mut row);
     }
-    last[candidate.len()] <= FARTHEST
+    last[candidate.len()] <= MAX_DISTANCE
 }
 
 #[cfg(test)]

@@ -1,14 +1,14 @@
-//! The vectors of the reference for whole files, and what fails to parse among the others.
+//! Go HCL's vectors for whole files, and the syntax errors in its other vectors.
 
 use serde_json::Value;
 use strata_syntax::ast::Template;
 use strata_syntax::{Tree, parse_body_bytes, parse_expression, parse_template};
 
 use crate::structure;
-use crate::vectors::{bytes, check_errors, first_error, place, vectors};
+use crate::vectors::{bytes, check_errors, first_error, position, vectors};
 
-/// Names with joiners, which are valid as of Unicode 15.1. The vectors were recorded with Unicode 9; version 2.25.0 of
-/// the reference accepts these names.
+/// Names with joiners, which are valid since Unicode 15.1. The vectors were recorded with Unicode
+/// 9. Go HCL 2.25.0 accepts these names.
 const JOINERS: [&str; 4] = ["bodies-0460", "bodies-0461", "bodies-0462", "bodies-0463"];
 
 fn is_informative(case: &Value) -> bool {
@@ -33,7 +33,7 @@ fn check(case: &Value, tree: &Tree) -> Result<(), String> {
 }
 
 #[test]
-fn files_are_read_as_the_reference_reads_them() {
+fn bodies_match_go_hcl() {
     let mut failures = Vec::new();
     let mut count = 0;
     for case in vectors("bodies.jsonl").iter().filter(|case| !is_informative(case)) {
@@ -47,7 +47,7 @@ fn files_are_read_as_the_reference_reads_them() {
 }
 
 #[test]
-fn expressions_and_templates_fail_where_the_reference_says() {
+fn expression_and_template_errors_match_go_hcl() {
     let mut failures = Vec::new();
     for name in ["expressions.jsonl", "templates.jsonl", "functions.jsonl", "static.jsonl"] {
         for case in vectors(name) {
@@ -65,7 +65,7 @@ fn expressions_and_templates_fail_where_the_reference_says() {
             };
             let found = first_error(&tree);
             let errors = case["errors"].as_array().filter(|_| case["phase"] == "parse");
-            // They stand in the order in which the reference found them; ours by position.
+            // Go HCL lists errors in the order it found them, while ours are sorted by position.
             let fits = match errors {
                 None => found.is_none(),
                 Some(errors) => {
@@ -80,19 +80,19 @@ fn expressions_and_templates_fail_where_the_reference_says() {
     assert!(failures.is_empty(), "{}:\n{}", failures.len(), failures.join("\n"));
 }
 
-/// The place of an error as if the text began at line 1, column 1, byte 0.
+/// Returns an error's position relative to `origin`.
 fn at_origin(error: &Value, origin: &Value) -> Option<(u64, u64, u64)> {
-    let (line, column, byte) = place(&error["start"])?;
-    let Some((l, c, b)) = place(origin) else { return Some((line, column, byte)) };
+    let (line, column, byte) = position(&error["start"])?;
+    let Some((l, c, b)) = position(origin) else { return Some((line, column, byte)) };
     Some((line + 1 - l, if line == l { column + 1 - c } else { column }, byte - b))
 }
 
 #[test]
-fn texts_without_interpolations_mean_what_the_reference_says() {
+fn string_literals_match_go_hcl() {
     let mut count = 0;
     for name in ["expressions.jsonl", "templates.jsonl"] {
         for case in vectors(name) {
-            // Values are normalised (NFC) by who evaluates; here the text stands as it is written.
+            // The evaluator normalizes strings to NFC, but the parser does not.
             let plain = |source: &&str| source.is_ascii() && !source.contains("\\u");
             let Some(source) = case["src"].as_str().filter(plain) else { continue };
             let tree = if name == "templates.jsonl" {
@@ -110,5 +110,5 @@ fn texts_without_interpolations_mean_what_the_reference_says() {
             count += 1;
         }
     }
-    assert!(count >= 50, "only {count} texts");
+    assert!(count >= 50, "only {count} strings");
 }

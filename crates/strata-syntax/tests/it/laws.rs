@@ -1,4 +1,4 @@
-//! What holds for every text.
+//! Parser properties that hold for any input.
 
 use proptest::prelude::*;
 use strata_syntax::{
@@ -6,7 +6,6 @@ use strata_syntax::{
     parse_template, parse_traversal_abs, parse_traversal_partial,
 };
 
-/// All ways to parse a text.
 fn all_trees(text: &str) -> [Tree; 5] {
     [
         parse_body(text),
@@ -23,14 +22,14 @@ fn check_tokens(text: &str, tokens: &[Token]) {
         assert!(token.end > at, "a token is empty: {token:?} at {at} of {text:?}");
         assert!(
             text.is_char_boundary(token.end as usize),
-            "{token:?} cuts a character of {text:?}"
+            "{token:?} splits a character in {text:?}"
         );
         at = token.end;
     }
     assert_eq!(at as usize, text.len(), "tokens do not reach the end of {text:?}");
 }
 
-/// Children lie in their parent, one behind the other, and their sizes add up.
+/// Checks that children are in order, lie within their parent and add up to its size.
 fn check_node(node: NodeRef<'_>) {
     let mut at = node.start();
     let mut size = 1;
@@ -47,7 +46,7 @@ fn check_node(node: NodeRef<'_>) {
 
 fn check_tree(text: &str, tree: &Tree) {
     let leaves: String = tree.leaves().map(NodeRef::text).collect();
-    assert_eq!(leaves, text, "the leaves are not the text:\n{tree:?}");
+    assert_eq!(leaves, text, "the leaves do not reproduce the source:\n{tree:?}");
     assert_eq!(tree.root().range(), 0..text.len());
     tree.root().descendants().for_each(check_node);
     assert!(tree.errors().is_sorted_by_key(|error| error.start));
@@ -71,7 +70,7 @@ fn check(text: &str) {
     }
 }
 
-/// Pieces that make much happen.
+/// Fragments that exercise many parser paths.
 const PIECES: &[&str] = &[
     "a",
     "b1",
@@ -172,17 +171,17 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, cases: 2000, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_text_of_any_pieces_is_kept(text in pieces()) {
+    fn fragments_parse_losslessly(text in pieces()) {
         check(&text);
     }
 
     #[test]
-    fn any_text_is_kept(text in any::<String>()) {
+    fn any_text_parses_losslessly(text in any::<String>()) {
         check(&text);
     }
 
     #[test]
-    fn a_cut_or_mixed_file_is_kept(at in 0..FILE.len(), len in 0..40_usize, piece in pieces()) {
+    fn mutated_files_parse_losslessly(at in 0..FILE.len(), len in 0..40_usize, piece in pieces()) {
         let boundary = |mut at: usize| {
             while !FILE.is_char_boundary(at) {
                 at += 1;
@@ -194,7 +193,7 @@ proptest! {
     }
 }
 
-/// A file with something of everything.
+/// A file that uses every construct.
 const FILE: &str = r#"# lead
 a = 1 + 2 * -3 == x ? "y${ z ~}w" : null // behind
 service "web" api {
@@ -215,14 +214,14 @@ service "web" api {
 "#;
 
 #[test]
-fn the_file_of_the_laws_is_right() {
+fn the_sample_file_is_valid() {
     let tree = parse_body(FILE);
     assert!(tree.errors().is_empty(), "{:?}", tree.errors());
     check(FILE);
 }
 
 #[test]
-fn unclosed_things_of_any_depth_end_and_grow_in_step_with_the_text() {
+fn unclosed_nesting_scales_linearly() {
     let openings = [
         "[",
         "(",

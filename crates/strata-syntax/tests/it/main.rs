@@ -1,12 +1,11 @@
-//! Tests of the crate as its users see it.
+//! Integration tests for native syntax.
 #![expect(
     clippy::disallowed_methods,
     clippy::print_stderr,
-    reason = "tests read the vectors from files, and say so if there are none"
+    reason = "tests read vectors from files and report missing ones"
 )]
 
 mod bodies;
-mod corpus;
 mod laws;
 mod messages;
 mod shapes;

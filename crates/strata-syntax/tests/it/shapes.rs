@@ -5,7 +5,7 @@ use strata_syntax::SyntaxKind::{
 };
 use strata_syntax::{NodeRef, SyntaxKind, Tree, ast, parse_body, parse_expression, parse_template};
 
-/// Nodes as `Kind(children)`, leaves as written, trivia and newlines left out.
+/// Prints nodes as `Kind(children)` and tokens verbatim, skipping trivia and newlines.
 fn shape(node: NodeRef<'_>) -> String {
     if node.is_leaf() || node.kind() == SyntaxKind::Missing {
         return match node.kind() {
@@ -28,7 +28,7 @@ fn check(rows: &[(&str, &str)], parse: fn(&str) -> Tree) {
 }
 
 #[test]
-fn operators_bind_as_the_table_of_the_specification_says() {
+fn precedence_follows_the_specification() {
     let rows = [
         ("1 + 2 - 3", "Binary(1 + 2 - 3)"),
         ("1 + 2 * 3 - 4", "Binary(1 + Binary(2 * 3) - 4)"),
@@ -43,7 +43,7 @@ fn operators_bind_as_the_table_of_the_specification_says() {
 }
 
 #[test]
-fn steps_are_flat_behind_their_operand() {
+fn traversal_steps_are_flat() {
     let rows = [
         (
             "a.b[0].*.c",
@@ -86,7 +86,7 @@ fn directives_nest() {
 }
 
 #[test]
-fn what_is_wrong_stands_in_error_nodes_and_the_rest_is_read() {
+fn invalid_input_goes_into_error_nodes() {
     let rows = [
         ("a = \nb = 1\n", "Attribute(a = MISSING) Attribute(b = 1)"),
         ("a b = 1\nc = 2\n", "Block(a b) Error(= 1) Attribute(c = 2)"),
@@ -102,7 +102,7 @@ fn what_is_wrong_stands_in_error_nodes_and_the_rest_is_read() {
 }
 
 #[test]
-fn trivia_belongs_to_the_outermost_node_it_may_belong_to() {
+fn trivia_attaches_to_the_outermost_node() {
     let tree = parse_body("a = 1 # one\n/* b */ b = 2\n");
     let root: Vec<SyntaxKind> = tree.root().children().map(NodeRef::kind).collect();
     assert_eq!(
@@ -112,7 +112,7 @@ fn trivia_belongs_to_the_outermost_node_it_may_belong_to() {
 }
 
 #[test]
-fn the_nodes_around_an_offset_lead_from_the_root_to_a_leaf() {
+fn path_to_runs_from_root_to_leaf() {
     let tree = parse_body("b {\n  a = [1, x]\n}\n");
     let path: Vec<SyntaxKind> = tree.path_to(14).into_iter().map(NodeRef::kind).collect();
     assert_eq!(path, [Body, Block, Body, Attribute, Tuple, Variable]);
@@ -120,7 +120,7 @@ fn the_nodes_around_an_offset_lead_from_the_root_to_a_leaf() {
     assert_eq!(last, [Body, Newline]);
 }
 
-/// Nodes beyond 2^24 know their size, start and end as others do.
+/// Subtrees of more than 2^24 nodes still report the right size, start and end.
 #[test]
 fn a_list_of_millions() {
     const ELEMENTS: usize = 8_500_000;

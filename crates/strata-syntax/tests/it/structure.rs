@@ -1,10 +1,12 @@
-//! The structure of a file in the form of the vectors.
+//! Describes a file's structure in the vectors' format, and checks real files against Go HCL.
 
 use std::ops::Range;
 
 use serde_json::{Value, json};
 use strata_syntax::ast::{Block, Body, Item};
-use strata_syntax::{Positions, Tree};
+use strata_syntax::{Positions, Tree, parse_body};
+
+use crate::vectors::{check_errors, shared};
 
 /// `BODY` of `hcl-structure.md` for a whole file.
 pub(crate) fn of(tree: &Tree) -> Value {
@@ -65,4 +67,27 @@ impl Writer<'_> {
             },
         })
     }
+}
+
+#[test]
+fn real_files_match_go_hcl() {
+    let Some(list) = shared("corpus/hcl/structure.jsonl") else { return };
+    let mut failures = Vec::new();
+    let mut count = 0;
+    for line in list.lines() {
+        let case: Value = serde_json::from_str(line).expect("one file per line");
+        let name = case["file"].as_str().expect("a name");
+        let text = shared(&format!("corpus/hcl/{name}")).filter(|_| case["syntax"] == "native");
+        let Some(text) = text else { continue };
+        count += 1;
+        let tree = parse_body(text);
+        let broken = case["parse_errors"].as_u64().expect("a count") > 0;
+        if let Err(why) = check_errors(!broken, &case["first_error"], &tree) {
+            failures.push(format!("{name}: {why}"));
+        } else if !broken && of(&tree) != case["structure"] {
+            failures.push(format!("{name}: the structure differs"));
+        }
+    }
+    assert!(failures.is_empty(), "{} of {count}:\n{}", failures.len(), failures.join("\n"));
+    assert!(count > 100, "only {count} files were found");
 }

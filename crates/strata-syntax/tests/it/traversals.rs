@@ -1,4 +1,4 @@
-//! The vectors of the reference for texts that are one traversal or one identifier.
+//! Go HCL's vectors for standalone traversals and identifiers.
 
 use serde_json::{Value, json};
 use strata_syntax::ast::{Expression, Step, Traversal};
@@ -6,17 +6,17 @@ use strata_syntax::{
     Positions, SyntaxKind, Tree, is_identifier, parse_traversal_abs, parse_traversal_partial,
 };
 
-use crate::vectors::{first_error, place, vectors};
+use crate::vectors::{first_error, position, vectors};
 
-/// The steps as the vectors have them: what each is, and its range.
+/// Returns each step's kind and range in the vectors' format.
 fn steps(tree: &Tree) -> Vec<Value> {
     let mut positions = Positions::new(tree);
     let mut range = |range: std::ops::Range<usize>| {
-        let mut place = |at: usize| {
-            let place = positions.at(at as u32);
-            json!({ "line": place.line, "column": place.column, "byte": place.byte })
+        let mut position = |at: usize| {
+            let position = positions.at(at as u32);
+            json!({ "line": position.line, "column": position.column, "byte": position.byte })
         };
-        json!({ "start": place(range.start), "end": place(range.end) })
+        json!({ "start": position(range.start), "end": position(range.end) })
     };
     let traversal = Traversal::cast(tree.root()).expect("a traversal");
     let Some(Expression::Variable(root)) = traversal.base() else { panic!("no root: {tree:?}") };
@@ -36,7 +36,7 @@ fn steps(tree: &Tree) -> Vec<Value> {
     steps
 }
 
-/// A step of the vectors with the type of an index in place of its value.
+/// Replaces the index value in a recorded step with its type.
 fn without_values(step: &Value) -> Value {
     let mut step = step.clone();
     if let Some(index) = step.get_mut("index") {
@@ -46,7 +46,7 @@ fn without_values(step: &Value) -> Value {
 }
 
 #[test]
-fn traversals_are_read_as_the_reference_reads_them() {
+fn traversals_match_go_hcl() {
     for case in vectors("static.jsonl") {
         let source = case["src"].as_str().expect("a source");
         let tree = match case["op"].as_str() {
@@ -58,7 +58,7 @@ fn traversals_are_read_as_the_reference_reads_them() {
         if let Some(errors) = case["errors"].as_array() {
             let found = first_error(&tree);
             assert!(
-                errors.iter().any(|e| place(&e["start"]) == found),
+                errors.iter().any(|e| position(&e["start"]) == found),
                 "{id} {source:?}: {found:?}"
             );
             continue;
@@ -73,7 +73,7 @@ fn traversals_are_read_as_the_reference_reads_them() {
 }
 
 #[test]
-fn identifiers_are_those_of_the_reference() {
+fn identifiers_match_go_hcl() {
     for case in vectors("static.jsonl") {
         if case["op"] == "valid_identifier" {
             let source = case["src"].as_str().expect("a source");

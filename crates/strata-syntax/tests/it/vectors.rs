@@ -1,45 +1,44 @@
-//! Where vectors come from, and how errors are compared with them.
+//! Loads vectors and compares errors with them.
 
 use serde_json::Value;
 use strata_syntax::{Positions, Tree};
 
-/// Reads a file of the material beside the project; says so if it is not there.
+/// Reads a file from the repository or `../shared`, and prints a notice if it is missing.
 pub(crate) fn shared(name: &str) -> Option<String> {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
     let read = |path: String| std::fs::read_to_string(path).ok();
     let text = read(format!("{root}/{name}")).or_else(|| read(format!("{root}/../shared/{name}")));
     if text.is_none() {
-        eprintln!("skipped: {name} is not there");
+        eprintln!("skipped: {name} not found");
     }
     text
 }
 
-/// The cases of a file of vectors.
 pub(crate) fn vectors(name: &str) -> Vec<Value> {
     let path = format!("{}/../../conformance/hcl/{name}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-    text.lines().map(|line| serde_json::from_str(line).expect("one case a line")).collect()
+    text.lines().map(|line| serde_json::from_str(line).expect("one case per line")).collect()
 }
 
-/// Line, column and byte of a place in a vector.
-pub(crate) fn place(value: &Value) -> Option<(u64, u64, u64)> {
+/// Reads a recorded line, column and byte offset.
+pub(crate) fn position(value: &Value) -> Option<(u64, u64, u64)> {
     let field = |name: &str| value.get(name)?.as_u64();
     Some((field("line")?, field("column")?, field("byte")?))
 }
 
-/// Line, column and byte of the first error of a tree.
+/// Returns the line, column and byte offset of the first error.
 pub(crate) fn first_error(tree: &Tree) -> Option<(u64, u64, u64)> {
     let error = tree.errors().first()?;
-    let place = Positions::new(tree).at(error.start);
-    Some((place.line.into(), place.column.into(), place.byte.into()))
+    let position = Positions::new(tree).at(error.start);
+    Some((position.line.into(), position.column.into(), position.byte.into()))
 }
 
-/// Whether a tree has errors as it should, the first one at the right place.
+/// Checks that the tree has errors only when expected, and the position of the first.
 pub(crate) fn check_errors(ok: bool, first: &Value, tree: &Tree) -> Result<(), String> {
     if ok != tree.errors().is_empty() {
         return Err(format!("ok is {ok}, errors are {:?}", tree.errors()));
     }
-    let (found, expected) = (first_error(tree), place(first).filter(|_| !ok));
+    let (found, expected) = (first_error(tree), position(first).filter(|_| !ok));
     if found == expected {
         return Ok(());
     }
@@ -59,9 +58,9 @@ fn base64(encoded: &str) -> Vec<u8> {
     let mut out = Vec::new();
     let mut bits = 0_u32;
     for (at, digit) in encoded.trim_end_matches('=').bytes().enumerate() {
-        let value = DIGITS.iter().position(|d| *d == digit).expect("a digit of base64");
+        let value = DIGITS.iter().position(|d| *d == digit).expect("a Base64 digit");
         bits = bits << 6 | value as u32;
-        // Each digit but the first of four completes a byte.
+        // In each group of four digits, all but the first complete a byte.
         let left = [6, 4, 2, 0][at % 4];
         if left < 6 {
             out.push((bits >> left) as u8);

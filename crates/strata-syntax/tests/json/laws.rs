@@ -1,4 +1,4 @@
-//! Laws of the JSON reader.
+//! Property tests for the JSON parser.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,7 @@ use strata_syntax::json::{
 };
 use strata_syntax::{MAX_DEPTH, MAX_ERRORS};
 
-/// Any text; often one that is nearly JSON.
+/// Generates arbitrary text, often close to valid JSON.
 fn texts() -> impl Strategy<Value = String> {
     let piece = prop_oneof![
         "[{}\\[\\],:\"]",
@@ -23,7 +23,7 @@ fn texts() -> impl Strategy<Value = String> {
     prop::collection::vec(piece, 0..40).prop_map(|pieces| pieces.concat())
 }
 
-/// A document that is JSON, as another library reads it.
+/// Generates valid JSON documents.
 fn documents() -> impl Strategy<Value = serde_json::Value> {
     let leaf = prop_oneof![
         Just(serde_json::Value::Null),
@@ -40,7 +40,7 @@ fn documents() -> impl Strategy<Value = serde_json::Value> {
     })
 }
 
-/// The value without its places; of properties of one name the last one.
+/// Converts to a `serde_json` value. The last duplicate property wins.
 fn plain(value: Value<'_>) -> serde_json::Value {
     match value.kind() {
         ValueKind::Object => {
@@ -55,7 +55,7 @@ fn plain(value: Value<'_>) -> serde_json::Value {
     }
 }
 
-fn check_places(document: &Document) -> Result<(), TestCaseError> {
+fn check_ranges(document: &Document) -> Result<(), TestCaseError> {
     fn walk(value: Value<'_>, len: usize) -> Result<(), TestCaseError> {
         let range = value.range();
         prop_assert!(range.start <= range.end && range.end <= len);
@@ -80,7 +80,7 @@ fn check_places(document: &Document) -> Result<(), TestCaseError> {
 proptest! {
     #[test]
     fn any_text_can_be_read(text in texts()) {
-        check_places(&parse(text))?;
+        check_ranges(&parse(text))?;
     }
 
     #[test]
@@ -91,11 +91,11 @@ proptest! {
         let document = parse_bytes(&bytes);
         prop_assert_eq!(document.text().len(), bytes.len());
         prop_assert!(std::str::from_utf8(&bytes).is_ok() || !document.errors().is_empty());
-        check_places(&document)?;
+        check_ranges(&document)?;
     }
 
     #[test]
-    fn what_is_json_is_read_as_such(value in documents(), pretty: bool) {
+    fn valid_json_is_accepted(value in documents(), pretty: bool) {
         let text = if pretty {
             serde_json::to_string_pretty(&value).unwrap()
         } else {
@@ -106,15 +106,15 @@ proptest! {
         let is_body = value.is_object() || value.is_array();
         prop_assert_eq!(errors, if is_body { vec![] } else { vec![ErrorKind::Root] });
         prop_assert_eq!(plain(document.root()), value);
-        check_places(&document)?;
+        check_ranges(&document)?;
     }
 
     #[test]
-    fn what_is_not_json_has_an_error(text in texts()) {
+    fn invalid_json_is_rejected(text in texts()) {
         let theirs = serde_json::from_str::<serde_json::Value>(&text);
         let ours = parse(text.as_str());
         let wrong = ours.errors().iter().any(|error| error.kind != ErrorKind::Root);
-        // Numbers beyond a double and halves of surrogate pairs are right here.
+        // Unlike `serde_json`, we accept huge numbers and unpaired surrogates.
         if theirs.is_ok() {
             prop_assert!(!wrong, "{:?}", ours.errors());
         } else if !text.contains("\\u") && !text.contains(['e', 'E']) {
@@ -123,7 +123,7 @@ proptest! {
     }
 
     #[test]
-    fn places_do_not_depend_on_the_order_of_asking(text in texts(), offsets: Vec<u8>) {
+    fn positions_do_not_depend_on_query_order(text in texts(), offsets: Vec<u8>) {
         let document = parse(text);
         let mut one = Positions::new(&document);
         for offset in offsets {
@@ -144,9 +144,9 @@ fn depth_has_a_limit() {
     }
 }
 
-/// Ten megabytes of anything unclosed; quadratic work would take hours.
+/// Parses ten megabytes of unclosed constructs, which would take hours in quadratic time.
 #[test]
-fn broken_texts_cost_no_more() {
+fn invalid_input_takes_linear_time() {
     let many = 1_000_000;
     for text in [
         "x,",
@@ -181,6 +181,6 @@ fn one_long_line_is_walked_once() {
         assert!(column > last);
         last = column;
     }
-    // Of each property `é` is one column less than bytes, and the tab one more.
+    // In each property, `é` takes one column fewer than its bytes and the tab one more.
     assert_eq!(last as usize, document.text().len() - 5);
 }

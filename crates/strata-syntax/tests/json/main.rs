@@ -1,4 +1,4 @@
-//! The JSON reader, as users of the crate see it.
+//! Integration tests for the JSON parser.
 
 mod laws;
 mod messages;

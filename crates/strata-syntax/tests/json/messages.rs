@@ -1,9 +1,8 @@
-//! What people are told whose file is no JSON.
+//! Messages for invalid JSON.
 
 use strata_diagnostics::{Format, SourceMap};
 use strata_syntax::json::{parse, parse_bytes};
 
-/// The messages in one line each.
 fn messages(text: &str) -> Vec<String> {
     let sources = SourceMap::default();
     let file = sources.add("a.json", text.into());
@@ -18,64 +17,59 @@ fn check(text: &str, expected: &[&str]) {
 }
 
 #[test]
-fn a_missing_comma_is_told_where_it_is_missing() {
+fn a_missing_comma_is_reported_at_its_cause() {
     check(
         "{\"a\": 1\n\"b\": 2}",
-        &[
-            "a.json:2:1: error[hcl-json-comma]: a comma is missing before this (help: write `,` before it)",
-        ],
+        &["a.json:2:1: error[hcl-json-comma]: missing comma (help: add `,` before this item)"],
     );
 }
 
 #[test]
-fn what_follows_from_a_mistake_is_not_told() {
+fn follow_on_errors_are_suppressed() {
     check(
         "{\"a\": [1}",
-        &[
-            "a.json:1:9: error[hcl-json-mismatch]: an array ends with a bracket (help: write `]` before the brace)",
-        ],
+        &["a.json:1:9: error[hcl-json-mismatch]: expected `]` to close the array, found `}` \
+             (help: add `]` before the brace)"],
     );
     check(
         "{\"a\": 'x'}",
-        &[
-            "a.json:1:7: error[hcl-json-quote]: single quotes are no JSON (help: write double quotes)",
-        ],
+        &["a.json:1:7: error[hcl-json-quote]: JSON does not allow single quotes (help: use \
+             double quotes)"],
     );
 }
 
 #[test]
-fn habits_of_other_languages() {
+fn syntax_from_other_languages() {
     check(
         "{\"a\": True, \"b\": NaN, \"c\": yes}",
         &[
-            "a.json:1:7: error[hcl-json-keyword]: this word is no JSON value (help: write `true`)",
-            "a.json:1:18: error[hcl-json-keyword]: this word is no JSON value (help: write `null`)",
-            "a.json:1:28: error[hcl-json-keyword]: this word is no JSON value (help: put double quotes around a text)",
+            "a.json:1:7: error[hcl-json-keyword]: this word is not a JSON value (help: write \
+             `true`)",
+            "a.json:1:18: error[hcl-json-keyword]: this word is not a JSON value (help: write \
+             `null`)",
+            "a.json:1:28: error[hcl-json-keyword]: this word is not a JSON value (help: if it is a \
+             string, put it in double quotes)",
         ],
     );
     check(
         "{\"a\": 1 // one\n}",
-        &[
-            "a.json:1:9: error[hcl-json-comment]: JSON has no comments (help: write it as a property named `\"//\"`)",
-        ],
+        &["a.json:1:9: error[hcl-json-comment]: JSON does not allow comments (help: use a \
+             property named `\"//\"` instead)"],
     );
     check(
         "{a: 1}",
-        &[
-            "a.json:1:2: error[hcl-json-property-name]: the name of a property must be a text in double quotes (help: put double quotes around the name)",
-        ],
+        &["a.json:1:2: error[hcl-json-property-name]: a property name must be a double-quoted \
+             string (help: put double quotes around the name)"],
     );
     check(
         "{\"a\" = 1}",
-        &[
-            "a.json:1:6: error[hcl-json-colon]: JSON writes a colon between name and value (help: write `:` in place of `=`)",
-        ],
+        &["a.json:1:6: error[hcl-json-colon]: expected `:`, found `=` (help: replace `=` with \
+             `:`)"],
     );
     check(
         "{\"a\": [1, 2,]}",
-        &[
-            "a.json:1:12: error[hcl-json-trailing-comma]: no comma may stand before the closing bracket (help: remove the comma)",
-        ],
+        &["a.json:1:12: error[hcl-json-trailing-comma]: JSON does not allow a trailing comma \
+             (help: remove the comma)"],
     );
 }
 
@@ -83,15 +77,13 @@ fn habits_of_other_languages() {
 fn strings() {
     check(
         "{\"a\": \"C:\\Users\"}",
-        &[
-            "a.json:1:10: error[hcl-json-escape]: JSON has no such escape (help: write `\\\\` for a backslash)",
-        ],
+        &["a.json:1:10: error[hcl-json-escape]: invalid JSON escape sequence (help: write `\\\\` \
+             for a backslash)"],
     );
     check(
         "{\"a\": \"b\n\"}",
-        &[
-            "a.json:1:7: error[hcl-json-unclosed-string]: the text in quotes is not closed (help: write `\"` at its end, and a line end or tab within it as `\\n` or `\\t`)",
-        ],
+        &["a.json:1:7: error[hcl-json-unclosed-string]: the string is not closed (help: close it \
+             with `\"`, and escape newlines and tabs as `\\n` and `\\t`)"],
     );
 }
 
@@ -105,11 +97,11 @@ fn bytes_that_are_not_utf8() {
     let [name, value, ..] = &found[..] else { panic!("{found:?}") };
     assert_eq!(
         name,
-        "a.json:1:6: error[hcl-encoding]: this is not UTF-8 (help: save the file in that encoding)"
+        "a.json:1:6: error[hcl-encoding]: invalid UTF-8 (help: save the file as UTF-8)"
     );
     assert_eq!(
         value,
-        "a.json:1:10: error[hcl-encoding]: this is not UTF-8 (help: save the file in that encoding)"
+        "a.json:1:10: error[hcl-encoding]: invalid UTF-8 (help: save the file as UTF-8)"
     );
     assert_eq!(found.len(), 2, "{found:?}");
     assert!(parse_bytes("{\"é\": 1}".as_bytes()).errors().is_empty());

@@ -1,5 +1,4 @@
-//! What holds for the content of any text. It panics if the law is broken; a test and a fuzz target
-//! call it, so this file must not know which of the two it is in.
+//! Schema properties that hold for any input. Shared by a test and a fuzz target.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -7,12 +6,10 @@ use std::ops::Range;
 use strata_syntax::schema::{Body, Content, Schema};
 use strata_syntax::{ast, json, parse_body};
 
-/// How deep bodies are looked into.
 const MAX_DEPTH: usize = 8;
 
-/// A text as a body in either syntax: what a schema of some of its names takes, and what it leaves,
-/// is what a schema of all its names takes; and every place is one of the text. `mask` chooses the
-/// names.
+/// Checks in both syntaxes that a partial schema and its remainder yield the same as the full
+/// schema, with valid ranges. `mask` selects the partial schema's names.
 pub(crate) fn any_text_has_content(text: &str, mask: u32) {
     let tree = parse_body(text);
     let document = json::parse(text);
@@ -20,7 +17,7 @@ pub(crate) fn any_text_has_content(text: &str, mask: u32) {
     check(&Body::of_json(&document), &json_names(document.root()), text, mask, 0);
 }
 
-/// The names in a text: those of attributes, and those of blocks with their numbers of labels.
+/// The attribute names in a body, and its block types with their label counts.
 #[derive(Default)]
 struct Names {
     attributes: Vec<String>,
@@ -39,7 +36,7 @@ fn native_names(tree: &strata_syntax::Tree) -> Names {
     names.unique()
 }
 
-/// In JSON only a schema tells blocks: those whose names have an odd length are.
+/// JSON does not mark blocks, so treat names of odd length as blocks.
 fn json_names(value: json::Value<'_>) -> Names {
     let mut names = Names::default();
     let mut open = vec![value];
@@ -60,7 +57,7 @@ fn json_names(value: json::Value<'_>) -> Names {
 }
 
 impl Names {
-    /// Each name once, and for one thing.
+    /// Removes duplicates, including names used for both an attribute and a block.
     fn unique(mut self) -> Self {
         self.attributes.sort_unstable();
         self.attributes.dedup();
@@ -68,7 +65,7 @@ impl Names {
         self
     }
 
-    /// A schema of the names that a choice takes.
+    /// Builds a schema from the selected names.
     fn schema(&self, takes: impl Fn(usize) -> bool) -> Schema {
         let mut schema = Schema::new();
         for (at, name) in self.attributes.iter().enumerate().filter(|(at, _)| takes(*at)) {
@@ -88,14 +85,14 @@ fn check(body: &Body<'_>, names: &Names, text: &str, mask: u32, depth: usize) {
     let (some, rest, some_errors) = body.partial_content(&first);
     let (others, other_errors) = rest.content(&second);
 
-    let mut found = places(&some);
-    found.extend(places(&others));
+    let mut found = ranges(&some);
+    found.extend(ranges(&others));
     found.sort_unstable_by_key(|(name, range)| (range.start, range.end, name.clone()));
-    let mut all = places(&whole);
+    let mut all = ranges(&whole);
     all.sort_unstable_by_key(|(name, range)| (range.start, range.end, name.clone()));
-    assert_eq!(found, all, "content and rest are not all");
+    assert_eq!(found, all, "content and remainder do not add up");
 
-    // What was taken is gone.
+    // Extracted items are no longer in the remainder.
     let (again, _) = rest.content(&first);
     assert!(again.attributes.is_empty() && again.blocks.is_empty(), "{again:?}");
 
@@ -109,7 +106,7 @@ fn check(body: &Body<'_>, names: &Names, text: &str, mask: u32, depth: usize) {
     }
     ranges.extend([whole.missing_item_range.clone()]);
     for range in ranges {
-        assert!(text.get(range.clone()).is_some(), "{range:?} is no place of the text");
+        assert!(text.get(range.clone()).is_some(), "{range:?} is not a valid range");
     }
     if depth < MAX_DEPTH {
         for block in &whole.blocks {
@@ -118,8 +115,8 @@ fn check(body: &Body<'_>, names: &Names, text: &str, mask: u32, depth: usize) {
     }
 }
 
-/// The names and places of all that there is.
-fn places(content: &Content<'_>) -> Vec<(String, Range<usize>)> {
+/// Returns the name and range of every item.
+fn ranges(content: &Content<'_>) -> Vec<(String, Range<usize>)> {
     let attributes = content.attributes.iter().map(|a| (a.name.to_string(), a.name_range.clone()));
     let blocks = content.blocks.iter().map(|block| {
         let labels: Vec<&str> = block.labels.iter().map(|label| &*label.value).collect();

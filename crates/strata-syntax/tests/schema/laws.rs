@@ -1,4 +1,4 @@
-//! What a schema takes and what it leaves is everything, once.
+//! Every item is either extracted by a schema or left in the remainder, never both.
 
 use proptest::prelude::*;
 use strata_syntax::schema::{Body, Content, Schema};
@@ -6,7 +6,7 @@ use strata_syntax::{json, parse_body};
 
 use crate::content_law::any_text_has_content;
 
-/// A body: attributes of different names, and blocks.
+/// A generated body with distinct attribute names.
 #[derive(Clone, Debug)]
 struct Items {
     attributes: Vec<(String, u8)>,
@@ -36,7 +36,7 @@ impl Items {
         format!("{{{}}}", properties.join(", "))
     }
 
-    /// A schema of the names that a choice takes.
+    /// Builds a schema from the selected names.
     fn schema(&self, take: impl Fn(&str) -> bool) -> Schema {
         let mut schema = Schema::new();
         for (name, _) in self.attributes.iter().filter(|(name, _)| take(name)) {
@@ -64,11 +64,11 @@ impl Items {
         all.sort_unstable();
         prop_assert_eq!(&found, &all);
 
-        // A schema of a part of it finds the rest unsupported.
+        // A partial schema reports the other items as unsupported.
         let (_, errors) = body.content(&first);
         prop_assert_eq!(errors.len(), other.attributes.len() + other.blocks.len());
 
-        // What was taken is gone: wanted again it is missing.
+        // Requesting an extracted item again reports it as missing.
         let (again, errors) = rest.content(&first);
         prop_assert!(again.attributes.is_empty() && again.blocks.is_empty());
         let missing = content.attributes.len();
@@ -87,7 +87,7 @@ fn collect(content: &Content<'_>, into: &mut Vec<String>) {
 
 proptest! {
     #[test]
-    fn content_and_rest_are_everything_once(items in items(), mask: u32) {
+    fn content_and_remainder_partition_the_body(items in items(), mask: u32) {
         let tree = parse_body(items.native());
         prop_assert!(tree.errors().is_empty());
         items.check(&Body::of_tree(&tree), mask)?;
@@ -97,7 +97,7 @@ proptest! {
     }
 
     #[test]
-    fn broken_texts_have_content_too(
+    fn invalid_source_still_has_content(
         text in "[a-c{}=\"\\[\\],:\n 1]{0,60}",
         json in "[{](\"[a-c]{1,4}\": ?[{\\[\"1,a}\\]]{0,6},? ?){0,5}[}]",
         mask: u32,

@@ -1,4 +1,4 @@
-//! Bodies read by schemas, as users of the crate see it.
+//! Integration tests for schemas.
 
 mod content_law;
 mod laws;

@@ -1,4 +1,4 @@
-//! What people are told whose file does not fit a schema.
+//! Messages for schema errors.
 
 use strata_diagnostics::{Diagnostics, Format, SourceMap};
 use strata_syntax::schema::{Body, Schema};
@@ -12,7 +12,6 @@ fn schema() -> Schema {
         .block("limits", [""; 0])
 }
 
-/// The messages in one line each.
 fn native(text: &str) -> Vec<String> {
     let sources = SourceMap::default();
     let file = sources.add("main.hcl", text.into());
@@ -44,30 +43,36 @@ fn a_mistyped_argument() {
     assert_eq!(
         native("regoin = 1\n"),
         [
-            "main.hcl:1:1: error[hcl-missing-argument]: the argument `region` is missing (help: add `region`)",
-            "main.hcl:1:1: error[hcl-unsupported-argument]: there is no argument `regoin` here (help: did you mean `region`?)",
+            "main.hcl:1:1: error[hcl-missing-argument]: the argument `region` is missing (help: \
+             add `region`)",
+            "main.hcl:1:1: error[hcl-unsupported-argument]: unsupported argument `regoin` (help: \
+             did you mean `region`?)",
         ]
     );
 }
 
 #[test]
-fn an_argument_where_a_block_is_meant_and_the_reverse() {
+fn arguments_and_blocks_mixed_up() {
     assert_eq!(
         native("region = 1\nlimits = {}\ncount {\n}\n"),
         [
-            "main.hcl:2:1: error[hcl-unsupported-argument]: there is no argument `limits` here (help: `limits` is a block: write `limits { … }` without `=`)",
-            "main.hcl:3:1: error[hcl-unsupported-block]: there are no `count` blocks here (help: `count` is an argument: write `count = …`)",
+            "main.hcl:2:1: error[hcl-unsupported-argument]: unsupported argument `limits` (help: \
+             `limits` is a block: write `limits { … }` without `=`)",
+            "main.hcl:3:1: error[hcl-unsupported-block]: unsupported block type `count` (help: \
+             `count` is an argument: write `count = …`)",
         ]
     );
 }
 
 #[test]
-fn labels_too_few_and_too_many() {
+fn wrong_label_count() {
     assert_eq!(
         native("region = 1\nservice {\n}\nlimits \"a\" {\n}\nservice \"a\" {\n}\n"),
         [
-            "main.hcl:2:9: error[hcl-block-labels]: the block `service` has too few labels (help: write `service \"name\" {`)",
-            "main.hcl:4:8: error[hcl-block-labels]: the block `limits` has too many labels (help: this block has no labels)",
+            "main.hcl:2:9: error[hcl-block-labels]: the block `service` has too few labels (help: \
+             write `service \"name\" {`)",
+            "main.hcl:4:8: error[hcl-block-labels]: the block `limits` has too many labels (help: \
+             this block takes no labels)",
         ]
     );
 }
@@ -77,10 +82,14 @@ fn json_of_the_wrong_shape() {
     assert_eq!(
         of_json("{\"region\": 1, \"service\": {}, \"limits\": 1, \"region\": 2, \"cuont\": 1}"),
         [
-            "main.hcl.json:1:26: error[hcl-block-labels]: the label `name` of the block is missing (help: write an object whose names are the label `name`)",
-            "main.hcl.json:1:40: error[hcl-json-type]: `limits` is a block: an object, or an array of objects, must stand here",
-            "main.hcl.json:1:43: error[hcl-duplicate-attribute]: the argument `region` is set twice (help: remove one of them)",
-            "main.hcl.json:1:56: error[hcl-unsupported-argument]: `cuont` is neither an argument nor a block here (help: did you mean `count`?)",
+            "main.hcl.json:1:26: error[hcl-block-labels]: the block's `name` label is missing \
+             (help: use an object keyed by the `name` label)",
+            "main.hcl.json:1:40: error[hcl-json-type]: expected an object or an array of objects \
+             for the block `limits`",
+            "main.hcl.json:1:43: error[hcl-duplicate-attribute]: the argument `region` is set \
+             twice (help: remove one of them)",
+            "main.hcl.json:1:56: error[hcl-unsupported-argument]: `cuont` is neither an argument \
+             nor a block here (help: did you mean `count`?)",
         ]
     );
 }

@@ -1,4 +1,4 @@
-//! One edit of any file, with mistakes or without.
+//! Checks a single edit to a valid or invalid file.
 
 use strata_edit::edit::{
     BlockPath, Document, EditError, Expr, ItemName, NewBlock, Position, apply,
@@ -6,17 +6,17 @@ use strata_edit::edit::{
 use strata_value::Value;
 
 use super::Target;
-use super::laws::excused;
+use super::laws::is_depth_limit;
 
-/// What attributes are set to.
 const EXPRESSIONS: &[&str] =
     &["2", "[\n1,\n2]", "<<E\nhi\nE", "a\n+ b", "{\n# c\nb = \"${x}\"\n}", "1 /* c */", "", "]"];
 
-/// Comments that are set, of which not all are comments or fit.
+/// Some of these are deliberately invalid.
 const COMMENTS: &[&[&str]] =
     &[&[], &["# x", "/* y */"], &["// z"], &["/* a\nb */", "# c"], &["no comment"]];
 
-/// Makes an edit; it is told by the changes, or nothing has changed, and no file is broken by it.
+/// Checks that an edit either shows up in `changes` or changes nothing, and never breaks a valid
+/// file.
 pub(super) fn check(
     text: &str,
     document: &mut Document,
@@ -28,16 +28,16 @@ pub(super) fn check(
     let good = document.tree().errors().is_empty();
     let result = make(document, target, to, what);
     if !matches!(result, Ok(true)) {
-        assert_eq!(document.text(), before, "{result:?}, and yet something changed");
+        assert_eq!(document.text(), before, "{result:?}, but the text changed");
     }
     if good {
         assert_eq!(document.tree().errors(), [], "{result:?} broke it");
         if let Err(error @ EditError::Breaks(_)) = &result {
-            assert!(excused(error), "{error:?}");
+            assert!(is_depth_limit(error), "{error:?}");
         }
     }
     let again = apply(text, &document.changes());
-    assert_eq!(again.as_deref(), Some(document.text()), "the changes are others");
+    assert_eq!(again.as_deref(), Some(document.text()), "the changes do not reproduce the text");
 }
 
 fn make(
@@ -89,7 +89,7 @@ fn block(expression: Expr) -> NewBlock {
     }
 }
 
-/// The block that is appended, and the way to it from a body.
+/// Returns a block to append, and the path that it will have.
 pub(super) fn new_block(path: &BlockPath) -> (BlockPath, NewBlock) {
     (path.clone().block("new", ["${x}"]), block(Expr::text("[\n1]")))
 }

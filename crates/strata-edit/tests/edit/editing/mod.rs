@@ -1,5 +1,4 @@
-//! What holds for edits. It panics if a law is broken; tests and a fuzz target call it, so these files
-//! must not know which of the two they are in.
+//! Properties of edits. Shared by tests and a fuzz target.
 
 mod edit;
 mod laws;
@@ -7,13 +6,12 @@ mod laws;
 use strata_edit::edit::{BlockPath, Document, ItemName};
 use strata_syntax::ast::{Body, Item, Label};
 
-/// More edits than this only take time.
+/// More edits cost time without adding coverage.
 const MAX_EDITS: usize = 8;
 
-/// A file is edited, each edit chosen by two numbers: what is done, and to what.
+/// Applies and checks a series of edits, each selected by an operation number and a target number.
 ///
-/// Each does what it says and breaks nothing; before each, what holds for a file without mistakes is
-/// seen to.
+/// Before each edit, this also checks the properties of valid files.
 pub(crate) fn any_file_is_edited(text: &str, edits: impl IntoIterator<Item = (usize, usize)>) {
     let mut document = Document::parse(text);
     assert!(document.changes().is_empty());
@@ -31,14 +29,12 @@ pub(crate) fn any_file_is_edited(text: &str, edits: impl IntoIterator<Item = (us
 /// A body, and an item in it if it has one.
 #[derive(Debug)]
 struct Target {
-    /// The body.
     path: BlockPath,
-    /// The item.
     item: Option<ItemName>,
 }
 
 impl Target {
-    /// All bodies and items that have a name of their own, the file first.
+    /// Returns every addressable body and item, starting with the file.
     fn all(document: &Document) -> Vec<Self> {
         let mut found = vec![Self { path: BlockPath::root(), item: None }];
         if let Some(body) = Body::cast(document.tree().root()) {
@@ -57,7 +53,7 @@ impl Target {
                     (ItemName::block(block.block_type(), labels), block.body())
                 }
             };
-            // Of two of one name only the first is meant by it.
+            // A name selects only its first occurrence.
             if seen.contains(&name) {
                 continue;
             }
@@ -71,7 +67,6 @@ impl Target {
         }
     }
 
-    /// The name of its attribute.
     fn attribute(&self) -> Option<&str> {
         match self.item.as_ref()? {
             ItemName::Attribute(name) => Some(name),
@@ -79,7 +74,7 @@ impl Target {
         }
     }
 
-    /// The way to the body of its block, or else to its own body.
+    /// Returns the path into the item if it is a block, or else to the enclosing body.
     fn inside(&self) -> BlockPath {
         let mut path = self.path.clone();
         if let Some(ItemName::Block(step)) = &self.item {
@@ -88,7 +83,6 @@ impl Target {
         path
     }
 
-    /// The source of the expression of its attribute.
     fn expression(&self, document: &Document) -> Option<String> {
         let mut body = Body::cast(document.tree().root())?;
         for step in &self.path.0 {

@@ -1,4 +1,4 @@
-//! Objects and arrays, and what is skipped when one of them is wrong.
+//! Objects, arrays and their error recovery.
 
 use super::Parser;
 use crate::json::ErrorKind;
@@ -33,8 +33,8 @@ impl Parser<'_> {
                     return self.invalid(mark);
                 }
                 _ => {
-                    let wrong = self.skip(TokenKind::BraceOpen, TokenKind::BraceClose);
-                    self.missing_comma(wrong);
+                    let found = self.skip(TokenKind::BraceOpen, TokenKind::BraceClose);
+                    self.missing_comma(found);
                     return self.invalid(mark);
                 }
             }
@@ -42,12 +42,12 @@ impl Parser<'_> {
         self.close(mark)
     }
 
-    /// `"name": value`. Gives whether the object can go on behind it.
+    /// Parses `"name": value` and returns whether the object can continue.
     fn property(&mut self, depth: u32) -> bool {
         let token = self.current;
         let (mark, count) = (self.nodes.len(), self.errors.len());
         if self.value(depth + 1) != NodeKind::String {
-            self.wrong_name(token, count);
+            self.invalid_name(token, count);
             return false;
         }
         self.nodes[mark].kind = NodeKind::Name;
@@ -68,8 +68,8 @@ impl Parser<'_> {
         true
     }
 
-    /// Says that a name is wrong; in place of what was said of the same token as a value.
-    fn wrong_name(&mut self, token: Token, count: usize) {
+    /// Reports an invalid name, replacing any error from parsing the same token as a value.
+    fn invalid_name(&mut self, token: Token, count: usize) {
         let range = token.range();
         let closed = matches!(token.kind, TokenKind::BraceOpen | TokenKind::BracketOpen);
         match self.errors.get_mut(count) {
@@ -103,11 +103,13 @@ impl Parser<'_> {
                     return self.invalid(mark);
                 }
                 kind => {
-                    let wrong = self.skip(TokenKind::BracketOpen, TokenKind::BracketClose);
+                    let found = self.skip(TokenKind::BracketOpen, TokenKind::BracketClose);
                     match kind {
-                        TokenKind::Colon => self.behind(ErrorKind::ColonInArray, wrong),
-                        TokenKind::BraceClose => self.behind(ErrorKind::ArrayMismatch, wrong),
-                        _ => self.missing_comma(wrong),
+                        TokenKind::Colon => self.error_after_skip(ErrorKind::ColonInArray, found),
+                        TokenKind::BraceClose => {
+                            self.error_after_skip(ErrorKind::ArrayMismatch, found);
+                        }
+                        _ => self.missing_comma(found),
                     }
                     return self.invalid(mark);
                 }
@@ -116,7 +118,7 @@ impl Parser<'_> {
         self.close(mark)
     }
 
-    /// Skips to the end of an object or array; gives the token at which it began to skip.
+    /// Skips to the end of an object or array and returns the first token skipped.
     fn skip(&mut self, open: TokenKind, close: TokenKind) -> Token {
         let first = self.bump();
         let (mut token, mut depth) = (first, 1_u32);
@@ -124,7 +126,7 @@ impl Parser<'_> {
             if token.kind == open {
                 depth += 1;
             } else if token.kind == close {
-                // The reference takes the first closing one even if it opened another before.
+                // Go HCL stops at this closing bracket even if it belongs to a nested collection.
                 depth -= 1;
                 if depth <= 1 {
                     return first;
@@ -137,16 +139,16 @@ impl Parser<'_> {
     }
 
     fn missing_comma(&mut self, before: Token) {
-        // Behind another mistake it is likely that mistake once more.
+        // After an earlier error, a more specific kind would probably just repeat it.
         let first = self.errors.is_empty();
         let kind =
             if first { self.start_error(before, ErrorKind::Comma) } else { ErrorKind::Comma };
-        self.behind(kind, before);
+        self.error_after_skip(kind, before);
     }
 
-    /// A mistake that the reference reports where it stands after skipping.
-    fn behind(&mut self, kind: ErrorKind, wrong: Token) {
-        self.error(kind, self.current.range(), self.cause(wrong));
+    /// Reports an error at the position reached after skipping, as Go HCL does.
+    fn error_after_skip(&mut self, kind: ErrorKind, found: Token) {
+        self.error(kind, self.current.range(), self.cause(found));
     }
 
     fn close(&mut self, mark: usize) -> NodeKind {
@@ -158,7 +160,7 @@ impl Parser<'_> {
         node.kind
     }
 
-    /// In place of an object or array with a mistake stands its opening bracket.
+    /// Collapses a malformed collection into one invalid node at its opening bracket.
     fn invalid(&mut self, mark: usize) -> NodeKind {
         self.nodes.truncate(mark + 1);
         self.nodes[mark].kind = NodeKind::Invalid;

@@ -1,36 +1,36 @@
-//! Tokens to nodes.
+//! The JSON parser.
 //!
-//! Which mistakes are found, and where, follows the reference: after one the rest of the object or
-//! array is skipped, with its own way of counting brackets, and the values around it go on.
+//! Errors and their locations match Go HCL. After an error, the parser skips the rest of the object
+//! or array, counting brackets as Go HCL does, and resumes in the enclosing value.
 
 mod collection;
 
 use std::ops::Range;
 
-use super::document::{Node, NodeKind};
+use super::document::{JsonNode, NodeKind};
 use super::scanner::{Scanner, Token, TokenKind, is_number};
 use super::string::string_error;
 use super::{ErrorKind, JsonError};
 use crate::{MAX_DEPTH, MAX_ERRORS};
 
-/// Reads a text of at most [`MAX_TEXT`](crate::MAX_TEXT) bytes.
-pub(super) fn parse(text: &str) -> (Vec<Node>, Vec<JsonError>) {
+/// `text` must not exceed [`MAX_TEXT`](crate::MAX_TEXT) bytes.
+pub(super) fn parse(text: &str) -> (Vec<JsonNode>, Vec<JsonError>) {
     let mut scanner = Scanner::new(text.as_bytes(), 0);
     let current = scanner.next();
     let mut parser =
         Parser { text, scanner, current, nodes: Vec::new(), errors: Vec::new(), stopped: false };
     let root = parser.value(0);
-    let behind = parser.current;
-    if parser.errors.is_empty() && behind.kind != TokenKind::End {
-        let kind = parser.start_error(behind, ErrorKind::Extra);
-        parser.error(kind, behind.range(), behind.range());
+    let after = parser.current;
+    if parser.errors.is_empty() && after.kind != TokenKind::End {
+        let kind = parser.start_error(after, ErrorKind::Extra);
+        parser.error(kind, after.range(), after.range());
     }
     if parser.errors.is_empty() && !matches!(root, NodeKind::Object | NodeKind::Array) {
         let node = parser.nodes[0];
         let range = node.start as usize..node.end as usize;
         parser.error(ErrorKind::Root, range.clone(), range);
     }
-    // As the reference orders them: the first one in this order is the one that tools agree on.
+    // Use Go HCL's order, so that tools agree on which error is first.
     parser.errors.sort_by_key(|error| (error.range.start, error.range.end));
     (parser.nodes, parser.errors)
 }
@@ -39,9 +39,9 @@ struct Parser<'t> {
     text: &'t str,
     scanner: Scanner<'t>,
     current: Token,
-    nodes: Vec<Node>,
+    nodes: Vec<JsonNode>,
     errors: Vec<JsonError>,
-    /// Whether a limit was reached: nothing more is read or reported.
+    /// Set when a limit is reached. Nothing more is parsed or reported.
     stopped: bool,
 }
 
@@ -60,7 +60,8 @@ impl Parser<'_> {
     }
 
     fn error(&mut self, kind: ErrorKind, range: Range<usize>, cause: Range<usize>) {
-        // What is not closed is found last, but stands first; it is at most as much as is nested.
+        // Unclosed brackets are found last but sort first, so keep them. The depth limit bounds
+        // their number.
         let unclosed = matches!(kind, ErrorKind::UnclosedObject | ErrorKind::UnclosedArray);
         if self.stopped || self.errors.len() >= MAX_ERRORS && !unclosed {
             return;
@@ -78,11 +79,11 @@ impl Parser<'_> {
 
     fn leaf(&mut self, kind: NodeKind, token: Token) -> NodeKind {
         let (start, end) = (token.start as u32, token.end as u32);
-        self.nodes.push(Node { kind, size: 1, start, end });
+        self.nodes.push(JsonNode { kind, size: 1, start, end });
         kind
     }
 
-    /// Any value; what cannot be read becomes one invalid node.
+    /// Parses any value. A malformed one becomes a single invalid node.
     fn value(&mut self, depth: u32) -> NodeKind {
         let token = self.current;
         match token.kind {
@@ -110,7 +111,7 @@ impl Parser<'_> {
         }
     }
 
-    /// What a token means that stands where it cannot.
+    /// Picks the most specific error for an unexpected token.
     fn start_error(&self, token: Token, otherwise: ErrorKind) -> ErrorKind {
         let rest = self.text.get(token.start..).unwrap_or_default();
         match rest.chars().next() {
@@ -122,7 +123,7 @@ impl Parser<'_> {
         }
     }
 
-    /// The bytes of a token; those of the whole character if it is a wrong one.
+    /// Returns a token's range, widened to a whole character if the token is invalid.
     fn cause(&self, token: Token) -> Range<usize> {
         let first = self.text.get(token.start..).and_then(|rest| rest.chars().next());
         match first {
@@ -136,7 +137,7 @@ impl Parser<'_> {
         let Some(wrong) = string_error(self.text.get(token.range()).unwrap_or_default()) else {
             return self.leaf(NodeKind::String, token);
         };
-        let start = token.start + wrong.behind;
+        let start = token.start + wrong.after;
         let cause = token.start + wrong.cause.start..token.start + wrong.cause.end;
         self.error(wrong.kind, start..start + 1, cause);
         self.leaf(NodeKind::Invalid, token)

@@ -1,4 +1,4 @@
-//! Where new lines go, and what goes with a removed or moved item.
+//! Inserting, removing and moving items.
 
 use strata_edit::edit::{Document, EditError, Expr, ItemName, NewBlock, Position};
 use strata_value::Value;
@@ -10,7 +10,7 @@ fn one() -> Expr {
 }
 
 #[test]
-fn a_file_without_a_last_line_end_gets_one() {
+fn a_missing_final_newline_is_added() {
     check("a = 1", |d| d.set_attribute(&at(""), "b", &one()), "a = 1\nb = 1\n");
     check("a = 1 # c", |d| d.append_comment(&at(""), "# d"), "a = 1 # c\n# d\n");
     check("a = 1", |d| d.append_newline(&at("")), "a = 1\n");
@@ -18,7 +18,7 @@ fn a_file_without_a_last_line_end_gets_one() {
 }
 
 #[test]
-fn a_block_on_one_line_is_spread() {
+fn a_single_line_block_is_expanded() {
     let block = NewBlock { block_type: "in".to_owned(), ..NewBlock::default() };
     check("b {}\n", |d| d.set_attribute(&at("b"), "b", &one()), "b {\n  b = 1\n}\n");
     check(
@@ -31,7 +31,7 @@ fn a_block_on_one_line_is_spread() {
 }
 
 #[test]
-fn line_ends_are_those_of_the_file() {
+fn line_endings_match_the_file() {
     check(
         "b {\r\n\tx = 1\r\n}\r\n",
         |d| d.set_attribute(&at("b"), "y", &Expr::text("[\n\t\t1,\n\t]")),
@@ -40,7 +40,7 @@ fn line_ends_are_those_of_the_file() {
 }
 
 #[test]
-fn a_new_sign_aligns_with_lines_that_are_aligned() {
+fn new_attributes_keep_the_alignment() {
     let set = |d: &mut Document| d.set_attribute(&at(""), "xy", &one());
     check("long = 1\na    = 2\n", set, "long = 1\na    = 2\nxy   = 1\n");
     check("a     = 2\n", set, "a     = 2\nxy = 1\n");
@@ -68,10 +68,10 @@ fn a_moved_item_takes_its_comments_along() {
     check(text, |d| d.move_item(&at("b"), &x, &at(""), &before_b), to_root);
     let before_y = Position::Before(ItemName::attribute("y"));
     check(to_root, |d| d.move_item(&at(""), &x, &at("b"), &before_y), text);
-    let behind_y = Position::After(ItemName::attribute("y"));
+    let after_y = Position::After(ItemName::attribute("y"));
     check(
         text,
-        |d| d.move_item(&at("b"), &x, &at("b"), &behind_y),
+        |d| d.move_item(&at("b"), &x, &at("b"), &after_y),
         "a = 0\nb {\n  y = 2\n  # lead\n  x = [\n    1,\n  ] # trail\n}\n",
     );
     check(
@@ -82,7 +82,7 @@ fn a_moved_item_takes_its_comments_along() {
 }
 
 #[test]
-fn the_lines_of_a_heredoc_stay_where_they_are() {
+fn heredocs_are_not_reindented() {
     check(
         "b {\n  x = <<E\n  text\nE\n}\n",
         |d| d.move_item(&at("b"), &ItemName::attribute("x"), &at(""), &Position::End),
@@ -105,7 +105,7 @@ fn a_block_moves_but_not_into_itself() {
 }
 
 #[test]
-fn labels_are_replaced_where_they_stand() {
+fn labels_are_replaced_in_place() {
     check(
         "b   \"x\"  y {\n}\n",
         |d| d.set_labels(&at("b x y"), &["p", "q"]),

@@ -1,0 +1,10 @@
+//! Former names, kept so that existing code still compiles.
+
+use crate::ast::Interpolation;
+
+impl Interpolation<'_> {
+    #[doc(hidden)]
+    pub fn strips_behind(self) -> bool {
+        self.strips_after()
+    }
+}
