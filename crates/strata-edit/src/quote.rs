@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use strata_go::unicode::is_print;
+
 /// Quotes a string as an HCL literal (specification, "Template Literals").
 ///
 /// This escapes `"`, `\`, `${` and `%{`. Unprintable characters become `\n`, `\r`, `\t`, `\uXXXX`
@@ -28,7 +30,7 @@ pub(crate) fn escape_into(text: &str, out: &mut String) {
             '\r' => out.push_str("\\r"),
             '\t' => out.push_str("\\t"),
             '$' | '%' if chars.peek() == Some(&'{') => out.extend([c, c]),
-            c if prints(c) => out.push(c),
+            c if is_print(c) => out.push(c),
             c => escape_number(c as u32, out),
         }
     }
@@ -41,18 +43,6 @@ fn escape_number(number: u32, out: &mut String) {
     } else {
         write!(out, "\\U{number:08x}")
     };
-}
-
-/// Whether a character is a letter, mark, number, sign or the plain space.
-fn prints(c: char) -> bool {
-    if c.is_ascii() {
-        return !c.is_ascii_control();
-    }
-    // The standard library knows the categories, but tells them only so. The letter before keeps a
-    // combining mark from counting as one without a base.
-    let mut bytes = [b'x'; 5];
-    let len = c.encode_utf8(&mut bytes[1..]).len();
-    std::str::from_utf8(&bytes[..=len]).is_ok_and(|text| text.escape_debug().nth(1) != Some('\\'))
 }
 
 #[cfg(test)]
