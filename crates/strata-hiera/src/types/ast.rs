@@ -1,4 +1,4 @@
-//! Types.
+//! The representation of Puppet data types.
 
 use arcstr::ArcStr;
 use strata_value::Value;
@@ -6,26 +6,26 @@ use strata_value::Value;
 use super::pattern::Pattern;
 use super::semver_range::VersionRange;
 
-/// A data type of Puppet.
+/// A Puppet data type.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Type {
-    /// Anything, undef too.
+    /// Any value, including undef.
     Any,
     /// Null.
     Undef,
-    /// The value `default`, which data has only as a Ruby symbol.
+    /// The value `default`, which data files spell as the Ruby symbol `:default`.
     Default,
-    /// Anything but undef, or the same of a type.
+    /// Any value except undef, optionally restricted to a type.
     NotUndef(Option<Box<Type>>),
     /// Undef or the type; without a type, undef only.
     Optional(Option<Box<Type>>),
-    /// Strings, numbers, booleans, and times, versions and regular expressions.
+    /// Strings, numbers, booleans, times, versions and regular expressions.
     Scalar,
     /// Strings, numbers and booleans.
     ScalarData,
-    /// What JSON can say, with text as keys.
+    /// Values that JSON can represent. Keys must be strings.
     Data,
-    /// `Data` and what Puppet can serialise besides.
+    /// `Data` and the other values that Puppet can serialise.
     RichData,
     /// Integers and floats.
     Numeric,
@@ -33,38 +33,38 @@ pub enum Type {
     Integer(Range<i64>),
     /// Floats in a range.
     Float(Range<f64>),
-    /// Strings by their number of characters.
+    /// Strings whose length in characters is in a range.
     String(Range<i64>),
-    /// One string: `Optional['text']`.
+    /// One specific string, as in `Optional['text']`.
     Literal(ArcStr),
-    /// Booleans, or one of them.
+    /// Any boolean, or one specific boolean.
     Boolean(Option<bool>),
-    /// Some strings, sorted.
+    /// One of a set of strings.
     Enum {
-        /// The strings; none stands for all strings without one matching.
+        /// The allowed strings, sorted. An empty list matches nothing.
         values: Vec<ArcStr>,
-        /// Whether the case of letters does not count.
+        /// Whether matching is case-insensitive.
         ignore_case: bool,
     },
     /// Strings that match one of the patterns; without patterns, all strings.
     Pattern(Vec<Pattern>),
-    /// Regular expressions, or the one of this source.
+    /// Any regular expression, or only the one with this source.
     Regexp(Option<ArcStr>),
-    /// Arrays and hashes by size.
+    /// Arrays and hashes whose size is in a range.
     Collection(Range<i64>),
-    /// Arrays of a type, by size.
+    /// Arrays with an element type and a size range.
     Array(Box<Type>, Range<i64>),
-    /// Hashes of a type of keys and one of values, by size.
+    /// Hashes with a key type, a value type and a size range.
     Hash(Box<Type>, Box<Type>, Range<i64>),
-    /// Arrays with a type for each place; the last one repeats if a size is given.
+    /// Arrays with a type for each position. The last type repeats if a size is given.
     Tuple(Vec<Type>, Option<Range<i64>>),
     /// Hashes with a type for each key.
     Struct(Vec<Field>),
     /// One of several types.
     Variant(Vec<Type>),
-    /// What can be walked: strings, arrays, hashes, integers from zero on.
+    /// Strings, arrays, hashes and non-negative integers.
     Iterable(Option<Box<Type>>),
-    /// A Sensitive, by what it holds.
+    /// A Sensitive value, optionally restricted by the type of its content.
     Sensitive(Option<Box<Type>>),
     /// Bytes.
     Binary,
@@ -72,27 +72,27 @@ pub enum Type {
     Timestamp(Range<i128>),
     /// Durations, in nanoseconds.
     Timespan(Range<i128>),
-    /// Versions in one of the ranges; without ranges, all.
+    /// Versions in one of the ranges, or any version if there are no ranges.
     SemVer(Vec<VersionRange>),
-    /// Ranges of versions.
+    /// Version ranges.
     SemVerRange,
-    /// Addresses.
+    /// URIs.
     Uri,
-    /// What a type can be made of, with further arguments of its `new`.
+    /// Values that convert to a type, given these extra arguments to its `new`.
     Init(Option<Box<Type>>, Vec<Value>),
-    /// A type of Puppet that no data is of, as it was written.
+    /// A Puppet type that no data can have, as written.
     Foreign(ArcStr),
-    /// A type that is not known here, as it was written: a resource, an alias of a module, or a
-    /// slip. It accepts nothing.
+    /// An unknown type, as written: a resource, a module's type alias or a typo. It accepts
+    /// nothing.
     Unknown(ArcStr),
 }
 
-/// A range with both ends included; an absent end is open.
+/// An inclusive range. A missing bound is unlimited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Range<T> {
-    /// The least value.
+    /// The lower bound.
     pub min: Option<T>,
-    /// The greatest value.
+    /// The upper bound.
     pub max: Option<T>,
 }
 
@@ -108,7 +108,7 @@ pub struct Field {
 }
 
 impl<T: PartialOrd + Copy> Range<T> {
-    /// The range without ends.
+    /// The unbounded range.
     pub const ALL: Self = Self { min: None, max: None };
 
     /// Whether the value is in the range.
@@ -116,7 +116,7 @@ impl<T: PartialOrd + Copy> Range<T> {
         self.min.is_none_or(|min| min <= value) && self.max.is_none_or(|max| value <= max)
     }
 
-    /// Whether neither end is given.
+    /// Whether the range has no bounds.
     pub fn is_open(&self) -> bool {
         self.min.is_none() && self.max.is_none()
     }
@@ -130,7 +130,7 @@ impl Range<i64> {
 }
 
 impl Type {
-    /// The type without ranges, sizes and single values, as a Sensitive keeps it.
+    /// Drops ranges, sizes and literal values, as `Sensitive` does with its parameter.
     #[must_use]
     pub(super) fn generalize(self) -> Self {
         let inner = |ty: Option<Box<Self>>| ty.map(|ty| Box::new(ty.generalize()));

@@ -1,4 +1,4 @@
-//! `Binary.new`, Base64, and Binaries as texts.
+//! `Binary.new`, Base64 and the formatting of binary values.
 
 use std::fmt::Write as _;
 
@@ -6,18 +6,19 @@ use strata_value::Value;
 
 use super::super::render::ruby_inspect;
 use super::convert::{capsule, named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::format::Format;
 use super::view::{View, view};
 
-/// Bytes of a Base64 text or of an array of integers up to 255. Argument: how the text is read,
-/// `%B` (strict, the default), `%b` (lenient), `%u` (URL-safe), `%s` or `%r` (the text's own bytes).
-/// A hash may hold them under `value` and `format`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts a Base64 string or an array of bytes.
+///
+/// The argument selects the decoding: `%B` (strict, the default), `%b` (lenient), `%u` (URL-safe),
+/// `%s` or `%r` (the string's own bytes). The named form is a hash with `value` and `format`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     let bytes = match (value, arguments) {
         (View::Hash(map), []) => {
             only_named(map, &["value", "format"])?;
-            let value = named(map, "value").ok_or("a hash of arguments needs the key `value`")?;
+            let value = named(map, "value").ok_or("the argument hash needs the key `value`")?;
             of(&view(value), named(map, "format").filter(|format| !format.is_null()))?
         }
         (value, []) => of(value, None)?,
@@ -27,11 +28,11 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
     Ok(capsule("binary", encode(&bytes, STANDARD, true)))
 }
 
-fn known_formats() -> Refusal {
+fn known_formats() -> Reason {
     no_such_arguments("one of `%B`, `%b`, `%u`, `%s`, `%r`")
 }
 
-fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Refusal> {
+fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Reason> {
     let letter = match format.map(view) {
         None => "%B",
         Some(View::Text(text)) => text,
@@ -39,11 +40,11 @@ fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Refusal> {
     };
     match (value, letter) {
         (View::Text(text), "%B") => {
-            decode(text).ok_or_else(|| "the text is not strict Base64; try the format `%b`".into())
+            decode(text).ok_or_else(|| "the string is not strict Base64; try the format `%b`".into())
         }
         (View::Text(text), "%b") => Ok(decode_leniently(text)),
         (View::Text(text), "%u") => {
-            decode_url_safe(text).ok_or_else(|| "the text is not URL-safe Base64".into())
+            decode_url_safe(text).ok_or_else(|| "the string is not URL-safe Base64".into())
         }
         (View::Text(text), "%s" | "%r") => Ok(text.as_bytes().to_vec()),
         (View::Bytes(bytes), "%r") => Ok(bytes.to_vec()),
@@ -52,8 +53,8 @@ fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Refusal> {
             .iter()
             .map(|v| v.as_int().and_then(|n| u8::try_from(n).ok()))
             .collect::<Option<Vec<u8>>>()
-            .ok_or_else(|| "an array of bytes holds integers from 0 to 255 only".into()),
-        _ => Err("expected is a Base64 text or an array of bytes".into()),
+            .ok_or_else(|| "a byte array can only contain integers from 0 to 255".into()),
+        _ => Err("expected a Base64 string or an array of bytes".into()),
     }
 }
 
@@ -88,7 +89,7 @@ fn sextet(byte: u8) -> Option<u32> {
     }))
 }
 
-/// The bytes of strict Base64: padded, nothing between, no bits left over.
+/// Decodes strict Base64: padded, with no other characters and no leftover bits.
 pub(super) fn decode(text: &str) -> Option<Vec<u8>> {
     if !text.len().is_multiple_of(4) {
         return None;
@@ -99,7 +100,7 @@ pub(super) fn decode(text: &str) -> Option<Vec<u8>> {
     (left == 0).then_some(bytes)
 }
 
-/// The bytes of the digits, and the bits that fill no byte.
+/// Returns the complete bytes and the leftover bits.
 fn unpack(sextets: &[u32]) -> Option<(Vec<u8>, u32)> {
     let mut bytes = Vec::with_capacity(sextets.len() * 3 / 4);
     let mut left = 0;
@@ -117,7 +118,7 @@ fn unpack(sextets: &[u32]) -> Option<(Vec<u8>, u32)> {
     Some((bytes, left))
 }
 
-/// As Ruby's `decode64`: other characters are passed over, `=` ends the text where it may stand.
+/// Decodes like Ruby's `decode64`: skips unknown characters and stops at valid padding.
 fn decode_leniently(text: &str) -> Vec<u8> {
     let mut sextets: Vec<u32> = vec![];
     for byte in text.bytes() {
@@ -143,10 +144,10 @@ fn decode_url_safe(text: &str) -> Option<Vec<u8>> {
     decode(&text)
 }
 
-/// A Binary, given by its Base64, as a text of the format.
-pub(super) fn format(base64: &str, format: &Format) -> Result<String, Refusal> {
+/// Formats a Binary that is given as Base64.
+pub(super) fn format(base64: &str, format: &Format) -> Result<String, Reason> {
     format.check_for_ruby()?;
-    let bytes = decode(base64).ok_or("the Base64 text of the bytes is damaged")?;
+    let bytes = decode(base64).ok_or("the binary value is not valid Base64")?;
     let text = match format.letter {
         's' => match String::from_utf8(bytes) {
             Ok(text) => text,
@@ -176,7 +177,7 @@ pub(super) fn format(base64: &str, format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(&text))
 }
 
-/// Bytes that are no text, as Ruby inspects them.
+/// Formats raw bytes like Ruby's `inspect`.
 fn inspect_bytes(bytes: &[u8]) -> String {
     let mut out = String::from("\"");
     for chunk in bytes.utf8_chunks() {

@@ -3,11 +3,11 @@
 use strata_value::Value;
 
 use super::convert::no_such_arguments;
-use super::error::Refusal;
+use super::error::Reason;
 use super::view::View;
 
-/// A boolean of a number (zero is false) or of one of six words, in any case.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts a number (zero is false) or one of six case-insensitive words.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     if !arguments.is_empty() {
         return Err(no_such_arguments("none"));
     }
@@ -20,10 +20,10 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
             "true" | "yes" | "y" => true,
             "false" | "no" | "n" => false,
             _ => {
-                return Err("the text is none of `true`, `yes`, `y`, `false`, `no`, `n`".into());
+                return Err("the string must be `true`, `yes`, `y`, `false`, `no` or `n`".into());
             }
         },
-        _ => return Err("expected is a number, a boolean or one of the words for one".into()),
+        _ => return Err("expected a number, a boolean or a string such as `yes`".into()),
     };
     Ok(Value::bool(truth))
 }

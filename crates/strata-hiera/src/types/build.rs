@@ -1,16 +1,15 @@
-//! A type from its name and parameters.
+//! Builds a type from its name and parameters.
 
 use super::names::{DATA_TYPES, FOREIGN_TYPES};
 use super::parameters::{Argument, Parameter, Parameters};
 use super::{Range, Type, TypeError, timespan, timestamp};
 
-/// The name as Puppet writes it, if it is known.
+/// Returns Puppet's spelling of a known type name.
 fn known(name: &str) -> Option<&'static str> {
     let lists = DATA_TYPES.iter().chain(FOREIGN_TYPES);
     lists.copied().find(|known| known.eq_ignore_ascii_case(name))
 }
 
-/// A type without parameters.
 pub(super) fn plain(name: &str) -> Type {
     let any = || Box::new(Type::Any);
     match known(name) {
@@ -56,7 +55,7 @@ pub(super) fn plain(name: &str) -> Type {
     }
 }
 
-/// A type with parameters; `written` is its whole text.
+/// Builds a parameterised type. `written` is its complete source text.
 pub(super) fn with_parameters(
     offset: usize,
     name: &str,
@@ -66,7 +65,7 @@ pub(super) fn with_parameters(
     if arguments.is_empty() {
         return Err(TypeError::new(
             offset,
-            "put a parameter between the brackets, or leave them out",
+            "add a parameter, or remove the brackets",
         ));
     }
     let Some(known) = known(name) else {
@@ -110,7 +109,7 @@ pub(super) fn with_parameters(
             let ty = from.one_type()?;
             Type::Init(Some(Box::new(ty)), from.values()?)
         }
-        "URI" => return Err(TypeError::new(offset, "parameters of `URI` are not supported")),
+        "URI" => return Err(TypeError::new(offset, "`URI` parameters are not supported")),
         foreign if FOREIGN_TYPES.contains(&foreign) => return Ok(Type::Foreign(written.into())),
         plain => {
             return Err(TypeError::new(offset, format!("`{plain}` takes no parameters")));
@@ -120,7 +119,7 @@ pub(super) fn with_parameters(
     Ok(ty)
 }
 
-/// A variant without repetitions; variants within are spread out.
+/// Builds a variant, flattening nested variants and removing duplicates.
 fn variant(types: Vec<Type>) -> Type {
     let mut distinct: Vec<Type> = vec![];
     for ty in types {

@@ -4,27 +4,27 @@ use strata_value::{Entry, Key, Marks, Origin, Seq, Value};
 
 use super::binary;
 use super::convert::no_such_arguments;
-use super::error::Refusal;
+use super::error::Reason;
 use super::tree::tree;
 use super::view::{View, view, visible};
 
-/// The most elements an integer is walked to.
+/// The largest integer that expands to an array.
 const MAX_ELEMENTS: i64 = 1_000_000;
 
-/// An array of what can be walked: an array itself, a hash as pairs, the characters of a text, the
-/// numbers below an integer, the bytes of a Binary. Argument: `true` puts anything but an array into one.
+/// Converts an iterable: a hash gives pairs, a string its characters, an integer the numbers below
+/// it, and a Binary its bytes. The argument `true` wraps a non-array in an array instead.
 pub(super) fn new_array(
     value: &View<'_>,
     original: &Value,
     arguments: &[Value],
-) -> Result<Value, Refusal> {
+) -> Result<Value, Reason> {
     let wrap = match arguments {
         [] => false,
         [flag] => match view(flag) {
             View::Bool(wrap) => wrap,
-            _ => return Err(no_such_arguments("a boolean for wrapping")),
+            _ => return Err(no_such_arguments("a boolean (wrap)")),
         },
-        _ => return Err(no_such_arguments("a boolean for wrapping")),
+        _ => return Err(no_such_arguments("a boolean (wrap)")),
     };
     match value {
         View::Array(_) => Ok(original.clone()),
@@ -33,8 +33,8 @@ pub(super) fn new_array(
     }
 }
 
-/// What a walk along the value yields.
-fn elements(value: &View<'_>) -> Result<Vec<Value>, Refusal> {
+/// Collects the elements of an iterable.
+fn elements(value: &View<'_>) -> Result<Vec<Value>, Reason> {
     match value {
         View::Array(elements) => Ok(elements.to_vec()),
         View::Hash(map) => {
@@ -47,25 +47,24 @@ fn elements(value: &View<'_>) -> Result<Vec<Value>, Refusal> {
         }
         View::Int(n @ 0..=MAX_ELEMENTS) => Ok((0..*n).map(Value::int).collect()),
         View::Int(0..) | View::BigInt(_) => {
-            Err(format!("an integer is walked up to {MAX_ELEMENTS} only").into())
+            Err(format!("cannot iterate over an integer greater than {MAX_ELEMENTS}").into())
         }
         View::Binary(text) => {
-            let bytes = binary::decode(text).ok_or("the Base64 text of the bytes is damaged")?;
+            let bytes = binary::decode(text).ok_or("the binary value is not valid Base64")?;
             Ok(bytes.into_iter().map(|byte| Value::int(byte.into())).collect())
         }
-        _ => Err("expected is an array, a hash, a text or an integer from 0 on; \
-                  `[Array, true]` puts any value into an array"
+        _ => Err("expected an array, a hash, a string or a non-negative integer; use `[Array, true]` to wrap any value"
             .into()),
     }
 }
 
-/// A hash of pairs, or of keys and values in turn. Argument: `tree` or `hash_tree`, to build nested
-/// hashes of pairs of a path and a value.
+/// Converts pairs, or alternating keys and values. The argument `tree` or `hash_tree` builds nested
+/// hashes from path-value pairs.
 pub(super) fn new_hash(
     value: &View<'_>,
     original: &Value,
     arguments: &[Value],
-) -> Result<Value, Refusal> {
+) -> Result<Value, Reason> {
     let list = match value {
         View::Hash(_) if arguments.is_empty() => return Ok(original.clone()),
         View::Array(list) => Some(*list),
@@ -75,7 +74,7 @@ pub(super) fn new_hash(
     match arguments {
         [] => match pairs {
             Some(pairs) => Ok(hash_of(pairs)),
-            None => in_turn(&elements(value)?),
+            None => alternating(&elements(value)?),
         },
         [option] => {
             let leaves = match view(option) {
@@ -89,11 +88,11 @@ pub(super) fn new_hash(
     }
 }
 
-pub(super) fn not_a_tree() -> Refusal {
-    "a tree is made of pairs of a path, which is an array, and a value".into()
+pub(super) fn not_a_tree() -> Reason {
+    "a tree needs `[path, value]` pairs, where each path is an array".into()
 }
 
-/// The pairs, if each element is an array of two.
+/// Returns `None` unless every element is a two-element array.
 fn pairs(list: &Seq) -> Option<Vec<(Value, Value)>> {
     let pair = |element: &Value| match view(element) {
         View::Array(pair) => match &**pair {
@@ -111,19 +110,19 @@ fn hash_of(pairs: Vec<(Value, Value)>) -> Value {
     Value::map(pairs.into_iter().map(entry).collect::<Vec<_>>())
 }
 
-fn in_turn(elements: &[Value]) -> Result<Value, Refusal> {
+fn alternating(elements: &[Value]) -> Result<Value, Reason> {
     if !elements.len().is_multiple_of(2) {
-        return Err("keys and values in turn must be even in number".into());
+        return Err("alternating keys and values need an even number of elements".into());
     }
     Ok(hash_of(elements.chunks(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect()))
 }
 
-/// A Sensitive that holds the value; one that is a Sensitive already stays as it is.
+/// Wraps the value in a Sensitive, unless it already is one.
 pub(super) fn new_sensitive(
     value: &View<'_>,
     original: &Value,
     arguments: &[Value],
-) -> Result<Value, Refusal> {
+) -> Result<Value, Reason> {
     match (value, arguments) {
         (_, [_, ..]) => Err(no_such_arguments("none")),
         (View::Sensitive(_), []) => Ok(original.clone()),

@@ -1,10 +1,10 @@
-//! `convert_to`: a value of another type, as Puppet's `new` makes it.
+//! Type conversion, following Puppet's `new` function.
 
 use arcstr::ArcStr;
 use strata_value::{Capsule, CapsuleData, Value};
 
-use super::error::{ConvertError, Refusal};
-use super::infer::type_name;
+use super::error::{ConvertError, Reason};
+use super::view::type_name;
 use super::mismatch::hint_of;
 use super::view::{View, foreign_marks, view, visible};
 use super::{
@@ -12,14 +12,15 @@ use super::{
     semver_range, string, timespan, timestamp, uri,
 };
 
-/// The value converted as `convert_to` of `lookup_options` says.
+/// Converts a value as `convert_to` in `lookup_options` does.
 ///
-/// `spec` is the text of a type, or a list of one and arguments for its `new`
-/// (`[String, "%#x"]`); null leaves the value as it is. A value that is of the type already is
-/// returned unchanged if there are no arguments. The result is checked against the type. A
-/// Sensitive is the value with [`strata_value::Marks::SENSITIVE`]; times, versions, regular expressions,
-/// addresses and bytes are capsules that hold Puppet's text of them. Marks other than the
-/// sensitive one stay.
+/// `spec` is a type expression, or a list of a type and arguments for its `new`, such as
+/// `[String, "%#x"]`. Null leaves the value unchanged. Without arguments, so does a type that the
+/// value already has. The result is checked against the type.
+///
+/// A Sensitive is a value marked with [`strata_value::Marks::SENSITIVE`]; other marks are
+/// preserved. Times, versions, regular expressions, URIs and binary values become capsules that
+/// hold Puppet's string form.
 pub fn convert(spec: &Value, value: &Value) -> Result<Value, ConvertError> {
     let spec = visible(spec);
     let (ty, arguments): (Value, &[Value]) = match view(&spec) {
@@ -41,17 +42,17 @@ pub fn convert(spec: &Value, value: &Value) -> Result<Value, ConvertError> {
     Ok(marked_as(converted, value))
 }
 
-/// The result with the marks of what it was made of. The elements of a collection keep their own;
-/// anything else takes those of all parts of the value.
+/// Copies the input's marks to the result. Collection elements keep their own marks; any other
+/// result gets the marks of every part of the input.
 fn marked_as(made: Value, value: &Value) -> Value {
     let collection = matches!(view(&made), View::Array(_) | View::Hash(_));
     let depth = if collection { 1 } else { MAX_DEPTH };
     made.marked(foreign_marks(value, depth))
 }
 
-/// A new value of the type: Puppet's function `new`.
+/// Puppet's `new` function.
 fn new(ty: &Type, value: &Value, arguments: &[Value], depth: usize) -> Result<Value, ConvertError> {
-    let refuse = |reason: Refusal| ConvertError::Value {
+    let refuse = |reason: Reason| ConvertError::Value {
         to: ty.to_string(),
         found: type_name(&view(value)).to_owned(),
         reason,
@@ -67,18 +68,18 @@ fn new(ty: &Type, value: &Value, arguments: &[Value], depth: usize) -> Result<Va
         ty => by_family(ty, &view(value), value, arguments, depth).map_err(refuse)?,
     };
     assert(ty, &made)
-        .map_err(|mismatch| refuse(format!("the result is not acceptable: {mismatch}").into()))?;
+        .map_err(|mismatch| refuse(format!("the result does not match the type: {mismatch}").into()))?;
     Ok(made)
 }
 
-/// The rule of the type's family; the result is not yet checked against the type.
+/// Dispatches on the type's family. The caller checks the result against the type.
 fn by_family(
     ty: &Type,
     value: &View<'_>,
     original: &Value,
     arguments: &[Value],
     depth: usize,
-) -> Result<Value, Refusal> {
+) -> Result<Value, Reason> {
     match ty {
         Type::Integer(_) => integer::new(value, arguments),
         Type::Float(_) => float::new_float(value, arguments),
@@ -104,16 +105,15 @@ fn by_family(
     }
 }
 
-fn unsupported(ty: &Type) -> Refusal {
+fn unsupported(ty: &Type) -> Reason {
     match hint_of(ty, MAX_DEPTH) {
         Some(hint) => hint.into(),
-        None => "Puppet makes no new values of this type, it only lets pass what is of it; \
-                 convert to one type, as `Integer`"
+        None => "Puppet cannot create values of this type; convert to a concrete type such as `Integer`"
             .into(),
     }
 }
 
-/// `Init[T, arguments]`: what T makes; without arguments, an array may hold all of them.
+/// `Init[T, arguments]` converts to `T`. Without arguments, an array value may supply them.
 fn init(
     ty: &Type,
     value: &Value,
@@ -138,7 +138,7 @@ fn init(
     new(ty, value, fixed, depth)
 }
 
-/// Whether an array is one value to the `new` of the type.
+/// Whether the type's `new` treats an array as a single value.
 const fn takes_arrays(ty: &Type) -> bool {
     matches!(
         ty,
@@ -152,7 +152,7 @@ const fn takes_arrays(ty: &Type) -> bool {
     )
 }
 
-/// Whether `Init` would make a value of the type of this one.
+/// Whether `Init` can convert the value to the type.
 pub(super) fn is_convertible(
     ty: &Type,
     value: &View<'_>,
@@ -176,31 +176,28 @@ pub(super) fn is_convertible(
     init(ty, &value, &[], arguments, depth).is_ok()
 }
 
-/// A capsule of this type and text.
 pub(super) fn capsule(type_name: &'static str, text: impl Into<ArcStr>) -> Value {
     Value::capsule(Capsule { type_name, data: CapsuleData::Text(text.into()) })
 }
 
-/// Puppet's `default`: in data it is the symbol of that name.
+/// Puppet's `default`, which data represents as a symbol.
 pub(super) fn default_value() -> Value {
     capsule("symbol", "default")
 }
 
-/// The reason for a call with arguments that the `new` of a type does not have.
-pub(super) fn no_such_arguments(known: &str) -> Refusal {
-    format!("the arguments are not acceptable; expected are {known}").into()
+pub(super) fn no_such_arguments(known: &str) -> Reason {
+    format!("invalid arguments; expected {known}").into()
 }
 
-/// A value of one key of a hash that stands for named arguments.
 pub(super) fn named<'a>(map: &'a strata_value::Map, name: &str) -> Option<&'a Value> {
     map.get(name.into())
 }
 
 /// Checks that a hash of named arguments has only these keys.
-pub(super) fn only_named(map: &strata_value::Map, names: &[&str]) -> Result<(), Refusal> {
+pub(super) fn only_named(map: &strata_value::Map, names: &[&str]) -> Result<(), Reason> {
     let known = |key: strata_value::Key| key.as_str().is_some_and(|key| names.contains(&key));
     if map.iter().all(|entry| known(entry.key)) {
         return Ok(());
     }
-    Err(format!("a hash of arguments has the keys {} only", names.join(", ")).into())
+    Err(format!("the argument hash only accepts the keys {}", names.join(", ")).into())
 }

@@ -1,10 +1,10 @@
-//! Floats as decimal digits, rounded as Ruby rounds them.
+//! Decimal formatting of floats, with Ruby's rounding.
 //!
-//! Ruby takes a value that is within the error of floating-point arithmetic of a tie for one, and
-//! rounds it to the even digit (`'%.2f' % 2.675` is `2.68`, although 2.675 is stored as a bit
-//! less). All other values are rounded exactly.
+//! Ruby treats a value within floating-point error of a tie as a tie, and rounds it to even:
+//! `'%.2f' % 2.675` is `2.68`, although the stored value is slightly less than 2.675. All other
+//! values are rounded exactly.
 
-/// `1234.50` with so many digits after the point.
+/// Formats with `precision` decimal places, as in `1234.50`.
 pub(super) fn fixed(n: f64, precision: usize) -> String {
     let exponent = exponent_of(n);
     let digits = i64::try_from(precision).unwrap_or(i64::MAX).saturating_add(exponent + 1);
@@ -17,7 +17,7 @@ pub(super) fn fixed(n: f64, precision: usize) -> String {
     if is_odd(cut) { incremented(cut) } else { cut.to_owned() }
 }
 
-/// `1.2345` with so many digits after the point, and the power of ten.
+/// Returns the mantissa, with `precision` decimal places, and the decimal exponent.
 pub(super) fn exponential(n: f64, precision: usize) -> (String, i64) {
     let exponent = exponent_of(n);
     let digits = i64::try_from(precision).unwrap_or(i64::MAX).saturating_add(1);
@@ -36,13 +36,13 @@ pub(super) fn exponential(n: f64, precision: usize) -> (String, i64) {
     if !up.starts_with("10") {
         return (up, exponent);
     }
-    // 9.5 became 10: all digits are zeros now.
+    // Rounding carried (9.5 became 10), so all decimal places are zero.
     let zeros = "0".repeat(precision);
     (if precision == 0 { "1".to_owned() } else { format!("1.{zeros}") }, exponent + 1)
 }
 
-/// Digits after the place of rounding that decide whether what is cut off is half or not: a tie
-/// within the error of a float shows in fewer.
+/// The number of digits examined after the rounding position. This is more than enough to detect a
+/// tie within floating-point error.
 const EXTRA: usize = 40;
 
 fn exponent_of(n: f64) -> i64 {
@@ -54,7 +54,7 @@ fn is_odd(digits: &str) -> bool {
     digits.bytes().next_back().is_some_and(|digit| digit % 2 == 1)
 }
 
-/// The decimal number with its last digit one higher.
+/// Adds one to the last digit, with carry.
 fn incremented(digits: &str) -> String {
     let mut bytes = digits.as_bytes().to_vec();
     let mut carry = true;
@@ -69,14 +69,13 @@ fn incremented(digits: &str) -> String {
     if carry { format!("1{text}") } else { text }
 }
 
-/// The most digits for which Ruby first tries floating-point arithmetic.
+/// The highest digit count for which Ruby tries floating-point arithmetic first.
 const QUICK: usize = 14;
 
-/// Whether a float cannot tell the digits after `digits` from a half.
+/// Whether the remainder after `digits` digits is indistinguishable from one half.
 ///
-/// Follows the steps of the arithmetic that Ruby (David Gay's `dtoa`) tries first: the value is
-/// scaled to one digit before the point, digits are taken off, and the rest is compared to one half with
-/// a bound of the error made.
+/// Mirrors Ruby's fast path (David Gay's `dtoa`): scale to one digit before the point, remove the
+/// digits, then compare the remainder with one half within the accumulated error.
 fn is_tie(n: f64, exponent: i64, digits: i64) -> bool {
     let last = usize::try_from(digits).unwrap_or(0);
     if n == 0.0 || !(1..=QUICK).contains(&last) {

@@ -1,4 +1,4 @@
-//! Types as Puppet writes them.
+//! Formats types in Puppet's notation.
 
 use std::fmt::{self, Display, Write as _};
 
@@ -9,7 +9,6 @@ use super::quote::single_quoted;
 use super::{Field, Range, Type, string, timespan, timestamp};
 
 impl Display for Type {
-    /// As Puppet writes the type.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Any => f.write_str("Any"),
@@ -100,7 +99,7 @@ fn nested(
     if open == ',' { f.write_char(']') } else { Ok(()) }
 }
 
-/// The parameters that say a range: none, the least, or both.
+/// The parameters for a range: none, the minimum, or both bounds.
 fn ends<T>(range: &Range<T>, text: impl Fn(&T) -> String) -> std::vec::IntoIter<String> {
     let min = range.min.as_ref().map_or_else(|| "default".to_owned(), &text);
     match (&range.min, &range.max) {
@@ -111,7 +110,7 @@ fn ends<T>(range: &Range<T>, text: impl Fn(&T) -> String) -> std::vec::IntoIter<
     .into_iter()
 }
 
-/// The parameters that say a size, which starts at zero.
+/// The parameters for a size range, whose minimum defaults to zero.
 fn sizes(size: &Range<i64>) -> std::vec::IntoIter<String> {
     if size.is_open() {
         return vec![].into_iter();
@@ -129,12 +128,12 @@ fn slashed(source: &str) -> String {
     format!("/{}/", source.replace("\\/", "/").replace('/', "\\/"))
 }
 
-/// An argument of `Init`, which was written in a type and is no secret.
+/// Formats an argument of `Init`. It comes from a type expression, so it is not a secret.
 fn argument_text(argument: &Value) -> String {
     string::programmatic(argument).unwrap_or_else(|_| "…".to_owned())
 }
 
-/// One field; the key says whether it may be absent only where the type does not tell.
+/// Formats a field. The key shows optionality only if the value type does not imply it.
 fn field_text(field: &Field) -> String {
     let name = single_quoted(&field.name);
     let key = match (field.optional, field.ty.accepts(&Value::NULL)) {

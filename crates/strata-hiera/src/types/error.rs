@@ -1,14 +1,14 @@
-//! What can go wrong with a type expression or a conversion.
+//! Errors in type expressions and conversions.
 
 use std::borrow::Cow;
 use std::fmt;
 
-/// A type expression that cannot be read.
+/// An invalid type expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TypeError {
-    /// What is wrong and what would be right, a clause without a full stop.
+    /// The problem and its fix, as a clause without a full stop.
     pub message: String,
-    /// The byte of the expression where reading stopped.
+    /// The byte offset of the error in the expression.
     pub offset: usize,
 }
 
@@ -20,36 +20,36 @@ impl TypeError {
 
 impl fmt::Display for TypeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the type cannot be read at offset {}: {}", self.offset, self.message)
+        write!(f, "invalid type at offset {}: {}", self.offset, self.message)
     }
 }
 
 impl std::error::Error for TypeError {}
 
-/// A conversion that failed. No message shows the value.
+/// A failed conversion. The message never includes the value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConvertError {
-    /// The type of `convert_to` cannot be read (`convert-type`).
+    /// The type in `convert_to` is invalid (`convert-type`).
     Type(TypeError),
-    /// `convert_to` is neither a type nor a list that begins with one (`convert-value`, since
-    /// Puppet finds out only when it converts).
+    /// `convert_to` is neither a type nor a list that starts with one. This is a `convert-value`
+    /// error, because Puppet only detects it during conversion.
     Spec {
-        /// What it is instead: `Integer`, `empty list` …
+        /// A description of the actual value, such as `an empty list`.
         found: String,
     },
-    /// The value, or an argument, is not what the type converts from (`convert-value`).
+    /// The type cannot convert this value, or rejects an argument (`convert-value`).
     Value {
-        /// The type converted to, as Puppet writes it.
+        /// The target type, in Puppet's notation.
         to: String,
-        /// The type of the value, as Puppet names it.
+        /// Puppet's name for the type of the value.
         found: String,
-        /// What is wrong and what to do, a clause without a full stop.
+        /// The problem and its fix, as a clause without a full stop.
         reason: Cow<'static, str>,
     },
 }
 
 impl ConvertError {
-    /// Whether the type was at fault (`convert-type`), not the value (`convert-value`).
+    /// Whether the error is in the type (`convert-type`) rather than the value (`convert-value`).
     pub const fn is_type(&self) -> bool {
         matches!(self, Self::Type(_))
     }
@@ -61,8 +61,7 @@ impl fmt::Display for ConvertError {
             Self::Type(error) => error.fmt(f),
             Self::Spec { found } => write!(
                 f,
-                "`convert_to` must be a type, or a list of a type and arguments, but is {found}; \
-                 write for instance `Integer` or `[Integer, 16]`"
+                "`convert_to` must be a type or a list of a type and arguments, found {found}; use for example `Integer` or `[Integer, 16]`"
             ),
             Self::Value { to, found, reason } => {
                 write!(f, "a value of type `{found}` cannot be converted to `{to}`: {reason}")
@@ -79,5 +78,5 @@ impl From<TypeError> for ConvertError {
     }
 }
 
-/// Why one conversion rule refuses: the reason alone, without the types.
-pub(super) type Refusal = Cow<'static, str>;
+/// The reason why a conversion failed. The caller adds the types involved.
+pub(super) type Reason = Cow<'static, str>;

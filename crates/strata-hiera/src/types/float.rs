@@ -3,19 +3,19 @@
 use strata_value::Value;
 
 use super::convert::{named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::integer::absolute;
 use super::numeral::{Numeral, is_digits};
 use super::view::{View, view};
 use super::{timespan, timestamp};
 
-/// A float of a number, boolean, time or text; argument: whether the sign is dropped. A hash may
-/// hold them under `from` and `abs`.
-pub(super) fn new_float(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts a number, boolean, time or string. The argument `true` takes the absolute value. The
+/// named form is a hash with `from` and `abs`.
+pub(super) fn new_float(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     with_arguments(value, arguments, |from| match from {
         View::Float(n) => Ok(Value::float(*n)),
         View::Int(n) => {
-            #[expect(clippy::cast_precision_loss, reason = "the nearest float is meant")]
+            #[expect(clippy::cast_precision_loss, reason = "rounding to the nearest float is intended")]
             let n = *n as f64;
             Ok(Value::float(n))
         }
@@ -23,17 +23,17 @@ pub(super) fn new_float(value: &View<'_>, arguments: &[Value]) -> Result<Value, 
         View::Bool(b) => Ok(Value::float(f64::from(u8::from(*b)))),
         View::Timestamp(text) => seconds(timestamp::from_text(text)),
         View::Timespan(text) => seconds(timespan::from_text(text)),
-        // An accident of Puppet 7 and 8, kept since its data relies on what fails.
+        // A quirk of Puppet 7 and 8, kept so that the same data fails here.
         View::Text("0") => {
-            Err("Puppet cannot convert the text `0`; write `0.0` or the number 0".into())
+            Err("Puppet cannot convert the string `0`; write `0.0` or the number 0".into())
         }
         View::Text(text) => float_of_text(text).map(Value::float).ok_or_else(expected_text),
         _ => Err(expected_value()),
     })
 }
 
-/// An integer or float, as the text looks; argument as for `Float`.
-pub(super) fn new_numeric(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts to an integer or a float, depending on the notation. Arguments are as for `Float`.
+pub(super) fn new_numeric(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     with_arguments(value, arguments, |from| match from {
         View::Float(n) => Ok(Value::float(*n)),
         View::Int(n) => Ok(Value::int(*n)),
@@ -46,23 +46,23 @@ pub(super) fn new_numeric(value: &View<'_>, arguments: &[Value]) -> Result<Value
     })
 }
 
-fn expected_text() -> Refusal {
-    "the text is no number; expected is one as `1.5`, `42`, `1e-3` or `0x2a`".into()
+fn expected_text() -> Reason {
+    "the string is not a number such as `1.5`, `42`, `1e-3` or `0x2a`".into()
 }
 
-fn expected_value() -> Refusal {
-    "expected is a number, a boolean, a time or the text of a number".into()
+fn expected_value() -> Reason {
+    "expected a number, a boolean, a time or a numeric string".into()
 }
 
 fn with_arguments(
     value: &View<'_>,
     arguments: &[Value],
-    number: impl Fn(&View<'_>) -> Result<Value, Refusal>,
-) -> Result<Value, Refusal> {
+    number: impl Fn(&View<'_>) -> Result<Value, Reason>,
+) -> Result<Value, Reason> {
     let (made, abs) = match (value, arguments) {
         (View::Hash(map), []) => {
             only_named(map, &["from", "abs"])?;
-            let from = named(map, "from").ok_or("a hash of arguments needs the key `from`")?;
+            let from = named(map, "from").ok_or("the argument hash needs the key `from`")?;
             (number(&view(from))?, named(map, "abs"))
         }
         (value, []) => (number(value)?, None),
@@ -76,8 +76,8 @@ fn with_arguments(
     }
 }
 
-fn known_arguments() -> Refusal {
-    no_such_arguments("a boolean for the absolute value")
+fn known_arguments() -> Reason {
+    no_such_arguments("a boolean (absolute value)")
 }
 
 /// Decimal digits without a leading zero.
@@ -101,15 +101,15 @@ fn float_of_text(text: &str) -> Option<f64> {
         return to_float(&value);
     }
     if let Some(digits) = numeral.after("0b") {
-        // Puppet looks for the prefix at the very beginning only.
+        // Puppet only recognises the prefix at the very start.
         let value = numeral.integer(digits, 2).filter(|_| text.starts_with('0'))?;
         return to_float(&value);
     }
-    let sound = numeral.is_decimal(is_plain) || is_octal(numeral.digits);
+    let valid = numeral.is_decimal(is_plain) || is_octal(numeral.digits);
     sound.then(|| numeral.float(numeral.digits))?
 }
 
-/// Puppet's own reading of numbers in its source, of the texts that look like a float.
+/// Parses a float-like string by Puppet's rules for number literals.
 fn numeric_of_text(text: &str) -> Option<Value> {
     let numeral = Numeral::new(text)?;
     if let Some(digits) = numeral.after("0x") {
@@ -125,7 +125,7 @@ fn numeric_of_text(text: &str) -> Option<Value> {
         return numeral.integer(numeral.digits, 10);
     }
     let float = numeral.is_decimal(is_plain).then(|| numeral.float(numeral.digits))??;
-    // Puppet reads neither what is infinite nor a zero with an exponent.
+    // Puppet rejects infinity, and zero with an exponent.
     let mantissa = numeral.digits.split_once(['e', 'E']).map(|(mantissa, _)| mantissa);
     let zero = mantissa.is_some_and(|m| m.bytes().all(|b| matches!(b, b'0' | b'.')));
     (float.is_finite() && !zero).then(|| Value::float(float))
@@ -133,16 +133,16 @@ fn numeric_of_text(text: &str) -> Option<Value> {
 
 fn to_float(value: &Value) -> Option<f64> {
     match view(value) {
-        #[expect(clippy::cast_precision_loss, reason = "the nearest float is meant")]
+        #[expect(clippy::cast_precision_loss, reason = "rounding to the nearest float is intended")]
         View::Int(n) => Some(n as f64),
         View::BigInt(n) => Some(n.to_f64().value()),
         _ => None,
     }
 }
 
-fn seconds(nanoseconds: Option<i128>) -> Result<Value, Refusal> {
-    let nanoseconds = nanoseconds.ok_or("the time cannot be read")?;
-    #[expect(clippy::cast_precision_loss, reason = "the nearest float is meant")]
+fn seconds(nanoseconds: Option<i128>) -> Result<Value, Reason> {
+    let nanoseconds = nanoseconds.ok_or("the time is invalid")?;
+    #[expect(clippy::cast_precision_loss, reason = "rounding to the nearest float is intended")]
     let seconds = nanoseconds as f64 / 1e9;
     Ok(Value::float(seconds))
 }

@@ -1,29 +1,28 @@
 //! Format directives: `%[flags][width][.precision]letter`.
 
-use super::error::Refusal;
+use super::error::Reason;
 
-/// One directive.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "each is one flag of the directive")]
+#[expect(clippy::struct_excessive_bools, reason = "each field is an independent flag")]
 pub(super) struct Format {
-    /// `#`: the other form of the letter.
+    /// `#`: use the alternate form.
     pub(super) alt: bool,
-    /// `+` or a space: what stands where a sign would.
+    /// `+` or a space.
     pub(super) plus: Plus,
-    /// `-`: to the left.
+    /// `-`: align left.
     pub(super) left: bool,
-    /// `0`: zeros instead of spaces.
+    /// `0`: pad with zeros.
     pub(super) zero: bool,
     pub(super) width: Option<usize>,
     pub(super) precision: Option<usize>,
-    /// What encloses a collection: `[`, `{`, `(`, `<` or `|`.
+    /// The opening delimiter of a collection: `[`, `{`, `(`, `<` or `|`.
     pub(super) delimiter: Option<char>,
-    /// A flag that only Puppet's own part of formatting takes, not Ruby's.
+    /// Whether a flag is present that Puppet accepts but Ruby's `format` does not.
     pub(super) foreign_flag: bool,
     pub(super) letter: char,
 }
 
-/// What stands for the sign of a number that has none.
+/// The prefix of a non-negative number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Plus {
     Nothing,
@@ -31,20 +30,19 @@ pub(super) enum Plus {
     Space,
 }
 
-/// The greatest width and precision.
 const MAX_WIDTH: usize = 10_000;
 
-const SHAPE: &str = "the format is not of the form `%[flags][width][.precision]letter`, as `%#x`";
+const SHAPE: &str = "the format must be `%[flags][width][.precision]letter`, for example `%#x`";
 
 impl Format {
-    /// The directive of a text, which is nothing but it.
-    pub(super) fn parse(text: &str) -> Result<Self, Refusal> {
+    /// Parses a string that consists of exactly one directive.
+    pub(super) fn parse(text: &str) -> Result<Self, Reason> {
         let mut rest = text.strip_prefix('%').ok_or(SHAPE)?;
         let mut format = Self::of('s');
         let mut seen = String::new();
         while let Some(flag) = rest.chars().next().filter(|c| is_flag(*c)) {
             if seen.contains(flag) {
-                return Err("a flag can be given only once in a format".into());
+                return Err("the format repeats a flag".into());
             }
             seen.push(flag);
             format.flag(flag)?;
@@ -65,7 +63,6 @@ impl Format {
         }
     }
 
-    /// The directive of a letter alone.
     pub(super) const fn of(letter: char) -> Self {
         Self {
             alt: false,
@@ -80,7 +77,7 @@ impl Format {
         }
     }
 
-    fn flag(&mut self, flag: char) -> Result<(), Refusal> {
+    fn flag(&mut self, flag: char) -> Result<(), Reason> {
         match flag {
             '-' => self.left = true,
             '#' => self.alt = true,
@@ -90,7 +87,7 @@ impl Format {
             '+' => {}
             '[' | '{' | '(' | '<' | '|' => {
                 if self.delimiter.replace(flag).is_some() {
-                    return Err("only one of `[`, `{`, `(`, `<`, `|` can be given".into());
+                    return Err("the format can have only one of `[`, `{`, `(`, `<` and `|`".into());
                 }
                 self.foreign_flag = true;
             }
@@ -99,7 +96,7 @@ impl Format {
         Ok(())
     }
 
-    /// What encloses a collection: the flag, nothing for a space, or the given two.
+    /// Returns a collection's delimiters: those of the flag, none for a space, or the defaults.
     pub(super) const fn enclosure(
         &self,
         default: (&'static str, &'static str),
@@ -115,15 +112,15 @@ impl Format {
         }
     }
 
-    /// Fails for flags which Ruby's own formatting does not know.
-    pub(super) fn check_for_ruby(&self) -> Result<(), Refusal> {
+    /// Rejects flags that Ruby's `format` does not support.
+    pub(super) fn check_for_ruby(&self) -> Result<(), Reason> {
         if self.foreign_flag {
-            return Err("a bracket as flag is for arrays and hashes only".into());
+            return Err("bracket flags only apply to arrays and hashes".into());
         }
         Ok(())
     }
 
-    /// The text cut to the precision and brought to the width.
+    /// Truncates to the precision and pads to the width.
     pub(super) fn pad(&self, text: &str) -> String {
         let end = self.precision.and_then(|most| text.char_indices().nth(most));
         let text = end.map_or(text, |(end, _)| &text[..end]);
@@ -132,10 +129,9 @@ impl Format {
         if self.left { format!("{text}{spaces}") } else { format!("{spaces}{text}") }
     }
 
-    /// The error for a letter the type does not have.
-    pub(super) fn no_such_letter<T>(&self, type_name: &str, letters: &str) -> Result<T, Refusal> {
+    pub(super) fn no_such_letter<T>(&self, type_name: &str, letters: &str) -> Result<T, Reason> {
         let letter = self.letter;
-        Err(format!("`{type_name}` has no format `{letter}`, only the letters {letters}").into())
+        Err(format!("`{type_name}` has no format `{letter}`; use one of {letters}").into())
     }
 }
 
@@ -144,7 +140,7 @@ const fn is_flag(c: char) -> bool {
         || matches!(c, ' ' | '\t' | '\n' | '\r' | '\u{b}' | '\u{c}')
 }
 
-fn number(rest: &mut &str) -> Result<Option<usize>, Refusal> {
+fn number(rest: &mut &str) -> Result<Option<usize>, Reason> {
     let end = rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len());
     let (digits, after) = rest.split_at(end);
     *rest = after;
@@ -152,6 +148,6 @@ fn number(rest: &mut &str) -> Result<Option<usize>, Refusal> {
         return Ok(None);
     }
     let number = digits.parse().ok().filter(|n| *n <= MAX_WIDTH);
-    let number = number.ok_or_else(|| format!("a width is at most {MAX_WIDTH}"))?;
+    let number = number.ok_or_else(|| format!("the width cannot exceed {MAX_WIDTH}"))?;
     Ok(Some(number))
 }

@@ -1,4 +1,4 @@
-//! Whether a value is of a type.
+//! Checks whether a value is an instance of a type.
 
 use std::cmp::Ordering;
 
@@ -9,10 +9,10 @@ use super::view::{View, view, view_key};
 use super::{Field, MAX_DEPTH, Range, Type, convert, timespan, timestamp};
 
 impl Type {
-    /// Whether the value is of the type.
+    /// Whether the value is an instance of this type.
     ///
-    /// A value marked sensitive is a Sensitive; other marks do not count. Nothing deeper than
-    /// [`MAX_DEPTH`] is of any type but `Any`. A type which is not known accepts nothing.
+    /// A value marked as sensitive is a Sensitive; other marks are ignored. Only `Any` accepts
+    /// values nested deeper than [`MAX_DEPTH`]. An unknown type accepts nothing.
     pub fn accepts(&self, value: &Value) -> bool {
         self.accepts_view(&view(value), MAX_DEPTH)
     }
@@ -46,7 +46,7 @@ impl Type {
                 if above { range.max.is_none() } else { range.min.is_none() }
             }
             (Self::Float(range), View::Float(n)) => {
-                // Not-a-number lies in no range, not even the open one.
+                // NaN is outside every range, even the unbounded one.
                 n.partial_cmp(&0.0).is_some() && range.contains(*n)
             }
             (Self::String(size), View::Text(text)) => {
@@ -113,13 +113,13 @@ impl Type {
     }
 }
 
-/// The sizes a tuple of these types may have.
+/// The allowed sizes of a tuple.
 pub(super) fn tuple_size(types: &[Type], size: Option<Range<i64>>) -> Range<i64> {
     let own = i64::try_from(types.len()).ok().filter(|len| *len > 0);
     size.unwrap_or(Range { min: own, max: own })
 }
 
-/// Each element with its type; the last type repeats.
+/// Pairs each element with its type. The last type repeats.
 pub(super) fn tuple_pairs<'a>(
     types: &'a [Type],
     elements: &'a Seq,
@@ -129,7 +129,7 @@ pub(super) fn tuple_pairs<'a>(
     })
 }
 
-/// How many keys of the map are fields.
+/// Counts the keys that are declared fields.
 fn known_fields(fields: &[Field], map: &Map) -> usize {
     fields.iter().filter(|field| map.position(field.name.as_str().into()).is_some()).count()
 }
@@ -173,7 +173,7 @@ fn is_data(value: &View<'_>, depth: usize) -> bool {
     }
 }
 
-/// What Puppet can serialise: `Data`, its own scalars, and hashes with numbers as keys too.
+/// `Data`, plus Puppet's own scalars and hashes with numeric keys.
 fn is_rich_data(value: &View<'_>, depth: usize) -> bool {
     let Some(deeper) = depth.checked_sub(1) else {
         return false;
@@ -183,7 +183,7 @@ fn is_rich_data(value: &View<'_>, depth: usize) -> bool {
         View::Array(elements) => elements.iter().all(|v| is_rich_data(&view(v), deeper)),
         View::Hash(map) => map.iter().all(|e| {
             let key = view_key(e.key);
-            let sound = matches!(
+            let valid = matches!(
                 key,
                 View::Text(_) | View::Bytes(_) | View::Int(_) | View::BigInt(_) | View::Float(_)
             );
@@ -208,8 +208,8 @@ fn is_iterable(ty: Option<&Type>, value: &View<'_>, depth: usize) -> bool {
                 let pair = Seq::new(vec![e.key.to_value(), e.value.clone()]);
                 ty.accepts_view(&View::Array(&pair), depth)
             }),
-            // The type of what an integer or a string yields does not depend on its value.
-            // Puppet does not look at the sign here, an accident.
+            // The element type of an integer or string does not depend on its value. Puppet ignores
+            // the sign here.
             View::Int(_) | View::BigInt(_) => {
                 [i64::MIN, i64::MAX].iter().all(|n| ty.accepts_view(&View::Int(*n), depth))
             }

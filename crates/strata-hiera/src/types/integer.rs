@@ -4,19 +4,21 @@ use dashu_int::IBig;
 use strata_value::{BigNumber, Value};
 
 use super::convert::{named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::numeral::{Numeral, is_digits};
 use super::view::{View, view};
 use super::{timespan, timestamp};
 
-/// An integer of a number, boolean, time or text; arguments: the radix (2, 8, 10, 16 or
-/// `default`) and whether the sign is dropped. A hash may hold them under `from`, `radix`, `abs`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts a number, boolean, time or string.
+///
+/// The arguments are the radix (2, 8, 10, 16 or `default`) and whether to take the absolute value.
+/// The named form is a hash with `from`, `radix` and `abs`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     if let View::Hash(map) = value
         && arguments.is_empty()
     {
         only_named(map, &["from", "radix", "abs"])?;
-        let from = named(map, "from").ok_or("a hash of arguments needs the key `from`")?;
+        let from = named(map, "from").ok_or("the argument hash needs the key `from`")?;
         return of(&view(from), named(map, "radix"), named(map, "abs"));
     }
     match arguments {
@@ -27,11 +29,11 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
     }
 }
 
-fn known_arguments() -> Refusal {
-    no_such_arguments("a radix (2, 8, 10 or 16) and a boolean for the absolute value")
+fn known_arguments() -> Reason {
+    no_such_arguments("a radix (2, 8, 10 or 16) and a boolean (absolute value)")
 }
 
-fn of(from: &View<'_>, radix: Option<&Value>, abs: Option<&Value>) -> Result<Value, Refusal> {
+fn of(from: &View<'_>, radix: Option<&Value>, abs: Option<&Value>) -> Result<Value, Reason> {
     let radix = match radix.map(view) {
         None | Some(View::Default) => None,
         Some(View::Int(n @ (2 | 8 | 10 | 16))) => Some(n.unsigned_abs() as u32),
@@ -46,33 +48,31 @@ fn of(from: &View<'_>, radix: Option<&Value>, abs: Option<&Value>) -> Result<Val
     Ok(if abs { absolute(&number) } else { number })
 }
 
-fn number(from: &View<'_>, radix: Option<u32>) -> Result<Value, Refusal> {
+fn number(from: &View<'_>, radix: Option<u32>) -> Result<Value, Reason> {
     match from {
         View::Int(n) => Ok(Value::int(*n)),
         View::BigInt(n) => Ok(big((*n).clone())),
         View::Bool(b) => Ok(Value::int(i64::from(*b))),
         View::Float(n) => truncate(*n).map(big).ok_or_else(|| {
-            Refusal::from("an infinite float or not-a-number has no integer next to it")
+            Reason::from("infinity and NaN have no integer value")
         }),
         View::Timestamp(text) => seconds(timestamp::from_text(text)),
         View::Timespan(text) => seconds(timespan::from_text(text)),
         View::Text(text) => of_text(text, radix).ok_or_else(|| {
-            Refusal::from(match radix {
+            Reason::from(match radix {
                 None => {
-                    "the text is no integer; expected is one as `42`, `0x2a`, `0b101` or, in \
-                     octal, `0755`"
+                    "the string is not an integer such as `42`, `0x2a`, `0b101` or `0755`"
                 }
                 Some(_) => {
-                    "the text is no integer of the radix; letters need the prefix `0x`, as in \
-                     `0xff`"
+                    "the string is not an integer in this radix; letters need `0x`, as in `0xff`"
                 }
             })
         }),
-        _ => Err("expected is a number, a boolean, a time or the text of an integer".into()),
+        _ => Err("expected a number, a boolean, a time or a numeric string".into()),
     }
 }
 
-/// Ruby's `Integer()` of the texts which Puppet lets through: decimal digits, `0x…` or `0b…`.
+/// Ruby's `Integer()`, for the forms that Puppet allows: decimal digits, `0x…` and `0b…`.
 fn of_text(text: &str, radix: Option<u32>) -> Option<Value> {
     let numeral = Numeral::new(text)?;
     let (hex, binary) = (numeral.after("0x"), numeral.after("0b"));
@@ -96,12 +96,12 @@ fn of_text(text: &str, radix: Option<u32>) -> Option<Value> {
     }
 }
 
-fn seconds(nanoseconds: Option<i128>) -> Result<Value, Refusal> {
-    let nanoseconds = nanoseconds.ok_or("the time cannot be read")?;
+fn seconds(nanoseconds: Option<i128>) -> Result<Value, Reason> {
+    let nanoseconds = nanoseconds.ok_or("the time is invalid")?;
     Ok(big(IBig::from(nanoseconds.div_euclid(1_000_000_000))))
 }
 
-/// The integer part, if there is one.
+/// Returns the integer part of a finite float.
 pub(super) fn truncate(n: f64) -> Option<IBig> {
     if !n.is_finite() {
         return None;
@@ -122,7 +122,6 @@ fn big(n: IBig) -> Value {
     Value::big(BigNumber::Integer(n))
 }
 
-/// A number without its sign.
 pub(super) fn absolute(value: &Value) -> Value {
     match view(value) {
         View::Int(n) => n.checked_abs().map_or_else(|| big(-IBig::from(n)), Value::int),

@@ -1,6 +1,6 @@
-//! Laws that hold for any type and value, tried on many made-up ones.
+//! Property tests on generated types and values.
 //!
-//! The inputs come from a fixed sequence, so that a failure shows up again.
+//! The seed is fixed, so failures are reproducible.
 
 use strata_value::{Key, Kind, Map, Marks, Value};
 
@@ -8,10 +8,10 @@ use super::{assert, convert, parse};
 
 const ROUNDS: usize = 3000;
 
-/// A sequence of numbers without pattern (xorshift).
-struct Dice(u64);
+/// A xorshift pseudo-random generator.
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn below(&mut self, n: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
@@ -23,7 +23,7 @@ impl Dice {
         words[self.below(words.len())]
     }
 
-    /// Up to `most` of the words in a row.
+    /// Concatenates up to `most` random words.
     fn line(&mut self, words: &[&str], most: usize) -> String {
         (0..self.below(most + 1)).map(|_| self.pick(words)).collect()
     }
@@ -48,7 +48,7 @@ impl Dice {
         }
     }
 
-    /// The text of a type that can be read.
+    /// Generates a valid type expression.
     fn type_text(&mut self, depth: usize) -> String {
         const SIMPLE: &[&str] = &[
             "Any",
@@ -95,21 +95,21 @@ impl Dice {
 }
 
 #[test]
-fn a_type_is_what_it_is_written_as() {
-    let mut dice = Dice(0x9E37_79B9_7F4A_7C15);
+fn types_round_trip() {
+    let mut rng = Rng(0x9E37_79B9_7F4A_7C15);
     for _ in 0..ROUNDS {
-        let source = dice.type_text(3);
+        let source = rng.type_text(3);
         let ty = parse(&source).expect(&source);
         assert_eq!(parse(&ty.to_string()), Ok(ty), "{source}");
     }
 }
 
 #[test]
-fn a_check_explains_what_it_refuses_and_a_result_is_of_its_type() {
-    let mut dice = Dice(0x2545_F491_4F6C_DD1D);
+fn mismatches_are_explained_and_conversions_match_their_type() {
+    let mut rng = Rng(0x2545_F491_4F6C_DD1D);
     let (mut accepted, mut made) = (0, 0);
     for _ in 0..ROUNDS {
-        let (source, value) = (dice.type_text(2), dice.value(2));
+        let (source, value) = (rng.type_text(2), rng.value(2));
         let ty = parse(&source).expect(&source);
         assert_eq!(assert(&ty, &value).is_ok(), ty.accepts(&value), "{source} {value:?}");
         accepted += usize::from(ty.accepts(&value));
@@ -122,7 +122,7 @@ fn a_check_explains_what_it_refuses_and_a_result_is_of_its_type() {
 }
 
 #[test]
-fn converting_twice_is_converting_once() {
+fn conversion_is_idempotent() {
     const NAMES: &[&str] = &[
         "Integer",
         "Float",
@@ -139,9 +139,9 @@ fn converting_twice_is_converting_once() {
         "Struct",
         "NotUndef[Float]",
     ];
-    let mut dice = Dice(0xD1B5_4A32_D192_ED03);
+    let mut rng = Rng(0xD1B5_4A32_D192_ED03);
     for _ in 0..ROUNDS {
-        let (spec, value) = (Value::string(dice.pick(NAMES)), dice.value(2));
+        let (spec, value) = (Value::string(rng.pick(NAMES)), rng.value(2));
         if let Ok(once) = convert(&spec, &value) {
             assert_eq!(convert(&spec, &once), Ok(once), "{spec:?} {value:?}");
         }
@@ -149,15 +149,15 @@ fn converting_twice_is_converting_once() {
 }
 
 #[test]
-fn any_text_is_a_type_or_an_error_with_a_place_in_it() {
+fn parse_errors_point_into_the_input() {
     const WORDS: &[&str] = &[
         "Integer", "Struct", "Enum", "Pattern", "a", "::", "B", "[", "]", "{", "}", "=>", ",", "'",
         "\"", "/", "\\", "-", "1", "0x", ".", "e", " ", "#", "é", "default", "$", "(", "\n",
     ];
-    let mut dice = Dice(0xA076_1D64_78BD_642F);
+    let mut rng = Rng(0xA076_1D64_78BD_642F);
     let mut read = 0;
     for _ in 0..ROUNDS * 5 {
-        let source = dice.line(WORDS, 8);
+        let source = rng.line(WORDS, 8);
         match parse(&source) {
             Ok(_) => read += 1,
             Err(error) => assert!(error.offset <= source.len(), "{source}"),
@@ -167,17 +167,17 @@ fn any_text_is_a_type_or_an_error_with_a_place_in_it() {
 }
 
 #[test]
-fn a_format_gives_a_text_or_an_error() {
+fn formatting_never_panics() {
     const WORDS: &[&str] = &[
         "%", " ", "#", "+", "0", "-", "[", "(", "5", "12", ".", ".3", "d", "x", "f", "g", "a", "s",
         "p", "h", "t", "c",
     ];
-    let mut dice = Dice(0xE703_7ED1_A0B4_28DB);
+    let mut rng = Rng(0xE703_7ED1_A0B4_28DB);
     let mut made = 0;
     for _ in 0..ROUNDS * 5 {
-        let format = format!("%{}", dice.line(WORDS, 5));
+        let format = format!("%{}", rng.line(WORDS, 5));
         let spec = Value::list(vec![Value::string("String"), Value::string(format)]);
-        match convert(&spec, &dice.value(2)) {
+        match convert(&spec, &rng.value(2)) {
             Ok(result) => {
                 assert!(matches!(result.kind(), Kind::String(_)), "{spec:?}");
                 made += 1;
@@ -190,15 +190,15 @@ fn a_format_gives_a_text_or_an_error() {
 
 #[test]
 fn no_error_shows_a_value() {
-    let mut dice = Dice(0x8EBC_6AF0_9C88_C6E3);
+    let mut rng = Rng(0x8EBC_6AF0_9C88_C6E3);
     let secret = Value::string("hunter2secret");
     for _ in 0..ROUNDS {
-        let source = dice.type_text(2);
+        let source = rng.type_text(2);
         let marked = secret.clone().marked(Marks::SENSITIVE);
-        let value = match dice.below(3) {
+        let value = match rng.below(3) {
             0 => secret.clone(),
             1 => marked,
-            _ => Value::list(vec![dice.value(1), secret.clone(), marked]),
+            _ => Value::list(vec![rng.value(1), secret.clone(), marked]),
         };
         let ty = parse(&source).expect(&source);
         let refusal = assert(&ty, &value).map_err(|mismatch| format!("{mismatch} {mismatch:?}"));

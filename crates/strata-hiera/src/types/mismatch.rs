@@ -1,33 +1,32 @@
-//! What about a value is not as its type demands.
+//! Describes how a value differs from its expected type.
 
 use std::fmt;
 
 use strata_value::{Key, Value};
 
-use super::infer::type_name;
+use super::view::type_name;
 use super::instance::{tuple_pairs, tuple_size};
 use super::names::nearest;
 use super::view::{View, view, view_key};
 use super::{MAX_DEPTH, Range, Type};
 
-/// A value that is not of the demanded type. Shows types and keys, never values.
+/// A type mismatch. It shows types and keys, never values.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mismatch {
-    /// Where in the value: empty for the value itself.
+    /// The path to the mismatch, empty for the value itself.
     pub path: Vec<PathStep>,
-    /// What was expected there, as Puppet writes types (`Integer[0, 10]`), or in words (`the key
-    /// 'a'`, `a size of 1 at least`).
+    /// The expected type in Puppet's notation (`Integer[0, 10]`), or a phrase (`the key 'a'`).
     pub expected: String,
-    /// What was found there: the name of the type (`String`), or in words.
+    /// The name of the actual type (`String`), or a phrase.
     pub found: String,
-    /// What may help: a name that is near to one which is not known.
+    /// Help, such as a suggestion for a misspelled type name.
     pub hint: Option<String>,
 }
 
 /// One step into a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PathStep {
-    /// An element of an array, from 0.
+    /// A zero-based array index.
     Index(usize),
     /// The value of a key.
     Entry(Key),
@@ -57,7 +56,7 @@ impl fmt::Display for Mismatch {
 
 impl std::error::Error for Mismatch {}
 
-/// Checks that the value is of the type; the error says where it first is not.
+/// Checks a value against a type and reports the first mismatch.
 pub fn assert(ty: &Type, value: &Value) -> Result<(), Mismatch> {
     if ty.accepts(value) {
         return Ok(());
@@ -67,7 +66,7 @@ pub fn assert(ty: &Type, value: &Value) -> Result<(), Mismatch> {
     Err(Mismatch { path, expected, found, hint: hint_of(ty, MAX_DEPTH) })
 }
 
-/// Finds the first part which is at fault. The value is known to be not of the type.
+/// Finds the first mismatch in a value that the type has rejected.
 fn explain(
     ty: &Type,
     value: &View<'_>,
@@ -76,7 +75,7 @@ fn explain(
 ) -> (String, String) {
     let whole = || (ty.to_string(), type_name(value).to_owned());
     let Some(depth) = depth.checked_sub(1) else {
-        return (format!("no more than {MAX_DEPTH} levels"), "a deeper value".to_owned());
+        return (format!("no more than {MAX_DEPTH} levels"), "deeper nesting".to_owned());
     };
     let inner = |ty: &Type, value: &Value, step, path: &mut Vec<PathStep>| {
         let seen = view(value);
@@ -135,7 +134,7 @@ fn explain(
                 })?;
                 path.push(PathStep::Key(unknown));
                 let names: Vec<&str> = fields.iter().map(|field| field.name.as_str()).collect();
-                Some((format!("one of the keys {}", names.join(", ")), "another one".to_owned()))
+                Some((format!("one of the keys {}", names.join(", ")), "an unknown key".to_owned()))
             })
         }
         _ => None,
@@ -151,22 +150,22 @@ fn sizes(ty: &Type, size: Range<i64>, found: usize) -> (String, String) {
     let words = match (size.min, size.max) {
         (min, Some(max)) if min.unwrap_or(0) == max => format!("of {max}"),
         (Some(min), Some(max)) => format!("of {min} to {max}"),
-        (None, Some(max)) => format!("of {max} at most"),
-        (min, None) => format!("of {} at least", min.unwrap_or(0)),
+        (None, Some(max)) => format!("of at most {max}"),
+        (min, None) => format!("of at least {}", min.unwrap_or(0)),
     };
-    (format!("{ty}, a size {words}"), format!("a size of {found}"))
+    (format!("{ty} with a size {words}"), format!("a size of {found}"))
 }
 
-/// What to say of a type in it that is not known.
+/// Returns help if the type contains an unknown or non-data type.
 pub(super) fn hint_of(ty: &Type, depth: usize) -> Option<String> {
     let depth = depth.checked_sub(1)?;
     let inner = |ty: &Type| hint_of(ty, depth);
     match ty {
         Type::Unknown(name) => Some(match nearest(name) {
-            Some(near) => format!("`{name}` is not a known type; is `{near}` meant?"),
-            None => format!("`{name}` is not a known type of data"),
+            Some(near) => format!("`{name}` is not a known type; did you mean `{near}`?"),
+            None => format!("`{name}` is not a known data type"),
         }),
-        Type::Foreign(name) => Some(format!("no data is of the type `{name}`")),
+        Type::Foreign(name) => Some(format!("data cannot have the type `{name}`")),
         Type::Optional(Some(ty))
         | Type::NotUndef(Some(ty))
         | Type::Sensitive(Some(ty))

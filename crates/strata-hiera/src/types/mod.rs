@@ -1,9 +1,8 @@
-//! The part of Puppet's type system which data needs: reading, checking and converting.
+//! The subset of Puppet's type system that applies to data.
 //!
-//! A type is read from text ([`parse`]), checked against a value ([`assert()`], [`Type::accepts`])
-//! or used to make a value of another kind ([`convert`], the `convert_to` of `lookup_options`).
-//! The rules are those of Puppet 7.23; what has no meaning for data (resources, callables) is
-//! read, but accepts nothing.
+//! [`parse`] reads a type expression, [`assert()`] and [`Type::accepts`] check a value, and
+//! [`convert`] implements `convert_to`. The rules follow Puppet 7.23. Types that do not describe
+//! data, such as resources and callables, parse but accept nothing.
 
 mod ast;
 mod binary;
@@ -16,7 +15,6 @@ mod display;
 mod error;
 mod float;
 mod format;
-mod infer;
 mod instance;
 mod integer;
 mod mismatch;
@@ -34,7 +32,6 @@ mod sprintf_float;
 mod string;
 mod string_container;
 mod strptime;
-mod time;
 mod timespan;
 mod timespan_format;
 mod timestamp;
@@ -58,5 +55,5 @@ pub use pattern::{BadPattern, Pattern};
 pub use semver::Version;
 pub use semver_range::VersionRange;
 
-/// How deep types and values may be nested; what lies deeper is refused.
+/// The maximum nesting depth of types and values.
 pub const MAX_DEPTH: usize = 200;

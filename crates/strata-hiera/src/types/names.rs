@@ -1,6 +1,6 @@
-//! The names of types.
+//! Type names and spelling suggestions.
 
-/// The types that data can be of, as Puppet writes them.
+/// The types that data can have, in Puppet's spelling.
 pub(super) const DATA_TYPES: &[&str] = &[
     "Any",
     "Array",
@@ -37,7 +37,7 @@ pub(super) const DATA_TYPES: &[&str] = &[
     "Variant",
 ];
 
-/// Types of Puppet that no data is of.
+/// Puppet types that data cannot have.
 pub(super) const FOREIGN_TYPES: &[&str] = &[
     "Callable",
     "CatalogEntry",
@@ -55,10 +55,10 @@ pub(super) const FOREIGN_TYPES: &[&str] = &[
     "TypeSet",
 ];
 
-/// The known name nearest to `name`, if one is near enough to be meant.
+/// Suggests a known name for a likely typo.
 pub(super) fn nearest(name: &str) -> Option<&'static str> {
     let wanted = name.trim_start_matches("::").to_ascii_lowercase();
-    // Longer names take more slips of the finger; a third of the letters is too many.
+    // Allow more typos in longer names, up to a third of the letters.
     let limit = (wanted.len() / 3).clamp(1, 3);
     DATA_TYPES
         .iter()
@@ -68,7 +68,7 @@ pub(super) fn nearest(name: &str) -> Option<&'static str> {
         .map(|(_, known)| known)
 }
 
-/// The number of changed, added or missing letters; more than `limit` if the lengths tell so.
+/// The edit distance. Returns early with more than `limit` if the lengths differ too much.
 fn distance(a: &str, b: &str, limit: usize) -> usize {
     let (a, b) = (a.as_bytes(), b.as_bytes());
     if a.len().abs_diff(b.len()) > limit {
@@ -92,7 +92,7 @@ mod tests {
     use super::nearest;
 
     #[test]
-    fn slips_find_the_name_and_strangers_do_not() {
+    fn only_close_names_are_suggested() {
         assert_eq!(nearest("Interger"), Some("Integer"));
         assert_eq!(nearest("integer"), Some("Integer"));
         assert_eq!(nearest("Strng"), Some("String"));

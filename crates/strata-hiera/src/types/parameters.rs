@@ -1,4 +1,4 @@
-//! The parameters between the brackets of a type.
+//! Type parameters: the values between the brackets.
 
 use arcstr::ArcStr;
 use strata_value::{Key, Map, Value};
@@ -6,13 +6,12 @@ use strata_value::{Key, Map, Value};
 use super::semver_range::VersionRange;
 use super::{Field, Pattern, Range, Type, TypeError};
 
-/// A parameter of a type, and where it was written.
+/// A type parameter and its offset.
 pub(super) struct Argument {
     pub(super) offset: usize,
     pub(super) parameter: Parameter,
 }
 
-/// What may stand between the brackets of a type.
 pub(super) enum Parameter {
     Type(Type),
     Text(String),
@@ -26,7 +25,7 @@ pub(super) enum Parameter {
     List(Vec<Argument>),
 }
 
-/// The parameters not used yet, the next one last.
+/// The remaining parameters, in reverse order.
 pub(super) struct Parameters {
     known: &'static str,
     offset: usize,
@@ -34,13 +33,12 @@ pub(super) struct Parameters {
 }
 
 impl Parameters {
-    /// The parameters of a type of this name, written at an offset.
     pub(super) fn new(known: &'static str, offset: usize, mut arguments: Vec<Argument>) -> Self {
         arguments.reverse();
         Self { known, offset, rest: arguments }
     }
 
-    /// Fails if a parameter is left.
+    /// Rejects any remaining parameter.
     pub(super) fn end(&self) -> Result<(), TypeError> {
         match self.rest.last() {
             None => Ok(()),
@@ -52,7 +50,7 @@ impl Parameters {
     }
 
     fn wrong<T>(&self, offset: usize, expected: &str) -> Result<T, TypeError> {
-        Err(TypeError::new(offset, format!("`{}` takes {expected} here", self.known)))
+        Err(TypeError::new(offset, format!("`{}` expects {expected} here", self.known)))
     }
 
     pub(super) fn next(&mut self) -> Result<Argument, TypeError> {
@@ -73,7 +71,7 @@ impl Parameters {
         match argument.parameter {
             Parameter::Type(ty) => Ok(ty),
             Parameter::Text(text) => Ok(Type::Literal(text.into())),
-            _ => self.wrong(argument.offset, "a type or a text"),
+            _ => self.wrong(argument.offset, "a type or a string"),
         }
     }
 
@@ -85,7 +83,7 @@ impl Parameters {
         Ok(types)
     }
 
-    /// The element type of an array: given, or left out before two sizes.
+    /// Takes an array's element type, which may be omitted before two sizes.
     pub(super) fn element_type(&mut self) -> Result<Type, TypeError> {
         match self.rest.as_slice() {
             [second, first] if is_size(first) && is_size(second) => Ok(Type::Any),
@@ -96,12 +94,12 @@ impl Parameters {
     pub(super) fn entry_types(&mut self) -> Result<(Type, Type), TypeError> {
         match self.rest.as_slice() {
             [second, first] if is_size(first) && is_size(second) => Ok((Type::Any, Type::Any)),
-            [] | [_] => self.wrong(self.offset, "a type of keys and one of values"),
+            [] | [_] => self.wrong(self.offset, "a key type and a value type"),
             _ => Ok((self.one_type()?, self.one_type()?)),
         }
     }
 
-    /// A size: nothing, a least number, least and greatest, or an Integer type.
+    /// Takes an optional size: a minimum, a minimum and a maximum, or an `Integer` type.
     pub(super) fn size(&mut self) -> Result<Range<i64>, TypeError> {
         let range = match self.rest.as_slice() {
             [Argument { parameter: Parameter::Type(Type::Integer(range)), .. }] => {
@@ -116,7 +114,7 @@ impl Parameters {
         Ok(Range { min, max: range.max.map(clamp) })
     }
 
-    /// One or two ends of a range.
+    /// Takes one or two bounds.
     pub(super) fn range<T: PartialOrd + Copy>(
         &mut self,
         end: fn(&Argument) -> Result<Option<T>, TypeError>,
@@ -127,7 +125,7 @@ impl Parameters {
         if let (Some(a), Some(b)) = (min, max)
             && a > b
         {
-            return Err(TypeError::new(offset, "the least is above the greatest; swap them"));
+            return Err(TypeError::new(offset, "the minimum exceeds the maximum; swap them"));
         }
         Ok(Range { min, max })
     }
@@ -136,17 +134,17 @@ impl Parameters {
         match &argument.parameter {
             Parameter::Int(n) => Ok(Some(*n)),
             _ if is_default(argument) => Ok(None),
-            _ => Err(TypeError::new(argument.offset, "an integer or `default` is expected here")),
+            _ => Err(TypeError::new(argument.offset, "expected an integer or `default`")),
         }
     }
 
     pub(super) fn float(argument: &Argument) -> Result<Option<f64>, TypeError> {
         match &argument.parameter {
-            #[expect(clippy::cast_precision_loss, reason = "Puppet makes the same float of it")]
+            #[expect(clippy::cast_precision_loss, reason = "Puppet rounds the same way")]
             Parameter::Int(n) => Ok(Some(*n as f64)),
             Parameter::Float(n) => Ok(Some(*n)),
             _ if is_default(argument) => Ok(None),
-            _ => Err(TypeError::new(argument.offset, "a number or `default` is expected here")),
+            _ => Err(TypeError::new(argument.offset, "expected a number or `default`")),
         }
     }
 
@@ -164,7 +162,7 @@ impl Parameters {
             let argument = self.next()?;
             match argument.parameter {
                 Parameter::Text(text) => values.push(text.into()),
-                _ => return self.wrong(argument.offset, "words or quoted texts"),
+                _ => return self.wrong(argument.offset, "bare words or quoted strings"),
             }
         }
         values.sort_unstable();
@@ -185,7 +183,7 @@ impl Parameters {
                     patterns.push(read(source.as_deref().unwrap_or_default())?);
                 }
                 Parameter::Type(Type::Pattern(inner)) => patterns.extend(inner),
-                _ => return self.wrong(argument.offset, "regular expressions, as `/^a/`"),
+                _ => return self.wrong(argument.offset, "regular expressions such as `/^a/`"),
             }
         }
         Ok(patterns)
@@ -205,12 +203,12 @@ impl Parameters {
     pub(super) fn fields(&mut self) -> Result<Vec<Field>, TypeError> {
         let argument = self.next()?;
         let Parameter::Hash(entries) = argument.parameter else {
-            return self.wrong(argument.offset, "a hash of keys and types, as `{a => Integer}`");
+            return self.wrong(argument.offset, "a hash of types such as `{a => Integer}`");
         };
         let mut fields: Vec<Field> = vec![];
         for (key, value) in entries {
             let Parameter::Type(ty) = value.parameter else {
-                return self.wrong(value.offset, "a type as the value of a key");
+                return self.wrong(value.offset, "a type for each key");
             };
             let (name, given) = match key.parameter {
                 Parameter::Text(name) => (Some(name.into()), None),
@@ -221,9 +219,9 @@ impl Parameters {
             };
             let Some(name) = name.filter(|name: &ArcStr| !name.is_empty()) else {
                 return self
-                    .wrong(key.offset, "a word, `Optional[word]` or `NotUndef[word]` as key");
+                    .wrong(key.offset, "a key such as `name`, `Optional[name]` or `NotUndef[name]`");
             };
-            // Without a word to the contrary, a key whose value may be undef may be absent.
+            // By default, a key is optional if its value may be undef.
             let optional = given.unwrap_or_else(|| ty.accepts(&Value::NULL));
             fields.retain(|field| field.name != name);
             fields.push(Field { name, optional, ty });
@@ -235,7 +233,7 @@ impl Parameters {
         let mut ranges = vec![];
         while let Some(argument) = self.rest.pop() {
             let Parameter::Text(text) = &argument.parameter else {
-                return self.wrong(argument.offset, "ranges of versions, as `'>=1.0.0 <2.0.0'`");
+                return self.wrong(argument.offset, "version ranges such as `'>=1.0.0 <2.0.0'`");
             };
             let range = VersionRange::parse(text);
             ranges.push(range.map_err(|reason| TypeError::new(argument.offset, reason))?);
@@ -260,7 +258,7 @@ fn is_size(argument: &Argument) -> bool {
     is_default(argument) || matches!(argument.parameter, Parameter::Int(_))
 }
 
-/// The text that a type of one text stands for.
+/// Returns the string of a type that accepts exactly one.
 fn literal(ty: Type) -> Option<ArcStr> {
     match ty {
         Type::Literal(text) => Some(text),
@@ -268,7 +266,7 @@ fn literal(ty: Type) -> Option<ArcStr> {
     }
 }
 
-/// A parameter as a value, for those of `Init`.
+/// Converts a parameter of `Init` to a value.
 fn value_of(argument: Argument) -> Result<Value, TypeError> {
     Ok(match argument.parameter {
         Parameter::Text(text) => Value::string(text),
@@ -286,7 +284,7 @@ fn value_of(argument: Argument) -> Result<Value, TypeError> {
             Value::map(entries)
         }
         Parameter::Type(_) | Parameter::Regex(_) => {
-            return Err(TypeError::new(argument.offset, "arguments of `Init` are plain data"));
+            return Err(TypeError::new(argument.offset, "the arguments of `Init` must be plain data"));
         }
     })
 }

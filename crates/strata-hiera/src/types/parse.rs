@@ -1,59 +1,59 @@
-//! Type expressions.
+//! The parser for type expressions.
 
 use super::build;
 use super::parameters::{Argument, Parameter};
-use super::token::{Token, Words};
+use super::token::{Token, Lexer};
 use super::{MAX_DEPTH, Pattern, Type, TypeError, names};
 
-/// The type which a text such as `Array[Variant[Integer, String[1]], 1]` names.
+/// Parses a type expression such as `Array[Variant[Integer, String[1]], 1]`.
 ///
-/// Names are told apart without regard to case after the first letter, as in Puppet. A name that
-/// is not known gives [`Type::Unknown`]. What is no type (`integer`, `'text'`, `Integer[`), has the
-/// wrong parameters or is nested deeper than [`MAX_DEPTH`] is an error.
+/// As in Puppet, names are case-insensitive after the first letter. An unknown name gives
+/// [`Type::Unknown`]. Invalid syntax (`integer`, `'text'`, `Integer[`), invalid parameters and
+/// nesting deeper than [`MAX_DEPTH`] are errors.
 pub fn parse(text: &str) -> Result<Type, TypeError> {
-    // Puppet knows these two by heart; with other numbers the form is an error there too.
+    // Puppet special-cases these two, and rejects the same form with other numbers.
     if text == "Array[1]" {
         return parse("Array[Any, 1]");
     }
-    let mut parser = Parser { words: Words::new(text), text, depth: 0 };
+    let mut parser = Parser { lexer: Lexer::new(text), text, depth: 0 };
     let argument = parser.expression()?;
-    match parser.words.next()? {
+    match parser.lexer.next()? {
         (_, Token::End) => {}
         (at, Token::Open('[')) => {
             return Err(TypeError::new(at, "remove the space before `[`"));
         }
         (at, _) => {
-            return Err(TypeError::new(at, "the type ends before this; remove what follows"));
+            return Err(TypeError::new(at, "unexpected input after the type"));
         }
     }
     match argument.parameter {
         Parameter::Type(ty) => Ok(ty),
         Parameter::Text(word) => Err(no_type(argument.offset, &word)),
         _ => {
-            Err(TypeError::new(argument.offset, "a type is expected, as `Integer` or `String[1]`"))
+            Err(TypeError::new(argument.offset, "expected a type such as `Integer` or `String[1]`"))
         }
     }
 }
 
 fn no_type(offset: usize, word: &str) -> TypeError {
     match names::nearest(word) {
-        Some(name) => TypeError::new(offset, format!("this is no type; write `{name}`")),
-        None => TypeError::new(offset, "this is no type; names of types begin with a capital"),
+        Some(name) => TypeError::new(offset, format!("this is not a type; write `{name}`")),
+        None => TypeError::new(offset, "this is not a type; type names start with a capital letter"),
     }
 }
 
 struct Parser<'t> {
-    words: Words<'t>,
+    lexer: Lexer<'t>,
     text: &'t str,
     depth: usize,
 }
 
 impl Parser<'_> {
     fn expression(&mut self) -> Result<Argument, TypeError> {
-        let (offset, token) = self.words.next()?;
+        let (offset, token) = self.lexer.next()?;
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            let message = format!("types are nested more than {MAX_DEPTH} deep");
+            let message = format!("types are nested more than {MAX_DEPTH} levels deep");
             return Err(TypeError::new(offset, message));
         }
         let parameter = self.parameter(offset, token)?;
@@ -74,32 +74,32 @@ impl Parser<'_> {
             Token::Regex(source) => Parameter::Regex(
                 Pattern::new(&source).map_err(|bad| TypeError::new(offset, bad.to_string()))?,
             ),
-            Token::Minus => match self.words.next()? {
+            Token::Minus => match self.lexer.next()? {
                 (_, Token::Int(n)) => Parameter::Int(-n),
                 (_, Token::Float(n)) => Parameter::Float(-n),
-                (at, _) => return Err(TypeError::new(at, "a number is expected after `-`")),
+                (at, _) => return Err(TypeError::new(at, "expected a number after `-`")),
             },
             Token::Open('{') => Parameter::Hash(self.entries()?),
             Token::Open(_) => Parameter::List(self.arguments()?),
-            Token::End => return Err(TypeError::new(offset, "a type is missing here")),
+            Token::End => return Err(TypeError::new(offset, "expected a type")),
             Token::Close(_) | Token::Comma | Token::Arrow => {
-                return Err(TypeError::new(offset, "a type or value is missing before this"));
+                return Err(TypeError::new(offset, "expected a type or a value"));
             }
         })
     }
 
-    /// A type by its name, with the parameters that follow without a space.
+    /// Parses a named type. Its parameters must follow without a space.
     fn named(&mut self, offset: usize, name: &str) -> Result<Type, TypeError> {
-        if !self.text[self.words.at..].starts_with('[') {
+        if !self.text[self.lexer.at..].starts_with('[') {
             return Ok(build::plain(name));
         }
-        self.words.next()?;
+        self.lexer.next()?;
         let arguments = self.arguments()?;
-        let written = &self.text[offset..self.words.at];
+        let written = &self.text[offset..self.lexer.at];
         build::with_parameters(offset, name, written, arguments)
     }
 
-    /// Up to the closing bracket; pairs without braces make one hash.
+    /// Parses up to the closing bracket. Pairs without braces form one hash.
     fn arguments(&mut self) -> Result<Vec<Argument>, TypeError> {
         let mut arguments: Vec<Argument> = vec![];
         loop {
@@ -120,13 +120,13 @@ impl Parser<'_> {
                 arguments.push(argument);
             }
             if !self.at(&Token::Comma)? {
-                self.expect(&Token::Close(']'), "`,` or `]` is expected here")?;
+                self.expect(&Token::Close(']'), "expected `,` or `]`")?;
                 return Ok(arguments);
             }
         }
     }
 
-    /// The entries of a hash, up to the closing brace.
+    /// Parses hash entries up to the closing brace.
     fn entries(&mut self) -> Result<Vec<(Argument, Argument)>, TypeError> {
         let mut entries = vec![];
         loop {
@@ -134,28 +134,28 @@ impl Parser<'_> {
                 return Ok(entries);
             }
             let key = self.expression()?;
-            self.expect(&Token::Arrow, "`=>` and a type are expected after a key")?;
+            self.expect(&Token::Arrow, "expected `=>` and a type after the key")?;
             entries.push((key, self.expression()?));
             if !self.at(&Token::Comma)? {
-                self.expect(&Token::Close('}'), "`,` or `}` is expected here")?;
+                self.expect(&Token::Close('}'), "expected `,` or `}`")?;
                 return Ok(entries);
             }
         }
     }
 
-    /// Takes the next word if it is this one.
+    /// Consumes the next token if it matches.
     fn at(&mut self, token: &Token) -> Result<bool, TypeError> {
-        let before = self.words.at;
-        let (_, found) = self.words.next()?;
+        let before = self.lexer.at;
+        let (_, found) = self.lexer.next()?;
         let same = found == *token;
         if !same {
-            self.words.at = before;
+            self.lexer.at = before;
         }
         Ok(same)
     }
 
     fn expect(&mut self, token: &Token, message: &str) -> Result<(), TypeError> {
-        let (offset, found) = self.words.next()?;
+        let (offset, found) = self.lexer.next()?;
         if found == *token { Ok(()) } else { Err(TypeError::new(offset, message)) }
     }
 }

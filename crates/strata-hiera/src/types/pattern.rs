@@ -1,30 +1,32 @@
-//! Regular expressions of Ruby.
+//! Ruby regular expressions.
 
 use std::fmt;
 
 use arcstr::ArcStr;
 use fancy_regex::{Regex, RegexBuilder};
 
-/// A regular expression in Ruby's syntax: `^` and `$` match at lines, `m` lets `.` match a line
-/// feed, `\d`, `\s` and `\w` are ASCII, `[[:alpha:]]` and its like are Unicode.
+/// A regular expression in Ruby's syntax.
+///
+/// `^` and `$` match at line boundaries, and the `m` flag lets `.` match a newline. `\d`, `\s` and
+/// `\w` are ASCII-only; POSIX classes such as `[[:alpha:]]` cover Unicode.
 #[derive(Clone, Debug)]
 pub struct Pattern {
     source: ArcStr,
     regex: Regex,
 }
 
-/// A regular expression that cannot be read: what is wrong with it.
+/// The reason why a regular expression is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadPattern(pub String);
 
-/// A search gives up, and finds nothing, after this many steps back.
+/// A search that backtracks more often than this finds no match.
 const BACKTRACK_LIMIT: usize = 1_000_000;
 
-/// Longest source of a pattern, in bytes.
+/// The maximum length of a pattern, in bytes.
 const MAX_SOURCE: usize = 64 * 1024;
 
 impl Pattern {
-    /// The pattern of this source, without the delimiters.
+    /// Compiles a pattern, given without its delimiters.
     pub fn new(source: &str) -> Result<Self, BadPattern> {
         if source.len() > MAX_SOURCE {
             return Err(BadPattern(format!("longer than {MAX_SOURCE} bytes")));
@@ -38,13 +40,13 @@ impl Pattern {
         Ok(Self { source: source.into(), regex })
     }
 
-    /// What was written between the delimiters.
+    /// The pattern as written, without its delimiters.
     pub fn source(&self) -> &ArcStr {
         &self.source
     }
 
-    /// Whether the pattern matches anywhere in the text. A search beyond the limit of steps
-    /// counts as no match.
+    /// Whether the pattern matches anywhere in the string. Returns `false` if the search exceeds
+    /// the backtracking limit.
     pub fn is_match(&self, text: &str) -> bool {
         self.regex.is_match(text).unwrap_or(false)
     }
@@ -58,13 +60,13 @@ impl PartialEq for Pattern {
 
 impl fmt::Display for BadPattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the regular expression is not acceptable: {}", self.0)
+        write!(f, "invalid regular expression: {}", self.0)
     }
 }
 
 impl std::error::Error for BadPattern {}
 
-/// The source with Ruby's meanings written in the words of the regex library.
+/// Translates Ruby's syntax to that of `fancy_regex`.
 fn translate(source: &str) -> String {
     let mut out = String::with_capacity(source.len() + 16);
     let mut rest = source;
@@ -83,7 +85,7 @@ fn translate(source: &str) -> String {
             }
             '[' => {
                 classes += 1;
-                // A bracket right after the opening one is a member, as is one after `^`.
+                // A `]` directly after `[` or `[^` is a literal.
                 let lead = if rest.starts_with("[^]") || rest.starts_with("[]") {
                     rest.find(']').unwrap_or(1)
                 } else {
@@ -114,7 +116,7 @@ fn copy(rest: &str, len: usize, out: &mut String) -> usize {
     len
 }
 
-/// An escape; the number of bytes it takes.
+/// Translates an escape and returns the number of bytes consumed.
 fn escape(rest: &str, in_class: bool, out: &mut String) -> usize {
     let Some(c) = rest[1..].chars().next() else {
         return copy(rest, 1, out);
@@ -139,7 +141,7 @@ fn escape(rest: &str, in_class: bool, out: &mut String) -> usize {
     2
 }
 
-/// `[:alpha:]` and its like: the length of the name and what stands for it.
+/// Returns the length and translation of a POSIX class such as `[:alpha:]`.
 fn posix_class(rest: &str) -> Option<(usize, &'static str)> {
     let name = rest.strip_prefix("[:")?;
     let end = name.find(":]")?;
@@ -160,7 +162,7 @@ fn posix_class(rest: &str) -> Option<(usize, &'static str)> {
     Some((end + 4, replacement))
 }
 
-/// The flags of a group: Ruby's `m` is the library's `s`. The number of bytes taken.
+/// Translates group flags (Ruby's `m` becomes `s`) and returns the number of bytes consumed.
 fn flags(rest: &str, out: &mut String) -> usize {
     let end = rest[2..].bytes().position(|b| !matches!(b, b'i' | b'm' | b'x' | b'-'));
     let end = end.map_or(rest.len(), |at| at + 2);
@@ -178,7 +180,7 @@ mod tests {
     use super::Pattern;
 
     #[test]
-    fn ruby_meanings() {
+    fn patterns_follow_ruby() {
         // Checked with `ruby -e 'p "…" =~ /…/'`.
         for (source, text, expected) in [
             ("^b$", "a\nb\nc", true),
@@ -204,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ruby_refuses_is_refused() {
+    fn invalid_ruby_patterns_are_rejected() {
         for source in ["(", "[a", "*", "a(?<n>b", r"\p{NoSuch}"] {
             assert!(Pattern::new(source).is_err(), "{source}");
         }

@@ -1,16 +1,16 @@
-//! Strings as Puppet writes them in its own language (`%p`).
+//! Puppet string literals (`%p`).
 
 use std::fmt::Write as _;
 
-/// The text in single quotes, or in double quotes if it has control characters.
+/// Uses single quotes, unless the string contains control characters.
 pub(super) fn single_quoted(text: &str) -> String {
     if text.chars().any(|c| c < ' ') {
         return double_quoted(text);
     }
     let mut quoted = String::with_capacity(text.len() + 2);
     quoted.push('\'');
-    // As Puppet, write a backslash and the character after it as they are: a quote that follows a
-    // backslash gets no second one.
+    // Like Puppet, copy a backslash and the next character unchanged, so an escaped quote is not
+    // escaped again.
     let mut escaped = false;
     for c in text.chars() {
         match c {
@@ -31,7 +31,6 @@ pub(super) fn single_quoted(text: &str) -> String {
     quoted
 }
 
-/// The text in double quotes, with escapes.
 pub(super) fn double_quoted(text: &str) -> String {
     let mut quoted = String::with_capacity(text.len() + 2);
     quoted.push('"');

@@ -6,12 +6,12 @@ use std::fmt;
 use strata_value::Value;
 
 use super::convert::{capsule, named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::view::View;
 
-/// A version (semver.org 2.0.0): numbers of 64 bits, pre-release and build identifiers.
+/// A semantic version (semver.org 2.0.0) with 64-bit numbers.
 ///
-/// The order is that of precedence; the build does not count in it, but does in equality.
+/// Build metadata affects equality but not precedence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version {
     /// Major, minor, patch.
@@ -23,15 +23,14 @@ pub struct Version {
 }
 
 impl Version {
-    /// The stable version of these numbers.
+    /// Creates a version without pre-release or build identifiers.
     pub const fn stable(major: u64, minor: u64, patch: u64) -> Self {
         Self { numbers: [major, minor, patch], prerelease: String::new(), build: String::new() }
     }
 
-    /// The version of the text, with nothing around it but a line feed at the end; the error is
-    /// the reason.
+    /// Parses a version, allowing one trailing newline. The error describes the problem.
     pub fn parse(text: &str) -> Result<Self, &'static str> {
-        const SHAPE: &str = "the text is not a version of the form `1.2.3`, `1.2.3-rc.1+5`";
+        const SHAPE: &str = "the string is not a version such as `1.2.3` or `1.2.3-rc.1+5`";
         let text = text.strip_suffix('\n').unwrap_or(text);
         let (text, build) = match text.split_once('+') {
             Some((text, build)) => (text, Some(build)),
@@ -66,7 +65,7 @@ impl Version {
         self.prerelease.is_empty()
     }
 
-    /// The order of precedence.
+    /// Compares two versions by precedence.
     pub fn precedence(&self, other: &Self) -> Ordering {
         self.numbers.cmp(&other.numbers).then_with(|| match (self.is_stable(), other.is_stable()) {
             (true, stable) => stable.cmp(&true).reverse(),
@@ -90,7 +89,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// Numbers by value and before words, words by their letters, a longer list after its beginning.
+/// Numbers sort by value and before words. Lexer sort lexically, and a prefix sorts first.
 fn identifiers(a: &str, b: &str) -> Ordering {
     let (mut left, mut right) = (a.split('.'), b.split('.'));
     loop {
@@ -99,7 +98,7 @@ fn identifiers(a: &str, b: &str) -> Ordering {
             (None, Some(_)) => return Ordering::Less,
             (Some(_), None) => return Ordering::Greater,
             (Some(x), Some(y)) => match (is_numeric(x), is_numeric(y)) {
-                // Without leading zeros the longer number is the greater one.
+                // There are no leading zeros, so the longer number is greater.
                 (true, true) => x.len().cmp(&y.len()).then_with(|| x.cmp(y)),
                 (true, false) => Ordering::Less,
                 (false, true) => Ordering::Greater,
@@ -114,7 +113,7 @@ fn identifiers(a: &str, b: &str) -> Ordering {
 
 /// A number without a leading zero.
 pub(super) fn number(digits: &str) -> Option<u64> {
-    let sound = is_numeric(digits) && (digits.len() == 1 || !digits.starts_with('0'));
+    let valid = is_numeric(digits) && (digits.len() == 1 || !digits.starts_with('0'));
     sound.then(|| digits.parse().ok())?
 }
 
@@ -124,14 +123,14 @@ fn is_numeric(text: &str) -> bool {
 
 /// Identifiers separated by dots.
 pub(super) fn is_qualifier(text: &str) -> bool {
-    let sound =
+    let valid =
         |id: &str| !id.is_empty() && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
     text.split('.').all(sound)
 }
 
-/// A version of its text, or of major, minor and patch numbers and two qualifiers; a hash may hold
-/// the latter under `major`, `minor`, `patch`, `prerelease`, `build`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts a version string, or three numbers and two qualifiers. The named form is a hash with
+/// `major`, `minor`, `patch`, `prerelease` and `build`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     let version = match (value, arguments) {
         (View::Text(text), []) => Version::parse(text)?,
         (View::Hash(map), []) => {
@@ -144,21 +143,21 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
             let [prerelease, build] = [qualifiers.first(), qualifiers.get(1)];
             of([Some(&major), Some(minor), Some(patch)], prerelease, build)?
         }
-        (_, []) => return Err("expected is the text of a version".into()),
+        (_, []) => return Err("expected a version string".into()),
         _ => return Err(parts()),
     };
     Ok(capsule("semver", version.to_string()))
 }
 
-fn parts() -> Refusal {
-    no_such_arguments("major, minor and patch as integers, then the texts of pre-release and build")
+fn parts() -> Reason {
+    no_such_arguments("integers for major, minor and patch, then strings for pre-release and build")
 }
 
 fn of(
     numbers: [Option<&Value>; 3],
     prerelease: Option<&Value>,
     build: Option<&Value>,
-) -> Result<Version, Refusal> {
+) -> Result<Version, Reason> {
     let number = |value: Option<&Value>| {
         value.and_then(Value::as_int).and_then(|n| u64::try_from(n).ok()).ok_or_else(parts)
     };

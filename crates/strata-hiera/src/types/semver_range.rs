@@ -1,26 +1,25 @@
-//! `SemVerRange.new` and ranges of versions (the grammar of node-semver, as Puppet reads it).
+//! `SemVerRange.new` and version ranges, in Puppet's variant of the node-semver grammar.
 
 use std::cmp::Ordering;
 
 use strata_value::Value;
 
 use super::convert::{capsule, no_such_arguments};
-use super::error::Refusal;
+use super::error::Reason;
 use super::semver::{Version, is_qualifier, number};
 use super::view::View;
 
-/// Versions between limits: `>=1.0.0 <2.0.0 || ~3.1`.
+/// A version range such as `>=1.0.0 <2.0.0 || ~3.1`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct VersionRange {
     text: String,
-    /// One of these, each with all of its limits.
+    /// A version must satisfy every limit of at least one alternative.
     alternatives: Vec<Vec<Limit>>,
 }
 
-/// One limit.
 #[derive(Clone, Debug, PartialEq)]
 struct Limit {
-    /// How the version may compare to the limit: less, equal, greater.
+    /// The allowed results of comparing a version with the limit: less, equal, greater.
     allowed: [bool; 3],
     version: Version,
 }
@@ -31,13 +30,13 @@ const AT_MOST: [bool; 3] = [true, true, false];
 const BELOW: [bool; 3] = [true, false, false];
 const EXACT: [bool; 3] = [false, true, false];
 
-const SHAPE: &str = "the text is not a range of versions, as `>=1.0.0 <2.0.0`, `1.x` or `~1.2`";
+const SHAPE: &str = "the string is not a version range such as `>=1.0.0 <2.0.0`, `1.x` or `~1.2`";
 
-/// Longest text of a range, in bytes.
+/// The maximum length of a range, in bytes.
 const MAX_LEN: usize = 4096;
 
 impl VersionRange {
-    /// The range of the text; the error is the reason.
+    /// Parses a range. The error describes the problem.
     pub fn parse(text: &str) -> Result<Self, &'static str> {
         let lead = text.starts_with(|c: char| c.is_ascii_whitespace());
         if text.len() > MAX_LEN || lead && !text.trim().is_empty() {
@@ -55,13 +54,14 @@ impl VersionRange {
         Ok(Self { text: text.to_owned(), alternatives })
     }
 
-    /// The text it was read from.
+    /// The range as written.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// Whether the version is in the range. A pre-release is only if a limit is one of the same
-    /// version, or the range is `*`.
+    /// Whether the range includes the version.
+    ///
+    /// A pre-release only matches `*`, or a range that names a pre-release of the same version.
     pub fn includes(&self, version: &Version) -> bool {
         self.alternatives.iter().any(|limits| {
             let named = limits.is_empty()
@@ -87,7 +87,7 @@ impl Limit {
     }
 }
 
-/// Takes spaces, or spaces and a `v`, after an operator away.
+/// Removes spaces, and a `v` that follows them, after each operator.
 fn join_operators(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
@@ -103,7 +103,7 @@ fn join_operators(text: &str) -> String {
     out
 }
 
-/// Limits separated by spaces, or two versions with a dash between them.
+/// Parses space-separated limits or a hyphen range.
 fn alternative(text: &str) -> Result<Vec<Limit>, &'static str> {
     let words: Vec<&str> = text.split_ascii_whitespace().collect();
     if let [low, "-", high] = words.as_slice() {
@@ -120,7 +120,7 @@ fn alternative(text: &str) -> Result<Vec<Limit>, &'static str> {
     Ok(limits)
 }
 
-/// A limit that no version keeps.
+/// A limit that no version satisfies.
 const fn nothing() -> Limit {
     Limit::new([false; 3], Version::stable(0, 0, 0))
 }
@@ -164,13 +164,13 @@ impl Partial {
         Ok(Self { parts, version })
     }
 
-    /// With zeros for what is missing.
+    /// Fills missing parts with zeros.
     fn filled(self) -> Version {
         self.version
     }
 }
 
-/// The version after all of the same leading numbers.
+/// The first version after all those with these leading numbers.
 const fn after(major: u64, minor: Option<u64>) -> Version {
     match minor {
         Some(minor) => Version::stable(major, minor.saturating_add(1), 0),
@@ -178,7 +178,7 @@ const fn after(major: u64, minor: Option<u64>) -> Version {
     }
 }
 
-/// A partial version with an operator before it.
+/// Parses an operator followed by a partial version.
 fn simple(word: &str) -> Result<Vec<Limit>, &'static str> {
     let operators = ["<=", ">=", "~>", "~=", "<", ">", "=", "~", "^"];
     let operator = operators.into_iter().find(|op| word.starts_with(op)).unwrap_or("");
@@ -194,8 +194,8 @@ fn simple(word: &str) -> Result<Vec<Limit>, &'static str> {
             vec![Limit::new(ABOVE, full(partial))]
         }
         (">", Some(major), minor, _) => vec![Limit::new(AT_LEAST, after(major, minor))],
-        // Puppet stumbles over a wildcard after these two.
-        ("<=" | "^", None, ..) => return Err("a wildcard alone cannot stand after `<=` or `^`"),
+        // Puppet fails on a wildcard after these two operators.
+        ("<=" | "^", None, ..) => return Err("a bare wildcard cannot follow `<=` or `^`"),
         ("<=", Some(_), Some(_), Some(_)) => vec![Limit::new(AT_MOST, full(partial))],
         ("<=", Some(major), minor, _) => vec![Limit::new(BELOW, after(major, minor))],
         (_, None, ..) => vec![],
@@ -216,15 +216,14 @@ fn simple(word: &str) -> Result<Vec<Limit>, &'static str> {
     })
 }
 
-/// A range of its text.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     match (value, arguments) {
         (View::Text(""), []) => Err(SHAPE.into()),
         (View::Text(text), []) => {
             let range = VersionRange::parse(text)?;
             Ok(capsule("semverrange", range.text()))
         }
-        (_, []) => Err("expected is the text of a range of versions".into()),
+        (_, []) => Err("expected a string containing a version range".into()),
         _ => Err(no_such_arguments("none")),
     }
 }
@@ -235,7 +234,7 @@ mod tests {
     use super::VersionRange;
 
     #[test]
-    fn ranges_hold_what_semantic_puppet_says() {
+    fn ranges_match_semantic_puppet() {
         // SemanticPuppet::VersionRange.parse(range).include?(version), semantic_puppet 1.0.4.
         for (range, version, expected) in [
             (">=1.0.0 <2.0.0", "1.5.0", true),

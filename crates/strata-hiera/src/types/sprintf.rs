@@ -1,10 +1,10 @@
-//! Integers as Ruby's `format` writes them.
+//! Formats integers like Ruby's `format`.
 
 use dashu_int::IBig;
 
 use super::format::{Format, Plus};
 
-/// The integer by one of the letters `d x X o b B`.
+/// Handles the directives `d x X o b B`.
 pub(super) fn integer(format: &Format, n: &IBig) -> String {
     let radix: u8 = match format.letter {
         'x' | 'X' => 16,
@@ -43,7 +43,7 @@ pub(super) fn integer(format: &Format, n: &IBig) -> String {
     let mut width = given(format.width) - len(sign) - dots_len;
     let mut precision = given(format.precision) - dots_len;
     if prefix == "0" {
-        // The zero of octal counts as a digit.
+        // The leading zero of an octal number counts as a digit.
         if dots {
             prefix = "";
         } else if digits == "0" {
@@ -83,7 +83,7 @@ pub(super) fn integer(format: &Format, n: &IBig) -> String {
     }
 }
 
-/// The digits of the negative number of this magnitude, from one digit of sign on.
+/// The two's complement of `magnitude`, with one leading sign digit.
 fn complement(magnitude: &IBig, radix: u8) -> String {
     let len = magnitude.in_radix(radix).to_string().len();
     let above = IBig::from(radix).pow(len) - magnitude;

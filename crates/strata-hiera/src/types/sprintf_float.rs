@@ -1,9 +1,9 @@
-//! Floats as Ruby's `format` writes them.
+//! Formats floats like Ruby's `format`.
 
 use super::decimal;
 use super::format::{Format, Plus};
 
-/// The float by one of the letters `f e E g G a A`.
+/// Handles the directives `f e E g G a A`.
 pub(super) fn float(format: &Format, n: f64) -> String {
     let sign = match (n.is_sign_negative() && !n.is_nan(), format.plus) {
         (true, _) => "-",
@@ -35,7 +35,7 @@ pub(super) fn float(format: &Format, n: f64) -> String {
     spaced(format, &text)
 }
 
-/// The text brought to the width; the precision has done its work already.
+/// Pads to the width. The precision has already been applied.
 fn spaced(format: &Format, text: &str) -> String {
     Format { precision: None, ..format.clone() }.pad(text)
 }
@@ -59,7 +59,7 @@ fn suffix(power: i64) -> String {
     format!("e{sign}{:02}", power.abs())
 }
 
-/// The shorter of the two, without zeros at the end.
+/// The shorter of fixed and exponential notation, without trailing zeros.
 fn general(n: f64, precision: usize, alt: bool) -> String {
     let significant = precision.max(1);
     let (mantissa, power) = decimal::exponential(n, significant - 1);
@@ -82,7 +82,7 @@ fn without_zeros(text: &str) -> &str {
     if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text }
 }
 
-/// What follows `0x` in `0x1.8p+1`.
+/// The part after `0x` in `0x1.8p+1`.
 fn hexadecimal(n: f64, precision: Option<usize>, alt: bool) -> String {
     const FRACTION: u32 = 52;
     let bits = n.to_bits();
@@ -91,7 +91,7 @@ fn hexadecimal(n: f64, precision: Option<usize>, alt: bool) -> String {
     if n == 0.0 {
         exponent = 0;
     } else if exponent == -1023 {
-        // Below the normal numbers: shift the first bit to the place before the point.
+        // Normalise a subnormal number by shifting its first bit before the point.
         let shift = mantissa.leading_zeros() - (63 - FRACTION);
         mantissa <<= shift;
         exponent = -1022 - i64::from(shift);
@@ -110,7 +110,7 @@ fn hexadecimal(n: f64, precision: Option<usize>, alt: bool) -> String {
             let whole = mantissa >> (4 * kept as u32);
             let fraction = mantissa & ((1 << (4 * kept as u32)) - 1);
             let digits = if kept == 0 { String::new() } else { format!("{fraction:0kept$x}") };
-            // Rounded up to 2: shown as 1 of the next power.
+            // A mantissa that rounds up to 2 becomes 1 with the next exponent.
             if whole == 2 {
                 exponent += 1;
             }

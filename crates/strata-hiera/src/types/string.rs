@@ -6,7 +6,7 @@ use strata_value::Value;
 use super::super::render::ruby_float;
 use super::binary;
 use super::convert::no_such_arguments;
-use super::error::Refusal;
+use super::error::Reason;
 use super::format::Format;
 use super::integer::truncate;
 use super::quote::{double_quoted, single_quoted};
@@ -14,29 +14,29 @@ use super::string_container::{Indentation, Layouts, array, hash};
 use super::view::{View, view};
 use super::{MAX_DEPTH, infer, sprintf, sprintf_float};
 
-/// A text of any value; argument: a format such as `%#x` for the value, or `default`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts any value to a string. The argument is a format such as `%#x`, or `default`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     let format = match arguments {
         [] => None,
         [format] => match view(format) {
             View::Default => None,
             View::Text(text) if !text.is_empty() => Some(Format::parse(text)?),
-            // A map of formats by type has types as keys, which data cannot hold.
+            // A format map has types as keys, which data cannot express.
             View::Hash(map) if map.is_empty() => None,
-            _ => return Err(no_such_arguments("one format as text, as `%#x`")),
+            _ => return Err(no_such_arguments("one format string such as `%#x`")),
         },
-        _ => return Err(no_such_arguments("one format as text, as `%#x`")),
+        _ => return Err(no_such_arguments("one format string such as `%#x`")),
     };
     Ok(Value::string(top(value, format)?))
 }
 
-/// The value as Puppet writes it in its own language.
-pub(super) fn programmatic(value: &Value) -> Result<String, Refusal> {
+/// Formats a value as Puppet source code.
+pub(super) fn programmatic(value: &Value) -> Result<String, Reason> {
     top(&view(value), Some(Format::of('p')))
 }
 
-/// The value on its own.
-fn top(value: &View<'_>, format: Option<Format>) -> Result<String, Refusal> {
+/// Formats the outermost value.
+fn top(value: &View<'_>, format: Option<Format>) -> Result<String, Reason> {
     let layouts = Layouts {
         array: matches!(value, View::Array(_)).then(|| format.clone()).flatten(),
         hash: matches!(value, View::Hash(_)).then(|| format.clone()).flatten(),
@@ -56,8 +56,7 @@ fn top(value: &View<'_>, format: Option<Format>) -> Result<String, Refusal> {
     }
 }
 
-/// A value that is no collection, by a format.
-pub(super) fn scalar(value: &View<'_>, format: &Format) -> Result<String, Refusal> {
+pub(super) fn scalar(value: &View<'_>, format: &Format) -> Result<String, Reason> {
     match value {
         View::Int(n) => integer(&IBig::from(*n), format),
         View::BigInt(n) => integer(n, format),
@@ -83,16 +82,16 @@ pub(super) fn scalar(value: &View<'_>, format: &Format) -> Result<String, Refusa
                 format.check_for_ruby()?;
                 Ok(format.pad(text))
             }
-            _ => format.no_such_letter(infer::type_name(value), "s"),
+            _ => format.no_such_letter(view::type_name(value), "s"),
         },
         View::Bytes(_) => Err("the string is not valid UTF-8".into()),
         View::Array(_) | View::Hash(_) | View::Other(_) => {
-            Err("a value of this type has no text".into())
+            Err("this type has no string form".into())
         }
     }
 }
 
-fn integer(n: &IBig, format: &Format) -> Result<String, Refusal> {
+fn integer(n: &IBig, format: &Format) -> Result<String, Reason> {
     match format.letter {
         'd' | 'x' | 'X' | 'o' | 'b' | 'B' | 'p' | 's' => {
             format.check_for_ruby()?;
@@ -109,19 +108,19 @@ fn integer(n: &IBig, format: &Format) -> Result<String, Refusal> {
         'c' => {
             format.check_for_ruby()?;
             let code = u32::try_from(n).ok().and_then(char::from_u32);
-            let c = code.ok_or("the integer is not the number of a character")?;
+            let c = code.ok_or("the integer is not a Unicode code point")?;
             Ok(format.pad(&if format.alt { format!("\"{c}\"") } else { c.to_string() }))
         }
         _ => format.no_such_letter("Integer", "dxXobBeEfgGaAspc"),
     }
 }
 
-fn float(n: f64, format: &Format) -> Result<String, Refusal> {
+fn float(n: f64, format: &Format) -> Result<String, Reason> {
     let mut text = String::new();
     match format.letter {
         'd' | 'x' | 'X' | 'o' | 'b' | 'B' => {
             format.check_for_ruby()?;
-            let whole = truncate(n).ok_or("an infinite float or not-a-number is no integer")?;
+            let whole = truncate(n).ok_or("infinity and NaN have no integer value")?;
             Ok(sprintf::integer(format, &whole))
         }
         'e' | 'E' | 'f' | 'g' | 'G' | 'a' | 'A' => {
@@ -138,7 +137,7 @@ fn float(n: f64, format: &Format) -> Result<String, Refusal> {
     }
 }
 
-fn boolean(b: bool, format: &Format) -> Result<String, Refusal> {
+fn boolean(b: bool, format: &Format) -> Result<String, Reason> {
     let words = match format.letter {
         't' | 's' | 'p' => ("true", "false"),
         'T' => ("True", "False"),
@@ -153,7 +152,7 @@ fn boolean(b: bool, format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(if short { &word[..1] } else { word }))
 }
 
-fn undef(format: &Format) -> Result<String, Refusal> {
+fn undef(format: &Format) -> Result<String, Reason> {
     let (plain, other) = match format.letter {
         'n' => ("nil", "null"),
         'u' => ("undef", "undefined"),
@@ -169,7 +168,7 @@ fn undef(format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(if format.alt { other } else { plain }))
 }
 
-fn default(format: &Format) -> Result<String, Refusal> {
+fn default(format: &Format) -> Result<String, Reason> {
     let (plain, quoted) = match format.letter {
         'd' | 's' | 'p' => ("default", "\"default\""),
         'D' => ("Default", "\"Default\""),
@@ -178,7 +177,7 @@ fn default(format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(if format.alt { quoted } else { plain }))
 }
 
-fn text_by(text: &str, format: &Format) -> Result<String, Refusal> {
+fn text_by(text: &str, format: &Format) -> Result<String, Reason> {
     let changed = match format.letter {
         's' => {
             format.check_for_ruby()?;
@@ -187,7 +186,7 @@ fn text_by(text: &str, format: &Format) -> Result<String, Refusal> {
         'p' if format.alt => return Ok(format.pad(&double_quoted(text))),
         'p' => return Ok(format.pad(&single_quoted(text))),
         'c' => capitalized(text),
-        // As Ruby's `split`, without empty segments at the end.
+        // Ruby's `split` drops trailing empty segments.
         'C' => {
             let segments = text.trim_end_matches("::").split("::");
             segments.map(capitalized).collect::<Vec<_>>().join("::")
@@ -204,7 +203,7 @@ fn text_by(text: &str, format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(&changed))
 }
 
-/// The first letter in upper case, the others in lower case.
+/// Uppercases the first letter and lowercases the rest.
 fn capitalized(text: &str) -> String {
     let mut chars = text.chars();
     let mut first = chars.next().into_iter().flat_map(char::to_uppercase);
@@ -215,12 +214,12 @@ fn capitalized(text: &str) -> String {
         .collect()
 }
 
-/// Lower case letter by letter, as Ruby does it (no final sigma).
+/// Lowercases each character separately, like Ruby (no final sigma).
 fn lower(text: &str) -> String {
     text.chars().flat_map(char::to_lowercase).collect()
 }
 
-fn regexp(source: &str, format: &Format) -> Result<String, Refusal> {
+fn regexp(source: &str, format: &Format) -> Result<String, Reason> {
     let text = match format.letter {
         'p' => format!("/{}/", source.replace("\\/", "/").replace('/', "\\/")),
         's' if format.alt => single_quoted(source),
@@ -231,7 +230,7 @@ fn regexp(source: &str, format: &Format) -> Result<String, Refusal> {
     Ok(format.pad(&text))
 }
 
-fn redacted(format: &Format) -> Result<String, Refusal> {
+fn redacted(format: &Format) -> Result<String, Reason> {
     format.check_for_ruby()?;
     match format.letter {
         's' => Ok(format.pad("Sensitive [value redacted]")),

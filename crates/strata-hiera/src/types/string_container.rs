@@ -1,29 +1,28 @@
-//! Arrays and hashes as texts.
+//! Formats arrays and hashes as strings.
 
 use strata_value::{Map, Seq, Value};
 
-use super::error::Refusal;
+use super::error::Reason;
 use super::format::Format;
 use super::string::scalar;
 use super::view::{View, view, view_key};
 
-/// How arrays and hashes are laid out; `None` is the default.
+/// The formats for arrays and hashes. `None` selects the default.
 pub(super) struct Layouts {
     pub(super) array: Option<Format>,
     pub(super) hash: Option<Format>,
 }
 
-/// Where in an indented text a collection begins.
+/// The indentation at the start of a collection.
 #[derive(Clone, Copy)]
 pub(super) struct Indentation {
     level: usize,
-    /// Nothing was written at this level yet.
+    /// Whether nothing has been written at this level yet.
     first: bool,
     indenting: bool,
 }
 
 impl Indentation {
-    /// The outermost level.
     pub(super) const TOP: Self = Self { level: 0, first: true, indenting: false };
 
     const fn inner(self, indenting: bool) -> Self {
@@ -46,14 +45,13 @@ impl Indentation {
 const SEPARATOR: &str = ", ";
 const ASSOCIATION: &str = " => ";
 
-/// Something in a collection: collections by the same layouts, all else as Puppet writes it in its
-/// own language.
+/// Formats an element. Nested collections use the same layouts, and scalars use Puppet syntax.
 fn element(
     value: &View<'_>,
     layouts: &Layouts,
     indentation: Indentation,
     depth: usize,
-) -> Result<String, Refusal> {
+) -> Result<String, Reason> {
     match value {
         View::Array(list) => array(list, layouts, indentation, depth),
         View::Hash(map) => hash(map, layouts, indentation, depth),
@@ -61,16 +59,16 @@ fn element(
     }
 }
 
-/// An array: `[1, 'a']`.
+/// Formats an array, as in `[1, 'a']`.
 ///
-/// With `#` collections within begin a new line, and with a width too every element does once the
-/// elements between two collections are wider together.
+/// With `#`, each nested collection starts a new line. If a run of scalars also exceeds the
+/// format's width, every element does.
 pub(super) fn array(
     list: &Seq,
     layouts: &Layouts,
     indentation: Indentation,
     depth: usize,
-) -> Result<String, Refusal> {
+) -> Result<String, Reason> {
     let depth = depth.checked_sub(1).ok_or("the value is nested too deeply")?;
     let default = Format::of('a');
     let format = layouts.array.as_ref().unwrap_or(&default);
@@ -83,7 +81,7 @@ pub(super) fn array(
     let texts = list
         .iter()
         .map(|v| element(&view(v), layouts, within, depth))
-        .collect::<Result<Vec<String>, Refusal>>()?;
+        .collect::<Result<Vec<String>, Reason>>()?;
     let broken = format.alt && format.width.is_some_and(|width| widest_run(list, &texts) > width);
 
     let mut out = String::new();
@@ -117,7 +115,7 @@ pub(super) fn array(
     Ok(out)
 }
 
-/// The greatest width of elements in a row that are no collections.
+/// The width of the widest run of consecutive scalars.
 fn widest_run(list: &Seq, texts: &[String]) -> usize {
     let (mut run, mut widest) = (0, 0);
     for (value, text) in list.iter().zip(texts) {
@@ -137,13 +135,14 @@ fn trim_end(out: &mut String) {
     }
 }
 
-/// A hash: `{'a' => 1}`; with `#` one entry a line. `%a` writes it as the array of its pairs.
+/// Formats a hash, as in `{'a' => 1}`. `#` puts each entry on its own line, and `%a` writes an
+/// array of pairs.
 pub(super) fn hash(
     map: &Map,
     layouts: &Layouts,
     indentation: Indentation,
     depth: usize,
-) -> Result<String, Refusal> {
+) -> Result<String, Reason> {
     let depth = depth.checked_sub(1).ok_or("the value is nested too deeply")?;
     let default = Format::of('h');
     let format = layouts.hash.as_ref().unwrap_or(&default);

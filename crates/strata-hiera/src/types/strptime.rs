@@ -1,10 +1,10 @@
-//! Times read by a format, as Ruby's `DateTime._strptime`.
+//! Parses times like Ruby's `DateTime._strptime`.
 
 use strata_go::calendar::{MONTHS, WEEKDAYS};
 
 use super::MAX_DEPTH;
 
-/// What was read; what a format does not name is absent.
+/// The parsed fields. Fields that the format lacks are unset.
 #[derive(Default)]
 pub(super) struct Parsed {
     pub(super) year: Option<i64>,
@@ -15,13 +15,13 @@ pub(super) struct Parsed {
     pub(super) second: Option<i64>,
     pub(super) nanoseconds: i64,
     pub(super) zone: Option<String>,
-    /// Whether the text goes on after the end of the format.
+    /// Whether input remains after the format ends.
     pub(super) leftover: bool,
     century: Option<i64>,
     afternoon: Option<bool>,
 }
 
-/// Reads the text by the format; `None` if it is not of that form.
+/// Returns `None` if the string does not match the format.
 pub(super) fn strptime(text: &str, format: &str) -> Option<Parsed> {
     let mut reader = Reader { rest: text, parsed: Parsed::default() };
     reader.all(format, MAX_DEPTH)?;
@@ -45,7 +45,7 @@ fn is_space(c: char) -> bool {
     matches!(c, ' ' | '\t'..='\r')
 }
 
-/// Whether the rest of a format begins with digits, so that those before must be counted.
+/// Whether the format continues with a number, which limits the width of the preceding one.
 fn begins_with_number(format: &str) -> bool {
     let mut chars = format.chars();
     match chars.next() {
@@ -73,7 +73,7 @@ impl Reader<'_> {
             } else if c == '%' && !format.is_empty() {
                 let mut letter = format.chars().next()?;
                 format = &format[letter.len_utf8()..];
-                // `%:z` and the alternative forms read the same.
+                // `%:z` and the alternative forms parse the same way.
                 while letter == ':' && format.starts_with([':', 'z'])
                     || matches!(letter, 'E' | 'O')
                         && format.starts_with(|c: char| "cCxXyYdeHImMSuUVwW".contains(c))
@@ -89,7 +89,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// Reads what one directive names; `after` is the rest of the format.
+    /// Parses one directive. `after` is the rest of the format.
     fn directive(&mut self, letter: char, after: &str, depth: usize) -> Option<()> {
         let counted = begins_with_number(after);
         match letter {
@@ -114,7 +114,7 @@ impl Reader<'_> {
             }
             'p' | 'P' => self.half_of_day()?,
             'Z' | 'z' => self.zone()?,
-            // Read, but of no use for an instant that needs a year, month and day.
+            // Parsed but ignored: a timestamp is built from year, month and day.
             'j' => {
                 self.within(3, 1, 366)?;
             }
@@ -154,7 +154,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// Up to so many digits, one at least.
+    /// Takes between one and `most` digits.
     fn digits(&mut self, most: usize) -> Option<&str> {
         let end = self.rest.bytes().take(most).take_while(u8::is_ascii_digit).count();
         let (digits, rest) = self.rest.split_at(end);
@@ -167,7 +167,7 @@ impl Reader<'_> {
         (least..=greatest).contains(&n).then_some(n)
     }
 
-    /// Two digits, or a space and one.
+    /// Takes two digits, or a space and one digit.
     fn padded(&mut self, least: i64, greatest: i64) -> Option<i64> {
         match self.rest.strip_prefix(' ') {
             Some(rest) => {
@@ -189,7 +189,7 @@ impl Reader<'_> {
         Some(sign * self.digits(most)?.parse::<i64>().ok()?)
     }
 
-    /// A part of a second; digits beyond the nanoseconds are dropped.
+    /// Takes a fraction of a second, truncated to nanoseconds.
     fn fraction(&mut self, most: usize) -> Option<()> {
         let sign = self.sign();
         let digits = self.digits(most)?;
@@ -199,7 +199,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// The place of a name, written in full or by its first three letters, in any case.
+    /// Takes a case-insensitive name or its three-letter abbreviation, and returns its position.
     fn name(&mut self, names: &[&str]) -> Option<i64> {
         let begins = |name: &str| {
             self.rest.get(..name.len()).is_some_and(|head| head.eq_ignore_ascii_case(name))

@@ -1,7 +1,7 @@
-//! Tables of what Puppet 7.23 says.
+//! Expected results from Puppet 7.23.
 //!
-//! The expectations come from the conformance vectors (`defaults-value-type`,
-//! `options-convert-*`) and from runs of Puppet's own `new` and `instance?` on the same input.
+//! They come from the conformance vectors (`defaults-value-type`, `options-convert-*`) and from
+//! running Puppet's `new` and `instance?` on the same input.
 
 use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 
@@ -106,7 +106,7 @@ fn value_types_of_the_vectors() {
 }
 
 #[test]
-fn a_mismatch_says_where_and_hides_what() {
+fn a_mismatch_shows_the_path_but_not_the_value() {
     let message = |source: &str, value: &Value| {
         assert(&parse(source).expect(source), value).expect_err(source).to_string()
     };
@@ -118,15 +118,15 @@ fn a_mismatch_says_where_and_hides_what() {
     assert_eq!(message("Struct[{b => Integer}]", &hash([])), "expected the key 'b', found none");
     assert_eq!(
         message("Struct[{b => Integer}]", &hash([("b", int(1)), ("c", int(2))])),
-        "expected one of the keys b, found another one at [key 'c']"
+        "expected one of the keys b, found an unknown key at [key 'c']"
     );
     assert_eq!(
         message("Array[Any, 1]", &list([])),
-        "expected Array[Any, 1], a size of 1 at least, found a size of 0"
+        "expected Array[Any, 1] with a size of at least 1, found a size of 0"
     );
     assert_eq!(
         message("Interger", &int(1)),
-        "expected Interger, found Integer; `Interger` is not a known type; is `Integer` meant?"
+        "expected Interger, found Integer; `Interger` is not a known type; did you mean `Integer`?"
     );
     let secret = text("hunter2").marked(Marks::SENSITIVE);
     assert_eq!(
@@ -294,32 +294,29 @@ fn refused_conversions() {
 }
 
 #[test]
-fn messages_tell_what_to_do() {
+fn messages_suggest_a_fix() {
     let message =
         |spec: &str, value: Value| convert(&text(spec), &value).expect_err(spec).to_string();
     assert_eq!(
         message("Integer", text("abc")),
-        "a value of type `String` cannot be converted to `Integer`: the text is no integer; \
-         expected is one as `42`, `0x2a`, `0b101` or, in octal, `0755`"
+        "a value of type `String` cannot be converted to `Integer`: the string is not an integer such as `42`, `0x2a`, `0b101` or `0755`"
     );
     assert_eq!(
         message("integer", int(1)),
-        "the type cannot be read at offset 0: this is no type; write `Integer`"
+        "invalid type at offset 0: this is not a type; write `Integer`"
     );
     assert_eq!(
         message("Integer[0, 10]", text("50")),
-        "a value of type `String` cannot be converted to `Integer[0, 10]`: the result is not \
-         acceptable: expected Integer[0, 10], found Integer"
+        "a value of type `String` cannot be converted to `Integer[0, 10]`: the result does not match the type: expected Integer[0, 10], found Integer"
     );
     assert_eq!(
-        convert(&int(5), &int(1)).expect_err("no type").to_string(),
-        "`convert_to` must be a type, or a list of a type and arguments, but is a value of type \
-         `Integer`; write for instance `Integer` or `[Integer, 16]`"
+        convert(&int(5), &int(1)).expect_err("not a type").to_string(),
+        "`convert_to` must be a type or a list of a type and arguments, found a value of type `Integer`; use for example `Integer` or `[Integer, 16]`"
     );
 }
 
 #[test]
-fn types_that_cannot_be_read() {
+fn invalid_types() {
     for (source, offset) in [
         ("Integer[", 8),
         ("Integer [1]", 8),
@@ -390,7 +387,7 @@ fn foreign_marks_stay_and_do_not_hide() {
 }
 
 #[test]
-fn the_error_of_a_type_keeps_its_place() {
+fn a_type_error_keeps_its_offset() {
     let error = convert(&text("Array[Foo::bar]"), &int(1)).expect_err("no name");
     assert!(matches!(error, ConvertError::Type(error) if error.offset == 6));
     assert_eq!(parse("Foo[1]"), Ok(Type::Unknown("Foo[1]".into())));

@@ -7,20 +7,24 @@ use strata_value::Value;
 
 use super::TypeError;
 use super::convert::{capsule, named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::parameters::{Argument, Parameter};
-use super::time::SECOND;
 use super::timespan_format::Layout;
 use super::timestamp::{formats, is_format_list, nanoseconds_of};
 use super::view::{View, view};
 
-/// The longest duration either way, in nanoseconds: a tenth of what an `i128` holds.
+/// Nanoseconds per second.
+pub(super) const SECOND: i128 = 1_000_000_000;
+
+/// The maximum magnitude of a duration, in nanoseconds.
 const LIMIT: i128 = i128::MAX / 10;
 
-/// A duration of seconds, of a text (argument: a format or a list of them), of days, hours,
-/// minutes, seconds, milli-, micro- and nanoseconds (four at least), or of a hash of these or of
-/// `string` and `format`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts seconds, a string or a sequence of fields to a duration.
+///
+/// A string takes a format or a list of formats as its argument. The fields are days, hours,
+/// minutes and seconds, then optional milli-, micro- and nanoseconds. The named form is a hash of
+/// fields, or of `string` and `format`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     let nanoseconds = match (value, arguments) {
         (View::Int(_) | View::Float(_), []) => nanoseconds_of(value)?,
         (View::Int(days), fields) if (3..=6).contains(&fields.len()) => {
@@ -35,12 +39,11 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
         (View::Hash(map), []) if named(map, "string").is_some() => {
             only_named(map, &["string", "format"])?;
             let text = named(map, "string").and_then(Value::as_str);
-            parse(text.ok_or("`string` is the text of a duration")?, named(map, "format"))?
+            parse(text.ok_or("`string` must be a duration string")?, named(map, "format"))?
         }
         (View::Hash(map), []) => of_hash(map)?,
         (_, []) => {
-            return Err("expected is a number of seconds or a text as `1-02:30:00` (days, hours, \
-                        minutes, seconds)"
+            return Err("expected a number of seconds or a string such as `1-02:30:00` (days, hours, minutes, seconds)"
                 .into());
         }
         _ => return Err(known_arguments()),
@@ -51,9 +54,9 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
     Ok(capsule("timespan", to_text(nanoseconds)))
 }
 
-fn known_arguments() -> Refusal {
+fn known_arguments() -> Reason {
     no_such_arguments(
-        "a format of a text, or hours, minutes, seconds and parts of a second for a number of days",
+        "a format for a string, or hours, minutes, seconds and fractions for a number of days",
     )
 }
 
@@ -65,14 +68,14 @@ fn of_fields(fields: [Option<i64>; 7]) -> i128 {
     fields.iter().zip(UNITS).map(|(n, unit)| i128::from(n.unwrap_or(0)) * unit).sum()
 }
 
-fn of_hash(map: &strata_value::Map) -> Result<i128, Refusal> {
+fn of_hash(map: &strata_value::Map) -> Result<i128, Reason> {
     let mut known = FIELDS.to_vec();
     known.push("negative");
     only_named(map, &known)?;
     let mut fields = [None; 7];
     for (field, name) in fields.iter_mut().zip(FIELDS) {
         if let Some(value) = named(map, name) {
-            let n = value.as_int().ok_or("the parts of a duration are integers")?;
+            let n = value.as_int().ok_or("the fields of a duration must be integers")?;
             *field = Some(n);
         }
     }
@@ -80,12 +83,12 @@ fn of_hash(map: &strata_value::Map) -> Result<i128, Refusal> {
     match named(map, "negative").map(view) {
         None | Some(View::Bool(false)) => Ok(nanoseconds),
         Some(View::Bool(true)) => Ok(-nanoseconds),
-        Some(_) => Err("`negative` is a boolean".into()),
+        Some(_) => Err("`negative` must be a boolean".into()),
     }
 }
 
-/// The text of Puppet: days, hours, minutes, seconds and a fraction without its zeros at the end
-/// (those at its beginning are lost too, an accident of Puppet).
+/// Formats days, hours, minutes, seconds and a fraction without trailing zeros. Like Puppet, this
+/// also drops the fraction's leading zeros.
 pub(super) fn to_text(nanoseconds: i128) -> String {
     let sign = if nanoseconds < 0 { "-" } else { "" };
     let n = nanoseconds.abs();
@@ -106,12 +109,12 @@ pub(super) fn to_text(nanoseconds: i128) -> String {
     text
 }
 
-/// The nanoseconds of [`to_text`].
+/// Parses the output of [`to_text`] into nanoseconds.
 pub(super) fn from_text(text: &str) -> Option<i128> {
     parse(text, None).ok()
 }
 
-/// One end of the range of a type.
+/// Reads one bound of a `Timespan` type.
 pub(super) fn parameter(argument: &Argument) -> Result<Option<i128>, TypeError> {
     let wrong = |message: String| TypeError::new(argument.offset, message);
     match &argument.parameter {
@@ -121,11 +124,11 @@ pub(super) fn parameter(argument: &Argument) -> Result<Option<i128>, TypeError> 
             nanoseconds_of(&View::Float(*n)).map(Some).map_err(|r| wrong(r.into_owned()))
         }
         Parameter::Text(text) => parse(text, None).map(Some).map_err(|r| wrong(r.into_owned())),
-        _ => Err(wrong("a number of seconds or the text of a duration is expected here".into())),
+        _ => Err(wrong("expected a number of seconds or a duration string".into())),
     }
 }
 
-/// The formats which are tried in turn.
+/// The default formats, tried in order.
 const DEFAULTS: [&str; 8] = [
     "%D-%H:%M:%S.%-N",
     "%H:%M:%S.%-N",
@@ -137,10 +140,9 @@ const DEFAULTS: [&str; 8] = [
     "%S",
 ];
 
-fn parse(text: &str, format: Option<&Value>) -> Result<i128, Refusal> {
+fn parse(text: &str, format: Option<&Value>) -> Result<i128, Reason> {
     static READY: OnceLock<Vec<Layout>> = OnceLock::new();
-    const WRONG: &str = "the text is not a duration of the format; expected is one as \
-                         `1-02:30:00.5` (days, hours, minutes, seconds)";
+    const WRONG: &str = "the string does not match the duration format, for example `1-02:30:00.5` (days, hours, minutes, seconds)";
     let Some(format) = format else {
         let ready = READY.get_or_init(|| {
             DEFAULTS.iter().filter_map(|format| Layout::parse(format).ok()).collect()

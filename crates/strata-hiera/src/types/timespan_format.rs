@@ -1,17 +1,17 @@
-//! Formats of durations.
+//! Duration formats.
 
 use fancy_regex::Regex;
 
-use super::error::Refusal;
-use super::time::SECOND;
+use super::error::Reason;
+use super::timespan::SECOND;
 
-/// A format of durations, ready to read texts.
+/// A compiled duration format.
 pub(super) struct Layout {
     regex: Regex,
     units: Vec<Unit>,
 }
 
-/// What the groups of the expression count, largest first.
+/// The unit of a capture group, largest first.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 enum Unit {
     Nanosecond,
@@ -24,16 +24,15 @@ enum Unit {
 
 enum Segment {
     Literal(String),
-    /// Unit, what fills the width (`None` for nothing), and the width.
+    /// The unit, the padding character and the width.
     Number(Unit, Option<char>, Option<usize>),
 }
 
-/// The greatest width in a format.
 const MAX_WIDTH: usize = 100;
 
 impl Layout {
-    /// The format of a text as `%D-%H:%M:%S`.
-    pub(super) fn parse(format: &str) -> Result<Self, Refusal> {
+    /// Compiles a format such as `%D-%H:%M:%S`.
+    pub(super) fn parse(format: &str) -> Result<Self, Reason> {
         let segments = segments(format)?;
         let units: Vec<Unit> = segments
             .iter()
@@ -43,10 +42,10 @@ impl Layout {
             Some(best.filter(|best| *best >= unit).unwrap_or(unit))
         });
         if matches!(highest, Some(Unit::Millisecond | Unit::Nanosecond)) {
-            return Err("`%L` and `%N` are parts of a second and need `%S` beside them".into());
+            return Err("`%L` and `%N` are fractions of a second and require `%S`".into());
         }
         let mut source = String::from(r"\A-?");
-        // Only the first of the largest unit counts beyond the width of its digits.
+        // Only the first occurrence of the largest unit may exceed its usual width.
         let mut total = highest;
         for segment in &segments {
             match segment {
@@ -61,11 +60,11 @@ impl Layout {
             }
         }
         source.push_str(r"\z");
-        let regex = Regex::new(&source).map_err(|_| "the format of the duration is too large")?;
+        let regex = Regex::new(&source).map_err(|_| "the duration format is too long")?;
         Ok(Self { regex, units })
     }
 
-    /// The nanoseconds of a text, `None` if it is not of the format.
+    /// Parses a string into nanoseconds. Returns `None` if it does not match.
     pub(super) fn read(&self, text: &str) -> Option<i128> {
         let groups = self.regex.captures(text).ok()??;
         let mut sum: i128 = 0;
@@ -88,7 +87,7 @@ impl Layout {
     }
 }
 
-/// The expression for the digits of one segment.
+/// The regular expression for one numeric segment.
 fn digits(unit: Unit, pad: Option<char>, width: Option<usize>, total: bool) -> String {
     let usual = match unit {
         Unit::Day => 1,
@@ -107,9 +106,8 @@ fn digits(unit: Unit, pad: Option<char>, width: Option<usize>, total: bool) -> S
     }
 }
 
-fn segments(format: &str) -> Result<Vec<Segment>, Refusal> {
-    const WRONG: &str = "the format of a duration has the parts %D %H %M %S %L %N only, with `-`, \
-                         `_`, `0` or a width after the `%`";
+fn segments(format: &str) -> Result<Vec<Segment>, Reason> {
+    const WRONG: &str = "a duration format only supports %D %H %M %S %L %N, with an optional `-`, `_`, `0` or width after the `%`";
     let mut segments: Vec<Segment> = vec![];
     let mut chars = format.chars().peekable();
     let literal = |c: char, segments: &mut Vec<Segment>| match segments.last_mut() {
@@ -134,7 +132,7 @@ fn segments(format: &str) -> Result<Vec<Segment>, Refusal> {
             let next = width.unwrap_or(0) * 10 + digit.to_digit(10).map_or(0, |d| d as usize);
             width = Some(next).filter(|width| *width <= MAX_WIDTH);
             if width.is_none() {
-                return Err(format!("a width is at most {MAX_WIDTH}").into());
+                return Err(format!("the width cannot exceed {MAX_WIDTH}").into());
             }
         }
         let unit = match chars.next() {

@@ -5,16 +5,18 @@ use strata_value::Value;
 
 use super::TypeError;
 use super::convert::{capsule, named, no_such_arguments, only_named};
-use super::error::Refusal;
+use super::error::Reason;
 use super::parameters::{Argument, Parameter};
 use super::strptime::{Parsed, strptime};
-use super::time::SECOND;
+use super::timespan::SECOND;
 use super::view::{View, view};
 use super::zone;
 
-/// An instant of seconds since 1970, of a text (arguments: a format or a list of them, and a time
-/// zone), or of a hash with `string`, `format`, `timezone`.
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Converts seconds since 1970, or a string, to a timestamp.
+///
+/// A string takes a format (or list of formats) and a time zone as arguments. The named form is a
+/// hash with `string`, `format` and `timezone`.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     let nanoseconds = match (value, arguments) {
         (View::Int(_) | View::Float(_), []) => nanoseconds_of(value)?,
         (View::Text(text), []) => parse(text, None, None)?,
@@ -23,50 +25,49 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
         (View::Hash(map), []) => {
             only_named(map, &["string", "format", "timezone"])?;
             let text = named(map, "string").and_then(Value::as_str);
-            let text = text.ok_or("a hash of arguments needs the text of the time as `string`")?;
+            let text = text.ok_or("the argument hash needs a time string under the key `string`")?;
             parse(text, named(map, "format"), named(map, "timezone"))?
         }
         (_, []) => {
             return Err(
-                "expected is a number of seconds or a text as `2001-12-14T10:00:00 UTC`".into()
+                "expected a number of seconds or a string such as `2001-12-14T10:00:00 UTC`".into()
             );
         }
         _ => return Err(known_arguments()),
     };
     if date(nanoseconds).is_none() {
-        return Err("the time is too far away".into());
+        return Err("the time is out of range".into());
     }
     Ok(capsule("timestamp", to_text(nanoseconds)))
 }
 
-fn known_arguments() -> Refusal {
-    no_such_arguments("a format (or a list of formats) and a time zone, both as texts")
+fn known_arguments() -> Reason {
+    no_such_arguments("a format string (or a list of them) and a time zone string")
 }
 
-/// Seconds as nanoseconds.
-pub(super) fn nanoseconds_of(seconds: &View<'_>) -> Result<i128, Refusal> {
+pub(super) fn nanoseconds_of(seconds: &View<'_>) -> Result<i128, Reason> {
     match seconds {
         View::Int(n) => Ok(i128::from(*n) * SECOND),
         View::Float(n) => {
             let nanoseconds = n * 1e9;
-            // Beyond this an i128 would not hold the number.
+            // Larger values would overflow an i128.
             if nanoseconds.is_finite() && nanoseconds.abs() < 1e37 {
                 return Ok(nanoseconds as i128);
             }
             Err("the number of seconds is too large".into())
         }
-        _ => Err("a number of seconds is expected".into()),
+        _ => Err("expected a number of seconds".into()),
     }
 }
 
-/// The date and the seconds of the day, of years up to a billion.
+/// Splits a timestamp into date and seconds since midnight, for years up to one billion.
 fn date(nanoseconds: i128) -> Option<(Date, i64)> {
     let seconds = i64::try_from(nanoseconds.div_euclid(SECOND)).ok()?;
     let days = seconds.div_euclid(86_400);
     (days.abs() < 366_000_000_000).then(|| (Date::of_days(days), seconds.rem_euclid(86_400)))
 }
 
-/// The text of Puppet: `2001-12-14T10:00:00.000000000 UTC`.
+/// Formats like Puppet: `2001-12-14T10:00:00.000000000 UTC`.
 pub(super) fn to_text(nanoseconds: i128) -> String {
     let (date, of_day) = date(nanoseconds).unwrap_or((Date::of_days(0), 0));
     let Date { year, month, day } = date;
@@ -76,12 +77,12 @@ pub(super) fn to_text(nanoseconds: i128) -> String {
     format!("{year}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{fraction:09} UTC")
 }
 
-/// The nanoseconds of [`to_text`].
+/// Parses the output of [`to_text`] into nanoseconds.
 pub(super) fn from_text(text: &str) -> Option<i128> {
     parse(text, None, None).ok()
 }
 
-/// One end of the range of a type.
+/// Reads one bound of a `Timestamp` type.
 pub(super) fn parameter(argument: &Argument) -> Result<Option<i128>, TypeError> {
     let wrong = |message: String| TypeError::new(argument.offset, message);
     match &argument.parameter {
@@ -93,7 +94,7 @@ pub(super) fn parameter(argument: &Argument) -> Result<Option<i128>, TypeError> 
         Parameter::Text(text) => {
             parse(text, None, None).map(Some).map_err(|r| wrong(r.into_owned()))
         }
-        _ => Err(wrong("a number of seconds or the text of a time is expected here".into())),
+        _ => Err(wrong("expected a number of seconds or a time string".into())),
     }
 }
 
@@ -106,19 +107,18 @@ pub(super) fn is_format_list(value: &Value) -> bool {
     }
 }
 
-/// The formats of a value that is sound.
+/// The formats in a value that passed [`is_format_list`].
 pub(super) fn formats(value: &Value) -> impl Iterator<Item = &str> {
     let list = value.as_seq().map(|list| &**list).unwrap_or_default();
     value.as_str().into_iter().chain(list.iter().filter_map(Value::as_str))
 }
 
-/// The formats that are tried in turn; those with a zone only if none is given.
+/// The default formats, tried in order. These apply only if there is no time zone argument.
 const WITH_ZONE: [&str; 5] = ["%FT%T.%N %Z", "%FT%T %Z", "%F %T.%N %Z", "%F %T %Z", "%F %Z"];
 const WITHOUT_ZONE: [&str; 5] = ["%FT%T.%N", "%FT%T", "%F %T.%N", "%F %T", "%F"];
 
-fn parse(text: &str, format: Option<&Value>, zone: Option<&Value>) -> Result<i128, Refusal> {
-    const WRONG: &str = "the text is not a time of the format; expected is one as \
-                         `2001-12-14T10:00:00 UTC` or `2001-12-14`";
+fn parse(text: &str, format: Option<&Value>, zone: Option<&Value>) -> Result<i128, Reason> {
+    const WRONG: &str = "the string does not match the time format, for example `2001-12-14T10:00:00 UTC` or `2001-12-14`";
     let zone = match zone {
         None => None,
         Some(zone) => Some(zone.as_str().filter(|z| !z.is_empty()).ok_or_else(known_arguments)?),
@@ -139,15 +139,15 @@ fn parse(text: &str, format: Option<&Value>, zone: Option<&Value>) -> Result<i12
     let offset = match zone.or(parsed.zone.as_deref()) {
         None => 0,
         Some(zone) if zone.eq_ignore_ascii_case("current") => {
-            return Err("the zone `current` depends on the machine; name the zone".into());
+            return Err("the time zone `current` depends on the machine; specify a zone".into());
         }
         Some(zone) => {
-            zone::offset(zone).ok_or("the time zone is not known; write the offset, as `+01:00`")?
+            zone::offset(zone).ok_or("unknown time zone; use an offset such as `+01:00`")?
         }
     };
     instant(&parsed)
         .map(|n| n - i128::from(offset) * SECOND)
-        .ok_or_else(|| "the text holds no year, or an hour 24 that is not midnight".into())
+        .ok_or_else(|| "the time has no year, or uses hour 24 for a time other than midnight".into())
 }
 
 fn instant(parsed: &Parsed) -> Option<i128> {

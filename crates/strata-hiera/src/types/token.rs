@@ -1,13 +1,12 @@
-//! The words of a type expression.
+//! The lexer for type expressions.
 
 use super::TypeError;
 
-/// One word.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Token {
     /// A capitalised name, as written.
     Name(String),
-    /// A lower-case word or a quoted text.
+    /// A bare lowercase word or a quoted string.
     Text(String),
     /// `true`, `false`, `undef` or `default`.
     Keyword(&'static str),
@@ -22,14 +21,13 @@ pub(super) enum Token {
     End,
 }
 
-/// Reads words from left to right.
-pub(super) struct Words<'t> {
+pub(super) struct Lexer<'t> {
     text: &'t str,
-    /// Where the next word, or the space before it, begins.
+    /// The offset of the next token, or of the whitespace before it.
     pub(super) at: usize,
 }
 
-/// Words of the Puppet language that cannot stand for a text.
+/// Puppet keywords, which cannot be bare strings.
 const RESERVED: &[&str] = &[
     "and",
     "application",
@@ -60,7 +58,7 @@ const RESERVED: &[&str] = &[
     "unless",
 ];
 
-impl<'t> Words<'t> {
+impl<'t> Lexer<'t> {
     pub(super) const fn new(text: &'t str) -> Self {
         Self { text, at: 0 }
     }
@@ -69,7 +67,7 @@ impl<'t> Words<'t> {
         &self.text[self.at..]
     }
 
-    /// Passes spaces and comments; whether there were any.
+    /// Skips whitespace and comments, and returns whether there were any.
     pub(super) fn skip_space(&mut self) -> bool {
         let start = self.at;
         loop {
@@ -87,7 +85,7 @@ impl<'t> Words<'t> {
         }
     }
 
-    /// The next word and where it begins.
+    /// Returns the next token and its offset.
     pub(super) fn next(&mut self) -> Result<(usize, Token), TypeError> {
         self.skip_space();
         let start = self.at;
@@ -107,7 +105,7 @@ impl<'t> Words<'t> {
             '0'..='9' => self.number()?,
             'A'..='Z' | 'a'..='z' | '_' | ':' => self.word()?,
             other => {
-                let message = format!("`{other}` has no meaning in a type");
+                let message = format!("unexpected `{other}` in a type");
                 return Err(TypeError::new(start, message));
             }
         };
@@ -128,14 +126,14 @@ impl<'t> Words<'t> {
         let segments = word.strip_prefix("::").unwrap_or(word);
         let first = segments.as_bytes().first().copied().unwrap_or(b':');
         let capital = first.is_ascii_uppercase();
-        let sound = segments.split("::").all(|s| {
+        let valid = segments.split("::").all(|s| {
             let begins = s.as_bytes().first().is_some_and(|b| {
                 if capital { b.is_ascii_uppercase() } else { b.is_ascii_lowercase() || *b == b'_' }
             });
             begins && !s.contains(':') && !(capital && s.contains('-'))
         });
-        if !sound {
-            let message = format!("`{word}` is neither the name of a type nor a word");
+        if !valid {
+            let message = format!("`{word}` is not a valid type name or bare word");
             return Err(TypeError::new(start, message));
         }
         self.at += word.len();
@@ -181,11 +179,11 @@ impl<'t> Words<'t> {
         } else if word.bytes().all(|b| b.is_ascii_digit()) {
             if len > 1 && word.starts_with('0') { int(&word[1..], 8) } else { int(word, 10) }
         } else {
-            // No `1_000`, `inf` or `1e+5`: only what Puppet's own numbers look like gets here.
+            // Only Puppet number literals get here: not `1_000`, `inf` or `1e+5`.
             word.parse().ok().filter(|n: &f64| n.is_finite()).map(Token::Float)
         };
         self.at += len;
-        token.ok_or_else(|| TypeError::new(start, format!("`{word}` is not a number of 64 bits")))
+        token.ok_or_else(|| TypeError::new(start, format!("`{word}` is not a valid 64-bit number")))
     }
 
     fn single_quoted(&mut self) -> Result<Token, TypeError> {
@@ -205,7 +203,7 @@ impl<'t> Words<'t> {
                 (c, _) => text.push(c),
             }
         }
-        Err(TypeError::new(start, "the quoted text has no end; add `'`"))
+        Err(TypeError::new(start, "unterminated string; add `'`"))
     }
 
     fn double_quoted(&mut self) -> Result<Token, TypeError> {
@@ -228,13 +226,13 @@ impl<'t> Words<'t> {
                     None => break,
                 },
                 '$' => {
-                    let message = "a type in data has no variables; use single quotes";
+                    let message = "a type in data cannot use variables; use single quotes";
                     return Err(TypeError::new(start + at, message));
                 }
                 c => text.push(c),
             }
         }
-        Err(TypeError::new(start, "the quoted text has no end; add `\"`"))
+        Err(TypeError::new(start, "unterminated string; add `\"`"))
     }
 
     fn regex(&mut self) -> Result<Token, TypeError> {
@@ -256,6 +254,6 @@ impl<'t> Words<'t> {
                 c => source.push(c),
             }
         }
-        Err(TypeError::new(start, "the regular expression has no end; add `/`"))
+        Err(TypeError::new(start, "unterminated regular expression; add `/`"))
     }
 }

@@ -1,4 +1,4 @@
-//! Nested hashes of pairs of a path and a value (`[Hash, tree]`).
+//! Builds nested hashes from path-value pairs (`[Hash, tree]`).
 
 use std::collections::HashMap;
 
@@ -6,26 +6,26 @@ use strata_value::{Entry, Key, Origin, Value};
 
 use super::MAX_DEPTH;
 use super::collection::not_a_tree;
-use super::error::Refusal;
+use super::error::Reason;
 use super::view::{View, view, visible};
 
-/// A hash that is being built.
-enum Node {
+/// A part of the hash under construction.
+enum Subtree {
     Leaf(Value),
-    List(Vec<Node>),
-    Hash { places: HashMap<Key, usize>, entries: Vec<(Key, Node)> },
+    List(Vec<Subtree>),
+    Hash { places: HashMap<Key, usize>, entries: Vec<(Key, Subtree)> },
 }
 
-/// The hash of the pairs, later ones over earlier ones. An empty path puts the entries of its value
-/// at the root. With `hash_leaves` arrays among the values become hashes of their indexes.
-pub(super) fn tree(pairs: Vec<(Value, Value)>, hash_leaves: bool) -> Result<Value, Refusal> {
-    let mut root = Node::empty();
+/// Builds the hash; later pairs win. An empty path adds its value's entries to the root. With
+/// `hash_leaves`, array values become hashes keyed by index.
+pub(super) fn tree(pairs: Vec<(Value, Value)>, hash_leaves: bool) -> Result<Value, Reason> {
+    let mut root = Subtree::empty();
     for (path, value) in pairs {
         let View::Array(path) = view(&path) else {
             return Err(not_a_tree());
         };
         if path.len() > MAX_DEPTH {
-            return Err(format!("a path has at most {MAX_DEPTH} steps").into());
+            return Err(format!("a path cannot have more than {MAX_DEPTH} steps").into());
         }
         if path.is_empty() {
             root.extend(&value)?;
@@ -35,17 +35,17 @@ pub(super) fn tree(pairs: Vec<(Value, Value)>, hash_leaves: bool) -> Result<Valu
         for step in path {
             at = at.step(step)?;
         }
-        *at = if hash_leaves { array_as_hash(value, MAX_DEPTH) } else { Node::Leaf(value) };
+        *at = if hash_leaves { array_as_hash(value, MAX_DEPTH) } else { Subtree::Leaf(value) };
     }
     Ok(root.finish())
 }
 
-impl Node {
+impl Subtree {
     fn empty() -> Self {
         Self::Hash { places: HashMap::new(), entries: vec![] }
     }
 
-    /// Opens a leaf, so that steps can lead into it.
+    /// Expands a leaf so that a path can descend into it.
     fn open(&mut self) {
         let Self::Leaf(value) = self else {
             return;
@@ -75,8 +75,8 @@ impl Node {
         }
     }
 
-    /// The part of the step, made if it is missing.
-    fn step(&mut self, step: &Value) -> Result<&mut Self, Refusal> {
+    /// Returns the child for a step, creating it if needed.
+    fn step(&mut self, step: &Value) -> Result<&mut Self, Reason> {
         self.open();
         match self {
             Self::Hash { places, entries } => {
@@ -90,20 +90,20 @@ impl Node {
             Self::List(list) => {
                 let at = step.as_int().and_then(|n| usize::try_from(n).ok());
                 let at = at.filter(|at| *at <= list.len());
-                let at = at.ok_or("a step into an array is the index of an element or the next")?;
+                let at = at.ok_or("an array index must name an existing element or the next one")?;
                 if at == list.len() {
                     list.push(Self::empty());
                 }
                 Ok(&mut list[at])
             }
             Self::Leaf(_) => {
-                Err("a path leads through a value that is neither a hash nor an array".into())
+                Err("a path passes through a value that is not a hash or an array".into())
             }
         }
     }
 
-    /// Puts the entries of a hash, or the elements of an array by index, into this hash.
-    fn extend(&mut self, value: &Value) -> Result<(), Refusal> {
+    /// Adds the entries of a hash, or the elements of an array keyed by index.
+    fn extend(&mut self, value: &Value) -> Result<(), Reason> {
         match view(value) {
             View::Array(list) => {
                 for (at, element) in (0_i64..).zip(list) {
@@ -115,7 +115,7 @@ impl Node {
                     self.insert(entry.key, Self::Leaf(entry.value.clone()));
                 }
             }
-            _ => return Err("the value of an empty path is an array or a hash".into()),
+            _ => return Err("the value for an empty path must be an array or a hash".into()),
         }
         Ok(())
     }
@@ -136,16 +136,16 @@ impl Node {
     }
 }
 
-/// Arrays, and arrays right in them, as hashes of their indexes.
-fn array_as_hash(value: Value, depth: usize) -> Node {
+/// Converts an array, and arrays directly nested in it, to hashes keyed by index.
+fn array_as_hash(value: Value, depth: usize) -> Subtree {
     match (view(&value), depth.checked_sub(1)) {
         (View::Array(list), Some(depth)) => {
-            let mut hash = Node::empty();
+            let mut hash = Subtree::empty();
             for (at, element) in (0_i64..).zip(list) {
                 hash.insert(Key::of(&Value::int(at)), array_as_hash(element.clone(), depth));
             }
             hash
         }
-        _ => Node::Leaf(value),
+        _ => Subtree::Leaf(value),
     }
 }

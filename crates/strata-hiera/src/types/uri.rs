@@ -3,29 +3,29 @@
 use strata_value::Value;
 
 use super::convert::{capsule, no_such_arguments};
-use super::error::Refusal;
+use super::error::Reason;
 use super::view::View;
 
-/// An address of its text (RFC 3986: which characters may stand in it; the scheme in lower case).
-pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusal> {
+/// Checks a string's characters against RFC 3986 and lowercases its scheme.
+pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
     if !arguments.is_empty() {
         return Err(no_such_arguments("none"));
     }
     let View::Text(text) = value else {
-        return Err("expected is the text of an address".into());
+        return Err("expected a URI string".into());
     };
-    if text.is_empty() || !is_sound(text) {
+    if text.is_empty() || !is_valid(text) {
         return Err(
-            "the text is not an address; encode what RFC 3986 does not allow as `%20`".into()
+            "the string is not a valid URI; percent-encode special characters, as in `%20`".into()
         );
     }
     Ok(match text.split_once(':') {
         Some((scheme, rest)) if !scheme.contains(['/', '?', '#']) => {
             let mut letters = scheme.chars();
-            let sound = letters.next().is_some_and(|c| c.is_ascii_alphabetic())
+            let valid = letters.next().is_some_and(|c| c.is_ascii_alphabetic())
                 && letters.all(|c| c.is_ascii_alphanumeric() || matches!(c, '+' | '-' | '.'));
-            if !sound {
-                return Err("the scheme of the address is not a word".into());
+            if !valid {
+                return Err("the URI scheme is invalid".into());
             }
             capsule("uri", format!("{}:{rest}", scheme.to_ascii_lowercase()))
         }
@@ -33,7 +33,7 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Refusa
     })
 }
 
-fn is_sound(text: &str) -> bool {
+fn is_valid(text: &str) -> bool {
     let bytes = text.as_bytes();
     let fragment = text.find('#').unwrap_or(text.len());
     bytes.iter().enumerate().all(|(at, byte)| match byte {

@@ -4,7 +4,7 @@ use arcstr::ArcStr;
 use dashu_int::IBig;
 use strata_value::{BigNumber, Capsule, CapsuleData, Key, KeyName, Kind, Map, Marks, Seq, Value};
 
-/// A value by its Puppet type.
+/// A value, classified by its Puppet type.
 #[derive(Clone)]
 pub(super) enum View<'a> {
     Undef,
@@ -14,13 +14,13 @@ pub(super) enum View<'a> {
     BigInt(&'a IBig),
     Float(f64),
     Text(&'a str),
-    /// A string of Ruby that is not UTF-8.
+    /// A Ruby string that is not UTF-8.
     Bytes(&'a [u8]),
     Array(&'a Seq),
     Hash(&'a Map),
-    /// A Sensitive, by its content.
+    /// The content of a Sensitive.
     Sensitive(Value),
-    /// A symbol of Ruby.
+    /// A Ruby symbol.
     Symbol(&'a str),
     Binary(&'a str),
     Regexp(&'a str),
@@ -29,23 +29,22 @@ pub(super) enum View<'a> {
     Timestamp(&'a str),
     Timespan(&'a str),
     Uri(&'a str),
-    /// What Puppet does not have: the name of the kind.
+    /// The name of a kind that Puppet does not have.
     Other(&'static str),
 }
 
-/// Puppet's view of a value. Marks other than the sensitive one do not hide it: use
-/// [`visible`] first.
+/// Classifies a value. Call [`visible`] first, so that only the sensitive mark hides content.
 pub(super) fn view(value: &Value) -> View<'_> {
     of_kind(value.kind(), value)
 }
 
-/// The value without the marks that Puppet does not know.
+/// Removes the marks that Puppet has no equivalent for.
 pub(super) fn visible(value: &Value) -> Value {
     let marks = value.marks();
     value.reveal(marks.without(if is_sensitive(value) { Marks::SENSITIVE } else { Marks::NONE }))
 }
 
-/// The marks that Puppet does not know, of the value and of what is in it down to a depth.
+/// Collects the marks that Puppet has no equivalent for, down to `depth`.
 pub(super) fn foreign_marks(value: &Value, depth: usize) -> Marks {
     let own = value.marks().without(Marks::SENSITIVE);
     let Some(depth) = depth.checked_sub(1).filter(|depth| *depth > 0) else {
@@ -66,7 +65,6 @@ fn is_sensitive(value: &Value) -> bool {
     value.marks().contains(Marks::SENSITIVE)
 }
 
-/// Puppet's view of a key of a hash.
 pub(super) fn view_key(key: Key) -> View<'static> {
     match key.name() {
         KeyName::Text(text) => View::Text(text),
@@ -116,5 +114,31 @@ fn of_capsule(capsule: &Capsule) -> View<'_> {
         "timespan" => View::Timespan(text),
         "uri" => View::Uri(text),
         other => View::Other(other),
+    }
+}
+
+/// Puppet's name for a value's type, such as `Integer` or `Hash`.
+///
+/// Unlike Puppet's inferred types, it says nothing about the content of a collection or Sensitive.
+pub(super) fn type_name(view: &View<'_>) -> &'static str {
+    match view {
+        View::Undef => "Undef",
+        View::Default => "Default",
+        View::Bool(_) => "Boolean",
+        View::Int(_) | View::BigInt(_) => "Integer",
+        View::Float(_) => "Float",
+        View::Text(_) | View::Bytes(_) => "String",
+        View::Array(_) => "Array",
+        View::Hash(_) => "Hash",
+        View::Sensitive(_) => "Sensitive",
+        View::Symbol(_) => "Runtime",
+        View::Binary(_) => "Binary",
+        View::Regexp(_) => "Regexp",
+        View::SemVer(_) => "SemVer",
+        View::SemVerRange(_) => "SemVerRange",
+        View::Timestamp(_) => "Timestamp",
+        View::Timespan(_) => "Timespan",
+        View::Uri(_) => "URI",
+        View::Other(name) => name,
     }
 }

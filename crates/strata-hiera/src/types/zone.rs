@@ -1,7 +1,7 @@
-//! Time zones, as Ruby's date library knows them.
+//! The time zones of Ruby's date library.
 
-/// Offsets from UTC in seconds, sorted by name (made by asking `DateTime._strptime(name, '%z')` of
-/// Ruby 3.1 for each).
+/// UTC offsets in seconds, sorted by name. Each is the result of `DateTime._strptime(name, '%z')`
+/// in Ruby 3.1.
 const ZONES: &[(&str, i64)] = &[
     ("a", 3600),
     ("acdt", 37_800),
@@ -168,9 +168,9 @@ const ZONES: &[(&str, i64)] = &[
     ("z", 0),
 ];
 
-/// The seconds to the east of UTC of an offset (`+01:00`, `GMT-3`) or a name (`UTC`, `CEST`).
+/// Converts an offset (`+01:00`, `GMT-3`) or a name (`UTC`, `CEST`) to seconds east of UTC.
 ///
-/// Names of places (`Europe/Paris`) are not known, as in Puppet.
+/// As in Puppet, region names such as `Europe/Paris` are not supported.
 pub(super) fn offset(zone: &str) -> Option<i64> {
     let zone = &zone[..length(zone)?];
     let lower = zone.to_ascii_lowercase();
@@ -189,7 +189,7 @@ pub(super) fn offset(zone: &str) -> Option<i64> {
     seconds(number.strip_prefix(['+', '-'])?).map(|seconds| sign * seconds)
 }
 
-/// `hh[:mm[:ss]]`, `hh.fraction` or the digits of these in a row.
+/// Parses `hh[:mm[:ss]]`, `hh.fraction` or `hhmmss`.
 fn seconds(number: &str) -> Option<i64> {
     if let Some((hours, fraction)) = number.split_once(['.', ',']) {
         let digits = &fraction[..fraction.len().min(9)];
@@ -207,13 +207,13 @@ fn seconds(number: &str) -> Option<i64> {
             .checked_add(minutes.checked_mul(60)?)?
             .checked_add(seconds);
     }
-    // An odd number of digits leaves one for the hours.
+    // With an odd number of digits, the hour has only one.
     let (hours, rest) = number.split_at_checked(2 - number.len() % 2)?;
     let pair = |at: usize| rest.get(at..at + 2).map_or(Some(0), |pair| pair.parse::<i64>().ok());
     Some(hours.parse::<i64>().ok()? * 3600 + pair(0)? * 60 + pair(2)?)
 }
 
-/// How much of the text is a zone.
+/// The length of the time zone at the start of the string.
 pub(super) fn length(text: &str) -> Option<usize> {
     let prefix = ["gmt", "utc", "ut", ""].into_iter().find(|prefix| {
         let head = text.get(..prefix.len());
@@ -262,7 +262,7 @@ mod tests {
     use super::{ZONES, length, offset};
 
     #[test]
-    fn offsets_are_those_of_ruby() {
+    fn offsets_match_ruby() {
         // ruby -rdate -e 'p DateTime._strptime(zone, "%z")[:offset]'
         for (zone, expected) in [
             ("UTC", Some(0)),

@@ -1,4 +1,4 @@
-//! Functions of an embedding program.
+//! Custom backends.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -24,7 +24,7 @@ impl DataHash for Counted {
     }
 }
 
-/// A `lookup_key` function: it knows keys that begin with `secret::`, and interpolates itself.
+/// A `lookup_key` function for keys that start with `secret::`. It does its own interpolation.
 struct Vault(Arc<AtomicUsize>);
 
 impl LookupKeyFunction for Vault {
@@ -39,7 +39,7 @@ impl LookupKeyFunction for Vault {
     }
 }
 
-/// A `data_dig` function: it gets the whole key.
+/// A `data_dig` function, which receives the whole key.
 struct Digger;
 
 impl DataDig for Digger {
@@ -110,7 +110,7 @@ fn data_dig_gets_the_whole_key() {
 }
 
 #[test]
-fn a_function_is_asked_once_for_what_a_node_has_seen() {
+fn function_results_are_cached_per_host() {
     let site = site();
     let scope = scope();
     let node = Node::new(&site.tree, &scope, Dialect::Puppet8);
@@ -128,10 +128,10 @@ fn a_failing_function_fails_the_lookup_and_says_why() {
     let site = site();
     let scope = scope();
     let node = Node::new(&site.tree, &scope, Dialect::Hiera);
-    let findings = node.lookup(&["secret::broken"], &Query::default()).expect_err("it fails");
-    let finding = findings.iter().next().expect("there is a finding");
-    assert!(finding.message.contains("the vault is sealed"), "{}", finding.message);
-    assert!(finding.notes.iter().any(|note| note.contains("`secret::broken`")), "{finding:?}");
+    let diagnostics = node.lookup(&["secret::broken"], &Query::default()).expect_err("it fails");
+    let diagnostic = diagnostics.iter().next().expect("there is an error");
+    assert!(diagnostic.message.contains("the vault is sealed"), "{}", diagnostic.message);
+    assert!(diagnostic.notes.iter().any(|note| note.contains("`secret::broken`")), "{diagnostic:?}");
 }
 
 fn scope() -> MapScope {
@@ -139,5 +139,5 @@ fn scope() -> MapScope {
 }
 
 fn parse(text: &str) -> Value {
-    json::parse(text).expect("the test's JSON is right")
+    json::parse(text).expect("valid JSON")
 }

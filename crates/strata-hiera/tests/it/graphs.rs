@@ -1,4 +1,4 @@
-//! Keys that look each other up: a lookup ends, and it is an error exactly if it meets a loop.
+//! Keys that refer to each other. A lookup always terminates, and fails only on a cycle.
 
 use std::fmt::Write as _;
 
@@ -21,7 +21,7 @@ enum Form {
     Alias,
 }
 
-/// For each key the keys that its value looks up.
+/// The keys that each key's value looks up.
 type Graph = Vec<(Form, Vec<usize>)>;
 
 fn graph() -> impl Strategy<Value = Graph> {
@@ -30,7 +30,7 @@ fn graph() -> impl Strategy<Value = Graph> {
     prop::collection::vec((form, prop::collection::vec(0..KEYS, 0..3)), KEYS)
 }
 
-/// The data file of a graph; `segment` is added to each key that is looked up.
+/// Writes a graph as a data file, appending `segment` to every reference.
 fn data(graph: &Graph, segment: &str) -> String {
     let mut out = String::new();
     for (key, (form, others)) in graph.iter().enumerate() {
@@ -48,13 +48,13 @@ fn data(graph: &Graph, segment: &str) -> String {
     out
 }
 
-/// Whether a walk that begins at a key comes back to a key it is still at.
-fn meets_a_loop(graph: &Graph, key: usize, path: &mut Vec<usize>) -> bool {
+/// Whether a cycle is reachable from `key`.
+fn reaches_cycle(graph: &Graph, key: usize, path: &mut Vec<usize>) -> bool {
     if path.contains(&key) {
         return true;
     }
     path.push(key);
-    let met = graph[key].1.iter().any(|other| meets_a_loop(graph, *other, path));
+    let met = graph[key].1.iter().any(|other| reaches_cycle(graph, *other, path));
     path.pop();
     met
 }
@@ -65,7 +65,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_lookup_fails_exactly_if_it_meets_a_loop(graph in graph()) {
+    fn a_lookup_fails_only_on_a_cycle(graph in graph()) {
         let data = data(&graph, "");
         let tree = Memory::of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]).into_tree();
         let scope = scope();
@@ -73,15 +73,15 @@ proptest! {
             let node = Node::new(&tree, &scope, dialect);
             for key in 0..KEYS {
                 let found = ask(&node, &format!("k{key}"), &tree);
-                let looped = meets_a_loop(&graph, key, &mut Vec::new());
+                let looped = reaches_cycle(&graph, key, &mut Vec::new());
                 match found {
                     Ok(answer) => {
                         prop_assert!(answer.is_some());
                         prop_assert!(!looped, "{dialect:?} k{key} of\n{data}");
                     }
-                    Err(findings) => {
-                        prop_assert!(looped, "{dialect:?} k{key} of\n{data}{findings:?}");
-                        let first = findings.iter().next().map(|f| f.code);
+                    Err(diagnostics) => {
+                        prop_assert!(looped, "{dialect:?} k{key} of\n{data}{diagnostics:?}");
+                        let first = diagnostics.iter().next().map(|f| f.code);
                         prop_assert_eq!(first, Some(code(Kind::Recursion)), "k{} of\n{}", key, data);
                     }
                 }
@@ -90,7 +90,7 @@ proptest! {
     }
 
     #[test]
-    fn keys_that_dig_into_each_other_end(graph in graph(), segment in prop::sample::select(vec![".x", ".0", ".1.0", ".nope"])) {
+    fn keys_that_dig_into_each_other_terminate(graph in graph(), segment in prop::sample::select(vec![".x", ".0", ".1.0", ".nope"])) {
         let data = data(&graph, segment);
         let tree = Memory::of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]).into_tree();
         let scope = scope();
@@ -103,9 +103,9 @@ proptest! {
     }
 }
 
-/// The longest chain that is followed, and longer ones.
+/// Tests chains at and beyond the limit.
 #[test]
-fn a_long_chain_is_an_error_and_no_overflow() {
+fn a_long_chain_fails_without_stack_overflow() {
     for (length, fits) in [(149, true), (150, false), (5_000, false)] {
         let mut data = String::new();
         for key in 0..length {
@@ -118,8 +118,7 @@ fn a_long_chain_is_an_error_and_no_overflow() {
     }
 }
 
-/// Each key looks the next one up ten times: the work of one lookup is bounded, however many paths
-/// there are.
+/// Each key looks up the next one ten times, so the number of paths grows exponentially.
 #[test]
 fn a_fan_of_lookups_is_bounded() {
     let mut data = String::new();
@@ -127,13 +126,13 @@ fn a_fan_of_lookups_is_bounded() {
         let alias = format!("\"%{{alias('k{}')}}\"", key + 1);
         let _ = writeln!(data, "k{key}: [{}]", vec![alias; 10].join(", "));
     }
-    let findings = look_up(&data, Dialect::Hiera).expect_err("a billion tokens");
-    assert!(findings.iter().any(|f| f.message.contains("tokens")), "{findings:?}");
+    let diagnostics = look_up(&data, Dialect::Hiera).expect_err("a billion tokens");
+    assert!(diagnostics.iter().any(|f| f.message.contains("tokens")), "{diagnostics:?}");
 }
 
-/// Looks `k0` up with the stack that the main thread of a program has; threads of tests have less,
-/// and what is not optimised needs more.
-#[expect(clippy::disallowed_types, reason = "only a new thread can have another stack")]
+/// Looks up `k0` with a main thread's stack size. Test threads have less, and unoptimised code
+/// needs more.
+#[expect(clippy::disallowed_types, reason = "setting the stack size requires a new thread")]
 fn look_up(data: &str, dialect: Dialect) -> Result<Option<Answer>, Diagnostics> {
     let data = data.to_owned();
     let lookup = move || {

@@ -1,5 +1,6 @@
-//! What holds for any input. Each check panics if its law is broken; tests and fuzz targets call
-//! the same ones, so this file must not know which of the two it is in.
+//! Properties that hold for any input. Each check panics on a violation.
+//!
+//! Tests and fuzz targets share this file, so it must not depend on either.
 
 use strata_diagnostics::{Diagnostics, Format};
 use strata_hiera::{Answer, Detail, Dialect, LookupKey, MapScope, Node, Query, Tree};
@@ -8,11 +9,10 @@ use strata_value::{Key, Map, Value};
 
 use super::memory::Memory;
 
-/// All dialects.
 pub(crate) const DIALECTS: [Dialect; 3] = [Dialect::Hiera, Dialect::Puppet8, Dialect::Puppet7];
 
-/// Texts of this size end in any dialect, with a value or with errors that say what and where; a
-/// text without a token is left alone.
+/// Interpolation gives a value or well-formed errors in every dialect. A string without tokens is
+/// unchanged.
 pub(crate) fn any_text_interpolates(text: &str) {
     let mut data =
         b"{\"list\": [1, {\"a.b\": 2.5}], \"loop\": \"%{lookup('k')}\", \"k\": ".to_vec();
@@ -36,7 +36,7 @@ pub(crate) fn any_text_interpolates(text: &str) {
     }
 }
 
-/// Texts of this size as a place in `hiera.yaml` and as a key of a lookup end in any dialect.
+/// A lookup terminates with any string as a path in `hiera.yaml` or as a key.
 pub(crate) fn any_text_is_a_path_and_a_key(text: &str) {
     let quoted = write(&Value::string(text), &Options::default()).expect("no marks");
     let config = format!(
@@ -56,7 +56,7 @@ pub(crate) fn any_text_is_a_path_and_a_key(text: &str) {
     }
 }
 
-/// Any bytes as `hiera.yaml` end in a value or in errors that say what and where.
+/// Any `hiera.yaml` gives a value or well-formed errors.
 pub(crate) fn any_bytes_configure(bytes: &[u8]) {
     let tree = Memory::of(&[
         ("/hiera.yaml", bytes),
@@ -73,25 +73,25 @@ pub(crate) fn any_bytes_configure(bytes: &[u8]) {
         for key in ["k", "k.a", "m::k", "missing"] {
             drop(ask(&node, key, &tree));
         }
-        if let Err(findings) = node.keys() {
-            check(&findings, &tree);
+        if let Err(diagnostics) = node.keys() {
+            check(&diagnostics, &tree);
         }
         check(&node.take_warnings(), &tree);
     }
 }
 
-/// Looks a key up, explains it, and checks what is said about it.
+/// Looks up a key, then checks the diagnostics and the explanation.
 pub(crate) fn ask(node: &Node<'_>, key: &str, tree: &Tree) -> Result<Option<Answer>, Diagnostics> {
     let query = Query::default();
     let result = node.lookup(&[key], &query);
-    if let Err(findings) = &result {
-        assert!(findings.has_errors(), "a failure without an error");
-        check(findings, tree);
+    if let Err(diagnostics) = &result {
+        assert!(diagnostics.has_errors(), "a failure without an error");
+        check(diagnostics, tree);
     }
     if let Ok(key) = LookupKey::parse(key, node.dialect()) {
         let explanation = node.explain(&key, &query);
         assert_eq!(explanation.result.is_ok(), result.is_ok(), "the explanation disagrees");
-        // A key that could steer a terminal is quoted and escaped.
+        // A key with control characters is quoted and escaped.
         let key = key.as_str();
         let shown = if key.chars().all(is_printable) { key.to_owned() } else { format!("{key:?}") };
         assert!(explanation.text(Detail::Leaves, tree.sources()).starts_with(&shown));
@@ -100,17 +100,17 @@ pub(crate) fn ask(node: &Node<'_>, key: &str, tree: &Tree) -> Result<Option<Answ
     result
 }
 
-fn check(findings: &Diagnostics, tree: &Tree) {
-    for finding in findings {
-        assert!(!finding.message.is_empty() && !finding.code.is_empty(), "{finding:?}");
-        assert!(!finding.message.ends_with('.') || finding.message.contains('`'), "{finding:?}");
+fn check(diagnostics: &Diagnostics, tree: &Tree) {
+    for diagnostic in diagnostics {
+        assert!(!diagnostic.message.is_empty() && !diagnostic.code.is_empty(), "{diagnostic:?}");
+        assert!(!diagnostic.message.ends_with('.') || diagnostic.message.contains('`'), "{diagnostic:?}");
     }
     let mut text = String::new();
-    findings.render(tree.sources(), Format::Terminal, false, &mut text);
-    findings.render(tree.sources(), Format::Json, false, &mut text);
+    diagnostics.render(tree.sources(), Format::Terminal, false, &mut text);
+    diagnostics.render(tree.sources(), Format::Json, false, &mut text);
 }
 
-/// The scope of a host, with what makes trouble: dots in names, tokens in texts, all kinds.
+/// A scope with awkward content: dots in names, tokens in strings and values of every kind.
 pub(crate) fn scope() -> MapScope {
     let map = |entries: Vec<(&str, Value)>| {
         Value::map(entries.into_iter().map(|(k, v)| (Key::new(k), v)).collect::<Map>())

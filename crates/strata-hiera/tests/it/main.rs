@@ -1,4 +1,4 @@
-//! Laws of the front-ends. The same checks run under the fuzzer (`fuzz/`).
+//! Integration and property tests. The fuzz targets in `fuzz/` run the same properties.
 
 mod functions;
 mod graphs;

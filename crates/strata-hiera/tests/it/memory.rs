@@ -1,4 +1,4 @@
-//! Files that exist in memory only. The fuzz targets include this file too.
+//! In-memory files, shared with the fuzz targets.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,12 +10,11 @@ use strata_hiera::{Files, FilesError, Layout, Tree};
 pub(crate) struct Memory(BTreeMap<String, Vec<u8>>);
 
 impl Memory {
-    /// These files.
     pub(crate) fn of(files: &[(&str, &[u8])]) -> Self {
         Self(files.iter().map(|(path, bytes)| ((*path).to_owned(), bytes.to_vec())).collect())
     }
 
-    /// A tree whose environment is configured in `/hiera.yaml`, with modules below `/modules`.
+    /// Creates a tree from `/hiera.yaml`, with modules in `/modules`.
     pub(crate) fn into_tree(self) -> Tree {
         let layout = Layout {
             environment: Some("/hiera.yaml".to_owned()),
@@ -40,7 +39,7 @@ impl Files for Memory {
         self.0.contains_key(path) || self.below(path).next().is_some()
     }
 
-    /// Of patterns only `*` and `?` are understood: enough to have levels with globs.
+    /// Supports only `*` and `?`, which is enough to test levels with globs.
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FilesError> {
         let matching = |path: &&String| matches(pattern.as_bytes(), path.as_bytes());
         Ok(self.0.keys().filter(matching).cloned().collect())
@@ -57,7 +56,7 @@ impl Files for Memory {
     }
 }
 
-/// Whether a pattern matches; on a mismatch the last `*` takes one byte more.
+/// Matches a pattern. On a mismatch, the last `*` consumes one more byte.
 fn matches(pattern: &[u8], text: &[u8]) -> bool {
     let (mut p, mut t) = (0, 0);
     let mut star: Option<(usize, usize)> = None;

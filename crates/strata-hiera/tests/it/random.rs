@@ -1,10 +1,10 @@
-//! The laws on random input.
+//! Checks the properties on random input.
 
 use proptest::prelude::*;
 
 use super::laws::{any_bytes_configure, any_text_interpolates, any_text_is_a_path_and_a_key};
 
-/// Texts that look like templates: pieces of the grammar in any order.
+/// Generates fragments of the interpolation grammar in random order.
 fn template() -> impl Strategy<Value = String> {
     let piece = prop_oneof![
         8 => prop::sample::select(vec![
@@ -17,7 +17,7 @@ fn template() -> impl Strategy<Value = String> {
     prop::collection::vec(piece, 0..12).prop_map(|pieces| pieces.concat())
 }
 
-/// Texts that look like a `hiera.yaml`: lines that belong there, with any values.
+/// Generates plausible `hiera.yaml` lines with random values.
 fn config() -> impl Strategy<Value = String> {
     let value = prop_oneof![
         prop::sample::select(vec![
@@ -82,24 +82,24 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn any_template_ends(text in template()) {
+    fn any_template_terminates(text in template()) {
         any_text_interpolates(&text);
         any_text_is_a_path_and_a_key(&text);
     }
 
     #[test]
-    fn any_text_ends(text in any::<String>()) {
+    fn any_text_terminates(text in any::<String>()) {
         any_text_interpolates(&text);
         any_text_is_a_path_and_a_key(&text);
     }
 
     #[test]
-    fn any_configuration_ends(text in config()) {
+    fn any_configuration_terminates(text in config()) {
         any_bytes_configure(text.as_bytes());
     }
 
     #[test]
-    fn any_bytes_as_configuration_end(bytes in prop::collection::vec(any::<u8>(), 0..80)) {
+    fn any_bytes_as_configuration_terminate(bytes in prop::collection::vec(any::<u8>(), 0..80)) {
         any_bytes_configure(&bytes);
     }
 }
