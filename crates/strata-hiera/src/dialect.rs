@@ -1,11 +1,15 @@
 //! The dialects of Hiera 5.
+//!
+//! Each rule asks the dialect a named question where the rule is implemented, so all dialects share
+//! one engine. Row numbers in this crate refer to `docs/dialects.md`, which explains each
+//! difference.
 
-/// Whose rules a lookup follows where implementations differ.
+/// The rules to follow where Hiera implementations differ.
 ///
-/// Source: `conformance/hiera5/differences.md`, rows 1 to 25, and the page on interpolation.
+/// Sources: `conformance/hiera5/differences.md`, rows 1 to 25, and the Hiera page on interpolation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Dialect {
-    /// The Hiera page on interpolation to the letter where it speaks, Puppet everywhere else.
+    /// Follows the Hiera page on interpolation where it gives a rule, and Puppet everywhere else.
     #[default]
     Hiera,
     /// Puppet 8 with its default settings (`strict` is `error`).
@@ -15,23 +19,22 @@ pub enum Dialect {
 }
 
 impl Dialect {
-    /// Whether this is one of the two Puppets.
+    /// Whether this is Puppet 7 or 8.
     pub const fn is_puppet(self) -> bool {
         matches!(self, Self::Puppet8 | Self::Puppet7)
     }
 
-    /// Whether a variable that does not exist is an error in a data value (row 1), and a data file
-    /// that is no mapping too (row 56).
+    /// Whether undefined variables in data (row 1) and non-map data files (row 56) are errors.
     pub(crate) const fn is_strict(self) -> bool {
         matches!(self, Self::Puppet8)
     }
 
-    /// Whether text that came out of a token is scanned for tokens again (rows 7 to 9).
+    /// Whether the result of a token is interpolated again (rows 7 to 9).
     pub(crate) const fn rescans(self) -> bool {
         self.is_puppet()
     }
 
-    /// Whether `scope('x')` and `literal('x')` may stand in a path (row 25).
+    /// Whether paths may use `scope('x')` and `literal('x')` (row 25).
     pub(crate) const fn allows_scope_in_paths(self) -> bool {
         matches!(self, Self::Hiera)
     }

@@ -1,20 +1,21 @@
-//! The errors of a lookup.
+//! Error kinds, codes and source locations.
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceMap, Span};
+use strata_files::FileError;
 use strata_value::Origin;
 
-/// The kinds of failure of a lookup (`conformance/hiera5/README.md`, "Results").
+/// The kinds of lookup error (`conformance/hiera5/README.md`, "Results").
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
-    /// The configuration is not acceptable.
+    /// `hiera.yaml` is invalid.
     Config,
-    /// A location cannot be worked out.
+    /// A level's paths or URIs cannot be resolved.
     Locations,
-    /// A file that is there cannot be read.
+    /// A file exists but cannot be read.
     Io,
-    /// A data file, or a value of it, is not acceptable.
+    /// A data file or one of its values is invalid.
     Data,
-    /// A function is missing or was configured in a way it does not take.
+    /// A backend function is missing or misconfigured.
     Backend,
     /// A value cannot be decrypted.
     Decrypt,
@@ -22,23 +23,23 @@ pub enum Kind {
     Interpolation,
     /// A variable does not exist.
     UndefinedVariable,
-    /// A key or variable is met again while it is being resolved.
+    /// A key or variable refers to itself.
     Recursion,
     /// A key is malformed.
     Key,
-    /// A segment cannot be applied to the value it meets.
+    /// A segment of a dotted key does not apply to the value.
     Dig,
-    /// A merge strategy or its options are not acceptable.
+    /// A merge strategy or one of its options is invalid.
     MergeOptions,
-    /// `lookup_options` is not acceptable.
+    /// `lookup_options` is invalid.
     LookupOptions,
     /// `convert_to` failed.
     Convert,
-    /// The value is not of the demanded type.
+    /// The value does not have the requested type.
     ValueType,
 }
 
-/// The diagnostic code of a kind of failure.
+/// Returns the diagnostic code for a kind of error.
 pub const fn code(kind: Kind) -> Code {
     match kind {
         Kind::Config => "hiera-config",
@@ -59,21 +60,25 @@ pub const fn code(kind: Kind) -> Code {
     }
 }
 
-/// The result of a step of a lookup.
 pub(crate) type Outcome<T> = Result<T, Diagnostics>;
 
-/// An error of a kind.
 pub(crate) fn error(kind: Kind, message: impl Into<String>) -> Diagnostic {
     Diagnostic::error(code(kind), message)
 }
 
-/// The beginning of what stands at an origin, nowhere if there is none.
+pub(crate) fn file_error(kind: Kind, failure: FileError) -> Diagnostic {
+    let mut diagnostic = error(kind, failure.message);
+    diagnostic.hint = failure.hint;
+    diagnostic
+}
+
 pub(crate) fn span(origin: Origin) -> Span {
     origin.address().map_or(Span::NONE, Span::at)
 }
 
-/// Where a text stands in the source of a value: it is searched for from the origin of the value,
-/// since quoting and folding make offsets differ. `skip` times it is passed over.
+/// Locates a substring of a value in its source file, skipping the first `skip` matches.
+///
+/// This needs a search, because quoting and line folding shift the offsets.
 pub(crate) fn find_text(sources: &SourceMap, origin: Origin, text: &str, skip: usize) -> Span {
     let Some(address) = origin.address() else { return Span::NONE };
     let Some(file) = sources.file_at(address) else { return Span::NONE };

@@ -1,21 +1,20 @@
-//! The variables of a host.
+//! The variables available to interpolation.
 
 use strata_value::{Key, Map, Value};
 
 use crate::dialect::Dialect;
-use crate::dig::dig;
-use crate::key::{Part, has_special, split};
+use crate::lookup::dig::dig;
+use crate::lookup::dotted_key::{Part, has_special, split};
 
-/// The variables of a host, as `%{…}` sees them. A host program implements it over its own data.
+/// The variables that `%{…}` can read. Implement it to supply variables from your own data.
 pub trait Scope: Send + Sync {
-    /// The variable of this name, without digging; a leading `::` has been dropped.
+    /// Returns a top-level variable. The name has no leading `::` and is not split at dots.
     fn variable(&self, name: &str) -> Option<Value>;
 
-    /// The value of a reference as it stands in `%{…}`, such as `facts.os.name` or `::role`.
+    /// Resolves a reference as written in `%{…}`, such as `facts.os.name` or `::role`.
     ///
-    /// The provided method digs as the Hiera page says: through nested mappings, and through lists
-    /// by number; a leading `::` is ignored, quotes keep a dot inside a segment. A step that is
-    /// missing or cannot be taken gives `None`.
+    /// The default follows the Hiera page: it digs through maps by key and lists by index, ignores
+    /// a leading `::`, and allows quoted segments. A missing or invalid step gives `None`.
     fn lookup(&self, reference: &str) -> Option<Value> {
         let reference = reference.strip_prefix("::").unwrap_or(reference);
         if !has_special(reference) {
@@ -31,20 +30,22 @@ pub trait Scope: Send + Sync {
     }
 }
 
-/// A scope over a mapping of variables.
+/// A scope backed by a map.
 #[derive(Clone)]
 pub struct MapScope {
     variables: Map,
 }
 
 impl MapScope {
-    /// A scope with these variables; `facts` and `trusted` are conventional ones.
+    /// Creates a scope with exactly these variables, which usually include `facts` and `trusted`.
     pub fn new(variables: Map) -> Self {
         Self { variables }
     }
 
-    /// The scope Puppet gives a node: each fact is a top-scope variable, `variables` win over facts
-    /// of the same name, and `facts`, `trusted`, `environment` and `server_facts.environment` over both.
+    /// Builds Puppet's top scope, in which each fact is also a variable.
+    ///
+    /// `variables` override facts of the same name. `facts`, `trusted`, `environment` and
+    /// `server_facts.environment` override both.
     pub fn of_node(
         facts: &Map,
         variables: &Map,

@@ -1,28 +1,31 @@
-//! Text that was decrypted: marked, so that answers show it to those who asked, explanations do not.
+//! The mark for decrypted values.
+//!
+//! It is separate from `SENSITIVE` because Puppet returns eyaml plaintext to the caller. A lookup's
+//! output may show it, but an explanation never does. Strings inherit it through interpolation.
 
 use std::convert::Infallible;
 
 use strata_value::{Marks, Value};
 
-/// The mark of text that was decrypted. It stands on leaves only, never on collections.
+/// Marks a decrypted value. Only leaves carry it, never collections.
 pub const DECRYPTED: Marks = match Marks::custom(0) {
     Some(marks) => marks,
     None => Marks::NONE,
 };
 
-/// The value with every leaf marked as decrypted.
+/// Marks every leaf as decrypted.
 pub(crate) fn decrypted(value: &Value) -> Value {
     each_leaf(value, |leaf| Some(leaf.clone().marked(DECRYPTED)))
 }
 
-/// The value with decrypted text in clear. Other marks stay.
+/// Removes the [`DECRYPTED`] mark throughout a value, and keeps other marks.
 pub fn reveal_decrypted(value: &Value) -> Value {
     if !value.contains_marks() {
         return value.clone();
     }
     each_leaf(value, |leaf| {
         let revealed = leaf.reveal(DECRYPTED);
-        // A marked collection is a leaf here; what is in it may be marked as well.
+        // A marked collection counts as a leaf, and its contents may be marked too.
         let revealed = if leaf.marks().contains(DECRYPTED) && revealed.contains_marks() {
             reveal_decrypted(&revealed)
         } else {

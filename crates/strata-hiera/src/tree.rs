@@ -1,43 +1,52 @@
-//! The configuration and the data of a site, shared by all its nodes.
+//! A site's configuration and data, shared by all its hosts.
+//!
+//! The tree pulls files on demand through [`Files`]. It cannot list them in advance, because
+//! `%{lookup(…)}` makes the next file depend on the data.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::fmt;
+use std::path::Path;
 use std::sync::{Arc, PoisonError, RwLock};
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Report, SourceMap};
+use strata_files::{Decrypt, Entries, Files};
 use strata_value::Map;
 
+use crate::backends::data_file::{DataFile, read_document};
+use crate::backends::functions::{Format, Functions};
 use crate::config::{Config, is_quotable};
-use crate::data::{DataFile, read_document};
-use crate::error::{Kind, Outcome, error};
-use crate::files::{Decrypt, Files};
-use crate::function::{Format, Functions};
-use crate::layer::Layer;
-use crate::options::{KeyOptions, Patterns};
-use crate::paths::join;
+use crate::error::{Kind, Outcome, error, file_error};
+use crate::hierarchy::Layer;
+use crate::hierarchy::locations::{join, parent};
+use crate::lookup_options::entries::{KeyOptions, Patterns};
+use crate::{Dialect, Facts, Host, Settings, environment_name};
 
-/// Where the three layers of a site are.
+/// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Layout {
-    /// The configuration of the global layer, a path. If the file is missing, the
-    /// built-in configuration counts: `data/common.yaml` beside it.
+    /// The path of the global `hiera.yaml`. If the file is missing, the layer reads
+    /// `data/common.yaml` in the same directory.
     pub global: Option<String>,
-    /// The configuration of the environment, a path. If the file is missing, the
-    /// environment has no data.
+    /// The path of the environment's `hiera.yaml`. If the file is missing, the layer is empty.
     pub environment: Option<String>,
-    /// The directories that hold modules, the first found counts.
+    /// The directories to search for modules. The first match wins.
     pub module_path: Vec<String>,
 }
 
-/// The configuration and the data of a site: read once, shared by all nodes and threads.
+/// A site's configuration and data, shared by all hosts and threads.
+///
+/// Each file is read on first use and then cached. Create a new tree to pick up changes.
 pub struct Tree {
     pub(crate) layout: Layout,
     pub(crate) files: Arc<dyn Files>,
     pub(crate) sources: Arc<SourceMap>,
+    pub(crate) dialect: Dialect,
+    pub(crate) environment: Option<String>,
     pub(crate) functions: Functions,
     pub(crate) decrypt: Option<Arc<dyn Decrypt>>,
-    /// Names of levels that have no data if their function cannot be run.
+    /// Levels to treat as empty if Strata cannot run their functions.
     pub(crate) assumed_missing: BTreeSet<String>,
-    /// The directory in place of the `datadir` of the configuration.
+    /// Overrides the configured `datadir`.
     pub(crate) datadir: Option<String>,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
     configs: RwLock<BTreeMap<String, Loaded<Config>>>,
@@ -47,20 +56,46 @@ pub struct Tree {
     modules: RwLock<HashMap<String, Option<String>>>,
 }
 
-/// What reading a file gave: nothing if there is no such file.
+/// A loaded file, or `None` if it does not exist.
 pub(crate) type Loaded<T> = Outcome<Option<Arc<T>>>;
 
-/// Compiled `lookup_options` that are kept for other nodes.
+/// The maximum number of compiled `lookup_options` maps to cache.
 const KEPT_OPTIONS: usize = 64;
 
 impl Tree {
-    /// A tree of these layers, whose files are read through `files`.
-    pub fn new(layout: Layout, files: Arc<dyn Files>) -> Self {
+    /// Opens an environment on disk, given its directory or its `hiera.yaml`.
+    ///
+    /// Modules are found through `environment.conf` and Puppet's defaults. There is no global layer.
+    /// Fails if `hiera.yaml` is missing or `environment.conf` is unreadable; lookups report errors in
+    /// the other files. As in Puppet, paths and the facts in them can lead outside the directory. To
+    /// prevent that, pass a [confined](strata_files::Disk::confined_to) disk to [`Self::open_in`].
+    #[cfg(feature = "disk")]
+    #[expect(clippy::disallowed_methods, reason = "this feature opts in to I/O")]
+    pub fn open(path: impl AsRef<Path>) -> Result<Self, Report> {
+        let working_directory = std::env::current_dir().ok();
+        let settings = Settings { working_directory, ..Settings::default() };
+        Self::discover(path.as_ref(), &settings, Arc::new(strata_files::Disk::unconfined()))
+    }
+
+    /// Like `open`, but reads through `files`.
+    pub fn open_in(path: impl AsRef<Path>, files: Arc<dyn Files>) -> Result<Self, Report> {
+        Self::discover(path.as_ref(), &Settings::default(), files)
+    }
+
+    /// Creates a host from its [`Facts`], a map, or pairs such as `[("os.family", "Debian")]`.
+    pub fn host(&self, facts: impl Into<Facts>) -> Host<'_> {
+        Host::from_facts(self, facts.into())
+    }
+
+    /// Creates a tree with an explicit layout that reads through `files`.
+    pub fn from_layout(layout: Layout, files: Arc<dyn Files>) -> Self {
         Self {
             layout,
             files,
             sources: Arc::default(),
             functions: Functions::new(),
+            dialect: Dialect::default(),
+            environment: None,
             decrypt: None,
             assumed_missing: BTreeSet::new(),
             datadir: None,
@@ -73,33 +108,63 @@ impl Tree {
         }
     }
 
-    /// With a source map that others use too.
+    /// Sets the dialect for [`Self::host`].
+    #[must_use]
+    pub fn with_dialect(mut self, dialect: Dialect) -> Self {
+        self.dialect = dialect;
+        self
+    }
+
+    /// Sets `%{environment}` for [`Self::host`]. Opening `environments/NAME` sets it to `NAME`.
+    #[must_use]
+    pub fn with_environment(mut self, name: impl Into<String>) -> Self {
+        self.environment = Some(name.into());
+        self
+    }
+
+    /// Registers files in a shared source map.
     #[must_use]
     pub fn with_sources(mut self, sources: Arc<SourceMap>) -> Self {
         self.sources = sources;
         self
     }
 
-    /// With functions of the embedding program.
+    /// Sets the custom backends.
     #[must_use]
     pub fn with_functions(mut self, functions: Functions) -> Self {
         self.functions = functions;
         self
     }
 
-    /// With a way to decrypt the tokens of `eyaml_lookup_key`.
+    /// Sets the decryptor for `eyaml_lookup_key`.
     #[must_use]
     pub fn with_decrypt(mut self, decrypt: Arc<dyn Decrypt>) -> Self {
         self.decrypt = Some(decrypt);
         self
     }
 
-    /// The files that were read, for showing diagnostics and origins.
+    /// The files read so far, for rendering diagnostics and resolving origins.
     pub fn sources(&self) -> &Arc<SourceMap> {
         &self.sources
     }
 
-    /// The configuration file of a layer, absolute.
+    fn discover(path: &Path, settings: &Settings, files: Arc<dyn Files>) -> Result<Self, Report> {
+        let inside = path.join("hiera.yaml");
+        let is_directory = files.exists(&inside.to_string_lossy())
+            || matches!(files.list(&path.to_string_lossy(), Entries::All), Ok(Some(_)));
+        let config = if is_directory { &inside } else { path };
+        let name = config.to_string_lossy().into_owned();
+        if !files.exists(&name) {
+            return Err(error(Kind::Config, format!("cannot find `{name}`"))
+                .hint("pass a hiera.yaml, or the directory that contains it")
+                .into());
+        }
+        let module_path = settings.module_path(Some(config), &*files)?;
+        let layout = Layout { global: None, environment: Some(name), module_path };
+        let environment = environment_name(config).map(str::to_owned);
+        Ok(Self { environment, ..Self::from_layout(layout, files) })
+    }
+
     pub(crate) fn config_path(&self, layer: &Layer) -> Option<String> {
         match layer {
             Layer::Global => self.layout.global.clone(),
@@ -111,7 +176,6 @@ impl Tree {
         }
     }
 
-    /// The directory of a module, searched for once.
     pub(crate) fn module_directory(&self, name: &str) -> Option<String> {
         let known = self.modules.read().unwrap_or_else(PoisonError::into_inner);
         if let Some(directory) = known.get(name) {
@@ -132,25 +196,23 @@ impl Tree {
         directories.into_iter().find(|directory| self.files.exists(directory))
     }
 
-    /// The names of all modules that have a configuration, sorted.
+    /// The sorted names of all modules with a `hiera.yaml`.
     pub(crate) fn modules(&self) -> Outcome<Vec<String>> {
         let mut names = BTreeSet::new();
         for directory in &self.layout.module_path {
-            let listed = self.files.list(directory).map_err(|failure| {
-                let mut finding = error(Kind::Io, failure.message);
-                finding.hint = failure.hint;
-                finding
-            })?;
+            let listed = self
+                .files
+                .list(directory, Entries::All)
+                .map_err(|failure| file_error(Kind::Io, failure))?;
             let with_config = |name: &String| {
                 self.config_path(&Layer::Module(name.clone()))
                     .is_some_and(|path| self.files.exists(&path))
             };
-            names.extend(listed.into_iter().filter(with_config));
+            names.extend(listed.into_iter().flatten().filter(with_config));
         }
         Ok(names.into_iter().collect())
     }
 
-    /// The configuration of a layer, `None` if the layer has none.
     pub(crate) fn config(&self, layer: &Layer) -> Loaded<Config> {
         let Some(path) = self.config_path(layer) else { return Ok(None) };
         let configs = self.configs.read().unwrap_or_else(PoisonError::into_inner);
@@ -173,7 +235,7 @@ impl Tree {
                 let start = strata_value::Origin::at(source.base());
                 let value = document.value.clone().at(document.value.origin().or(start));
                 let mut config = Config::read(path, &value, layer).map_err(|mut errors| {
-                    // Text that was ignored may be the cause.
+                    // A warning about ignored content may explain the errors.
                     errors.extend(document.warnings.clone());
                     errors
                 })?;
@@ -183,14 +245,11 @@ impl Tree {
                 }
                 Ok(Some(Arc::new(config)))
             }
-            None if *layer == Layer::Global => {
-                Ok(Some(Arc::new(Config::built_in(super::paths::parent(path)))))
-            }
+            None if *layer == Layer::Global => Ok(Some(Arc::new(Config::built_in(parent(path))))),
             None => Ok(None),
         }
     }
 
-    /// A data file, read on first use; `None` if there is no such file.
     pub(crate) fn data(&self, path: &str, format: Format) -> Loaded<DataFile> {
         let key = (path.to_owned(), format);
         let data = self.data.read().unwrap_or_else(PoisonError::into_inner);
@@ -204,7 +263,7 @@ impl Tree {
         data.entry(key).or_insert(file).clone()
     }
 
-    /// Compiled `lookup_options`; nodes that share a mapping share what was compiled of it.
+    /// Compiles `lookup_options` once for all hosts that share the same map.
     pub(crate) fn key_options(
         &self,
         map: &Map,
@@ -221,5 +280,11 @@ impl Tree {
             kept.push((map.clone(), Arc::clone(&options)));
         }
         Ok(options)
+    }
+}
+
+impl fmt::Debug for Tree {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Tree").field("layout", &self.layout).finish_non_exhaustive()
     }
 }

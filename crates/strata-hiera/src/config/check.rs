@@ -1,68 +1,65 @@
-//! Checks of the shape of a configuration.
+//! Shape and size checks shared by all versions of `hiera.yaml`.
 
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_value::{Entry, Key, KeyName, Kind as ValueKind, Map, Value};
 
 use super::Template;
-use crate::error::{Kind, error, span};
+use crate::error::{Kind, Outcome, error, span};
 
-/// What has been found so far.
-pub(super) type Findings = Vec<Diagnostic>;
+pub(super) type Errors = Vec<Diagnostic>;
 
-/// A mapping of the configuration whose keys are known.
+/// A map with a fixed set of keys. Its getters return `None` for absent or invalid values.
 pub(super) struct Struct<'a> {
     map: &'a Map,
-    /// What the mapping is, for messages: `the configuration`, `the level` …
+    /// The map's name in messages, such as `the level`.
     what: &'a str,
 }
 
 impl<'a> Struct<'a> {
-    /// The mapping, after a check that it has no other keys than these.
+    /// Reports any key that is not in `known`.
     pub(super) fn new(
         map: &'a Map,
         what: &'a str,
         known: &[&str],
-        findings: &mut Findings,
+        diagnostics: &mut Errors,
     ) -> Self {
         for entry in map {
             if entry.key.as_str().is_some_and(|key| known.contains(&key)) {
                 continue;
             }
-            let mut finding =
+            let mut diagnostic =
                 error(Kind::Config, format!("{what} has an unknown key `{}`", entry.key))
-                    .at(span(entry.key_origin), "not a key of this place");
-            finding = match did_you_mean(&entry.key.to_string(), known.iter().copied()) {
-                Some(close) => finding.hint(format!("did you mean `{close}`?")),
-                None => finding.hint(format!("the keys are {}", list(known))),
+                    .at(span(entry.key_origin), "not allowed here");
+            diagnostic = match did_you_mean(&entry.key.to_string(), known.iter().copied()) {
+                Some(close) => diagnostic.hint(format!("did you mean `{close}`?")),
+                None => diagnostic.hint(format!("valid keys are {}", list(known))),
             };
-            findings.push(finding);
+            diagnostics.push(diagnostic);
         }
         Self { map, what }
     }
 
-    /// The entry of a key.
     pub(super) fn entry(&self, key: &str) -> Option<&'a Entry> {
         self.map.entry(Key::new(key))
     }
 
-    /// Whether the key is there, whatever its value.
     pub(super) fn has(&self, key: &str) -> bool {
         self.entry(key).is_some()
     }
 
-    /// A text that must not be empty; absent is `None`.
-    pub(super) fn text(&self, key: &str, findings: &mut Findings) -> Option<Template> {
+    /// Reads a non-empty string.
+    pub(super) fn text(&self, key: &str, diagnostics: &mut Errors) -> Option<Template> {
         let entry = self.entry(key)?;
         let text = non_empty(&entry.value);
         if text.is_none() {
-            findings.push(self.mismatch(key, &entry.value, "a text that is not empty"));
+            diagnostics.push(self.mismatch(key, &entry.value, "a non-empty string"));
         }
         text
     }
 
-    /// A list of at least one text, none empty; absent is `None`.
-    pub(super) fn texts(&self, key: &str, findings: &mut Findings) -> Option<Vec<Template>> {
+    /// Reads a non-empty list of non-empty strings.
+    pub(super) fn texts(&self, key: &str, diagnostics: &mut Errors) -> Option<Vec<Template>> {
         let entry = self.entry(key)?;
         let texts = match entry.value.kind() {
             ValueKind::List(list) if !list.is_empty() => {
@@ -71,38 +68,36 @@ impl<'a> Struct<'a> {
             _ => None,
         };
         if texts.is_none() {
-            findings.push(self.mismatch(key, &entry.value, "a list of texts, none empty"));
+            diagnostics.push(self.mismatch(key, &entry.value, "a list of non-empty strings"));
         }
         texts
     }
 
-    /// A mapping; absent is `None`.
-    pub(super) fn map(&self, key: &str, findings: &mut Findings) -> Option<&'a Map> {
+    pub(super) fn map(&self, key: &str, diagnostics: &mut Errors) -> Option<&'a Map> {
         let entry = self.entry(key)?;
         let map = entry.value.as_map();
         if map.is_none() {
-            findings.push(self.mismatch(key, &entry.value, "a mapping"));
+            diagnostics.push(self.mismatch(key, &entry.value, "a map"));
         }
         map
     }
 
-    /// A list of mappings; absent is `None`.
     pub(super) fn maps(
         &self,
         key: &str,
-        findings: &mut Findings,
+        diagnostics: &mut Errors,
     ) -> Option<Vec<(&'a Map, &'a Value)>> {
         let entry = self.entry(key)?;
         let ValueKind::List(list) = entry.value.kind() else {
-            findings.push(self.mismatch(key, &entry.value, "a list of levels"));
+            diagnostics.push(self.mismatch(key, &entry.value, "a list of levels"));
             return None;
         };
         let mut maps = Vec::with_capacity(list.len());
         for value in list {
             match value.as_map() {
                 Some(map) => maps.push((map, value)),
-                None => findings.push(
-                    error(Kind::Config, format!("a level of `{key}` must be a mapping"))
+                None => diagnostics.push(
+                    error(Kind::Config, format!("each level in `{key}` must be a map"))
                         .at(span(value.origin()), format!("this is {}", value.kind_phrase()))
                         .hint("write `- name: …` and `path: …` below it"),
                 ),
@@ -111,14 +106,12 @@ impl<'a> Struct<'a> {
         Some(maps)
     }
 
-    /// The finding that a value is not of the kind that is wanted.
     pub(super) fn mismatch(&self, key: &str, value: &Value, wanted: &str) -> Diagnostic {
-        error(Kind::Config, format!("`{key}` of {} must be {wanted}", self.what))
+        error(Kind::Config, format!("`{key}` in {} must be {wanted}", self.what))
             .at(span(value.origin()), format!("this is {}", found(value)))
     }
 }
 
-/// A text that is not empty.
 fn non_empty(value: &Value) -> Option<Template> {
     match value.kind() {
         ValueKind::String(text) if !text.is_empty() => {
@@ -128,17 +121,16 @@ fn non_empty(value: &Value) -> Option<Template> {
     }
 }
 
-/// What a value is, in words.
 fn found(value: &Value) -> String {
     match value.kind() {
-        ValueKind::String(text) if text.is_empty() => "an empty text".to_owned(),
+        ValueKind::String(text) if text.is_empty() => "an empty string".to_owned(),
         ValueKind::List(list) if list.is_empty() => "an empty list".to_owned(),
         ValueKind::Null => "null".to_owned(),
         _ => value.kind_phrase(),
     }
 }
 
-/// Whether a value is plain data: text keys only, nothing of a dialect's own types.
+/// Whether a value has only string keys and no Ruby-specific types.
 pub(super) fn is_data(value: &Value) -> bool {
     match value.kind() {
         ValueKind::List(list) => list.iter().all(is_data),
@@ -150,8 +142,42 @@ pub(super) fn is_data(value: &Value) -> bool {
     }
 }
 
-/// Names in a sentence.
 pub(super) fn list(names: &[&str]) -> String {
     let quoted: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
     quoted.join(", ")
+}
+
+const MAX_LEVELS: usize = 1_000;
+const MAX_GLOBS: usize = 1_000;
+/// The limit on paths, globs and URIs combined.
+const MAX_LOCATIONS: usize = 10_000;
+
+/// Limits the size of a configuration up front, because every host resolves all its locations.
+pub(super) fn check_size(map: &Map) -> Outcome<()> {
+    let (mut levels, mut globs, mut locations) = (0, 0, 0);
+    for key in ["hierarchy", "default_hierarchy", "plan_hierarchy"] {
+        let Some(hierarchy) = map.get(Key::new(key)) else { continue };
+        for level in hierarchy.as_seq().map_or(&[][..], |levels| levels) {
+            let of = |key: &str| {
+                let value = level.as_map().and_then(|level| level.get(Key::new(key)));
+                value.map_or(0, |value| value.as_seq().map_or(1, |list| list.len()))
+            };
+            levels += 1;
+            globs += of("glob") + of("globs");
+            locations += of("path") + of("paths") + of("uri") + of("uris");
+            let beyond = [
+                (levels, MAX_LEVELS, "levels"),
+                (globs, MAX_GLOBS, "patterns"),
+                (locations + globs, MAX_LOCATIONS, "paths"),
+            ];
+            if let Some((_, limit, what)) = beyond.iter().find(|(count, limit, _)| count > limit) {
+                let message = format!("the configuration has more than {limit} {what}");
+                return Err(error(Kind::Config, message)
+                    .at(span(level.origin()), "")
+                    .hint("use one path with a variable instead of one path per value")
+                    .into());
+            }
+        }
+    }
+    Ok(())
 }

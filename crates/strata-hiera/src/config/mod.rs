@@ -1,7 +1,6 @@
-//! `hiera.yaml`: what it says, checked.
+//! Reads and validates `hiera.yaml`.
 
 mod check;
-mod limits;
 mod secrets;
 mod v3;
 mod v4;
@@ -11,71 +10,61 @@ use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
-use super::error::{Kind, Outcome, error, span};
-use super::layer::Layer;
-use super::paths::{join, parent};
+use crate::error::{Kind, Outcome, error, span};
+use crate::hierarchy::Layer;
+use crate::hierarchy::locations::{join, parent};
 
 pub(crate) use secrets::is_quotable;
 
-/// A checked configuration.
+/// A validated `hiera.yaml`.
 #[derive(Debug)]
 pub(crate) struct Config {
     /// The file; `None` for the built-in configuration.
     pub path: Option<String>,
-    /// The directory that relative datadirs are below.
+    /// The base directory for a relative `datadir`.
     pub root: String,
     /// The version: 3, 4 or 5.
     pub version: u8,
-    /// Where the version stands.
     pub version_at: Origin,
-    /// The directory of the levels that name none, as [`Entry::datadir`].
+    /// The default for [`Entry::datadir`].
     pub datadir: ArcStr,
     /// The levels, highest first.
     pub hierarchy: Vec<Entry>,
-    /// The levels of a module that are asked last of all.
+    /// A module's fallback levels.
     pub default_hierarchy: Option<Vec<Entry>>,
-    /// Warnings about the text of the file.
     pub warnings: Vec<Diagnostic>,
 }
 
 /// One level of a hierarchy.
 #[derive(Debug)]
 pub(crate) struct Entry {
-    /// The name of the level.
     pub name: Template,
-    /// The function that reads the data.
     pub function: FunctionName,
-    /// The directory of the data, absolute, still with tokens.
+    /// Joined to the configuration's directory, but not yet interpolated.
     pub datadir: Template,
-    /// Whether tokens in `datadir` are resolved (not in version 4).
+    /// False in version 4, which does not interpolate `datadir`.
     pub datadir_has_tokens: bool,
-    /// Where the data is.
     pub locations: Locations,
-    /// What is appended to paths that do not end with it (versions 3 and 4).
+    /// Appended to paths that lack it (versions 3 and 4).
     pub extension: Option<String>,
-    /// Options for the function, still with tokens.
+    /// Not yet interpolated.
     pub options: Map,
 }
 
-/// A text of the configuration that may hold tokens.
+/// A string in `hiera.yaml` that may contain tokens.
 #[derive(Clone, Debug)]
 pub(crate) struct Template {
-    /// The text.
     pub text: ArcStr,
-    /// Where it stands.
     pub origin: Origin,
 }
 
-/// The function of a level.
 #[derive(Clone, Debug)]
 pub(crate) struct FunctionName {
-    /// How it is called.
     pub kind: FunctionKind,
-    /// Its name.
     pub name: Template,
 }
 
-/// The ways in which a function gives data.
+/// The calling convention of a backend function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FunctionKind {
     /// All keys at once.
@@ -84,16 +73,16 @@ pub(crate) enum FunctionKind {
     LookupKey,
     /// One dotted key at a time.
     DataDig,
-    /// A backend of Hiera 3, which is Ruby code.
+    /// A Hiera 3 backend, written in Ruby.
     Hiera3Backend,
 }
 
 impl FunctionKind {
-    /// The kinds in the order in which Puppet looks for them.
+    /// In the order that Puppet checks them.
     pub(crate) const ALL: [Self; 4] =
         [Self::DataHash, Self::LookupKey, Self::DataDig, Self::Hiera3Backend];
 
-    /// The key of the configuration.
+    /// The corresponding key in `hiera.yaml`.
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::DataHash => "data_hash",
@@ -104,30 +93,25 @@ impl FunctionKind {
     }
 }
 
-/// Where the data of a level is.
 #[derive(Debug)]
 pub(crate) enum Locations {
-    /// Nowhere: the function needs none.
+    /// The function needs no location.
     None,
-    /// Files, by name.
     Paths(Vec<Template>),
-    /// Files, by pattern.
     Globs(Vec<Template>),
-    /// Addresses for a function that takes them.
     Uris(Vec<Template>),
-    /// Files, one for each element of a variable.
+    /// `mapped_paths`: one file for each element of a variable.
     Mapped {
-        /// The variable.
+        /// The variable to iterate over.
         source: Template,
         /// The name of the element in the template.
         variable: ArcStr,
-        /// The path.
         template: Template,
     },
 }
 
 impl Locations {
-    /// The texts of the configuration, for a level that has no place.
+    /// The templates as written, to explain a level that resolved to no location.
     pub(crate) fn text(&self) -> String {
         let texts = match self {
             Self::None => &[],
@@ -139,7 +123,7 @@ impl Locations {
 }
 
 impl Config {
-    /// The configuration used where a file is missing: one level, `common.yaml`, if that exists.
+    /// The fallback for a missing `hiera.yaml`: a single level, `common.yaml`.
     pub(crate) fn built_in(root: &str) -> Self {
         Self {
             path: None,
@@ -153,15 +137,15 @@ impl Config {
         }
     }
 
-    /// Checks a configuration file. All findings are reported at once.
+    /// Validates a configuration and reports all errors together.
     pub(crate) fn read(path: &str, document: &Value, layer: &Layer) -> Outcome<Self> {
         let root = parent(path);
         let Some(map) = document.as_map() else {
-            // Puppet: no mapping counts as an empty configuration of version 3.
+            // Puppet treats anything but a map as an empty version 3 configuration.
             return v3::read(path, root, &Map::default(), document.origin());
         };
-        limits::check_size(map)?;
-        if *layer != Layer::Global && is_something_else(map) {
+        check::check_size(map)?;
+        if *layer != Layer::Global && looks_like_data(map) {
             return Err(not_a_configuration(path, document.origin()));
         }
         let (version, at) = version(map)?;
@@ -169,7 +153,7 @@ impl Config {
             && matches!(version, 3..=5)
             && !matches!(value.kind(), ValueKind::Int(_) | ValueKind::Null)
         {
-            return Err(error(Kind::Config, "`version` of the configuration must be an integer")
+            return Err(error(Kind::Config, "`version` must be an integer")
                 .at(span(at), format!("this is {}", value.kind_phrase()))
                 .hint(format!("write `version: {version}`"))
                 .into());
@@ -178,35 +162,34 @@ impl Config {
             (5, at) => v5::read(path, root, map, at, layer),
             (4, at) => v4::read(path, root, map, at, layer),
             (3, at) => v3::read(path, root, map, at.or(document.origin())),
-            (other, at) => Err(error(
-                Kind::Config,
-                format!("version {other} of the configuration is not known"),
-            )
-            .at(span(at), "")
-            .hint("write `version: 5`")
-            .into()),
+            (other, at) => {
+                Err(error(Kind::Config, format!("unsupported configuration version {other}"))
+                    .at(span(at), "")
+                    .hint("write `version: 5`")
+                    .into())
+            }
         }
     }
 }
 
-/// Whether a mapping is a data file, most likely: a configuration has at least one of these keys.
-fn is_something_else(map: &Map) -> bool {
-    let is_of_config = |key: &Key| {
+/// Whether a map has none of the keys that identify a configuration.
+fn looks_like_data(map: &Map) -> bool {
+    let is_config_key = |key: &Key| {
         let key = key.to_string();
         let key = key.strip_prefix(':').unwrap_or(&key);
         matches!(key, "version" | "hierarchy" | "defaults" | "backends")
     };
-    !map.is_empty() && !map.iter().any(|entry| is_of_config(&entry.key))
+    !map.is_empty() && !map.iter().any(|entry| is_config_key(&entry.key))
 }
 
 fn not_a_configuration(path: &str, at: Origin) -> Diagnostics {
-    error(Kind::Config, format!("`{path}` is not a configuration of Hiera"))
-        .at(span(at), "there is neither `version` nor `hierarchy`")
-        .hint("name the hiera.yaml, which lists the data files")
+    error(Kind::Config, format!("`{path}` is not a Hiera configuration"))
+        .at(span(at), "missing both `version` and `hierarchy`")
+        .hint("pass the hiera.yaml that lists the data files")
         .into()
 }
 
-/// The version as Puppet reads it: absent and null count as 3, text by its leading digits.
+/// Reads `version` like Puppet: absent or null means 3, and a string gives its leading digits.
 fn version(map: &Map) -> Outcome<(i64, Origin)> {
     let Some(value) = map.get(Key::new("version")) else { return Ok((3, Origin::NONE)) };
     let number = match value.kind() {
@@ -215,7 +198,7 @@ fn version(map: &Map) -> Outcome<(i64, Origin)> {
         ValueKind::Float(n) if n.is_finite() => n.trunc() as i64,
         ValueKind::String(text) => leading_integer(text),
         _ => {
-            return Err(error(Kind::Config, "the version must be an integer")
+            return Err(error(Kind::Config, "`version` must be an integer")
                 .at(span(value.origin()), format!("this is {}", value.kind_phrase()))
                 .hint("write `version: 5`")
                 .into());
@@ -229,43 +212,41 @@ fn leading_integer(text: &str) -> i64 {
     text[..digits].parse().unwrap_or(0)
 }
 
-/// The error of a configuration that is only for another layer.
 pub(crate) fn wrong_layer(version: u8, layer: &Layer, at: Origin) -> Diagnostics {
-    let message = format!("a configuration of version {version} cannot be used in {layer}");
-    let finding = error(Kind::Config, message).at(span(at), "");
+    let message = format!("a version {version} configuration cannot be used in {layer}");
+    let diagnostic = error(Kind::Config, message).at(span(at), "");
     if version == 3 {
-        finding
-            .note("without `version` a configuration counts as version 3, which is for the global layer")
-            .hint("begin with `version: 5`, and write the hierarchy in its form")
+        diagnostic
+            .note("`version` defaults to 3, which only the global layer supports")
+            .hint("add `version: 5` and convert the hierarchy to that format")
             .into()
     } else {
-        finding.hint("convert it to version 5: begin with `version: 5`").into()
+        diagnostic.hint("set `version: 5` and convert the hierarchy to that format").into()
     }
 }
 
-/// Two levels with one name.
-fn check_names(entries: &[Entry], findings: &mut Vec<Diagnostic>) {
+/// Reports duplicate level names.
+fn check_names(entries: &[Entry], diagnostics: &mut Vec<Diagnostic>) {
     let mut seen: Vec<&Template> = Vec::new();
     for entry in entries {
         match seen.iter().find(|earlier| earlier.text == entry.name.text) {
-            Some(earlier) => findings.push(
+            Some(earlier) => diagnostics.push(
                 error(Kind::Config, format!("two levels are named `{}`", entry.name.text))
-                    .at(span(entry.name.origin), "the second one")
-                    .label(span(earlier.origin), "the first one")
-                    .hint("give each level a name of its own"),
+                    .at(span(entry.name.origin), "used again here")
+                    .label(span(earlier.origin), "first used here")
+                    .hint("give each level a unique name"),
             ),
             None => seen.push(&entry.name),
         }
     }
 }
 
-/// The findings as an error, if there are any.
-fn verdict<T>(value: T, findings: Vec<Diagnostic>) -> Outcome<T> {
-    if findings.is_empty() {
+fn into_result<T>(value: T, diagnostics: Vec<Diagnostic>) -> Outcome<T> {
+    if diagnostics.is_empty() {
         return Ok(value);
     }
     let mut all = Diagnostics::new();
-    all.extend(findings);
+    all.extend(diagnostics);
     all.sort();
     Err(all)
 }

@@ -1,4 +1,7 @@
-//! Whether messages may quote the values of a configuration.
+//! Decides whether messages may quote the values in a `hiera.yaml`.
+//!
+//! Messages mask the values of data files. A configuration is quoted in full only if it has nowhere
+//! to hold a secret.
 
 use strata_diagnostics::{is_key_material, redact_url};
 use strata_value::{Entry, Kind, Value};
@@ -7,8 +10,8 @@ use super::{v3, v5};
 
 /// Whether a document is a configuration without secrets.
 ///
-/// A list of levels shows that it is not a data file named by mistake. Tokens and passwords are in the options of
-/// functions, in URIs, or under a key that slipped out of the options.
+/// A list of levels rules out a data file passed by accident. Credentials can appear in backend
+/// options, in URIs, or under a misindented option that became an unknown key.
 pub(crate) fn is_quotable(document: &Value) -> bool {
     let levels = document.as_map().and_then(|map| map.get("hierarchy".into()));
     levels.is_some_and(|levels| levels.as_seq().is_some()) && is_public(document, is_setting)

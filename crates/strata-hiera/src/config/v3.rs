@@ -1,40 +1,40 @@
-//! Configurations of version 3: for the global layer, read as Puppet still does.
+//! `hiera.yaml` version 3, which Puppet still accepts in the global layer.
 //!
-//! Each backend becomes a level that has all paths of the hierarchy. `merge_behavior` concerns the
-//! old `hiera_…` functions only and is not used.
+//! Each backend becomes one level with all the hierarchy's paths. `merge_behavior` is ignored,
+//! because it only affects the legacy `hiera_…` functions.
 
 use arcstr::ArcStr;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
-use super::check::{Findings, Struct};
-use super::{Config, Entry, FunctionKind, FunctionName, Locations, Template, verdict};
+use super::check::{Errors, Struct};
+use super::{Config, Entry, FunctionKind, FunctionName, Locations, Template, into_result};
 use crate::error::{Kind, Outcome, error, span};
 
 pub(super) const KNOWN: [&str; 6] =
     ["version", "backends", "logger", "merge_behavior", "deep_merge_options", "hierarchy"];
 
 pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Outcome<Config> {
-    let mut findings = Findings::new();
-    let backends = one_or_many(map, "backends", &["yaml"], &mut findings);
+    let mut diagnostics = Errors::new();
+    let backends = one_or_many(map, "backends", &["yaml"], &mut diagnostics);
     let hierarchy =
-        one_or_many(map, "hierarchy", &["nodes/%{::trusted.certname}", "common"], &mut findings);
+        one_or_many(map, "hierarchy", &["nodes/%{::trusted.certname}", "common"], &mut diagnostics);
     let known: Vec<&str> =
         KNOWN.into_iter().chain(backends.iter().map(|b| b.text.as_str())).collect();
-    let top = Struct::new(map, "the configuration", &known, &mut findings);
-    if let Some(behavior) = top.text("merge_behavior", &mut findings)
+    let top = Struct::new(map, "the configuration", &known, &mut diagnostics);
+    if let Some(behavior) = top.text("merge_behavior", &mut diagnostics)
         && !matches!(behavior.text.as_str(), "deep" | "deeper" | "native")
     {
-        findings.push(
+        diagnostics.push(
             error(Kind::Config, "`merge_behavior` must be `native`, `deep` or `deeper`")
                 .at(span(behavior.origin), ""),
         );
     }
     let mut entries = Vec::with_capacity(backends.len());
     for backend in &backends {
-        let own = top.map(&backend.text, &mut findings).cloned().unwrap_or_default();
+        let own = top.map(&backend.text, &mut diagnostics).cloned().unwrap_or_default();
         entries.push(level(backend, &own, &hierarchy));
     }
-    super::check_names(&entries, &mut findings);
+    super::check_names(&entries, &mut diagnostics);
     let config = Config {
         path: Some(path.to_owned()),
         root: root.to_owned(),
@@ -45,11 +45,11 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
         hierarchy: entries,
         default_hierarchy: None,
     };
-    verdict(config, findings)
+    into_result(config, diagnostics)
 }
 
-/// A text or a list of texts, with what counts if it is absent or null.
-fn one_or_many(map: &Map, key: &str, absent: &[&str], findings: &mut Findings) -> Vec<Template> {
+/// Reads a string or a list of strings. A missing or null value gives `absent`.
+fn one_or_many(map: &Map, key: &str, absent: &[&str], diagnostics: &mut Errors) -> Vec<Template> {
     let built_in = || {
         absent.iter().map(|text| Template { text: (*text).into(), origin: Origin::NONE }).collect()
     };
@@ -66,11 +66,11 @@ fn one_or_many(map: &Map, key: &str, absent: &[&str], findings: &mut Findings) -
         _ => text(value).map(|text| vec![text]),
     };
     texts.unwrap_or_else(|| {
-        let message = format!("`{key}` of the configuration must be a text or a list of texts");
-        findings.push(
+        let message = format!("`{key}` in the configuration must be a string or a list of strings");
+        diagnostics.push(
             error(Kind::Config, message)
                 .at(span(value.origin()), "")
-                .hint("is this a configuration of version 5? Then begin with `version: 5`"),
+                .hint("if this is a version 5 configuration, add `version: 5`"),
         );
         Vec::new()
     })

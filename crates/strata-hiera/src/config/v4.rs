@@ -1,15 +1,15 @@
-//! Configurations of version 4: for environments and modules, read as Puppet still does.
+//! `hiera.yaml` version 4, which Puppet still accepts in environments and modules.
 
 use strata_value::{Map, Origin};
 
-use super::check::{Findings, Struct};
+use super::check::{Errors, Struct};
 use super::{
-    Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, verdict,
+    Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
     wrong_layer,
 };
 use crate::error::{Kind, Outcome, error, span};
-use crate::layer::Layer;
-use crate::paths::join;
+use crate::hierarchy::Layer;
+use crate::hierarchy::locations::join;
 
 pub(super) fn read(
     path: &str,
@@ -21,16 +21,20 @@ pub(super) fn read(
     if *layer == Layer::Global {
         return Err(wrong_layer(4, layer, version_at));
     }
-    let mut findings = Findings::new();
-    let top =
-        Struct::new(map, "the configuration", &["version", "datadir", "hierarchy"], &mut findings);
-    let datadir = top.text("datadir", &mut findings).unwrap_or_else(|| built_in("data"));
+    let mut diagnostics = Errors::new();
+    let top = Struct::new(
+        map,
+        "the configuration",
+        &["version", "datadir", "hierarchy"],
+        &mut diagnostics,
+    );
+    let datadir = top.text("datadir", &mut diagnostics).unwrap_or_else(|| built_in("data"));
     let has_hierarchy = top.entry("hierarchy").is_some_and(|entry| !entry.value.is_null());
     let hierarchy = if has_hierarchy {
-        let levels = top.maps("hierarchy", &mut findings).unwrap_or_default();
+        let levels = top.maps("hierarchy", &mut diagnostics).unwrap_or_default();
         levels
             .into_iter()
-            .filter_map(|(level, _)| read_level(level, root, &datadir, &mut findings))
+            .filter_map(|(level, _)| read_level(level, root, &datadir, &mut diagnostics))
             .collect()
     } else {
         let names = vec![built_in("common")];
@@ -44,7 +48,7 @@ pub(super) fn read(
             names,
         )]
     };
-    check_names(&hierarchy, &mut findings);
+    check_names(&hierarchy, &mut diagnostics);
     let config = Config {
         path: Some(path.to_owned()),
         root: root.to_owned(),
@@ -55,32 +59,37 @@ pub(super) fn read(
         hierarchy,
         default_hierarchy: None,
     };
-    verdict(config, findings)
+    into_result(config, diagnostics)
 }
 
-fn read_level(map: &Map, root: &str, datadir: &Template, findings: &mut Findings) -> Option<Entry> {
+fn read_level(
+    map: &Map,
+    root: &str,
+    datadir: &Template,
+    diagnostics: &mut Errors,
+) -> Option<Entry> {
     let known = ["backend", "name", "datadir", "path", "paths"];
-    let level = Struct::new(map, "the level", &known, findings);
+    let level = Struct::new(map, "the level", &known, diagnostics);
     for required in ["backend", "name"] {
         if !level.has(required) {
-            findings.push(error(Kind::Config, format!("a level has no `{required}`")));
+            diagnostics.push(error(Kind::Config, format!("a level has no `{required}`")));
         }
     }
-    let backend = level.text("backend", findings)?;
-    let name = level.text("name", findings)?;
-    let own_datadir = level.text("datadir", findings);
-    let path = level.text("path", findings);
-    let paths = level.texts("paths", findings);
+    let backend = level.text("backend", diagnostics)?;
+    let name = level.text("name", diagnostics)?;
+    let own_datadir = level.text("datadir", diagnostics);
+    let path = level.text("path", diagnostics);
+    let paths = level.texts("paths", diagnostics);
     let paths = paths.unwrap_or_else(|| vec![path.unwrap_or_else(|| name.clone())]);
     let (function, extension) = match backend.text.as_str() {
         "yaml" => ("yaml_data", ".yaml"),
         "json" => ("json_data", ".json"),
         "hocon" => ("hocon_data", ".conf"),
         other => {
-            findings.push(
-                error(Kind::Config, format!("the backend `{other}` is not known"))
+            diagnostics.push(
+                error(Kind::Config, format!("unknown backend `{other}`"))
                     .at(span(backend.origin), "")
-                    .hint("the backends of version 4 are `yaml`, `json` and `hocon`"),
+                    .hint("version 4 supports `yaml`, `json` and `hocon`"),
             );
             return None;
         }

@@ -1,13 +1,15 @@
-//! Configurations of version 5.
+//! `hiera.yaml` version 5.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Map, Origin, Value};
 
-use super::check::{Findings, Struct, is_data, list};
-use super::{Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, verdict};
+use super::check::{Errors, Struct, is_data, list};
+use super::{
+    Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
+};
 use crate::error::{Kind, Outcome, error, span};
-use crate::layer::Layer;
-use crate::paths::join;
+use crate::hierarchy::Layer;
+use crate::hierarchy::locations::join;
 
 pub(super) const TOP: [&str; 5] =
     ["version", "defaults", "hierarchy", "plan_hierarchy", "default_hierarchy"];
@@ -30,7 +32,7 @@ pub(super) const LEVEL: [&str; 14] = [
 ];
 const LOCATIONS: [&str; 7] = ["path", "paths", "glob", "globs", "uri", "uris", "mapped_paths"];
 
-/// What levels take if they say nothing themselves.
+/// The `defaults` section.
 struct Defaults {
     function: Option<FunctionName>,
     datadir: Template,
@@ -44,28 +46,28 @@ pub(super) fn read(
     version_at: Origin,
     layer: &Layer,
 ) -> Outcome<Config> {
-    let mut findings = Findings::new();
-    let top = Struct::new(map, "the configuration", &TOP, &mut findings);
-    let defaults = read_defaults(&top, &mut findings);
-    let levels = |key: &str, findings: &mut Findings| {
-        let levels = top.maps(key, findings)?;
-        let read = |(level, value)| read_level(level, value, root, &defaults, layer, findings);
+    let mut diagnostics = Errors::new();
+    let top = Struct::new(map, "the configuration", &TOP, &mut diagnostics);
+    let defaults = read_defaults(&top, &mut diagnostics);
+    let levels = |key: &str, diagnostics: &mut Errors| {
+        let levels = top.maps(key, diagnostics)?;
+        let read = |(level, value)| read_level(level, value, root, &defaults, layer, diagnostics);
         let entries: Vec<Entry> = levels.into_iter().filter_map(read).collect();
-        check_names(&entries, findings);
+        check_names(&entries, diagnostics);
         Some(entries)
     };
     let hierarchy = match top.entry("hierarchy") {
         Some(entry) if !entry.value.is_null() => {
-            levels("hierarchy", &mut findings).unwrap_or_default()
+            levels("hierarchy", &mut diagnostics).unwrap_or_default()
         }
-        _ => common_level(root, &defaults, &mut findings).into_iter().collect(),
+        _ => common_level(root, &defaults, &mut diagnostics).into_iter().collect(),
     };
-    // Checked as Puppet does, and used by plans only.
-    let _ = levels("plan_hierarchy", &mut findings);
-    let default_hierarchy = levels("default_hierarchy", &mut findings);
+    // Only plans use it, but Puppet validates it anyway.
+    let _ = levels("plan_hierarchy", &mut diagnostics);
+    let default_hierarchy = levels("default_hierarchy", &mut diagnostics);
     if let (Some(entry), false) = (top.entry("default_hierarchy"), layer.is_module()) {
-        findings.push(
-            error(Kind::Config, "`default_hierarchy` is for modules only")
+        diagnostics.push(
+            error(Kind::Config, "`default_hierarchy` is only allowed in modules")
                 .at(span(entry.key_origin), format!("this is the configuration of {layer}"))
                 .hint("move its levels to the end of `hierarchy`"),
         );
@@ -80,20 +82,23 @@ pub(super) fn read(
         hierarchy,
         default_hierarchy,
     };
-    verdict(config, findings)
+    into_result(config, diagnostics)
 }
 
 /// The hierarchy of the built-in configuration: one level, `common.yaml`.
 pub(super) fn default_hierarchy(root: &str) -> Vec<Entry> {
-    common_level(root, &Defaults::built_in(), &mut Findings::new()).into_iter().collect()
+    common_level(root, &Defaults::built_in(), &mut Errors::new()).into_iter().collect()
 }
 
-/// The only level of a configuration without a hierarchy: `common.yaml`, as the defaults say.
-fn common_level(root: &str, defaults: &Defaults, findings: &mut Findings) -> Option<Entry> {
+/// The implicit `common.yaml` level of a configuration without `hierarchy`.
+fn common_level(root: &str, defaults: &Defaults, diagnostics: &mut Errors) -> Option<Entry> {
     let Some(function) = defaults.function.clone() else {
-        findings.push(
-            error(Kind::Config, "`defaults` names no function, and there is no hierarchy")
-                .hint("add `data_hash: yaml_data` to `defaults`, or a `hierarchy`"),
+        diagnostics.push(
+            error(
+                Kind::Config,
+                "there is no `hierarchy`, and `defaults` does not specify a function",
+            )
+            .hint("add `data_hash: yaml_data` to `defaults`, or a `hierarchy`"),
         );
         return None;
     };
@@ -112,7 +117,6 @@ fn common_level(root: &str, defaults: &Defaults, findings: &mut Findings) -> Opt
 }
 
 impl Defaults {
-    /// What counts if a configuration has no defaults.
     fn built_in() -> Self {
         let name = built_in("yaml_data");
         Self {
@@ -127,18 +131,18 @@ fn built_in(text: &str) -> Template {
     Template { text: text.into(), origin: Origin::NONE }
 }
 
-fn read_defaults(top: &Struct<'_>, findings: &mut Findings) -> Defaults {
+fn read_defaults(top: &Struct<'_>, diagnostics: &mut Errors) -> Defaults {
     if top.entry("defaults").is_none_or(|entry| entry.value.is_null()) {
         return Defaults::built_in();
     }
     let mut defaults = Defaults { function: None, ..Defaults::built_in() };
-    let Some(map) = top.map("defaults", findings) else { return defaults };
-    let place = Struct::new(map, "`defaults`", &DEFAULTS, findings);
-    defaults.function = read_function(&place, "`defaults`", findings);
-    if let Some(datadir) = place.text("datadir", findings) {
+    let Some(map) = top.map("defaults", diagnostics) else { return defaults };
+    let section = Struct::new(map, "`defaults`", &DEFAULTS, diagnostics);
+    defaults.function = read_function(&section, "`defaults`", diagnostics);
+    if let Some(datadir) = section.text("datadir", diagnostics) {
         defaults.datadir = datadir;
     }
-    if let Some(options) = read_options(&place, findings) {
+    if let Some(options) = read_options(&section, diagnostics) {
         defaults.options = options;
     }
     defaults
@@ -150,25 +154,25 @@ fn read_level(
     root: &str,
     defaults: &Defaults,
     layer: &Layer,
-    findings: &mut Findings,
+    diagnostics: &mut Errors,
 ) -> Option<Entry> {
-    let before = findings.len();
-    let level = Struct::new(map, "the level", &LEVEL, findings);
-    let name = level.text("name", findings);
+    let before = diagnostics.len();
+    let level = Struct::new(map, "the level", &LEVEL, diagnostics);
+    let name = level.text("name", diagnostics);
     if !level.has("name") {
-        findings.push(
+        diagnostics.push(
             error(Kind::Config, "a level has no `name`")
                 .at(span(value.origin()), "the level begins here")
                 .hint("add `name: …`; the name is shown in explanations"),
         );
     }
-    let function = read_function(&level, "the level", findings).or_else(|| {
+    let function = read_function(&level, "the level", diagnostics).or_else(|| {
         if FunctionKind::ALL.iter().any(|kind| level.has(kind.key())) {
             return None;
         }
         if defaults.function.is_none() {
-            findings.push(
-                error(Kind::Config, "the level names no function, and `defaults` has none")
+            diagnostics.push(
+                error(Kind::Config, "neither the level nor `defaults` specifies a function")
                     .at(span(value.origin()), "the level begins here")
                     .hint("add `data_hash: yaml_data` to the level or to `defaults`"),
             );
@@ -176,12 +180,12 @@ fn read_level(
         defaults.function.clone()
     });
     if let Some(function) = &function {
-        check_backend(function, layer, findings);
+        check_backend(function, layer, diagnostics);
     }
-    let datadir = level.text("datadir", findings).unwrap_or_else(|| defaults.datadir.clone());
-    let locations = read_locations(&level, findings);
-    let options = read_options(&level, findings).unwrap_or_else(|| defaults.options.clone());
-    if findings.len() > before {
+    let datadir = level.text("datadir", diagnostics).unwrap_or_else(|| defaults.datadir.clone());
+    let locations = read_locations(&level, diagnostics);
+    let options = read_options(&level, diagnostics).unwrap_or_else(|| defaults.options.clone());
+    if diagnostics.len() > before {
         return None;
     }
     Some(Entry {
@@ -195,78 +199,85 @@ fn read_level(
     })
 }
 
-/// The one function that a level or the defaults name.
-fn read_function(place: &Struct<'_>, what: &str, findings: &mut Findings) -> Option<FunctionName> {
+/// Reads the function of a level or of `defaults`. At most one is allowed.
+fn read_function(
+    section: &Struct<'_>,
+    what: &str,
+    diagnostics: &mut Errors,
+) -> Option<FunctionName> {
     let named: Vec<FunctionKind> =
-        FunctionKind::ALL.into_iter().filter(|kind| place.has(kind.key())).collect();
+        FunctionKind::ALL.into_iter().filter(|kind| section.has(kind.key())).collect();
     if let [_, second, ..] = named[..]
-        && let Some(entry) = place.entry(second.key())
+        && let Some(entry) = section.entry(second.key())
     {
         let keys: Vec<&str> = named.iter().map(|kind| kind.key()).collect();
-        findings.push(
-            error(Kind::Config, format!("{what} names more than one function: {}", list(&keys)))
-                .at(span(entry.key_origin), "one too many")
-                .hint("keep one of them"),
+        diagnostics.push(
+            error(
+                Kind::Config,
+                format!("{what} specifies more than one function: {}", list(&keys)),
+            )
+            .at(span(entry.key_origin), "only one is allowed")
+            .hint("keep one of them"),
         );
     }
     let kind = *named.first()?;
-    place.text(kind.key(), findings).map(|name| FunctionName { kind, name })
+    section.text(kind.key(), diagnostics).map(|name| FunctionName { kind, name })
 }
 
-fn check_backend(function: &FunctionName, layer: &Layer, findings: &mut Vec<Diagnostic>) {
+fn check_backend(function: &FunctionName, layer: &Layer, diagnostics: &mut Vec<Diagnostic>) {
     if function.kind != FunctionKind::Hiera3Backend {
         return;
     }
     let at = span(function.name.origin);
     if *layer != Layer::Global {
-        findings.push(
-            error(Kind::Config, "`hiera3_backend` is for the global layer only")
+        diagnostics.push(
+            error(Kind::Config, "`hiera3_backend` is only allowed in the global layer")
                 .at(at, format!("this is the configuration of {layer}"))
                 .hint("use a `data_hash` function"),
         );
     } else if matches!(function.name.text.as_str(), "json" | "yaml" | "hocon") {
         let name = &function.name.text;
-        findings.push(
-            error(Kind::Config, format!("there is a function for the backend `{name}`"))
+        diagnostics.push(
+            error(Kind::Config, format!("the backend `{name}` has been replaced by a function"))
                 .at(at, "")
                 .hint(format!("write `data_hash: {name}_data`")),
         );
     }
 }
 
-fn read_locations(level: &Struct<'_>, findings: &mut Findings) -> Locations {
+fn read_locations(level: &Struct<'_>, diagnostics: &mut Errors) -> Locations {
     let given: Vec<&str> = LOCATIONS.into_iter().filter(|key| level.has(key)).collect();
     if let [_, second, ..] = given[..]
         && let Some(entry) = level.entry(second)
     {
-        findings.push(
+        diagnostics.push(
             error(Kind::Config, format!("the level has more than one location: {}", list(&given)))
-                .at(span(entry.key_origin), "one too many")
-                .hint("keep one of them, or make two levels"),
+                .at(span(entry.key_origin), "only one is allowed")
+                .hint("keep one of them, or split the level in two"),
         );
     }
-    let one = |key, findings: &mut Findings| level.text(key, findings).into_iter().collect();
-    let many = |key, findings: &mut Findings| level.texts(key, findings).unwrap_or_default();
+    let one = |key, diagnostics: &mut Errors| level.text(key, diagnostics).into_iter().collect();
+    let many = |key, diagnostics: &mut Errors| level.texts(key, diagnostics).unwrap_or_default();
     let mut locations = Locations::None;
-    // Each is checked, though only one may be there.
+    // Validate all of them, even though only one is allowed.
     for key in given {
         locations = match key {
-            "path" => Locations::Paths(one(key, findings)),
-            "paths" => Locations::Paths(many(key, findings)),
-            "glob" => Locations::Globs(one(key, findings)),
-            "globs" => Locations::Globs(many(key, findings)),
-            "uri" => Locations::Uris(one(key, findings)),
-            "uris" => Locations::Uris(many(key, findings)),
-            _ => read_mapped(level, findings),
+            "path" => Locations::Paths(one(key, diagnostics)),
+            "paths" => Locations::Paths(many(key, diagnostics)),
+            "glob" => Locations::Globs(one(key, diagnostics)),
+            "globs" => Locations::Globs(many(key, diagnostics)),
+            "uri" => Locations::Uris(one(key, diagnostics)),
+            "uris" => Locations::Uris(many(key, diagnostics)),
+            _ => read_mapped(level, diagnostics),
         };
     }
     locations
 }
 
 /// `mapped_paths: [variable, name, template]`.
-fn read_mapped(level: &Struct<'_>, findings: &mut Findings) -> Locations {
-    let before = findings.len();
-    let parts = level.texts("mapped_paths", findings).unwrap_or_default();
+fn read_mapped(level: &Struct<'_>, diagnostics: &mut Errors) -> Locations {
+    let before = diagnostics.len();
+    let parts = level.texts("mapped_paths", diagnostics).unwrap_or_default();
     if let [source, variable, template] = &parts[..] {
         return Locations::Mapped {
             source: source.clone(),
@@ -275,44 +286,44 @@ fn read_mapped(level: &Struct<'_>, findings: &mut Findings) -> Locations {
         };
     }
     if let Some(entry) = level.entry("mapped_paths")
-        && findings.len() == before
+        && diagnostics.len() == before
     {
-        let wanted = "a list of three texts";
-        findings.push(level.mismatch("mapped_paths", &entry.value, wanted).hint(
+        let wanted = "a list of three strings";
+        diagnostics.push(level.mismatch("mapped_paths", &entry.value, wanted).hint(
             "write [variable, name, template], as in `[facts.disks, disk, \"disks/%{disk}.yaml\"]`",
         ));
     }
     Locations::None
 }
 
-/// Options: names of letters, digits, `_` and `-`; plain data; not `path` nor `uri`.
-fn read_options(place: &Struct<'_>, findings: &mut Findings) -> Option<Map> {
-    let options = place.map("options", findings)?;
+/// Reads `options`. Values must be plain data, and the names `path` and `uri` are reserved.
+fn read_options(section: &Struct<'_>, diagnostics: &mut Errors) -> Option<Map> {
+    let options = section.map("options", diagnostics)?;
     for entry in options {
         let name = entry.key.to_string();
         let at = span(entry.key_origin);
         if matches!(name.as_str(), "path" | "uri") {
-            findings.push(
+            diagnostics.push(
                 error(Kind::Config, format!("the option name `{name}` is reserved"))
                     .at(at, "the location is passed to the function under this name")
-                    .hint("name the option differently"),
+                    .hint("rename the option"),
             );
         } else if entry.key.as_str().is_none_or(|name| !is_option_name(name)) {
-            findings.push(
-                error(Kind::Config, format!("`{name}` is not an option name")).at(at, "").hint(
-                    "an option name begins with a letter, goes on with letters, digits, `_` \
-                         and `-`, and ends with a letter or digit",
+            diagnostics.push(
+                error(Kind::Config, format!("`{name}` is not a valid option name")).at(at, "").hint(
+                    "use letters, digits, `_` and `-`; start with a letter and end with a letter or digit",
                 ),
             );
         }
         if !is_data(&entry.value) {
-            findings.push(place.mismatch(&name, &entry.value, "plain data with text keys"));
+            diagnostics.push(section.mismatch(&name, &entry.value, "plain data with string keys"));
         }
     }
     Some(options.clone())
 }
 
-/// `[A-Za-z](:?[0-9A-Za-z_-]*[0-9A-Za-z])?`: the colon is Puppet's slip, kept for compatibility.
+/// Matches `[A-Za-z](:?[0-9A-Za-z_-]*[0-9A-Za-z])?`. The `:?` is Puppet's typo, kept for
+/// compatibility.
 fn is_option_name(name: &str) -> bool {
     let Some(first) = name.chars().next().filter(char::is_ascii_alphabetic) else { return false };
     let rest = &name[first.len_utf8()..];

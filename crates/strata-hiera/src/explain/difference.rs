@@ -1,34 +1,37 @@
-//! Where the answer differs from Puppet's.
+//! Compares a result with Puppet 8's.
+//!
+//! Repeating the lookup under Puppet's rules makes the note specific to this result, and keeps it
+//! in step with the dialects.
 
 use strata_diagnostics::Diagnostics;
 use strata_value::Value;
 
 use super::brief;
 use crate::dialect::Dialect;
-use crate::key::LookupKey;
-use crate::node::Node;
-use crate::query::{Answer, Query};
+use crate::host::Host;
+use crate::lookup::dotted_key::LookupKey;
+use crate::lookup::query::{Answer, Query};
 
-/// Characters of a value that a line of an explanation shows.
+/// The maximum number of characters to show of a value.
 const WIDTH: usize = 60;
 
-impl Node<'_> {
+impl Host<'_> {
     fn puppet_answer(
         &self,
         key: &LookupKey,
         query: &Query<'_>,
     ) -> Result<Option<Answer>, Diagnostics> {
-        let node = Node::new(self.tree, self.scope, Dialect::Puppet8);
-        // A key that was read by other rules is read again.
+        let host = Host::new(self.tree, self.scope(), Dialect::Puppet8);
+        // Dialects parse dotted keys differently.
         let key = if key.is_root_only() {
             key.clone()
         } else {
             LookupKey::parse(key.as_str(), Dialect::Puppet8).map_err(|f| Diagnostics::from(*f))?
         };
-        node.lookup_key(&key, query)
+        host.find_key(&key, query)
     }
 
-    /// What Puppet 8 would answer, if that is something else: the lookup is done again by its rules.
+    /// Describes Puppet 8's result, if it differs.
     pub(super) fn difference(
         &self,
         key: &LookupKey,
@@ -51,8 +54,8 @@ impl Node<'_> {
         Some(match puppet {
             Ok(Some(answer)) => format!("Puppet 8 gives {}", brief(&answer.value, WIDTH)),
             Ok(None) => "Puppet 8 finds nothing".to_owned(),
-            Err(findings) => {
-                let message = findings.iter().next().map(|f| f.message.as_str());
+            Err(diagnostics) => {
+                let message = diagnostics.iter().next().map(|f| f.message.as_str());
                 format!("Puppet 8 fails: {}", message.unwrap_or_default())
             }
         })

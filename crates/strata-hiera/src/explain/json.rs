@@ -1,18 +1,18 @@
-//! An explanation as data.
+//! The JSON form of an explanation.
 
 use strata_diagnostics::SourceMap;
 use strata_merge::Decision;
 use strata_value::{Key, Map, Origin, Value, json};
 
 use super::{Explanation, HIDDEN, LevelReport, Outcome, StrategySource, below};
-use crate::layer::Layer;
-use crate::query::FoundIn;
+use crate::hierarchy::Layer;
+use crate::lookup::query::FoundIn;
 
 impl Explanation {
-    /// The explanation as a value with the same facts as the text: `key`, `found`, `value`, `from`,
-    /// `strategy`, `convert_to`, `levels`, `leaves`, `decisions`, `references`, `difference`, `errors`.
+    /// Converts the explanation to a map, with secrets redacted.
     ///
-    /// Secrets are left out.
+    /// The keys are `key`, `found`, `value`, `from`, `strategy`, `convert_to`, `levels`, `leaves`,
+    /// `decisions`, `references`, `difference` and `errors`.
     pub fn to_value(&self, sources: &SourceMap) -> Value {
         let place = |origin| place(origin, sources);
         let mut fields = vec![("key", text(&self.key))];
@@ -29,8 +29,8 @@ impl Explanation {
                 fields.push(("from", from));
             }
             Ok(None) => fields.push(("found", Value::bool(false))),
-            Err(findings) => {
-                let messages = findings.iter().map(|f| text(&f.message)).collect::<Vec<_>>();
+            Err(diagnostics) => {
+                let messages = diagnostics.iter().map(|f| text(&f.message)).collect::<Vec<_>>();
                 fields.push(("found", Value::bool(false)));
                 fields.push(("errors", Value::list(messages)));
             }
@@ -86,7 +86,7 @@ impl Explanation {
     }
 }
 
-/// A decision: its name, who decided, and what it took away. A merge of collections is no news.
+/// Returns a decision's name, winner and loser. Decisions that lose no data are omitted.
 fn words(decision: &Decision) -> Option<(&'static str, Origin, Origin)> {
     Some(match *decision {
         Decision::Merged { .. } | Decision::Duplicate { .. } => return None,
@@ -137,7 +137,7 @@ fn level_value(level: &LevelReport, sources: &SourceMap) -> Value {
     object(fields)
 }
 
-/// A value without its secrets, with text keys only.
+/// Redacts secrets and converts all keys to strings.
 fn redacted(value: &Value) -> Value {
     let options = json::Options { redact: Some(HIDDEN.into()), ..json::Options::default() };
     json::write(value, &options)
@@ -146,7 +146,7 @@ fn redacted(value: &Value) -> Value {
         .unwrap_or_else(|| text(&value.kind_phrase()))
 }
 
-/// `{"file": …, "line": …, "column": …}` of an origin, null if it is of no file.
+/// Converts an origin to `{"file": …, "line": …, "column": …}`, or null if it has no file.
 fn place(origin: Origin, sources: &SourceMap) -> Value {
     let found = origin.address().and_then(|address| sources.locate(address));
     found.map_or(Value::NULL, |location| {

@@ -1,4 +1,4 @@
-//! What each level has of a key.
+//! Checks every level for a key.
 
 use std::rc::Rc;
 
@@ -6,22 +6,21 @@ use strata_diagnostics::{Diagnostics, redact_url};
 use strata_value::Origin;
 
 use super::{Explanation, LevelReport, Outcome};
-use crate::function::{Backend, Format};
-use crate::invocation::Invocation;
-use crate::key::LookupKey;
-use crate::layer::Layer;
-use crate::level::Spot;
-use crate::location::Target;
-use crate::node::{Level, Node, Provider};
+use crate::backends::Source;
+use crate::backends::functions::{Backend, Format};
+use crate::hierarchy::locations::Target;
+use crate::hierarchy::{Layer, Level, Provider};
+use crate::host::Host;
+use crate::lookup::dotted_key::LookupKey;
+use crate::lookup::invocation::Invocation;
 
-/// What a place has of a key.
 enum Presence {
     Here(Origin),
     Not(Outcome),
 }
 
-impl Node<'_> {
-    /// A report of each place of each level, in the order they are asked.
+impl Host<'_> {
+    /// Reports on each location of each level, in search order.
     pub(super) fn level_reports(
         &self,
         key: &LookupKey,
@@ -43,7 +42,7 @@ impl Node<'_> {
                 self.report_level(&provider, level, key, &mut run, &mut reports, &mut present);
             }
         }
-        // Who won is known only when all levels are.
+        // The outcomes depend on how many levels have the key.
         let is_merge = explanation.strategy != "first" && present.len() > 1;
         for (nth, (at, origin)) in present.into_iter().enumerate() {
             reports[at].outcome = match nth {
@@ -75,49 +74,49 @@ impl Node<'_> {
         present: &mut Vec<(usize, Origin)>,
     ) {
         let entry = provider.entry(level);
-        let report = |place: Option<String>, template: &str, origin, outcome| LevelReport {
+        let report = |location: Option<String>, template: &str, origin, outcome| LevelReport {
             layer: provider.layer.clone(),
             root: provider.config.root.clone(),
             is_default: level.is_default,
             name: entry.name.text.to_string(),
-            place,
+            place: location,
             template: redact_url(template),
             template_origin: origin,
             outcome,
         };
-        if level.places.is_empty() {
+        if level.locations.is_empty() {
             let outcome = match &level.undefined_source {
                 Some(variable) => Outcome::Undefined(vec![variable.clone()]),
                 None => Outcome::NoMatch,
             };
             reports.push(report(None, &entry.locations.text(), entry.name.origin, outcome));
         }
-        for place in &level.places {
-            let shown = match &place.target {
+        for location in &level.locations {
+            let shown = match &location.target {
                 Target::Nowhere => None,
                 Target::Path(text) | Target::Uri(text) => Some(redact_url(text)),
             };
-            let outcome = match self.presence(Spot { provider, level, place }, key, run) {
+            let outcome = match self.presence(Source { provider, level, location }, key, run) {
                 Presence::Here(origin) => {
                     present.push((reports.len(), origin));
                     Outcome::Won(origin)
                 }
                 Presence::Not(outcome) => outcome,
             };
-            reports.push(report(shown, &place.original, place.origin, outcome));
+            reports.push(report(shown, &location.original, location.origin, outcome));
         }
     }
 
-    fn presence(&self, spot: Spot<'_>, key: &LookupKey, run: &mut Invocation<'_>) -> Presence {
-        let Spot { provider, level, place } = spot;
-        let missing = || match place.undefined.as_slice() {
+    fn presence(&self, source: Source<'_>, key: &LookupKey, run: &mut Invocation<'_>) -> Presence {
+        let Source { provider, level, location } = source;
+        let missing = || match location.undefined.as_slice() {
             [] => Outcome::Missing,
             names => Outcome::Undefined(names.to_vec()),
         };
         let format = match &level.backend {
             Backend::File(format) => *format,
             Backend::Eyaml => Format::Yaml,
-            _ if self.lacks_file(place) => return Presence::Not(missing()),
+            _ if self.lacks_file(location) => return Presence::Not(missing()),
             Backend::Unknown(unknown) => {
                 return Presence::Not(if unknown.is_assumed_missing {
                     Outcome::Failed("assumed missing".to_owned())
@@ -129,26 +128,26 @@ impl Node<'_> {
                 });
             }
             _ => {
-                return match self.value_at(spot, key, run) {
+                return match self.value_at(source, key, run) {
                     Ok(Some(value)) => Presence::Here(value.origin()),
                     Ok(None) => Presence::Not(Outcome::NoSuchKey),
-                    Err(findings) => Presence::Not(failed(&findings)),
+                    Err(diagnostics) => Presence::Not(failed(&diagnostics)),
                 };
             }
         };
-        match self.file(place, format) {
+        match self.file(location, format) {
             Ok(Some(file)) => match file.map.entry(key.root()) {
                 Some(entry) => Presence::Here(entry.value.origin().or(entry.key_origin)),
                 None if file.map.is_empty() => Presence::Not(Outcome::NoKeys),
                 None => Presence::Not(Outcome::NoSuchKey),
             },
             Ok(None) => Presence::Not(missing()),
-            Err(findings) => Presence::Not(failed(&findings)),
+            Err(diagnostics) => Presence::Not(failed(&diagnostics)),
         }
     }
 }
 
-fn failed(findings: &Diagnostics) -> Outcome {
-    let message = findings.iter().next().map(|finding| finding.message.clone());
+fn failed(diagnostics: &Diagnostics) -> Outcome {
+    let message = diagnostics.iter().next().map(|diagnostic| diagnostic.message.clone());
     Outcome::Failed(message.unwrap_or_default())
 }

@@ -1,7 +1,7 @@
-//! Explanations: where a value comes from and why.
+//! `--explain`: where a value comes from and why it won.
 //!
-//! An explanation is data. It is made from the lookup itself and from one more walk over the levels,
-//! which also looks at those that the lookup had no need to ask.
+//! An explanation runs the lookup with a merge log, then walks all levels again, including those
+//! that the lookup never reached. Ordinary lookups therefore need no bookkeeping.
 
 mod difference;
 mod json;
@@ -13,41 +13,41 @@ use strata_diagnostics::Diagnostics;
 use strata_merge::{Decision, Strategy};
 use strata_value::{Origin, Path, Step, Value};
 
-use super::invocation::Invocation;
-use super::key::{LookupKey, Segment};
-use super::layer::Layer;
-use super::node::Node;
-use super::query::{Answer, Asked, Query};
+use crate::hierarchy::Layer;
+use crate::host::Host;
+use crate::lookup::dotted_key::{LookupKey, Segment};
+use crate::lookup::invocation::Invocation;
+use crate::lookup::query::{Answer, KeyArg, Query};
 
 pub use text::Detail;
 
-/// Why a key has the value it has. No fact and no secret is in it.
+/// The steps that led to a key's value. Its text and JSON forms redact secrets.
 #[derive(Debug)]
 pub struct Explanation {
-    /// The key, as it was asked for.
+    /// The requested key.
     pub key: String,
-    /// What the lookup gave: an answer, nothing, or errors.
+    /// The result of the lookup.
     pub result: Result<Option<Answer>, Diagnostics>,
-    /// The strategy.
+    /// The name of the merge strategy.
     pub strategy: &'static str,
     /// Where the strategy was set.
     pub strategy_source: StrategySource,
-    /// The conversion: its text and where it was set.
+    /// The `convert_to` option and its location.
     pub convert_to: Option<(String, Origin)>,
-    /// The levels in the order they are asked.
+    /// The levels, in search order.
     pub levels: Vec<LevelReport>,
-    /// What the merge decided, with the path in the merged value.
+    /// The merge decisions, each with its path in the merged value.
     pub decisions: Vec<(Path, Decision)>,
     /// The keys that tokens in the value looked up.
     pub references: Vec<Reference>,
-    /// How Puppet's answer differs, if the dialect is another one and it does.
+    /// Puppet 8's result, if the dialect is `hiera` and the results differ.
     pub difference: Option<String>,
 }
 
 /// Where a strategy was set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StrategySource {
-    /// Nowhere: the first value that is found.
+    /// It was not set, so the first value wins.
     Default,
     /// In the query.
     Query,
@@ -55,33 +55,33 @@ pub enum StrategySource {
     LookupOptions {
         /// The key or pattern.
         pattern: String,
-        /// Where it stands.
+        /// The location of the entry.
         origin: Origin,
     },
 }
 
-/// One place of a level.
+/// The outcome for one file or URI of a level.
 #[derive(Clone, Debug)]
 pub struct LevelReport {
-    /// The layer.
+    /// The layer that contains the level.
     pub layer: Layer,
     /// The directory of the layer's configuration.
     pub root: String,
-    /// Whether the level is of the default hierarchy of the module.
+    /// Whether the level belongs to a module's `default_hierarchy`.
     pub is_default: bool,
     /// The name of the level.
     pub name: String,
-    /// The file or address; `None` if the level has no place.
+    /// The resolved path or URI, if any.
     pub place: Option<String>,
-    /// The place as the configuration has it.
+    /// The path or URI as written in `hiera.yaml`.
     pub template: String,
-    /// Where the place stands in the configuration.
+    /// The location of the template.
     pub template_origin: Origin,
-    /// What became of it.
+    /// The level's part in the result.
     pub outcome: Outcome,
 }
 
-/// What became of a level.
+/// A level's part in the result of a lookup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// It has the key, and its value is the answer.
@@ -94,26 +94,26 @@ pub enum Outcome {
     Present(Origin),
     /// It does not have the key.
     NoSuchKey,
-    /// The file is there and holds no keys.
+    /// The file exists but has no keys.
     NoKeys,
-    /// There is no such file.
+    /// The file does not exist.
     Missing,
     /// The pattern matches no file, or the variable of `mapped_paths` is empty.
     NoMatch,
-    /// There is no such file, and these variables are undefined.
+    /// The file does not exist, and its path uses these undefined variables.
     Undefined(Vec<String>),
-    /// It cannot be asked, so its data is unknown: the reason, in one line.
+    /// The level cannot be read, for this one-line reason.
     Failed(String),
 }
 
 /// A key that a token looked up.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reference {
-    /// The key.
+    /// The key, as written in the token.
     pub key: String,
-    /// Where the text with the token stands.
+    /// The location of the string that contains the token.
     pub asked_at: Origin,
-    /// Where the value that was found stands; `None` if none was.
+    /// The location of the value, or `None` if the key was not found.
     pub found_at: Option<Origin>,
 }
 
@@ -122,15 +122,15 @@ pub struct Reference {
 pub struct Leaf {
     /// The path, beginning with the key of the lookup.
     pub path: String,
-    /// Where it was written.
+    /// The location of the leaf's value.
     pub origin: Origin,
 }
 
-impl Node<'_> {
-    /// Looks a key up and explains the result.
+impl Host<'_> {
+    /// Looks up a key and explains the result.
     pub fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {
         let mut run = Invocation::traced();
-        let result = self.lookup_with(&[Asked::Read(key)], query, &mut run);
+        let result = self.run_query(&[KeyArg::Parsed(key)], query, &mut run);
         let mut explanation = Explanation {
             key: key.as_str().to_owned(),
             result,
@@ -155,7 +155,8 @@ impl Node<'_> {
     fn explain_strategy(&self, key: &LookupKey, query: &Query<'_>, explanation: &mut Explanation) {
         let options = self.options_of(key, &mut Invocation::default()).ok().flatten();
         let set_in_data = options.as_ref().and_then(|o| o.merge.as_ref()?.as_ref().ok());
-        let in_query = query.merge.and_then(|merge| super::merge_option::strategy(merge).ok());
+        let in_query =
+            query.merge.and_then(|merge| crate::lookup_options::merge::strategy(merge).ok());
         let strategy: Option<&Strategy> = in_query.as_ref().or(set_in_data);
         if let Some(strategy) = strategy {
             explanation.strategy = strategy.name();
@@ -182,7 +183,7 @@ impl Node<'_> {
 }
 
 impl Explanation {
-    /// The origins of all leaves of the answer, in its order.
+    /// Returns the origin of every leaf in the result, in order.
     pub fn leaves(&self) -> Vec<Leaf> {
         let Ok(Some(answer)) = &self.result else { return Vec::new() };
         let leaf = |(path, value): (Path, &Value)| Leaf {
@@ -193,8 +194,7 @@ impl Explanation {
     }
 }
 
-/// What is left of a path of the merged value behind the segments of a dotted key; `None` if the
-/// key does not dig there.
+/// Strips a dotted key's segments from a path. Returns `None` if the two diverge.
 fn dug(path: &Path, segments: &[Segment]) -> Option<Path> {
     let is_there = |(step, segment): (&Step, &Segment)| match (step, segment) {
         (Step::Key(key), Segment::Name(name)) => key == name,
@@ -206,15 +206,15 @@ fn dug(path: &Path, segments: &[Segment]) -> Option<Path> {
     path.steps().iter().zip(segments).all(is_there).then(rest)
 }
 
-/// A path below a key, as a key of its own.
+/// Appends a path to a key.
 pub(super) fn below(key: &str, path: &Path) -> String {
     if path.is_empty() { key.to_owned() } else { format!("{key}.{path}") }
 }
 
-/// What stands in the place of a secret.
+/// The placeholder for a secret.
 pub(super) const HIDDEN: &str = "(sensitive)";
 
-/// The value on one line of at most `width` characters, secrets left out.
+/// Formats a value on one line of at most `width` characters, with secrets redacted.
 pub(super) fn brief(value: &Value, width: usize) -> String {
     let options = strata_value::json::Options {
         redact: Some(HIDDEN.into()),

@@ -1,36 +1,35 @@
-//! The levels of an explanation, a line each, or a line for many that lack the key.
+//! The table of levels in an explanation.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use strata_value::Origin;
 
-use super::text::Places;
+use super::text::Locator;
 use super::{LevelReport, Outcome};
-use crate::layer::Layer;
+use crate::hierarchy::Layer;
 
 /// Levels that share a line.
 struct Line<'a> {
     levels: &'a [LevelReport],
-    /// Outcome, place and name, if it is the line of one level.
+    /// The outcome, location and name, unless the line summarizes several levels.
     row: Option<[String; 3]>,
 }
 
-/// Writes the levels below the headings of their layers. If they are folded, neighbours that lack the
-/// key are counted.
+/// Writes the levels under their layers. Folding summarizes adjacent levels that lack the key.
 pub(super) fn level_lines(
     levels: &[LevelReport],
     is_folded: bool,
-    places: &Places<'_>,
+    locator: &Locator<'_>,
     out: &mut String,
 ) {
     let share_line = |a: &LevelReport, b: &LevelReport| {
-        is_folded && of_one_layer(a, b) && lacks_key(a) && lacks_key(b)
+        is_folded && same_layer(a, b) && lacks_key(a) && lacks_key(b)
     };
     let lines: Vec<Line<'_>> = levels
         .chunk_by(share_line)
         .map(|levels| match levels {
-            [level] => Line { levels, row: Some(row(level, places)) },
+            [level] => Line { levels, row: Some(row(level, locator)) },
             _ => Line { levels, row: None },
         })
         .collect();
@@ -42,7 +41,7 @@ pub(super) fn level_lines(
     let mut hint = "; `-v` shows them";
     let mut above: Option<&LevelReport> = None;
     for Line { levels, row } in &lines {
-        if above.is_none_or(|above| !of_one_layer(above, &levels[0])) {
+        if above.is_none_or(|above| !same_layer(above, &levels[0])) {
             let _ = writeln!(out, "  {}", heading(&levels[0]));
         }
         above = levels.last();
@@ -54,7 +53,7 @@ pub(super) fn level_lines(
     }
 }
 
-fn of_one_layer(a: &LevelReport, b: &LevelReport) -> bool {
+fn same_layer(a: &LevelReport, b: &LevelReport) -> bool {
     a.layer == b.layer && a.is_default == b.is_default
 }
 
@@ -79,7 +78,7 @@ fn lacks_key(level: &LevelReport) -> bool {
     )
 }
 
-/// What levels that lack the key are, in words.
+/// Summarizes levels that lack the key.
 fn count(levels: &[LevelReport]) -> String {
     let mut counts =
         [(0, "without the key"), (0, "files missing"), (0, "with undefined variables")];
@@ -96,19 +95,18 @@ fn count(levels: &[LevelReport]) -> String {
     parts.join(", ")
 }
 
-/// Outcome, place and name of a level.
-fn row(level: &LevelReport, places: &Places<'_>) -> [String; 3] {
+fn row(level: &LevelReport, locator: &Locator<'_>) -> [String; 3] {
     let (outcome, origin) = outcome(&level.outcome);
     let shown = match (&level.outcome, &level.place) {
         (Outcome::Failed(why), None) => why.clone(),
-        (Outcome::Failed(why), Some(place)) => format!("{}: {why}", places.shorten(place)),
-        _ if origin != Origin::NONE => places.of(origin),
-        (_, place) => places.shorten(place.as_ref().unwrap_or(&level.template)).to_owned(),
+        (Outcome::Failed(why), Some(place)) => format!("{}: {why}", locator.shorten(place)),
+        _ if origin != Origin::NONE => locator.of(origin),
+        (_, place) => locator.shorten(place.as_ref().unwrap_or(&level.template)).to_owned(),
     };
     [outcome.into_owned(), shown, level.name.clone()]
 }
 
-/// An outcome in words, with the place of the value.
+/// Returns an outcome's label and the location of its value.
 fn outcome(outcome: &Outcome) -> (Cow<'static, str>, Origin) {
     let (words, origin) = match outcome {
         Outcome::Won(origin) => ("won", *origin),

@@ -1,4 +1,4 @@
-//! An explanation as text that fits one screen.
+//! The text form of an explanation, sized to fit one screen.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -10,9 +10,9 @@ use strata_value::{Origin, Path};
 
 use super::rows::level_lines;
 use super::{Explanation, LevelReport, Outcome, StrategySource, below, brief};
-use crate::query::FoundIn;
+use crate::lookup::query::FoundIn;
 
-/// How much an explanation tells.
+/// How much detail an explanation shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Detail {
     /// The answer, the strategy and the levels.
@@ -22,21 +22,21 @@ pub enum Detail {
     Leaves,
 }
 
-/// Columns of a line.
 const WIDTH: usize = 100;
-/// Decisions and references that are shown; more are counted.
+/// The maximum number of decisions or references to list.
 const SHOWN: usize = 8;
-/// Levels that are shown one by one; of more, those without the key are counted.
+/// Above this many levels, those without the key are summarized.
 const LEVELS: usize = 12;
 
 impl Explanation {
-    /// The explanation as text: the answer and its place first, then the strategy, then the levels. Of
-    /// many levels, those without the key are counted.
+    /// Formats the result, its location, the strategy and the levels.
+    ///
+    /// In a long hierarchy, levels without the key are summarized.
     pub fn text(&self, detail: Detail, sources: &SourceMap) -> String {
         self.write(detail, self.levels.len() > LEVELS, sources)
     }
 
-    /// The explanation as text with each level, however many there are.
+    /// Like [`Self::text`], but lists every level.
     pub fn full_text(&self, detail: Detail, sources: &SourceMap) -> String {
         self.write(detail, false, sources)
     }
@@ -44,13 +44,13 @@ impl Explanation {
     fn write(&self, detail: Detail, is_folded: bool, sources: &SourceMap) -> String {
         let mut out = String::new();
         self.headline(sources, &mut out);
-        let places = Places::new(self, sources);
-        self.strategy_line(&places, &mut out);
-        level_lines(&self.levels, is_folded, &places, &mut out);
-        self.decision_lines(&places, &mut out);
-        self.reference_lines(&places, &mut out);
+        let locator = Locator::new(self, sources);
+        self.strategy_line(&locator, &mut out);
+        level_lines(&self.levels, is_folded, &locator, &mut out);
+        self.decision_lines(&locator, &mut out);
+        self.reference_lines(&locator, &mut out);
         if detail == Detail::Leaves {
-            self.leaf_lines(&places, &mut out);
+            self.leaf_lines(&locator, &mut out);
         }
         if let Some(difference) = &self.difference {
             let _ = writeln!(out, "  dialect    {difference}");
@@ -72,23 +72,27 @@ impl Explanation {
                 writeln!(out, "{key} = {}  {place}", brief(&answer.value, room))
             }
             Ok(None) => writeln!(out, "{key}: not found"),
-            Err(findings) => {
-                let message = findings.iter().next().map(|f| f.message.as_str());
+            Err(diagnostics) => {
+                let message = diagnostics.iter().next().map(|f| f.message.as_str());
                 writeln!(out, "{key}: failed: {}", message.unwrap_or_default())
             }
         };
     }
 
-    fn strategy_line(&self, places: &Places<'_>, out: &mut String) {
+    fn strategy_line(&self, locator: &Locator<'_>, out: &mut String) {
         let _ = match &self.strategy_source {
             StrategySource::Default => {
                 let unknown = |level: &LevelReport| matches!(level.outcome, Outcome::Failed(_));
-                let known = if self.levels.iter().any(unknown) { " that is known" } else { "" };
-                writeln!(out, "  strategy   {} (nothing{known} sets another)", self.strategy)
+                let known = if self.levels.iter().any(unknown) {
+                    ", unless an unknown level overrides it"
+                } else {
+                    ""
+                };
+                writeln!(out, "  strategy   {} (default{known})", self.strategy)
             }
-            StrategySource::Query => writeln!(out, "  strategy   {} (asked for)", self.strategy),
+            StrategySource::Query => writeln!(out, "  strategy   {} (requested)", self.strategy),
             StrategySource::LookupOptions { pattern, origin } => {
-                let place = places.of(*origin);
+                let place = locator.of(*origin);
                 writeln!(
                     out,
                     "  strategy   {}, set for `{pattern}` in lookup_options at {place}",
@@ -97,49 +101,49 @@ impl Explanation {
             }
         };
         if let Some((convert_to, origin)) = &self.convert_to {
-            let place = places.of(*origin);
+            let place = locator.of(*origin);
             let _ = writeln!(out, "  converted  to {convert_to}, set at {place}");
         }
     }
 
-    fn decision_lines(&self, places: &Places<'_>, out: &mut String) {
-        let told: Vec<String> = self
+    fn decision_lines(&self, locator: &Locator<'_>, out: &mut String) {
+        let lines: Vec<String> = self
             .decisions
             .iter()
-            .filter_map(|(path, decision)| told(&self.key, path, decision, places))
+            .filter_map(|(path, decision)| describe(&self.key, path, decision, locator))
             .collect();
-        some("merge", &told, out);
+        section("merge", &lines, out);
     }
 
-    fn reference_lines(&self, places: &Places<'_>, out: &mut String) {
+    fn reference_lines(&self, locator: &Locator<'_>, out: &mut String) {
         let lines: Vec<String> = self
             .references
             .iter()
             .map(|reference| match reference.found_at {
-                Some(origin) => format!("`{}` from {}", reference.key, places.of(origin)),
-                None => format!("`{}` is not found", reference.key),
+                Some(origin) => format!("`{}` from {}", reference.key, locator.of(origin)),
+                None => format!("`{}` was not found", reference.key),
             })
             .collect();
-        some("looked up", &lines, out);
+        section("looked up", &lines, out);
     }
 
-    fn leaf_lines(&self, places: &Places<'_>, out: &mut String) {
+    fn leaf_lines(&self, locator: &Locator<'_>, out: &mut String) {
         let leaves = self.leaves();
         let widest = leaves.iter().map(|leaf| leaf.path.chars().count()).max().unwrap_or(0);
         let _ = writeln!(out, "  leaves");
         for leaf in leaves {
-            let _ = writeln!(out, "    {:widest$}  {}", leaf.path, places.of(leaf.origin));
+            let _ = writeln!(out, "    {:widest$}  {}", leaf.path, locator.of(leaf.origin));
         }
     }
 }
 
-/// A key on one line: with escapes if something in it would steer the terminal.
+/// Escapes a key that contains control characters.
 fn shown(key: &str) -> Cow<'_, str> {
     if key.chars().all(is_printable) { Cow::Borrowed(key) } else { format!("{key:?}").into() }
 }
 
-/// A group of lines, cut if there are many.
-fn some(title: &str, lines: &[String], out: &mut String) {
+/// Writes a titled group of at most [`SHOWN`] lines.
+fn section(title: &str, lines: &[String], out: &mut String) {
     for (at, line) in lines.iter().take(SHOWN).enumerate() {
         let title = if at == 0 { title } else { "" };
         let _ = writeln!(out, "  {title:<10} {line}");
@@ -149,15 +153,14 @@ fn some(title: &str, lines: &[String], out: &mut String) {
     }
 }
 
-/// Places as the lines below the headline show them: files relative to the directory of their
-/// layer, which stands above its levels.
-pub(super) struct Places<'a> {
+/// Formats locations relative to their layer's directory, which the heading already shows.
+pub(super) struct Locator<'a> {
     sources: &'a SourceMap,
     /// The directories of the layers, longest first.
     roots: Vec<&'a str>,
 }
 
-impl<'a> Places<'a> {
+impl<'a> Locator<'a> {
     fn new(explanation: &'a Explanation, sources: &'a SourceMap) -> Self {
         let mut roots: Vec<&str> = explanation.levels.iter().map(|l| l.root.as_str()).collect();
         roots.sort_unstable_by_key(|root| std::cmp::Reverse(root.len()));
@@ -176,33 +179,33 @@ impl<'a> Places<'a> {
     }
 }
 
-/// `file:line` of an origin.
+/// Formats an origin as `file:line`.
 fn place(origin: Origin, sources: &SourceMap) -> String {
     origin
         .address()
         .and_then(|address| sources.locate(address))
-        .map_or_else(|| "of no file".to_owned(), |l| format!("{}:{}", l.file.name(), l.line))
+        .map_or_else(|| "(no location)".to_owned(), |l| format!("{}:{}", l.file.name(), l.line))
 }
 
-/// A decision in words; a merge of collections is no news.
-fn told(key: &str, path: &Path, decision: &Decision, places: &Places<'_>) -> Option<String> {
+/// Describes a decision. Decisions that lose no data are omitted.
+fn describe(key: &str, path: &Path, decision: &Decision, locator: &Locator<'_>) -> Option<String> {
     let at = below(key, path);
-    let place = |origin: &Origin| places.of(*origin);
+    let place = |origin: &Origin| locator.of(*origin);
     Some(match decision {
         Decision::Merged { .. } | Decision::Duplicate { .. } => return None,
         Decision::Shadowed { kept, lost } => {
-            format!("{at}: {} over {}", place(kept), place(lost))
+            format!("{at}: {} overrides {}", place(kept), place(lost))
         }
         Decision::Replaced { kept, lost } => {
             format!("{at}: {} replaces another kind of value at {}", place(kept), place(lost))
         }
         Decision::Ignored { kept, lost } => {
-            format!("{at}: nothing at {}, so {} stands", place(lost), place(kept))
+            format!("{at}: no value at {}, so {} is kept", place(lost), place(kept))
         }
         Decision::KnockedOut { by, lost } => {
             format!("{at}: {} knocks out {}", place(by), place(lost))
         }
-        Decision::Idle { by } => format!("{at}: the marker at {} meets nothing", place(by)),
+        Decision::Idle { by } => format!("{at}: the marker at {} matches nothing", place(by)),
         Decision::Removed { by, lost } => format!("{at}: {} removes {}", place(by), place(lost)),
     })
 }

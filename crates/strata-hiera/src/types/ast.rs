@@ -25,7 +25,7 @@ pub enum Type {
     ScalarData,
     /// Values that JSON can represent. Keys must be strings.
     Data,
-    /// `Data` and the other values that Puppet can serialise.
+    /// `Data` and the other values that Puppet can serialize.
     RichData,
     /// Integers and floats.
     Numeric,

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use strata_value::Value;
 
-use super::super::render::ruby_inspect;
 use super::convert::{capsule, named, no_such_arguments, only_named};
 use super::error::Reason;
 use super::format::Format;
 use super::view::{View, view};
+use crate::interpolation::to_string::ruby_inspect;
 
 /// Converts a Base64 string or an array of bytes.
 ///
@@ -39,9 +39,8 @@ fn of(value: &View<'_>, format: Option<&Value>) -> Result<Vec<u8>, Reason> {
         Some(_) => return Err(known_formats()),
     };
     match (value, letter) {
-        (View::Text(text), "%B") => {
-            decode(text).ok_or_else(|| "the string is not strict Base64; try the format `%b`".into())
-        }
+        (View::Text(text), "%B") => decode(text)
+            .ok_or_else(|| "the string is not strict Base64; try the format `%b`".into()),
         (View::Text(text), "%b") => Ok(decode_leniently(text)),
         (View::Text(text), "%u") => {
             decode_url_safe(text).ok_or_else(|| "the string is not URL-safe Base64".into())

@@ -55,7 +55,7 @@ pub(super) fn plain(name: &str) -> Type {
     }
 }
 
-/// Builds a parameterised type. `written` is its complete source text.
+/// Builds a parameterized type. `written` is its complete source text.
 pub(super) fn with_parameters(
     offset: usize,
     name: &str,
@@ -63,10 +63,7 @@ pub(super) fn with_parameters(
     arguments: Vec<Argument>,
 ) -> Result<Type, TypeError> {
     if arguments.is_empty() {
-        return Err(TypeError::new(
-            offset,
-            "add a parameter, or remove the brackets",
-        ));
+        return Err(TypeError::new(offset, "add a parameter, or remove the brackets"));
     }
     let Some(known) = known(name) else {
         return Ok(Type::Unknown(written.into()));

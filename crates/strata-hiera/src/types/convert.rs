@@ -4,9 +4,8 @@ use arcstr::ArcStr;
 use strata_value::{Capsule, CapsuleData, Value};
 
 use super::error::{ConvertError, Reason};
-use super::view::type_name;
 use super::mismatch::hint_of;
-use super::view::{View, foreign_marks, view, visible};
+use super::view::{View, foreign_marks, type_name, view, visible};
 use super::{
     MAX_DEPTH, Type, assert, binary, boolean, collection, float, integer, parse, regexp, semver,
     semver_range, string, timespan, timestamp, uri,
@@ -67,8 +66,9 @@ fn new(ty: &Type, value: &Value, arguments: &[Value], depth: usize) -> Result<Va
         Type::Init(Some(ty), fixed) => return init(ty, value, arguments, fixed, depth),
         ty => by_family(ty, &view(value), value, arguments, depth).map_err(refuse)?,
     };
-    assert(ty, &made)
-        .map_err(|mismatch| refuse(format!("the result does not match the type: {mismatch}").into()))?;
+    assert(ty, &made).map_err(|mismatch| {
+        refuse(format!("the result does not match the type: {mismatch}").into())
+    })?;
     Ok(made)
 }
 
@@ -108,8 +108,10 @@ fn by_family(
 fn unsupported(ty: &Type) -> Reason {
     match hint_of(ty, MAX_DEPTH) {
         Some(hint) => hint.into(),
-        None => "Puppet cannot create values of this type; convert to a concrete type such as `Integer`"
-            .into(),
+        None => {
+            "Puppet cannot create values of this type; convert to a concrete type such as `Integer`"
+                .into()
+        }
     }
 }
 

@@ -4,9 +4,9 @@ use std::fmt::{self, Display, Write as _};
 
 use strata_value::Value;
 
-use super::super::render::ruby_float;
 use super::quote::single_quoted;
 use super::{Field, Range, Type, string, timespan, timestamp};
+use crate::interpolation::to_string::ruby_float;
 
 impl Display for Type {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

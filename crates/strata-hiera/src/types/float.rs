@@ -15,7 +15,10 @@ pub(super) fn new_float(value: &View<'_>, arguments: &[Value]) -> Result<Value, 
     with_arguments(value, arguments, |from| match from {
         View::Float(n) => Ok(Value::float(*n)),
         View::Int(n) => {
-            #[expect(clippy::cast_precision_loss, reason = "rounding to the nearest float is intended")]
+            #[expect(
+                clippy::cast_precision_loss,
+                reason = "rounding to the nearest float is intended"
+            )]
             let n = *n as f64;
             Ok(Value::float(n))
         }
@@ -101,12 +104,12 @@ fn float_of_text(text: &str) -> Option<f64> {
         return to_float(&value);
     }
     if let Some(digits) = numeral.after("0b") {
-        // Puppet only recognises the prefix at the very start.
+        // Puppet only recognizes the prefix at the very start.
         let value = numeral.integer(digits, 2).filter(|_| text.starts_with('0'))?;
         return to_float(&value);
     }
     let valid = numeral.is_decimal(is_plain) || is_octal(numeral.digits);
-    sound.then(|| numeral.float(numeral.digits))?
+    valid.then(|| numeral.float(numeral.digits))?
 }
 
 /// Parses a float-like string by Puppet's rules for number literals.

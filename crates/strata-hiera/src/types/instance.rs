@@ -187,7 +187,7 @@ fn is_rich_data(value: &View<'_>, depth: usize) -> bool {
                 key,
                 View::Text(_) | View::Bytes(_) | View::Int(_) | View::BigInt(_) | View::Float(_)
             );
-            sound && is_rich_data(&view(&e.value), deeper)
+            valid && is_rich_data(&view(&e.value), deeper)
         }),
         value => is_scalar(value),
     }

@@ -53,16 +53,14 @@ fn number(from: &View<'_>, radix: Option<u32>) -> Result<Value, Reason> {
         View::Int(n) => Ok(Value::int(*n)),
         View::BigInt(n) => Ok(big((*n).clone())),
         View::Bool(b) => Ok(Value::int(i64::from(*b))),
-        View::Float(n) => truncate(*n).map(big).ok_or_else(|| {
-            Reason::from("infinity and NaN have no integer value")
-        }),
+        View::Float(n) => truncate(*n)
+            .map(big)
+            .ok_or_else(|| Reason::from("infinity and NaN have no integer value")),
         View::Timestamp(text) => seconds(timestamp::from_text(text)),
         View::Timespan(text) => seconds(timespan::from_text(text)),
         View::Text(text) => of_text(text, radix).ok_or_else(|| {
             Reason::from(match radix {
-                None => {
-                    "the string is not an integer such as `42`, `0x2a`, `0b101` or `0755`"
-                }
+                None => "the string is not an integer such as `42`, `0x2a`, `0b101` or `0755`",
                 Some(_) => {
                     "the string is not an integer in this radix; letters need `0x`, as in `0xff`"
                 }

@@ -4,10 +4,9 @@ use std::fmt;
 
 use strata_value::{Key, Value};
 
-use super::view::type_name;
 use super::instance::{tuple_pairs, tuple_size};
 use super::names::nearest;
-use super::view::{View, view, view_key};
+use super::view::{View, type_name, view, view_key};
 use super::{MAX_DEPTH, Range, Type};
 
 /// A type mismatch. It shows types and keys, never values.

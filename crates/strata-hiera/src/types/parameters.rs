@@ -218,8 +218,10 @@ impl Parameters {
                 _ => (None, None),
             };
             let Some(name) = name.filter(|name: &ArcStr| !name.is_empty()) else {
-                return self
-                    .wrong(key.offset, "a key such as `name`, `Optional[name]` or `NotUndef[name]`");
+                return self.wrong(
+                    key.offset,
+                    "a key such as `name`, `Optional[name]` or `NotUndef[name]`",
+                );
             };
             // By default, a key is optional if its value may be undef.
             let optional = given.unwrap_or_else(|| ty.accepts(&Value::NULL));
@@ -284,7 +286,10 @@ fn value_of(argument: Argument) -> Result<Value, TypeError> {
             Value::map(entries)
         }
         Parameter::Type(_) | Parameter::Regex(_) => {
-            return Err(TypeError::new(argument.offset, "the arguments of `Init` must be plain data"));
+            return Err(TypeError::new(
+                argument.offset,
+                "the arguments of `Init` must be plain data",
+            ));
         }
     })
 }

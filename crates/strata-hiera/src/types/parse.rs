@@ -2,7 +2,7 @@
 
 use super::build;
 use super::parameters::{Argument, Parameter};
-use super::token::{Token, Lexer};
+use super::token::{Lexer, Token};
 use super::{MAX_DEPTH, Pattern, Type, TypeError, names};
 
 /// Parses a type expression such as `Array[Variant[Integer, String[1]], 1]`.
@@ -38,7 +38,9 @@ pub fn parse(text: &str) -> Result<Type, TypeError> {
 fn no_type(offset: usize, word: &str) -> TypeError {
     match names::nearest(word) {
         Some(name) => TypeError::new(offset, format!("this is not a type; write `{name}`")),
-        None => TypeError::new(offset, "this is not a type; type names start with a capital letter"),
+        None => {
+            TypeError::new(offset, "this is not a type; type names start with a capital letter")
+        }
     }
 }
 

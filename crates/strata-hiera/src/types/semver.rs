@@ -114,7 +114,7 @@ fn identifiers(a: &str, b: &str) -> Ordering {
 /// A number without a leading zero.
 pub(super) fn number(digits: &str) -> Option<u64> {
     let valid = is_numeric(digits) && (digits.len() == 1 || !digits.starts_with('0'));
-    sound.then(|| digits.parse().ok())?
+    valid.then(|| digits.parse().ok())?
 }
 
 fn is_numeric(text: &str) -> bool {
@@ -125,7 +125,7 @@ fn is_numeric(text: &str) -> bool {
 pub(super) fn is_qualifier(text: &str) -> bool {
     let valid =
         |id: &str| !id.is_empty() && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-    text.split('.').all(sound)
+    text.split('.').all(valid)
 }
 
 /// Converts a version string, or three numbers and two qualifiers. The named form is a hash with

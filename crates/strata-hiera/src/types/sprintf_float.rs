@@ -91,7 +91,7 @@ fn hexadecimal(n: f64, precision: Option<usize>, alt: bool) -> String {
     if n == 0.0 {
         exponent = 0;
     } else if exponent == -1023 {
-        // Normalise a subnormal number by shifting its first bit before the point.
+        // Normalize a subnormal number by shifting its first bit before the point.
         let shift = mantissa.leading_zeros() - (63 - FRACTION);
         mantissa <<= shift;
         exponent = -1022 - i64::from(shift);

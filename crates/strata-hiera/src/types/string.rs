@@ -3,7 +3,6 @@
 use dashu_int::IBig;
 use strata_value::Value;
 
-use super::super::render::ruby_float;
 use super::binary;
 use super::convert::no_such_arguments;
 use super::error::Reason;
@@ -11,8 +10,9 @@ use super::format::Format;
 use super::integer::truncate;
 use super::quote::{double_quoted, single_quoted};
 use super::string_container::{Indentation, Layouts, array, hash};
-use super::view::{View, view};
-use super::{MAX_DEPTH, infer, sprintf, sprintf_float};
+use super::view::{View, type_name, view};
+use super::{MAX_DEPTH, sprintf, sprintf_float};
+use crate::interpolation::to_string::ruby_float;
 
 /// Converts any value to a string. The argument is a format such as `%#x`, or `default`.
 pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason> {
@@ -82,7 +82,7 @@ pub(super) fn scalar(value: &View<'_>, format: &Format) -> Result<String, Reason
                 format.check_for_ruby()?;
                 Ok(format.pad(text))
             }
-            _ => format.no_such_letter(view::type_name(value), "s"),
+            _ => format.no_such_letter(type_name(value), "s"),
         },
         View::Bytes(_) => Err("the string is not valid UTF-8".into()),
         View::Array(_) | View::Hash(_) | View::Other(_) => {

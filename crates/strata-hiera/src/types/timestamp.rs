@@ -25,12 +25,13 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason
         (View::Hash(map), []) => {
             only_named(map, &["string", "format", "timezone"])?;
             let text = named(map, "string").and_then(Value::as_str);
-            let text = text.ok_or("the argument hash needs a time string under the key `string`")?;
+            let text =
+                text.ok_or("the argument hash needs a time string under the key `string`")?;
             parse(text, named(map, "format"), named(map, "timezone"))?
         }
         (_, []) => {
             return Err(
-                "expected a number of seconds or a string such as `2001-12-14T10:00:00 UTC`".into()
+                "expected a number of seconds or a string such as `2001-12-14T10:00:00 UTC`".into(),
             );
         }
         _ => return Err(known_arguments()),
@@ -145,9 +146,9 @@ fn parse(text: &str, format: Option<&Value>, zone: Option<&Value>) -> Result<i12
             zone::offset(zone).ok_or("unknown time zone; use an offset such as `+01:00`")?
         }
     };
-    instant(&parsed)
-        .map(|n| n - i128::from(offset) * SECOND)
-        .ok_or_else(|| "the time has no year, or uses hour 24 for a time other than midnight".into())
+    instant(&parsed).map(|n| n - i128::from(offset) * SECOND).ok_or_else(|| {
+        "the time has no year, or uses hour 24 for a time other than midnight".into()
+    })
 }
 
 fn instant(parsed: &Parsed) -> Option<i128> {

@@ -4,7 +4,7 @@ use super::TypeError;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Token {
-    /// A capitalised name, as written.
+    /// A capitalized name, as written.
     Name(String),
     /// A bare lowercase word or a quoted string.
     Text(String),

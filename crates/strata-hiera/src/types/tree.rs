@@ -90,7 +90,8 @@ impl Subtree {
             Self::List(list) => {
                 let at = step.as_int().and_then(|n| usize::try_from(n).ok());
                 let at = at.filter(|at| *at <= list.len());
-                let at = at.ok_or("an array index must name an existing element or the next one")?;
+                let at =
+                    at.ok_or("an array index must name an existing element or the next one")?;
                 if at == list.len() {
                     list.push(Self::empty());
                 }

@@ -16,7 +16,7 @@ pub(super) fn new(value: &View<'_>, arguments: &[Value]) -> Result<Value, Reason
     };
     if text.is_empty() || !is_valid(text) {
         return Err(
-            "the string is not a valid URI; percent-encode special characters, as in `%20`".into()
+            "the string is not a valid URI; percent-encode special characters, as in `%20`".into(),
         );
     }
     Ok(match text.split_once(':') {

@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use strata_hiera::{
-    Call, DataDig, DataHash, Dialect, FunctionError, Functions, LookupKey, LookupKeyFunction,
-    MapScope, Node, Query, Tree,
+    Call, DataDig, DataHash, Dialect, FunctionError, Functions, Host, LookupKey, LookupKeyFunction,
+    MapScope, Query, Tree,
 };
 use strata_value::{Key, Map, Value, json};
 
-use crate::memory::Memory;
+use crate::memory::tree_of;
 
 /// A `data_hash` function that counts its calls.
 struct Counted(Arc<AtomicUsize>);
@@ -72,22 +72,22 @@ struct Site {
 
 fn site() -> Site {
     let data = b"h: {b: 2}\nlookup_options: {h: {merge: deep}}\n";
-    let files = Memory::of(&[("/hiera.yaml", CONFIG), ("/data/common.yaml", data)]);
+    let tree = tree_of(&[("/hiera.yaml", CONFIG), ("/data/common.yaml", data)]);
     let hash_calls = Arc::new(AtomicUsize::new(0));
     let key_calls = Arc::new(AtomicUsize::new(0));
     let functions = Functions::new()
         .with_data_hash("counted", Counted(Arc::clone(&hash_calls)))
         .with_lookup_key("vault", Vault(Arc::clone(&key_calls)))
         .with_data_dig("digger", Digger);
-    Site { tree: files.into_tree().with_functions(functions), hash_calls, key_calls }
+    Site { tree: tree.with_functions(functions), hash_calls, key_calls }
 }
 
 #[track_caller]
 fn check(key: &str, expected: &str) {
     let site = site();
     let scope = scope();
-    let node = Node::new(&site.tree, &scope, Dialect::Puppet8);
-    let answer = node.lookup(&[key], &Query::default()).expect("the lookup succeeds");
+    let host = Host::new(&site.tree, &scope, Dialect::Puppet8);
+    let answer = host.query(&[key], &Query::default()).expect("the lookup succeeds");
     assert_eq!(answer.expect("the key is found").value, parse(expected), "{key}");
 }
 
@@ -113,10 +113,10 @@ fn data_dig_gets_the_whole_key() {
 fn function_results_are_cached_per_host() {
     let site = site();
     let scope = scope();
-    let node = Node::new(&site.tree, &scope, Dialect::Puppet8);
+    let host = Host::new(&site.tree, &scope, Dialect::Puppet8);
     for _ in 0..3 {
-        node.lookup(&["token"], &Query::default()).expect("the lookup succeeds");
-        node.lookup(&["secret::db"], &Query::default()).expect("the lookup succeeds");
+        host.query(&["token"], &Query::default()).expect("the lookup succeeds");
+        host.query(&["secret::db"], &Query::default()).expect("the lookup succeeds");
     }
     assert_eq!(site.hash_calls.load(Ordering::Relaxed), 1);
     // Once for `lookup_options`, once for the key.
@@ -127,11 +127,17 @@ fn function_results_are_cached_per_host() {
 fn a_failing_function_fails_the_lookup_and_says_why() {
     let site = site();
     let scope = scope();
-    let node = Node::new(&site.tree, &scope, Dialect::Hiera);
-    let diagnostics = node.lookup(&["secret::broken"], &Query::default()).expect_err("it fails");
+    let host = Host::new(&site.tree, &scope, Dialect::Hiera);
+    let diagnostics = host
+        .query(&["secret::broken"], &Query::default())
+        .expect_err("it fails")
+        .into_diagnostics();
     let diagnostic = diagnostics.iter().next().expect("there is an error");
     assert!(diagnostic.message.contains("the vault is sealed"), "{}", diagnostic.message);
-    assert!(diagnostic.notes.iter().any(|note| note.contains("`secret::broken`")), "{diagnostic:?}");
+    assert!(
+        diagnostic.notes.iter().any(|note| note.contains("`secret::broken`")),
+        "{diagnostic:?}"
+    );
 }
 
 fn scope() -> MapScope {

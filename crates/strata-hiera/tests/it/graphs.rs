@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use proptest::prelude::*;
 use strata_diagnostics::Diagnostics;
-use strata_hiera::{Answer, Dialect, Kind, Node, Query, code};
+use strata_hiera::{Answer, Dialect, Host, Kind, Query, Report, code};
 
 use super::laws::{DIALECTS, ask, scope};
-use super::memory::Memory;
+use super::memory::tree_of;
 
 const KEYS: usize = 8;
 
@@ -67,12 +67,12 @@ proptest! {
     #[test]
     fn a_lookup_fails_only_on_a_cycle(graph in graph()) {
         let data = data(&graph, "");
-        let tree = Memory::of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]).into_tree();
+        let tree = tree_of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]);
         let scope = scope();
         for dialect in DIALECTS {
-            let node = Node::new(&tree, &scope, dialect);
+            let host = Host::new(&tree, &scope, dialect);
             for key in 0..KEYS {
-                let found = ask(&node, &format!("k{key}"), &tree);
+                let found = ask(&host, &format!("k{key}"), &tree);
                 let looped = reaches_cycle(&graph, key, &mut Vec::new());
                 match found {
                     Ok(answer) => {
@@ -92,12 +92,12 @@ proptest! {
     #[test]
     fn keys_that_dig_into_each_other_terminate(graph in graph(), segment in prop::sample::select(vec![".x", ".0", ".1.0", ".nope"])) {
         let data = data(&graph, segment);
-        let tree = Memory::of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]).into_tree();
+        let tree = tree_of(&[("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())]);
         let scope = scope();
         for dialect in DIALECTS {
-            let node = Node::new(&tree, &scope, dialect);
+            let host = Host::new(&tree, &scope, dialect);
             for key in 0..KEYS {
-                drop(ask(&node, &format!("k{key}{segment}"), &tree));
+                drop(ask(&host, &format!("k{key}{segment}"), &tree));
             }
         }
     }
@@ -138,9 +138,11 @@ fn look_up(data: &str, dialect: Dialect) -> Result<Option<Answer>, Diagnostics> 
     let lookup = move || {
         let files: [(&str, &[u8]); 2] =
             [("/hiera.yaml", CONFIG), ("/data/c.yaml", data.as_bytes())];
-        let tree = Memory::of(&files).into_tree();
+        let tree = tree_of(&files);
         let scope = scope();
-        Node::new(&tree, &scope, dialect).lookup(&["k0"], &Query::default())
+        Host::new(&tree, &scope, dialect)
+            .query(&["k0"], &Query::default())
+            .map_err(Report::into_diagnostics)
     };
     let thread = std::thread::Builder::new().stack_size(8 << 20).spawn(lookup);
     thread.expect("a thread").join().expect("no panic")

@@ -3,11 +3,11 @@
 //! Tests and fuzz targets share this file, so it must not depend on either.
 
 use strata_diagnostics::{Diagnostics, Format};
-use strata_hiera::{Answer, Detail, Dialect, LookupKey, MapScope, Node, Query, Tree};
+use strata_hiera::{Answer, Detail, Dialect, Host, LookupKey, MapScope, Query, Report, Tree};
 use strata_value::json::{Options, is_printable, write};
 use strata_value::{Key, Map, Value};
 
-use super::memory::Memory;
+use super::memory::tree_of;
 
 pub(crate) const DIALECTS: [Dialect; 3] = [Dialect::Hiera, Dialect::Puppet8, Dialect::Puppet7];
 
@@ -21,18 +21,18 @@ pub(crate) fn any_text_interpolates(text: &str) {
     data.extend(write(&Value::string(text), &Options::default()).expect("no marks").into_bytes());
     data.extend(b"}]}");
     let config = b"version: 5\ndefaults: {datadir: /d, data_hash: json_data}\nhierarchy: [{name: n, path: c.json}]\n";
-    let tree = Memory::of(&[("/hiera.yaml", config), ("/d/c.json", &data)]).into_tree();
+    let tree = tree_of(&[("/hiera.yaml", config), ("/d/c.json", &data)]);
     let scope = scope();
     for dialect in DIALECTS {
-        let node = Node::new(&tree, &scope, dialect);
-        let found = ask(&node, "k", &tree);
+        let host = Host::new(&tree, &scope, dialect);
+        let found = ask(&host, "k", &tree);
         if !text.contains("%{") {
             let value = found.expect("no token, no error").expect("the key is there").value;
             assert_eq!(value.as_str(), Some(text), "{dialect:?}");
         }
-        drop(ask(&node, "nested", &tree));
-        drop(ask(&node, "loop", &tree));
-        check(&node.take_warnings(), &tree);
+        drop(ask(&host, "nested", &tree));
+        drop(ask(&host, "loop", &tree));
+        check(host.take_warnings().diagnostics(), &tree);
     }
 }
 
@@ -45,51 +45,49 @@ pub(crate) fn any_text_is_a_path_and_a_key(text: &str) {
     );
     let data = format!("a: {{b: [1, 2]}}\n{quoted}: 1\n");
     let tree =
-        Memory::of(&[("/hiera.yaml", config.as_bytes()), ("/data/common.yaml", data.as_bytes())])
-            .into_tree();
+        tree_of(&[("/hiera.yaml", config.as_bytes()), ("/data/common.yaml", data.as_bytes())]);
     let scope = scope();
     for dialect in DIALECTS {
-        let node = Node::new(&tree, &scope, dialect);
-        drop(ask(&node, text, &tree));
-        drop(ask(&node, "a", &tree));
-        check(&node.take_warnings(), &tree);
+        let host = Host::new(&tree, &scope, dialect);
+        drop(ask(&host, text, &tree));
+        drop(ask(&host, "a", &tree));
+        check(host.take_warnings().diagnostics(), &tree);
     }
 }
 
 /// Any `hiera.yaml` gives a value or well-formed errors.
 pub(crate) fn any_bytes_configure(bytes: &[u8]) {
-    let tree = Memory::of(&[
+    let tree = tree_of(&[
         ("/hiera.yaml", bytes),
         ("/data/common.yaml", b"k: {a: [1]}\nlookup_options: {k: {merge: deep}}\n"),
         ("/data/common.json", b"{\"k\": {\"b\": \"%{facts.os.name}\"}}"),
         ("/data/Debian.yaml", b"k: {a: [2]}\nm::k: \"%{alias('k')}\"\n"),
         ("/modules/m/hiera.yaml", bytes),
         ("/modules/m/data/common.yaml", b"m::k: 1\n"),
-    ])
-    .into_tree();
+    ]);
     let scope = scope();
     for dialect in DIALECTS {
-        let node = Node::new(&tree, &scope, dialect);
+        let host = Host::new(&tree, &scope, dialect);
         for key in ["k", "k.a", "m::k", "missing"] {
-            drop(ask(&node, key, &tree));
+            drop(ask(&host, key, &tree));
         }
-        if let Err(diagnostics) = node.keys() {
+        if let Err(diagnostics) = host.keys().map_err(Report::into_diagnostics) {
             check(&diagnostics, &tree);
         }
-        check(&node.take_warnings(), &tree);
+        check(host.take_warnings().diagnostics(), &tree);
     }
 }
 
 /// Looks up a key, then checks the diagnostics and the explanation.
-pub(crate) fn ask(node: &Node<'_>, key: &str, tree: &Tree) -> Result<Option<Answer>, Diagnostics> {
+pub(crate) fn ask(host: &Host<'_>, key: &str, tree: &Tree) -> Result<Option<Answer>, Diagnostics> {
     let query = Query::default();
-    let result = node.lookup(&[key], &query);
+    let result = host.query(&[key], &query).map_err(Report::into_diagnostics);
     if let Err(diagnostics) = &result {
         assert!(diagnostics.has_errors(), "a failure without an error");
         check(diagnostics, tree);
     }
-    if let Ok(key) = LookupKey::parse(key, node.dialect()) {
-        let explanation = node.explain(&key, &query);
+    if let Ok(key) = LookupKey::parse(key, host.dialect()) {
+        let explanation = host.explain(&key, &query);
         assert_eq!(explanation.result.is_ok(), result.is_ok(), "the explanation disagrees");
         // A key with control characters is quoted and escaped.
         let key = key.as_str();
@@ -103,7 +101,10 @@ pub(crate) fn ask(node: &Node<'_>, key: &str, tree: &Tree) -> Result<Option<Answ
 fn check(diagnostics: &Diagnostics, tree: &Tree) {
     for diagnostic in diagnostics {
         assert!(!diagnostic.message.is_empty() && !diagnostic.code.is_empty(), "{diagnostic:?}");
-        assert!(!diagnostic.message.ends_with('.') || diagnostic.message.contains('`'), "{diagnostic:?}");
+        assert!(
+            !diagnostic.message.ends_with('.') || diagnostic.message.contains('`'),
+            "{diagnostic:?}"
+        );
     }
     let mut text = String::new();
     diagnostics.render(tree.sources(), Format::Terminal, false, &mut text);

@@ -4,4 +4,5 @@ mod functions;
 mod graphs;
 mod laws;
 mod memory;
+mod open;
 mod random;

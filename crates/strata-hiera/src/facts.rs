@@ -1,0 +1,205 @@
+//! A host's facts, and the variables that Puppet derives from them: `facts`, `trusted`,
+//! `environment` and the top scope.
+
+use std::fmt;
+
+use strata_codec::yaml::{self, Flavor};
+use strata_codec::{Document, Limits, json};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile, SourceMap};
+use strata_value::{Key, Map, Value};
+
+use crate::error::Outcome;
+use crate::{Dialect, MapScope};
+
+/// The file name that messages use for parsed facts.
+const SOURCE_NAME: &str = "<facts>";
+/// Bounds the nesting that a dotted fact name creates.
+const MAX_SEGMENTS: usize = 64;
+
+/// A host's facts and identity. `Debug` shows only the name, because facts can be private.
+///
+/// Create it with [`Facts::parse`], from a [`Map`], or from pairs of strings:
+///
+/// ```
+/// use strata_hiera::Facts;
+///
+/// let facts = Facts::from([("role", "web"), ("os.family", "Debian")]);
+/// assert_eq!(facts.values, Facts::parse("{role: web, os: {family: Debian}}")?.values);
+/// # Ok::<(), strata_hiera::Report>(())
+/// ```
+#[derive(Clone, Default)]
+pub struct Facts {
+    /// The facts. Each is available as `%{facts.NAME}` and as `%{::NAME}`.
+    pub values: Map,
+    /// The host's name, for `trusted.certname`. Defaults to the `clientcert` fact.
+    pub name: Option<String>,
+    /// Certificate data. Overrides the parts of `trusted` that derive from the name or the facts.
+    pub trusted: Option<Map>,
+    /// The host's environment, used if neither the tree nor a variable names one.
+    pub environment: Option<String>,
+    variables: Map,
+    pub(crate) warnings: Diagnostics,
+}
+
+impl Facts {
+    /// Parses one host's facts from JSON or YAML.
+    ///
+    /// Accepts a plain map (`facter --json`), `{name, values}` (`puppet facts find`) and
+    /// `{certname, facts}` (an inventory entry). The `strata-facts` crate reads the other exports of
+    /// `PuppetDB`. Warnings appear in [`Host::take_warnings`](crate::Host::take_warnings).
+    pub fn parse(text: &str) -> Result<Self, Report> {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        // Origins would be mistaken for addresses in the tree's source map, so values get none.
+        // Only a failure is parsed again, to locate it.
+        Self::read(&SourceFile::without_place(SOURCE_NAME, text.into())).map_err(|errors| {
+            let file = SourceMap::default().add_private(SOURCE_NAME, text.into());
+            Report::for_file(Self::read(&file).err().unwrap_or(errors), &file)
+        })
+    }
+
+    /// Sets the host's name, like `--node`.
+    #[must_use]
+    pub fn with_name(mut self, name: impl Into<String>) -> Self {
+        self.name = Some(name.into());
+        self
+    }
+
+    /// Adds top-scope variables, like `--scope`. They shadow facts of the same name.
+    ///
+    /// Maps named `facts` and `trusted` override individual entries of those variables.
+    #[must_use]
+    pub fn with_variables(mut self, variables: &Map) -> Self {
+        if let Some(facts) = map_at(variables, "facts") {
+            self.values = overlay(&self.values, facts);
+        }
+        self.variables = overlay(&self.variables, variables);
+        self
+    }
+
+    pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
+        let environment = environment
+            .or_else(|| string_at(&self.variables, "environment"))
+            .or(self.environment.as_deref())
+            // Puppet always has an environment.
+            .or(dialect.is_puppet().then_some("production"));
+        MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
+    }
+
+    fn trusted_variable(&self) -> Option<Value> {
+        let name = self.name.as_deref().or_else(|| string_at(&self.values, "clientcert"));
+        // PuppetDB stores certificate data as a fact. The name wins over it, because one host's
+        // facts may stand in for another's.
+        let stored = map_at(&self.values, "trusted").map(|stored| {
+            let from_name = ["certname", "hostname", "domain"].map(Key::new);
+            let kept =
+                stored.iter().filter(|entry| name.is_none() || !from_name.contains(&entry.key));
+            Map::new(kept.cloned().collect())
+        });
+        let explicit = map_at(&self.variables, "trusted").cloned();
+        let layers = [name.map(trusted_from_name), stored, self.trusted.clone(), explicit];
+        layers.into_iter().flatten().reduce(|base, top| overlay(&base, &top)).map(Value::map)
+    }
+
+    fn read(file: &SourceFile) -> Outcome<Self> {
+        let Document { value, warnings, .. } = read_document(file)?;
+        let facts = if value.is_null() {
+            Some(Self::default())
+        } else {
+            value.as_map().and_then(Self::from_export)
+        };
+        let facts = facts.ok_or_else(|| {
+            Diagnostic::error("facts-host", "expected a map with the facts of one host")
+                .at(file.span(0..0), "")
+                .hint("use the output of `facter --json`, or read it with the `strata-facts` crate")
+        })?;
+        Ok(Self { warnings, ..facts })
+    }
+
+    fn from_export(map: &Map) -> Option<Self> {
+        let named = |name, values| {
+            Some(Self::from(map_at(map, values)?.clone()).with_name(string_at(map, name)?))
+        };
+        let Some(mut facts) = named("certname", "facts") else {
+            return Some(named("name", "values").unwrap_or_else(|| map.clone().into()));
+        };
+        facts.trusted = map_at(map, "trusted").cloned();
+        facts.environment = string_at(map, "environment").map(str::to_owned);
+        // A factset looks like an inventory entry, but has a list of records in place of the facts.
+        let is_factset =
+            ["href", "data"].iter().all(|key| facts.values.get(Key::new(key)).is_some());
+        (!is_factset).then_some(facts)
+    }
+}
+
+impl From<Map> for Facts {
+    fn from(values: Map) -> Self {
+        Self { values, ..Self::default() }
+    }
+}
+
+/// Creates string facts. Dots in a name create nested maps, and the last value wins.
+impl<const N: usize> From<[(&str, &str); N]> for Facts {
+    fn from(pairs: [(&str, &str); N]) -> Self {
+        let values = pairs
+            .into_iter()
+            .fold(Map::default(), |facts, (name, value)| insert(&facts, name, value, MAX_SEGMENTS));
+        values.into()
+    }
+}
+
+impl fmt::Debug for Facts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Facts").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+fn read_document(file: &SourceFile) -> Outcome<Document> {
+    let limits = Limits::default();
+    let as_yaml = || {
+        let mut document = yaml::read(file, Flavor::PsychObjects, &limits)?;
+        document.warn_of_later_documents("yaml-documents", file);
+        Ok(document)
+    };
+    if !file.text().trim_start().starts_with('{') {
+        return as_yaml();
+    }
+    json::read(file, json::Mode::Strict, &limits).or_else(|errors| as_yaml().map_err(|_| errors))
+}
+
+fn trusted_from_name(name: &str) -> Map {
+    let (hostname, domain) = match name.split_once('.') {
+        Some((hostname, domain)) => (hostname, Value::string(domain)),
+        None => (name, Value::NULL),
+    };
+    let entries = [
+        ("authenticated", Value::bool(false)),
+        ("certname", Value::string(name)),
+        ("hostname", Value::string(hostname)),
+        ("domain", domain),
+        ("extensions", Value::map(Map::default())),
+    ];
+    entries.into_iter().map(|(key, value)| (Key::new(key), value)).collect()
+}
+
+fn insert(map: &Map, name: &str, value: &str, segments: usize) -> Map {
+    let (key, value) = match name.split_once('.') {
+        Some((key, rest)) if segments > 1 => {
+            let inner = map_at(map, key).cloned().unwrap_or_default();
+            (key, Value::map(insert(&inner, rest, value, segments - 1)))
+        }
+        _ => (name, Value::string(value)),
+    };
+    overlay(map, &Map::from_iter([(Key::new(key), value)]))
+}
+
+fn overlay(base: &Map, top: &Map) -> Map {
+    base.iter().chain(top).map(|entry| (entry.key, entry.value.clone())).collect()
+}
+
+fn map_at<'m>(map: &'m Map, key: &str) -> Option<&'m Map> {
+    map.get(Key::new(key))?.as_map()
+}
+
+fn string_at<'m>(map: &'m Map, key: &str) -> Option<&'m str> {
+    map.get(Key::new(key))?.as_str()
+}

@@ -1,0 +1,105 @@
+//! `datadir`: overriding it, and warning when it does not exist.
+
+use std::sync::PoisonError;
+
+use arcstr::ArcStr;
+use strata_diagnostics::Diagnostic;
+use strata_value::Origin;
+
+use crate::config::{Config, Entry, Locations, Template};
+use crate::error::span;
+use crate::hierarchy::Layer;
+use crate::hierarchy::locations::join;
+use crate::host::Host;
+use crate::tree::Tree;
+use crate::warnings::used_at;
+
+impl Tree {
+    /// Overrides the environment's main `datadir`, or the global layer's if there is no
+    /// environment.
+    ///
+    /// Levels with a different `datadir` keep theirs.
+    #[must_use]
+    pub fn with_datadir(mut self, directory: impl Into<String>) -> Self {
+        self.datadir = Some(directory.into());
+        self
+    }
+
+    /// The `datadir` override for a layer, if any.
+    pub(crate) fn datadir_of(&self, layer: &Layer) -> Option<&str> {
+        let is_main = match layer {
+            Layer::Environment => true,
+            Layer::Global => self.layout.environment.is_none(),
+            Layer::Module(_) => false,
+        };
+        self.datadir.as_deref().filter(|_| is_main)
+    }
+
+    /// A cached check for existence.
+    fn has_directory(&self, path: &str) -> bool {
+        let known = self.directories.read().unwrap_or_else(PoisonError::into_inner);
+        if let Some(exists) = known.get(path) {
+            return *exists;
+        }
+        drop(known);
+        let exists = self.files.exists(path);
+        let mut known = self.directories.write().unwrap_or_else(PoisonError::into_inner);
+        known.insert(path.to_owned(), exists);
+        exists
+    }
+}
+
+impl Config {
+    /// The default `datadir` if any level uses it, or else the most common one.
+    fn main_datadir(&self) -> Option<ArcStr> {
+        let levels = |datadir: &ArcStr| {
+            self.hierarchy.iter().filter(|entry| entry.datadir.text == *datadir).count()
+        };
+        if levels(&self.datadir) > 0 {
+            return Some(self.datadir.clone());
+        }
+        // `max_by_key` keeps the last maximum, so reverse to prefer the highest level.
+        let datadirs = self.hierarchy.iter().rev().map(|entry| &entry.datadir.text);
+        datadirs.max_by_key(|datadir| levels(datadir)).cloned()
+    }
+
+    pub(crate) fn replace_datadir(&mut self, directory: &str) {
+        let replaced = self.main_datadir();
+        for entry in &mut self.hierarchy {
+            if Some(&entry.datadir.text) == replaced.as_ref() {
+                entry.datadir.text = directory.into();
+                entry.datadir_has_tokens = false;
+            }
+        }
+    }
+}
+
+impl Host<'_> {
+    /// Warns if an explicit `datadir` does not exist. A missing file is normal, but a missing
+    /// directory leaves the level empty for every host.
+    pub(crate) fn check_datadir(&self, layer: &Layer, config: &Config, entry: &Entry, path: &str) {
+        let is_below = |path: &Template| !path.text.starts_with('/');
+        let is_used = match &entry.locations {
+            Locations::Paths(paths) | Locations::Globs(paths) => paths.iter().any(is_below),
+            Locations::Mapped { template, .. } => is_below(template),
+            Locations::None | Locations::Uris(_) => false,
+        };
+        let is_default = entry.datadir.origin == Origin::NONE;
+        if layer.is_module() || is_default || !is_used || self.tree.has_directory(path) {
+            return;
+        }
+        self.warn_missing("hiera-datadir", path, used_at(entry.datadir.origin, 0), || {
+            let message = format!("the data directory `{path}` does not exist");
+            let diagnostic =
+                Diagnostic::warning("hiera-datadir", message).at(span(entry.datadir.origin), "");
+            if config.main_datadir().as_ref() != Some(&entry.datadir.text) {
+                return diagnostic.hint("check `datadir`: the levels that use it are empty");
+            }
+            let names = path.rsplit('/').filter(|name| !name.is_empty());
+            let mut beside = names.map(|name| join(&config.root, name));
+            let found = beside.find(|directory| self.tree.has_directory(directory));
+            let example = found.as_deref().unwrap_or("DIR");
+            diagnostic.hint(format!("point to the data with `--datadir {example}`"))
+        });
+    }
+}

@@ -1,0 +1,65 @@
+//! Formats a value that is interpolated into a string.
+//!
+//! Puppet uses Ruby's `to_s` and go-hiera uses Go's `%v` (`docs/dialects.md`, rows 20 to 24). Both
+//! insert a string unchanged, but they format floats, lists and maps differently.
+
+mod go;
+mod ruby;
+
+use strata_diagnostics::{Code, Diagnostic};
+use strata_value::{Kind as ValueKind, Marks, Value};
+
+use super::Occurrence;
+use crate::host::Host;
+use crate::secret::{DECRYPTED, reveal_decrypted};
+
+pub(crate) use ruby::puppet;
+pub(crate) use ruby::{ruby_float, ruby_inspect};
+
+/// Deeper nesting is written as `...`.
+pub(crate) const MAX_DEPTH: usize = 200;
+
+/// The value is or contains a secret, so nothing was written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Marked;
+
+const SPLICED: Code = "hiera-spliced";
+
+impl Host<'_> {
+    /// Appends a value to a string and returns the marks that the string inherits.
+    pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
+        let revealed = reveal_decrypted(value);
+        let marks = if value.all_marks().contains(DECRYPTED) { DECRYPTED } else { Marks::NONE };
+        let value = revealed;
+        if value.contains_marks() {
+            self.warn(SPLICED, || self.sensitive_interpolated(at));
+        } else if let ValueKind::List(_) | ValueKind::Map(_) | ValueKind::Float(_) = value.kind() {
+            self.warn(SPLICED, || self.non_string_interpolated(&value, at));
+        }
+        let rendered =
+            if self.dialect.is_puppet() { puppet(&value, out) } else { go::hiera(&value, out) };
+        if rendered.is_err() {
+            // A secret anywhere in a collection hides the whole collection.
+            out.push_str("Sensitive [value redacted]");
+            return Marks::NONE;
+        }
+        marks
+    }
+
+    fn non_string_interpolated(&self, value: &Value, at: Occurrence<'_>) -> Diagnostic {
+        let message = format!("{} is converted to a string by `{}`", value.kind_phrase(), at.token);
+        Diagnostic::warning(SPLICED, message)
+            .at(self.token_span(at), "")
+            .note("Puppet and Hiera format it differently")
+            .hint("use `alias` to keep the value's type, or look up a single element")
+    }
+
+    fn sensitive_interpolated(&self, at: Occurrence<'_>) -> Diagnostic {
+        let message =
+            format!("the value of `{}` is Sensitive and cannot be interpolated", at.token);
+        Diagnostic::warning(SPLICED, message)
+            .at(self.token_span(at), "")
+            .note("as in Puppet, the string contains `Sensitive [value redacted]` instead")
+            .hint("look up the secret in Puppet code and build the string there")
+    }
+}

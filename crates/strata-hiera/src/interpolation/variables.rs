@@ -1,0 +1,248 @@
+//! `%{facts.os.name}`, `%{::role}` and `%{scope('role')}`: insert a variable.
+//!
+//! An undefined variable gives an empty string and a warning. Puppet 8 makes it an error in data,
+//! but not in paths, and not if only a subkey is missing.
+
+use std::convert::Infallible;
+
+use arcstr::ArcStr;
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
+
+use super::{Occurrence, Resolved};
+use crate::dialect::Dialect;
+use crate::error::{Kind, Outcome, code};
+use crate::host::Host;
+use crate::lookup::dig::{DigError, dig};
+use crate::lookup::dotted_key::{Part, Segment, has_special, split};
+use crate::lookup::invocation::Invocation;
+use crate::scope::Scope;
+use crate::warnings::used_at;
+
+impl Host<'_> {
+    pub(super) fn resolve_variable(
+        &self,
+        reference: &str,
+        at: Occurrence<'_>,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Resolved> {
+        match self.follow(reference, at, run)? {
+            Some(value) if self.dialect.rescans() && has_token(&value) => {
+                // Report errors at the token, so that messages never quote facts.
+                let value = with_origin(&value, at.origin);
+                self.rescan(&format!("scope:{reference}"), value, at, run)
+            }
+            Some(value) => Ok(Resolved::Part(value)),
+            None => Ok(Resolved::Nothing),
+        }
+    }
+
+    /// Reads a variable. In a path, an undefined one is only recorded, for the caller to report.
+    fn follow(
+        &self,
+        reference: &str,
+        at: Occurrence<'_>,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
+        let variables = Variables {
+            scope: self.scope(),
+            local: run.local.as_ref(),
+            overrides: run.overrides,
+            defaults: run.defaults,
+        };
+        let found = variables.follow(reference, self.dialect).map_err(|failure| {
+            let (kind, message, hint) = match failure {
+                ReferenceError::Malformed(why) => (
+                    Kind::Interpolation,
+                    format!("`{}` is neither a call nor a variable: {why}", at.token),
+                    "write a variable as `%{facts.os.name}` and a call as `%{lookup('key')}`",
+                ),
+                ReferenceError::Dig { segment, error } => (
+                    Kind::Dig,
+                    format!(
+                        "cannot apply the segment `{segment}` of `{}` to {}",
+                        at.token, error.found
+                    ),
+                    error.help,
+                ),
+            };
+            self.token_error(kind, message, at, run).hint(hint)
+        })?;
+        match found {
+            Found::Value(value) => Ok(Some(value)),
+            _ if run.in_location => {
+                run.undefined.push(reference.to_owned());
+                Ok(None)
+            }
+            Found::NoVariable if self.dialect.is_strict() => {
+                let message = format!("the variable `{reference}` is undefined");
+                Err(self
+                    .token_error(Kind::UndefinedVariable, message, at, run)
+                    .hint(self.variable_hint(reference))
+                    .into())
+            }
+            Found::NoVariable | Found::NoSubKey => {
+                self.warn_missing(
+                    code(Kind::UndefinedVariable),
+                    reference,
+                    used_at(at.origin, at.offset),
+                    || run.with_chain(self.undefined(reference, at)),
+                );
+                Ok(None)
+            }
+        }
+    }
+
+    /// Reads the first element of `mapped_paths`, a bare variable name without `%{}`.
+    pub(crate) fn follow_source(
+        &self,
+        reference: &str,
+        origin: Origin,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
+        let at = Occurrence { origin, subject: reference, token: reference, offset: 0 };
+        self.follow(reference, at, run)
+    }
+
+    fn undefined(&self, reference: &str, at: Occurrence<'_>) -> Diagnostic {
+        let message = format!("the variable `{reference}` is undefined and expands to nothing");
+        Diagnostic::warning(code(Kind::UndefinedVariable), message)
+            .at(self.token_span(at), "")
+            .hint(self.variable_hint(reference))
+    }
+
+    /// Suggests a similar name, or a way to define the variable.
+    pub(crate) fn variable_hint(&self, reference: &str) -> String {
+        let close = reference.rsplit_once('.').and_then(|(above, last)| {
+            let above = self.scope().lookup(above)?;
+            let names = above.as_map()?.iter().filter_map(|entry| entry.key.as_str());
+            did_you_mean(last, names).map(str::to_owned)
+        });
+        close.map_or_else(|| hint(reference).to_owned(), |close| format!("did you mean `{close}`?"))
+    }
+}
+
+enum Found {
+    /// A value, possibly null.
+    Value(Value),
+    /// The variable itself does not exist.
+    NoVariable,
+    /// The variable exists, but the subkey does not.
+    NoSubKey,
+}
+
+/// An invalid reference. Only the Puppet dialects report these.
+enum ReferenceError {
+    Malformed(&'static str),
+    Dig { segment: String, error: DigError },
+}
+
+/// The scope, plus the other sources of variables.
+struct Variables<'a> {
+    scope: &'a dyn Scope,
+    /// The current element of `mapped_paths`.
+    local: Option<&'a (ArcStr, Value)>,
+    /// The query's overrides, which shadow variables too.
+    overrides: Option<&'a Map>,
+    /// The query's default values, used for undefined variables.
+    defaults: Option<&'a Map>,
+}
+
+impl Variables<'_> {
+    /// Follows a reference such as `facts.os.name`, `::role` or `facts.'a.b'`.
+    fn follow(&self, reference: &str, dialect: Dialect) -> Result<Found, ReferenceError> {
+        if !dialect.is_puppet() && self.is_plain() {
+            // The Hiera page: "a bare expression is passed straight to Scope.Lookup".
+            return Ok(match self.scope.lookup(reference) {
+                Some(value) => Found::Value(value),
+                None => Found::NoVariable,
+            });
+        }
+        let parts = match split_reference(reference) {
+            Ok(parts) => parts,
+            Err(why) if dialect.is_puppet() => return Err(ReferenceError::Malformed(why)),
+            Err(_) => return Ok(Found::NoVariable),
+        };
+        let Some((root, rest)) = parts.split_first() else { return Ok(Found::NoVariable) };
+        let root = match root {
+            // Puppet reads this as an index with nothing to apply it to.
+            Part::Number(..) if dialect.is_puppet() => {
+                return Err(ReferenceError::Malformed("a dotted path cannot begin with a number"));
+            }
+            Part::Text(text) | Part::Number(_, text) => *text,
+        };
+        if dialect.is_puppet() && is_built_in(root) && self.variable(root).is_none() {
+            return Ok(Found::Value(Value::NULL));
+        }
+        let Some(value) = self.variable(root) else { return Ok(Found::NoVariable) };
+        if rest.is_empty() {
+            return Ok(Found::Value(value));
+        }
+        let segments: Vec<Segment> = rest.iter().map(|part| part.segment()).collect();
+        match dig(&value, &segments, dialect) {
+            Ok(Some(value)) => Ok(Found::Value(value)),
+            Err(error) if dialect.is_puppet() => {
+                Err(ReferenceError::Dig { segment: segments[error.at].to_string(), error })
+            }
+            Ok(None) | Err(_) => Ok(Found::NoSubKey),
+        }
+    }
+
+    fn is_plain(&self) -> bool {
+        self.local.is_none() && self.overrides.is_none() && self.defaults.is_none()
+    }
+
+    fn variable(&self, name: &str) -> Option<Value> {
+        if let Some((local, value)) = self.local
+            && local == name
+        {
+            return Some(value.clone());
+        }
+        let given = |map: Option<&Map>| map.and_then(|m| m.get(Key::new(name)).cloned());
+        given(self.overrides)
+            .or_else(|| self.scope.variable(name.strip_prefix("::").unwrap_or(name)))
+            .or_else(|| given(self.defaults))
+    }
+}
+
+/// Suggests how to define a variable.
+fn hint(reference: &str) -> &'static str {
+    if reference.contains('(') {
+        return "to call a function, quote its argument: `name('argument')`";
+    }
+    let reference = reference.strip_prefix("::").unwrap_or(reference);
+    match reference.split('.').next().unwrap_or_default() {
+        "trusted" if reference == "trusted.certname" => "set the host name with `--node`",
+        "trusted" => "set `trusted` in the `--scope` file",
+        "environment" => "set the environment with `--environment`",
+        _ => "pass the fact with `--facts`, or the variable with `--scope`",
+    }
+}
+
+/// Variables that Puppet always defines. They are empty outside classes and regex matches.
+fn is_built_in(name: &str) -> bool {
+    let name = name.strip_prefix("::").unwrap_or(name);
+    matches!(name, "module_name" | "caller_module_name")
+        || !name.is_empty() && name.bytes().all(|b| b.is_ascii_digit())
+}
+
+fn split_reference(reference: &str) -> Result<Vec<Part<'_>>, &'static str> {
+    if has_special(reference) { split(reference) } else { Ok(vec![Part::Text(reference)]) }
+}
+
+fn has_token(value: &Value) -> bool {
+    match value.kind() {
+        ValueKind::String(text) => text.contains("%{"),
+        ValueKind::List(_) | ValueKind::Map(_) => true,
+        _ => false,
+    }
+}
+
+/// Sets the origin of a value and all its leaves.
+fn with_origin(value: &Value, origin: Origin) -> Value {
+    let moved: Result<Value, Infallible> =
+        value.replace_leaves(&mut |_, leaf| Ok(Some(leaf.clone().at(origin))));
+    match moved {
+        Ok(value) => value.at(origin),
+    }
+}

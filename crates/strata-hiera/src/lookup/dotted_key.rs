@@ -1,0 +1,248 @@
+//! The syntax of dotted keys (`key.subkey`).
+
+use std::collections::HashMap;
+use std::hash::{BuildHasherDefault, Hasher};
+
+use arcstr::ArcStr;
+use strata_diagnostics::Diagnostic;
+use strata_value::{Key, Value};
+
+use crate::dialect::Dialect;
+use crate::error::{Kind, error};
+
+/// A parsed key, such as `profile::web.vhosts.0.'server.name'`.
+///
+/// The first segment is the root key, and the others dig into its value. Quote a segment that
+/// contains dots. A key without dots or quotes is used verbatim.
+#[derive(Clone, Debug)]
+pub struct LookupKey {
+    text: ArcStr,
+    root_text: ArcStr,
+    root: Key,
+    segments: Vec<Segment>,
+}
+
+/// One step into a value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Segment {
+    /// A map key.
+    Name(Key),
+    /// An unquoted number: a list index or an integer map key.
+    Number(i64),
+}
+
+impl LookupKey {
+    /// Parses a dotted key.
+    pub fn parse(text: &str, dialect: Dialect) -> Result<Self, Box<Diagnostic>> {
+        let malformed = |why: &str| {
+            Box::new(error(Kind::Key, format!("the key `{text}` is malformed: {why}")).hint(
+                "separate segments with single dots, and quote those that contain a dot or a quote, as in `'a.b'.c`",
+            ))
+        };
+        if !has_special(text) {
+            return Ok(Self::root_only(text));
+        }
+        let mut parts = split(text).map_err(malformed)?.into_iter();
+        let root = match parts.next() {
+            Some(Part::Text(root)) => root,
+            // Puppet converts the root to an integer and then fails.
+            Some(Part::Number(_, root)) if !dialect.is_puppet() => root,
+            _ => return Err(malformed("a dotted key cannot begin with a number")),
+        };
+        Ok(Self {
+            text: text.into(),
+            root_text: root.into(),
+            root: Key::new(root),
+            segments: parts.map(Part::segment).collect(),
+        })
+    }
+
+    /// Creates a root key without interpreting dots or quotes.
+    pub fn root_only(text: &str) -> Self {
+        let root = Key::new(text);
+        let text = ArcStr::from(text);
+        Self { root_text: text.clone(), text, root, segments: Vec::new() }
+    }
+
+    /// The key as it was written.
+    pub fn as_str(&self) -> &str {
+        &self.text
+    }
+
+    pub(crate) fn text(&self) -> &ArcStr {
+        &self.text
+    }
+
+    /// Whether the whole key is the root, verbatim.
+    pub(crate) fn is_root_only(&self) -> bool {
+        self.text == self.root_text
+    }
+
+    pub(crate) fn root_text(&self) -> &ArcStr {
+        &self.root_text
+    }
+
+    /// The root key.
+    pub fn root(&self) -> Key {
+        self.root
+    }
+
+    /// The segments after the root.
+    pub fn segments(&self) -> &[Segment] {
+        &self.segments
+    }
+
+    /// The key's module, for example `apache` for `apache::port`.
+    pub fn module(&self) -> Option<&'static str> {
+        let root = self.root.as_str()?;
+        let end = root.as_bytes().windows(2).position(|pair| pair == b"::")?;
+        (end > 0).then(|| &root[..end])
+    }
+}
+
+/// A map with a cheap hash. Interned keys are sequential numbers, so spreading their bits is
+/// enough.
+pub(crate) type KeyMap<V> = HashMap<Key, V, BuildHasherDefault<KeyHasher>>;
+
+#[derive(Default)]
+pub(crate) struct KeyHasher(u64);
+
+impl Hasher for KeyHasher {
+    fn write(&mut self, bytes: &[u8]) {
+        for byte in bytes {
+            self.write_u32(u32::from(*byte));
+        }
+    }
+
+    fn write_u32(&mut self, number: u32) {
+        // The multiplier of Fibonacci hashing: 2^64 over the golden ratio.
+        self.0 = (self.0 ^ u64::from(number)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0
+    }
+}
+
+/// A segment as it was written.
+#[derive(Clone, Copy)]
+pub(crate) enum Part<'a> {
+    Text(&'a str),
+    Number(i64, &'a str),
+}
+
+impl Part<'_> {
+    pub(crate) fn segment(self) -> Segment {
+        match self {
+            Part::Text(text) => Segment::Name(Key::new(text)),
+            Part::Number(n, _) => Segment::Number(n),
+        }
+    }
+}
+
+impl Segment {
+    pub(crate) fn key(&self) -> Key {
+        match self {
+            Self::Name(key) => *key,
+            Self::Number(n) => Key::of(&Value::int(*n)),
+        }
+    }
+}
+
+impl std::fmt::Display for Segment {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Name(key) => write!(f, "{key}"),
+            Self::Number(n) => write!(f, "{n}"),
+        }
+    }
+}
+
+/// Whether a key contains a dot or a quote.
+pub(crate) fn has_special(text: &str) -> bool {
+    memchr::memchr3(b'.', b'\'', b'"', text.as_bytes()).is_some()
+}
+
+/// Splits `segment ("." segment)*`, where a segment is quoted or has no dots and quotes.
+///
+/// Trims whitespace around segments, but not inside quotes.
+pub(crate) fn split(text: &str) -> Result<Vec<Part<'_>>, &'static str> {
+    let mut parts = Vec::new();
+    let mut rest = text;
+    loop {
+        let lead = rest.trim_start_matches(is_space);
+        let quote = lead.chars().next().filter(|c| matches!(c, '"' | '\''));
+        if let Some(quote) = quote {
+            let inner = &lead[1..];
+            let end = inner.find(quote).ok_or("a quote is not closed")?;
+            if end == 0 {
+                return Err("a quoted segment is empty");
+            }
+            parts.push(Part::Text(&inner[..end]));
+            rest = inner[end + 1..].trim_start_matches(is_space);
+        } else {
+            let end = rest.find(['.', '\'', '"']).unwrap_or(rest.len());
+            if end == 0 {
+                return Err("a segment is empty");
+            }
+            parts.push(plain_part(rest[..end].trim_matches(is_space)));
+            rest = &rest[end..];
+        }
+        if rest.is_empty() {
+            return Ok(parts);
+        }
+        rest = rest.strip_prefix('.').ok_or("unexpected quote inside a segment")?;
+    }
+}
+
+fn plain_part(text: &str) -> Part<'_> {
+    let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
+    if digits.is_empty() || !digits.bytes().all(|b| b.is_ascii_digit()) {
+        return Part::Text(text);
+    }
+    // Saturate on overflow: the index is out of range either way.
+    Part::Number(text.parse().unwrap_or(i64::MAX), text)
+}
+
+fn is_space(c: char) -> bool {
+    c.is_ascii_whitespace() || matches!(c, '\x0b' | '\0')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parts(text: &str) -> Option<Vec<String>> {
+        let key = LookupKey::parse(text, Dialect::Puppet8).ok()?;
+        let mut all = vec![key.root().to_string()];
+        all.extend(key.segments().iter().map(ToString::to_string));
+        Some(all)
+    }
+
+    #[test]
+    fn keys_are_split_at_dots_outside_of_quotes() {
+        assert_eq!(parts("a.b.0").unwrap(), ["a", "b", "0"]);
+        assert_eq!(parts("'a.b'.c").unwrap(), ["a.b", "c"]);
+        assert_eq!(parts(" h . 'a ' ").unwrap(), ["h", "a "]);
+        assert_eq!(parts("a::b").unwrap(), ["a::b"]);
+        assert_eq!(parts(" . ").unwrap(), ["", ""]);
+        assert_eq!(parts("h.+1").unwrap(), ["h", "1"]);
+    }
+
+    #[test]
+    fn malformed_keys_are_refused() {
+        for text in
+            [".", ".a", "a.", "a..b", "'a", "a'", "a.'b'c", "a'b'", "''", "''.a", "\"a'", "3.a"]
+        {
+            assert!(parts(text).is_none(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_module_is_the_first_namespace() {
+        let module = |text| LookupKey::parse(text, Dialect::Hiera).unwrap().module();
+        assert_eq!(module("apache::mod::port"), Some("apache"));
+        assert_eq!(module("::k"), None);
+        assert_eq!(module("plain"), None);
+    }
+}

@@ -1,0 +1,68 @@
+//! Merges the values found in layers, levels or files.
+//!
+//! [`strata_merge`] implements `first`, `unique`, `hash` and `deep`. This module feeds it lazily,
+//! so a lookup reads no further than its strategy requires.
+
+use strata_diagnostics::Diagnostics;
+use strata_merge::{Fold, MergeError, NoLog, Progress, Strategy};
+use strata_value::Value;
+
+use crate::error::Outcome;
+use crate::lookup::invocation::Invocation;
+
+/// Fetches and merges each item's value, highest priority first.
+pub(crate) fn fold<T>(
+    strategy: &Strategy,
+    items: &[T],
+    run: &mut Invocation<'_>,
+    mut ask: impl FnMut(&T, &mut Invocation<'_>) -> Outcome<Option<Value>>,
+) -> Outcome<Option<Value>> {
+    if matches!(strategy, Strategy::First) {
+        for item in items {
+            if let Some(value) = ask(item, run)? {
+                return Ok(Some(value));
+            }
+        }
+        return Ok(None);
+    }
+    let failed = |run: &Invocation<'_>, failure: &MergeError| {
+        Diagnostics::from(run.with_chain(failure.diagnostic()))
+    };
+    if run.log.is_none() {
+        let mut fold = Fold::new(strategy, items.len(), NoLog);
+        for item in items {
+            if let Some(value) = ask(item, run)?
+                && fold.add(&value).map_err(|failure| failed(run, &failure))? == Progress::Done
+            {
+                break;
+            }
+        }
+        return fold.finish().map_err(|failure| failed(run, &failure));
+    }
+    let mut found = Vec::new();
+    let mut stopped = None;
+    for item in items {
+        match ask(item, run) {
+            Ok(value) => found.extend(value),
+            Err(diagnostics) => {
+                stopped = Some(diagnostics);
+                break;
+            }
+        }
+    }
+    let mut log = run.log.take().unwrap_or_default();
+    let mut fold = Fold::new(strategy, items.len(), &mut log);
+    for value in &found {
+        if fold.add(value).map_err(|failure| failed(run, &failure))? == Progress::Done {
+            // An untraced lookup would have stopped here, before the error.
+            stopped = None;
+            break;
+        }
+    }
+    if let Some(diagnostics) = stopped {
+        return Err(diagnostics);
+    }
+    let merged = fold.finish().map_err(|failure| failed(run, &failure))?;
+    run.log = Some(log);
+    Ok(merged)
+}

@@ -1,0 +1,34 @@
+//! `convert_to`: converts a key's value to a Puppet type.
+//!
+//! Conversion comes last, after merging and after digging with a dotted key. The rules for each
+//! type are in [`crate::types`].
+
+use strata_value::Value;
+
+use super::entries::Options;
+use crate::error::{Kind, Outcome, error, span};
+use crate::lookup::dotted_key::LookupKey;
+use crate::types;
+
+pub(crate) fn convert(
+    key: &LookupKey,
+    value: &Value,
+    spec: &Value,
+    options: Option<&Options>,
+) -> Outcome<Value> {
+    types::convert(spec, value).map(|converted| converted.at(value.origin())).map_err(|failure| {
+        let message = format!("`convert_to` failed for the key `{}`: {failure}", key.as_str());
+        let mut diagnostic = error(Kind::Convert, message).at(span(value.origin()), "the value");
+        if let Some(options) = options {
+            diagnostic = diagnostic.label(span(options.origin), "`convert_to` is set here");
+        }
+        diagnostic.into()
+    })
+}
+
+/// Whether the value is converted to Sensitive. Messages must not quote its source lines.
+pub(crate) fn is_secret(options: Option<&Options>) -> bool {
+    let spec = options.and_then(|options| options.convert_to.as_ref());
+    let name = spec.and_then(|spec| spec.as_str().or_else(|| spec.as_seq()?.first()?.as_str()));
+    name.is_some_and(|name| name.trim_start().starts_with("Sensitive"))
+}
