@@ -102,10 +102,13 @@ impl Facts {
 
     fn read(file: &SourceFile) -> Outcome<Self> {
         let Document { value, warnings, .. } = read_document(file)?;
-        let facts = if value.is_null() {
-            Some(Self::default())
-        } else {
-            value.as_map().and_then(Self::from_export)
+        let facts = match value.as_seq().map(|hosts| &hosts[..]) {
+            // An inventory query returns a list, even for one host.
+            Some([host]) => {
+                host.as_map().and_then(Self::from_export).filter(|host| host.name.is_some())
+            }
+            _ if value.is_null() => Some(Self::default()),
+            _ => value.as_map().and_then(Self::from_export),
         };
         let facts = facts.ok_or_else(|| {
             Diagnostic::error("facts-host", "expected a map with the facts of one host")
@@ -160,7 +163,7 @@ fn read_document(file: &SourceFile) -> Outcome<Document> {
         document.warn_of_later_documents("yaml-documents", file);
         Ok(document)
     };
-    if !file.text().trim_start().starts_with('{') {
+    if !file.text().trim_start().starts_with(['{', '[']) {
         return as_yaml();
     }
     json::read(file, json::Mode::Strict, &limits).or_else(|errors| as_yaml().map_err(|_| errors))

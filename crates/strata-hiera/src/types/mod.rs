@@ -1,7 +1,7 @@
 //! The subset of Puppet's type system that applies to data.
 //!
-//! [`parse`] reads a type expression, [`assert()`] and [`Type::accepts`] check a value, and
-//! [`convert`] implements `convert_to`. The rules follow Puppet 7.23. Types that do not describe
+//! [`parse()`] reads a type expression, [`assert()`] and [`Type::accepts`] check a value, and
+//! [`convert()`] implements `convert_to`. The rules follow Puppet 7.23. Types that do not describe
 //! data, such as resources and callables, parse but accept nothing.
 
 mod ast;

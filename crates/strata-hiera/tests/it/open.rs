@@ -34,6 +34,7 @@ fn each_form_of_facts_gives_the_same_variables() {
         "os: {name: Debian}\nclientcert: web.example.com",
         "\u{feff}{\"name\": \"web.example.com\", \"values\": {\"os\": {\"name\": \"Debian\"}}}",
         "--- !ruby/object:Puppet::Node::Facts\nname: web.example.com\nvalues: {os: {name: Debian}}",
+        "[{certname: web.example.com, facts: {os: {name: Debian}}}]",
         "{certname: web.example.com, facts: {os: {name: Debian}, trusted: {hostname: db}}}",
     ] {
         assert_eq!(string(&tree, Facts::parse(text).unwrap()), expected, "{text}");
