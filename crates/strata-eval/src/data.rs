@@ -1,14 +1,15 @@
-//! Data of other notations as values of HCL.
+//! Converting YAML and JSON data to HCL values.
 
 use std::fmt;
 
 use strata_value::{CapsuleData, Entry, Key, KeyName, Kind, Map, Origin, Path, Value};
 
-/// The value that HCL has for data, as a reader of YAML or JSON gives it.
+/// Converts data from a YAML or JSON reader to an HCL value.
 ///
-/// Lists become tuples and maps objects in the order of their keys; text and keys come in normal form
-/// (NFC), numbers in their one form. Keys that are numbers or truth values become text. Origins stay.
-/// What HCL has no value for is a [`DataError`]; so is data deeper than [`Value::MAX_DEPTH`].
+/// Lists become tuples, and maps become objects sorted by key. Strings and keys are normalized to
+/// NFC, and numbers to their canonical form. Number and bool keys become strings. Origins are
+/// preserved. Fails if HCL cannot represent the data, or if it nests deeper than
+/// [`Value::MAX_DEPTH`].
 pub fn of_data(data: &Value) -> Result<Value, DataError> {
     if data.depth() > Value::MAX_DEPTH {
         return Err(DataError::new(DataProblem::TooDeep, data.origin()));
@@ -16,44 +17,44 @@ pub fn of_data(data: &Value) -> Result<Value, DataError> {
     value(data)
 }
 
-/// Why data has no value in HCL.
+/// An error for data that HCL cannot represent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataError {
-    /// The way to it in the data.
+    /// The path to the offending value.
     pub path: Path,
-    /// Where it was written.
+    /// Where the value was defined.
     pub origin: Origin,
-    /// What is wrong with it.
+    /// The cause of the error.
     pub problem: DataProblem,
 }
 
-/// What HCL has no value for.
+/// The cause of a [`DataError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DataProblem {
-    /// Not-a-number.
+    /// A float is NaN.
     NotANumber,
-    /// A number beyond the range of numbers.
+    /// A number is out of range.
     OutOfRange,
-    /// Bytes that are no text.
+    /// A value is binary data.
     Bytes,
-    /// A key that is null or a collection.
+    /// A key is null or a collection.
     Key,
-    /// A key that is the same text as another one.
+    /// Two keys convert to the same string.
     SameKey(Key),
-    /// Data that nests too deep.
+    /// The data is nested too deeply.
     TooDeep,
 }
 
 impl fmt::Display for DataProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NotANumber => f.write_str("HCL has no value for what is not a number"),
+            Self::NotANumber => f.write_str("HCL cannot represent NaN"),
             Self::OutOfRange => f.write_str("the number is out of range"),
-            Self::Bytes => f.write_str("HCL has no value for bytes that are no text"),
-            Self::Key => f.write_str("a key must be a text, a number or a truth value"),
-            Self::SameKey(key) => write!(f, "the key `{key}` is given twice"),
+            Self::Bytes => f.write_str("HCL cannot represent binary data"),
+            Self::Key => f.write_str("a key must be a string, number or bool"),
+            Self::SameKey(key) => write!(f, "duplicate key `{key}`"),
             Self::TooDeep => {
-                write!(f, "collections are nested more than {} deep", Value::MAX_DEPTH)
+                write!(f, "collections are nested more than {} levels deep", Value::MAX_DEPTH)
             }
         }
     }
@@ -73,7 +74,7 @@ impl DataError {
         Self { path: Path::ROOT, origin, problem }
     }
 
-    /// The error seen from the collection around.
+    /// Prepends a step to the error's path.
     fn within(self, step: impl Into<strata_value::Step>) -> Self {
         let steps = [step.into()].into_iter().chain(self.path.steps().iter().copied());
         Self { path: steps.collect(), ..self }
@@ -119,7 +120,6 @@ fn object(map: &Map) -> Result<Value, DataError> {
     Ok(Value::object(Map::new(entries)))
 }
 
-/// The key of an entry as text.
 fn key(entry: &Entry) -> Result<Key, DataError> {
     let fail = || DataError::new(DataProblem::Key, entry.key_origin);
     let text = match entry.key.name() {
@@ -146,7 +146,7 @@ mod tests {
 
     #[test]
     fn lists_are_tuples_and_maps_are_objects_in_order() {
-        let value = of_data(&data(r#"{"b": [1, 2.0], "a": {}}"#)).expect("it has a value");
+        let value = of_data(&data(r#"{"b": [1, 2.0], "a": {}}"#)).expect("valid data");
         let Kind::Object(map) = value.kind() else { panic!("an object") };
         let names: Vec<String> = map.iter().map(|e| e.key.to_string()).collect();
         assert_eq!(names, ["a", "b"]);
@@ -156,17 +156,17 @@ mod tests {
     }
 
     #[test]
-    fn text_and_keys_are_in_normal_form() {
-        let value = of_data(&data("{\"e\u{301}\": \"u\u{308}\"}")).expect("it has a value");
+    fn strings_and_keys_are_normalized() {
+        let value = of_data(&data("{\"e\u{301}\": \"u\u{308}\"}")).expect("valid data");
         let map = value.as_map().expect("an object");
         assert_eq!(map.get(Key::new("é")).and_then(Value::as_str), Some("ü"));
     }
 
     #[test]
-    fn keys_become_text() {
+    fn keys_become_strings() {
         let keys = [Value::int(1), Value::float(1.5), Value::bool(true)];
         let map: Map = keys.iter().map(|key| (Key::of(key), Value::NULL)).collect();
-        let value = of_data(&Value::map(map)).expect("it has a value");
+        let value = of_data(&Value::map(map)).expect("valid data");
         let names: Vec<_> =
             value.as_map().expect("an object").iter().map(|e| e.key.to_string()).collect();
         assert_eq!(names, ["1", "1.5", "true"]);
@@ -176,21 +176,21 @@ mod tests {
     fn check_error(data: Value, expected: &str) {
         let data =
             Value::map([(Key::new("a"), Value::list(vec![data]))].into_iter().collect::<Map>());
-        assert_eq!(of_data(&data).expect_err("it has none").to_string(), expected);
+        assert_eq!(of_data(&data).expect_err("invalid data").to_string(), expected);
     }
 
     #[test]
-    fn what_has_no_value_is_named() {
-        check_error(Value::float(f64::NAN), "HCL has no value for what is not a number (at `a.0`)");
+    fn unrepresentable_data_reports_its_path() {
+        check_error(Value::float(f64::NAN), "HCL cannot represent NaN (at `a.0`)");
         let bytes = CapsuleData::Bytes([0xff].into());
         let bytes = Value::capsule(Capsule { type_name: "bytes", data: bytes });
-        check_error(bytes, "HCL has no value for bytes that are no text (at `a.0`)");
-        check_error(data("{\"e\u{301}\": 1, \"é\": 2}"), "the key `é` is given twice (at `a.0`)");
+        check_error(bytes, "HCL cannot represent binary data (at `a.0`)");
+        check_error(data("{\"e\u{301}\": 1, \"é\": 2}"), "duplicate key `é` (at `a.0`)");
         let null_key: Map = [(Key::of(&Value::NULL), Value::NULL)].into_iter().collect();
-        let message = "a key must be a text, a number or a truth value (at `a.0`)";
+        let message = "a key must be a string, number or bool (at `a.0`)";
         check_error(Value::map(null_key), message);
         let deep = (0..=Value::MAX_DEPTH).fold(Value::NULL, |v, _| Value::list(vec![v]));
-        let error = of_data(&deep).expect_err("it is too deep");
+        let error = of_data(&deep).expect_err("too deep");
         assert_eq!(error.problem, DataProblem::TooDeep);
     }
 }

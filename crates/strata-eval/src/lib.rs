@@ -1,18 +1,21 @@
-//! The meaning of HCL: expressions and templates as programs, and their values.
+//! Evaluate HCL expressions, templates and bodies. Most programs use this crate through
+//! `strata-hcl`.
 //!
-//! A text is parsed by `strata-syntax`, lowered once to a program, and evaluated as often as there are
-//! scopes. A [`Scope`] has variables and [`Functions`]. What is wrong comes as diagnostics with places.
+//! Parse with `strata-syntax`, compile once into a [`Program`], and evaluate it in any number of
+//! scopes. A [`Scope`] provides variables and [`Functions`]. Errors are diagnostics with locations,
+//! and never contain marked values.
+//!
+//! The Cargo features `serde`, `functions`, `hashes`, `regex` and `yaml` are all on by default.
+//! "Go HCL" in these docs is the reference implementation, `hashicorp/hcl`, and go-cty is its value
+//! library.
 //!
 //! ```
-//! use strata_diagnostics::SourceMap;
 //! use strata_eval::{Program, Scope, functions};
-//! use strata_syntax::parse_expression;
+//! use strata_syntax::{Parsed, SourceFile};
 //! use strata_value::{Key, Map, Value};
 //!
-//! let tree = parse_expression("upper(name) == \"WEB\" ? 2 * 3 : 0");
-//! let sources = SourceMap::default();
-//! let file = sources.add("expression", tree.text().clone());
-//! let program = Program::of_tree(&tree, &file);
+//! let file = SourceFile::new("expression", "upper(name) == \"WEB\" ? 2 * 3 : 0");
+//! let program = Program::from(&Parsed::expression(file));
 //!
 //! let scope = |name: &str| {
 //!     let variables: Map = [(Key::new("name"), Value::string(name))].into_iter().collect();
@@ -21,7 +24,7 @@
 //! assert_eq!(program.evaluate(&scope("web")), Ok(Value::int(6)));
 //! assert_eq!(program.evaluate(&scope("db")), Ok(Value::int(0)));
 //!
-//! let errors = program.evaluate(&Scope::new()).expect_err("it has no functions");
+//! let errors = program.evaluate(&Scope::new()).expect_err("no functions in scope");
 //! assert_eq!(errors[0].code, "hcl-functions-not-allowed");
 //! ```
 
@@ -30,18 +33,19 @@ mod data;
 pub mod decode;
 mod evaluate;
 mod function;
+#[cfg(feature = "functions")]
 pub mod functions;
 pub mod limits;
 mod message;
-mod moved;
-pub mod path;
 mod program;
 mod scope;
+#[cfg(feature = "serde")]
 pub mod serde;
 pub mod static_analysis;
 pub mod type_expression;
 pub mod user_functions;
 
+#[cfg(feature = "serde")]
 pub use self::serde::{from_str, from_value, to_string, to_value};
 pub use data::{DataError, DataProblem, of_data};
 pub use function::{
@@ -51,3 +55,14 @@ pub use function::{
 pub use program::{Compiler, Program, Root};
 pub use scope::Scope;
 pub use strata_diagnostics::messages::HCL_EVALUATION as PAGES;
+
+#[doc(hidden)]
+pub use compat::path;
+
+/// Old paths that existing programs still use.
+mod compat {
+    /// Slash-separated paths. Prefer `strata_go::path`.
+    pub mod path {
+        pub use strata_go::path::{base, clean, dir as directory};
+    }
+}

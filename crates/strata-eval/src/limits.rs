@@ -1,20 +1,22 @@
-//! What ends evaluations that would not end, or fill the memory.
+//! Limits on the time and memory of an evaluation.
+//!
+//! Running out of steps or memory stops the evaluation, and `try` and `can` do not catch it.
 
-/// Steps of one evaluation: its operations, and the values that its functions go through. Also the values that
-/// can be in one that it makes.
+/// The maximum number of steps: operations, plus the values that functions visit. It also limits
+/// the number of values nested in a result.
 pub const MAX_STEPS: u64 = 10_000_000;
 
-/// Bytes of the strings and collections that one evaluation makes, also of those that it drops again.
+/// The maximum total size in bytes of new strings and collections, including temporary ones.
 pub const MAX_TEXT: u64 = 128 * 1024 * 1024;
 
-/// Collections in each other in a value that an evaluation makes.
+/// The maximum nesting depth of a new value.
 pub const MAX_VALUE_DEPTH: u32 = 500;
 
-/// Splats within each other: `a[*][*]…`.
+/// The maximum nesting depth of splats, as in `a[*][*]`.
 pub const MAX_SPLATS: u32 = 64;
 
-/// Templates that evaluate templates (`templatestring`).
+/// The maximum nesting depth of `templatestring` calls.
 pub const MAX_CALLS: u32 = 32;
 
-/// Errors that one evaluation tells; more are only counted.
+/// The maximum number of errors that one evaluation reports.
 pub const MAX_ERRORS: usize = 100;

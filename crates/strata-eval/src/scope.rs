@@ -1,4 +1,4 @@
-//! What names mean while an expression is evaluated.
+//! Name resolution during evaluation.
 
 use std::sync::atomic::AtomicBool;
 
@@ -6,103 +6,101 @@ use strata_value::{Key, Map, Value};
 
 use crate::{Function, Functions};
 
-/// The variables and functions that expressions may use.
+/// The variables and functions available to expressions.
 ///
-/// A scope may have a parent; its own names hide those of the parent. A scope may also have no
-/// variables or no functions at all, which is not the same as an empty table: the messages differ.
+/// Names in a scope shadow those in its parent. A scope with no table reports that variables or
+/// functions are not allowed, while an empty table reports that the name is unknown.
 #[derive(Clone, Debug, Default)]
 pub struct Scope<'p> {
     parent: Option<&'p Scope<'p>>,
     variables: Option<Map>,
     functions: Option<&'p Functions>,
-    /// Whether the variables of the parent are out of sight.
+    /// Whether the parent's variables are hidden.
     isolated: bool,
     interrupt: Option<&'p AtomicBool>,
-    /// Whether marks go further than in the reference.
     keeps_marks: bool,
 }
 
 impl<'p> Scope<'p> {
-    /// Without variables and functions.
+    /// Creates a scope that allows neither variables nor functions.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A scope within this one.
+    /// Creates a scope that inherits from this one.
     #[must_use]
     pub fn child(&'p self) -> Self {
         Self { parent: Some(self), ..Self::default() }
     }
 
-    /// A scope with the functions of this one, but with these variables alone.
+    /// Creates a scope that inherits this one's functions, but sees only `variables`.
     #[must_use]
     pub fn isolated(&'p self, variables: Map) -> Self {
         let (parent, variables) = (Some(self), Some(variables));
         Self { parent, variables, isolated: true, ..Self::default() }
     }
 
-    /// With these variables.
+    /// Sets this scope's variables.
     #[must_use]
     pub fn with_variables(mut self, variables: Map) -> Self {
         self.variables = Some(variables);
         self
     }
 
-    /// With these functions.
+    /// Sets this scope's functions.
     #[must_use]
     pub fn with_functions(mut self, functions: &'p Functions) -> Self {
         self.functions = Some(functions);
         self
     }
 
-    /// With a flag that ends evaluations soon after it is set, with an error (`hcl-interrupted`).
+    /// Stops evaluations with `hcl-interrupted` soon after `flag` is set.
     #[must_use]
     pub fn with_interrupt(mut self, flag: &'p AtomicBool) -> Self {
         self.interrupt = Some(flag);
         self
     }
 
-    /// Marks go where the reference leaves them out: an attribute that is found by a marked key is marked as
-    /// the key is, since which one it is tells of the key; and what `for` and splats go over is marked as
-    /// its collection is, so that no message shows an element of a secret list. Results are marked as a whole
-    /// in any case.
+    /// Propagates marks further than Go HCL does.
+    ///
+    /// An attribute selected by a marked key inherits the key's marks, since it reveals the key.
+    /// Elements in `for` expressions and splats inherit their collection's marks, so no message
+    /// shows an element of a secret list. The overall result is marked either way.
     #[must_use]
     pub fn keeping_marks(mut self) -> Self {
         self.keeps_marks = true;
         self
     }
 
-    /// Whether marks go further than in the reference.
     pub(crate) fn keeps_marks(&self) -> bool {
         self.scopes().any(|scope| scope.keeps_marks)
     }
 
-    /// The flag that ends evaluations.
     pub(crate) fn interrupt(&self) -> Option<&AtomicBool> {
         self.scopes().find_map(|scope| scope.interrupt)
     }
 
-    /// The variable of a name, in this scope or the nearest around it.
+    /// Looks up a variable, starting in this scope and moving outward.
     pub fn variable(&self, name: Key) -> Option<&Value> {
         self.visible().find_map(|scope| scope.variables.as_ref()?.get(name))
     }
 
-    /// The function of a name, in this scope or the nearest around it.
+    /// Looks up a function, starting in this scope and moving outward.
     pub fn function(&self, name: Key) -> Option<&Function> {
         self.scopes().find_map(|scope| scope.functions?.get(name))
     }
 
-    /// Whether any scope has a table of variables.
+    /// Returns whether this scope or a visible ancestor has a variable table.
     pub fn allows_variables(&self) -> bool {
         self.visible().any(|scope| scope.variables.is_some())
     }
 
-    /// Whether any scope has a table of functions.
+    /// Returns whether this scope or an ancestor has a function table.
     pub fn allows_functions(&self) -> bool {
         self.scopes().any(|scope| scope.functions.is_some())
     }
 
-    /// The names of all variables that can be seen.
+    /// Returns the sorted names of all visible variables.
     pub fn variable_names(&self) -> Vec<&'static str> {
         let maps = self.visible().filter_map(|scope| scope.variables.as_ref());
         let mut names: Vec<&str> = maps.flatten().filter_map(|e| e.key.as_str()).collect();
@@ -111,7 +109,7 @@ impl<'p> Scope<'p> {
         names
     }
 
-    /// The names of all functions that can be seen.
+    /// Returns the sorted names of all visible functions.
     pub fn function_names(&self) -> Vec<&'static str> {
         let tables = self.scopes().filter_map(|scope| scope.functions);
         let mut names: Vec<&str> = tables.flat_map(Functions::names).collect();
@@ -120,13 +118,12 @@ impl<'p> Scope<'p> {
         names
     }
 
-    /// This scope and those around it whose variables can be seen, the innermost first.
+    /// Iterates outward over the scopes whose variables are visible.
     fn visible(&self) -> impl Iterator<Item = &Scope<'p>> {
         let next = |scope: &&Scope<'p>| scope.parent.filter(|_| !scope.isolated);
         std::iter::successors(Some(self), next)
     }
 
-    /// This scope and those around it, the innermost first.
     fn scopes(&self) -> impl Iterator<Item = &Scope<'p>> {
         std::iter::successors(Some(self), |scope| scope.parent)
     }

@@ -1,10 +1,10 @@
-//! The body.
+//! Reading a body with a schema.
 
 use std::collections::HashMap;
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_syntax::schema::{self, AttributeSchema, Schema};
-use strata_syntax::{Tree, ast, json};
+use strata_syntax::{Parsed, Tree, ast, json};
 use strata_value::Marks;
 
 use super::dynamic::Expansion;
@@ -12,26 +12,38 @@ use super::part::{Leftovers, Part};
 use super::{Attribute, Content};
 use crate::Scope;
 
-/// A body that can be evaluated: a file, several files as one, what a block holds, or what is left
-/// of these behind a partial schema.
+/// A body ready for evaluation: a file, several merged files, a block's contents, or the remainder
+/// after a partial schema.
 #[derive(Clone, Debug)]
 pub struct Body<'t> {
-    /// What is merged; usually one.
+    /// One part per merged body.
     parts: Vec<Part<'t>>,
 }
 
+impl<'t> From<&'t Parsed> for Body<'t> {
+    fn from(parsed: &'t Parsed) -> Self {
+        Self::of_tree(parsed, parsed.file())
+    }
+}
+
+impl<'t> From<&'t Parsed<json::Document>> for Body<'t> {
+    fn from(parsed: &'t Parsed<json::Document>) -> Self {
+        Self::of_json(parsed, parsed.file())
+    }
+}
+
 impl<'t> Body<'t> {
-    /// The body of a syntax whose text is that of the file.
+    /// Wraps a body that was parsed from `file`.
     pub fn new(syntax: schema::Body<'t>, file: &'t SourceFile) -> Self {
         Self::of_part(Part::new(syntax, file))
     }
 
-    /// The body of a file of native syntax.
+    /// Returns the body of a native syntax tree that was parsed from `file`.
     pub fn of_tree(tree: &'t Tree, file: &'t SourceFile) -> Self {
         Self::new(schema::Body::of_tree(tree), file)
     }
 
-    /// The body of a file of JSON.
+    /// Returns the body of a JSON document that was parsed from `file`.
     pub fn of_json(document: &'t json::Document, file: &'t SourceFile) -> Self {
         Self::new(schema::Body::of_json(document), file)
     }
@@ -40,15 +52,14 @@ impl<'t> Body<'t> {
         Self { parts: vec![part] }
     }
 
-    /// Several bodies as one: the attributes of all, each of which only one may set, and the blocks
-    /// of all, in the order of the bodies.
+    /// Merges bodies, keeping their blocks in order. Only one body may set each attribute.
     pub fn merged(bodies: impl IntoIterator<Item = Self>) -> Self {
         Self { parts: bodies.into_iter().flat_map(|body| body.parts).collect() }
     }
 
-    /// The body with the blocks that its `dynamic` blocks stand for, at every depth.
+    /// Enables `dynamic` blocks at every depth.
     ///
-    /// `for_each` and `labels` are evaluated in this scope when a schema asks for blocks of the type.
+    /// `for_each` and `labels` are evaluated in `scope` when a schema asks for their block type.
     #[must_use]
     pub fn expanded(self, scope: &'t Scope<'t>) -> Self {
         let mut expanded = self;
@@ -58,25 +69,25 @@ impl<'t> Body<'t> {
         expanded
     }
 
-    /// What the schema names; anything else in the body is an error.
+    /// Extracts the attributes and blocks in `schema`, and reports anything else as an error.
     ///
-    /// The content holds what fits, also where there are errors. Expressions are not looked at.
-    /// Linear in the body and the schema, and for each unknown name in the schema.
+    /// Valid items are returned even if there are errors. Expressions are not evaluated. Runs in
+    /// linear time, plus one pass over the schema for each unknown name.
     pub fn content(&self, schema: &Schema) -> (Content<'t>, Vec<Diagnostic>) {
         let (content, _, errors) = self.take(schema, Leftovers::Refused);
         (content, errors)
     }
 
-    /// What the schema names, and a body with the rest.
+    /// Extracts the attributes and blocks in `schema`, and returns the remaining body.
     ///
-    /// What the content holds is not in the rest any more, nor is any block of a type of the schema.
+    /// The remainder excludes all blocks of the schema's types, even invalid ones.
     pub fn partial_content(&self, schema: &Schema) -> (Content<'t>, Self, Vec<Diagnostic>) {
         self.take(schema, Leftovers::Kept)
     }
 
-    /// All attributes, in the order of the text; a block is an error.
+    /// Returns all attributes in source order, and reports any block as an error.
     ///
-    /// As in the reference, their expressions do not see the iteration variables of `dynamic` blocks.
+    /// As in Go HCL, the expressions cannot see the iterators of `dynamic` blocks.
     pub fn just_attributes(&self) -> (Vec<Attribute<'t>>, Vec<Diagnostic>) {
         let (mut merged, mut errors) = (Merged::default(), Vec::new());
         for part in &self.parts {
@@ -88,26 +99,26 @@ impl<'t> Body<'t> {
         (merged.attributes, errors)
     }
 
-    /// The body as it is written and its file, if it is one of native syntax. What a schema has taken
-    /// out is still there.
+    /// Returns the syntax and file of a native body, including items that a schema already
+    /// extracted.
     pub fn native(&self) -> Option<(ast::Body<'t>, &'t SourceFile)> {
         let [part] = &self.parts[..] else { return None };
         part.native()
     }
 
-    /// Where messages say that something is missing: in native syntax the beginning of the body, in
-    /// JSON its bracket. Of merged bodies the place in the first, nowhere without any.
+    /// Returns the location for errors about a missing item: the start of the body, or its bracket
+    /// in JSON. A merged body uses its first part, if there is one.
     pub fn missing_item(&self) -> Span {
         self.parts.first().map_or(Span::NONE, Part::missing_item)
     }
 
-    /// Whether the body is generated from an unknown `for_each`: how often it is there, and every
-    /// value in it, is unknown.
+    /// Returns whether the body comes from an unknown `for_each`, which makes the number of blocks
+    /// and all their values unknown.
     pub fn is_unknown(&self) -> bool {
         self.parts.iter().any(|part| part.context.unknown)
     }
 
-    /// The marks of what the body was generated from; a value made of the body has them.
+    /// Returns the marks of the `for_each` that generated the body. Decoded values inherit them.
     pub fn marks(&self) -> Marks {
         self.parts.iter().fold(Marks::NONE, |marks, part| marks | part.context.marks)
     }
@@ -118,7 +129,7 @@ impl<'t> Body<'t> {
             sort(&mut errors);
             return (content, Self::of_part(rest), errors);
         }
-        // Each body alone may lack what another has.
+        // A required attribute may be set in any one of the bodies.
         let optional = |attribute: &AttributeSchema| AttributeSchema {
             name: attribute.name.clone(),
             required: false,
@@ -147,18 +158,17 @@ impl<'t> Body<'t> {
     }
 
     fn missing(&self, name: &str) -> Diagnostic {
-        let message = format!("the argument `{name}` is missing");
+        let message = format!("missing required argument `{name}`");
         Diagnostic::error("hcl-missing-argument", message)
-            .at(self.missing_item(), "it must be set here or in one of the other files")
+            .at(self.missing_item(), "expected here or in one of the other files")
             .hint(format!("add `{name}` to one of the files"))
     }
 }
 
-/// The attributes of several bodies.
 #[derive(Default)]
 struct Merged<'t> {
     attributes: Vec<Attribute<'t>>,
-    /// Where each name was set first.
+    /// The first location of each name.
     first: HashMap<String, Span>,
 }
 
@@ -169,8 +179,8 @@ impl<'t> Merged<'t> {
                 let message = format!("the argument `{}` is set twice", attribute.name);
                 errors.push(
                     Diagnostic::error("hcl-duplicate-attribute", message)
-                        .at(attribute.name_span, "set again")
-                        .label(*first, "it was set here first")
+                        .at(attribute.name_span, "set again here")
+                        .label(*first, "first set here")
                         .hint("remove one of them"),
                 );
             } else {
@@ -181,7 +191,7 @@ impl<'t> Merged<'t> {
     }
 }
 
-/// Brings errors into the order of their places.
+/// Sorts errors by location.
 pub(crate) fn sort(errors: &mut [Diagnostic]) {
     errors.sort_by_key(|error| error.primary.as_ref().map(|label| label.span));
 }

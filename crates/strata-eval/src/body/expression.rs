@@ -1,14 +1,13 @@
-//! Expressions of bodies.
+//! Expressions with their file and their enclosing `dynamic` blocks.
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_syntax::schema;
-use strata_value::{Key, Value};
+use strata_value::{Key, Map, Marks, Value};
 
-use super::context::Context;
 use crate::static_analysis::{Traversal, variables};
 use crate::{Compiler, Program, Scope};
 
-/// An expression of a body, which knows its file and the `dynamic` blocks around it.
+/// An unevaluated expression in a body.
 #[derive(Clone, Debug)]
 pub struct Expression<'t> {
     syntax: Option<schema::Expression<'t>>,
@@ -18,7 +17,7 @@ pub struct Expression<'t> {
 }
 
 impl<'t> Expression<'t> {
-    /// An expression; where the text is broken and has none, `around` is the place instead.
+    /// Uses `around` as the location if a syntax error left no expression.
     pub(super) fn new(
         syntax: Option<schema::Expression<'t>>,
         file: &'t SourceFile,
@@ -29,16 +28,15 @@ impl<'t> Expression<'t> {
         Self { syntax, file, span, context }
     }
 
-    /// The value in a scope, in which the iteration variables of `dynamic` blocks around hide others;
-    /// or what is wrong.
+    /// Evaluates the expression. Iterators of enclosing `dynamic` blocks shadow variables in
+    /// `scope`.
     ///
-    /// In a scope without variables and functions the strings of JSON are texts, not templates.
-    /// It has the marks of the `for_each` around it, and is unknown if that is. Where the text is
-    /// broken, which its parser has said, the value is unknown.
+    /// If the scope has neither variables nor functions, JSON strings are literals instead of
+    /// templates. The result inherits the marks of an enclosing `for_each`. It is unknown if that
+    /// `for_each` is unknown, or if the parser reported a syntax error here.
     pub fn evaluate(&self, scope: &Scope<'_>) -> Result<Value, Vec<Diagnostic>> {
         let known = self.syntax.filter(|_| !self.context.unknown);
         let Some(syntax) = known else { return Ok(Value::dynamic().marked(self.context.marks)) };
-        // Where nothing can be evaluated, a string of JSON is what it says.
         let mut compiler = Compiler::new(self.file);
         if !scope.allows_variables() && !scope.allows_functions() {
             compiler = compiler.without_templates();
@@ -52,8 +50,8 @@ impl<'t> Expression<'t> {
         Ok(value?.marked(self.context.marks))
     }
 
-    /// The references in the expression, in the order of the text; those to iteration variables of
-    /// `dynamic` blocks around left out. None if the value is unknown whatever they are.
+    /// Returns the references in source order, except those to iterators of `dynamic` blocks. The
+    /// list is empty under an unknown `for_each`, where they cannot affect the result.
     pub fn variables(&self) -> Vec<Reference> {
         let known = self.syntax.filter(|_| !self.context.unknown);
         let iterators = self.context.iterators.as_ref();
@@ -69,33 +67,44 @@ impl<'t> Expression<'t> {
         found.map(reference).collect()
     }
 
-    /// The program of the expression as it is written, without what `dynamic` blocks around do to it;
-    /// nothing where the text is broken.
+    /// Compiles the expression, ignoring enclosing `dynamic` blocks. Returns `None` if a syntax
+    /// error left no expression.
     pub fn program(&self) -> Option<Program> {
         Some(Program::of(self.syntax?, self.file))
     }
 
-    /// The expression as it is written; nothing where the text is broken.
+    /// Returns the syntax, or `None` if a syntax error left no expression.
     pub fn syntax(&self) -> Option<schema::Expression<'t>> {
         self.syntax
     }
 
-    /// The file in which it stands.
+    /// Returns the file that contains the expression.
     pub fn file(&self) -> &'t SourceFile {
         self.file
     }
 
-    /// Its place.
+    /// Returns the expression's location.
     pub fn span(&self) -> Span {
         self.span
     }
 }
 
-/// A reference in a body.
+/// A reference to a variable.
 #[derive(Clone, Debug)]
 pub struct Reference {
-    /// The name and the steps behind it; their ranges are bytes of the file.
+    /// The variable's name and the steps after it, with byte ranges in the file.
     pub traversal: Traversal,
-    /// Its place.
+    /// The location of the whole reference.
     pub span: Span,
+}
+
+/// The state that a body inherits from enclosing `dynamic` blocks.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Context {
+    /// Inner iterators shadow outer ones.
+    pub(super) iterators: Option<Map>,
+    /// The marks of `for_each`, which apply to every value in the body.
+    pub(super) marks: Marks,
+    /// An unknown `for_each` makes every value in the body unknown.
+    pub(super) unknown: bool,
 }

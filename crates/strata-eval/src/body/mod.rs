@@ -1,27 +1,23 @@
-//! Bodies with meaning: files and blocks, read by schemas, whose expressions can be evaluated.
+//! Read files and blocks with a schema, and evaluate their expressions.
 //!
-//! [`Body`] puts meaning on [`strata_syntax::schema::Body`]: it knows its file, so that everything in
-//! it has a [`Span`](strata_diagnostics::Span); several of them can be [merged](Body::merged) to one;
-//! and [`Body::expanded`] lets `dynamic` blocks stand for the blocks that they generate.
+//! A [`Body`] adds a file to a [`strata_syntax::schema::Body`], so every item has a location. Bodies
+//! can be [merged](Body::merged), and their `dynamic` blocks can be [expanded](Body::expanded).
 //!
 //! ```
-//! use strata_diagnostics::SourceMap;
 //! use strata_eval::{Scope, body::Body};
-//! use strata_syntax::{parse_body, schema::Schema};
+//! use strata_syntax::{Parsed, SourceFile, schema::Schema};
 //!
-//! let sources = SourceMap::default();
-//! let file = sources.add("main.hcl", "port = 8000 + 80\n".into());
-//! let tree = parse_body(file.text().clone());
-//! let (content, errors) = Body::of_tree(&tree, &file).content(&Schema::new().required("port"));
+//! let file = SourceFile::new("main.hcl", "port = 8000 + 80\n");
+//! let parsed = Parsed::body(file);
+//! let (content, errors) = Body::from(&parsed).content(&Schema::new().required("port"));
 //! assert!(errors.is_empty());
-//! let port = content.attribute("port").expect("the schema wants it");
+//! let port = content.attribute("port").expect("required by the schema");
 //! assert_eq!(port.expression.evaluate(&Scope::new()).unwrap().as_int(), Some(8080));
 //! ```
 
-#[expect(clippy::module_inception, reason = "the body itself, among what belongs to bodies")]
+#[expect(clippy::module_inception, reason = "the file is named after its type")]
 mod body;
 mod content;
-mod context;
 mod dynamic;
 mod expression;
 mod part;

@@ -1,29 +1,26 @@
-//! One body of one file.
+//! One file's share of a possibly merged body.
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span, did_you_mean};
 use strata_syntax::ast;
 use strata_syntax::schema::{self, ErrorKind, Schema, SchemaError, Suggestion};
 
-use super::context::Context;
 use super::dynamic::{DYNAMIC, Expansion, Generator};
+use super::expression::Context;
 use super::{Attribute, Block, Body, Content, Expression, Label};
 
-/// One body of one file.
 #[derive(Clone, Debug)]
 pub(super) struct Part<'t> {
     syntax: schema::Body<'t>,
     file: &'t SourceFile,
     pub(super) context: Context,
-    /// How `dynamic` blocks are expanded, if they are.
+    /// `None` unless `dynamic` blocks are enabled.
     pub(super) expansion: Option<Expansion<'t>>,
 }
 
-/// What becomes of that which a schema does not name.
+/// How to treat items that are not in the schema.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Leftovers {
-    /// It is an error.
     Refused,
-    /// It stays in the rest.
     Kept,
 }
 
@@ -32,7 +29,7 @@ impl<'t> Part<'t> {
         Self { syntax, file, context: Context::default(), expansion: None }
     }
 
-    /// What the schema names, the rest, and what is wrong, in no particular order.
+    /// Returns the content, the remaining body and the unsorted errors.
     pub(super) fn take(
         &self,
         schema: &Schema,
@@ -54,7 +51,7 @@ impl<'t> Part<'t> {
         (content, Self { syntax: rest, ..self.clone() }, errors)
     }
 
-    /// As [`Part::take`], with the blocks that `dynamic` blocks stand for.
+    /// Like [`Part::take`], but expands `dynamic` blocks.
     fn take_expanded(
         &self,
         expansion: &Expansion<'t>,
@@ -154,7 +151,7 @@ impl<'t> Part<'t> {
     }
 }
 
-/// A `dynamic` block of a type that the schema does not have.
+/// Reports a `dynamic` block whose type is not in the schema.
 fn unsupported(block_type: &schema::Label<'_>, schema: &Schema) -> SchemaError {
     let names = schema.blocks.iter().map(|block| block.block_type.as_str());
     SchemaError {

@@ -1,4 +1,4 @@
-//! Attributes of a body, and bodies of attributes alone.
+//! Decoding attributes, and blocks that contain only attributes.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Entry, Map, Origin, Type, Value, convert};
@@ -8,8 +8,7 @@ use super::decoder::{Decoder, key};
 use crate::body::{Attribute, Content};
 
 impl Decoder<'_> {
-    /// The value of an attribute. That one which must be set is missing was said when the body was
-    /// read.
+    /// The schema has already reported missing required attributes.
     pub(super) fn attribute(&mut self, name: &str, ty: &Type, content: &Content<'_>) -> Value {
         match content.attribute(name) {
             Some(attribute) => self.converted(attribute, ty),
@@ -17,7 +16,6 @@ impl Decoder<'_> {
         }
     }
 
-    /// A map of the attributes of the only block of a type.
     pub(super) fn block_attributes(
         &mut self,
         block_type: &str,
@@ -47,17 +45,17 @@ impl Decoder<'_> {
         Value::map(map).marked(block.body.marks())
     }
 
-    /// The value of an attribute as one of a type; unknown where it is wrong.
+    /// Evaluates and converts an attribute. The result is unknown after an error.
     fn converted(&mut self, attribute: &Attribute<'_>, ty: &Type) -> Value {
         let value = attribute.expression.evaluate(self.scope);
         let value = self.keep(value).and_then(|value| match convert(&value, ty) {
             Ok(value) => Some(value),
             Err(error) => {
-                let message = format!("the value of `{}` is of a wrong type", attribute.name);
+                let message = format!("the value of `{}` has the wrong type", attribute.name);
                 self.errors.push(
                     Diagnostic::error("hcl-attribute-type", message)
                         .at(attribute.expression.span(), error.to_string())
-                        .label(attribute.name_span, "of this argument"),
+                        .label(attribute.name_span, "for this argument"),
                 );
                 None
             }

@@ -1,4 +1,4 @@
-//! All blocks of a type as a list, tuple or set.
+//! Decoding repeated blocks into a list, tuple or set.
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Safety, Seq, Type, Value, unify};
@@ -42,7 +42,6 @@ impl Decoder<'_> {
         }
     }
 
-    /// The values of the blocks, made one type, as a collection.
     fn sequence(
         &mut self,
         spec: &Spec,
@@ -66,8 +65,8 @@ impl Decoder<'_> {
         }
     }
 
-    /// The values of the blocks in order, as many as are wanted; or the first block of which nobody
-    /// knows how often it is there.
+    /// Decodes the blocks and checks their count. `Err` holds the first block from an unknown
+    /// `for_each`.
     fn values<'c, 't>(
         &mut self,
         blocks: &BlockSpec,
@@ -89,27 +88,27 @@ impl Decoder<'_> {
         let BlockSpec { block_type, min, max, .. } = blocks;
         let error = |message: String| Diagnostic::error("hcl-block-count", message);
         if count < *min {
-            let error = error(format!("there are too few blocks `{block_type}`"))
-                .at(content.missing_item, format!("{count} in here"))
-                .hint(format!("at least {min} must be there: add {}", min - count));
+            let error = error(format!("too few `{block_type}` blocks"))
+                .at(content.missing_item, format!("found {count}"))
+                .hint(format!("the minimum is {min}, so add {}", min - count));
             self.errors.push(error);
         } else if let Some(max) = max.filter(|max| count > *max) {
             let extra = content.blocks_of(block_type).nth(max);
-            let error = error(format!("there are too many blocks `{block_type}`"))
-                .at(extra.map_or(Span::NONE, |block| block.def_span), "one too many")
-                .hint(format!("at most {max} may be there: remove {}", count - max));
+            let error = error(format!("too many `{block_type}` blocks"))
+                .at(extra.map_or(Span::NONE, |block| block.def_span), "extra block")
+                .hint(format!("the maximum is {max}, so remove {}", count - max));
             self.errors.push(error);
         }
     }
 }
 
-/// The value of blocks of which nobody knows how many they are.
+/// Returns the placeholder for an unknown number of blocks.
 pub(super) fn unknown(spec: &Spec, block: &Block<'_>) -> Value {
     Value::unknown_of(spec.value_type()).marked(block.body.marks())
 }
 
-/// Values as those of the one type that they have in common, and this type; `None`, and an error at
-/// the first that is of another type, if there is none. No values are of type dynamic.
+/// Converts values to their common type, which is dynamic if there are no values. Without a common
+/// type, reports the first value that differs.
 pub(super) fn unified(
     values: Vec<Value>,
     block_type: &str,
@@ -122,11 +121,11 @@ pub(super) fn unified(
         return Some((values, first));
     }
     let wrong = |at: usize, why: String| {
-        let message = format!("blocks `{block_type}` have values of different types");
+        let message = format!("the `{block_type}` blocks have values of different types");
         Diagnostic::error("hcl-block-types", message)
             .at(place(at), why)
             .label(place(0), format!("{} here", first.friendly_name()))
-            .hint("give the same arguments values of the same type in all of them")
+            .hint("use the same type for each argument in every block")
     };
     let Some(common) = unify(&types, Safety::Unsafe) else {
         let at = types.iter().position(|ty| *ty != first).unwrap_or_default();

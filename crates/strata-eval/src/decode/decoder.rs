@@ -1,4 +1,4 @@
-//! Decoding a body by a specification.
+//! Decoding a body with a spec.
 
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_syntax::schema::Schema;
@@ -9,17 +9,17 @@ use crate::Scope;
 use crate::body::{Block, Body, Content, Label, sort};
 
 impl Spec {
-    /// The value of a body, and what is wrong, in the order of the text.
+    /// Decodes a body, returning its value and all errors in source order.
     ///
-    /// Where something is wrong the value has unknown parts of the right types instead. What
-    /// the specification does not name is an error.
+    /// Invalid parts become unknown values of the expected type. Items that are not in the spec are
+    /// errors.
     pub fn decode(&self, body: &Body<'_>, scope: &Scope<'_>) -> (Value, Vec<Diagnostic>) {
         let (content, errors) = body.content(&self.schema());
         Decoder { scope, errors }.finish(self, &content)
     }
 
-    /// As [`Spec::decode`], with a body of what the specification does not name. Blocks within must
-    /// still be as they are specified.
+    /// Like [`Spec::decode`], but returns unrecognized items as a body. Nested blocks must still
+    /// match their specs exactly.
     pub fn decode_partial<'t>(
         &self,
         body: &Body<'t>,
@@ -31,7 +31,6 @@ impl Spec {
     }
 }
 
-/// The state of decoding.
 pub(super) struct Decoder<'a> {
     pub(super) scope: &'a Scope<'a>,
     pub(super) errors: Vec<Diagnostic>,
@@ -44,7 +43,7 @@ impl Decoder<'_> {
         (value, self.errors)
     }
 
-    /// The value of a specification in the content of a body, which is that of a block with these labels.
+    /// `labels` belong to the block that contains `content`.
     pub(super) fn value(
         &mut self,
         spec: &Spec,
@@ -92,14 +91,14 @@ impl Decoder<'_> {
                 if is_null { self.value(default, content, labels) } else { value }
             }
             Spec::Transform(wrapped, transform) => {
-                let Some(value) = self.sound(wrapped, content, labels) else {
+                let Some(value) = self.checked_value(wrapped, content, labels) else {
                     return Value::unknown_of(spec.value_type());
                 };
                 let transformed = transform.apply(&value, || wrapped.span_in(content, labels));
                 self.keep(transformed).unwrap_or_else(|| Value::unknown_of(spec.value_type()))
             }
             Spec::Validate(wrapped, validation) => {
-                let Some(value) = self.sound(wrapped, content, labels) else {
+                let Some(value) = self.checked_value(wrapped, content, labels) else {
                     return Value::unknown_of(spec.value_type());
                 };
                 let found = validation.check(&value, || wrapped.span_in(content, labels));
@@ -109,7 +108,7 @@ impl Decoder<'_> {
         }
     }
 
-    /// The value of what a block holds, marked as the block is.
+    /// Decodes a block's body and applies the block's marks.
     pub(super) fn nested(
         &mut self,
         spec: &Spec,
@@ -122,7 +121,7 @@ impl Decoder<'_> {
         self.value(spec, &content, labels).marked(block.body.marks())
     }
 
-    /// The only block of a type; without one, or with a second one, an error if need be.
+    /// Finds the single block of a type, reporting a duplicate or a missing required block.
     pub(super) fn only_block<'c, 't>(
         &mut self,
         block_type: &str,
@@ -133,19 +132,19 @@ impl Decoder<'_> {
         let first = blocks.next();
         match (first, blocks.next()) {
             (Some(first), Some(second)) => {
-                let message = format!("there is more than one block `{block_type}`");
+                let message = format!("duplicate `{block_type}` block");
                 self.errors.push(
                     Diagnostic::error("hcl-duplicate-block", message)
-                        .at(second.def_span, "one too many")
-                        .label(first.def_span, "the first one")
+                        .at(second.def_span, "extra block")
+                        .label(first.def_span, "first defined here")
                         .hint("remove one of them"),
                 );
             }
             (None, _) if required => {
-                let message = format!("the block `{block_type}` is missing");
+                let message = format!("missing `{block_type}` block");
                 self.errors.push(
                     Diagnostic::error("hcl-missing-block", message)
-                        .at(content.missing_item, "it must be in here")
+                        .at(content.missing_item, "expected in this body")
                         .hint(format!("add `{block_type} {{ … }}`")),
                 );
             }
@@ -154,22 +153,26 @@ impl Decoder<'_> {
         first
     }
 
-    /// The value of a specification; nothing if there was an error.
-    fn sound(&mut self, spec: &Spec, content: &Content<'_>, labels: &[Label<'_>]) -> Option<Value> {
+    /// Returns `None` if decoding reports an error.
+    fn checked_value(
+        &mut self,
+        spec: &Spec,
+        content: &Content<'_>,
+        labels: &[Label<'_>],
+    ) -> Option<Value> {
         let before = self.errors.len();
         let value = self.value(spec, content, labels);
         let found = &self.errors[before..];
-        let sound = found.iter().all(|error| error.severity != Severity::Error);
-        sound.then_some(value)
+        let is_valid = found.iter().all(|error| error.severity != Severity::Error);
+        is_valid.then_some(value)
     }
 
-    /// The result, or nothing and its errors put to the others.
+    /// Returns the value, or records the errors.
     pub(super) fn keep<T>(&mut self, result: Result<T, Vec<Diagnostic>>) -> Option<T> {
         result.map_err(|found| self.errors.extend(found)).ok()
     }
 }
 
-/// The key of a text.
 pub(super) fn key(text: &str) -> Key {
     Key::of(&Value::text(text))
 }

@@ -1,4 +1,4 @@
-//! All blocks of a type under their labels, as a map or object.
+//! Decoding labeled blocks into a map or object.
 
 use std::cmp::Ordering;
 use std::collections::HashMap;
@@ -11,9 +11,8 @@ use super::decoder::{Decoder, key};
 use super::{LabelledSpec, Spec};
 use crate::body::{Block, Content};
 
-/// A block that no other one has the labels of.
+/// A block with a unique combination of labels.
 struct Row {
-    /// The labels that are keys.
     keys: Vec<Key>,
     span: Span,
     value: Value,
@@ -58,8 +57,7 @@ impl Decoder<'_> {
         }
     }
 
-    /// The blocks, ordered by their labels; or the first block of which nobody knows how often it is
-    /// there.
+    /// Decodes the blocks, sorted by label. `Err` holds the first block from an unknown `for_each`.
     fn rows<'c, 't>(
         &mut self,
         blocks: &'c LabelledSpec,
@@ -90,8 +88,7 @@ impl Decoder<'_> {
     }
 }
 
-/// The values of blocks, which are ordered by their labels, as collections in each other, one level
-/// for each of so many labels.
+/// Builds one level of collections per label. `rows` must be sorted.
 fn nest(rows: &[Row], level: usize, levels: usize, collection: fn(Map) -> Value) -> Value {
     if level == levels
         && let [row, ..] = rows
@@ -109,10 +106,9 @@ fn nest(rows: &[Row], level: usize, levels: usize, collection: fn(Map) -> Value)
 
 fn duplicate(block: &Block<'_>, labels: &[Key], first: Span) -> Diagnostic {
     let labels: Vec<String> = labels.iter().map(|label| format!("{label:?}")).collect();
-    let message =
-        format!("there is more than one block `{} {}`", block.block_type, labels.join(" "));
+    let message = format!("duplicate `{} {}` block", block.block_type, labels.join(" "));
     Diagnostic::error("hcl-duplicate-block", message)
         .at(block.def_span, "again")
-        .label(first, "the first one")
+        .label(first, "first defined here")
         .hint("give them different labels")
 }

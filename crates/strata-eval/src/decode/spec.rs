@@ -1,111 +1,111 @@
-//! The declaration.
+//! Specs and their constructors.
 
 use strata_value::{Key, Type, Value};
 
 use super::{ExpressionSpec, Transform, Validation};
 
-/// What a body has, and which value it makes.
+/// Describes a body's structure and the value to build from it.
 ///
-/// A specification is read by recursion: its depth is the author's, and one that is read from a text
-/// is no deeper than a text can be.
+/// Decoding recurses over the spec. The parser limits the depth of a spec file, but nothing limits
+/// a spec built in code.
 #[derive(Clone, Debug)]
 pub enum Spec {
-    /// An object of the values of other specifications for the same body; ordered by name.
+    /// An object built from other specs for the same body. The entries are sorted by name.
     Object(Vec<(Key, Self)>),
-    /// A tuple of the values of other specifications for the same body.
+    /// A tuple built from other specs for the same body.
     Tuple(Vec<Self>),
-    /// The value of an attribute, converted to a type; null if it is not set.
+    /// An attribute's value, or null if it is not set.
     Attribute {
-        /// The name.
+        /// The attribute to read.
         name: String,
-        /// The type.
+        /// The type to convert the value to.
         ty: Type,
-        /// Whether it must be set.
+        /// Whether a missing attribute is an error.
         required: bool,
     },
-    /// Always this value.
+    /// A constant.
     Literal(Value),
-    /// The value of an expression that is not part of the body.
+    /// The value of an expression from outside the body.
     Expression(Box<ExpressionSpec>),
-    /// The value of the only block of a type; null without one.
+    /// The value of a single block, or null if it is absent.
     Block {
-        /// The type of the block.
+        /// The block type to read.
         block_type: String,
-        /// What the block holds.
+        /// The spec for the block's body.
         nested: Box<Self>,
-        /// Whether it must be there.
+        /// Whether a missing block is an error.
         required: bool,
     },
-    /// A list of the values of all blocks of a type, which must be of one type or unify.
+    /// A list with one element per block. The elements must have a common type.
     BlockList(BlockSpec),
-    /// A tuple of the values of all blocks of a type.
+    /// A tuple with one element per block.
     BlockTuple(BlockSpec),
-    /// A set of the values of all blocks of a type, which must be of one type or unify.
+    /// A set with one element per block. The elements must have a common type.
     BlockSet(BlockSpec),
-    /// A map of the values of all blocks of a type, under their labels: a map of maps for two labels.
+    /// A map of blocks keyed by label, with one level of nesting per label.
     BlockMap(LabelledSpec),
-    /// An object of the values of all blocks of a type, under their labels.
+    /// An object of blocks keyed by label, with one level of nesting per label.
     BlockObject(LabelledSpec),
-    /// A map of all attributes of the only block of a type; null without one.
+    /// A map of a single block's attributes, or null if the block is absent.
     BlockAttributes {
-        /// The type of the block.
+        /// The block type to read.
         block_type: String,
-        /// The type to which each attribute is converted.
+        /// The type to convert each attribute to.
         element: Type,
-        /// Whether the block must be there.
+        /// Whether a missing block is an error.
         required: bool,
     },
-    /// A label of the block whose body this is; null in a body that is no block, or has no such label.
+    /// A label of the enclosing block, or null if there is no such label.
     BlockLabel {
-        /// Which label, from 0, without those that are the keys of a map or object.
+        /// The zero-based position, not counting labels used as map or object keys.
         index: usize,
-        /// What the label names, for messages.
+        /// The label's name in messages.
         name: String,
     },
-    /// The value of one specification, or where that is null of another, which has no blocks.
+    /// A value with a fallback for null.
     Default {
-        /// What is tried first.
+        /// The spec to try first.
         primary: Box<Self>,
-        /// What counts if that is null.
+        /// The fallback, which must not read blocks.
         default: Box<Self>,
     },
-    /// Another value made of the value of a specification, unless there was an error.
+    /// Transforms a value that decoded without errors.
     Transform(Box<Self>, Transform),
-    /// The value of a specification, checked unless there was an error.
+    /// Validates a value that decoded without errors.
     Validate(Box<Self>, Validation),
 }
 
-/// All blocks of a type.
+/// A spec for repeated blocks.
 #[derive(Clone, Debug)]
 pub struct BlockSpec {
-    /// The type of the blocks.
+    /// The block type to read.
     pub block_type: String,
-    /// What each block holds.
+    /// The spec for each block's body.
     pub nested: Box<Spec>,
-    /// So many blocks must be there.
+    /// The minimum number of blocks.
     pub min: usize,
-    /// So many blocks may be there; any number for `None`.
+    /// The maximum number of blocks, or `None` for no limit.
     pub max: Option<usize>,
 }
 
-/// All blocks of a type, which are told apart by their labels.
+/// A spec for repeated blocks that are identified by their labels.
 #[derive(Clone, Debug)]
 pub struct LabelledSpec {
-    /// The type of the blocks.
+    /// The block type to read.
     pub block_type: String,
-    /// What the labels name that are keys, at least one; further ones are for
-    /// [`Spec::BlockLabel`] within.
+    /// The names of the labels used as keys, at least one. [`Spec::BlockLabel`] reads any later
+    /// labels.
     pub labels: Vec<String>,
-    /// What each block holds.
+    /// The spec for each block's body.
     pub nested: Box<Spec>,
 }
 
 impl Spec {
-    /// An object of the values of other specifications; of a name the last counts.
+    /// Builds an object from other specs. If a name repeats, the last spec wins.
     pub fn object<K: Into<Key>>(attributes: impl IntoIterator<Item = (K, Self)>) -> Self {
         let attributes = attributes.into_iter().map(|(name, spec)| (name.into(), spec));
         let mut sorted: Vec<(Key, Self)> = attributes.collect();
-        // Stable, so that the last of a name comes last.
+        // The sort must be stable for the last duplicate to win.
         sorted.sort_by(|(a, _), (b, _)| a.cmp_text(*b));
         sorted.dedup_by(|later, earlier| {
             let same = later.0 == earlier.0;
@@ -117,32 +117,32 @@ impl Spec {
         Self::Object(sorted)
     }
 
-    /// The value of an attribute that may be set.
+    /// Reads an optional attribute.
     pub fn attribute(name: impl Into<String>, ty: Type) -> Self {
         Self::Attribute { name: name.into(), ty, required: false }
     }
 
-    /// The value of an attribute that must be set.
+    /// Reads a required attribute.
     pub fn required_attribute(name: impl Into<String>, ty: Type) -> Self {
         Self::Attribute { name: name.into(), ty, required: true }
     }
 
-    /// The value of the only block of a type, which may be there.
+    /// Reads an optional single block.
     pub fn block(block_type: impl Into<String>, nested: Self) -> Self {
         Self::Block { block_type: block_type.into(), nested: Box::new(nested), required: false }
     }
 
-    /// The value of the only block of a type, which must be there.
+    /// Reads a required single block.
     pub fn required_block(block_type: impl Into<String>, nested: Self) -> Self {
         Self::Block { block_type: block_type.into(), nested: Box::new(nested), required: true }
     }
 
-    /// A list of the values of all blocks of a type.
+    /// Reads all blocks of a type into a list.
     pub fn block_list(block_type: impl Into<String>, nested: Self) -> Self {
         Self::BlockList(BlockSpec::new(block_type, nested))
     }
 
-    /// A map of the values of all blocks of a type, under their labels.
+    /// Reads all blocks of a type into a map keyed by label.
     pub fn block_map<L: Into<String>>(
         block_type: impl Into<String>,
         labels: impl IntoIterator<Item = L>,
@@ -151,7 +151,7 @@ impl Spec {
         Self::BlockMap(LabelledSpec::new(block_type, labels, nested))
     }
 
-    /// The value, or where that is null another.
+    /// Falls back to `default` if the value is null.
     #[must_use]
     pub fn or(self, default: Self) -> Self {
         Self::Default { primary: Box::new(self), default: Box::new(default) }
@@ -159,14 +159,14 @@ impl Spec {
 }
 
 impl BlockSpec {
-    /// Any number of blocks of a type.
+    /// Creates a spec that accepts any number of blocks.
     pub fn new(block_type: impl Into<String>, nested: Spec) -> Self {
         Self { block_type: block_type.into(), nested: Box::new(nested), min: 0, max: None }
     }
 }
 
 impl LabelledSpec {
-    /// Blocks of a type with labels of these names as keys.
+    /// Creates a spec that uses the named labels as keys.
     pub fn new<L: Into<String>>(
         block_type: impl Into<String>,
         labels: impl IntoIterator<Item = L>,

@@ -1,4 +1,4 @@
-//! What is done with a value behind its decoding.
+//! Transforming and validating decoded values.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Refine, Type, Value};
 use crate::body::{Expression, Reference};
 use crate::{Functions, Program, Scope};
 
-/// An expression that is not part of the body that is decoded.
+/// An expression from outside the decoded body.
 #[derive(Clone, Debug)]
 pub struct ExpressionSpec {
     program: Program,
@@ -18,7 +18,8 @@ pub struct ExpressionSpec {
 }
 
 impl ExpressionSpec {
-    /// An expression that is evaluated in the scope of the decoding; nothing where the text is broken.
+    /// Compiles an expression to evaluate in the decoding scope. Returns `None` if a syntax error
+    /// left no expression.
     pub fn new(expression: &Expression<'_>) -> Option<Self> {
         let (span, variables) = (expression.span(), expression.variables());
         Some(Self { program: expression.program()?, span, variables })
@@ -37,27 +38,25 @@ impl ExpressionSpec {
     }
 }
 
-/// How another value is made of a value.
+/// A transformation of a decoded value.
 #[derive(Clone)]
 pub struct Transform(Arc<dyn Transformation>);
 
-/// What a transformation does.
 trait Transformation: Send + Sync {
-    /// The type of the result for values of a type, dynamic where it cannot be told.
+    /// Returns the result type for an input type, or the dynamic type if it cannot be determined.
     fn implied_type(&self, wrapped: &Type) -> Type;
     fn apply(&self, value: &Value) -> Result<Value, Problem>;
 }
 
-/// Why there is no value.
 enum Problem {
     Found(Vec<Diagnostic>),
-    /// In one line, without a place.
+    /// A one-line message that still needs a location.
     Message(String),
 }
 
 impl Transform {
-    /// Evaluates an expression, which sees the value as a variable, beside it these variables, and
-    /// these functions.
+    /// Evaluates an expression with the decoded value bound to a variable, in addition to the given
+    /// variables and functions.
     pub fn expression(
         program: Program,
         variable: impl Into<Key>,
@@ -67,8 +66,8 @@ impl Transform {
         Self(Arc::new(ByExpression { program, variable: variable.into(), variables, functions }))
     }
 
-    /// Calls a function. `implied_type` tells the type of the result for a type of values; an error of
-    /// `apply` is one line, without a secret in it.
+    /// Calls `apply` on the value. `implied_type` maps the input type to the result type. An error
+    /// message must be one line and contain no secrets.
     pub fn function(
         implied_type: impl Fn(&Type) -> Type + Send + Sync + 'static,
         apply: impl Fn(&Value) -> Result<Value, String> + Send + Sync + 'static,
@@ -76,11 +75,11 @@ impl Transform {
         Self(Arc::new(ByFunction { implied_type, apply }))
     }
 
-    /// Says more about a value that is unknown. A known value must be as is said; it stays.
+    /// Refines an unknown value. A known value must satisfy the refinement and is unchanged.
     pub fn refinement(refine: impl Fn(Refine) -> Refine + Send + Sync + 'static) -> Self {
         Self::function(Type::clone, move |value| {
             let refined = refine(value.refine()).finish();
-            refined.map_err(|error| format!("the value is not as it must be: {error}"))
+            refined.map_err(|error| format!("the value violates a constraint: {error}"))
         })
     }
 
@@ -97,7 +96,7 @@ impl Transform {
             Problem::Found(errors) => errors,
             Problem::Message(message) => {
                 let error = Diagnostic::error("hcl-value-refused", message);
-                vec![error.at(place(), "of this value")]
+                vec![error.at(place(), "for this value")]
             }
         })
     }
@@ -155,15 +154,14 @@ impl fmt::Debug for Transform {
     }
 }
 
-/// How a value is checked.
+/// A check of a decoded value.
 #[derive(Clone)]
 pub struct Validation(Arc<Check>);
 
 type Check = dyn Fn(&Value) -> Vec<Diagnostic> + Send + Sync;
 
 impl Validation {
-    /// Calls a function, which tells what is wrong with a value. A diagnostic without a place gets that
-    /// of what the value is decoded from.
+    /// Validates with `check`. Diagnostics without a location get the location of the decoded item.
     pub fn new(check: impl Fn(&Value) -> Vec<Diagnostic> + Send + Sync + 'static) -> Self {
         Self(Arc::new(check))
     }
@@ -174,8 +172,8 @@ impl Validation {
             return found;
         }
         let span = place();
-        let placed = |d: Diagnostic| if d.primary.is_some() { d } else { d.at(span, "here") };
-        found.into_iter().map(placed).collect()
+        let located = |d: Diagnostic| if d.primary.is_some() { d } else { d.at(span, "here") };
+        found.into_iter().map(located).collect()
     }
 }
 

@@ -1,14 +1,14 @@
-//! The references that a decoding follows.
+//! Finding the references that decoding will evaluate.
 
 use crate::body::{Body, Content, Reference, Unexpanded};
 
 use super::Spec;
 
 impl Spec {
-    /// The references in all expressions that decoding the body evaluates, ordered by place; those
-    /// to iteration variables of `dynamic` blocks left out.
+    /// Returns the references that decoding evaluates, in source order, except those to iterators
+    /// of `dynamic` blocks.
     ///
-    /// What a broken body lacks is left out too: decoding tells of it.
+    /// Invalid parts of the body are skipped. Decoding reports them.
     pub fn variables(&self, body: &Body<'_>) -> Vec<Reference> {
         let mut found = Vec::new();
         self.add_variables(body, &mut found);
@@ -16,13 +16,12 @@ impl Spec {
         found
     }
 
-    /// The references that decoding the body follows once its `dynamic` blocks are expanded and those
-    /// that the expansion follows, ordered by place. The body is not expanded yet.
+    /// Returns the references needed to expand and then decode an unexpanded body, in source order.
     pub fn variables_with_dynamic(&self, body: &Body<'_>) -> Vec<Reference> {
         self.walk(Unexpanded::all(body))
     }
 
-    /// The references that the expansion of the `dynamic` blocks in the body follows, ordered by place.
+    /// Returns the references needed to expand the body's `dynamic` blocks, in source order.
     pub fn variables_to_expand(&self, body: &Body<'_>) -> Vec<Reference> {
         self.walk(Unexpanded::expansion(body))
     }

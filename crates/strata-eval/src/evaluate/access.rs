@@ -1,4 +1,4 @@
-//! Attributes, indexes and paths of them (reference: `hcl.GetAttr`, `hcl.Index`).
+//! Attribute access and indexing (Go: `hcl.GetAttr`, `hcl.Index`).
 
 use std::cmp::Ordering;
 
@@ -7,26 +7,25 @@ use strata_value::{ConvertError, Key, Kind, Marks, Type, Value, cmp_numbers, con
 
 use super::Evaluation;
 use crate::message;
-use crate::program::{Node, NodeId, Step};
+use crate::program::{Instruction, InstructionId, Step};
 
 impl Evaluation<'_> {
-    /// An operand and the steps behind it. As far as nothing is marked or unknown, values are only
-    /// looked at, not copied.
-    pub(super) fn path(&mut self, base: NodeId, steps: &[(Step, Span)]) -> Value {
+    /// Applies steps to an operand. Values are borrowed until one is marked or unknown.
+    pub(super) fn path(&mut self, base: InstructionId, steps: &[(Step, Span)]) -> Value {
         let before = self.errors.mark();
-        let looked_at = match self.code.node(base) {
-            Node::Constant(at) => Some(self.code.constant(at)),
-            Node::Local(slot, _) => Some(&self.locals[slot as usize]),
-            Node::Variable(name) => self.scope.variable(name),
+        let borrowed = match self.code.instruction(base) {
+            Instruction::Constant(at) => Some(self.code.constant(at)),
+            Instruction::Local(slot, _) => Some(&self.locals[slot as usize]),
+            Instruction::Variable(name) => self.scope.variable(name),
             _ => None,
         };
-        let (mut value, mut at) = match looked_at {
+        let (mut value, mut at) = match borrowed {
             Some(value) => {
-                let (place, at) = self.look(value, steps);
+                let (place, at) = self.follow_borrowed(value, steps);
                 (place.clone(), at)
             }
-            None => match self.code.node(base) {
-                Node::Variable(name) => (self.variable(base, name, false), 0),
+            None => match self.code.instruction(base) {
+                Instruction::Variable(name) => (self.variable(base, name, false), 0),
                 _ => (self.value(base), 0),
             },
         };
@@ -51,8 +50,12 @@ impl Evaluation<'_> {
         value
     }
 
-    /// Follows steps by reference as far as they lead; tells how many.
-    fn look<'v>(&self, mut value: &'v Value, steps: &[(Step, Span)]) -> (&'v Value, usize) {
+    /// Follows as many steps as possible without cloning, and returns how many it followed.
+    fn follow_borrowed<'v>(
+        &self,
+        mut value: &'v Value,
+        steps: &[(Step, Span)],
+    ) -> (&'v Value, usize) {
         for (at, (step, _)) in steps.iter().enumerate() {
             let next = match (step, value.kind()) {
                 (Step::Attribute(name), Kind::Object(map) | Kind::Map(map)) => map.get(*name),
@@ -72,8 +75,7 @@ impl Evaluation<'_> {
         (value, steps.len())
     }
 
-    /// `value.name`
-    fn attribute(&mut self, value: &Value, name: Key, span: Span, of: Of<'_>) -> Value {
+    fn attribute(&mut self, value: &Value, name: Key, span: Span, of: Target<'_>) -> Value {
         let (value, marks) = value.unmark();
         let found = match value.kind() {
             Kind::Object(map) | Kind::Map(map) => map.get(name).cloned(),
@@ -91,8 +93,7 @@ impl Evaluation<'_> {
         self.fail_at(message::no_attribute(&value, marks, name, span), of)
     }
 
-    /// `value[key]`
-    fn index(&mut self, value: &Value, key: &Value, span: Span, of: Of<'_>) -> Value {
+    fn index(&mut self, value: &Value, key: &Value, span: Span, of: Target<'_>) -> Value {
         let (value, marks) = value.unmark();
         let (key, key_marks) = key.unmark();
         self.spend_on_key(&key, span);
@@ -106,42 +107,32 @@ impl Evaluation<'_> {
         }
     }
 
-    /// Takes an error down, with what the operand is.
-    fn fail_at(&mut self, error: Diagnostic, (base, steps): Of<'_>) -> Value {
-        let error = self.with_path_shown(error, base, steps);
+    /// Records an error with a note that describes the operand.
+    fn fail_at(&mut self, error: Diagnostic, (base, steps): Target<'_>) -> Value {
+        let error = self.with_path_value(error, base, steps);
         self.fail(error)
     }
 }
 
-/// What a step stands behind: an operand and the steps before.
-pub(super) type Of<'a> = (NodeId, &'a [(Step, Span)]);
+/// The target of a step: a base expression and the earlier steps.
+pub(super) type Target<'a> = (InstructionId, &'a [(Step, Span)]);
 
-/// Why there is no such element.
 #[derive(Debug)]
 pub(crate) enum IndexProblem {
-    /// The collection is null.
     NullCollection,
-    /// The key is null.
     NullKey,
-    /// The key is of the wrong type.
     Key(ConvertError),
-    /// The index has a fraction.
     Fraction,
-    /// The index is below zero.
     Negative,
-    /// The index is not below the length.
-    Beyond(usize),
-    /// There is no element or attribute with the key.
+    /// The index is out of range for a sequence of this length.
+    OutOfRange(usize),
     Missing,
-    /// An object is indexed by a number.
     NumberIntoObject,
-    /// Elements of sets have no index.
     Set,
-    /// The value has no elements.
     NoElements,
 }
 
-/// The element of a key; both come without their marks, which are given beside.
+/// The value and key must be unmarked. Their marks are passed separately.
 fn element(
     collection: &Value,
     marks: Marks,
@@ -154,7 +145,7 @@ fn element(
     if key.is_null() {
         return Err(IndexProblem::NullKey);
     }
-    // The type of the key decides whether there can be such an element.
+    // Without the key's type, we cannot tell whether the index is valid.
     if matches!(key.kind(), Kind::Unknown(unknown) if unknown.ty == Type::Dynamic) {
         return Ok(Value::dynamic().marked(marks));
     }
@@ -191,7 +182,6 @@ fn element(
     }
 }
 
-/// The element of something that is not known yet.
 fn unknown_element(
     ty: &Type,
     marks: Marks,
@@ -230,7 +220,7 @@ fn unknown_element(
     }
 }
 
-/// A key as a number; nothing if it is not known yet.
+/// Returns `None` for an unknown key.
 fn number_key(key: &Value) -> Result<Option<Value>, IndexProblem> {
     if key.as_number().is_some() {
         return Ok(Some(key.clone()));
@@ -239,7 +229,7 @@ fn number_key(key: &Value) -> Result<Option<Value>, IndexProblem> {
     Ok(key.as_number().is_some().then_some(key))
 }
 
-/// A key as a text; nothing if it is not known yet.
+/// Returns `None` for an unknown key.
 fn text_key(key: &Value) -> Result<Option<arcstr::ArcStr>, IndexProblem> {
     let text = |value: &Value| match value.kind() {
         Kind::String(text) => Some(text.clone()),
@@ -251,17 +241,16 @@ fn text_key(key: &Value) -> Result<Option<arcstr::ArcStr>, IndexProblem> {
     Ok(text(&convert(key, &Type::String).map_err(IndexProblem::Key)?))
 }
 
-/// The position that a number stands for.
 fn index_of(index: &Value, len: usize) -> Result<usize, IndexProblem> {
     match index.as_index() {
         Some(index) if index < len => return Ok(index),
-        Some(_) => return Err(IndexProblem::Beyond(len)),
+        Some(_) => return Err(IndexProblem::OutOfRange(len)),
         None => {}
     }
     let is_negative = cmp_numbers(index, &Value::int(0)) == Some(Ordering::Less);
     Err(match index.as_whole() {
         None => IndexProblem::Fraction,
         Some(_) if is_negative => IndexProblem::Negative,
-        Some(_) => IndexProblem::Beyond(len),
+        Some(_) => IndexProblem::OutOfRange(len),
     })
 }

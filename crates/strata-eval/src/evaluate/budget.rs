@@ -1,7 +1,7 @@
-//! What an evaluation may still do.
+//! The time and memory budget of an evaluation.
 //!
-//! Steps bound its time: one for each node that is evaluated, and as many as a function or a comparison goes
-//! through values. Bytes bound its memory.
+//! Each instruction costs one step, as does each value that a function or comparison visits. Memory
+//! is counted in bytes.
 
 use std::cell::Cell;
 
@@ -10,35 +10,35 @@ use strata_value::{BigNumber, Kind, Map, Value};
 
 use super::Evaluation;
 use crate::limits::MAX_TEXT;
-use crate::program::NodeId;
+use crate::program::InstructionId;
 use crate::{Body, Function, FunctionError, message};
 
-/// Bytes of a string that take as long as one step, where characters are looked for.
-pub(super) const BYTES_A_STEP: u64 = 8;
+/// The rate for scanning a string's characters.
+pub(super) const BYTES_PER_STEP: u64 = 8;
 
-/// Bytes that take as long as one step in strings of a collection, which are copied or compared.
-const COPIED_BYTES_A_STEP: u64 = 128;
+/// The rate for strings inside collections, which are only copied or compared.
+const COPIED_BYTES_PER_STEP: u64 = 128;
 
-/// The binary exponent of a fraction such as 0.1, whose mantissa has 512 bits.
+/// Covers the binary exponent of a fraction such as 0.1 with a 512-bit mantissa.
 const USUAL_EXPONENT: u64 = 1024;
 
-/// The extra work on a mantissa of 512 bits.
-const STEPS_A_BIG_NUMBER: u64 = 4;
+/// The extra cost of a 512-bit mantissa.
+const STEPS_PER_BIG_NUMBER: u64 = 4;
 
-const STEPS_A_CALL: u64 = 2;
-const STEPS_AN_ERROR: u64 = 8;
+const STEPS_PER_CALL: u64 = 2;
+const STEPS_PER_ERROR: u64 = 8;
 
-/// What an element of a collection takes, with its share of what the collection needs itself.
-const BYTES_AN_ELEMENT: u64 = 32;
+/// Includes the element's share of the collection's overhead.
+const BYTES_PER_ELEMENT: u64 = 32;
 
-/// How much of its arguments and its result a function goes through, which counts as steps.
+/// How much of its arguments and result a function visits.
 #[derive(Clone, Copy)]
 pub(super) enum Effort {
-    /// The same for any arguments: it looks one thing up.
+    /// A single lookup.
     Constant,
-    /// The elements of the collections, but not what is in them.
+    /// Top-level elements only.
     Shallow,
-    /// Everything.
+    /// Every nested value.
     Deep,
 }
 
@@ -48,7 +48,7 @@ impl Effort {
         match builtin.name {
             "assertnotnull" | "coalescelist" | "element" | "hasindex" | "issensitive"
             | "length" | "lookup" | "nonsensitive" | "one" | "sensitive" => Self::Constant,
-            // The `index` of the HCL reference returns one element. Terraform's searches, and returns a number.
+            // HCL's `index` returns one element, while Terraform's searches the list.
             "index" if matches!(builtin.body, Body::Computed { .. }) => Self::Constant,
             "concat" | "keys" | "merge" | "reverse" | "values" => Self::Shallow,
             _ => Self::Deep,
@@ -56,7 +56,7 @@ impl Effort {
     }
 }
 
-/// Steps and bytes that are left.
+/// The remaining steps and bytes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Budget {
     pub(super) steps: u64,
@@ -64,13 +64,13 @@ pub(crate) struct Budget {
 }
 
 thread_local! {
-    /// What the evaluation has left whose function is running. Functions see only their arguments, but some
-    /// evaluate programs: that is work of the evaluation that called them.
+    /// The budget of the evaluation that called the running function. Functions receive only their
+    /// arguments, but any programs they evaluate must be charged to the caller.
     static CALLER: Cell<Option<Budget>> = const { Cell::new(None) };
 }
 
 impl Budget {
-    /// That of an evaluation, which is no more than its caller has.
+    /// Creates a budget, capped by the caller's if there is one.
     pub(crate) fn new(max_steps: u64) -> Self {
         match CALLER.get() {
             Some(caller) => Self { steps: max_steps.min(caller.steps), ..caller },
@@ -78,7 +78,7 @@ impl Budget {
         }
     }
 
-    /// Ends an evaluation that began with this: the caller has less by what it did.
+    /// Charges the caller for the difference between this initial budget and `left`.
     fn settle(self, left: Self) {
         if let Some(caller) = CALLER.get() {
             let steps = caller.steps - (self.steps - left.steps);
@@ -86,7 +86,7 @@ impl Budget {
         }
     }
 
-    /// Runs a function. What it evaluates counts as work of this budget.
+    /// Runs a function and charges this budget for its evaluations.
     pub(super) fn lend<T>(&mut self, function: impl FnOnce() -> T) -> T {
         let outer = CALLER.replace(Some(*self));
         let result = function();
@@ -98,12 +98,12 @@ impl Budget {
 }
 
 impl Evaluation<'_> {
-    /// Evaluates a node, and takes what that needs off the budget of the caller.
-    pub(super) fn settled(&mut self, root: NodeId) -> Value {
+    /// Evaluates `root` and charges the caller for it.
+    pub(super) fn value_charging_caller(&mut self, root: InstructionId) -> Value {
         let before = self.budget;
         let value = self.value(root);
         before.settle(self.budget);
-        // A string that is in a collection many times takes memory once, until the result is written.
+        // A shared string is stored once, but takes its full size each time it is written out.
         let is_new = self.budget.bytes < before.bytes && CALLER.get().is_none();
         if is_new && self.budget.steps > 0 && text_len(&value) > MAX_TEXT {
             return self.exhausted(self.code.span(root), message::too_much_memory);
@@ -111,7 +111,7 @@ impl Evaluation<'_> {
         value
     }
 
-    /// Counts work and memory; false if that is more than is left.
+    /// Returns false if the budget is exceeded.
     pub(super) fn spend(&mut self, steps: u64, bytes: u64, span: Span) -> bool {
         let Budget { steps: had_steps, bytes: had_bytes } = self.budget;
         if bytes > 0 && bytes >= had_bytes {
@@ -125,11 +125,11 @@ impl Evaluation<'_> {
         false
     }
 
-    /// Counts what a function goes through in its arguments, from `base` on the stack on.
+    /// Charges for the arguments on the stack, starting at `base`.
     pub(super) fn spend_on_arguments(&mut self, effort: Effort, base: usize, span: Span) -> bool {
         let most = self.budget.steps;
         let steps = self.arguments[base..].iter().map(|argument| match effort {
-            // Marks have to be taken off first, wherever they are.
+            // Removing marks visits the whole value.
             _ if argument.contains_marks() => content(argument, most),
             Effort::Deep => content(argument, most),
             Effort::Constant if elements(argument).is_some() => 0,
@@ -137,81 +137,78 @@ impl Evaluation<'_> {
                 elements(argument).unwrap_or_else(|| content(argument, most))
             }
         });
-        let steps = STEPS_A_CALL + steps.sum::<u64>();
+        let steps = STEPS_PER_CALL + steps.sum::<u64>();
         self.spend(steps, 0, span)
     }
 
-    /// Counts what a function has made.
     pub(super) fn spend_on_result(&mut self, effort: Effort, result: &Value, span: Span) -> bool {
         self.spend_on_number(result, span);
         let result = result.reveal(result.marks());
         let len = match (effort, elements(&result)) {
             (Effort::Constant, _) => return true,
-            (Effort::Shallow, Some(len)) => return self.spend(len, len * BYTES_AN_ELEMENT, span),
+            (Effort::Shallow, Some(len)) => return self.spend(len, len * BYTES_PER_ELEMENT, span),
             _ => u64::from(result.content_len()),
         };
-        // Elements are counted before anything goes through them.
-        if !self.spend(len, len * BYTES_AN_ELEMENT, span) {
+        // Charge for the elements before visiting them.
+        if !self.spend(len, len * BYTES_PER_ELEMENT, span) {
             return false;
         }
         let text = text_len(&result);
-        self.spend(text / BYTES_A_STEP, text, span)
+        self.spend(text / BYTES_PER_STEP, text, span)
     }
 
-    /// Counts what a comparison goes through: at most the smaller value.
+    /// A comparison visits at most the smaller value.
     pub(super) fn spend_on_comparison(&mut self, a: &Value, b: &Value, span: Span) -> bool {
         let smaller = if a.content_len() < b.content_len() { a } else { b };
         self.spend(content(smaller, self.budget.steps), 0, span)
     }
 
-    /// Counts what it takes to read a number beyond 64 bits, or to compute with it.
+    /// Charges for parsing or computing with a number wider than 64 bits.
     pub(super) fn spend_on_number(&mut self, value: &Value, span: Span) {
         if matches!(value.kind(), Kind::Big(_)) {
-            self.spend(STEPS_A_BIG_NUMBER + text_len(value) / BYTES_A_STEP, 0, span);
+            self.spend(STEPS_PER_BIG_NUMBER + text_len(value) / BYTES_PER_STEP, 0, span);
         }
     }
 
-    /// Counts the message of an error, which `try` and `can` let happen any number of times.
+    /// Charges for building a message, since `try` and `can` allow any number of errors.
     pub(super) fn spend_on_error(&mut self) {
-        self.budget.steps = self.budget.steps.saturating_sub(STEPS_AN_ERROR);
+        self.budget.steps = self.budget.steps.saturating_sub(STEPS_PER_ERROR);
     }
 
-    /// Counts what it takes to hash a key.
+    /// Charges for hashing a key.
     pub(super) fn spend_on_key(&mut self, key: &Value, span: Span) {
-        self.spend(key.as_str().map_or(0, |key| key.len() as u64 / COPIED_BYTES_A_STEP), 0, span);
+        self.spend(key.as_str().map_or(0, |key| key.len() as u64 / COPIED_BYTES_PER_STEP), 0, span);
     }
 
-    /// Counts so many elements of a collection that is made.
     pub(super) fn spend_on_elements(&mut self, len: usize, span: Span) -> bool {
-        self.spend(0, len as u64 * BYTES_AN_ELEMENT, span)
+        self.spend(0, len as u64 * BYTES_PER_ELEMENT, span)
     }
 }
 
-/// Counts work of a function that neither its arguments nor its result tell.
+/// Charges for work that the size of a function's arguments and result does not reflect.
 pub(crate) fn spend_in_function(steps: u64) -> Result<(), FunctionError> {
     let Some(caller) = CALLER.get() else { return Ok(()) };
     let left = caller.steps.saturating_sub(steps);
     CALLER.set(Some(Budget { steps: left, ..caller }));
-    if left > 0 { Ok(()) } else { Err(FunctionError::new("it takes too many steps")) }
+    if left > 0 { Ok(()) } else { Err(FunctionError::new("the step limit was exceeded")) }
 }
 
-/// The number of elements of a collection.
 fn elements(value: &Value) -> Option<u64> {
     let len = value.as_seq().map(|seq| seq.len()).or(value.as_map().map(Map::len));
     len.map(|len| len as u64)
 }
 
-/// The steps of going through all that is in a value. If it has more values than `most`, these alone count.
+/// Returns the cost of visiting a whole value. Beyond `most` values, their sizes are not measured.
 fn content(value: &Value, most: u64) -> u64 {
     let len = u64::from(value.content_len());
     match len {
-        0 => text_len(value) / BYTES_A_STEP,
+        0 => text_len(value) / BYTES_PER_STEP,
         len if len > most => len,
-        len => len + text_len(value) / COPIED_BYTES_A_STEP,
+        len => len + text_len(value) / COPIED_BYTES_PER_STEP,
     }
 }
 
-/// The bytes of all strings in a value, and of the digits of very large and very small numbers.
+/// Returns the total length of a value's strings, plus the digits of very large or small numbers.
 fn text_len(value: &Value) -> u64 {
     match value.kind() {
         Kind::String(text) => text.len() as u64,

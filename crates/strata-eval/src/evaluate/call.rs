@@ -1,5 +1,4 @@
-//! Function calls (specification, "Functions and Function Calls"; reference:
-//! `hclsyntax.FunctionCallExpr`).
+//! Function calls (HCL spec, "Functions and Function Calls"; Go: `hclsyntax.FunctionCallExpr`).
 
 use strata_diagnostics::Span;
 use strata_value::{Kind, Type, Value, convert};
@@ -8,34 +7,33 @@ use super::Evaluation;
 use super::budget::Effort;
 use super::special::Argument;
 use crate::function::{Body, call};
-use crate::message;
-use crate::program::{Call, NodeId};
+use crate::message::{self, FUNCTION_DISABLED};
+use crate::program::{Call, InstructionId};
 use crate::{Function, FunctionError, ParameterType};
 
 impl<'e> Evaluation<'e> {
-    pub(super) fn call(&mut self, id: NodeId, at: u32) -> Value {
+    pub(super) fn call(&mut self, id: InstructionId, at: u32) -> Value {
         let site = *self.code.call(at);
         let Some(function) = self.scope.function(site.name) else {
-            return self.fail(message::no_function(self.scope, &site, self.code.span(id)));
+            return self.fail(message::unknown_function(self.scope, &site, self.code.span(id)));
         };
         if let Function::Builtin(builtin) = function
             && let Body::Special(special) = builtin.body
         {
             let Ok(arguments) = self.written(&site) else { return Value::dynamic() };
-            if !self.counts(function, &site, arguments.len()) {
+            if !self.check_arity(function, &site, arguments.len()) {
                 return Value::dynamic();
             }
             return self.special(special, function, &site, &arguments);
         }
         let base = self.arguments.len();
-        let result = self.ordinary(function, &site, base);
+        let result = self.call_eagerly(function, &site, base);
         self.arguments.truncate(base);
         result
     }
 
-    /// A function whose arguments are evaluated before it is called. They stand on the stack of
-    /// arguments from `base` on.
-    fn ordinary(&mut self, function: &'e Function, site: &Call, base: usize) -> Value {
+    /// Evaluates the arguments onto the stack, starting at `base`, and calls the function.
+    fn call_eagerly(&mut self, function: &'e Function, site: &Call, base: usize) -> Value {
         let code = self.code;
         let before = self.errors.mark();
         let nodes = code.list(site.arguments);
@@ -48,7 +46,7 @@ impl<'e> Evaluation<'e> {
         }
         let written = nodes.len() - usize::from(expanded.is_some());
         let count = written + expanded.as_ref().map_or(0, Vec::len);
-        if !self.counts(function, site, count) {
+        if !self.check_arity(function, site, count) {
             return Value::dynamic();
         }
         for (at, node) in nodes[..written].iter().enumerate() {
@@ -69,7 +67,7 @@ impl<'e> Evaluation<'e> {
             return Value::dynamic();
         }
         let arguments = &mut self.arguments[base..];
-        let shows = !arguments.iter().any(Value::contains_marks);
+        let show_values = !arguments.iter().any(Value::contains_marks);
         let result = self.budget.lend(|| call(function, arguments));
         if self.budget.steps == 0 {
             return self.exhausted(site.name_span, message::too_many_steps);
@@ -77,11 +75,11 @@ impl<'e> Evaluation<'e> {
         match result {
             Ok(result) if self.spend_on_result(effort, &result, site.name_span) => result,
             Ok(_) => Value::dynamic(),
-            Err(error) => self.call_failed(function, site, &error, shows),
+            Err(error) => self.call_failed(function, site, &error, show_values),
         }
     }
 
-    /// An argument in the type of its parameter.
+    /// Converts an argument to its parameter's type.
     fn argument(
         &mut self,
         function: &Function,
@@ -100,7 +98,7 @@ impl<'e> Evaluation<'e> {
         }
         match convert(&value, &parameter.ty.to_type()) {
             Ok(value) => {
-                // Reading a number with a large exponent takes long.
+                // Parsing a number with a large exponent is slow.
                 self.spend_on_number(&value, span);
                 value
             }
@@ -108,19 +106,20 @@ impl<'e> Evaluation<'e> {
                 let error = message::argument_type(site, &parameter, &value, &error, span);
                 let node = self.code.list(site.arguments).get(at).copied();
                 match node {
-                    Some(node) => self.fail_shown(error, node),
+                    Some(node) => self.fail_with_values(error, node),
                     None => self.fail(error),
                 }
             }
         }
     }
 
+    #[cold]
     pub(super) fn call_failed(
         &mut self,
         function: &Function,
         site: &Call,
         error: &FunctionError,
-        shows: bool,
+        show_values: bool,
     ) -> Value {
         let nodes = self.code.list(site.arguments);
         let parameter = error.argument.and_then(|at| function.parameter(at));
@@ -131,22 +130,32 @@ impl<'e> Evaluation<'e> {
                 Some(node) if !site.expanding || at + 1 < nodes.len() => {
                     self.code.start_span(*node)
                 }
-                // One of those that `...` made.
+                // The argument came from `...`.
                 _ => nodes.last().map_or(site.start_span, |node| self.code.span(*node)),
             },
         };
-        if shows && !error.cause.is_empty() {
+        // `try` and `can` must not catch a disabled function, or results would depend on features.
+        let disabled = match error.code {
+            Some(FUNCTION_DISABLED) => {
+                Some(message::call_failed(site, error, None, span, show_values))
+            }
+            _ => error.cause.iter().find(|cause| cause.code == FUNCTION_DISABLED).cloned(),
+        };
+        if let Some(disabled) = disabled {
+            self.errors.exhaust(disabled);
+            return Value::dynamic();
+        }
+        if show_values && !error.cause.is_empty() {
             for cause in &error.cause {
                 self.errors.push(message::within_call(cause.clone(), site));
             }
             return Value::dynamic();
         }
         let name = parameter.map(|parameter| parameter.name);
-        self.fail(message::call_failed(site, error, name, span, shows))
+        self.fail(message::call_failed(site, error, name, span, show_values))
     }
 
-    /// Whether the number of arguments is right.
-    fn counts(&mut self, function: &Function, site: &Call, given: usize) -> bool {
+    fn check_arity(&mut self, function: &Function, site: &Call, given: usize) -> bool {
         if given < function.arity() {
             self.fail(message::too_few_arguments(function, site, given));
             return false;
@@ -161,7 +170,7 @@ impl<'e> Evaluation<'e> {
         true
     }
 
-    /// The elements of the last argument, each with its marks.
+    /// Expands the last argument. Each element inherits its marks.
     fn expand(&mut self, site: &Call) -> Result<Vec<Value>, ()> {
         let before = self.errors.mark();
         let Some(node) = self.code.list(site.arguments).last().copied() else { return Err(()) };
@@ -175,19 +184,19 @@ impl<'e> Evaluation<'e> {
             matches!(value.ty(), Type::List(_) | Type::Set(_) | Type::Tuple(_) | Type::Dynamic);
         if !is_sequence {
             let error = message::expansion_type(site, &value, span);
-            self.fail_shown(error, node);
+            self.fail_with_values(error, node);
             return Err(());
         }
         if value.is_null() {
             let error = message::expansion_null(site, span);
-            self.fail_shown(error, node);
+            self.fail_with_values(error, node);
             return Err(());
         }
         let Some(elements) = value.as_seq() else { return Err(()) };
         Ok(elements.iter().map(|element| element.clone().marked(marks)).collect())
     }
 
-    /// The arguments of a function that evaluates them itself.
+    /// Collects the arguments of a function that evaluates them itself.
     fn written(&mut self, site: &Call) -> Result<Vec<Argument>, ()> {
         let nodes = self.code.list(site.arguments);
         let expanded = if site.expanding { self.expand(site)? } else { Vec::new() };

@@ -1,25 +1,24 @@
-//! Tuples and objects (specification, "Collection Values").
+//! Tuples and objects (HCL spec, "Collection Values").
 
 use strata_value::{Entry, Key, Kind, Map, Marks, Origin, Seq, Type, Value, convert};
 
 use super::Evaluation;
 use crate::message;
-use crate::program::{List, NodeId, Pairs};
+use crate::program::{InstructionId, List, Pairs};
 
 impl Evaluation<'_> {
-    pub(super) fn tuple(&mut self, id: NodeId, elements: List) -> Value {
+    pub(super) fn tuple(&mut self, id: InstructionId, elements: List) -> Value {
         let code = self.code;
         let elements = code.list(elements);
         if !self.spend_on_elements(elements.len() + 1, code.span(id)) {
             return Value::dynamic();
         }
         let values = Seq::of_exact(elements.iter().map(|element| self.value(*element)));
-        self.made(Value::tuple(values), id)
+        self.check_collection(Value::tuple(values), id)
     }
 
-    /// An object. Of attributes with one name the last counts; one key that is not known yet makes
-    /// the type of the whole unknown.
-    pub(super) fn object(&mut self, id: NodeId, pairs: Pairs) -> Value {
+    /// The last duplicate key wins. An unknown key makes the object's type unknown.
+    pub(super) fn object(&mut self, id: InstructionId, pairs: Pairs) -> Value {
         let code = self.code;
         if !self.spend_on_elements(code.pairs(pairs).len() + 2, code.span(id)) {
             return Value::dynamic();
@@ -50,11 +49,11 @@ impl Evaluation<'_> {
         if !known {
             return Value::dynamic();
         }
-        self.made(Value::object(sorted(entries)).marked(marks), id)
+        self.check_collection(Value::object(sorted(entries)).marked(marks), id)
     }
 
-    /// An object of JSON: names are templates, and none may come twice.
-    pub(super) fn json_object(&mut self, id: NodeId, pairs: Pairs) -> Value {
+    /// In JSON, property names are templates and duplicates are errors.
+    pub(super) fn json_object(&mut self, id: InstructionId, pairs: Pairs) -> Value {
         let code = self.code;
         let mut entries: Vec<Entry> = Vec::with_capacity(code.pairs(pairs).len());
         let mut seen = std::collections::HashMap::new();
@@ -82,11 +81,11 @@ impl Evaluation<'_> {
         if !known {
             return Value::dynamic();
         }
-        self.made(Value::object(sorted(entries)).marked(marks), id)
+        self.check_collection(Value::object(sorted(entries)).marked(marks), id)
     }
 
-    /// A key of an object; nothing if it is not known yet, or no text.
-    fn key_of(&mut self, name: &Value, marks: Marks, at: NodeId) -> Option<Key> {
+    /// Returns `None` if the key is unknown or cannot be converted to a string.
+    fn key_of(&mut self, name: &Value, marks: Marks, at: InstructionId) -> Option<Key> {
         if let Kind::String(text) = name.kind() {
             self.spend_on_key(name, self.code.span(at));
             return Some(Key::new(text));
@@ -105,10 +104,10 @@ pub(super) fn entry(key: Key, value: Value) -> Entry {
     Entry { key, key_origin: Origin::NONE, value }
 }
 
-/// A map in the order of its keys, of one key the last.
+/// Sorts entries by key and removes duplicates.
 pub(super) fn sorted(mut entries: Vec<Entry>) -> Map {
     if !entries.is_sorted_by(|a, b| a.key.cmp_text(b.key).is_lt()) {
-        // Stable, so that of one key the last stays the last.
+        // The sort must be stable for the last duplicate to win.
         entries.sort_by(|a, b| a.key.cmp_text(b.key));
     }
     Map::new(entries)

@@ -1,4 +1,7 @@
-//! Conditionals (specification, "Conditional Operator"; reference: `hclsyntax.ConditionalExpr`).
+//! Conditionals (HCL spec, "Conditional Operator"; Go: `hclsyntax.ConditionalExpr`).
+//!
+//! Both branches are evaluated, because the result takes its type and marks from both. The branch
+//! that is not taken costs time, but its errors are discarded.
 
 use std::cmp::Ordering;
 
@@ -6,11 +9,9 @@ use strata_value::{Bound, Kind, Safety, Type, Unified, Value, cmp_numbers, conve
 
 use super::Evaluation;
 use crate::message::{self, Branch};
-use crate::program::{List, NodeId};
+use crate::program::{InstructionId, List};
 
 impl Evaluation<'_> {
-    /// Both results are evaluated, since the type is that which both can have; but only the errors of
-    /// the one that is taken count.
     pub(super) fn conditional(&mut self, parts: List) -> Value {
         let code = self.code;
         let &[condition, if_true, if_false] = code.list(parts) else { return Value::dynamic() };
@@ -19,7 +20,7 @@ impl Evaluation<'_> {
         let true_errors = self.errors.take(before);
         let false_value = self.value(if_false);
         let false_errors = self.errors.take(before);
-        // Both types are needed, and that of a tuple or object is made of all that is in it.
+        // Computing the type of a tuple or object visits all of its contents.
         let [a, b] = [&true_value, &false_value].map(|value| u64::from(value.content_len()));
         if !self.spend(a + b, 0, code.span(condition)) {
             return Value::dynamic();
@@ -34,7 +35,7 @@ impl Evaluation<'_> {
         let (decision, condition_marks) = decision.unmark();
         if decision.is_null() {
             let error = message::null_condition(code.span(condition));
-            self.fail_shown(error, condition);
+            self.fail_with_values(error, condition);
             return Value::unknown_of(ty.of(&true_value));
         }
         let (true_value, true_marks) = true_value.unmark();
@@ -50,7 +51,7 @@ impl Evaluation<'_> {
                 Err(error) => {
                     let span = code.span(condition);
                     let error = message::condition_type(&decision, condition_marks, &error, span);
-                    self.fail_shown(error, condition);
+                    self.fail_with_values(error, condition);
                     return Value::unknown_of(ty.of(&true_value));
                 }
             },
@@ -64,8 +65,8 @@ impl Evaluation<'_> {
         self.branch(value, &ty, branch, node).marked(marks)
     }
 
-    /// The result of a branch in the type of both.
-    fn branch(&mut self, value: Value, ty: &Common, branch: Branch, node: NodeId) -> Value {
+    /// Converts a branch's value to the common type.
+    fn branch(&mut self, value: Value, ty: &Common, branch: Branch, node: InstructionId) -> Value {
         let Common::Type(common) = ty else { return value };
         match common.convert(&value) {
             Ok(value) => value,
@@ -77,16 +78,14 @@ impl Evaluation<'_> {
     }
 }
 
-/// The type that the results of a conditional have in common.
+/// The common type of two branches.
 enum Common {
-    /// Both have it already, or none is known.
+    /// No conversion is needed, or neither type is known.
     Same,
-    /// This one.
     Type(Unified),
 }
 
 impl Common {
-    /// The type itself, given one of the values.
     fn of(&self, value: &Value) -> Type {
         match self {
             Self::Same => value.ty(),
@@ -95,7 +94,6 @@ impl Common {
     }
 }
 
-/// The common type of two results; nothing if there is none.
 fn common_type(a: &Value, b: &Value) -> Option<Common> {
     match (a.kind(), b.kind()) {
         (Kind::String(_), Kind::String(_))
@@ -113,7 +111,7 @@ fn common_type(a: &Value, b: &Value) -> Option<Common> {
     }
     let types = [a.ty(), b.ty()];
     if types.contains(&Type::Dynamic) {
-        // Nothing can be said before the values are known: each stays as it is.
+        // The common type is not known yet, so neither value is converted.
         return Some(Common::Type(Unified { ty: Type::Dynamic, late: false }));
     }
     if types[0] == types[1] {
@@ -122,7 +120,7 @@ fn common_type(a: &Value, b: &Value) -> Option<Common> {
     Some(Common::Type(unify(&types, Safety::Unsafe)?))
 }
 
-/// What is certain of the result while the condition is not known: it is one of the two.
+/// Returns the result for an unknown condition, refined by what both branches guarantee.
 fn either(a: &Value, b: &Value, ty: &Common) -> Value {
     let result = ty.of(a);
     if a.is_null() && b.is_null() {
@@ -152,8 +150,8 @@ fn either(a: &Value, b: &Value, ty: &Common) -> Value {
     refined.finish().unwrap_or_else(|_| Value::unknown_of(result))
 }
 
-/// The least and the greatest length. As in the reference nothing is said of a set that has elements
-/// which may be equal.
+/// Returns the bounds of the length. As in go-cty, a set whose elements may turn out equal is
+/// unbounded.
 fn lengths(value: &Value) -> (u64, Option<u64>) {
     match value.length_range() {
         (least, most) if value.is_known() && most != Some(least) => (0, None),
@@ -161,7 +159,7 @@ fn lengths(value: &Value) -> (u64, Option<u64>) {
     }
 }
 
-/// The bound of two that lies further out; nothing if one is not bounded.
+/// Returns the looser bound, or `None` if either side is unbounded.
 fn outer(a: Option<Bound>, b: Option<Bound>, further: Ordering) -> Option<Bound> {
     let (a, b) = (a?, b?);
     Some(match cmp_numbers(&a.limit, &b.limit)? {

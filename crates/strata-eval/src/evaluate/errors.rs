@@ -1,19 +1,23 @@
-//! The errors of an evaluation.
+//! Collecting errors during an evaluation.
+//!
+//! Errors stay in the order they occur, because the conformance vectors record the first error that
+//! Go HCL reports. Callers sort them by location. An untaken branch, or an operand that
+//! does not decide the result, has its errors discarded.
 
 use strata_diagnostics::Diagnostic;
 
 use crate::limits::MAX_ERRORS;
 
-/// Errors in the order in which they were found. Beyond [`MAX_ERRORS`] they are only counted.
+/// Errors beyond [`MAX_ERRORS`] are counted but not stored.
 #[derive(Debug, Default)]
 pub(super) struct Errors {
     list: Vec<Diagnostic>,
     count: usize,
-    /// The limit that was reached, which no branch can take back.
+    /// An error that cannot be discarded, such as an exceeded limit.
     limit: Option<Diagnostic>,
 }
 
-/// A place among the errors.
+/// A checkpoint in the list of errors.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Mark(usize);
 
@@ -29,18 +33,17 @@ impl Errors {
         Mark(self.count)
     }
 
-    /// Whether there are errors behind a mark.
+    /// Returns whether an error occurred after `mark`.
     pub(super) fn since(&self, mark: Mark) -> bool {
         self.count > mark.0 || self.limit.is_some()
     }
 
-    /// Forgets the errors behind a mark.
     pub(super) fn forget(&mut self, mark: Mark) {
         self.list.truncate(mark.0);
         self.count = mark.0;
     }
 
-    /// Takes the errors behind a mark away, to be put back or forgotten.
+    /// Removes the errors after `mark`. [`Self::put`] restores them.
     pub(super) fn take(&mut self, mark: Mark) -> Taken {
         let taken = self.list.split_off(mark.0.min(self.list.len()));
         let count = self.count - mark.0;
@@ -48,7 +51,6 @@ impl Errors {
         Taken { list: taken, count }
     }
 
-    /// Puts errors back.
     pub(super) fn put(&mut self, taken: Taken) {
         let kept = taken.list.len();
         for error in taken.list {
@@ -61,7 +63,6 @@ impl Errors {
         self.limit.is_some()
     }
 
-    /// The limit that was reached.
     pub(super) fn limit(&self) -> Option<&Diagnostic> {
         self.limit.as_ref()
     }
@@ -70,13 +71,12 @@ impl Errors {
         self.limit = Some(limit);
     }
 
-    /// All of them; after a limit was reached that alone, since what follows from it says nothing.
+    /// A fatal error replaces all others, which may only be its consequences.
     pub(super) fn into_list(self) -> Vec<Diagnostic> {
         self.limit.map_or(self.list, |limit| vec![limit])
     }
 }
 
-/// Errors that were taken away.
 #[derive(Debug)]
 pub(super) struct Taken {
     list: Vec<Diagnostic>,

@@ -1,8 +1,7 @@
-//! What a `for` goes over.
+//! Iterating over collections.
 
 use strata_value::{Entry, Kind, Map, Marks, Seq, Type, Value};
 
-/// What a `for` goes over.
 pub(super) enum Elements {
     Known(Value),
     Unknown,
@@ -35,16 +34,16 @@ pub(super) fn len(collection: &Value) -> usize {
     collection.as_seq().map(|seq| seq.len()).or(collection.as_map().map(Map::len)).unwrap_or(0)
 }
 
-/// The elements of a collection with their keys, in the order of the language.
+/// Yields keys and elements in HCL's iteration order.
 pub(super) struct Iterate<'v> {
     rest: Rest<'v>,
-    /// What keys and elements are marked with.
+    /// Applied to every key and element.
     marks: Marks,
 }
 
 enum Rest<'v> {
     Seq(&'v Seq, bool, usize),
-    /// Entries that stand in order.
+    /// Entries that are already sorted.
     Map(std::slice::Iter<'v, Entry>),
     Sorted(std::vec::IntoIter<&'v Entry>),
 }

@@ -1,4 +1,4 @@
-//! Operations (specification, "Operations"; reference: `hclsyntax.BinaryOpExpr`).
+//! Operators (HCL spec, "Operations"; Go: `hclsyntax.BinaryOpExpr`).
 
 use strata_diagnostics::Span;
 use strata_value::{Kind, OperationError, Type, Value, convert};
@@ -6,11 +6,15 @@ use strata_value::{Kind, OperationError, Type, Value, convert};
 use super::Evaluation;
 use super::errors::{Mark, Taken};
 use crate::message::{self, Side};
-use crate::program::{Arithmetic, Binary, Comparison, NodeId, Unary};
+use crate::program::{Arithmetic, Binary, Comparison, InstructionId, Unary};
 
 impl Evaluation<'_> {
-    /// Operators of one precedence with their operands, from the left.
-    pub(super) fn binary(&mut self, first: NodeId, rest: &[(Binary, NodeId)]) -> Value {
+    /// Evaluates a chain of operators of equal precedence from left to right.
+    pub(super) fn binary(
+        &mut self,
+        first: InstructionId,
+        rest: &[(Binary, InstructionId)],
+    ) -> Value {
         let start = self.code.span(first);
         let before = self.errors.mark();
         let mut left = self.value(first);
@@ -20,7 +24,7 @@ impl Evaluation<'_> {
             let right = self.value(*operand);
             let right_span = self.code.span(*operand);
             let sides = Sides { left: (left_span, first), right: (right_span, *operand) };
-            left = match quick(*operator, &left, &right) {
+            left = match fast_path(*operator, &left, &right) {
                 Some(result) if left_errors.is_empty() && !self.errors.since(before) => result,
                 _ => self.operate(*operator, left, left_errors, right, before, &sides),
             };
@@ -29,8 +33,8 @@ impl Evaluation<'_> {
         left
     }
 
-    /// One operation. The errors of the right operand stand behind `before`, those of the left one
-    /// are held apart, since `&&` and `||` may drop either.
+    /// Applies one operator. The right operand's errors follow `before`, and the left operand's are
+    /// kept separately, because `&&` and `||` may discard either.
     fn operate(
         &mut self,
         operator: Binary,
@@ -95,20 +99,20 @@ impl Evaluation<'_> {
             Ok(result) => result.marked(marks),
             Err(error) => {
                 let error = message::operation_failed(operator, &error, span, sides.right.0);
-                let error = self.with_shown(error, sides.left.1);
-                self.fail_shown(error, sides.right.1);
+                let error = self.with_values(error, sides.left.1);
+                self.fail_with_values(error, sides.right.1);
                 Value::unknown_of(result_type)
             }
         }
     }
 
-    /// An operand as what the operator wants, or an error.
+    /// Converts an operand to the type that the operator requires.
     fn operand(
         &mut self,
         value: Value,
         wanted: &Type,
         side: Side,
-        (span, node): (Span, NodeId),
+        (span, node): (Span, InstructionId),
     ) -> Option<Value> {
         let fits = matches!(
             (wanted, value.kind()),
@@ -127,14 +131,18 @@ impl Evaluation<'_> {
             }
             Err(error) => {
                 let error = message::operand(side, wanted, &value, &error, span);
-                self.fail_shown(error, node);
+                self.fail_with_values(error, node);
                 None
             }
         }
     }
 
-    /// An operator before one operand.
-    pub(super) fn unary(&mut self, id: NodeId, operator: Unary, operand: NodeId) -> Value {
+    pub(super) fn unary(
+        &mut self,
+        id: InstructionId,
+        operator: Unary,
+        operand: InstructionId,
+    ) -> Value {
         let before = self.errors.mark();
         let value = self.value(operand);
         let wanted = match operator {
@@ -147,7 +155,8 @@ impl Evaluation<'_> {
             return Value::unknown_of(wanted);
         };
         if !value.is_known() {
-            // There is no content yet that a mark could guard, and the reference keeps none.
+            // Go HCL drops the marks here. That is safe: an unknown value has no content
+            // to leak.
             return Value::unknown_not_null(wanted);
         }
         let result = match operator {
@@ -158,21 +167,19 @@ impl Evaluation<'_> {
             Ok(result) => result,
             Err(error) => {
                 let error = message::unary_failed(operator, &error, self.code.span(id), span);
-                self.fail_shown(error, operand);
+                self.fail_with_values(error, operand);
                 Value::unknown_of(wanted)
             }
         }
     }
 }
 
-/// The two operands: place and node.
 struct Sides {
-    left: (Span, NodeId),
-    right: (Span, NodeId),
+    left: (Span, InstructionId),
+    right: (Span, InstructionId),
 }
 
-/// What an operand says to `&&` and `||`. Null is as good as false where that decides, as in the
-/// reference.
+/// An operand of `&&` or `||`. As in Go HCL, null counts as false when short-circuiting.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Truth {
     Unknown,
@@ -190,8 +197,8 @@ fn truth(value: &Value) -> Truth {
 /// Longer strings take more than a step to compare.
 const SHORT: usize = 256;
 
-/// The result for operands that are small integers, truth values or texts, as nearly all are.
-fn quick(operator: Binary, left: &Value, right: &Value) -> Option<Value> {
+/// The fast path for small integers, bools and short strings.
+fn fast_path(operator: Binary, left: &Value, right: &Value) -> Option<Value> {
     match (left.kind(), right.kind()) {
         (Kind::Int(a), Kind::Int(b)) => match operator {
             Binary::Number(Arithmetic::Add | Arithmetic::Subtract | Arithmetic::Multiply) => {
@@ -225,7 +232,7 @@ fn quick(operator: Binary, left: &Value, right: &Value) -> Option<Value> {
     }
 }
 
-/// The result of an operator for operands of the right types, of which neither is marked.
+/// The operands must be unmarked and already converted.
 fn apply(operator: Binary, left: &Value, right: &Value) -> Result<Value, OperationError> {
     match operator {
         Binary::And => left.and(right),
@@ -248,7 +255,7 @@ fn apply(operator: Binary, left: &Value, right: &Value) -> Result<Value, Operati
     }
 }
 
-/// Equality looks at everything, so the marks of all that is within are marks of the result.
+/// Equality depends on every nested value, so the result inherits all nested marks.
 fn equal(left: &Value, right: &Value, compare: fn(&Value, &Value) -> Value) -> Value {
     if !left.contains_marks() && !right.contains_marks() {
         return compare(left, right);

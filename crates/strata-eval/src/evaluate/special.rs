@@ -1,18 +1,16 @@
-//! Functions that get their arguments as expressions (reference: `ext/tryfunc`, `ext/typeexpr`).
+//! Functions that take unevaluated arguments (Go: `ext/tryfunc`, `ext/typeexpr`).
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Marks, Type, Value, convert};
 
 use super::Evaluation;
 use crate::function::Special;
-use crate::program::{Call, NodeId};
+use crate::program::{Call, InstructionId};
 use crate::{Function, FunctionError, message};
 
-/// An argument of such a function.
 pub(super) enum Argument {
-    /// Not evaluated yet.
-    Written(NodeId),
-    /// Made by `...`.
+    Written(InstructionId),
+    /// Produced by `...`, so already evaluated.
     Expanded(Value),
 }
 
@@ -41,8 +39,8 @@ impl Evaluation<'_> {
         }
     }
 
-    /// The first argument without an error. One that is not wholly known might still fail, so that
-    /// nothing can be said.
+    /// Returns the first argument that succeeds. A partly unknown value could still fail later, so
+    /// it makes the result unknown.
     fn try_each(&mut self, site: &Call, arguments: &[Argument]) -> Value {
         let before = self.errors.mark();
         let mut failures = Vec::new();
@@ -58,10 +56,10 @@ impl Evaluation<'_> {
             return if value.is_wholly_known() { value } else { Value::dynamic() };
         }
         let error = if failures.is_empty() {
-            FunctionError::new("it needs at least one argument")
+            FunctionError::new("at least one argument is required")
         } else {
-            FunctionError::new("no argument can be evaluated")
-                .hint("give a last argument that always can, as in `try(…, null)`")
+            FunctionError::new("every argument produced an error")
+                .hint("add a fallback as the last argument, for example `try(…, null)`")
         };
         let mut error = message::call_failed(site, &error, None, site.start_span, true);
         for failure in failures {
@@ -70,7 +68,6 @@ impl Evaluation<'_> {
         self.fail(error)
     }
 
-    /// Whether the argument has no error.
     fn can(&mut self, argument: &Argument) -> Value {
         let before = self.errors.mark();
         let value = self.argument_value(argument);
@@ -81,7 +78,6 @@ impl Evaluation<'_> {
         if value.is_wholly_known() { Value::bool(true) } else { Value::unknown_of(Type::Bool) }
     }
 
-    /// The first argument in the type that the second one says.
     fn convert_to(&mut self, function: &Function, site: &Call, argument: &Argument) -> Value {
         let before = self.errors.mark();
         let value = self.argument_value(argument);
@@ -98,9 +94,9 @@ impl Evaluation<'_> {
         if self.errors.since(before) {
             return Value::dynamic();
         }
-        // As of any function: marks within are put on the result, and of what is not known yet only the
-        // type is converted. As in the reference, what is known must also have the attributes that are
-        // optional.
+        // Like any function, this moves nested marks to the result and converts only the type of an
+        // unknown value. As in Go HCL, a known value must have even the optional
+        // attributes.
         let (bare, marks) = value.unmark_deep();
         let converted = convert(&bare, ty).and_then(|result| match result.ty() {
             of if !bare.is_known() => Ok(Value::unknown_of(of)),
@@ -118,7 +114,6 @@ impl Evaluation<'_> {
     }
 }
 
-/// With one failure more, and its place.
 fn with_failure(error: Diagnostic, failure: Diagnostic) -> Diagnostic {
     match failure.primary {
         Some(label) => error.label(label.span, failure.message),

@@ -1,23 +1,23 @@
-//! Splats (specification, "Splat Operators"; reference: `hclsyntax.SplatExpr`).
+//! Splats (HCL spec, "Splat Operators"; Go: `hclsyntax.SplatExpr`).
 
 use strata_diagnostics::Span;
 use strata_value::{Kind, Marks, Seq, Type, Value};
 
 use super::Evaluation;
-use super::access::Of;
+use super::access::Target;
 use crate::message;
-use crate::program::NodeId;
+use crate::program::InstructionId;
 
 impl Evaluation<'_> {
-    /// `value[*]…`: what `each` makes of every element; anything but a sequence is one element, null
-    /// none. `failed`: the value is what is left of an error.
+    /// Evaluates `each` for every element. A value that is not a sequence counts as one element,
+    /// and null as none. `failed` is true if the value is the placeholder for an error.
     pub(super) fn splat(
         &mut self,
         value: &Value,
-        each: NodeId,
+        each: InstructionId,
         slot: u32,
         marker: Span,
-        of: Of<'_>,
+        of: Target<'_>,
         failed: bool,
     ) -> Value {
         if failed {
@@ -31,7 +31,7 @@ impl Evaluation<'_> {
             } else {
                 let error = message::splat_of_null(self.path_span(of), marker);
                 let (base, steps) = of;
-                let error = self.with_path_shown(error, base, steps);
+                let error = self.with_path_value(error, base, steps);
                 self.fail(error)
             };
         }
@@ -53,7 +53,7 @@ impl Evaluation<'_> {
                 let seq = self.marked_items(seq, marks);
                 self.splat_tuple(&seq, each, slot)
             }
-            // A value that may turn out to be null may turn out to be no element at all.
+            // The value may turn out to be null, which has no elements.
             (Kind::Unknown(_), _) if !value.is_certainly_not_null() => {
                 self.locals[slot as usize] = value.marked(marks);
                 self.value(each);
@@ -65,7 +65,7 @@ impl Evaluation<'_> {
         result.marked(marks)
     }
 
-    /// The elements, marked as their collection where that is asked for.
+    /// Passes the collection's marks to its elements if the scope asks for that.
     fn marked_items(&self, seq: &Seq, marks: Marks) -> Seq {
         let marks = self.marks_of_items(marks);
         if marks.is_empty() {
@@ -75,7 +75,7 @@ impl Evaluation<'_> {
         Seq::typed(items, seq.element_type().cloned())
     }
 
-    fn splat_tuple(&mut self, seq: &Seq, each: NodeId, slot: u32) -> Value {
+    fn splat_tuple(&mut self, seq: &Seq, each: InstructionId, slot: u32) -> Value {
         let before = self.errors.mark();
         let values = self.items(seq, each, slot);
         if self.errors.since(before) {
@@ -90,7 +90,7 @@ impl Evaluation<'_> {
         &mut self,
         seq: &Seq,
         element: Option<Type>,
-        each: NodeId,
+        each: InstructionId,
         slot: u32,
         marker: Span,
     ) -> Value {
@@ -110,7 +110,7 @@ impl Evaluation<'_> {
         Value::list(Seq::typed(values, Some(ty)))
     }
 
-    fn items(&mut self, seq: &Seq, each: NodeId, slot: u32) -> Vec<Value> {
+    fn items(&mut self, seq: &Seq, each: InstructionId, slot: u32) -> Vec<Value> {
         let span = self.code.span(each);
         if !self.spend_on_elements(seq.len() + 1, span) {
             return Vec::new();
@@ -119,7 +119,7 @@ impl Evaluation<'_> {
         for item in seq {
             self.locals[slot as usize] = item.clone();
             let value = self.value(each);
-            // The elements of a list must be of one type, which is made of all that is in them.
+            // Checking that list elements have the same type visits all of their contents.
             self.spend(value.content_len().into(), 0, span);
             values.push(value);
             if self.budget.steps == 0 {
@@ -129,8 +129,8 @@ impl Evaluation<'_> {
         values
     }
 
-    /// What is certain of the result for a sequence that is not known yet.
-    fn splat_unknown(&mut self, value: &Value, ty: &Type, each: NodeId, slot: u32) -> Value {
+    /// Returns a refined unknown result for an unknown sequence.
+    fn splat_unknown(&mut self, value: &Value, ty: &Type, each: InstructionId, slot: u32) -> Value {
         let element = match ty {
             Type::List(element) | Type::Set(element) => element,
             Type::Tuple(elements) => {
@@ -151,20 +151,19 @@ impl Evaluation<'_> {
         refined.finish().unwrap_or(unknown)
     }
 
-    /// The type that `each` makes of an element of a type.
-    fn item_type(&mut self, ty: Type, each: NodeId, slot: u32) -> Type {
+    /// Returns the type that `each` produces for an element of type `ty`.
+    fn item_type(&mut self, ty: Type, each: InstructionId, slot: u32) -> Type {
         self.locals[slot as usize] = Value::unknown_of(ty);
         self.value(each).ty()
     }
 
-    /// The place of an operand with the steps behind it.
-    fn path_span(&self, (base, steps): Of<'_>) -> Span {
+    fn path_span(&self, (base, steps): Target<'_>) -> Span {
         let base = self.code.span(base);
         Span::new(base.start, steps.last().map_or(base.end, |(_, span)| span.end))
     }
 }
 
-/// An element of a list of a type. What had no type has that one.
+/// Gives an untyped value the list's element type.
 fn typed(value: Value, ty: &Type) -> Value {
     let (bare, marks) = value.unmark();
     match bare.kind() {
@@ -176,13 +175,11 @@ fn typed(value: Value, ty: &Type) -> Value {
     }
 }
 
-/// What a splat makes of a value.
 enum Shape {
     /// A list, set or tuple.
     Sequence,
-    /// Its type is not known.
     Dynamic,
-    /// One element, or none.
+    /// Treated as one element, or none if null.
     Other,
 }
 
@@ -191,7 +188,7 @@ fn shape(value: &Value) -> Shape {
         Kind::List(_) | Kind::Set(_) | Kind::Tuple(_) => Shape::Sequence,
         Kind::Unknown(unknown) => shape_of_type(&unknown.ty),
         Kind::Null => match value.null_type() {
-            // Null of no type is no element.
+            // An untyped null has no elements.
             None | Some(Type::Dynamic) => Shape::Other,
             Some(ty) => shape_of_type(ty),
         },

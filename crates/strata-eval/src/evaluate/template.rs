@@ -1,21 +1,20 @@
-//! Templates (specification, "Templates").
+//! Templates (HCL spec, "Templates").
 
 use strata_value::{ConvertError, Kind, Marks, Refinements, Type, Unknown, Value, convert};
 
 use super::Evaluation;
-use super::budget::BYTES_A_STEP;
+use super::budget::BYTES_PER_STEP;
 use crate::message;
-use crate::program::{List, NodeId};
+use crate::program::{InstructionId, List};
 
-/// A known prefix of a text that is not known yet is kept up to that many bytes, as in the reference.
+/// The maximum length in bytes of an unknown string's known prefix, as in Go HCL.
 const MAX_PREFIX: usize = 128;
 
 impl Evaluation<'_> {
-    /// The parts of a template made one text.
-    pub(super) fn template(&mut self, id: NodeId, parts: List) -> Value {
+    pub(super) fn template(&mut self, id: InstructionId, parts: List) -> Value {
         let code = self.code;
         let before = self.errors.mark();
-        // Templates within this one append behind it, and take away what they appended.
+        // Nested templates share the buffer and truncate it when they finish.
         let start = self.buffer.len();
         let (mut marks, mut known) = (Marks::NONE, true);
         for part in code.list(parts) {
@@ -23,7 +22,7 @@ impl Evaluation<'_> {
             let (value, part_marks) = value.unmark();
             if value.is_null() {
                 let error = message::null_in_template(code.span(*part));
-                self.fail_shown(error, *part);
+                self.fail_with_values(error, *part);
                 continue;
             }
             marks |= part_marks;
@@ -32,20 +31,21 @@ impl Evaluation<'_> {
                 continue;
             }
             if !known {
-                // The text ends where it is not known; but what cannot be text is still an error.
+                // The known prefix ends here, but a type that cannot become a string is still an
+                // error.
                 if let Err(error) = convert(&value, &Type::String) {
                     self.not_text(&value, part_marks, &error, *part);
                 }
                 continue;
             }
-            // What stands behind an error is not part of the text.
+            // Parts after an error are not appended.
             let failed = self.errors.since(before);
             match value.kind() {
                 Kind::String(part) if !failed => self.buffer.push_str(part),
                 Kind::Int(number) if !failed => {
                     use std::fmt::Write;
                     let written = write!(self.buffer, "{number}");
-                    debug_assert!(written.is_ok(), "a String takes any text");
+                    debug_assert!(written.is_ok(), "writing to a String cannot fail");
                 }
                 _ => match convert(&value, &Type::String) {
                     Ok(part) if !failed => {
@@ -60,7 +60,7 @@ impl Evaluation<'_> {
             }
         }
         let len = self.buffer.len() - start;
-        let value = if !self.spend(len as u64 / BYTES_A_STEP, len as u64, code.span(id)) {
+        let value = if !self.spend(len as u64 / BYTES_PER_STEP, len as u64, code.span(id)) {
             Value::dynamic()
         } else if known {
             Value::text(&self.buffer[start..])
@@ -73,12 +73,13 @@ impl Evaluation<'_> {
         value.marked(marks)
     }
 
-    /// The texts of a `for` directive made one.
-    pub(super) fn join(&mut self, id: NodeId, each: NodeId) -> Value {
+    /// Concatenates the results of a `for` directive.
+    pub(super) fn join(&mut self, id: InstructionId, each: InstructionId) -> Value {
         let tuple = self.value(each);
         let (tuple, mut marks) = tuple.unmark();
         let Some(elements) = tuple.as_seq() else {
-            // There is no text yet that a mark could guard, and the reference keeps none.
+            // Go HCL drops the marks here. That is safe: an unknown value has no content
+            // to leak.
             return Value::unknown_of(Type::String);
         };
         let start = self.buffer.len();
@@ -86,7 +87,7 @@ impl Evaluation<'_> {
         for element in elements {
             let (element, element_marks) = element.unmark();
             let Kind::String(part) = element.kind() else {
-                // An error has been told.
+                // The error has already been reported.
                 self.buffer.truncate(start);
                 return Value::unknown_of(Type::String).marked(outer);
             };
@@ -97,7 +98,7 @@ impl Evaluation<'_> {
             }
         }
         let len = self.buffer.len() - start;
-        let value = if self.spend(len as u64 / BYTES_A_STEP, len as u64, self.code.span(id)) {
+        let value = if self.spend(len as u64 / BYTES_PER_STEP, len as u64, self.code.span(id)) {
             Value::text(&self.buffer[start..]).marked(marks)
         } else {
             Value::dynamic()
@@ -106,13 +107,12 @@ impl Evaluation<'_> {
         value
     }
 
-    fn not_text(&mut self, value: &Value, marks: Marks, error: &ConvertError, part: NodeId) {
+    fn not_text(&mut self, value: &Value, marks: Marks, error: &ConvertError, part: InstructionId) {
         let error = message::not_text(value, marks, error, self.code.span(part));
-        self.fail_shown(error, part);
+        self.fail_with_values(error, part);
     }
 }
 
-/// A text of which only the beginning is known.
 fn unknown_text(prefix: &str) -> Value {
     let refinements = Refinements { not_null: true, ..Refinements::default() };
     let value = Value::unknown(Unknown { ty: Type::String, refinements });

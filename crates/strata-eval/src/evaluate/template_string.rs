@@ -1,4 +1,4 @@
-//! `templatestring`: a text that is evaluated as a template.
+//! `templatestring`, which evaluates a string as a template.
 
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_syntax::parse_template;
@@ -11,7 +11,7 @@ use crate::program::{Call, Program};
 use crate::{Function, FunctionError, message};
 
 impl Evaluation<'_> {
-    /// A text as a template, evaluated with the variables of an object and the functions of the scope.
+    /// The template sees the scope's functions, but only the variables that are passed to it.
     pub(super) fn template_string(
         &mut self,
         function: &Function,
@@ -41,7 +41,9 @@ impl Evaluation<'_> {
         let text = convert(template, &Type::String)
             .map_err(|error| FunctionError::argument(0, error.to_string()))?;
         let variables = match (text.kind(), vars.kind()) {
-            (Kind::Null, _) => return Err(FunctionError::argument(0, "it must not be null")),
+            (Kind::Null, _) => {
+                return Err(FunctionError::argument(0, "the value must not be null"));
+            }
             (Kind::Unknown(_), _) | (_, Kind::Unknown(_)) => {
                 return Ok(Value::unknown_of(Type::String));
             }
@@ -64,9 +66,9 @@ impl Evaluation<'_> {
     }
 }
 
-/// The mistakes of a template, with their lines and columns in it: it stands in no file.
+/// The template is not in a file, so its errors give lines and columns within the string.
 fn failed(errors: impl IntoIterator<Item = Diagnostic>, file: &SourceFile) -> FunctionError {
-    let told: Vec<String> = errors
+    let lines: Vec<String> = errors
         .into_iter()
         .map(|error| {
             let place = error.primary.map_or(0, |label| label.span.start - file.base());
@@ -74,5 +76,5 @@ fn failed(errors: impl IntoIterator<Item = Diagnostic>, file: &SourceFile) -> Fu
             format!("line {line}, column {column}: {}", error.message)
         })
         .collect();
-    FunctionError::argument(0, "the template cannot be evaluated").detail(told.join("; "))
+    FunctionError::argument(0, "the template cannot be evaluated").detail(lines.join("; "))
 }

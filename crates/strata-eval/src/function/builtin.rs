@@ -1,63 +1,62 @@
-//! Functions that are written in Rust and known when the program is built.
+//! Functions defined at compile time.
 
 use strata_value::{Type, Value};
 
 use super::{FunctionError, Parameter, ParameterType};
 
-/// A function as a row of a table: signature, documentation and body.
+/// A function's signature, documentation and implementation.
 ///
-/// The rules of a call are those of the reference (go-cty, `function.Call`): arguments are converted
-/// to the types of their parameters; null, unknown, marked and dynamically typed arguments are dealt
-/// with before the body sees them, unless a parameter [accepts](super::Accepts) them.
+/// Calls follow go-cty's `function.Call`. Arguments are converted to their parameters' types. Null,
+/// unknown, marked and dynamically typed arguments never reach the body unless the parameter
+/// [accepts](super::Accepts) them.
 #[derive(Clone, Copy, Debug)]
 pub struct Builtin {
-    /// The name; parts of a namespaced one are separated by `::`.
+    /// The name, with `::` after each namespace.
     pub name: &'static str,
-    /// What it does, in one sentence.
+    /// A one-sentence description.
     pub description: &'static str,
-    /// The parameters that every call gives.
+    /// The required parameters.
     pub parameters: &'static [Parameter<'static>],
-    /// The parameter of all further arguments, if there may be more.
+    /// The parameter for additional arguments, if any are allowed.
     pub variadic: Option<Parameter<'static>>,
-    /// Whether the result is never null, also where it is not known yet.
+    /// Whether the result is never null, even when it is unknown.
     pub not_null: bool,
-    /// What it does.
+    /// The implementation.
     pub body: Body,
 }
 
-/// The body of a [`Builtin`].
+/// The implementation of a [`Builtin`].
 #[derive(Clone, Copy, Debug)]
 pub enum Body {
-    /// The result has always one type.
+    /// The result always has the same type.
     Fixed(ParameterType<'static>, fn(&[Value]) -> Result<Value, FunctionError>),
-    /// The type of the result depends on the arguments.
+    /// The result type depends on the arguments.
     Computed {
-        /// The type of the result. The arguments may be unknown, for `result` is asked where the body
-        /// is not.
+        /// Computes the result type when `body` cannot run, so the arguments may be unknown.
         result: fn(&[Value]) -> Result<Type, FunctionError>,
-        /// The result, which must have the type that `result` tells, and fail where it fails: the
-        /// body alone is run where all arguments are known.
+        /// Computes the result. Only this runs when all arguments are known, so it must agree with
+        /// `result` on both types and errors.
         body: fn(&[Value]) -> Result<Value, FunctionError>,
     },
-    /// The arguments are expressions, not values.
+    /// The function takes unevaluated arguments.
     Special(Special),
 }
 
-/// Functions that get their arguments as expressions.
+/// A function that takes unevaluated arguments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Special {
-    /// `try`: the first argument that can be evaluated.
+    /// `try` returns the first argument that evaluates without an error.
     Try,
-    /// `can`: whether the argument can be evaluated.
+    /// `can` returns whether its argument evaluates without an error.
     Can,
-    /// `convert`: the first argument in the type that the second one is.
+    /// `convert` converts its first argument to the type in its second.
     Convert,
-    /// `templatestring`: a text evaluated as a template.
+    /// `templatestring` evaluates a string as a template.
     TemplateString,
 }
 
 impl Builtin {
-    /// A function whose result is never null.
+    /// Defines a function that never returns null.
     pub const fn new(
         name: &'static str,
         description: &'static str,
@@ -67,13 +66,13 @@ impl Builtin {
         Self { name, description, parameters, variadic: None, not_null: true, body }
     }
 
-    /// With any number of further arguments.
+    /// Accepts any number of additional arguments.
     #[must_use]
     pub const fn variadic(self, parameter: Parameter<'static>) -> Self {
         Self { variadic: Some(parameter), ..self }
     }
 
-    /// With a result that may be null.
+    /// Allows the result to be null.
     #[must_use]
     pub const fn nullable(self) -> Self {
         Self { not_null: false, ..self }

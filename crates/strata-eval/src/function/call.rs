@@ -1,10 +1,10 @@
-//! What a call does with arguments of the right types (reference: go-cty, `function.Call`).
+//! Handling null, unknown and marked arguments (go-cty: `function.Call`).
 
 use strata_value::{Kind, Marks, Type, Value};
 
 use super::{Body, Function, FunctionError, Parameter};
 
-/// Calls a function. The arguments have been converted to the types of their parameters.
+/// The arguments must already be converted to their parameters' types.
 pub(crate) fn call(function: &Function, arguments: &mut [Value]) -> Result<Value, FunctionError> {
     let (marks, known) = match prepare(function, arguments)? {
         Prepared::Ready => return body(function, arguments),
@@ -23,19 +23,17 @@ pub(crate) fn call(function: &Function, arguments: &mut [Value]) -> Result<Value
     Ok(unknown.marked(marks))
 }
 
-/// What the arguments allow.
 enum Prepared {
-    /// The body can be run.
     Ready,
-    /// The body can be run, and the marks belong to the result.
+    /// Run the body and apply these marks to the result.
     Marked(Marks),
-    /// The result is not known yet.
+    /// Skip the body, because the result is unknown.
     Unknown(Marks),
-    /// Nor is its type.
+    /// Skip the body, because even the result type is unknown.
     Untyped(Marks),
 }
 
-/// Takes marks off that the body must not see, and looks at what it must not get.
+/// Strips marks and detects arguments that the function does not accept.
 fn prepare(function: &Function, arguments: &mut [Value]) -> Result<Prepared, FunctionError> {
     let (mut marks, mut untyped, mut unknown, mut is_marked) = (Marks::NONE, false, false, false);
     for (at, argument) in arguments.iter_mut().enumerate() {
@@ -50,8 +48,8 @@ fn prepare(function: &Function, arguments: &mut [Value]) -> Result<Prepared, Fun
         match shown.kind() {
             Kind::Null => {
                 if !accepts.null && !untyped {
-                    return Err(FunctionError::argument(at, "it must not be null")
-                        .hint("give it a value, as in `coalesce(…)`"));
+                    return Err(FunctionError::argument(at, "the value must not be null")
+                        .hint("provide a fallback with `coalesce(…)`"));
                 }
                 let is_dynamic = shown.null_type().is_none_or(|ty| *ty == Type::Dynamic);
                 untyped |= is_dynamic && !accepts.dynamic;
@@ -78,7 +76,9 @@ fn body(function: &Function, arguments: &[Value]) -> Result<Value, FunctionError
                 let result = body(arguments)?;
                 Ok(if builtin.not_null { not_null(result) } else { result })
             }
-            Body::Special(_) => Err(FunctionError::new("it can be called in an expression only")),
+            Body::Special(_) => {
+                Err(FunctionError::new("this function can only be called from an expression"))
+            }
         },
         Function::Custom(custom) => (custom.body)(arguments),
     }
@@ -99,7 +99,7 @@ fn is_not_null(function: &Function) -> bool {
     matches!(function, Function::Builtin(builtin) if builtin.not_null)
 }
 
-/// An unknown result that will not be null.
+/// Refines an unknown result as not null.
 fn not_null(result: Value) -> Value {
     if result.is_known() || result.ty() == Type::Dynamic {
         result

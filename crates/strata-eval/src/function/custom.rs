@@ -1,4 +1,4 @@
-//! Functions that a program makes while it runs.
+//! Functions defined at run time.
 
 use std::fmt;
 
@@ -6,38 +6,38 @@ use strata_value::{Type, Value};
 
 use super::{Accepts, FunctionError, Parameter, ParameterType};
 
-/// What is worked out from the arguments of a call.
+/// A closure over the arguments of a call.
 pub type Computation<T> = Box<dyn Fn(&[Value]) -> Result<T, FunctionError> + Send + Sync>;
 
-/// A function made at run time: by `function` blocks, or by the embedding program.
+/// A function defined by a `function` block or by the embedding program.
 pub struct Custom {
-    /// What it does, in one sentence.
+    /// A one-sentence description.
     pub description: String,
-    /// The parameters that every call gives.
+    /// The required parameters.
     pub parameters: Vec<OwnedParameter>,
-    /// The parameter of all further arguments, if there may be more.
+    /// The parameter for additional arguments, if any are allowed.
     pub variadic: Option<OwnedParameter>,
-    /// The type of the result; the arguments may be unknown.
+    /// Computes the result type. The arguments may be unknown.
     pub result: Computation<Type>,
-    /// The result.
+    /// Computes the result.
     pub body: Computation<Value>,
 }
 
-/// A [`Parameter`] that owns what it holds.
+/// The owned form of a [`Parameter`].
 #[derive(Clone, Debug)]
 pub struct OwnedParameter {
-    /// The name, for messages and help.
+    /// The name shown in messages and help.
     pub name: String,
-    /// What it means, in one sentence.
+    /// A one-sentence description.
     pub description: String,
-    /// The type to which arguments are converted.
+    /// The type to convert arguments to.
     pub ty: Type,
-    /// What the function deals with itself.
+    /// The special values that the function handles itself.
     pub accepts: Accepts,
 }
 
 impl OwnedParameter {
-    /// The parameter by reference.
+    /// Borrows this as a [`Parameter`].
     pub fn as_parameter(&self) -> Parameter<'_> {
         let (name, description, accepts) = (&self.name, &self.description, self.accepts);
         Parameter { name, description, ty: ParameterType::Exact(&self.ty), accepts }

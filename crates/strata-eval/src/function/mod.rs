@@ -1,4 +1,4 @@
-//! What a function is, and tables of them.
+//! Defining and calling functions.
 
 mod builtin;
 mod call;

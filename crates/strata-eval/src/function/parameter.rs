@@ -1,24 +1,24 @@
-//! Parameters of functions.
+//! Function parameters.
 
 use strata_value::Type;
 
-/// A parameter of a function.
+/// A function parameter.
 #[derive(Clone, Copy, Debug)]
 pub struct Parameter<'a> {
-    /// The name, for messages and help.
+    /// The name shown in messages and help.
     pub name: &'a str,
-    /// What it means, in one sentence.
+    /// A one-sentence description.
     pub description: &'a str,
-    /// The type to which arguments are converted.
+    /// The type to convert arguments to.
     pub ty: ParameterType<'a>,
-    /// What the function deals with itself.
+    /// The special values that the function handles itself.
     pub accepts: Accepts,
 }
 
-/// The type of a parameter, or of a result, as it can stand in a table.
+/// A parameter or result type that can be written in a `const`.
 #[derive(Clone, Copy, Debug)]
 pub enum ParameterType<'a> {
-    /// Any type; arguments stay as they are.
+    /// Any type, without conversion.
     Any,
     /// `bool`
     Bool,
@@ -36,49 +36,47 @@ pub enum ParameterType<'a> {
     Exact(&'a Type),
 }
 
-/// Which arguments reach the body of a function. All false: known, unmarked values that are not null.
+/// The special values that reach a function's body. By default it sees only known, unmarked,
+/// non-null values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "four independent permissions, as in the reference"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "four independent flags, as in go-cty")]
 pub struct Accepts {
-    /// Null; otherwise it is an error.
+    /// Accept null instead of reporting an error.
     pub null: bool,
-    /// Unknown values; otherwise the result is unknown.
+    /// Accept unknown values instead of returning an unknown result.
     pub unknown: bool,
-    /// Values of dynamic type, which are null or unknown; otherwise the result is unknown and dynamic.
+    /// Accept untyped null and unknown values instead of returning an untyped unknown result.
     pub dynamic: bool,
-    /// Marked values; otherwise the marks, at any depth, are taken off and put on the result.
+    /// Accept marked values instead of moving all their marks to the result.
     pub marked: bool,
 }
 
 impl<'a> Parameter<'a> {
-    /// A parameter that accepts nothing special.
+    /// Creates a parameter for known, unmarked, non-null values.
     pub const fn new(name: &'a str, ty: ParameterType<'a>, description: &'a str) -> Self {
         let accepts = Accepts { null: false, unknown: false, dynamic: false, marked: false };
         Self { name, description, ty, accepts }
     }
 
-    /// Which also gets null.
+    /// Also accepts null.
     #[must_use]
     pub const fn or_null(self) -> Self {
         Self { accepts: Accepts { null: true, ..self.accepts }, ..self }
     }
 
-    /// Which also gets unknown values.
+    /// Also accepts unknown values.
     #[must_use]
     pub const fn or_unknown(self) -> Self {
         Self { accepts: Accepts { unknown: true, ..self.accepts }, ..self }
     }
 
-    /// Which also gets values of dynamic type.
+    /// Also accepts dynamically typed values.
     #[must_use]
     pub const fn or_dynamic(self) -> Self {
         Self { accepts: Accepts { dynamic: true, ..self.accepts }, ..self }
     }
 
-    /// Which also gets marked values.
+    /// Also accepts marked values.
     #[must_use]
     pub const fn or_marked(self) -> Self {
         Self { accepts: Accepts { marked: true, ..self.accepts }, ..self }
@@ -86,7 +84,7 @@ impl<'a> Parameter<'a> {
 }
 
 impl ParameterType<'_> {
-    /// The type.
+    /// Builds the corresponding [`Type`].
     pub fn to_type(self) -> Type {
         match self {
             Self::Any => Type::Dynamic,

@@ -1,4 +1,4 @@
-//! Tables of functions.
+//! Function tables.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -7,17 +7,17 @@ use strata_value::Key;
 
 use super::{Builtin, Custom, Parameter};
 
-/// A function that can be called.
+/// A function that expressions can call.
 #[derive(Clone, Debug)]
 pub enum Function {
-    /// Of a table in this crate or another.
+    /// Defined at compile time, in this crate or another.
     Builtin(&'static Builtin),
-    /// Made at run time.
+    /// Defined at run time.
     Custom(Arc<Custom>),
 }
 
 impl Function {
-    /// The number of parameters that every call gives.
+    /// Returns the number of required parameters.
     pub fn arity(&self) -> usize {
         match self {
             Self::Builtin(builtin) => builtin.parameters.len(),
@@ -25,7 +25,8 @@ impl Function {
         }
     }
 
-    /// The parameter of an argument, from 0; `None` for one argument too many.
+    /// Returns the parameter for a zero-based argument index, or `None` if there is no such
+    /// parameter.
     pub fn parameter(&self, at: usize) -> Option<Parameter<'_>> {
         match self {
             Self::Builtin(builtin) => builtin.parameters.get(at).copied().or(builtin.variadic),
@@ -36,7 +37,7 @@ impl Function {
         }
     }
 
-    /// The parameter of further arguments.
+    /// Returns the parameter for additional arguments, if any are allowed.
     pub fn variadic(&self) -> Option<Parameter<'_>> {
         match self {
             Self::Builtin(builtin) => builtin.variadic,
@@ -46,7 +47,7 @@ impl Function {
         }
     }
 
-    /// What it does, in one sentence.
+    /// Returns a one-sentence description.
     pub fn description(&self) -> &str {
         match self {
             Self::Builtin(builtin) => builtin.description,
@@ -55,29 +56,29 @@ impl Function {
     }
 }
 
-/// Functions by name.
+/// A table of functions, keyed by name.
 #[derive(Clone, Debug, Default)]
 pub struct Functions {
     by_name: HashMap<Key, Function>,
 }
 
 impl Functions {
-    /// No function.
+    /// Creates an empty table.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds a function; of one name the last counts.
+    /// Adds a function, replacing any with the same name.
     pub fn insert(&mut self, name: &str, function: Function) {
         self.by_name.insert(Key::new(name), function);
     }
 
-    /// The function of a name.
+    /// Looks up a function by name.
     pub fn get(&self, name: Key) -> Option<&Function> {
         self.by_name.get(&name)
     }
 
-    /// All names, sorted.
+    /// Returns all names in sorted order.
     pub fn names(&self) -> Vec<&'static str> {
         let mut names: Vec<&str> = self.by_name.keys().filter_map(|name| name.as_str()).collect();
         names.sort_unstable();

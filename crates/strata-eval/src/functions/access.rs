@@ -1,4 +1,4 @@
-//! Functions that look into collections.
+//! Counting and indexing elements.
 
 use strata_value::{Kind, Type, Value};
 
@@ -10,7 +10,7 @@ pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "length",
         "Counts the elements of a list, set, map or tuple.",
-        &[Parameter::new("collection", ParameterType::Any, "What has elements.")
+        &[Parameter::new("collection", ParameterType::Any, "The collection.")
             .or_dynamic()
             .or_unknown()
             .or_marked()],
@@ -18,7 +18,7 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "hasindex",
-        "Tells whether a list, tuple or map has an element under a key.",
+        "Returns whether a list, tuple or map has the given index or key.",
         &[COLLECTION.or_dynamic(), KEY],
         Body::Computed {
             result: |args| indexable(&args[0].ty()).map(|()| Type::Bool),
@@ -27,17 +27,17 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "index",
-        "Gives the element of a list, tuple or map under a key.",
+        "Returns the element of a list, tuple or map at the given index or key.",
         &[COLLECTION, KEY],
         Body::Computed { result: index_type, body: index },
     )
     .nullable(),
     Builtin::new(
         "element",
-        "Gives the element of a list or tuple at an index; behind the end it begins anew.",
+        "Returns the element of a list or tuple at an index, wrapping around at the end.",
         &[
             Parameter::new("list", ParameterType::Any, "The list or tuple.").or_marked(),
-            Parameter::new("index", ParameterType::Number, "A whole number, from 0."),
+            Parameter::new("index", ParameterType::Number, "The zero-based index."),
         ],
         Body::Computed { result: element_result, body: element },
     )
@@ -53,14 +53,13 @@ const KEY: Parameter<'static> =
 fn length(args: &[Value]) -> Result<Value, FunctionError> {
     let (bare, marks) = args[0].unmark();
     let length = element_count(&bare).ok_or_else(|| {
-        let hint = "count the characters of a string with `strlen`, the attributes of an object \
-                    with `length(keys(…))`";
+        let hint = "use `strlen(…)` for a string, or `length(keys(…))` for an object";
         FunctionError::new("a list, set, map or tuple is required").hint(hint)
     })?;
     Ok(length.marked(marks))
 }
 
-/// The number of elements of an unmarked list, set, map or tuple; none for any other value.
+/// Returns `None` unless the value is an unmarked list, set, map or tuple.
 pub(super) fn element_count(value: &Value) -> Option<Value> {
     match value.kind() {
         Kind::List(_) | Kind::Tuple(_) | Kind::Set(_) | Kind::Map(_) => value.length().ok(),
@@ -74,7 +73,6 @@ pub(super) fn element_count(value: &Value) -> Option<Value> {
     }
 }
 
-/// Fails for types that have nothing under keys.
 fn indexable(ty: &Type) -> Result<(), FunctionError> {
     match ty {
         Type::List(_) | Type::Tuple(_) | Type::Map(_) | Type::Dynamic => Ok(()),
@@ -83,7 +81,7 @@ fn indexable(ty: &Type) -> Result<(), FunctionError> {
                 .hint("read an attribute with `.name` or `lookup`, or convert with `tomap`"))
         }
         Type::Set(_) => Err(FunctionError::new("a list, map or tuple is required, not a set")
-            .hint("the elements of a set have no index; use `contains`, or convert with `tolist`")),
+            .hint("sets cannot be indexed; use `contains`, or convert with `tolist`")),
         _ => Err(FunctionError::new("a list, map or tuple is required")),
     }
 }
@@ -95,7 +93,6 @@ fn has_index(args: &[Value]) -> Result<Value, FunctionError> {
     args[0].has_index(&args[1]).map_err(|why| FunctionError::new(why.to_string()))
 }
 
-/// Fails for a key of another type than a collection has.
 fn check_key(collection: &Type, key: &Value) -> Result<(), FunctionError> {
     indexable(collection)?;
     let ty = key.ty();
@@ -105,8 +102,8 @@ fn check_key(collection: &Type, key: &Value) -> Result<(), FunctionError> {
     };
     match collection {
         _ if fits || ty == Type::Dynamic => Ok(()),
-        Type::Map(_) => Err(FunctionError::new("the key of a map must be a string")),
-        _ => Err(FunctionError::new("the index of a list or tuple must be a number")),
+        Type::Map(_) => Err(FunctionError::new("a map key must be a string")),
+        _ => Err(FunctionError::new("a list or tuple index must be a number")),
     }
 }
 
@@ -132,18 +129,15 @@ fn index(args: &[Value]) -> Result<Value, FunctionError> {
     check_key(&collection.ty(), key)?;
     collection.index(key).map_err(|why| {
         FunctionError::new(why.to_string())
-            .hint("ask with `hasindex` first, or give a default with `lookup` or `try`")
+            .hint("check with `hasindex` first, or provide a default with `lookup` or `try`")
     })
 }
 
 fn no_element(len: usize) -> FunctionError {
     let message = match len {
-        0 => "there is no element at this index: there are none at all".to_owned(),
-        1 => "there is no element at this index: only at 0".to_owned(),
-        _ => format!(
-            "there is no element at this index: only at whole numbers from 0 to {}",
-            len - 1
-        ),
+        0 => "invalid index: the collection is empty".to_owned(),
+        1 => "invalid index: the only valid index is 0".to_owned(),
+        _ => format!("invalid index: expected a whole number from 0 to {}", len - 1),
     };
     FunctionError::new(message)
 }
@@ -156,31 +150,31 @@ fn element_result(args: &[Value]) -> Result<Type, FunctionError> {
             Ok(elements.get(at).cloned().unwrap_or(Type::Dynamic))
         }
         Type::Tuple(_) => Ok(Type::Dynamic),
-        other => Err(no_sequence(other)),
+        other => Err(not_a_sequence(other)),
     }
 }
 
 fn element(args: &[Value]) -> Result<Value, FunctionError> {
     let (list, marks) = args[0].unmark();
-    let Some(elements) = sequence(&list) else { return Err(no_sequence(&list.ty())) };
+    let Some(elements) = sequence(&list) else { return Err(not_a_sequence(&list.ty())) };
     let at = wrapped(whole(args, 1, "index")?, elements.len())?;
     Ok(elements.get(at).cloned().unwrap_or(Value::NULL).marked(marks))
 }
 
-/// An index, counted over and over the same elements, from either end.
+/// Wraps an index around in either direction.
 fn wrapped(index: i64, len: usize) -> Result<usize, FunctionError> {
     let len = i64::try_from(len).unwrap_or(i64::MAX);
     let at = index.checked_rem_euclid(len).and_then(|at| usize::try_from(at).ok());
     at.ok_or_else(|| {
-        FunctionError::new("the list is empty").hint("give another list with `coalescelist`")
+        FunctionError::new("the list is empty").hint("provide a fallback with `coalescelist`")
     })
 }
 
-fn no_sequence(found: &Type) -> FunctionError {
+fn not_a_sequence(found: &Type) -> FunctionError {
     let error =
         FunctionError::new(format!("a list or tuple is required, not {}", found.friendly_name()));
     if matches!(found, Type::Set(_)) {
-        return error.hint("the elements of a set have no index; convert it with `tolist`");
+        return error.hint("sets cannot be indexed; convert with `tolist`");
     }
     error
 }

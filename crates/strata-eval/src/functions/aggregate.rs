@@ -1,4 +1,4 @@
-//! Functions that make one value of many.
+//! Reducing a collection to one value.
 
 use strata_value::{Kind, Type, Value, convert};
 
@@ -6,31 +6,32 @@ use super::elements::content;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const BOOLS: &[Parameter<'static>] =
-    &[Parameter::new("list", ParameterType::List(&ParameterType::Bool), "The booleans.")];
+    &[Parameter::new("list", ParameterType::List(&ParameterType::Bool), "The list of bools.")];
 
 pub(super) const TERRAFORM: &[Builtin] = &[
     Builtin::new(
         "one",
-        "Gives the only element of a list, set or tuple, or null if it is empty.",
-        &[Parameter::new("list", ParameterType::Any, "What has at most one element.").or_marked()],
+        "Returns the only element of a list, set or tuple, or null if it is empty.",
+        &[Parameter::new("list", ParameterType::Any, "A collection with at most one element.")
+            .or_marked()],
         Body::Computed { result: one_type, body: one },
     )
     .nullable(),
     Builtin::new(
         "sum",
-        "Adds the numbers of a list, set or tuple.",
-        &[Parameter::new("list", ParameterType::Any, "The numbers, at least one.")],
+        "Returns the sum of a list, set or tuple of numbers.",
+        &[Parameter::new("list", ParameterType::Any, "One or more numbers.")],
         Body::Fixed(ParameterType::Number, sum),
     ),
     Builtin::new(
         "alltrue",
-        "Tells whether all booleans of a list are true; null counts as false.",
+        "Returns whether every element of a list is true. Null counts as false.",
         BOOLS,
         Body::Fixed(ParameterType::Bool, |args| Ok(decided(&args[0], false))),
     ),
     Builtin::new(
         "anytrue",
-        "Tells whether one of the booleans of a list is true.",
+        "Returns whether any element of a list is true.",
         BOOLS,
         Body::Fixed(ParameterType::Bool, |args| Ok(decided(&args[0], true))),
     ),
@@ -56,7 +57,7 @@ fn one(args: &[Value]) -> Result<Value, FunctionError> {
     let value = match &**elements {
         [] => Value::null_of(one_type(args)?),
         [one] => one.clone(),
-        // Elements of a set that are not known yet may turn out to be equal.
+        // Unknown set elements may turn out to be equal.
         _ if matches!(content(list), Kind::Set(_)) && list.contains_unknown() => {
             Value::unknown_of(one_type(args)?)
         }
@@ -66,8 +67,8 @@ fn one(args: &[Value]) -> Result<Value, FunctionError> {
 }
 
 fn too_many(elements: usize) -> FunctionError {
-    FunctionError::argument(0, format!("there may be no more than one element, not {elements}"))
-        .hint("take the first one with `element(…, 0)`, or leave others out with `for … if …`")
+    FunctionError::argument(0, format!("expected at most one element, found {elements}"))
+        .hint("take the first with `element(…, 0)`, or filter with `for … if …`")
 }
 
 fn no_elements(found: &Type) -> FunctionError {
@@ -78,8 +79,8 @@ fn no_elements(found: &Type) -> FunctionError {
 fn sum(args: &[Value]) -> Result<Value, FunctionError> {
     let numbers = args[0].as_seq().ok_or_else(|| no_elements(&args[0].ty()))?;
     if numbers.is_empty() {
-        return Err(FunctionError::argument(0, "there is nothing to add")
-            .hint("begin with a zero: `concat([0], …)`"));
+        return Err(FunctionError::argument(0, "cannot sum an empty collection")
+            .hint("prepend a zero: `concat([0], …)`"));
     }
     if args[0].contains_unknown() {
         return Ok(Value::unknown_of(Type::Number));
@@ -87,8 +88,8 @@ fn sum(args: &[Value]) -> Result<Value, FunctionError> {
     let mut total = Value::int(0);
     for (at, number) in numbers.iter().enumerate() {
         let number = convert(number, &Type::Number).ok().filter(|number| !number.is_null());
-        let number =
-            number.ok_or_else(|| FunctionError::argument(0, "the element is no number").at(at))?;
+        let number = number
+            .ok_or_else(|| FunctionError::argument(0, "the element is not a number").at(at))?;
         total = match at {
             0 => number,
             _ => total.add(&number).map_err(|why| FunctionError::new(why.to_string()))?,
@@ -97,7 +98,7 @@ fn sum(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(total)
 }
 
-/// Whether a list has the boolean that decides, given as this boolean.
+/// Returns `decisive` if the list contains it, and its negation if it does not.
 fn decided(list: &Value, decisive: bool) -> Value {
     let is = |element: &Value| {
         if element.is_null() { Some(false) } else { element.as_bool() }

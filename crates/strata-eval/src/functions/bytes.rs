@@ -1,11 +1,10 @@
-//! Functions of byte buffers.
+//! Byte buffer functions.
 
 use strata_value::{Capsule, CapsuleData, Kind, Type, Value};
 
 use super::argument::whole;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
-/// The name of the type of byte buffers.
 const BYTES: &str = "bytes";
 const TYPE: ParameterType<'static> = ParameterType::Exact(&Type::Capsule(BYTES));
 const BUFFER: Parameter<'static> = Parameter::new("buf", TYPE, "The byte buffer.").or_dynamic();
@@ -13,7 +12,7 @@ const BUFFER: Parameter<'static> = Parameter::new("buf", TYPE, "The byte buffer.
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "byteslen",
-        "Counts the bytes of a buffer.",
+        "Returns the length of a buffer in bytes.",
         &[BUFFER],
         Body::Fixed(ParameterType::Number, |args| {
             Ok(Value::count(i64::try_from(buffer(args)?.len()).unwrap_or(i64::MAX)))
@@ -21,10 +20,10 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "bytesslice",
-        "Takes a part of a buffer.",
+        "Returns a slice of a buffer.",
         &[
             BUFFER,
-            Parameter::new("offset", ParameterType::Number, "Where the part begins, from 0.")
+            Parameter::new("offset", ParameterType::Number, "The zero-based start offset.")
                 .or_dynamic(),
             Parameter::new("length", ParameterType::Number, "The number of bytes.").or_dynamic(),
         ],
@@ -50,8 +49,8 @@ fn slice(args: &[Value]) -> Result<Value, FunctionError> {
         bytes.get(offset..end)
     });
     let part = part.ok_or_else(|| {
-        FunctionError::new("the part reaches beyond the buffer").detail(format!(
-            "the buffer has {} bytes; the offset is {offset}, the length {length}",
+        FunctionError::new("the slice is out of range").detail(format!(
+            "the buffer has {} bytes, the offset is {offset} and the length is {length}",
             bytes.len()
         ))
     })?;

@@ -1,6 +1,5 @@
-//! Encodings of text.
+//! Character encodings.
 
-/// An encoding of text.
 #[derive(Clone, Copy)]
 pub(super) enum Charset {
     Utf8,
@@ -11,7 +10,7 @@ pub(super) enum Charset {
 }
 
 impl Charset {
-    /// The encoding of a name (IANA), in any case.
+    /// Looks up an IANA name, ignoring case.
     pub(super) fn named(name: &str) -> Option<Self> {
         Some(match name.to_ascii_uppercase().as_str() {
             "UTF-8" => Self::Utf8,
@@ -23,7 +22,7 @@ impl Charset {
         })
     }
 
-    /// The bytes of a text; `None` if there are none for a character of it.
+    /// Returns `None` if the encoding cannot represent a character.
     pub(super) fn encode(self, text: &str) -> Option<Vec<u8>> {
         match self {
             Self::Utf8 => Some(text.into()),
@@ -34,7 +33,6 @@ impl Charset {
         }
     }
 
-    /// The text of bytes; `None` if they are none.
     pub(super) fn decode(self, bytes: &[u8]) -> Option<String> {
         match self {
             Self::Utf8 => String::from_utf8(bytes.to_vec()).ok(),

@@ -1,4 +1,4 @@
-//! The operators of comparison and logic as functions.
+//! Comparison and logical operators as functions.
 
 use strata_value::{OperationError, Value};
 
@@ -39,32 +39,24 @@ const fn row(
 }
 
 pub(super) const TABLE: &[Builtin] = &[
-    row("equal", "Tells whether two values are equal, as `a == b`.", VALUES, |args| {
-        compute(args, |a, b| Ok(a.equals(b)))
-    }),
-    row("notequal", "Tells whether two values are different, as `a != b`.", VALUES, |args| {
-        compute(args, |a, b| Ok(a.not_equals(b)))
-    }),
-    row("lessthan", "Tells whether `a < b`.", NUMBERS, |args| compute(args, Value::less_than)),
-    row("lessthanorequalto", "Tells whether `a <= b`.", NUMBERS, |args| {
+    row("equal", "Returns `a == b`.", VALUES, |args| compute(args, |a, b| Ok(a.equals(b)))),
+    row("notequal", "Returns `a != b`.", VALUES, |args| compute(args, |a, b| Ok(a.not_equals(b)))),
+    row("lessthan", "Returns `a < b`.", NUMBERS, |args| compute(args, Value::less_than)),
+    row("lessthanorequalto", "Returns `a <= b`.", NUMBERS, |args| {
         compute(args, Value::less_or_equal)
     }),
-    row("greaterthan", "Tells whether `a > b`.", NUMBERS, |args| {
-        compute(args, Value::greater_than)
-    }),
-    row("greaterthanorequalto", "Tells whether `a >= b`.", NUMBERS, |args| {
+    row("greaterthan", "Returns `a > b`.", NUMBERS, |args| compute(args, Value::greater_than)),
+    row("greaterthanorequalto", "Returns `a >= b`.", NUMBERS, |args| {
         compute(args, Value::greater_or_equal)
     }),
-    row("and", "Tells whether both values are true, as `a && b`.", BOOLS, |args| {
-        compute(args, Value::and)
-    }),
-    row("or", "Tells whether a value is true, as `a || b`.", BOOLS, |args| {
-        compute(args, Value::or)
-    }),
+    row("and", "Returns `a && b`.", BOOLS, |args| compute(args, Value::and)),
+    row("or", "Returns `a || b`.", BOOLS, |args| compute(args, Value::or)),
     row(
         "not",
-        "Gives the other truth value, as `!val`.",
-        &[Parameter::new("val", ParameterType::Bool, "The truth value.").or_dynamic().or_marked()],
+        "Returns `!val`.",
+        &[Parameter::new("val", ParameterType::Bool, "The bool to negate.")
+            .or_dynamic()
+            .or_marked()],
         |args| match args {
             [value] => value.not().map_err(|e| failed(&e)),
             _ => Err(FunctionError::new("one value is required")),

@@ -1,4 +1,4 @@
-//! Tables of comma-separated values (RFC 4180).
+//! CSV decoding (RFC 4180).
 
 use strata_value::{Key, Kind, Map, Seq, Type, Value};
 
@@ -7,8 +7,8 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "csvdecode",
-    "Reads comma-separated values: a list of objects, whose attributes the first line names.",
-    &[Parameter::new("str", ParameterType::String, "The text of the table.")],
+    "Decodes CSV into a list of objects. The first line names the attributes.",
+    &[Parameter::new("str", ParameterType::String, "The CSV string.")],
     Body::Computed { result: decoded_type, body: decode },
 )];
 
@@ -29,12 +29,12 @@ fn decode(args: &[Value]) -> Result<Value, FunctionError> {
     while let Some(fields) = records.next()? {
         if fields.len() != names.len() {
             return Err(FunctionError::new(format!(
-                "line {} has not as many fields as the first line: {} instead of {}",
+                "line {} has the wrong number of fields: found {}, expected {}",
                 records.started,
                 fields.len(),
                 names.len()
             ))
-            .hint("a field that contains a comma must be in quotes"));
+            .hint("quote any field that contains a comma"));
         }
         let row = in_order.iter().map(|&(name, at)| (name, Value::text(&fields[at])));
         rows.push(Value::object(row.collect::<Map>()));
@@ -47,27 +47,25 @@ fn row_type(names: &[Key]) -> Type {
     Type::object(names.iter().map(|name| (*name, Type::String)))
 }
 
-/// The names of the columns.
 fn header(records: &mut Records<'_>) -> Result<Vec<Key>, FunctionError> {
     let Some(fields) = records.next()? else {
-        return Err(FunctionError::new("the line that names the columns is missing"));
+        return Err(FunctionError::new("missing header line"));
     };
     let names: Vec<Key> = fields.iter().map(|name| Key::of(&Value::text(name))).collect();
     let mut sorted = names.clone();
     sorted.sort_unstable_by(|a, b| a.cmp_text(*b));
     if let Some(at) = (1..sorted.len()).find(|at| sorted[at - 1] == sorted[*at]) {
-        return Err(FunctionError::new("two columns have one name")
+        return Err(FunctionError::new("duplicate column name")
             .detail(format!("the name is {:?}", sorted[at])));
     }
     Ok(names)
 }
 
-/// The records of a text.
 struct Records<'t> {
     rest: &'t str,
-    /// The number of the line that comes next.
+    /// The number of the next line.
     line: usize,
-    /// The line in which the last record began.
+    /// The line on which the last record started.
     started: usize,
 }
 
@@ -76,7 +74,7 @@ impl<'t> Records<'t> {
         Self { rest: text, line: 1, started: 1 }
     }
 
-    /// The next line. CR LF is a line feed, and a carriage return at the very end is nothing.
+    /// Treats CRLF as LF, and ignores a carriage return at the end of the input.
     fn take_line(&mut self) -> Option<Line<'t>> {
         if self.rest.is_empty() {
             return None;
@@ -91,7 +89,7 @@ impl<'t> Records<'t> {
         Some(Line { text: text.strip_suffix('\r').unwrap_or(text), ended })
     }
 
-    /// The fields of the next record; empty lines are none.
+    /// Skips empty lines.
     fn next(&mut self) -> Result<Option<Vec<String>>, FunctionError> {
         loop {
             self.started = self.line;
@@ -115,9 +113,7 @@ impl<'t> Records<'t> {
                 field.push_str(&line.text[..end]);
                 line.text = &line.text[end..];
                 if field.contains('"') {
-                    return Err(
-                        self.error("a quote stands in a field that does not begin with one")
-                    );
+                    return Err(self.error("unexpected quote in an unquoted field"));
                 }
             }
             fields.push(field);
@@ -128,13 +124,13 @@ impl<'t> Records<'t> {
         }
     }
 
-    /// Reads a field behind its opening quote, over as many lines as it has.
+    /// Starts after the opening quote. The field may span several lines.
     fn quoted(&mut self, line: &mut Line<'t>, field: &mut String) -> Result<(), FunctionError> {
         loop {
             let Some((text, rest)) = line.text.split_once('"') else {
                 field.push_str(line.text);
                 field.extend(line.ended.then_some('\n'));
-                *line = self.take_line().ok_or_else(|| self.error("a quoted field has no end"))?;
+                *line = self.take_line().ok_or_else(|| self.error("unterminated quoted field"))?;
                 continue;
             };
             field.push_str(text);
@@ -145,14 +141,14 @@ impl<'t> Records<'t> {
             } else if rest.is_empty() || rest.starts_with(',') {
                 return Ok(());
             } else {
-                return Err(self.error("text follows the quote that ends a field"));
+                return Err(self.error("unexpected characters after a closing quote"));
             }
         }
     }
 
     fn error(&self, message: &str) -> FunctionError {
         FunctionError::new(format!("line {}: {message}", self.line - 1)).hint(
-            "put a field with commas, quotes or line ends in quotes, and double the quotes in it",
+            "quote any field that contains commas, quotes or line breaks, and double the quotes inside it",
         )
     }
 }
@@ -174,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn records_are_lines_and_quoted_fields_may_hold_more() {
+    fn quoted_fields_may_span_lines() {
         assert_eq!(
             rows("b,a\r\n1,2\r\n\r\n3,4").as_deref(),
             Ok(r#"[{"a":"2","b":"1"},{"a":"4","b":"3"}]"#)
@@ -186,16 +182,16 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_are_told_with_their_line() {
+    fn errors_report_their_line() {
         for (text, line) in [
-            ("a,b\n1", "line 2 has not"),
-            ("a\n\n1\n2,3", "line 4 has not"),
+            ("a,b\n1", "line 2 has the wrong number"),
+            ("a\n\n1\n2,3", "line 4 has the wrong number"),
             ("a\nx\"y", "line 2:"),
             ("a\n\"x\"y", "line 2:"),
             ("a\n\"x\ny", "line 3:"),
             ("", "missing"),
-            ("a,b,a\n", "one name"),
-            ("e\u{301},\u{e9}\n", "one name"),
+            ("a,b,a\n", "duplicate column name"),
+            ("e\u{301},\u{e9}\n", "duplicate column name"),
         ] {
             let message = rows(text).expect_err(text).message;
             assert!(message.contains(line), "{text:?}: {message}");
@@ -203,14 +199,14 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_table_knows_its_columns() {
+    fn an_empty_table_keeps_its_column_types() {
         let args = [Value::string("b,a\n")];
         assert_eq!(decode(&args).map(|list| list.ty()), decoded_type(&args));
     }
 
     proptest::proptest! {
         #[test]
-        fn quoted_fields_come_back(fields in proptest::collection::vec("[a-c,\"\n é]{0,6}", 1..4)) {
+        fn quoted_fields_round_trip(fields in proptest::collection::vec("[a-c,\"\n é]{0,6}", 1..4)) {
             let quoted: Vec<String> =
                 fields.iter().map(|f| format!("\"{}\"", f.replace('"', "\"\""))).collect();
             let names: Vec<String> = (0..fields.len()).map(|n| format!("c{n}")).collect();
@@ -222,7 +218,7 @@ mod tests {
         }
 
         #[test]
-        fn no_text_panics(text in "[a,\"\r\n]{0,16}") {
+        fn never_panics(text in "[a,\"\r\n]{0,16}") {
             let _ = rows(&text);
         }
     }

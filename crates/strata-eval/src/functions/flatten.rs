@@ -1,4 +1,4 @@
-//! Lists in lists made flat.
+//! Flattening nested lists.
 
 use strata_value::{Kind, Type, Value};
 
@@ -7,7 +7,7 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "flatten",
-    "Makes one tuple of all elements of lists in lists, at any depth.",
+    "Flattens nested lists of any depth into one tuple.",
     &[Parameter::new("list", ParameterType::Any, "A list, set or tuple.").or_marked()],
     Body::Computed { result: |_| Ok(Type::Dynamic), body: flatten },
 )];
@@ -17,7 +17,7 @@ fn flatten(args: &[Value]) -> Result<Value, FunctionError> {
     let attributes: Vec<Value>;
     let elements = match content(input) {
         Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => &**seq,
-        // As in the reference, what has something unknown in it counts as a list.
+        // go-cty does not check the type of a partly unknown value.
         Kind::Map(_) | Kind::Object(_) if input.contains_unknown() => {
             let input = input.reveal(input.marks());
             attributes = input.elements().into_iter().flatten().map(|(_, v)| v.clone()).collect();
@@ -28,7 +28,7 @@ fn flatten(args: &[Value]) -> Result<Value, FunctionError> {
     let mut marks = input.marks();
     let mut is_known = has_known_length(input);
     let mut flat = Vec::with_capacity(elements.len());
-    // What is still to come of the lists that are open: no recursion, so any depth is sound.
+    // An explicit stack handles any depth without recursion.
     let mut open = vec![elements.iter()];
     while let Some(list) = open.last_mut() {
         let Some(element) = list.next() else {
@@ -46,7 +46,7 @@ fn flatten(args: &[Value]) -> Result<Value, FunctionError> {
                     marks |= element.marks();
                     is_known = false;
                 }
-                // It may be a list.
+                // The element may turn out to be a list.
                 Type::Dynamic if element.marks().is_empty() => is_known = false,
                 _ => flat.push(element.clone()),
             },
@@ -57,7 +57,7 @@ fn flatten(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(result.marked(marks))
 }
 
-/// Whether the length of a known value is known: unknown elements of a set may be equal to others.
+/// Unknown set elements may turn out to be duplicates, which makes the length unknown.
 fn has_known_length(value: &Value) -> bool {
     match content(value) {
         Kind::Set(_) => {

@@ -1,4 +1,4 @@
-//! Fingerprints of text.
+//! Hash functions.
 
 use base64ct::{Base64, Encoding};
 use md5::Md5;
@@ -15,28 +15,20 @@ const fn row(
     body: fn(&[Value]) -> Result<Value, FunctionError>,
 ) -> Builtin {
     const TEXT: &[Parameter<'static>] =
-        &[Parameter::new("str", ParameterType::String, "The text, taken as UTF-8.")];
+        &[Parameter::new("str", ParameterType::String, "The string whose UTF-8 bytes are hashed.")];
     Builtin::new(name, description, TEXT, Body::Fixed(ParameterType::String, body))
 }
 
 pub(super) const TERRAFORM: &[Builtin] = &[
-    row("md5", "Computes the MD5 hash of a text, in hexadecimal digits.", hexadecimal::<Md5>),
-    row("sha1", "Computes the SHA-1 hash of a text, in hexadecimal digits.", hexadecimal::<Sha1>),
-    row(
-        "sha256",
-        "Computes the SHA-256 hash of a text, in hexadecimal digits.",
-        hexadecimal::<Sha256>,
-    ),
-    row(
-        "sha512",
-        "Computes the SHA-512 hash of a text, in hexadecimal digits.",
-        hexadecimal::<Sha512>,
-    ),
-    row("base64sha256", "Computes the SHA-256 hash of a text, in Base64.", base64::<Sha256>),
-    row("base64sha512", "Computes the SHA-512 hash of a text, in Base64.", base64::<Sha512>),
+    row("md5", "Returns a string's MD5 hash in hexadecimal.", hexadecimal::<Md5>),
+    row("sha1", "Returns a string's SHA-1 hash in hexadecimal.", hexadecimal::<Sha1>),
+    row("sha256", "Returns a string's SHA-256 hash in hexadecimal.", hexadecimal::<Sha256>),
+    row("sha512", "Returns a string's SHA-512 hash in hexadecimal.", hexadecimal::<Sha512>),
+    row("base64sha256", "Returns a string's SHA-256 hash in Base64.", base64::<Sha256>),
+    row("base64sha512", "Returns a string's SHA-512 hash in Base64.", base64::<Sha512>),
     Builtin::new(
         "uuidv5",
-        "Makes the UUID of a name in a namespace (RFC 9562, version 5).",
+        "Returns the version 5 UUID for a name in a namespace (RFC 9562).",
         &[
             Parameter::new(
                 "namespace",
@@ -49,15 +41,37 @@ pub(super) const TERRAFORM: &[Builtin] = &[
     ),
 ];
 
+/// Returns a hash function such as `sha256` in a form that takes bytes instead of a string.
+///
+/// Programs that read files can build `filesha256` and similar functions on it.
+pub fn hash_of_bytes(name: &str) -> Option<fn(&[u8]) -> String> {
+    Some(match name {
+        "md5" => hex_digest::<Md5>,
+        "sha1" => hex_digest::<Sha1>,
+        "sha256" => hex_digest::<Sha256>,
+        "sha512" => hex_digest::<Sha512>,
+        "base64sha256" => base64_digest::<Sha256>,
+        "base64sha512" => base64_digest::<Sha512>,
+        _ => return None,
+    })
+}
+
+fn hex_digest<D: Digest>(bytes: &[u8]) -> String {
+    digits(&D::digest(bytes))
+}
+
+fn base64_digest<D: Digest>(bytes: &[u8]) -> String {
+    Base64::encode_string(&D::digest(bytes))
+}
+
 fn hexadecimal<D: Digest>(args: &[Value]) -> Result<Value, FunctionError> {
-    Ok(Value::string(digits(&D::digest(text(args, 0)?))))
+    Ok(Value::string(hex_digest::<D>(text(args, 0)?.as_bytes())))
 }
 
 fn base64<D: Digest>(args: &[Value]) -> Result<Value, FunctionError> {
-    Ok(Value::string(Base64::encode_string(&D::digest(text(args, 0)?))))
+    Ok(Value::string(base64_digest::<D>(text(args, 0)?.as_bytes())))
 }
 
-/// Two hexadecimal digits for each byte.
 fn digits(bytes: &[u8]) -> String {
     let digit = |value: u8| char::from_digit(u32::from(value), 16).unwrap_or('0');
     bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]).collect()
@@ -74,14 +88,14 @@ fn uuid_v5(args: &[Value]) -> Result<Value, FunctionError> {
         uuid => uuid.to_owned(),
     };
     let namespace = uuid_bytes(&namespace).ok_or_else(|| {
-        FunctionError::argument(0, "this is neither a namespace nor a UUID")
+        FunctionError::argument(0, "invalid namespace")
             .hint("use `dns`, `url`, `oid`, `x500` or a UUID")
     })?;
     let mut hash = Sha1::new();
     hash.update(namespace);
     hash.update(text(args, 1)?);
     let mut uuid: Vec<u8> = hash.finalize().into_iter().take(16).collect();
-    // The version and the variant.
+    // Set the version and variant bits.
     uuid[6] = uuid[6] & 0x0f | 0x50;
     uuid[8] = uuid[8] & 0x3f | 0x80;
     let digits = digits(&uuid);
@@ -89,7 +103,7 @@ fn uuid_v5(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(Value::string(parts.join("-")))
 }
 
-/// The 16 bytes of a UUID in its usual form.
+/// Parses a hyphenated UUID.
 fn uuid_bytes(text: &str) -> Option<[u8; 16]> {
     let bytes = text.as_bytes();
     let dashes = [8, 13, 18, 23];
@@ -111,11 +125,11 @@ mod tests {
 
     fn call(body: fn(&[Value]) -> Result<Value, FunctionError>, args: &[&str]) -> String {
         let args: Vec<Value> = args.iter().map(|text| Value::string(*text)).collect();
-        body(&args).expect("a text").as_str().expect("a string").to_owned()
+        body(&args).expect("a string").as_str().expect("a string").to_owned()
     }
 
     #[test]
-    fn hashes_are_those_of_the_standards() {
+    fn hashes_match_known_vectors() {
         assert_eq!(call(hexadecimal::<Md5>, &["hello world"]), "5eb63bbbe01eeed093cb22bb8f5acdc3");
         assert_eq!(
             call(hexadecimal::<Sha1>, &["hello world"]),
@@ -135,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn names_have_uuids() {
+    fn uuidv5_matches_known_vectors() {
         let example = "cfbff0d1-9375-5685-968c-48ce8b15ae17";
         assert_eq!(call(uuid_v5, &["dns", "example.com"]), example);
         let namespace = "6BA7B810-9dad-11d1-80b4-00c04fd430c8";

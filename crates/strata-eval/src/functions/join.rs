@@ -1,4 +1,4 @@
-//! Functions between text and lists of text.
+//! Joining, splitting, sorting and replacing strings.
 
 use strata_value::{Kind, Refinements, Seq, Type, Unknown, Value};
 
@@ -10,37 +10,41 @@ const STRINGS: ParameterType<'static> = ParameterType::List(&ParameterType::Stri
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "join",
-        "Makes one text of the elements of lists, with a separator between them.",
-        &[Parameter::new("separator", ParameterType::String, "The text between two elements.")],
+        "Joins lists of strings with a separator.",
+        &[Parameter::new(
+            "separator",
+            ParameterType::String,
+            "The string to put between elements.",
+        )],
         Body::Fixed(ParameterType::String, join),
     )
-    .variadic(Parameter::new("lists", STRINGS, "The lists of texts to join.")),
+    .variadic(Parameter::new("lists", STRINGS, "The lists of strings to join.")),
     Builtin::new(
         "split",
-        "Cuts a text at every separator.",
+        "Splits a string at every separator.",
         &[
             Parameter::new(
                 "separator",
                 ParameterType::String,
-                "Where to cut; the empty text cuts between all code points.",
+                "The separator. An empty string splits between code points.",
             ),
-            Parameter::new("str", ParameterType::String, "The text to cut."),
+            Parameter::new("str", ParameterType::String, "The string to split."),
         ],
         Body::Fixed(STRINGS, split),
     ),
     Builtin::new(
         "sort",
-        "Sorts a list of texts by their code points.",
-        &[Parameter::new("list", STRINGS, "The texts to sort.").or_unknown()],
+        "Sorts a list of strings by code point.",
+        &[Parameter::new("list", STRINGS, "The strings to sort.").or_unknown()],
         Body::Fixed(STRINGS, sort),
     ),
     Builtin::new(
         "replace",
-        "Replaces every occurrence of a part of a text.",
+        "Replaces every occurrence of a substring.",
         &[
-            Parameter::new("str", ParameterType::String, "The text to search."),
-            Parameter::new("substr", ParameterType::String, "The part to replace."),
-            Parameter::new("replace", ParameterType::String, "What to put in its place."),
+            Parameter::new("str", ParameterType::String, "The string to search."),
+            Parameter::new("substr", ParameterType::String, "The substring to replace."),
+            Parameter::new("replace", ParameterType::String, "The replacement."),
         ],
         Body::Fixed(ParameterType::String, replace),
     ),
@@ -49,7 +53,7 @@ pub(super) const TABLE: &[Builtin] = &[
 fn join(args: &[Value]) -> Result<Value, FunctionError> {
     let separator = text(args, 0)?;
     if args.len() < 2 {
-        return Err(FunctionError::new("at least one list is required behind the separator"));
+        return Err(FunctionError::new("at least one list is required after the separator"));
     }
     if args.iter().any(Value::contains_unknown) {
         return Ok(Value::unknown_of(Type::String));
@@ -58,9 +62,9 @@ fn join(args: &[Value]) -> Result<Value, FunctionError> {
     for (at, list) in args.iter().enumerate().skip(1) {
         for (element, value) in list.as_seq().into_iter().flatten().enumerate() {
             let text = value.as_str().ok_or_else(|| {
-                FunctionError::argument(at, "an element is null, which cannot be joined")
+                FunctionError::argument(at, "cannot join a null element")
                     .at(element)
-                    .hint("leave nulls out: `[for v in list : v if v != null]`")
+                    .hint("filter out nulls: `[for v in list : v if v != null]`")
             })?;
             bytes = bytes.and_then(|n| n.checked_add(text.len() + separator.len()));
         }
@@ -71,7 +75,7 @@ fn join(args: &[Value]) -> Result<Value, FunctionError> {
         joined.push_str(text);
         joined.push_str(separator);
     }
-    // Behind every element is one separator, so also behind the last, if there is one.
+    // Remove the trailing separator.
     joined.truncate(joined.len().saturating_sub(separator.len()));
     Ok(Value::text(&joined))
 }
@@ -87,7 +91,7 @@ fn split(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(strings(parts))
 }
 
-/// A list of texts, which may be empty.
+/// Builds a `list(string)` that keeps its type when empty.
 pub(super) fn strings(texts: Vec<Value>) -> Value {
     let element = texts.is_empty().then_some(Type::String);
     Value::list(Seq::typed(texts, element))
@@ -100,14 +104,14 @@ fn sort(args: &[Value]) -> Result<Value, FunctionError> {
     }
     let mut elements: Vec<Value> = list.as_seq().into_iter().flatten().cloned().collect();
     if let Some(at) = elements.iter().position(Value::is_null) {
-        return Err(FunctionError::new(format!("element {at} is null, which cannot be sorted"))
-            .hint("leave nulls out: `[for v in list : v if v != null]`"));
+        return Err(FunctionError::new(format!("cannot sort: element {at} is null"))
+            .hint("filter out nulls: `[for v in list : v if v != null]`"));
     }
     elements.sort_unstable_by(|a, b| a.as_str().cmp(&b.as_str()));
     Ok(strings(elements))
 }
 
-/// A list of texts that are not known yet, as long as this one.
+/// Returns a list of unknown strings with the same length as `list`.
 fn of_same_length(list: &Value) -> Value {
     match list.kind() {
         Kind::List(elements) => Value::list(
@@ -124,7 +128,7 @@ fn of_same_length(list: &Value) -> Value {
 
 pub(super) fn replace(args: &[Value]) -> Result<Value, FunctionError> {
     let (text, part, by) = (text(args, 0)?, text(args, 1)?, text(args, 2)?);
-    // The places cannot be more than the bytes and the end.
+    // There is at most one match per byte, plus one at the end.
     if (text.len() + 1).checked_mul(by.len()).is_none_or(|most| most > MAX_TEXT) {
         let places = text.matches(part).count();
         let removed = places * part.len();
@@ -142,17 +146,17 @@ mod tests {
     }
 
     #[test]
-    fn lists_are_joined_one_after_the_other() {
+    fn lists_are_joined_in_order() {
         let args = [Value::string("--"), texts(&["a", "b"]), texts(&[]), texts(&["c"])];
         assert_eq!(join(&args).expect("texts"), Value::string("a--b--c"));
         assert_eq!(join(&[Value::string("-"), texts(&[])]).expect("texts"), Value::string(""));
-        // What was two characters becomes one where the parts meet.
+        // Normalization composes characters across the join.
         let args = [Value::string("\u{301}"), texts(&["e", "x"])];
         assert_eq!(join(&args).expect("texts"), Value::string("éx"));
     }
 
     #[test]
-    fn a_null_element_is_named_by_its_place() {
+    fn a_null_element_reports_its_index() {
         let list = Value::list(vec![Value::string("a"), Value::null_of(Type::String)]);
         let error = join(&[Value::string("-"), texts(&["x"]), list]).expect_err("null");
         assert_eq!(error.argument, Some(2));
@@ -160,14 +164,14 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_separator_cuts_between_code_points() {
+    fn an_empty_separator_splits_code_points() {
         let parts = split(&[Value::string(""), Value::string("é👍🏽")]).expect("texts");
         assert_eq!(parts, texts(&["é", "👍", "🏽"]));
         assert_eq!(split(&[Value::string(""), Value::string("")]).expect("texts"), texts(&[]));
     }
 
     #[test]
-    fn a_sorted_list_is_as_long_as_before() {
+    fn sorting_preserves_length() {
         let list = Value::list(vec![Value::unknown_of(Type::String), Value::string("a")]);
         let sorted = sort(&[list]).expect("texts");
         assert_eq!(
@@ -180,7 +184,7 @@ mod tests {
     fn a_replacement_is_bounded() {
         let text = Value::string("a".repeat(1 << 16));
         assert!(replace(&[text.clone(), Value::string("a"), text.clone()]).is_err());
-        let few = replace(&[text.clone(), Value::string("b"), text.clone()]).expect("no place");
+        let few = replace(&[text.clone(), Value::string("b"), text.clone()]).expect("no match");
         assert_eq!(few, text);
     }
 

@@ -1,4 +1,4 @@
-//! Reading from maps, and searching lists.
+//! Map lookup and list membership.
 
 use strata_value::{Key, Kind, Type, Value, convert};
 
@@ -8,18 +8,23 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "lookup",
-        "Gives the element of a map or object under a key, or a default if there is none.",
+        "Returns the value for a key in a map or object, or a default if the key is missing.",
         &[
             Parameter::new("inputMap", ParameterType::Any, "The map or object.").or_marked(),
-            Parameter::new("key", ParameterType::String, "The key or the name.").or_marked(),
-            Parameter::new("default", ParameterType::Any, "What there is otherwise.").or_marked(),
+            Parameter::new("key", ParameterType::String, "The key or attribute name.").or_marked(),
+            Parameter::new(
+                "default",
+                ParameterType::Any,
+                "The value to return if the key is missing.",
+            )
+            .or_marked(),
         ],
         Body::Computed { result: lookup_type, body: lookup },
     )
     .nullable(),
     Builtin::new(
         "contains",
-        "Tells whether a list, tuple or set has an element equal to a value.",
+        "Returns whether a list, tuple or set contains a value.",
         &[
             Parameter::new("list", ParameterType::Any, "The list, tuple or set."),
             Parameter::new("value", ParameterType::Any, "The value to search for.").or_null(),
@@ -41,7 +46,7 @@ pub(super) fn lookup_type(args: &[Value]) -> Result<Type, FunctionError> {
             args.get(2).map(|default| default_of(default, &element)).transpose()?;
             Ok((*element).clone())
         }
-        _ => Err(no_map()),
+        _ => Err(not_a_map()),
     }
 }
 
@@ -56,7 +61,7 @@ pub(super) fn lookup(args: &[Value]) -> Result<Value, FunctionError> {
     let (entries, element) = match input.kind() {
         Kind::Map(entries) => (entries, element_type(&input)),
         Kind::Object(attributes) => (attributes, None),
-        _ => return Err(no_map()),
+        _ => return Err(not_a_map()),
     };
     let found = key.as_str().and_then(Key::known).and_then(|key| entries.get(key));
     let default = match (&element, default) {
@@ -64,26 +69,26 @@ pub(super) fn lookup(args: &[Value]) -> Result<Value, FunctionError> {
         (_, default) => default.cloned(),
     };
     let value = found.cloned().or(default).ok_or_else(no_key)?;
-    // An element that is not known yet may turn out to be under this key, says the reference.
+    // As in go-cty, any unknown element makes the result unknown.
     let value = if input.contains_unknown() { Value::unknown_of(value.ty()) } else { value };
     Ok(value.marked(marks | key_marks))
 }
 
-/// The default as an element of the map.
+/// Converts the default to the map's element type.
 fn default_of(default: &Value, element: &Type) -> Result<Value, FunctionError> {
     convert(default, element).map_err(|why| {
-        FunctionError::argument(2, "the default must be of the type of the elements of the map")
+        FunctionError::argument(2, "the default must have the same type as the map's elements")
             .detail(format!("the elements are {}: {why}", element.friendly_name()))
-            .hint("convert the default, or the map with `tomap`")
+            .hint("convert the default, or convert the map with `tomap`")
     })
 }
 
 fn no_key() -> FunctionError {
-    FunctionError::argument(1, "there is no element under this key")
-        .hint("give a default as the third argument, for example `null`")
+    FunctionError::argument(1, "the key was not found")
+        .hint("pass a default as the third argument, for example `null`")
 }
 
-fn no_map() -> FunctionError {
+fn not_a_map() -> FunctionError {
     FunctionError::argument(0, "a map or object is required")
 }
 
@@ -91,7 +96,7 @@ pub(super) fn contains(args: &[Value]) -> Result<Value, FunctionError> {
     let [collection, value] = args else { return Err(FunctionError::new("a value is required")) };
     let Some(elements) = collection.as_seq() else {
         return Err(FunctionError::new("a list, tuple or set is required")
-            .hint("ask for a key of a map or object with `contains(keys(…), …)`"));
+            .hint("to check for a key in a map or object, use `contains(keys(…), …)`"));
     };
     let mut may_be = false;
     for element in elements {

@@ -1,12 +1,12 @@
-//! Functions that bring keys and values together anew.
+//! `matchkeys` and `transpose`.
 
 use std::collections::BTreeMap;
 
 use strata_value::{ElementKey, Key, Kind, Map, Safety, Type, Value, convert, unify};
 
-use super::distinct::Distinct;
 use super::elements::{list_like, sorted_entries};
 use super::join::strings;
+use super::selection::Distinct;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const ANY_LIST: ParameterType<'static> = ParameterType::List(&ParameterType::Any);
@@ -15,7 +15,7 @@ const STRINGS: ParameterType<'static> = ParameterType::List(&ParameterType::Stri
 pub(super) const TERRAFORM: &[Builtin] = &[
     Builtin::new(
         "matchkeys",
-        "Gives the elements of a list whose keys, in another list, are among those searched for.",
+        "Returns the elements of a list whose corresponding keys are in a search list.",
         &[
             Parameter::new("values", ANY_LIST, "The elements to choose from."),
             Parameter::new("keys", ANY_LIST, "A key for each element."),
@@ -25,7 +25,7 @@ pub(super) const TERRAFORM: &[Builtin] = &[
     ),
     Builtin::new(
         "transpose",
-        "Turns a map of lists of texts round: each text becomes a key, with the keys it stood under.",
+        "Swaps the keys and values in a map of lists of strings.",
         &[Parameter::new("values", ParameterType::Map(&STRINGS), "The map of lists.")],
         Body::Fixed(ParameterType::Map(&STRINGS), transpose),
     ),
@@ -36,7 +36,7 @@ fn match_keys(args: &[Value]) -> Result<Value, FunctionError> {
         return Err(FunctionError::new("values, keys and the keys to search for are required"));
     };
     let common = unify(&[keys.ty(), wanted.ty()], Safety::Unsafe).ok_or_else(|| {
-        FunctionError::argument(2, "the keys to search for are of another type than the keys")
+        FunctionError::argument(2, "the keys and the search list have different types")
     })?;
     let in_common = |at: usize, list: &Value| {
         convert(list, &common.ty)
@@ -48,7 +48,7 @@ fn match_keys(args: &[Value]) -> Result<Value, FunctionError> {
     };
     if elements.len() != key_of_each.len() {
         let (values, keys) = (elements.len(), key_of_each.len());
-        let message = format!("there must be as many keys as values, not {keys} and {values}");
+        let message = format!("the numbers of keys and values differ: {keys} and {values}");
         return Err(FunctionError::argument(1, message));
     }
     if keys.contains_unknown() || wanted.contains_unknown() {
@@ -69,7 +69,7 @@ fn transpose(args: &[Value]) -> Result<Value, FunctionError> {
     let mut turned: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for (key, texts) in input.elements().into_iter().flatten() {
         let ElementKey::Name(key) = key else { continue };
-        let null = || FunctionError::argument(0, "it must not contain null").at(key);
+        let null = || FunctionError::argument(0, "the map must not contain null").at(key);
         let Kind::List(texts) = texts.kind() else { return Err(null()) };
         for text in texts {
             turned.entry(text.as_str().ok_or_else(null)?).or_default().push(key.to_value());

@@ -1,4 +1,4 @@
-//! Maps and objects put together.
+//! Merging maps and objects.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "merge",
-    "Puts maps or objects together; of equal keys the last counts.",
+    "Merges maps or objects. If a key repeats, the last value wins.",
     &[],
     Body::Computed { result: merge_type, body: merge },
 )
@@ -27,7 +27,7 @@ fn merge_type(args: &[Value]) -> Result<Type, FunctionError> {
         let (arg, _) = arg.unmark();
         let ty = match arg.ty() {
             Type::Dynamic => return Ok(Type::Dynamic),
-            // As if it had no attributes.
+            // A null object contributes no attributes.
             Type::Object(object) if arg.is_null() => {
                 attributes.extend(object.iter().map(|(name, a)| (name, a.ty.clone())));
                 Type::object::<Key>([])
@@ -43,7 +43,7 @@ fn merge_type(args: &[Value]) -> Result<Type, FunctionError> {
             }
             (Type::Map(_), Kind::Null) => {}
             (Type::Map(_), _) => all_known = false,
-            _ => return Err(no_mapping(&ty)),
+            _ => return Err(not_a_map(&ty)),
         }
         match &first {
             None => first = Some(ty),
@@ -57,7 +57,7 @@ fn merge_type(args: &[Value]) -> Result<Type, FunctionError> {
     })
 }
 
-fn no_mapping(found: &Type) -> FunctionError {
+fn not_a_map(found: &Type) -> FunctionError {
     FunctionError::new(format!("maps or objects are required, not {}", found.friendly_name()))
 }
 
@@ -78,11 +78,11 @@ fn merge(args: &[Value]) -> Result<Value, FunctionError> {
                     untyped = true;
                     arg
                 }
-                other if !untyped => return Err(no_mapping(&other)),
+                other if !untyped => return Err(not_a_map(&other)),
                 _ => arg,
             },
-            _ if untyped => keyed_by_elements(&arg).ok_or_else(|| no_mapping(&arg.ty()))?,
-            _ => return Err(no_mapping(&arg.ty())),
+            _ if untyped => keyed_by_elements(&arg).ok_or_else(|| not_a_map(&arg.ty()))?,
+            _ => return Err(not_a_map(&arg.ty())),
         };
         parts.push(part);
     }
@@ -90,7 +90,7 @@ fn merge(args: &[Value]) -> Result<Value, FunctionError> {
     let mut maps = parts.iter().filter_map(Value::as_map).filter(|map| !map.is_empty());
     let (first, second) = (maps.next(), maps.next());
     let merged = match (first, second, &element) {
-        // One whose elements tell their type, as it is.
+        // A single map with no declared element type can be shared.
         (Some(only), None, None) => Value::object(only.clone()),
         (Some(only), None, Some(_)) => Value::map(only.clone()),
         _ => {
@@ -105,8 +105,8 @@ fn merge(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(merged.marked(marks))
 }
 
-/// The object that the reference takes a sequence for behind a null of unknown type, where it does not
-/// look at types: one without elements, or a set of texts that are names and values at once.
+/// After an untyped null, go-cty skips its type check. It then accepts an empty sequence, or a set
+/// of strings whose elements serve as both keys and values.
 fn keyed_by_elements(value: &Value) -> Option<Value> {
     let elements = value.as_seq()?;
     let is_set = matches!(value.kind(), Kind::Set(_));
@@ -117,11 +117,12 @@ fn keyed_by_elements(value: &Value) -> Option<Value> {
     Some(Value::object(entries.into_iter().collect::<Map>()))
 }
 
-/// The element type of the maps, if all are maps of one type: else the result is an object.
+/// Returns the element type if all parts are maps of the same type. Otherwise `merge` returns an
+/// object.
 fn element_of_all(parts: &[Value]) -> Option<Arc<Type>> {
     let mut all: Option<Arc<Type>> = None;
     for part in parts {
-        // Looking at the kind first spares making the type of an object.
+        // Checking the kind first avoids building an object's type.
         let element = match part.kind() {
             Kind::Map(_) | Kind::Null => match part.ty() {
                 Type::Map(element) => element,

@@ -1,12 +1,13 @@
-//! The functions of HCL and of its users, by families.
+//! The built-in functions.
 //!
-//! Each file has a table of rows ([`Builtin`]): name, typed parameters, documentation,
-//! body. Signatures, help and completion are made from them.
+//! Each function is a [`Builtin`], which provides the data for calls, help and completion.
+//!
+//! Without the `hashes`, `regex` or `yaml` feature, the tables keep that feature's function names.
+//! Calling one reports `hcl-function-disabled`, which `try` and `can` do not catch.
 
 mod access;
 mod aggregate;
 mod argument;
-mod arithmetic;
 mod bytes;
 mod case;
 mod charset;
@@ -17,72 +18,76 @@ mod comparison;
 mod conversion;
 mod csv;
 mod date;
-mod distinct;
+#[cfg(any(test, not(all(feature = "hashes", feature = "regex", feature = "yaml"))))]
+mod disabled;
 mod elements;
 mod encoding;
 mod flatten;
 mod format;
+#[cfg(feature = "hashes")]
 mod hash;
 mod join;
 mod json;
 mod lookup;
-mod mapping;
+mod map;
 mod matching;
 mod merge;
 mod network;
 mod number;
 mod parse_int;
-mod path;
 mod prefix;
 mod range;
+#[cfg(feature = "regex")]
 mod regex;
-mod search;
 mod selection;
-mod sensitivity;
 mod sequence;
 mod set;
 mod set_product;
 mod slice;
-mod special;
+mod string;
 mod terraform;
-mod text;
 mod trim;
-mod unicode;
+#[cfg(feature = "yaml")]
 mod yaml;
 mod zipmap;
 
 use std::sync::OnceLock;
 
+#[cfg(not(feature = "hashes"))]
+use self::disabled::hash;
+#[cfg(not(feature = "regex"))]
+use self::disabled::regex;
+#[cfg(not(feature = "yaml"))]
+use self::disabled::yaml;
+#[cfg(feature = "hashes")]
+pub use self::hash::hash_of_bytes;
 use crate::{Builtin, Functions};
 
-/// The functions of the reference: the standard library of its values and the extensions that the
-/// conformance vectors use.
+/// Returns go-cty's standard library, plus HCL's `try`, `can` and `convert` extensions.
 pub fn reference() -> &'static Functions {
     static TABLE: OnceLock<Functions> = OnceLock::new();
     TABLE.get_or_init(|| REFERENCE.iter().copied().flatten().collect())
 }
 
-/// All functions: those of the reference and the pure ones that users of Terraform know.
+/// Returns the [`reference()`] functions, plus Terraform's pure functions with other names.
 pub fn standard() -> &'static Functions {
     static TABLE: OnceLock<Functions> = OnceLock::new();
     TABLE.get_or_init(|| REFERENCE.iter().chain(TERRAFORM).copied().flatten().collect())
 }
 
-/// All functions as Terraform has them: of those whose names are the same in the reference, `coalesce`,
-/// `contains`, `index`, `length`, `lookup` and `replace` do something else there.
+/// Returns the [`standard`] functions, but with Terraform's versions of `coalesce`, `contains`,
+/// `index`, `length`, `lookup` and `replace`.
 pub fn terraform() -> &'static Functions {
     static TABLE: OnceLock<Functions> = OnceLock::new();
     TABLE.get_or_init(|| {
-        // Of one name the last row counts.
+        // Later entries override earlier ones.
         let tables = REFERENCE.iter().chain(TERRAFORM).chain([&terraform::TABLE]);
         tables.copied().flatten().collect()
     })
 }
 
-/// The tables of the functions of the reference.
 const REFERENCE: &[&[Builtin]] = &[
     access::TABLE,
-    arithmetic::TABLE,
     bytes::TABLE,
     case::TABLE,
     choice::TABLE,
@@ -95,7 +100,7 @@ const REFERENCE: &[&[Builtin]] = &[
     join::TABLE,
     json::TABLE,
     lookup::TABLE,
-    mapping::TABLE,
+    map::TABLE,
     merge::TABLE,
     number::TABLE,
     parse_int::TABLE,
@@ -106,13 +111,13 @@ const REFERENCE: &[&[Builtin]] = &[
     set::TABLE,
     set_product::TABLE,
     slice::TABLE,
-    special::REFERENCE,
-    text::TABLE,
+    choice::REFERENCE,
+    string::TABLE,
     trim::TABLE,
     zipmap::TABLE,
 ];
 
-/// The tables of the functions that users of Terraform know besides.
+/// The functions that Terraform adds.
 const TERRAFORM: &[&[Builtin]] = &[
     aggregate::TERRAFORM,
     date::TERRAFORM,
@@ -120,10 +125,10 @@ const TERRAFORM: &[&[Builtin]] = &[
     hash::TERRAFORM,
     matching::TERRAFORM,
     network::TERRAFORM,
-    path::TERRAFORM,
-    search::TERRAFORM,
-    sensitivity::TERRAFORM,
-    special::TERRAFORM,
+    trim::TERRAFORM,
+    string::TERRAFORM,
+    conversion::TERRAFORM,
+    choice::TERRAFORM,
     yaml::TERRAFORM,
 ];
 
@@ -132,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_row_is_complete_and_has_a_name_of_its_own() {
+    fn functions_are_documented_and_uniquely_named() {
         let mut rows: Vec<&Builtin> =
             REFERENCE.iter().chain(TERRAFORM).copied().flatten().collect();
         let mut names: Vec<&str> = rows.iter().map(|row| row.name).collect();

@@ -1,4 +1,4 @@
-//! Whole numbers from digits in some base.
+//! Parsing integers in bases 2 to 62.
 
 use dashu_int::IBig;
 use strata_value::{Type, Value};
@@ -10,9 +10,9 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "parseint",
-    "Reads a whole number written in some base.",
+    "Parses a whole number in the given base.",
     &[
-        Parameter::new("number", ParameterType::Any, "The digits, a string; a sign may precede."),
+        Parameter::new("number", ParameterType::Any, "A string of digits with an optional sign."),
         Parameter::new(
             "base",
             ParameterType::Number,
@@ -31,8 +31,7 @@ fn parse_int_type(args: &[Value]) -> Result<Type, FunctionError> {
     Ok(Type::Number)
 }
 
-/// The greatest number of digits that are read. In the smallest base so many bits are beyond all
-/// numbers.
+/// Even in base 2, this many digits exceed the range of numbers.
 const MAX_DIGITS: usize = 50_000;
 
 fn parse_int(args: &[Value]) -> Result<Value, FunctionError> {
@@ -50,16 +49,15 @@ fn parse_int(args: &[Value]) -> Result<Value, FunctionError> {
     if digits.len() > MAX_DIGITS {
         return Err(FunctionError::argument(0, format!("more than {MAX_DIGITS} digits")));
     }
-    // Each digit goes through the number that is read so far.
+    // Parsing is quadratic, because each digit multiplies the whole number so far.
     spend_in_function((digits.len() as u64).pow(2) / 4000)?;
     let number = integer(digits, base).ok_or_else(|| {
-        FunctionError::argument(0, format!("this is no whole number in base {base}"))
-            .detail(format!("the text is {digits:?}"))
+        FunctionError::argument(0, format!("not a valid whole number in base {base}"))
+            .detail(format!("the string is {digits:?}"))
     })?;
     Value::from_integer(number).map_err(|e| FunctionError { argument: Some(0), ..failed(&e) })
 }
 
-/// The integer of digits in a base up to 62, with an optional sign.
 fn integer(text: &str, base: u32) -> Option<IBig> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     if digits.is_empty() {
@@ -102,9 +100,13 @@ mod tests {
         assert_eq!(parsed("+007", 8).as_deref(), Ok("7"));
         for (digits, base) in [("", 10), ("-", 10), ("2", 2), ("1_0", 10), ("0x1f", 16), ("٣", 10)]
         {
-            assert_eq!(parsed(digits, base).expect_err("no number").argument, Some(0), "{digits}");
+            assert_eq!(
+                parsed(digits, base).expect_err("not a number").argument,
+                Some(0),
+                "{digits}"
+            );
         }
-        assert_eq!(parsed("1", 63).expect_err("no base").argument, Some(1));
+        assert_eq!(parsed("1", 63).expect_err("invalid base").argument, Some(1));
         assert!(parsed(&"1".repeat(60_000), 2).is_err());
     }
 }

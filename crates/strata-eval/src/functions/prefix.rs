@@ -3,19 +3,18 @@
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// A network: the addresses that begin with the same bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Prefix {
     /// The first address.
     pub(super) start: u128,
-    /// The number of bits that all addresses share.
+    /// The prefix length in bits.
     pub(super) length: u32,
-    /// The number of bits of an address: 32 or 128.
+    /// The address width: 32 or 128.
     pub(super) bits: u32,
 }
 
 impl Prefix {
-    /// The network of a text such as `10.0.0.0/8`; bits behind the prefix do not count.
+    /// Parses CIDR notation such as `10.0.0.0/8`, ignoring the host bits.
     pub(super) fn parse(text: &str) -> Option<Self> {
         let (address, length) = text.split_once('/')?;
         let Self { start, bits, .. } = Self::of_address(address)?;
@@ -25,7 +24,7 @@ impl Prefix {
         Some(Self { start: start & !prefix.host_mask(length), ..prefix })
     }
 
-    /// The network of one address.
+    /// Parses an address as a single-host network.
     pub(super) fn of_address(text: &str) -> Option<Self> {
         Some(match text.parse().or_else(|_| without_zeros(text).parse()).ok()? {
             IpAddr::V4(address) => Self { start: u32::from(address).into(), length: 32, bits: 32 },
@@ -33,17 +32,15 @@ impl Prefix {
         })
     }
 
-    /// The bits behind a prefix of this length, all set.
     pub(super) fn host_mask(&self, length: u32) -> u128 {
         1u128.checked_shl(self.bits - length).map_or(u128::MAX, |size| size - 1)
     }
 
-    /// The last address.
     pub(super) fn last(&self) -> u128 {
         self.start | self.host_mask(self.length)
     }
 
-    /// An address of the same protocol as text.
+    /// Formats an address in this network's IP version.
     pub(super) fn address_text(&self, address: u128) -> String {
         if self.bits == 32 {
             Ipv4Addr::from(address as u32).to_string()
@@ -53,7 +50,7 @@ impl Prefix {
     }
 }
 
-/// An address without leading zeros, with which Terraform reads decimal numbers (`internal/ipaddr`).
+/// Strips leading zeros, which Terraform accepts and reads as decimal (`internal/ipaddr`).
 fn without_zeros(text: &str) -> String {
     let number = |part: &str| {
         let digits = part.trim_start_matches('0');

@@ -1,4 +1,4 @@
-//! Lists of numbers.
+//! The `range` function.
 
 use strata_value::{Seq, Type, Value, cmp_numbers};
 
@@ -6,14 +6,18 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "range",
-    "Makes a list of numbers: up to a limit, or from a start to a limit, in steps.",
+    "Returns the numbers from a start up to a limit, excluding the limit.",
     &[],
     Body::Fixed(ParameterType::List(&ParameterType::Number), range),
 )
-.variadic(Parameter::new("params", ParameterType::Number, "Limit; start and limit; and step."))];
+.variadic(Parameter::new(
+    "params",
+    ParameterType::Number,
+    "The limit, optionally with a start before it and a step after it.",
+))];
 
 fn range(args: &[Value]) -> Result<Value, FunctionError> {
-    /// The reference stops here too.
+    /// The same limit as in go-cty.
     const MAX_NUMBERS: usize = 1024;
     let (zero, one, minus_one) = (Value::count(0), Value::count(1), Value::count(-1));
     let less = |a: &Value, b: &Value| cmp_numbers(a, b).is_some_and(std::cmp::Ordering::is_lt);
@@ -28,14 +32,14 @@ fn range(args: &[Value]) -> Result<Value, FunctionError> {
     if down && less(start, end) {
         return Err(FunctionError::argument(
             1,
-            "the limit must be less than the start, for the step is negative",
+            "the limit must be less than the start when the step is negative",
         )
         .hint("make the step positive"));
     }
     if !down && less(end, start) {
         return Err(FunctionError::argument(
             1,
-            "the limit must be greater than the start, for the step is positive",
+            "the limit must be greater than the start when the step is positive",
         )
         .hint("make the step negative"));
     }
@@ -43,8 +47,10 @@ fn range(args: &[Value]) -> Result<Value, FunctionError> {
     let mut next = start.clone();
     while if down { less(end, &next) } else { less(&next, end) } {
         if numbers.len() == MAX_NUMBERS {
-            return Err(FunctionError::new(format!("there are more than {MAX_NUMBERS} numbers"))
-                .hint("bring start and limit together, or take a greater step"));
+            return Err(FunctionError::new(format!(
+                "the range has more than {MAX_NUMBERS} numbers"
+            ))
+            .hint("use a smaller range or a larger step"));
         }
         numbers.push(next.clone());
         next = next.add(step).map_err(|why| FunctionError::new(why.to_string()))?;

@@ -1,27 +1,27 @@
-//! Functions that make lists and tuples of others.
+//! Concatenating and reversing sequences.
 
 use strata_value::{Kind, Marks, Safety, Seq, Type, Value, convert, unify};
 
-use super::elements::{list_like, no_sequence, sequence};
+use super::elements::{list_like, not_a_sequence, sequence};
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "concat",
-        "Puts lists or tuples one after the other.",
+        "Concatenates lists or tuples.",
         &[],
         Body::Computed { result: concat_type, body: concat },
     )
     .variadic(Parameter::new("seqs", ParameterType::Any, "The lists and tuples.").or_marked()),
     Builtin::new(
         "reverse",
-        "Turns the order of a list or tuple round.",
+        "Reverses a list or tuple.",
         &[Parameter::new("list", ParameterType::Any, "The list or tuple.").or_marked()],
         Body::Computed { result: reverse_type, body: reverse },
     ),
 ];
 
-/// The type of the concatenation where it is a list: all are lists of types with one in common.
+/// Returns the result type if all arguments are lists with a common element type.
 fn common_list_type(args: &[Value]) -> Option<Type> {
     let is_list = |arg: &Value| {
         let bare = arg.reveal(arg.marks());
@@ -54,7 +54,7 @@ fn concat_type(args: &[Value]) -> Result<Type, FunctionError> {
                 types.extend(std::iter::repeat_n((*element).clone(), seq.len()));
             }
             (Type::List(_), None) => return Ok(Type::Dynamic),
-            (other, _) => return Err(no_sequence(at, &other)),
+            (other, _) => return Err(not_a_sequence(at, &other)),
         }
     }
     Ok(Type::tuple(types))
@@ -74,11 +74,8 @@ fn concat(args: &[Value]) -> Result<Value, FunctionError> {
     if let Some(list) = common_list_type(args) {
         let part = |(at, arg): (usize, &Value)| {
             convert(&arg.reveal(arg.marks()), &list).map_err(|why| {
-                FunctionError::argument(
-                    at,
-                    "the elements do not convert to those of the other lists",
-                )
-                .detail(format!("the result is {}: {why}", list.friendly_name()))
+                FunctionError::argument(at, "cannot convert the elements to match the other lists")
+                    .detail(format!("the result is {}: {why}", list.friendly_name()))
             })
         };
         let parts: Vec<Value> = args.iter().enumerate().map(part).collect::<Result<_, _>>()?;
@@ -88,15 +85,15 @@ fn concat(args: &[Value]) -> Result<Value, FunctionError> {
     for (at, arg) in args.iter().enumerate() {
         let (arg, _) = arg.unmark();
         if sequence(&arg).is_none() {
-            return Err(no_sequence(at, &arg.ty()));
+            return Err(not_a_sequence(at, &arg.ty()));
         }
         parts.push(arg);
     }
     Ok(Value::tuple(together(&parts)).marked(marks))
 }
 
-/// A list of elements that are of the element type of a list type, or if that is not known, of one type
-/// but for nulls and unknown values of unknown type, which become of that type.
+/// Builds a list of type `list`. If its element type is dynamic, untyped nulls and unknowns take
+/// the type of the other elements.
 fn list_of(mut elements: Vec<Value>, list: &Type) -> Result<Value, FunctionError> {
     let declared = list.element().filter(|element| !element.has_dynamic());
     if let Some(element) = declared {
@@ -107,7 +104,7 @@ fn list_of(mut elements: Vec<Value>, list: &Type) -> Result<Value, FunctionError
         return Ok(Value::list(Seq::typed(elements, Some(Type::Dynamic))));
     };
     if types.any(|ty| ty != element) {
-        return Err(FunctionError::new("the elements of the lists have no type in common"));
+        return Err(FunctionError::new("the list elements have no common type"));
     }
     for value in &mut elements {
         *value = convert(value, &element).map_err(|why| FunctionError::new(why.to_string()))?;
@@ -119,7 +116,7 @@ fn reverse_type(args: &[Value]) -> Result<Type, FunctionError> {
     match args[0].ty() {
         Type::Tuple(elements) => Ok(Type::Tuple(elements.iter().rev().cloned().collect())),
         Type::List(element) | Type::Set(element) => Ok(Type::List(element)),
-        other => Err(no_sequence(0, &other)),
+        other => Err(not_a_sequence(0, &other)),
     }
 }
 
@@ -129,7 +126,7 @@ fn reverse(args: &[Value]) -> Result<Value, FunctionError> {
     let result = match input.kind() {
         Kind::Tuple(seq) => Value::tuple(reversed(seq)),
         Kind::List(seq) | Kind::Set(seq) => list_like(&input, reversed(seq)),
-        _ => return Err(no_sequence(0, &input.ty())),
+        _ => return Err(not_a_sequence(0, &input.ty())),
     };
     Ok(result.marked(marks))
 }

@@ -1,19 +1,20 @@
-//! Functions over sets.
+//! Set functions.
 
 use strata_value::{Safety, Type, Value, convert, unify};
 
-use super::distinct::odd;
+use super::selection::odd;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const ANY_SET: ParameterType<'static> = ParameterType::Set(&ParameterType::Any);
 const FIRST: Parameter<'static> =
     Parameter::new("first_set", ANY_SET, "The first set.").or_dynamic();
-const OTHERS: Parameter<'static> = Parameter::new("other_sets", ANY_SET, "More sets.").or_dynamic();
+const OTHERS: Parameter<'static> =
+    Parameter::new("other_sets", ANY_SET, "Additional sets.").or_dynamic();
 
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "sethaselement",
-        "Tells whether a set has an element.",
+        "Returns whether a set contains a value.",
         &[
             Parameter::new("set", ANY_SET, "The set.").or_dynamic(),
             Parameter::new("elem", ParameterType::Any, "The value to search for.").or_dynamic(),
@@ -24,37 +25,37 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "setunion",
-        "Gives the elements that any of the sets has.",
+        "Returns the elements that are in any of the sets.",
         &[FIRST],
         Body::Computed { result: common_type, body: union },
     )
     .variadic(OTHERS),
     Builtin::new(
         "setintersection",
-        "Gives the elements that all of the sets have.",
+        "Returns the elements that are in all of the sets.",
         &[FIRST],
         Body::Computed { result: common_type, body: intersection },
     )
     .variadic(OTHERS),
     Builtin::new(
         "setsubtract",
-        "Gives the elements of a set that another one does not have.",
+        "Returns the elements of the first set that are not in the second.",
         &[
             Parameter::new("a", ANY_SET, "The set.").or_dynamic(),
-            Parameter::new("b", ANY_SET, "The elements to leave out.").or_dynamic(),
+            Parameter::new("b", ANY_SET, "The elements to remove.").or_dynamic(),
         ],
         Body::Computed { result: common_type, body: subtract },
     ),
     Builtin::new(
         "setsymmetricdifference",
-        "Gives the elements that exactly one of two sets has; of more sets, one after the other.",
+        "Returns the elements that are in exactly one of two sets. Additional sets are applied in order.",
         &[FIRST],
         Body::Computed { result: common_type, body: symmetric_difference },
     )
     .variadic(OTHERS),
 ];
 
-/// The type that all sets have in common. Empty ones of unknown type fit any.
+/// An empty untyped set is compatible with any type.
 fn common_type(sets: &[Value]) -> Result<Type, FunctionError> {
     let is_open = |set: &Value, element: &Type| {
         *element == Type::Dynamic && set.as_seq().is_some_and(|seq| seq.is_empty())
@@ -74,8 +75,8 @@ fn common_type(sets: &[Value]) -> Result<Type, FunctionError> {
     Ok(Type::set(common.ty))
 }
 
-/// The sets in the type they have in common, and that type; `None` where it matters that one of them
-/// has something unknown in it.
+/// Converts the sets to their common type. Returns `None` if unknown elements make the result
+/// unknown.
 fn in_common(
     sets: &[Value],
     known_only: bool,
@@ -84,13 +85,13 @@ fn in_common(
     let mut converted: Vec<Value> = Vec::with_capacity(sets.len());
     for (at, set) in sets.iter().enumerate() {
         let set = convert(set, &ty).map_err(|why| {
-            FunctionError::argument(at, "the elements do not convert to those of the other sets")
+            FunctionError::argument(at, "cannot convert the elements to match the other sets")
                 .detail(format!("the result is {}: {why}", ty.friendly_name()))
         })?;
         if known_only && set.contains_unknown() {
             return Ok(None);
         }
-        // What the type of a null will be might have to be known.
+        // An untyped null can leave the types different even after conversion.
         if converted.first().is_some_and(|first| first.ty() != set.ty()) {
             return Err(no_common_type());
         }
@@ -100,11 +101,10 @@ fn in_common(
 }
 
 fn no_common_type() -> FunctionError {
-    FunctionError::new("the elements of the sets have no type in common")
-        .hint("convert them first, as in `[for v in set : tostring(v)]`")
+    FunctionError::new("the set elements have no common type")
+        .hint("convert them first, for example `[for v in set : tostring(v)]`")
 }
 
-/// A set of elements of other sets of a type.
 fn set_of(elements: Vec<Value>, ty: &Type) -> Value {
     Value::set_of(elements, ty.element().map(|element| (**element).clone()))
 }
@@ -119,7 +119,7 @@ fn union(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(set_of(elements, &ty))
 }
 
-/// Combines sets that are wholly known: what is unknown might be equal to anything.
+/// The result is unknown if any element is, because that element could equal any other.
 fn combined(
     args: &[Value],
     combine: fn(&[Value], &Type) -> Result<Value, FunctionError>,

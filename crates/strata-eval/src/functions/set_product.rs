@@ -7,7 +7,7 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "setproduct",
-    "Gives all combinations of one element of each set, list or tuple; a list unless a set is there.",
+    "Returns the Cartesian product of sets, lists or tuples. The result is a set if any argument is, and a list otherwise.",
     &[],
     Body::Computed { result: product_type, body: product },
 )
@@ -17,7 +17,7 @@ pub(super) const TABLE: &[Builtin] = &[Builtin::new(
         .or_unknown(),
 )];
 
-/// Above these lengths the reference says nothing about the length of an unknown product.
+/// Above these lengths, go-cty does not refine the length of an unknown product.
 const MAX_KNOWN_FACTOR: u64 = 1024;
 const MAX_KNOWN_LENGTH: u64 = 2048;
 
@@ -37,7 +37,7 @@ fn product_type(args: &[Value]) -> Result<Type, FunctionError> {
             Type::Tuple(elements) if elements.is_empty() => Type::Dynamic,
             Type::Tuple(elements) => {
                 let common = unify(elements.iter(), Safety::Unsafe).ok_or_else(|| {
-                    FunctionError::argument(at, "the elements have no type in common")
+                    FunctionError::argument(at, "the elements have no common type")
                 })?;
                 common.ty
             }
@@ -59,7 +59,7 @@ fn product(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(product.marked(marks))
 }
 
-/// The elements of a set, list or tuple of known length.
+/// Returns the elements of a sequence whose length is known.
 fn known_elements(set: &Value) -> Option<&Seq> {
     let elements = set.as_seq()?;
     let is_counted = !matches!(set.kind(), Kind::Set(_)) || exact_length(set).is_some();
@@ -85,14 +85,14 @@ fn combinations(sets: &[&Seq], ty: &Type) -> Result<Value, FunctionError> {
     let count = count.filter(|n| n.checked_mul(sets.len()).is_some_and(|all| all <= MAX_ELEMENTS));
     let Some(count) = count else {
         return Err(FunctionError::new(format!(
-            "the combinations have more than {MAX_ELEMENTS} elements"
+            "the product would have more than {MAX_ELEMENTS} elements"
         )));
     };
     let mut converted = Vec::with_capacity(sets.len());
     for (set, ty) in sets.iter().zip(types.iter()) {
         let elements: Result<Vec<Value>, _> = set.iter().map(|value| convert(value, ty)).collect();
         let elements = elements.map_err(|why| no_common_type().detail(why.to_string()))?;
-        // A null whose type is not known yet does not go with other elements.
+        // An untyped null cannot be mixed with typed elements.
         let is_open = ty.has_dynamic() && !set.is_empty();
         if is_open && elements.iter().any(|value| value.ty() != elements[0].ty()) {
             return Err(no_common_type());
@@ -109,7 +109,7 @@ fn combinations(sets: &[&Seq], ty: &Type) -> Result<Value, FunctionError> {
         Value::tuple(elements)
     };
     let all: Vec<Value> = (0..count).map(nth).collect();
-    // Elements know better than a dynamic type what they are.
+    // The elements' own types are more precise than a dynamic type.
     let declared = Some(combination).filter(|ty| all.is_empty() || !ty.has_dynamic());
     Ok(match ty {
         Type::List(_) => Value::list(Seq::typed(all, declared)),
@@ -118,10 +118,10 @@ fn combinations(sets: &[&Seq], ty: &Type) -> Result<Value, FunctionError> {
 }
 
 fn no_common_type() -> FunctionError {
-    FunctionError::new("the elements of a tuple have no type in common")
+    FunctionError::new("the tuple elements have no common type")
 }
 
-/// A product whose length is not known: at most that of the longest sets there can be.
+/// Returns an unknown product, bounded by the maximum lengths of its factors.
 fn unknown_product(sets: &[Value], ty: Type) -> Result<Value, FunctionError> {
     let unknown = Value::unknown_of(ty);
     let mut most = 1;
@@ -139,7 +139,7 @@ fn unknown_product(sets: &[Value], ty: Type) -> Result<Value, FunctionError> {
             return Ok(unknown);
         }
     }
-    // Combinations that turn out to be equal leave one, at least.
+    // Even if all combinations turn out to be equal, one remains.
     let refined = match most {
         0 => unknown.refine().length_max(0),
         _ => unknown.refine().length_min(1).length_max(most),

@@ -1,9 +1,9 @@
-//! Functions that cut lists and tuples.
+//! Slicing lists and tuples.
 
 use strata_value::{Kind, Seq, Type, Value};
 
 use super::argument::{whole, whole_number};
-use super::elements::{is_sequence, list_like, no_sequence, sequence};
+use super::elements::{is_sequence, list_like, not_a_sequence, sequence};
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const ANY_LIST: ParameterType<'static> = ParameterType::List(&ParameterType::Any);
@@ -11,21 +11,25 @@ const ANY_LIST: ParameterType<'static> = ParameterType::List(&ParameterType::Any
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "slice",
-        "Gives a part of a list or tuple.",
+        "Returns a range of elements from a list or tuple.",
         &[
             Parameter::new("list", ParameterType::Any, "The list or tuple.").or_marked(),
-            Parameter::new("start_index", ParameterType::Number, "The index of the first element."),
-            Parameter::new("end_index", ParameterType::Number, "The index behind the last one."),
+            Parameter::new("start_index", ParameterType::Number, "The start index, inclusive."),
+            Parameter::new("end_index", ParameterType::Number, "The end index, exclusive."),
         ],
         Body::Computed { result: slice_type, body: slice },
     ),
     Builtin::new(
         "chunklist",
-        "Cuts a list into lists of a length; the last may be shorter.",
+        "Splits a list into chunks of a fixed size. The last chunk may be shorter.",
         &[
-            Parameter::new("list", ANY_LIST, "The list to cut.").or_marked(),
-            Parameter::new("size", ParameterType::Number, "The length; 0 does not cut at all.")
-                .or_marked(),
+            Parameter::new("list", ANY_LIST, "The list to split.").or_marked(),
+            Parameter::new(
+                "size",
+                ParameterType::Number,
+                "The chunk size, or 0 for a single chunk.",
+            )
+            .or_marked(),
         ],
         Body::Computed { result: |args| Ok(Type::list(args[0].ty())), body: chunklist },
     ),
@@ -35,7 +39,7 @@ fn slice_type(args: &[Value]) -> Result<Type, FunctionError> {
     let list = args[0].reveal(args[0].marks());
     let ty = list.ty();
     if !is_sequence(&ty) {
-        return Err(no_sequence(0, &ty));
+        return Err(not_a_sequence(0, &ty));
     }
     let ends = slice_ends(&list, args)?;
     match (ty, ends) {
@@ -49,7 +53,7 @@ fn slice_type(args: &[Value]) -> Result<Type, FunctionError> {
 
 fn slice(args: &[Value]) -> Result<Value, FunctionError> {
     let (list, marks) = args[0].unmark();
-    let Some(elements) = sequence(&list) else { return Err(no_sequence(0, &list.ty())) };
+    let Some(elements) = sequence(&list) else { return Err(not_a_sequence(0, &list.ty())) };
     let (start, end) = slice_ends(&list, args)?.unwrap_or((0, 0));
     let part = elements.get(start..end).unwrap_or_default().to_vec();
     let part = match list.kind() {
@@ -59,8 +63,7 @@ fn slice(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(part.marked(marks))
 }
 
-/// Where the slice begins and ends, if both are known: an unknown end does not hide that the other
-/// one is wrong.
+/// Returns the bounds if both are known. A known bound is validated even if the other is unknown.
 fn slice_ends(list: &Value, args: &[Value]) -> Result<Option<(usize, usize)>, FunctionError> {
     let len = match list.ty() {
         Type::Tuple(elements) => Some(elements.len() as u64),
@@ -78,7 +81,7 @@ fn slice_ends(list: &Value, args: &[Value]) -> Result<Option<(usize, usize)>, Fu
             return Err(error(format!("the {name} index must be a whole number")));
         };
         match (u64::try_from(index), len) {
-            (Err(_), _) => Err(error(format!("the {name} index must not be less than 0"))),
+            (Err(_), _) => Err(error(format!("the {name} index must not be negative"))),
             (Ok(index), Some(len)) if index > len => Err(error(format!(
                 "the {name} index must not be greater than the length of the list"
             ))
@@ -100,9 +103,9 @@ fn chunklist(args: &[Value]) -> Result<Value, FunctionError> {
     let [list, size] = args else { return Err(FunctionError::new("a size is required")) };
     let ((list, list_marks), (size, size_marks)) = (list.unmark(), size.unmark());
     let size = usize::try_from(whole(&[size], 0, "size")?).map_err(|_| {
-        FunctionError::new("`size` must not be negative").hint("0 gives one list of all elements")
+        FunctionError::new("`size` must not be negative").hint("use 0 for a single chunk")
     })?;
-    let Some(elements) = sequence(&list) else { return Err(no_sequence(0, &list.ty())) };
+    let Some(elements) = sequence(&list) else { return Err(not_a_sequence(0, &list.ty())) };
     let chunks: Vec<Value> = match size {
         0 if elements.is_empty() => Vec::new(),
         0 => vec![list.clone()],

@@ -1,15 +1,17 @@
-//! Functions that Terraform has under names of the reference, with a meaning of its own (documentation of
-//! Terraform 1.11, "Built-in Functions"; source: `internal/lang/funcs/collection.go` and `string.go`).
+//! Terraform's versions of functions that behave differently in go-cty.
+//!
+//! They follow Terraform 1.11: "Built-in Functions", `internal/lang/funcs/collection.go` and
+//! `string.go`.
 
 use strata_value::{Kind, Type, Value};
 
 use super::access::element_count;
 use super::argument::text;
 use super::choice::{VALUES, common_type, first_value};
-use super::elements::{no_sequence, sequence};
+use super::elements::{not_a_sequence, sequence};
 use super::lookup::{contains, lookup, lookup_type};
 use super::regex::regex_replace;
-use super::{join, text::strlen};
+use super::{join, string::strlen};
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const LIST: Parameter<'static> =
@@ -17,7 +19,6 @@ const LIST: Parameter<'static> =
 const VALUE: Parameter<'static> =
     Parameter::new("value", ParameterType::Any, "The value to search for.");
 
-/// The rows that replace those of the reference.
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "coalesce",
@@ -28,7 +29,7 @@ pub(super) const TABLE: &[Builtin] = &[
     .variadic(VALUES),
     Builtin::new(
         "contains",
-        "Tells whether a list, tuple or set has an element equal to a value.",
+        "Returns whether a list, tuple or set contains a value.",
         &[LIST, VALUE],
         Body::Fixed(ParameterType::Bool, contains),
     ),
@@ -72,7 +73,7 @@ pub(super) const TABLE: &[Builtin] = &[
             Parameter::new(
                 "substr",
                 ParameterType::String,
-                "The substring to replace, or `/pattern/` in the syntax of RE2.",
+                "The substring to replace, or `/pattern/` in RE2 syntax.",
             ),
             Parameter::new(
                 "replace",
@@ -92,7 +93,7 @@ fn coalesce(args: &[Value]) -> Result<Value, FunctionError> {
 }
 
 fn index(args: &[Value]) -> Result<Value, FunctionError> {
-    let elements = sequence(&args[0]).ok_or_else(|| no_sequence(0, &args[0].ty()))?;
+    let elements = sequence(&args[0]).ok_or_else(|| not_a_sequence(0, &args[0].ty()))?;
     for (at, element) in elements.iter().enumerate() {
         match element.equals(&args[1]).as_bool() {
             Some(true) => return Ok(Value::count(i64::try_from(at).unwrap_or(i64::MAX))),
@@ -100,8 +101,8 @@ fn index(args: &[Value]) -> Result<Value, FunctionError> {
             None => return Ok(Value::unknown_of(Type::Number)),
         }
     }
-    Err(FunctionError::new("no element is equal to the value")
-        .hint("test with `contains` first; the element at an index is `list[0]`"))
+    Err(FunctionError::new("the value was not found")
+        .hint("check with `contains` first; to get the element at an index, write `list[0]`"))
 }
 
 fn length(args: &[Value]) -> Result<Value, FunctionError> {
@@ -126,7 +127,7 @@ fn length(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(length.marked(marks))
 }
 
-/// A pattern stands between slashes, as in `/[0-9]+/`.
+/// A substring between slashes, such as `/[0-9]+/`, is a pattern.
 fn replace(args: &[Value]) -> Result<Value, FunctionError> {
     let pattern = text(args, 1)?.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
     match pattern {

@@ -1,4 +1,4 @@
-//! Maps and objects of keys and values.
+//! The `zipmap` function.
 
 use strata_value::{Key, Kind, Map, Marks, Seq, Type, Value};
 
@@ -7,7 +7,7 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[Builtin::new(
     "zipmap",
-    "Makes a map, or of a tuple an object, of keys and of as many values.",
+    "Builds a map from a list of keys and a list of values. A tuple of values produces an object.",
     &[
         Parameter::new("keys", ParameterType::List(&ParameterType::String), "The keys.")
             .or_marked(),
@@ -53,7 +53,7 @@ fn zipmap(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(zipped.marked(marks | name_marks))
 }
 
-/// The names that known keys are, and the marks of the keys.
+/// Interns known keys and collects their marks.
 fn names(keys: &Seq) -> Result<(Vec<Key>, Marks), FunctionError> {
     let mut marks = Marks::NONE;
     let mut names = Vec::with_capacity(keys.len());
@@ -62,7 +62,7 @@ fn names(keys: &Seq) -> Result<(Vec<Key>, Marks), FunctionError> {
         marks |= own;
         names.push(key.as_str().map(Key::new).ok_or_else(|| {
             FunctionError::new(format!("key {at} is null"))
-                .hint("leave nulls out: `[for k in keys : k if k != null]`")
+                .hint("filter out nulls: `[for k in keys : k if k != null]`")
         })?);
     }
     Ok((names, marks))
@@ -72,9 +72,7 @@ fn check_counts(keys: usize, values: usize) -> Result<(), FunctionError> {
     if keys == values {
         return Ok(());
     }
-    Err(FunctionError::new(format!(
-        "there must be as many keys as values, not {keys} and {values}"
-    )))
+    Err(FunctionError::new(format!("the numbers of keys and values differ: {keys} and {values}")))
 }
 
 fn no_values() -> FunctionError {

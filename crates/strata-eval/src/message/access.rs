@@ -7,8 +7,13 @@ use super::{because, error, kind_of};
 use crate::Scope;
 use crate::evaluate::IndexProblem;
 
-/// A name that is no variable. `is_whole`: nothing like `.name` or `[0]` follows it.
-pub(crate) fn no_variable(scope: &Scope<'_>, name: Key, is_whole: bool, span: Span) -> Diagnostic {
+/// `is_whole` is true if no attribute or index follows the name.
+pub(crate) fn unknown_variable(
+    scope: &Scope<'_>,
+    name: Key,
+    is_whole: bool,
+    span: Span,
+) -> Diagnostic {
     let text = name.to_string();
     let in_quotes = |found: Diagnostic| {
         if is_whole {
@@ -17,13 +22,13 @@ pub(crate) fn no_variable(scope: &Scope<'_>, name: Key, is_whole: bool, span: Sp
         found
     };
     if !scope.allows_variables() {
-        let found = error("hcl-variables-not-allowed", "a variable cannot be used here", span);
+        let found = error("hcl-variables-not-allowed", "variables are not allowed here", span);
         return match constant(&text).filter(|_| is_whole) {
             Some(constant) => found.hint(format!("write `{constant}`")),
-            None => in_quotes(found.note(format!("`{name}` is the name of a variable"))),
+            None => in_quotes(found.note(format!("`{name}` is read as a variable"))),
         };
     }
-    let found = error("hcl-unknown-variable", format!("there is no variable `{name}`"), span);
+    let found = error("hcl-unknown-variable", format!("unknown variable `{name}`"), span);
     if is_whole {
         if let Some(constant) = constant(&text) {
             return found.hint(format!("write `{constant}`"));
@@ -31,7 +36,7 @@ pub(crate) fn no_variable(scope: &Scope<'_>, name: Key, is_whole: bool, span: Sp
         if matches!(&*text, "string" | "number" | "bool" | "any") {
             return found
                 .note(format!("`{name}` is a type, not a value"))
-                .hint(format!("types are for `variable` blocks and `convert(…, {name})`"));
+                .hint(format!("use types in `variable` blocks or in `convert(…, {name})`"));
         }
     }
     let names = scope.variable_names();
@@ -39,16 +44,16 @@ pub(crate) fn no_variable(scope: &Scope<'_>, name: Key, is_whole: bool, span: Sp
         return found.hint(format!("did you mean `{close}`?"));
     }
     match names.as_slice() {
-        [] => in_quotes(found.note("no variables are set")),
+        [] => in_quotes(found.note("no variables are defined")),
         names if names.len() <= 12 => {
             let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
-            found.note(format!("the variables are {}", names.join(", ")))
+            found.note(format!("available variables: {}", names.join(", ")))
         }
         _ => in_quotes(found),
     }
 }
 
-/// The constant that people mean who know it from YAML, Python, Ruby or JavaScript.
+/// Maps a YAML, Python, Ruby or JavaScript constant to its HCL spelling.
 fn constant(name: &str) -> Option<&'static str> {
     Some(match name.to_ascii_lowercase().as_str() {
         "true" | "yes" | "on" => "true",
@@ -63,8 +68,8 @@ pub(crate) fn no_attribute(value: &Value, marks: Marks, name: Key, span: Span) -
     let ty = value.ty();
     if value.is_null() {
         return error("hcl-null-value", "null has no attributes", span)
-            .note(format!("`.{name}` is asked for, but the value is null"))
-            .hint(format!("give it a value, or use `try(….{name}, null)`"));
+            .note(format!("cannot read `.{name}` because the value is null"))
+            .hint(format!("provide a value, or use `try(….{name}, null)`"));
     }
     match (&ty, value.kind()) {
         (Type::Object(object), _) => {
@@ -74,9 +79,9 @@ pub(crate) fn no_attribute(value: &Value, marks: Marks, name: Key, span: Span) -
         }
         (Type::Map(_), Kind::Map(map)) => {
             let names: Vec<&str> = map.iter().filter_map(|entry| entry.key.as_str()).collect();
-            let found = unsupported(format!("the map has no element `{name}`"));
+            let found = unsupported(format!("the map has no key `{name}`"));
             suggest(found, name, &names, "key", marks)
-                .hint(format!("where it may be missing, use `lookup(…, \"{name}\", null)`"))
+                .hint(format!("if the key is optional, use `lookup(…, \"{name}\", null)`"))
         }
         (Type::List(element) | Type::Set(element), _) if matches!(&**element, Type::Object(object) if object.get(name).is_some()) =>
         {
@@ -84,17 +89,17 @@ pub(crate) fn no_attribute(value: &Value, marks: Marks, name: Key, span: Span) -
             let found = unsupported(format!(
                 "`{name}` is an attribute of the elements, not of the {which}"
             ));
-            if which == "list" {
-                found.hint(format!("write `[0].{name}` for one element, `[*].{name}` for all"))
+            if matches!(ty, Type::List(_)) {
+                found.hint(format!("write `[0].{name}` for one element, or `[*].{name}` for all"))
             } else {
                 found.hint(format!("write `[*].{name}` for all elements"))
             }
         }
         (Type::List(_) | Type::Tuple(_) | Type::Set(_), _) => {
-            unsupported(format!("{} has no attributes", kind_of(value)))
+            unsupported(format!("a value of type {} has no attributes", kind_of(value)))
                 .hint("write `[0]` for one element, or `[*]` for all")
         }
-        _ => unsupported(format!("{} has no attributes", kind_of(value)))
+        _ => unsupported(format!("a value of type {} has no attributes", kind_of(value)))
             .note("only objects and maps have attributes"),
     }
 }
@@ -108,13 +113,13 @@ fn suggest(error: Diagnostic, name: Key, names: &[&str], what: &str, marks: Mark
         return error.hint(format!("did you mean `{close}`?"));
     }
     if names.is_empty() {
-        return error.note(format!("it has no {what}s at all"));
+        return error.note(format!("it has no {what}s"));
     }
     let mut listed: Vec<String> = names.iter().take(8).map(|name| format!("`{name}`")).collect();
     if names.len() > listed.len() {
         listed.push(format!("and {} more", names.len() - listed.len()));
     }
-    error.note(format!("its {what}s are {}", listed.join(", ")))
+    error.note(format!("available {what}s: {}", listed.join(", ")))
 }
 
 pub(crate) fn no_element(
@@ -127,34 +132,35 @@ pub(crate) fn no_element(
 ) -> Diagnostic {
     let wrong = |message: String| error("hcl-invalid-index", message, span);
     match problem {
-        IndexProblem::NullCollection => error("hcl-null-value", "null has no elements", span)
-            .hint("give it a value, or use `try(…, null)`"),
+        IndexProblem::NullCollection => error("hcl-null-value", "cannot index null", span)
+            .hint("provide a value, or use `try(…, null)`"),
         IndexProblem::NullKey => error("hcl-null-value", "an index cannot be null", span),
         IndexProblem::Key(why) => {
-            let found = wrong(format!("{} cannot be an index here", kind_of(key)));
+            let found =
+                wrong(format!("cannot use a value of type {} as an index here", kind_of(key)));
             because(found, key, key_marks, why)
         }
         IndexProblem::Fraction => {
-            wrong("an index must be a whole number".to_owned()).hint("round it: `floor(…)`")
+            wrong("an index must be a whole number".to_owned()).hint("round it with `floor(…)`")
         }
         IndexProblem::Negative => wrong("an index cannot be negative".to_owned())
             .hint("to count from the end, use `element(list, length(list) - 1)`"),
-        IndexProblem::Beyond(0) => wrong("the collection has no elements".to_owned()),
-        IndexProblem::Beyond(len) => {
+        IndexProblem::OutOfRange(0) => wrong("the collection is empty".to_owned()),
+        IndexProblem::OutOfRange(len) => {
             let plural = if *len == 1 { "" } else { "s" };
-            wrong("the index is beyond the end".to_owned())
-                .note(format!("there are {len} element{plural}; the last index is {}", len - 1))
+            wrong("index out of range".to_owned()).note(format!(
+                "the collection has {len} element{plural}, so the last index is {}",
+                len - 1
+            ))
         }
-        IndexProblem::NumberIntoObject => {
-            wrong("an object has attributes by name, not by number".to_owned())
-                .hint("name the attribute, or make a list of its values: `values(…)`")
-        }
+        IndexProblem::NumberIntoObject => wrong("cannot index an object by number".to_owned())
+            .hint("use an attribute name, or index `values(…)`"),
         IndexProblem::Missing => {
             let names: Vec<&str> = value
                 .as_map()
                 .map(|map| map.iter().filter_map(|entry| entry.key.as_str()).collect())
                 .unwrap_or_default();
-            let found = wrong("there is no element of this key".to_owned());
+            let found = wrong("the key was not found".to_owned());
             match (key.as_str(), key_marks.is_empty()) {
                 (Some(text), true) => {
                     let found = found.note(format!("the key is {text:?}"));
@@ -163,22 +169,24 @@ pub(crate) fn no_element(
                 _ => found,
             }
         }
-        IndexProblem::Set => wrong("a set has no order, so its elements have no index".to_owned())
-            .hint("use `for`, or `tolist(…)` if any order will do"),
-        IndexProblem::NoElements => wrong(format!("{} has no elements", kind_of(value)))
-            .note("only lists, tuples, maps and objects have elements with an index"),
+        IndexProblem::Set => wrong("cannot index a set, because sets are unordered".to_owned())
+            .hint("use `for`, or `tolist(…)` if the order does not matter"),
+        IndexProblem::NoElements => {
+            wrong(format!("cannot index a value of type {}", kind_of(value)))
+                .note("only lists, tuples, maps and objects can be indexed")
+        }
     }
 }
 
 pub(crate) fn splat_of_null(span: Span, marker: Span) -> Diagnostic {
-    error("hcl-null-value", "null is no list, so a splat cannot go over it", span)
-        .label(marker, "the splat")
-        .hint("give it a value, or use `coalescelist(…, [])`")
+    error("hcl-null-value", "cannot apply a splat to a null list", span)
+        .label(marker, "splat applied here")
+        .hint("provide a fallback, for example `coalescelist(…, [])`")
 }
 
 pub(crate) fn splat_types(span: Span, marker: Span) -> Diagnostic {
-    error("hcl-splat-types", "the elements that the splat makes differ in type", span)
-        .label(marker, "the splat")
-        .note("a splat over a list makes a list, whose elements have one type")
-        .hint("use a `for` expression, which makes a tuple")
+    error("hcl-splat-types", "the splat produces elements of different types", span)
+        .label(marker, "splat applied here")
+        .note("a splat over a list produces a list, whose elements must all have the same type")
+        .hint("use a `for` expression, which produces a tuple")
 }

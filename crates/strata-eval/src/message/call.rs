@@ -7,19 +7,27 @@ use super::{because, error, kind_of};
 use crate::program::Call;
 use crate::{Function, FunctionError, Parameter, Scope};
 
-pub(crate) fn no_function(scope: &Scope<'_>, call: &Call, span: Span) -> Diagnostic {
+/// The code of a call to a function that a Cargo feature left out.
+pub(crate) const FUNCTION_DISABLED: &str = "hcl-function-disabled";
+
+pub(crate) fn unknown_function(scope: &Scope<'_>, call: &Call, span: Span) -> Diagnostic {
     let name = call.name.to_string();
     if !scope.allows_functions() {
-        return error("hcl-functions-not-allowed", "a function cannot be called here", span)
-            .label(call.name_span, "the call");
+        let error = error("hcl-functions-not-allowed", "function calls are not allowed here", span)
+            .label(call.name_span, "called here");
+        return if cfg!(feature = "functions") {
+            error
+        } else {
+            error.hint("for the built-in functions, enable the `functions` feature in Cargo.toml")
+        };
     }
     let names = scope.function_names();
     let found = |message: String| error("hcl-unknown-function", message, call.name_span);
     let Some((namespace, _)) = name.rsplit_once("::") else {
-        let found = found(format!("there is no function `{name}`"));
+        let found = found(format!("unknown function `{name}`"));
         let is_type = matches!(&*name, "list" | "set" | "map" | "object" | "tuple" | "optional");
         let found =
-            if is_type { found.note("it is part of a type, not of a value") } else { found };
+            if is_type { found.note("this is a type constructor, not a function") } else { found };
         return match did_you_mean(&name, names.iter().copied()) {
             Some(close) => found.hint(format!("did you mean `{close}`?")),
             None => found,
@@ -27,9 +35,9 @@ pub(crate) fn no_function(scope: &Scope<'_>, call: &Call, span: Span) -> Diagnos
     };
     let prefix = format!("{namespace}::");
     if !names.iter().any(|name| name.starts_with(&prefix)) {
-        return found(format!("there are no functions in the namespace `{namespace}`"));
+        return found(format!("unknown function namespace `{namespace}`"));
     }
-    let found = found(format!("there is no function `{name}`"));
+    let found = found(format!("unknown function `{name}`"));
     match did_you_mean(&name, names.iter().copied().filter(|name| name.starts_with(&prefix))) {
         Some(close) => found.hint(format!("did you mean `{close}`?")),
         None => found,
@@ -39,22 +47,22 @@ pub(crate) fn no_function(scope: &Scope<'_>, call: &Call, span: Span) -> Diagnos
 pub(crate) fn expansion_null(call: &Call, span: Span) -> Diagnostic {
     error("hcl-expansion", "`...` cannot expand null", span)
         .label(call.name_span, "in this call")
-        .hint("give it a value, as in `coalescelist(…, [])`")
+        .hint("provide a fallback, for example `coalescelist(…, [])`")
 }
 
 pub(crate) fn expansion_type(call: &Call, value: &Value, span: Span) -> Diagnostic {
-    error("hcl-expansion", format!("`...` cannot expand {}", kind_of(value)), span)
+    error("hcl-expansion", format!("`...` cannot expand a value of type {}", kind_of(value)), span)
         .label(call.name_span, "in this call")
-        .note("it makes an argument of each element of a list, tuple or set")
-        .hint("take `...` away, or make a list: `values(…)...`")
+        .note("`...` passes each element of a list, tuple or set as an argument")
+        .hint("remove `...`, or expand a list such as `values(…)...`")
 }
 
 pub(crate) fn too_few_arguments(function: &Function, call: &Call, given: usize) -> Diagnostic {
     let missing = function.parameter(given).map_or_else(String::new, |p| format!("`{}`", p.name));
     let least = if function.variadic().is_some() { "at least " } else { "" };
-    let message = format!("`{}` lacks its argument {missing}", call.name);
+    let message = format!("missing argument {missing} in call to `{}`", call.name);
     error("hcl-argument-count", message, call.close_span)
-        .note(format!("it takes {least}{}", arguments(function.arity(), given)))
+        .note(format!("expected {least}{}", arguments(function.arity(), given)))
         .note(signature(call.name, function))
 }
 
@@ -64,25 +72,23 @@ pub(crate) fn too_many_arguments(
     given: usize,
     span: Span,
 ) -> Diagnostic {
-    error("hcl-argument-count", format!("`{}` takes no further argument", call.name), span)
-        .note(format!("it takes {}", arguments(function.arity(), given)))
+    error("hcl-argument-count", format!("too many arguments in call to `{}`", call.name), span)
+        .note(format!("expected {}", arguments(function.arity(), given)))
         .note(signature(call.name, function))
 }
 
 fn arguments(count: usize, given: usize) -> String {
     let plural = if count == 1 { "" } else { "s" };
-    let be = if given == 1 { "is" } else { "are" };
-    format!("{count} argument{plural}, and {given} {be} given")
+    format!("{count} argument{plural}, found {given}")
 }
 
-/// How a function is called: `join(separator, lists...)`.
 pub(crate) fn signature(name: Key, function: &Function) -> String {
     let mut names: Vec<String> = (0..function.arity())
         .filter_map(|at| function.parameter(at))
         .map(|parameter| parameter.name.to_owned())
         .collect();
     names.extend(function.variadic().map(|parameter| format!("{}...", parameter.name)));
-    format!("call it as `{name}({})`", names.join(", "))
+    format!("the signature is `{name}({})`", names.join(", "))
 }
 
 pub(crate) fn argument_type(
@@ -94,46 +100,45 @@ pub(crate) fn argument_type(
 ) -> Diagnostic {
     let (name, wanted) = (call.name, parameter.ty.to_type().constraint_name());
     let message = format!(
-        "`{}` of `{name}` must be {wanted}, and this is {}",
+        "invalid argument `{}` to `{name}`: expected {wanted}, found {}",
         parameter.name,
         kind_of(value)
     );
     because(error("hcl-argument-value", message, span), value, value.marks(), why)
 }
 
-/// So many of the calls that lead to an error are told.
-const TOLD_CALLS: usize = 3;
+const MAX_CALL_LABELS: usize = 3;
 
-/// An error in an expression that a function evaluates, and the call that leads to it.
+/// Adds the call site to an error from an expression that a function evaluated.
 pub(crate) fn within_call(cause: Diagnostic, call: &Call) -> Diagnostic {
-    if cause.labels.len() >= TOLD_CALLS {
+    if cause.labels.len() >= MAX_CALL_LABELS {
         return cause;
     }
-    cause.label(call.name_span, format!("in this call of `{}`", call.name))
+    cause.label(call.name_span, format!("in this call to `{}`", call.name))
 }
 
-/// A call that failed. `shows`: whether values may be shown, which no marked argument allows.
+/// Values may only be shown if no argument is marked.
 pub(crate) fn call_failed(
     call: &Call,
     why: &FunctionError,
     parameter: Option<&str>,
     span: Span,
-    shows: bool,
+    show_values: bool,
 ) -> Diagnostic {
     let found = if let Some(parameter) = parameter {
-        let message = format!("`{parameter}` of `{}`: {}", call.name, why.message);
+        let message = format!("invalid argument `{parameter}` to `{}`: {}", call.name, why.message);
         error(why.code.unwrap_or("hcl-argument-value"), message, span)
     } else {
         let message = format!("`{}` failed: {}", call.name, why.message);
         error(why.code.unwrap_or("hcl-function-failed"), message, span)
     };
-    let found = if why.path.is_empty() || !shows {
+    let found = if why.path.is_empty() || !show_values {
         found
     } else {
         found.note(format!("at `{}`", why.path))
     };
     let found = match &why.detail {
-        Some(detail) if shows => found.note(detail.clone()),
+        Some(detail) if show_values => found.note(detail.clone()),
         _ => found,
     };
     match &why.hint {

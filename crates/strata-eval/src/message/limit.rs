@@ -1,4 +1,4 @@
-//! Limits that were reached.
+//! Exceeded limits.
 
 use strata_diagnostics::{Diagnostic, Span};
 
@@ -12,9 +12,9 @@ const CODE: &str = "hcl-limit";
 pub(crate) fn too_many_steps(span: Span) -> Diagnostic {
     error(CODE, "the evaluation takes too many steps", span)
         .note(format!(
-            "every operation is a step, and so is every value that a function goes through; the limit is {MAX_STEPS}"
+            "the limit is {MAX_STEPS} steps; each operation and each value that a function visits is one step"
         ))
-        .hint("go over smaller collections, or do the work in several attributes")
+        .hint("use smaller collections, or split the work across several attributes")
 }
 
 pub(crate) fn interrupted(span: Span) -> Diagnostic {
@@ -24,32 +24,32 @@ pub(crate) fn interrupted(span: Span) -> Diagnostic {
 pub(crate) fn too_much_memory(span: Span) -> Diagnostic {
     let most = MAX_TEXT / (1024 * 1024);
     error(CODE, format!("the evaluation needs more than {most} MiB of memory"), span)
-        .note("strings and collections count, also those that are dropped again")
-        .hint("go over smaller collections, or do the work in several attributes")
+        .note("this counts all strings and collections, including temporary ones")
+        .hint("use smaller collections, or split the work across several attributes")
 }
 
 pub(crate) fn too_large(span: Span) -> Diagnostic {
-    error(CODE, format!("the value has more than {MAX_STEPS} values in it"), span)
-        .hint("look for a value that contains another one several times, again and again")
+    error(CODE, format!("the value contains more than {MAX_STEPS} nested values"), span)
+        .hint("look for a value that is duplicated at each level of nesting")
 }
 
 pub(crate) fn too_deep(span: Span) -> Diagnostic {
-    error(CODE, format!("the value nests deeper than {MAX_VALUE_DEPTH} levels"), span)
-        .hint("collections within collections can go that deep only by mistake: look for a value that is put into itself again and again")
+    error(CODE, format!("the value is nested deeper than {MAX_VALUE_DEPTH} levels"), span)
+        .hint("look for a value that is repeatedly wrapped in a new collection")
 }
 
 pub(crate) fn too_many_splats(span: Span) -> Diagnostic {
-    error(CODE, format!("more than {MAX_SPLATS} splats stand in each other"), span)
-        .hint("use `for` expressions, each in an attribute of its own")
+    error(CODE, format!("splats are nested more than {MAX_SPLATS} levels deep"), span)
+        .hint("use `for` expressions in separate attributes")
 }
 
 pub(crate) fn number_out_of_range(span: Span) -> Diagnostic {
     error(CODE, "the number is out of range", span)
-        .note(format!("the exponent of a number is at most {}", BigNumber::MAX_EXPONENT))
-        .hint("write it as a text if it is not meant to be computed with")
+        .note(format!("the maximum exponent is {}", BigNumber::MAX_EXPONENT))
+        .hint("quote it if it is meant as a string")
 }
 
 pub(crate) fn too_many_calls(span: Span) -> Diagnostic {
-    error(CODE, format!("templates evaluate each other more than {MAX_CALLS} deep"), span)
+    error(CODE, format!("templates are nested more than {MAX_CALLS} levels deep"), span)
         .hint("look for a template that evaluates itself")
 }

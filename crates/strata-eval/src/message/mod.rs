@@ -1,5 +1,4 @@
-//! The errors of evaluations in words. Each constructor names one mistake: what, where, why, what to
-//! do. A marked value is never shown.
+//! Evaluation diagnostics, with one constructor per error. Marked values are never shown.
 
 mod access;
 mod call;
@@ -7,7 +6,9 @@ mod collection;
 mod limit;
 mod operation;
 
-use strata_diagnostics::{Diagnostic, Span};
+use std::ops::Range;
+
+use strata_diagnostics::{Diagnostic, Label, SourceFile, Span};
 use strata_value::{ConvertError, Marks, Value};
 
 pub(crate) use access::*;
@@ -16,17 +17,17 @@ pub(crate) use collection::*;
 pub(crate) use limit::*;
 pub(crate) use operation::*;
 
-/// What a value is, for a message: `a number`; of a marked one too, for its kind is no secret.
+/// The type of a marked value is not a secret.
 fn kind_of(value: &Value) -> String {
     value.ty().friendly_name()
 }
 
-/// With why a conversion failed. What a text says may be shown unless it is marked.
+/// Explains a failed conversion, quoting the string if it is short and unmarked.
 fn because(error: Diagnostic, value: &Value, marks: Marks, why: &ConvertError) -> Diagnostic {
     let error = error.note(reason(value, marks, why));
     let error = match why.path().get(value).and_then(Value::as_str) {
         Some(text) if marks.is_empty() && text.chars().count() <= MAX_SHOWN => {
-            error.note(format!("the text is {text:?}"))
+            error.note(format!("the string is {text:?}"))
         }
         _ => error,
     };
@@ -36,7 +37,7 @@ fn because(error: Diagnostic, value: &Value, marks: Marks, why: &ConvertError) -
     }
 }
 
-/// Why a conversion failed. Where in the value is told by names of attributes, which a mark hides too.
+/// Omits the path for a marked value, because its attribute names are secret too.
 pub(crate) fn reason(value: &Value, marks: Marks, why: &ConvertError) -> String {
     if marks.is_empty() && !value.contains_marks() {
         why.to_string()
@@ -45,9 +46,26 @@ pub(crate) fn reason(value: &Value, marks: Marks, why: &ConvertError) -> String 
     }
 }
 
-/// A text is shown up to that many characters.
+/// The maximum number of characters in a string that a message quotes.
 pub(crate) const MAX_SHOWN: usize = 60;
 
 fn error(code: &'static str, message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::error(code, message).at(span, "")
+}
+
+/// Moves an error from embedded source, parsed as a file of its own, to the enclosing file.
+pub(crate) fn relocate(
+    mut error: Diagnostic,
+    embedded: &SourceFile,
+    locate: &dyn Fn(Range<usize>) -> Span,
+) -> Diagnostic {
+    let moved = |label: Label| {
+        let offset = |address: u32| address.saturating_sub(embedded.base()) as usize;
+        Label { span: locate(offset(label.span.start)..offset(label.span.end)), ..label }
+    };
+    error.primary = error.primary.map(moved);
+    error.labels = error.labels.into_iter().map(moved).collect();
+    // The fix would not account for escapes in the enclosing file.
+    error.fix = None;
+    error
 }

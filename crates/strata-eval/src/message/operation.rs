@@ -6,7 +6,6 @@ use strata_value::{ConvertError, Marks, ObjectType, OperationError, Type, Value}
 use super::{because, error, kind_of, reason};
 use crate::program::{Arithmetic, Binary, Comparison, Unary};
 
-/// Which operand of an operator.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Side {
     Left,
@@ -14,7 +13,6 @@ pub(crate) enum Side {
     Only,
 }
 
-/// Which result of a conditional.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Branch {
     True,
@@ -33,8 +31,8 @@ pub(crate) fn operand(
         Side::Right => "the right operand",
         Side::Only => "the operand",
     };
-    let wanted = if *wanted == Type::Bool { "a truth value" } else { "a number" };
-    let message = format!("{side} must be {wanted}, and this is {}", kind_of(value));
+    let wanted = if *wanted == Type::Bool { "a bool" } else { "a number" };
+    let message = format!("{side} must be {wanted}, found {}", kind_of(value));
     because(error("hcl-operand-type", message, span), value, value.marks(), why)
 }
 
@@ -47,12 +45,12 @@ pub(crate) fn operation_failed(
     let sign = sign(operator);
     if *why == OperationError::Null {
         return error("hcl-null-value", format!("`{sign}` cannot be used with null"), span)
-            .hint("compare with `== null` first, or give a value with `coalesce(…)`");
+            .hint("check for `== null` first, or provide a fallback with `coalesce(…)`");
     }
-    let found = error("hcl-operation-failed", format!("`{sign}` has no result here: {why}"), span);
+    let found = error("hcl-operation-failed", format!("`{sign}` failed: {why}"), span);
     match operator {
         Binary::Number(Arithmetic::Divide | Arithmetic::Modulo) => {
-            found.label(right, "the divisor").hint("look whether the divisor can be zero")
+            found.label(right, "the divisor").hint("check whether the divisor can be zero")
         }
         _ => found,
     }
@@ -68,9 +66,9 @@ pub(crate) fn unary_failed(
     if *why == OperationError::Null {
         return error("hcl-null-value", format!("`{sign}` cannot be used with null"), span)
             .label(operand, "this is null")
-            .hint("give a value with `coalesce(…)`");
+            .hint("provide a fallback with `coalesce(…)`");
     }
-    error("hcl-operation-failed", format!("`{sign}` has no result here: {why}"), span)
+    error("hcl-operation-failed", format!("`{sign}` failed: {why}"), span)
 }
 
 fn sign(operator: Binary) -> &'static str {
@@ -93,8 +91,8 @@ fn sign(operator: Binary) -> &'static str {
 
 pub(crate) fn null_condition(span: Span) -> Diagnostic {
     error("hcl-null-value", "the condition is null", span)
-        .note("a condition is true or false")
-        .hint("give it a value, as in `coalesce(…, false)`")
+        .note("a condition must be true or false")
+        .hint("provide a fallback, for example `coalesce(…, false)`")
 }
 
 pub(crate) fn condition_type(
@@ -103,22 +101,22 @@ pub(crate) fn condition_type(
     why: &ConvertError,
     span: Span,
 ) -> Diagnostic {
-    let message = format!("the condition must be true or false, and this is {}", kind_of(value));
+    let message = format!("the condition must be a bool, found {}", kind_of(value));
     because(error("hcl-condition-type", message, span), value, marks, why)
 }
 
 pub(crate) fn branch_types(span: Span, sides: [(&Value, Span); 2]) -> Diagnostic {
     let [(a, a_span), (b, b_span)] = sides;
     let types = [a.ty(), b.ty()];
-    error("hcl-branch-types", "the two results of the conditional have no type in common", span)
+    error("hcl-branch-types", "the branches of the conditional have incompatible types", span)
         .label(a_span, format!("if true: {}", types[0].friendly_name()))
         .label(b_span, format!("if false: {}", types[1].friendly_name()))
         .note(if a.contains_marks() || b.contains_marks() {
-            "the two are of different types".to_owned()
+            "the types differ".to_owned()
         } else {
             difference(&types[0], &types[1], "")
         })
-        .note("a conditional has one type, whatever the condition says")
+        .note("both branches must convert to the same type")
         .hint(branch_hint(&types))
 }
 
@@ -127,15 +125,19 @@ fn branch_hint(types: &[Type; 2]) -> &'static str {
     let list = |ty: &Type| matches!(ty, Type::Tuple(_) | Type::List(_) | Type::Set(_));
     match types {
         [a, b] if object(a) && object(b) => {
-            "give both the same attributes; one that has no value can be null"
+            "give both objects the same attributes, using null for missing values"
         }
-        [a, b] if list(a) && list(b) => "give both the same types of elements, or use `tolist(…)`",
-        [a, b] if list(a) || list(b) => "put the single value in brackets, or use `[]` for none",
-        _ => "convert one of them, or use `null` for no value",
+        [a, b] if list(a) && list(b) => {
+            "use the same element types in both, or convert with `tolist(…)`"
+        }
+        [a, b] if list(a) || list(b) => {
+            "wrap the single value in brackets, or use `[]` for an empty list"
+        }
+        _ => "convert one branch, or use `null` for no value",
     }
 }
 
-/// Where two types differ, as deep as they are alike.
+/// Describes the innermost difference between two types.
 fn difference(a: &Type, b: &Type, at: &str) -> String {
     let here = if at.is_empty() { String::new() } else { format!("at `{at}`: ") };
     match (a, b) {
@@ -145,13 +147,13 @@ fn difference(a: &Type, b: &Type, at: &str) -> String {
             };
             match (only(x, y), only(y, x)) {
                 (Some(name), None) => {
-                    format!("{here}only the result if true has the attribute `{name}`")
+                    format!("{here}only the true branch has the attribute `{name}`")
                 }
                 (None, Some(name)) => {
-                    format!("{here}only the result if false has the attribute `{name}`")
+                    format!("{here}only the false branch has the attribute `{name}`")
                 }
                 (Some(first), Some(second)) => format!(
-                    "{here}only the result if true has the attribute `{first}`, only the one if false has `{second}`"
+                    "{here}only the true branch has the attribute `{first}`, and only the false branch has `{second}`"
                 ),
                 (None, None) => {
                     let mut pairs = x.iter().filter_map(|(name, a)| Some((name, a, y.get(name)?)));
@@ -164,7 +166,7 @@ fn difference(a: &Type, b: &Type, at: &str) -> String {
             }
         }
         (Type::Tuple(x), Type::Tuple(y)) if x.len() != y.len() => {
-            format!("{here}one has {} elements, the other {}", x.len(), y.len())
+            format!("{here}the lengths are {} and {}", x.len(), y.len())
         }
         (Type::Tuple(x), Type::Tuple(y)) => {
             match x.iter().zip(&**y).enumerate().find(|(_, (a, b))| a != b) {
@@ -175,7 +177,7 @@ fn difference(a: &Type, b: &Type, at: &str) -> String {
         (Type::List(x), Type::List(y))
         | (Type::Set(x), Type::Set(y))
         | (Type::Map(x), Type::Map(y)) => difference(x, y, &format!("{at}[*]")),
-        _ => format!("{here}one is {}, the other {}", a.friendly_name(), b.friendly_name()),
+        _ => format!("{here}the types are {} and {}", a.friendly_name(), b.friendly_name()),
     }
 }
 
@@ -186,9 +188,9 @@ pub(crate) fn branch_value(
     span: Span,
 ) -> Diagnostic {
     let which = match branch {
-        Branch::True => "if true",
-        Branch::False => "if false",
+        Branch::True => "true",
+        Branch::False => "false",
     };
-    error("hcl-branch-types", format!("the result {which} does not have the common type"), span)
+    error("hcl-branch-types", format!("cannot convert the {which} branch to the common type"), span)
         .note(reason(value, Marks::NONE, why))
 }

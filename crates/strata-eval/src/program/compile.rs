@@ -1,62 +1,62 @@
-//! From trees to programs.
+//! Compiling syntax trees into programs.
 
 use std::ops::Range;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
-use strata_syntax::{Tree, ast, schema};
+use strata_syntax::{SyntaxKind, Tree, ast, schema};
 use strata_value::{Key, Type, Value};
 
-use super::node::{Call, Code, For, List, Node, NodeId, Operations, Pairs};
-use super::{Program, literal};
+use super::Program;
+use super::code::{Call, Code, For, Instruction, InstructionId, List, Operations, Pairs};
 use crate::message;
 use crate::type_expression::{Mode, read_native};
 
-/// Makes programs of expressions that stand in one file.
+/// Compiles the expressions of one file.
 ///
-/// They share one array, so that a file with many expressions is as cheap as one with a large one.
+/// The programs share their storage, so many small expressions cost no more than one large one.
 #[derive(Debug)]
 pub struct Compiler<'f> {
     pub(super) file: &'f SourceFile,
     pub(super) code: Code,
-    /// The names of the local variables around, by their numbers; the item of a splat has none.
+    /// The local variables in scope, by slot. A splat's element has no name.
     bound: Vec<Option<Key>>,
-    pub(super) place: Place,
-    /// Whether strings of JSON are templates.
+    pub(super) location: Location,
+    /// Whether JSON strings are templates.
     pub(super) templates: bool,
-    /// The number of splats around.
+    /// The number of enclosing splats.
     pub(super) splats: u32,
-    /// The number of expressions around.
+    /// The number of enclosing expressions.
     level: u32,
 }
 
-/// Where the text that is compiled stands in the file.
+/// The location of the compiled source within the file.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Place {
-    /// That many bytes behind the beginning of the file.
+pub(super) enum Location {
+    /// A byte offset from the start of the file.
     Offset(usize),
-    /// In a string with escapes; all its places are those of the string.
+    /// Inside a string with escapes, where every location is the whole string.
     Within(Span),
 }
 
-/// An expression that a [`Compiler`] was given.
+/// A handle to an expression that was added to a [`Compiler`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Root(pub(super) NodeId);
+pub struct Root(pub(super) InstructionId);
 
 impl<'f> Compiler<'f> {
-    /// For expressions of a file.
+    /// Creates a compiler for expressions that were parsed from `file`.
     pub fn new(file: &'f SourceFile) -> Self {
-        let (code, bound, place) = (Code::default(), Vec::new(), Place::Offset(0));
-        Self { file, code, bound, place, templates: true, splats: 0, level: 0 }
+        let (code, bound, location) = (Code::default(), Vec::new(), Location::Offset(0));
+        Self { file, code, bound, location, templates: true, splats: 0, level: 0 }
     }
 
-    /// Strings of JSON are texts, not templates, as where nothing may be evaluated.
+    /// Treats JSON strings as literals instead of templates.
     #[must_use]
     pub fn without_templates(self) -> Self {
         Self { templates: false, ..self }
     }
 
-    /// Adds an expression of a body.
+    /// Adds an expression in native or JSON syntax.
     pub fn add(&mut self, expression: schema::Expression<'_>) -> Root {
         Root(match expression {
             schema::Expression::Native(expression) => self.expression(expression),
@@ -64,7 +64,7 @@ impl<'f> Compiler<'f> {
         })
     }
 
-    /// Adds a text that is one expression or one template.
+    /// Adds a tree that holds one expression or one template.
     pub fn add_tree(&mut self, tree: &Tree) -> Root {
         let root = tree.root();
         let expression =
@@ -72,34 +72,36 @@ impl<'f> Compiler<'f> {
         Root(self.optional(expression, root.range()))
     }
 
-    /// Adds a template whose value is a string, also if it is one interpolation.
+    /// Adds a template that yields a string even if it is a single interpolation.
     pub(super) fn add_template_file(&mut self, tree: &Tree) -> Root {
         let Root(id) = self.add_tree(tree);
-        if !matches!(self.code.node(id), Node::Wrap(_)) {
+        if !matches!(self.code.instruction(id), Instruction::Wrap(_)) {
             return Root(id);
         }
-        let node = Node::Template(self.list([id]));
+        let node = Instruction::Template(self.list([id]));
         Root(self.push(node, self.code.span(id)))
     }
 
-    /// The program of one of the expressions, which ends the work.
+    /// Returns the program for one expression.
     pub fn finish(self, root: Root) -> Program {
         Program::parts(Arc::new(self.code), root.0)
     }
 
-    /// The programs of several of the expressions, in order.
+    /// Returns a program for each root, in order.
     pub fn finish_all(self, roots: impl IntoIterator<Item = Root>) -> Vec<Program> {
         let code = Arc::new(self.code);
         roots.into_iter().map(|root| Program::parts(Arc::clone(&code), root.0)).collect()
     }
 
-    /// An expression.
-    pub(super) fn expression(&mut self, expression: ast::Expression<'_>) -> NodeId {
+    pub(super) fn expression(&mut self, expression: ast::Expression<'_>) -> InstructionId {
         self.deeper(|compiler| compiler.lowered(expression))
     }
 
-    /// Compiles what is within another expression.
-    pub(super) fn deeper(&mut self, inner: impl FnOnce(&mut Self) -> NodeId) -> NodeId {
+    /// Tracks the nesting depth while `inner` runs.
+    pub(super) fn deeper(
+        &mut self,
+        inner: impl FnOnce(&mut Self) -> InstructionId,
+    ) -> InstructionId {
         self.level += 1;
         self.code.depth = self.code.depth.max(self.level);
         let id = inner(self);
@@ -107,17 +109,17 @@ impl<'f> Compiler<'f> {
         id
     }
 
-    /// An expression (specification, "Expressions").
-    fn lowered(&mut self, expression: ast::Expression<'_>) -> NodeId {
+    /// See "Expressions" in the HCL spec.
+    fn lowered(&mut self, expression: ast::Expression<'_>) -> InstructionId {
         use ast::Expression as E;
         let span = self.span(expression.range());
         let node = match expression {
-            E::Literal(literal) => return self.number_or(literal::value(literal), span),
+            E::Literal(literal) => return self.number_or(literal_value(literal), span),
             E::Variable(variable) => self.variable(variable.name()),
             E::Template(template) => return self.template(template),
             E::Tuple(tuple) => {
                 let elements: Vec<_> = tuple.elements().map(|e| self.expression(e)).collect();
-                Node::Tuple(self.list(elements))
+                Instruction::Tuple(self.list(elements))
             }
             E::Object(object) => self.object(object),
             E::For(view) => self.for_expression(view),
@@ -126,7 +128,7 @@ impl<'f> Compiler<'f> {
             E::Unary(unary) => {
                 let operand = self.optional(unary.operand(), expression.range());
                 match unary.operator() {
-                    Some(operator) => Node::Unary(operator.into(), operand),
+                    Some(operator) => Instruction::Unary(operator.into(), operand),
                     None => return operand,
                 }
             }
@@ -134,77 +136,75 @@ impl<'f> Compiler<'f> {
             E::Conditional(view) => {
                 let parts = [view.condition(), view.if_true(), view.if_false()];
                 let parts = parts.map(|part| self.optional(part, expression.range()));
-                Node::Conditional(self.list(parts))
+                Instruction::Conditional(self.list(parts))
             }
             E::Parenthesised(view) => {
-                Node::Parenthesised(self.optional(view.expression(), expression.range()))
+                Instruction::Parenthesised(self.optional(view.expression(), expression.range()))
             }
         };
         self.push(node, span)
     }
 
-    /// An expression that a broken text may lack.
+    /// Compiles an expression that may be missing after a syntax error.
     pub(super) fn optional(
         &mut self,
         expression: Option<ast::Expression<'_>>,
         instead: Range<usize>,
-    ) -> NodeId {
+    ) -> InstructionId {
         match expression {
             Some(expression) => self.expression(expression),
             None => self.constant(Value::dynamic(), self.span(instead)),
         }
     }
 
-    /// The variable of a name: of a `for` around it, or of the scope.
-    fn variable(&self, name: &str) -> Node {
+    /// Loop variables shadow those in the scope.
+    fn variable(&self, name: &str) -> Instruction {
         let name = Key::new(name);
         match self.bound.iter().rposition(|bound| *bound == Some(name)) {
-            Some(slot) => Node::Local(slot as u32, Some(name)),
-            None => Node::Variable(name),
+            Some(slot) => Instruction::Local(slot as u32, Some(name)),
+            None => Instruction::Variable(name),
         }
     }
 
-    /// Operators of one precedence, read from the left.
-    fn binary(&mut self, binary: ast::Binary<'_>) -> Node {
+    fn binary(&mut self, binary: ast::Binary<'_>) -> Instruction {
         let first = self.optional(binary.first(), binary.range());
         let rest: Vec<_> =
             binary.rest().map(|(operator, _, e)| (operator.into(), self.expression(e))).collect();
         let start = self.code.operations.len() as u32;
         let len = rest.len() as u32;
         self.code.operations.extend(rest);
-        Node::Binary { first, rest: Operations { start, len } }
+        Instruction::Binary { first, rest: Operations { start, len } }
     }
 
-    fn object(&mut self, object: ast::Object<'_>) -> Node {
+    fn object(&mut self, object: ast::Object<'_>) -> Instruction {
         let mut pairs = Vec::new();
         for item in object.items() {
             pairs.push(self.object_key(item));
             pairs.push(self.optional(item.value(), item.range()));
         }
-        Node::Object(Pairs(self.list(pairs)))
+        Instruction::Object(Pairs(self.list(pairs)))
     }
 
-    /// A key of an object: a name stands for itself unless it is in parentheses (specification,
-    /// "Collection Values").
-    fn object_key(&mut self, item: ast::ObjectItem<'_>) -> NodeId {
+    /// A bare name is a literal key unless it is in parentheses (HCL spec, "Collection Values").
+    fn object_key(&mut self, item: ast::ObjectItem<'_>) -> InstructionId {
         let Some(key) = item.key() else { return self.optional(None, item.range()) };
         let span = self.span(key.range());
         if key.node().text().starts_with('(') {
             return self.expression(key);
         }
         if let Some(name) = item.key_name() {
-            return self.constant(literal::text(name), span);
+            return self.constant(Value::text(name), span);
         }
         match key {
             ast::Expression::Traversal(traversal) if super::traversal::is_reference(traversal) => {
-                self.push(Node::AmbiguousKey, span)
+                self.push(Instruction::AmbiguousKey, span)
             }
             _ => self.expression(key),
         }
     }
 
-    /// `for` (specification, "`for` Expressions"). The collection does not see the variables.
-    fn for_expression(&mut self, view: ast::For<'_>) -> Node {
+    /// The collection cannot see the loop variables (HCL spec, "`for` Expressions").
+    fn for_expression(&mut self, view: ast::For<'_>) -> Instruction {
         let collection = self.optional(view.collection(), view.range());
         self.for_over(collection, view.names(), |this| {
             let key = view.is_object().then(|| this.optional(view.key(), view.range()));
@@ -214,13 +214,16 @@ impl<'f> Compiler<'f> {
         })
     }
 
-    /// A `for` over a collection; `body` is compiled with its variables in sight.
+    /// Compiles `body` with the loop variables in scope.
     pub(super) fn for_over(
         &mut self,
-        collection: NodeId,
+        collection: InstructionId,
         names: Option<ast::ForNames<'_>>,
-        body: impl FnOnce(&mut Self) -> (Option<NodeId>, NodeId, Option<NodeId>, bool),
-    ) -> Node {
+        body: impl FnOnce(
+            &mut Self,
+        )
+            -> (Option<InstructionId>, InstructionId, Option<InstructionId>, bool),
+    ) -> Instruction {
         let outside = self.bound.len();
         let key_name = names.and_then(|names| names.key);
         let key_slot = key_name.map(|name| self.bind(Some(Key::new(name.text()))));
@@ -229,22 +232,21 @@ impl<'f> Compiler<'f> {
         self.bound.truncate(outside);
         let of = For { collection, key_slot, value_slot, key, value, condition, grouping };
         self.code.fors.push(of);
-        Node::For(self.code.fors.len() as u32 - 1)
+        Instruction::For(self.code.fors.len() as u32 - 1)
     }
 
-    /// A new local variable.
+    /// Declares a local variable and returns its slot.
     pub(super) fn bind(&mut self, name: Option<Key>) -> u32 {
         self.bound.push(name);
         self.code.locals = self.code.locals.max(self.bound.len() as u32);
         self.bound.len() as u32 - 1
     }
 
-    /// Ends the life of the last local variable.
     pub(super) fn unbind(&mut self) {
         self.bound.pop();
     }
 
-    fn call(&mut self, call: ast::Call<'_>) -> Node {
+    fn call(&mut self, call: ast::Call<'_>) -> Instruction {
         let ty = call.arguments().nth(1).filter(|_| call.name() == "convert").map(|argument| {
             let ty = self.type_argument(argument);
             self.code.types.push(ty);
@@ -264,37 +266,35 @@ impl<'f> Compiler<'f> {
             ty,
         };
         self.code.calls.push(call);
-        Node::Call(self.code.calls.len() as u32 - 1)
+        Instruction::Call(self.code.calls.len() as u32 - 1)
     }
 
-    /// An argument that is a type, not a value.
     fn type_argument(&self, argument: ast::Expression<'_>) -> Result<Type, Vec<Diagnostic>> {
         read_native(argument, Mode::Constraint, &|range| self.span(range)).map(|read| read.ty)
     }
 
-    pub(super) fn push(&mut self, node: Node, span: Span) -> NodeId {
+    pub(super) fn push(&mut self, node: Instruction, span: Span) -> InstructionId {
         self.code.nodes.push(node);
         self.code.spans.push(span);
-        NodeId(self.code.nodes.len() as u32 - 1)
+        InstructionId(self.code.nodes.len() as u32 - 1)
     }
 
-    pub(super) fn constant(&mut self, value: Value, span: Span) -> NodeId {
+    pub(super) fn constant(&mut self, value: Value, span: Span) -> InstructionId {
         let at = self.add_constant(value);
-        self.push(Node::Constant(at), span)
+        self.push(Instruction::Constant(at), span)
     }
 
-    /// A literal, or the error that it is a number out of range.
-    pub(super) fn number_or(&mut self, value: Option<Value>, span: Span) -> NodeId {
+    /// `None` compiles to an error for a number that is out of range.
+    pub(super) fn number_or(&mut self, value: Option<Value>, span: Span) -> InstructionId {
         match value {
             Some(value) => self.constant(value, span),
             None => self.broken(vec![message::number_out_of_range(span)], span),
         }
     }
 
-    /// What cannot be a program.
-    pub(super) fn broken(&mut self, errors: Vec<Diagnostic>, span: Span) -> NodeId {
+    pub(super) fn broken(&mut self, errors: Vec<Diagnostic>, span: Span) -> InstructionId {
         self.code.broken.push(errors);
-        let node = Node::Broken(self.code.broken.len() as u32 - 1);
+        let node = Instruction::Broken(self.code.broken.len() as u32 - 1);
         self.push(node, span)
     }
 
@@ -303,17 +303,26 @@ impl<'f> Compiler<'f> {
         self.code.constants.len() as u32 - 1
     }
 
-    pub(super) fn list(&mut self, nodes: impl IntoIterator<Item = NodeId>) -> List {
+    pub(super) fn list(&mut self, nodes: impl IntoIterator<Item = InstructionId>) -> List {
         let start = self.code.children.len() as u32;
         self.code.children.extend(nodes);
         List { start, len: self.code.children.len() as u32 - start }
     }
 
-    /// The place of a range of the text.
     pub(super) fn span(&self, range: Range<usize>) -> Span {
-        match self.place {
-            Place::Offset(offset) => self.file.span(range.start + offset..range.end + offset),
-            Place::Within(span) => span,
+        match self.location {
+            Location::Offset(offset) => self.file.span(range.start + offset..range.end + offset),
+            Location::Within(span) => span,
         }
+    }
+}
+
+/// Returns `None` for a number that is out of range.
+pub(super) fn literal_value(literal: ast::Literal<'_>) -> Option<Value> {
+    match literal.node().kind() {
+        SyntaxKind::True => Some(Value::bool(true)),
+        SyntaxKind::False => Some(Value::bool(false)),
+        SyntaxKind::Null => Some(Value::NULL),
+        _ => Value::parse_number(literal.node().text()).ok(),
     }
 }

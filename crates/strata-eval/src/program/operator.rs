@@ -2,57 +2,37 @@
 
 use strata_syntax::ast::{BinaryOperator, UnaryOperator};
 
-/// What stands between two operands, by what it needs of them.
+/// A binary operator, grouped by operand type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Binary {
-    /// `&&`
     And,
-    /// `||`
     Or,
-    /// `==`
     Equal,
-    /// `!=`
     NotEqual,
-    /// Of two numbers.
     Number(Arithmetic),
-    /// Of two numbers, with a truth value as result.
     Order(Comparison),
 }
 
-/// An operation of two numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Arithmetic {
-    /// `+`
     Add,
-    /// `-`
     Subtract,
-    /// `*`
     Multiply,
-    /// `/`
     Divide,
-    /// `%`
     Modulo,
 }
 
-/// A comparison of two numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Comparison {
-    /// `<`
     Less,
-    /// `<=`
     LessOrEqual,
-    /// `>`
     Greater,
-    /// `>=`
     GreaterOrEqual,
 }
 
-/// What stands before one operand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unary {
-    /// `-`
     Negate,
-    /// `!`
     Not,
 }
 

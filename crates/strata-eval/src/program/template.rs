@@ -1,54 +1,53 @@
-//! Templates (specification, "Templates").
+//! Compiling templates (HCL spec, "Templates").
 
 use strata_diagnostics::Span;
 use strata_syntax::ast::{self, Segment};
+use strata_value::Value;
 
+use super::code::{Instruction, InstructionId};
 use super::compile::Compiler;
-use super::literal;
-use super::node::{Node, NodeId};
 
 impl Compiler<'_> {
-    /// A template: a text, the value of its one interpolation, or parts to be put together.
-    pub(super) fn template(&mut self, template: ast::Template<'_>) -> NodeId {
+    pub(super) fn template(&mut self, template: ast::Template<'_>) -> InstructionId {
         let span = self.span(template.range());
         if let Some(expression) = template.wrapped() {
             let inner = self.expression(expression);
-            return self.push(Node::Wrap(inner), span);
+            return self.push(Instruction::Wrap(inner), span);
         }
         let (id, start) = if let Some(text) = template.literal() {
             let first = template.parts().next().map(|part| self.span(part.node().range()));
-            let id = self.constant(literal::text(&text), span);
-            // The reference lets an empty text begin behind its quotes.
+            let id = self.constant(Value::text(&text), span);
+            // Go HCL locates the start of an empty string after its quotes.
             (id, first.unwrap_or_else(|| Span::at(span.end)))
         } else {
             let parts = template.segments().into_iter();
-            let parts: Vec<NodeId> = parts.map(|segment| self.segment(segment)).collect();
+            let parts: Vec<InstructionId> = parts.map(|segment| self.segment(segment)).collect();
             let start = parts.first().map_or(span, |first| self.code.start_span(*first));
-            let node = Node::Template(self.list(parts));
+            let node = Instruction::Template(self.list(parts));
             (self.push(node, span), start)
         };
         self.code.starts.push((id, start));
         id
     }
 
-    /// The parts of a directive, whose place is that of the parts, or of the directive if it has none.
-    fn parts_of(&mut self, segments: Vec<Segment<'_>>, instead: Span) -> NodeId {
-        let parts: Vec<NodeId> = segments.into_iter().map(|s| self.segment(s)).collect();
+    /// Compiles a directive's body. An empty body gets the location `instead`.
+    fn parts_of(&mut self, segments: Vec<Segment<'_>>, instead: Span) -> InstructionId {
+        let parts: Vec<InstructionId> = segments.into_iter().map(|s| self.segment(s)).collect();
         let span = match (parts.first(), parts.last()) {
             (Some(first), Some(last)) => {
                 Span::new(self.code.span(*first).start, self.code.span(*last).end)
             }
             _ => instead,
         };
-        let node = Node::Template(self.list(parts));
+        let node = Instruction::Template(self.list(parts));
         self.push(node, span)
     }
 
-    fn segment(&mut self, segment: Segment<'_>) -> NodeId {
+    fn segment(&mut self, segment: Segment<'_>) -> InstructionId {
         match segment {
             Segment::Text { value, range } => {
                 let span = self.span(range);
-                self.constant(literal::text(&value), span)
+                self.constant(Value::text(&value), span)
             }
             Segment::Interpolation(view) => self.optional(view.expression(), view.range()),
             Segment::If { node, condition, then, otherwise } => {
@@ -56,7 +55,7 @@ impl Compiler<'_> {
                 let condition = self.optional(condition, node.range());
                 let branches = [self.parts_of(then, span), self.parts_of(otherwise, span)];
                 let parts = self.list([condition, branches[0], branches[1]]);
-                self.push(Node::Conditional(parts), span)
+                self.push(Instruction::Conditional(parts), span)
             }
             Segment::For { node, names, collection, body } => {
                 let span = self.span(node.range());
@@ -65,7 +64,7 @@ impl Compiler<'_> {
                     (None, this.parts_of(body, span), None, false)
                 });
                 let each = self.push(each, span);
-                self.push(Node::Join(each), span)
+                self.push(Instruction::Join(each), span)
             }
         }
     }

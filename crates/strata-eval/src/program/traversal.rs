@@ -1,18 +1,17 @@
-//! Steps behind an operand (specification, "Index Operator", "Attribute Access Operator", "Splat
+//! Compiling traversals (HCL spec, "Index Operator", "Attribute Access Operator", "Splat
 //! Operators").
 
 use strata_diagnostics::Span;
 use strata_syntax::NodeRef;
 use strata_syntax::ast::{self, Expression, Traversal};
-use strata_value::Value;
+use strata_value::{Key, Value};
 
-use super::compile::Compiler;
-use super::literal;
-use super::node::{Node, Step, Steps};
+use super::code::{Instruction, Step, Steps};
+use super::compile::{Compiler, literal_value};
 use crate::limits::MAX_SPLATS;
 use crate::message;
 
-/// Whether a traversal is a name with steps that need no evaluation.
+/// Returns whether a traversal is a name followed only by constant steps.
 pub(super) fn is_reference(traversal: Traversal<'_>) -> bool {
     let named = matches!(traversal.base(), Some(Expression::Variable(_)));
     named
@@ -23,49 +22,50 @@ pub(super) fn is_reference(traversal: Traversal<'_>) -> bool {
         })
 }
 
-/// The key of an index, if it is a literal.
 pub(crate) fn constant_key(key: NodeRef<'_>) -> Option<Value> {
     match Expression::cast(key)? {
-        Expression::Literal(view) => literal::value(view),
-        Expression::Template(view) => Some(literal::text(&view.literal()?)),
+        Expression::Literal(view) => literal_value(view),
+        Expression::Template(view) => Some(Value::text(&view.literal()?)),
         _ => None,
     }
 }
 
 impl Compiler<'_> {
-    pub(super) fn traversal(&mut self, traversal: Traversal<'_>) -> Node {
+    pub(super) fn traversal(&mut self, traversal: Traversal<'_>) -> Instruction {
         let base = self.optional(traversal.base(), traversal.range());
         let steps: Vec<_> = traversal.steps().collect();
-        Node::Path { base, steps: self.steps(&steps) }
+        Instruction::Path { base, steps: self.steps(&steps) }
     }
 
-    /// Steps in a row. An attribute-only splat applies the attributes and legacy indexes behind it to
-    /// each element, a full splat all that is behind it.
+    /// `.*` applies the following attributes and legacy indexes to each element. `[*]` applies all
+    /// following steps.
     fn steps(&mut self, steps: &[(NodeRef<'_>, ast::Step<'_>)]) -> Steps {
-        let mut made = Vec::with_capacity(steps.len());
+        let mut compiled = Vec::with_capacity(steps.len());
         let mut rest = steps;
-        while let [(node, step), behind @ ..] = rest {
+        while let [(node, step), following @ ..] = rest {
             let span = self.span(node.range());
-            let (step, taken) = self.step(*step, span, behind);
-            made.push((step, span));
-            rest = &behind[taken..];
+            let (step, taken) = self.step(*step, span, following);
+            compiled.push((step, span));
+            rest = &following[taken..];
         }
-        let (start, len) = (self.code.steps.len() as u32, made.len() as u32);
-        self.code.steps.extend(made);
+        let (start, len) = (self.code.steps.len() as u32, compiled.len() as u32);
+        self.code.steps.extend(compiled);
         Steps { start, len }
     }
 
-    /// A step, and how many of those behind it belong to it.
+    /// Also returns how many of the following steps this one consumed.
     fn step(
         &mut self,
         step: ast::Step<'_>,
         span: Span,
-        behind: &[(NodeRef<'_>, ast::Step<'_>)],
+        following: &[(NodeRef<'_>, ast::Step<'_>)],
     ) -> (Step, usize) {
         let taken = match step {
-            ast::Step::Attribute(name) => return (Step::Attribute(literal::name(name.text())), 0),
+            ast::Step::Attribute(name) => {
+                return (Step::Attribute(normalized_name(name.text())), 0);
+            }
             ast::Step::LegacyIndex(number) => {
-                let step = match literal::number(number.text()) {
+                let step = match Value::parse_number(number.text()).ok() {
                     Some(number) => Step::Element(self.add_constant(number)),
                     None => Step::Index(self.number_or(None, span)),
                 };
@@ -82,26 +82,34 @@ impl Compiler<'_> {
                 let attributes = |(_, step): &&(NodeRef<'_>, ast::Step<'_>)| {
                     matches!(step, ast::Step::Attribute(_) | ast::Step::LegacyIndex(_))
                 };
-                behind.iter().take_while(attributes).count()
+                following.iter().take_while(attributes).count()
             }
-            ast::Step::FullSplat => behind.len(),
+            ast::Step::FullSplat => following.len(),
         };
-        (self.splat(span, &behind[..taken]), taken)
+        (self.splat(span, &following[..taken]), taken)
     }
 
-    /// A splat with the steps that it applies to each element.
     fn splat(&mut self, marker: Span, each: &[(NodeRef<'_>, ast::Step<'_>)]) -> Step {
         if self.splats == MAX_SPLATS {
             return Step::Index(self.broken(vec![message::too_many_splats(marker)], marker));
         }
         self.splats += 1;
         let slot = self.bind(None);
-        let base = self.push(Node::Local(slot, None), marker);
+        let base = self.push(Instruction::Local(slot, None), marker);
         let steps = self.steps(each);
         self.unbind();
         self.splats -= 1;
         let mut span = marker;
         span.end = self.code.steps(steps).last().map_or(span.end, |(_, last)| last.end);
-        Step::Splat { each: self.push(Node::Path { base, steps }, span), slot }
+        Step::Splat { each: self.push(Instruction::Path { base, steps }, span), slot }
+    }
+}
+
+/// Interns a name in NFC, the form in which HCL compares strings.
+fn normalized_name(name: &str) -> Key {
+    if name.is_ascii() {
+        Key::new(name)
+    } else {
+        Key::new(Value::text(name).as_str().unwrap_or(name))
     }
 }

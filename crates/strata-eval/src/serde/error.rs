@@ -1,17 +1,16 @@
-//! Why data and Rust types do not fit.
+//! Serialization and deserialization errors.
 
 use std::fmt;
 
 use serde::{de, ser};
-use strata_diagnostics::{Diagnostic, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, Span, did_you_mean};
 use strata_value::{Path, Step};
 
-/// The code of diagnostics about data that does not fit a Rust type.
 pub(super) const CODE: &str = "hcl-decode";
 
-/// Why a value was not read into a Rust type, or a Rust value not written.
+/// An error from converting between HCL values and Rust types.
 ///
-/// The text names the place in the data, what is wrong, and shows no value that is marked.
+/// The message includes the path to the value, and never shows a marked value.
 #[derive(Debug)]
 pub struct Error(Box<Inner>);
 
@@ -19,10 +18,10 @@ pub struct Error(Box<Inner>);
 struct Inner {
     message: String,
     hint: Option<String>,
-    /// The steps to the place, the last one first: they are added on the way out.
+    /// The path in reverse, because steps are added as the error propagates.
     steps: Vec<Step>,
     span: Option<Span>,
-    /// Why an expression has no value.
+    /// Evaluation errors, which replace the message.
     evaluation: Vec<Diagnostic>,
 }
 
@@ -32,9 +31,8 @@ impl Error {
         Self(Box::new(Inner { message, hint: None, steps, span: None, evaluation }))
     }
 
-    /// An expression has no value.
     pub(super) fn of_evaluation(evaluation: Vec<Diagnostic>) -> Self {
-        let mut error = Self::new("an expression has no value");
+        let mut error = Self::new("the expression cannot be evaluated");
         error.0.evaluation = evaluation;
         error
     }
@@ -45,46 +43,47 @@ impl Error {
         self
     }
 
-    /// Within a collection, or in one of its keys.
+    /// Prepends a step to the path.
     #[must_use]
     pub(super) fn within(mut self, step: impl Into<Step>) -> Self {
         self.0.steps.push(step.into());
         self
     }
 
-    /// At this place of the text, unless a closer one is known.
+    /// Sets the location unless a more precise one is already set.
     #[must_use]
     pub(super) fn at(mut self, span: Span) -> Self {
         self.0.span.get_or_insert(span);
         self
     }
 
-    /// In place of an error into which a marked value may have come.
+    /// Replaces an error whose message could contain a marked value.
     pub(super) fn concealed() -> Self {
-        let error = Self::new("a sensitive value does not have the form that is expected here");
-        error.hint("its content is not shown; compare its type with the type it is read into")
+        let error = Self::new("a sensitive value does not match the expected type");
+        error.hint("the value is hidden; check it against the type of the field")
     }
 
-    /// What is wrong, without the place.
+    /// Returns the message without the path.
     pub fn message(&self) -> &str {
         &self.0.message
     }
 
-    /// The place in the data.
+    /// Returns the path to the offending value.
     pub fn path(&self) -> Path {
         self.0.steps.iter().rev().copied().collect()
     }
 
-    /// The same as diagnostics, with their places in the text.
-    pub(super) fn into_diagnostics(self) -> Vec<Diagnostic> {
+    pub(super) fn into_diagnostics(self) -> Diagnostics {
         if !self.0.evaluation.is_empty() {
-            return self.0.evaluation;
+            let mut diagnostics = Diagnostics::new();
+            diagnostics.extend(self.0.evaluation);
+            return diagnostics;
         }
         let path = self.path().to_string();
         let mut diagnostic = Diagnostic::error(CODE, self.0.message);
         diagnostic.hint = self.0.hint;
         diagnostic.path = (!path.is_empty()).then_some(path);
-        vec![diagnostic.at(self.0.span.unwrap_or(Span::NONE), "")]
+        diagnostic.at(self.0.span.unwrap_or(Span::NONE), "").into()
     }
 }
 
@@ -99,6 +98,12 @@ impl fmt::Display for Error {
 }
 
 impl std::error::Error for Error {}
+
+impl From<Error> for Report {
+    fn from(error: Error) -> Self {
+        Self::new(error.into_diagnostics(), &SourceMap::default())
+    }
+}
 
 impl ser::Error for Error {
     fn custom<T: fmt::Display>(message: T) -> Self {
@@ -124,31 +129,29 @@ impl de::Error for Error {
     }
 
     fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
-        Self::new(format!("`{field}` is not known here")).hint(known_names(field, expected))
+        Self::new(format!("unknown field `{field}`")).hint(known_names(field, expected))
     }
 
     fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
-        Self::new(format!("`{variant}` is not one of the choices"))
-            .hint(known_names(variant, expected))
+        Self::new(format!("unknown variant `{variant}`")).hint(known_names(variant, expected))
     }
 
     fn missing_field(field: &'static str) -> Self {
-        Self::new(format!("`{field}` is missing")).hint(format!("set `{field}`"))
+        Self::new(format!("missing field `{field}`")).hint(format!("set `{field}`"))
     }
 
     fn duplicate_field(field: &'static str) -> Self {
-        Self::new(format!("`{field}` is there twice")).hint("keep one of them")
+        Self::new(format!("duplicate field `{field}`")).hint("remove one of them")
     }
 }
 
-/// What could stand in place of a name.
 fn known_names(name: &str, known: &[&str]) -> String {
     if let Some(near) = did_you_mean(name, known.iter().copied()) {
         return format!("did you mean `{near}`?");
     }
     match known {
-        [] => "nothing can stand here".to_owned(),
-        [one] => format!("only `{one}` can stand here"),
-        [first @ .., last] => format!("known are `{}` and `{last}`", first.join("`, `")),
+        [] => "remove it".to_owned(),
+        [one] => format!("expected `{one}`"),
+        [first @ .., last] => format!("expected `{}` or `{last}`", first.join("`, `")),
     }
 }

@@ -1,11 +1,10 @@
-//! HCL and the types of Rust programs ([serde](https://serde.rs)).
+//! Convert between HCL and Rust types with [serde](https://serde.rs).
 //!
-//! [`from_str`] reads a file into a Rust type and [`to_string`] writes one; [`from_json`] and
-//! [`from_file`] read other forms of files. [`from_value`] and [`to_value`] go between values and Rust
-//! types. [`Verbatim`], [`Sensitive`] and [`Block`] say how a part of a type is read and written.
+//! [`from_str`], [`from_json`] and [`from_file`] read HCL, and [`to_string`] writes it.
+//! [`from_value`] and [`to_value`] work on values. The wrappers [`Verbatim`], [`Sensitive`] and
+//! [`Block`] control how a field is converted.
 
 mod error;
-mod node;
 mod read_attribute;
 mod read_blocks;
 mod read_body;
@@ -15,23 +14,28 @@ mod read_parts;
 mod read_scalar;
 mod read_text;
 mod read_value;
+mod serialized;
 mod wrapper;
 mod write_parts;
 mod write_text;
 mod write_value;
 
 pub use error::Error;
-pub use read_text::{TextError, from_file, from_json, from_str};
+pub use read_text::{TextError, from_file, from_json, from_parsed, from_str};
 pub use read_value::from_value;
 pub use wrapper::{Block, Sensitive, Verbatim};
 pub use write_text::to_string;
 pub use write_value::to_value;
 
-/// The name of a field that is the one label of a block.
+/// The field that holds a block's only label.
 const LABEL: &str = "$label";
 
-/// The name of a field that is all labels of a block.
+/// The field that holds all of a block's labels.
 const LABELS: &str = "$labels";
 
 #[cfg(test)]
-mod tests;
+mod tests {
+    mod bodies;
+    mod text;
+    mod values;
+}

@@ -1,4 +1,4 @@
-//! Arguments into Rust types.
+//! Deserializing attributes.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use super::read_body::Source;
 use super::read_value::ValueReader;
 use crate::Program;
 
-/// An expression that is evaluated when its value is wanted.
+/// Evaluates its expression on demand.
 #[derive(Clone, Copy)]
 pub(super) struct AttributeReader<'a> {
     pub(super) source: Source<'a>,
@@ -32,7 +32,7 @@ impl AttributeReader<'_> {
     }
 }
 
-/// The part of an expression that a path in its value leads to, as far as it is written out.
+/// Follows a path through tuple and object literals, to locate an error more precisely.
 fn narrowed<'a>(mut expression: schema::Expression<'a>, steps: &[Step]) -> schema::Expression<'a> {
     for step in steps {
         let part = match expression {
@@ -61,7 +61,7 @@ fn native_part(expression: ast::Expression<'_>, step: Step) -> Option<ast::Expre
     }
 }
 
-/// The name of an item whose key is a plain name or a text without anything to evaluate.
+/// Returns the key if it is a bare name or a literal string.
 fn item_name(item: ast::ObjectItem<'_>) -> Option<Cow<'_, str>> {
     match item.key()? {
         ast::Expression::Template(template) => template.literal(),
@@ -80,7 +80,7 @@ fn json_part(value: json::Value<'_>, step: Step) -> Option<json::Value<'_>> {
     }
 }
 
-/// The methods of a deserializer that read the value.
+/// Defines deserializer methods that evaluate the expression and forward to its value.
 macro_rules! by_value {
     ($($name:ident)*) => {
         $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -146,7 +146,7 @@ impl<'de> Deserializer<'de> for AttributeReader<'_> {
         self.read(|value| value.deserialize_enum(name, variants, visitor))
     }
 
-    /// Does not evaluate: what nobody reads may fail.
+    /// Skips evaluation, so an ignored attribute cannot cause an error.
     fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         visitor.visit_unit()
     }

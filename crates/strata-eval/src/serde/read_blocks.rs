@@ -1,4 +1,4 @@
-//! Blocks of one type into Rust types.
+//! Deserializing blocks.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -15,7 +15,7 @@ use super::read_key::KeyReader;
 use super::wrapper::{SENSITIVE, VERBATIM};
 use super::{Error, LABEL, LABELS};
 
-/// Blocks of one type whose first labels, the same for all, have been read.
+/// Blocks that share a type and the labels read so far.
 #[derive(Clone)]
 pub(super) struct BlocksReader<'a> {
     source: Source<'a>,
@@ -25,7 +25,7 @@ pub(super) struct BlocksReader<'a> {
 #[derive(Clone)]
 struct Block<'a> {
     syntax: ast::Block<'a>,
-    /// The labels that are still to be read.
+    /// The labels that have not been read yet.
     labels: Vec<Cow<'a, str>>,
 }
 
@@ -38,7 +38,8 @@ impl<'a> BlocksReader<'a> {
         Self { source, blocks: blocks.into_iter().map(block).collect() }
     }
 
-    /// The blocks by their next label, in the order of the first of each; `None` if no block has one.
+    /// Groups blocks by their next label, in order of first appearance. Returns `None` if no labels
+    /// remain.
     fn by_label(&self) -> Result<Option<Labelled<'a>>, Error> {
         if self.blocks.iter().all(|block| block.labels.is_empty()) {
             return Ok(None);
@@ -59,20 +60,19 @@ impl<'a> BlocksReader<'a> {
         Ok(Some(Labelled { groups: groups.into_iter(), open: None }))
     }
 
-    /// The body of the only block.
     fn body(&self) -> Result<BodyReader<'a>, Error> {
         match self.blocks.as_slice() {
             [block] => Ok(BodyReader::of_block(self.source, block.syntax, block.labels.clone())),
             [_, second, ..] => {
-                let error = Error::new("only one block can stand here").hint("keep one of them");
+                let error = Error::new("only one block is allowed here").hint("remove one of them");
                 Err(error.at(self.source.file.span(second.syntax.def_range())))
             }
             [] => Err(Error::new("a block is required")),
         }
     }
 
-    /// An error of the first block.
-    fn placed<T>(&self, read: Result<T, Error>) -> Result<T, Error> {
+    /// Locates an error at the first block.
+    fn located<T>(&self, read: Result<T, Error>) -> Result<T, Error> {
         let place = self.blocks.first().map(|b| self.source.file.span(b.syntax.def_range()));
         read.map_err(|error: Error| match place {
             Some(place) => error.at(place),
@@ -97,7 +97,7 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
 
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         match self.by_label()? {
-            Some(labelled) => self.placed(visitor.visit_map(labelled)),
+            Some(labelled) => self.located(visitor.visit_map(labelled)),
             None => self.body()?.deserialize_any(visitor),
         }
     }
@@ -110,7 +110,7 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
     ) -> Result<V::Value, Error> {
         match self.by_label()? {
             Some(labelled) if !fields.iter().any(|field| matches!(*field, LABEL | LABELS)) => {
-                self.placed(visitor.visit_map(labelled))
+                self.located(visitor.visit_map(labelled))
             }
             _ => self.body()?.deserialize_struct(name, fields, visitor),
         }
@@ -124,7 +124,7 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
     ) -> Result<V::Value, Error> {
         match self.by_label()? {
             Some(labelled) if labelled.groups.len() == 1 => {
-                self.placed(visitor.visit_enum(MapAccessDeserializer::new(labelled)))
+                self.located(visitor.visit_enum(MapAccessDeserializer::new(labelled)))
             }
             _ => self.body()?.deserialize_enum(name, variants, visitor),
         }
@@ -133,7 +133,7 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         let mut each =
             Each { source: self.source, blocks: self.blocks.clone().into_iter(), next: 0 };
-        let read = self.placed(visitor.visit_seq(&mut each))?;
+        let read = self.located(visitor.visit_seq(&mut each))?;
         match each.blocks.next() {
             Some(extra) => {
                 let expected = format!("{} blocks", each.next);
@@ -169,7 +169,7 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
         match name {
             VERBATIM | SENSITIVE => {
                 let error = Error::invalid_type(Unexpected::Other("a block"), &"an argument");
-                self.placed(Err(error))
+                self.located(Err(error))
             }
             _ => visitor.visit_newtype_struct(self),
         }
@@ -189,7 +189,6 @@ impl<'de> Deserializer<'de> for BlocksReader<'_> {
     }
 }
 
-/// Blocks by a label.
 struct Labelled<'a> {
     groups: std::vec::IntoIter<(Cow<'a, str>, BlocksReader<'a>)>,
     open: Option<(Cow<'a, str>, BlocksReader<'a>)>,
@@ -205,11 +204,12 @@ impl<'de> MapAccess<'de> for Labelled<'_> {
         self.open = self.groups.next();
         let Some((label, blocks)) = &self.open else { return Ok(None) };
         let read = seed.deserialize(KeyReader::of(Key::new(label)));
-        blocks.placed(read).map(Some)
+        blocks.located(read).map(Some)
     }
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
-        let open = self.open.take().ok_or_else(|| Error::custom("a value before its key"));
+        let open =
+            self.open.take().ok_or_else(|| Error::custom("a value was requested before its key"));
         let (label, blocks) = open?;
         seed.deserialize(blocks).map_err(|error| error.within(Key::new(&label)))
     }
@@ -219,7 +219,6 @@ impl<'de> MapAccess<'de> for Labelled<'_> {
     }
 }
 
-/// Blocks one by one.
 struct Each<'a> {
     source: Source<'a>,
     blocks: std::vec::IntoIter<Block<'a>>,

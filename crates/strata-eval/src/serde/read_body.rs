@@ -1,4 +1,4 @@
-//! Bodies of native syntax into Rust types.
+//! Deserializing bodies in native syntax.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -17,20 +17,19 @@ use super::read_key::KeyReader;
 use super::{Error, LABEL, LABELS};
 use crate::Scope;
 
-/// What expressions need to be evaluated.
 #[derive(Clone, Copy)]
 pub(super) struct Source<'a> {
     pub(super) file: &'a SourceFile,
     pub(super) scope: &'a Scope<'a>,
 }
 
-/// A body, and the labels of its block that are still to be read.
+/// A body and the unread labels of its block.
 #[derive(Clone)]
 pub(super) struct BodyReader<'a> {
     source: Source<'a>,
     body: Option<ast::Body<'a>>,
     labels: Vec<Cow<'a, str>>,
-    /// Where something is missing.
+    /// The location for errors about a missing field.
     place: Span,
 }
 
@@ -40,7 +39,6 @@ impl<'a> BodyReader<'a> {
         Self { source, body, labels: Vec::new(), place: source.file.span(start..start) }
     }
 
-    /// The body of a block, with those of its labels that were not read yet.
     pub(super) fn of_block(
         source: Source<'a>,
         block: ast::Block<'a>,
@@ -50,13 +48,13 @@ impl<'a> BodyReader<'a> {
         Self { source, body: block.body(), labels, place }
     }
 
-    /// What the body and its labels are to the type with these fields.
+    /// Lists the body's items, plus its labels if `fields` asks for them.
     fn entries(self, fields: &[&str]) -> Result<Entries<'a>, Error> {
         let mut entries = Vec::new();
         let has = |name: &str| fields.contains(&name);
         let labels = match self.labels.len() {
             len if has(LABEL) && len != 1 => {
-                let message = format!("the block must have one label, not {len}");
+                let message = format!("expected one block label, found {len}");
                 return Err(Error::new(message).at(self.place));
             }
             1 if has(LABEL) => Some((LABEL, Content::Label(self.labels[0].clone()))),
@@ -67,7 +65,7 @@ impl<'a> BodyReader<'a> {
             let place = self.place;
             Named { name: Cow::Borrowed(name), place, content }
         }));
-        // The place of the blocks of each type among the entries.
+        // Maps each block type to its index in the entries.
         let mut types: HashMap<&str, usize> = HashMap::new();
         let mut names: HashMap<&str, usize> = HashMap::new();
         for item in self.body.into_iter().flat_map(ast::Body::items) {
@@ -101,7 +99,7 @@ impl<'a> BodyReader<'a> {
             }
             if types.contains_key(name) && names.contains_key(name) {
                 let message = format!("`{name}` is both an argument and a block");
-                return Err(Error::new(message).hint("keep one of them").at(place));
+                return Err(Error::new(message).hint("remove one of them").at(place));
             }
         }
         Ok(Entries { source: self.source, rest: entries.into_iter(), open: None })
@@ -137,7 +135,7 @@ impl<'de> Deserializer<'de> for BodyReader<'_> {
         let read = match entries.rest.len() {
             1 => visitor.visit_enum(MapAccessDeserializer::new(entries)),
             len => Err(Error::custom(format!(
-                "one argument or block must name the variant, not {len}"
+                "expected one argument or block to name the variant, found {len}"
             ))),
         };
         read.map_err(|error: Error| error.at(place))
@@ -161,7 +159,6 @@ impl<'de> Deserializer<'de> for BodyReader<'_> {
     }
 }
 
-/// The arguments and blocks of a body.
 struct Entries<'a> {
     source: Source<'a>,
     rest: std::vec::IntoIter<Named<'a>>,
@@ -170,7 +167,7 @@ struct Entries<'a> {
 
 struct Named<'a> {
     name: Cow<'a, str>,
-    /// Where the name stands.
+    /// The location of the name.
     place: Span,
     content: Content<'a>,
 }
@@ -179,7 +176,6 @@ enum Content<'a> {
     Label(Cow<'a, str>),
     Labels(Vec<Cow<'a, str>>),
     Attribute(ast::Attribute<'a>),
-    /// All blocks of a type.
     Blocks(Vec<ast::Block<'a>>),
 }
 
@@ -197,7 +193,10 @@ impl<'de> MapAccess<'de> for Entries<'_> {
     }
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
-        let entry = self.open.take().ok_or_else(|| Error::custom("a value before its key"))?;
+        let entry = self
+            .open
+            .take()
+            .ok_or_else(|| Error::custom("a value was requested before its key"))?;
         let source = self.source;
         let read = match entry.content {
             Content::Label(label) => {

@@ -1,4 +1,4 @@
-//! Files of JSON into Rust types.
+//! Deserializing bodies in JSON syntax.
 
 use std::collections::HashMap;
 
@@ -11,10 +11,10 @@ use super::read_attribute::AttributeReader;
 use super::read_body::Source;
 use super::read_key::KeyReader;
 
-/// The name of properties that are comments.
+/// Properties with this name are comments.
 const COMMENT: &str = "//";
 
-/// A document that is a body: an object, or an array of objects that together are one.
+/// Reads a body from an object, or from an array of objects that are merged.
 pub(super) struct DocumentReader<'a> {
     source: Source<'a>,
     root: json::Value<'a>,
@@ -35,14 +35,15 @@ impl<'a> DocumentReader<'a> {
         for object in objects {
             if object.kind() != json::ValueKind::Object {
                 let place = self.source.file.span(object.start_range());
-                return Err(Error::new("a file of JSON must be an object, or an array of objects")
-                    .at(place));
+                return Err(
+                    Error::new("the JSON root must be an object or an array of objects").at(place)
+                );
             }
             for property in object.properties().filter(|property| property.name() != COMMENT) {
                 if first.insert(property.name(), property).is_some() {
                     let place = self.source.file.span(property.name_range());
-                    let message = format!("`{}` is there twice", property.name());
-                    return Err(Error::new(message).hint("keep one of them").at(place));
+                    let message = format!("duplicate property `{}`", property.name());
+                    return Err(Error::new(message).hint("remove one of them").at(place));
                 }
                 properties.push(property);
             }
@@ -100,7 +101,10 @@ impl<'de> MapAccess<'de> for Properties<'_> {
     }
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
-        let property = self.open.take().ok_or_else(|| Error::custom("a value before its key"))?;
+        let property = self
+            .open
+            .take()
+            .ok_or_else(|| Error::custom("a value was requested before its key"))?;
         let expression = schema::Expression::Json(property.value());
         let reader = AttributeReader { source: self.source, expression };
         seed.deserialize(reader).map_err(|error| error.within(Key::new(&property.name())))

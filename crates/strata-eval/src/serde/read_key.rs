@@ -1,4 +1,4 @@
-//! Keys of maps into Rust types.
+//! Deserializing map keys.
 
 use serde::de::value::StrDeserializer;
 use serde::de::{Deserializer, IntoDeserializer as _, Visitor};
@@ -7,7 +7,7 @@ use strata_value::{Key, KeyName, Value};
 use super::Error;
 use super::read_value::ValueReader;
 
-/// A key that is being read: its text, or where a number or boolean is wanted what the text means.
+/// Reads a key as a string, or converts it if the target is a number or bool.
 pub(super) struct KeyReader(KeyName);
 
 impl KeyReader {
@@ -16,7 +16,7 @@ impl KeyReader {
     }
 }
 
-/// Reads a key as a value, which converts text to what is wanted.
+/// Defines methods that read the key as a value, which applies HCL's conversions.
 macro_rules! as_value {
     ($($name:ident)*) => {
         $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {

@@ -1,4 +1,4 @@
-//! The parts of collections into Rust types.
+//! Deserializing the contents of collections.
 
 use serde::de::{
     DeserializeSeed, Deserializer, EnumAccess, MapAccess, SeqAccess, VariantAccess, Visitor,
@@ -9,7 +9,6 @@ use super::Error;
 use super::read_key::KeyReader;
 use super::read_value::ValueReader;
 
-/// The elements of a sequence.
 pub(super) struct Elements<'v> {
     of: ValueReader<'v>,
     rest: std::slice::Iter<'v, Value>,
@@ -21,7 +20,7 @@ impl<'v> Elements<'v> {
         Self { of, rest: elements.iter(), next: 0 }
     }
 
-    /// How many were read; `None` if all were.
+    /// Returns the number of elements read if some remain, and `None` otherwise.
     pub(super) fn read_too_few(&self) -> Option<usize> {
         (self.rest.len() > 0).then_some(self.next)
     }
@@ -45,7 +44,6 @@ impl<'de> SeqAccess<'de> for &mut Elements<'_> {
     }
 }
 
-/// The entries of a map.
 pub(super) struct Entries<'v> {
     of: ValueReader<'v>,
     rest: std::slice::Iter<'v, Entry>,
@@ -73,7 +71,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
         let Some(entry) = self.open.take() else {
-            return Err(Error::new("the value of an entry was asked for before its key"));
+            return Err(Error::new("a value was requested before its key"));
         };
         let within = |error: Error| error.within(entry.key);
         seed.deserialize(self.of.part(&entry.value)).map_err(within)
@@ -84,7 +82,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
     }
 }
 
-/// The variant of an enum that is an object with one attribute.
+/// Reads an enum variant from an object with one attribute.
 pub(super) struct VariantReader<'v> {
     pub(super) of: ValueReader<'v>,
     pub(super) entry: &'v Entry,

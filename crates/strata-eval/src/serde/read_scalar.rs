@@ -1,4 +1,4 @@
-//! Numbers and text into Rust types.
+//! Deserializing numbers and strings.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,7 @@ use strata_value::{BigNumber, Kind, Value};
 
 use super::Error;
 
-/// A number as what serde has for it: an integer if it is one, else the nearest float.
+/// Visits a whole number as an integer, and any other as the nearest float.
 pub(super) fn visit_number<'de, V: Visitor<'de>>(
     kind: Kind<'_>,
     visitor: V,
@@ -20,12 +20,12 @@ pub(super) fn visit_number<'de, V: Visitor<'de>>(
         },
         kind => match nearest_f64(kind) {
             Some(n) => visitor.visit_f64(n?),
-            None => Err(Error::invalid_type(Unexpected::Other("no number"), &visitor)),
+            None => Err(Error::invalid_type(Unexpected::Other("not a number"), &visitor)),
         },
     }
 }
 
-/// A whole number for a type of integers; the visitor comes back if it is none.
+/// Gives the visitor back if the number is not whole.
 pub(super) fn visit_integer<'de, V: Visitor<'de>>(
     kind: Kind<'_>,
     visitor: V,
@@ -41,7 +41,7 @@ pub(super) fn visit_integer<'de, V: Visitor<'de>>(
     let Some(integer) = integer else { return Err(visitor) };
     let integer = match integer {
         BigNumber::Integer(n) => n,
-        // Wider integers have no type.
+        // Rust has no wider integer type.
         BigNumber::Float(n) if n.repr().exponent() > 128 => return Ok(Err(too_large(&visitor))),
         BigNumber::Float(n) => n.to_int().value(),
     };
@@ -60,28 +60,28 @@ fn too_large<'de>(visitor: &impl Visitor<'de>) -> Error {
     Error::invalid_type(Unexpected::Other("an integer of more than 128 bits"), visitor)
 }
 
-/// The float nearest to a number, ties to even; an error where that is an infinity and the number is
-/// none. `None` for what is no number.
+/// Rounds to the nearest float, ties to even. Overflow is an error. Returns `None` if the value is
+/// not a number.
 pub(super) fn nearest_f64(kind: Kind<'_>) -> Option<Result<f64, Error>> {
     match kind {
-        #[expect(clippy::cast_precision_loss, reason = "the nearest float is what is wanted")]
+        #[expect(clippy::cast_precision_loss, reason = "rounding is intended")]
         Kind::Int(n) => Some(Ok(n as f64)),
         Kind::Float(n) => Some(Ok(n)),
         Kind::Big(n) => {
             let nearest = n.to_f64();
-            let error = || Error::new("the number is too large for a float of 64 bits");
+            let error = || Error::new("the number is too large for a 64-bit float");
             Some(if nearest.is_finite() { Ok(nearest) } else { Err(error()) })
         }
         _ => None,
     }
 }
 
-/// The number that a text means, as HCL converts text.
+/// Applies HCL's conversion from string to number.
 pub(super) fn number_of_text(text: &str) -> Option<Value> {
     Value::parse_number(text).ok()
 }
 
-/// Text, or the text that HCL converts a boolean or number to.
+/// Applies HCL's conversion from bool or number to string.
 pub(super) fn text_of_scalar(value: &Value) -> Option<Cow<'_, str>> {
     match value.kind() {
         Kind::String(text) => Some(Cow::Borrowed(text)),

@@ -1,29 +1,28 @@
-//! Text into Rust types.
+//! Deserializing source files.
 
 use std::fmt;
 use std::path::Path;
 
 use serde::de::DeserializeOwned;
-use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
-use strata_syntax::{ast, json, parse_body};
+use strata_diagnostics::{Diagnostics, Report, SourceFile, SourceMap};
+use strata_syntax::{Parsed, Tree, ast, json, parse_body};
 
 use super::Error;
 use super::read_body::{BodyReader, Source};
 use super::read_json::DocumentReader;
 use crate::Scope;
 
-/// Reads a file of native syntax into a Rust type; its expressions are evaluated in a scope.
+/// Deserializes HCL in native syntax, evaluating its expressions in `scope`.
 ///
-/// * An argument is a field, read as [`from_value`](super::from_value) reads its value. One that the
-///   type ignores is not evaluated.
-/// * A block is a field named for its type. One block can be a struct, several are a sequence.
-/// * A label is one level of maps, as in the JSON of HCL: `service "web" { … }` can be read into a
-///   `HashMap<String, Service>`. A label can also be the variant of an enum. A struct may have the
-///   labels in it: in a field that is renamed to `$label`, if it is one, or to `$labels`, all that
-///   are left.
+/// * An attribute is a field, converted as in [`from_value`](super::from_value). Attributes that the
+///   type ignores are not evaluated.
+/// * A block is a field named after its type: a struct for one block, or a sequence for several.
+/// * Each label adds a map level, so `service "web" { … }` fits a `HashMap<String, Service>`. A
+///   label can also select an enum variant.
+/// * A struct field renamed to `$label` receives the only label, and `$labels` all remaining ones.
 ///
-/// What is wrong is told with its place: an argument that does not fit at its expression, an unknown
-/// one at its name, a missing one at the header of the block.
+/// Errors point at the expression for an invalid value, at the name for an unknown field, and at
+/// the block's header for a missing field.
 ///
 /// ```
 /// use std::collections::BTreeMap;
@@ -106,11 +105,11 @@ pub fn from_str<T: DeserializeOwned>(text: &str, scope: &Scope<'_>) -> Result<T,
     read_text("text", text, scope)
 }
 
-/// Reads a file of the JSON syntax of HCL into a Rust type, as [`from_str`] reads native syntax.
+/// Like [`from_str`], but for HCL's JSON syntax.
 ///
-/// Strings are templates if the scope has variables or functions, even empty tables of them. Blocks
-/// are objects, or arrays of objects if there may be several, and labels are the names of properties
-/// around them; a struct cannot hold its labels here.
+/// Strings are templates if the scope has a variable or function table, even an empty one. A block
+/// is an object, and repeated blocks are an array. Labels are the names of enclosing properties, so
+/// `$label` and `$labels` fields are not supported.
 pub fn from_json<T: DeserializeOwned>(text: &str, scope: &Scope<'_>) -> Result<T, TextError> {
     read_text("text.json", text, scope)
 }
@@ -125,54 +124,56 @@ fn read_text<T: DeserializeOwned>(
     from_file(&file, scope).map_err(|diagnostics| TextError(Box::new((sources, diagnostics))))
 }
 
-/// Reads a file that is known by name into a Rust type: of the JSON syntax if the name ends in
-/// `.json`, else of native syntax. See [`from_str`].
+/// Like [`from_str`], but for a named file. A name that ends in `.json` selects JSON syntax.
 pub fn from_file<T: DeserializeOwned>(
     file: &SourceFile,
     scope: &Scope<'_>,
 ) -> Result<T, Diagnostics> {
     let source = Source { file, scope };
-    let read = if is_json(file.name()) {
-        let document = json::parse(file.text().clone());
-        if !document.errors().is_empty() {
-            return Err(document.diagnostics(file));
-        }
-        T::deserialize(DocumentReader::new(source, document.root()))
-    } else {
-        let tree = parse_body(file.text().clone());
-        if !tree.errors().is_empty() {
-            return Err(tree.diagnostics(file));
-        }
-        T::deserialize(BodyReader::of_file(source, ast::Body::cast(tree.root())))
-    };
-    read.map_err(|error: Error| {
-        let mut diagnostics = Diagnostics::new();
-        diagnostics.extend(error.into_diagnostics());
-        diagnostics
-    })
+    if !is_json(file.name()) {
+        return from_tree(&parse_body(file.text().clone()), source);
+    }
+    let document = json::parse(file.text().clone());
+    if !document.errors().is_empty() {
+        return Err(document.diagnostics(file));
+    }
+    T::deserialize(DocumentReader::new(source, document.root())).map_err(Error::into_diagnostics)
+}
+
+/// Like [`from_str`], but for a body that is already parsed.
+pub fn from_parsed<T: DeserializeOwned>(parsed: &Parsed, scope: &Scope<'_>) -> Result<T, Report> {
+    from_tree(parsed, Source { file: parsed.file(), scope }).map_err(|errors| parsed.report(errors))
+}
+
+fn from_tree<T: DeserializeOwned>(tree: &Tree, source: Source<'_>) -> Result<T, Diagnostics> {
+    if !tree.errors().is_empty() {
+        return Err(tree.diagnostics(source.file));
+    }
+    T::deserialize(BodyReader::of_file(source, ast::Body::cast(tree.root())))
+        .map_err(Error::into_diagnostics)
 }
 
 fn is_json(name: &str) -> bool {
     Path::new(name).extension().is_some_and(|extension| extension == "json")
 }
 
-/// Why a text was not read, with the text.
+/// A deserialization error that holds its source.
 pub struct TextError(Box<(SourceMap, Diagnostics)>);
 
 impl TextError {
-    /// What is wrong.
+    /// Returns the individual errors.
     pub fn diagnostics(&self) -> &Diagnostics {
         &self.0.1
     }
 
-    /// The text, to which the places in the diagnostics belong.
+    /// Returns the source map that resolves the diagnostics' spans.
     pub fn sources(&self) -> &SourceMap {
         &self.0.0
     }
 }
 
 impl fmt::Display for TextError {
-    /// A line for each diagnostic; [`Diagnostics::render`] shows the text too.
+    /// Prints one line per diagnostic. Use [`Diagnostics::render`] to quote the source.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, line) in self.diagnostics().concise(self.sources()).enumerate() {
             write!(f, "{}{line}", if at > 0 { "\n" } else { "" })?;
@@ -182,7 +183,7 @@ impl fmt::Display for TextError {
 }
 
 impl fmt::Debug for TextError {
-    /// As it is shown: the text may hold secrets.
+    /// Same as `Display`, because the source may contain secrets.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }

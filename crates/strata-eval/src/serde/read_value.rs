@@ -1,4 +1,4 @@
-//! Values into Rust types.
+//! Deserializing values.
 
 use serde::de::value::StrDeserializer;
 use serde::de::{
@@ -11,14 +11,14 @@ use super::read_parts::{Elements, Entries, VariantReader};
 use super::read_scalar::{self, nearest_f64, visit_integer, visit_number};
 use super::wrapper::{SENSITIVE, VERBATIM, hand_over};
 
-/// Reads a value into a Rust type.
+/// Deserializes a value into a Rust type.
 ///
-/// Objects and maps become structs and maps, tuples, lists and sets become sequences, null becomes
-/// `None` or `()`; a text is a variant of an enum, and so is an object with one attribute, which
-/// names the variant. Where a number, boolean or text is wanted the others are converted as HCL
-/// converts arguments. An integer type gets exactly the number or an error; a float type gets the
-/// nearest float. What is unknown or marked is an error, except in [`Verbatim`](super::Verbatim) and
-/// [`Sensitive`](super::Sensitive).
+/// Objects and maps become structs or maps. Tuples, lists and sets become sequences. Null becomes
+/// `None` or `()`. An enum variant is a string, or an object with one attribute named after it.
+///
+/// Numbers, bools and strings convert as they do in HCL. Integers must fit exactly, and floats
+/// round to nearest. Unknown and marked values are errors, except in [`Verbatim`](super::Verbatim)
+/// and [`Sensitive`](super::Sensitive).
 ///
 /// ```
 /// use serde::Deserialize;
@@ -41,18 +41,17 @@ pub fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T, Error> {
     T::deserialize(reader)
 }
 
-/// A value that is being read.
 #[derive(Clone, Copy)]
 pub(super) struct ValueReader<'v> {
     value: &'v Value,
-    /// The marks that whoever reads may see behind.
+    /// The marks that the target type is allowed to see through.
     reveal: Marks,
-    /// Whether an object can stand for a sequence of one, and the other way round, as blocks in JSON.
+    /// Whether an object and a one-element sequence are interchangeable, as blocks are in JSON.
     may_be_blocks: bool,
 }
 
 impl<'v> ValueReader<'v> {
-    /// Reads a value that is not nested too deep.
+    /// Fails if the value is nested too deeply.
     pub(super) fn new(value: &'v Value) -> Result<Self, Error> {
         if value.depth() > Value::MAX_DEPTH {
             let limit = Value::MAX_DEPTH;
@@ -65,12 +64,11 @@ impl<'v> ValueReader<'v> {
         Self { value, ..self }
     }
 
-    /// The same where the value may stand for blocks.
     pub(super) const fn as_blocks(self) -> Self {
         Self { may_be_blocks: true, ..self }
     }
 
-    /// What the value is, unless it is marked or unknown.
+    /// Fails if the value is marked or unknown.
     fn content(self) -> Result<Kind<'v>, Error> {
         let kind = match self.value.kind() {
             Kind::Marked(marked) => marked.reveal(self.reveal).ok_or_else(|| {
@@ -82,7 +80,7 @@ impl<'v> ValueReader<'v> {
         match kind {
             Kind::Unknown(_) => {
                 let error = Error::new("the value is not known yet");
-                Err(error.hint("only `Verbatim` reads what is unknown"))
+                Err(error.hint("read unknown values into `Verbatim`"))
             }
             kind => Ok(kind),
         }
@@ -114,7 +112,7 @@ impl<'v> ValueReader<'v> {
         }
     }
 
-    /// A number that a text was converted to.
+    /// Returns a reader for a number that was converted from this string.
     const fn part_of_text(self, number: &Value) -> ValueReader<'_> {
         ValueReader { value: number, ..self }
     }
@@ -130,7 +128,7 @@ impl<'v> ValueReader<'v> {
     }
 }
 
-/// Calls the same method of a visitor for several kinds of numbers.
+/// Forwards several numeric methods to one implementation.
 macro_rules! all_by {
     ($method:ident: $($name:ident)*) => {
         $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -153,7 +151,7 @@ impl<'de> Deserializer<'de> for ValueReader<'_> {
                 CapsuleData::Text(text) => visitor.visit_str(text),
                 CapsuleData::Bytes(bytes) => visitor.visit_bytes(bytes),
             },
-            // Content is neither unknown nor marked.
+            // `content` has already rejected unknown and marked values.
             Kind::Null | Kind::Unknown(_) | Kind::Marked(_) => visitor.visit_unit(),
         }
     }
@@ -183,7 +181,7 @@ impl<'de> Deserializer<'de> for ValueReader<'_> {
         }
     }
 
-    /// Unlike other formats HCL has no sequences that stand for structs.
+    /// Unlike other formats, HCL does not accept a sequence for a struct.
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _name: &'static str,
@@ -200,7 +198,7 @@ impl<'de> Deserializer<'de> for ValueReader<'_> {
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        // What a marked or unknown value is, only the reader of the content may ask.
+        // The inner type decides whether it accepts a marked or unknown value.
         if self.value.is_null() { visitor.visit_none() } else { visitor.visit_some(self) }
     }
 
@@ -240,7 +238,7 @@ impl<'de> Deserializer<'de> for ValueReader<'_> {
                 entries => {
                     let found = format!("an object with {} attributes", entries.len());
                     Err(Error::invalid_type(Unexpected::Other(&found), &visitor)
-                        .hint("the one attribute of the object names the variant"))
+                        .hint("use a single attribute named after the variant"))
                 }
             },
             _ => self.deserialize_any(visitor),

@@ -1,4 +1,4 @@
-//! Types that say how they are to be read and written.
+//! Wrappers that control serialization.
 
 use std::cell::Cell;
 use std::fmt;
@@ -7,64 +7,63 @@ use serde::de::{Deserialize, Deserializer, Visitor};
 use serde::ser::{Error as _, Serialize, Serializer};
 use strata_value::Value;
 
-/// The names by which the readers and writers of this module know the wrappers.
+/// Newtype names that identify the wrappers to our serializer and deserializers.
 pub(super) const VERBATIM: &str = "$strata::Verbatim";
 pub(super) const SENSITIVE: &str = "$strata::Sensitive";
 pub(super) const BLOCK: &str = "$strata::Block";
 
-/// A value as it is: with its type, its marks and what is unknown in it.
+/// A raw value, including its type, marks and unknown parts.
 ///
-/// Only [`from_value`](super::from_value), [`to_value`](super::to_value) and their kin read and
-/// write it.
+/// It works only with this module's functions, such as [`from_value`](super::from_value) and
+/// [`to_value`](super::to_value).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verbatim(pub Value);
 
-/// Data that may be marked as sensitive, and is not shown by `Debug`.
+/// Accepts a value marked as sensitive, and hides it from `Debug`.
 ///
-/// Everything else that is marked is refused. Written, it is marked again: [`to_value`] gives a
-/// sensitive value, and [`to_string`] refuses it.
+/// Other marks are still rejected. Serializing restores the mark: [`to_value`] returns a sensitive
+/// value, and [`to_string`] fails.
 ///
 /// [`to_value`]: super::to_value
 /// [`to_string`]: super::to_string()
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Sensitive<T>(pub T);
 
-/// What [`to_string`](super::to_string()) writes as blocks: a struct or map as one block, a sequence
-/// as one for each element, a map of structs or maps as one for each entry, its key being the label.
+/// Makes [`to_string`](super::to_string()) write a field as blocks.
 ///
-/// Read, it is what `T` is.
+/// A struct or map becomes one block, and a sequence becomes one block per element. A map of
+/// structs or maps becomes one block per entry, labeled with its key. Deserializes like `T`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Block<T>(pub T);
 
 thread_local! {
-    /// A value on its way between a reader or writer and a [`Verbatim`]: no visitor takes one.
+    /// Carries a value to or from a [`Verbatim`], because serde's data model cannot.
     static HANDED_OVER: Cell<Option<Value>> = const { Cell::new(None) };
 }
 
-/// Gives a value to the [`Verbatim`] whose visitor is called next.
+/// Stores a value for the next [`take_over`].
 pub(super) fn hand_over(value: Value) {
     HANDED_OVER.set(Some(value));
 }
 
-/// Takes the value that was handed over last.
 pub(super) fn take_over() -> Option<Value> {
     HANDED_OVER.take()
 }
 
 impl<'de> Deserialize<'de> for Verbatim {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Taker;
-        impl Visitor<'_> for Taker {
+        struct VerbatimVisitor;
+        impl Visitor<'_> for VerbatimVisitor {
             type Value = Verbatim;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a value")
             }
             fn visit_unit<E: serde::de::Error>(self) -> Result<Verbatim, E> {
-                let none = || E::custom("only values of Strata are read as they are");
+                let none = || E::custom("`Verbatim` requires Strata's deserializer");
                 take_over().map(Verbatim).ok_or_else(none)
             }
         }
-        deserializer.deserialize_newtype_struct(VERBATIM, Taker)
+        deserializer.deserialize_newtype_struct(VERBATIM, VerbatimVisitor)
     }
 }
 
@@ -73,7 +72,7 @@ impl Serialize for Verbatim {
         struct Refusing;
         impl Serialize for Refusing {
             fn serialize<S: Serializer>(&self, _: S) -> Result<S::Ok, S::Error> {
-                Err(S::Error::custom("a value as it is can only be written as a value of Strata"))
+                Err(S::Error::custom("`Verbatim` requires Strata's serializer"))
             }
         }
         hand_over(self.0.clone());
@@ -83,7 +82,6 @@ impl Serialize for Verbatim {
     }
 }
 
-/// Reads the content of a wrapper of this name.
 fn unwrap<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     name: &'static str,
     deserializer: D,
@@ -92,7 +90,7 @@ fn unwrap<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     impl<'de, T: Deserialize<'de>> Visitor<'de> for Content<T> {
         type Value = T;
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("the content of a wrapper")
+            f.write_str("a wrapped value")
         }
         fn visit_newtype_struct<D: Deserializer<'de>>(self, inner: D) -> Result<T, D::Error> {
             T::deserialize(inner)
@@ -126,7 +124,6 @@ impl<T: Serialize> Serialize for Block<T> {
 }
 
 impl<T> fmt::Debug for Sensitive<T> {
-    /// Without the content.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("(sensitive)")
     }

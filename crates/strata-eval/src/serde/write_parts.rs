@@ -1,36 +1,35 @@
-//! The parts of Rust types into values.
+//! Serializing the contents of collections.
 
 use serde::ser::{self, Error as _, Serialize};
 use strata_value::Key;
 
-use super::node::{Node, Object, Order};
-use super::write_value::NodeWriter;
+use super::serialized::{Object, Order, Serialized};
+use super::write_value::ValueWriter;
 use super::{Error, read_scalar};
 
-/// How much room to make: the length is a hint of somebody else.
+/// Caps the preallocation, because the length is an untrusted hint.
 fn capacity(len: Option<usize>) -> usize {
     len.unwrap_or(0).min(1024)
 }
 
-/// The one attribute that a variant with data is.
-pub(super) fn of_variant(variant: Option<Key>, content: Node) -> Node {
+/// Wraps a variant's data in an object with one attribute.
+pub(super) fn of_variant(variant: Option<Key>, content: Serialized) -> Serialized {
     match variant {
         Some(variant) => {
-            Node::Object(Object { attributes: vec![(variant, content)], is_map: false })
+            Serialized::Object(Object { attributes: vec![(variant, content)], is_map: false })
         }
         None => content,
     }
 }
 
-/// The elements of a sequence, so far.
 pub(super) struct Elements {
-    writer: NodeWriter,
-    done: Vec<Node>,
+    writer: ValueWriter,
+    done: Vec<Serialized>,
     variant: Option<Key>,
 }
 
 impl Elements {
-    pub(super) fn new(writer: NodeWriter, len: Option<usize>, variant: Option<Key>) -> Self {
+    pub(super) fn new(writer: ValueWriter, len: Option<usize>, variant: Option<Key>) -> Self {
         Self { writer, done: Vec::with_capacity(capacity(len)), variant }
     }
 
@@ -40,22 +39,21 @@ impl Elements {
         Ok(())
     }
 
-    fn finish(self) -> Node {
-        of_variant(self.variant, Node::Tuple(self.done))
+    fn finish(self) -> Serialized {
+        of_variant(self.variant, Serialized::Tuple(self.done))
     }
 }
 
-/// The attributes of an object, so far.
 pub(super) struct Attributes {
-    writer: NodeWriter,
-    done: Vec<(Key, Node)>,
+    writer: ValueWriter,
+    done: Vec<(Key, Serialized)>,
     /// The key whose value comes next.
     key: Option<Key>,
     variant: Option<Key>,
 }
 
 impl Attributes {
-    pub(super) fn new(writer: NodeWriter, len: Option<usize>, variant: Option<Key>) -> Self {
+    pub(super) fn new(writer: ValueWriter, len: Option<usize>, variant: Option<Key>) -> Self {
         Self { writer, done: Vec::with_capacity(capacity(len)), key: None, variant }
     }
 
@@ -65,35 +63,34 @@ impl Attributes {
         Ok(())
     }
 
-    fn finish(self, is_map: bool) -> Node {
+    fn finish(self, is_map: bool) -> Serialized {
         let object = Object { attributes: self.done, is_map };
-        of_variant(self.variant, Node::Object(object))
+        of_variant(self.variant, Serialized::Object(object))
     }
 }
 
-/// The key that a value is: its text, or the text of a number or boolean.
-fn key_of(node: Node) -> Result<Key, Error> {
+fn key_of(node: Serialized) -> Result<Key, Error> {
     let value = node.into_value(Order::Source);
     let text = read_scalar::text_of_scalar(&value);
-    // Text is in normal form by now.
+    // Strings are already normalized.
     text.map(|text| Key::new(&text)).ok_or_else(|| {
         Error::custom(format!(
-            "{} cannot be a key, only text, a number or a boolean",
+            "a key must be a string, number or bool, found {}",
             value.kind_phrase()
         ))
     })
 }
 
-/// The parts of serde's interfaces for sequences, which differ only in names.
+/// Implements serde's sequence traits, which differ only in their names.
 macro_rules! elements {
     ($($trait:ident $method:ident)*) => {
         $(impl ser::$trait for Elements {
-            type Ok = Node;
+            type Ok = Serialized;
             type Error = Error;
             fn $method<T: Serialize + ?Sized>(&mut self, data: &T) -> Result<(), Error> {
                 self.element(data)
             }
-            fn end(self) -> Result<Node, Error> {
+            fn end(self) -> Result<Serialized, Error> {
                 Ok(self.finish())
             }
         })*
@@ -103,11 +100,11 @@ macro_rules! elements {
 elements!(SerializeSeq serialize_element SerializeTuple serialize_element
     SerializeTupleStruct serialize_field SerializeTupleVariant serialize_field);
 
-/// The same for structs.
+/// Implements serde's struct traits.
 macro_rules! attributes {
     ($($trait:ident)*) => {
         $(impl ser::$trait for Attributes {
-            type Ok = Node;
+            type Ok = Serialized;
             type Error = Error;
             fn serialize_field<T: Serialize + ?Sized>(
                 &mut self,
@@ -116,7 +113,7 @@ macro_rules! attributes {
             ) -> Result<(), Error> {
                 self.attribute(Key::new(name), data)
             }
-            fn end(self) -> Result<Node, Error> {
+            fn end(self) -> Result<Serialized, Error> {
                 Ok(self.finish(false))
             }
         })*
@@ -126,7 +123,7 @@ macro_rules! attributes {
 attributes!(SerializeStruct SerializeStructVariant);
 
 impl ser::SerializeMap for Attributes {
-    type Ok = Node;
+    type Ok = Serialized;
     type Error = Error;
 
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Error> {
@@ -141,7 +138,7 @@ impl ser::SerializeMap for Attributes {
         }
     }
 
-    fn end(self) -> Result<Node, Error> {
+    fn end(self) -> Result<Serialized, Error> {
         Ok(self.finish(true))
     }
 }

@@ -1,4 +1,6 @@
-//! Rust types into text.
+//! Serializing to HCL source.
+//!
+//! Quoting and layout come from `strata-edit`, so that those rules exist only once.
 
 use serde::Serialize;
 use strata_edit::convert::{quote, value_to_expression};
@@ -7,18 +9,18 @@ use strata_syntax::is_identifier;
 use strata_value::{Key, Kind, Value};
 
 use super::Error;
-use super::node::{Node, Object, Order};
-use super::write_value::node_of;
+use super::serialized::{Object, Order, Serialized};
+use super::write_value::serialized;
 use super::{LABEL, LABELS};
 
-/// A struct or map as the text of an HCL file, in the layout of `strata fmt`.
+/// Serializes a struct or map as a formatted HCL file.
 ///
-/// Each field is an attribute whose value is as [`to_value`](super::to_value) has it, in the order of
-/// the struct. A field is blocks if it is a [`Block`](super::Block), or a struct (or sequence of such)
-/// with a field that is renamed to `$label`, the one label of the block, or to `$labels`, all of them.
-/// Empty sequences and maps of blocks, and `None` as a block, are left out.
+/// Fields become attributes, in order, with the values that [`to_value`](super::to_value) gives
+/// them. A field becomes blocks if it is a [`Block`](super::Block), or if it holds structs with a
+/// field renamed to `$label` (one label) or `$labels` (all labels). Empty collections of blocks and
+/// `None` blocks are omitted.
 ///
-/// What is marked or unknown, infinite numbers, bytes, and names that are no identifiers are errors.
+/// Fails on marked or unknown values, infinities, bytes, and names that are not identifiers.
 ///
 /// ```
 /// use serde::{Deserialize, Serialize};
@@ -41,35 +43,34 @@ use super::{LABEL, LABELS};
 /// ```
 pub fn to_string<T: Serialize + ?Sized>(data: &T) -> Result<String, Error> {
     let mut out = String::new();
-    let attributes = attributes(node_of(data)?).map_err(|node| {
+    let attributes = attributes(serialized(data)?).map_err(|node| {
         let what = node.into_value(Order::Source).kind_phrase();
-        Error::new(format!("a file holds attributes and blocks, not {what}"))
-            .hint("write a struct or a map")
+        Error::new(format!("cannot serialize {what} as an HCL file")).hint("use a struct or a map")
     })?;
     body(attributes, &mut out)?;
     Ok(format(&out).into_owned())
 }
 
-/// The attributes of an object; anything else comes back.
-fn attributes(node: Node) -> Result<Vec<(Key, Node)>, Node> {
+/// Gives the input back if it is not an object.
+fn attributes(node: Serialized) -> Result<Vec<(Key, Serialized)>, Serialized> {
     match node {
-        Node::Object(object) => Ok(object.attributes),
-        Node::Block(content) => attributes(*content),
-        Node::Value(value) => match value.kind() {
+        Serialized::Object(object) => Ok(object.attributes),
+        Serialized::Block(content) => attributes(*content),
+        Serialized::Value(value) => match value.kind() {
             Kind::Map(map) | Kind::Object(map) => {
-                Ok(map.iter().map(|e| (e.key, Node::Value(e.value.clone()))).collect())
+                Ok(map.iter().map(|e| (e.key, Serialized::Value(e.value.clone()))).collect())
             }
-            _ => Err(Node::Value(value)),
+            _ => Err(Serialized::Value(value)),
         },
-        Node::Tuple(elements) => Err(Node::Tuple(elements)),
+        Serialized::Tuple(elements) => Err(Serialized::Tuple(elements)),
     }
 }
 
-fn body(attributes: Vec<(Key, Node)>, out: &mut String) -> Result<(), Error> {
+fn body(attributes: Vec<(Key, Serialized)>, out: &mut String) -> Result<(), Error> {
     for (key, node) in attributes {
         let name = key.as_str().filter(|name| is_identifier(name)).ok_or_else(|| {
-            Error::new(format!("`{key}` is no name of an attribute or block"))
-                .hint("rename the field, or put the map into an attribute")
+            Error::new(format!("`{key}` is not a valid attribute or block name"))
+                .hint("rename the field, or nest the map in an attribute")
         })?;
         let within = |error: Error| error.within(key);
         match blocks_of(node) {
@@ -92,13 +93,12 @@ fn body(attributes: Vec<(Key, Node)>, out: &mut String) -> Result<(), Error> {
 
 fn expression(value: &Value) -> Result<String, Error> {
     value_to_expression(value)
-        .map_err(|why| Error::new(format!("the value cannot be written as text: {why}")))
+        .map_err(|why| Error::new(format!("cannot write the value as HCL: {why}")))
 }
 
-/// A block to be written.
 struct BlockText {
     labels: Vec<String>,
-    attributes: Vec<(Key, Node)>,
+    attributes: Vec<(Key, Serialized)>,
 }
 
 impl BlockText {
@@ -117,31 +117,34 @@ impl BlockText {
     }
 }
 
-/// The blocks that a field is; a field that is an attribute comes back.
-fn blocks_of(node: Node) -> Result<Vec<BlockText>, Node> {
+/// Gives the input back if the field is an attribute.
+fn blocks_of(node: Serialized) -> Result<Vec<BlockText>, Serialized> {
     match node {
-        Node::Block(content) => blocks_within(*content),
-        Node::Object(object) if is_labelled(&object) => Ok(vec![block(object.attributes)]),
-        Node::Tuple(elements)
+        Serialized::Block(content) => blocks_within(*content),
+        Serialized::Object(object) if is_labelled(&object) => Ok(vec![block(object.attributes)]),
+        Serialized::Tuple(elements)
             if !elements.is_empty()
-                && elements.iter().all(|e| matches!(e, Node::Object(o) if is_labelled(o))) =>
+                && elements
+                    .iter()
+                    .all(|e| matches!(e, Serialized::Object(o) if is_labelled(o))) =>
         {
-            blocks_within(Node::Tuple(elements))
+            blocks_within(Serialized::Tuple(elements))
         }
         node => Err(node),
     }
 }
 
-/// The blocks that the content of a [`Block`](super::Block) is.
-fn blocks_within(node: Node) -> Result<Vec<BlockText>, Node> {
+/// Converts the contents of a [`Block`](super::Block) wrapper.
+fn blocks_within(node: Serialized) -> Result<Vec<BlockText>, Serialized> {
     match node {
-        Node::Value(value) if value.is_null() => Ok(Vec::new()),
-        Node::Tuple(elements) => {
-            let blocks: Result<Vec<_>, Node> = elements.into_iter().map(blocks_within).collect();
+        Serialized::Value(value) if value.is_null() => Ok(Vec::new()),
+        Serialized::Tuple(elements) => {
+            let blocks: Result<Vec<_>, Serialized> =
+                elements.into_iter().map(blocks_within).collect();
             Ok(blocks?.into_iter().flatten().collect())
         }
-        Node::Object(Object { attributes, is_map: true })
-            if attributes.iter().all(|(_, content)| matches!(content, Node::Object(_))) =>
+        Serialized::Object(Object { attributes, is_map: true })
+            if attributes.iter().all(|(_, content)| matches!(content, Serialized::Object(_))) =>
         {
             let mut blocks = Vec::new();
             for (key, content) in attributes {
@@ -160,17 +163,17 @@ fn is_labelled(object: &Object) -> bool {
     object.attributes.iter().any(|(key, _)| matches!(key.as_str(), Some(LABEL | LABELS)))
 }
 
-/// A block of these attributes, those that are its labels taken out.
-fn block(attributes: Vec<(Key, Node)>) -> BlockText {
+/// Builds a block, moving the label fields into its header.
+fn block(attributes: Vec<(Key, Serialized)>) -> BlockText {
     let mut block = BlockText { labels: Vec::new(), attributes: Vec::new() };
     for (key, node) in attributes {
         match (key.as_str(), node) {
-            (Some(LABEL | LABELS), Node::Value(label)) => {
+            (Some(LABEL | LABELS), Serialized::Value(label)) => {
                 block.labels.extend(label.as_str().map(str::to_owned));
             }
-            (Some(LABEL | LABELS), Node::Tuple(labels)) => {
+            (Some(LABEL | LABELS), Serialized::Tuple(labels)) => {
                 let text = |node| match node {
-                    Node::Value(label) => label.as_str().map(str::to_owned),
+                    Serialized::Value(label) => label.as_str().map(str::to_owned),
                     _ => None,
                 };
                 block.labels.extend(labels.into_iter().filter_map(text));

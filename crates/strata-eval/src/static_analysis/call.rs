@@ -1,32 +1,32 @@
-//! Function calls that are written out (reference: `ExprCall`).
+//! Static function calls (Go: `hcl.ExprCall`).
 
 use std::ops::Range;
 
 use strata_syntax::{SyntaxKind, ast, parse_expression, schema::Expression};
 
-use super::json_text::JsonText;
+use super::traversal::JsonString;
 use super::{NotStatic, Wanted, start_range};
 
-/// A function call, by the bytes of its parts.
+/// An unevaluated function call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// The name; parts of a namespaced one are separated by `::`.
+    /// The name, with `::` after each namespace.
     pub name: String,
-    /// The bytes of the name.
+    /// The byte range of the name.
     pub name_range: Range<usize>,
-    /// The bytes of each argument.
+    /// The byte range of each argument.
     pub arguments: Vec<Range<usize>>,
-    /// The bytes from the opening to the closing parenthesis.
+    /// The byte range of the argument list, including its parentheses.
     pub arguments_range: Range<usize>,
-    /// Whether the last argument is a list of further ones (`...`).
+    /// Whether `...` follows the last argument.
     pub is_expanding: bool,
 }
 
-/// The function call that an expression is. In JSON it stands in a string, without `${…}`.
+/// Reads an expression as a function call. In JSON, the call is a string without `${…}`.
 pub fn call(expression: Expression<'_>) -> Result<Call, NotStatic> {
     let found = match expression {
         Expression::Native(native) => of_native(native),
-        Expression::Json(value) => JsonText::of_value(value).and_then(|text| of_text(&text)),
+        Expression::Json(value) => JsonString::of_value(value).and_then(|text| of_text(&text)),
     };
     found.ok_or_else(|| NotStatic { wanted: Wanted::Call, range: start_range(expression) })
 }
@@ -43,7 +43,7 @@ fn of_native(expression: ast::Expression<'_>) -> Option<Call> {
     })
 }
 
-fn of_text(text: &JsonText<'_>) -> Option<Call> {
+fn of_text(text: &JsonString<'_>) -> Option<Call> {
     let tree = parse_expression(text.as_str());
     let root = tree.root().child(SyntaxKind::Call).filter(|_| tree.errors().is_empty())?;
     let mut call = of_native(ast::Expression::cast(root)?)?;

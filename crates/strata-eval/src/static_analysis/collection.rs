@@ -1,4 +1,4 @@
-//! Lists and maps that are written out (reference: `ExprList`, `ExprMap`).
+//! Static lists and maps (Go: `hcl.ExprList`, `hcl.ExprMap`).
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -6,29 +6,28 @@ use std::ops::Range;
 use strata_syntax::json::{Property, ValueKind};
 use strata_syntax::{ast, schema::Expression};
 
-use super::json_text::JsonText;
-use super::reference::{of_text, single_name};
+use super::traversal::{JsonString, of_text, single_name};
 use super::{NotStatic, Wanted, start_range};
 
-/// A pair of a map.
+/// An entry in a static map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pair<'t> {
-    /// The key.
+    /// The unevaluated key.
     pub key: MapKey<'t>,
-    /// The value.
+    /// The unevaluated value.
     pub value: Expression<'t>,
 }
 
-/// The key of a pair.
+/// The key of a [`Pair`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MapKey<'t> {
-    /// An expression, of which a plain name stands for its text.
+    /// An expression. A bare name is a literal string.
     Native(ast::ObjectItem<'t>),
-    /// The name of a property, which is a template.
+    /// A property name, which is a template.
     Json(Property<'t>),
 }
 
-/// The elements of a list that is written out: `[…]`, in JSON an array.
+/// Returns the elements of a `[…]` literal or JSON array.
 pub fn list(expression: Expression<'_>) -> Result<Vec<Expression<'_>>, NotStatic> {
     match expression {
         Expression::Native(ast::Expression::Tuple(tuple)) => {
@@ -41,7 +40,7 @@ pub fn list(expression: Expression<'_>) -> Result<Vec<Expression<'_>>, NotStatic
     }
 }
 
-/// The pairs of a map that is written out: `{…}`, in JSON an object. Keys may come twice.
+/// Returns the entries of a `{…}` literal or JSON object. Keys may repeat.
 pub fn map(expression: Expression<'_>) -> Result<Vec<Pair<'_>>, NotStatic> {
     match expression {
         Expression::Native(ast::Expression::Object(object)) => {
@@ -54,7 +53,7 @@ pub fn map(expression: Expression<'_>) -> Result<Vec<Pair<'_>>, NotStatic> {
     }
 }
 
-/// A pair of an object; a broken text may lack a part.
+/// Returns `None` if a syntax error left the item incomplete.
 fn native_pair(item: ast::ObjectItem<'_>) -> Option<Pair<'_>> {
     item.key()?;
     Some(Pair { key: MapKey::Native(item), value: Expression::Native(item.value()?) })
@@ -65,7 +64,7 @@ fn json_pair(property: Property<'_>) -> Pair<'_> {
 }
 
 impl<'t> MapKey<'t> {
-    /// Its bytes, in JSON with the quotes.
+    /// Returns the key's byte range, including its quotes in JSON.
     pub fn range(self) -> Range<usize> {
         match self {
             Self::Native(item) => item.key().map_or_else(|| item.range(), ast::Expression::range),
@@ -73,16 +72,16 @@ impl<'t> MapKey<'t> {
         }
     }
 
-    /// The name, if the key is a single one.
+    /// Returns the key if it is a single identifier.
     pub fn keyword(self) -> Option<String> {
         match self {
             Self::Native(item) => item.key_name().map(str::to_owned),
-            Self::Json(property) => single_name(&of_text(&JsonText::of_name(property))?),
+            Self::Json(property) => single_name(&of_text(&JsonString::of_name(property))?),
         }
     }
 
-    /// The text that the key stands for if nothing is evaluated: a plain name, a text without
-    /// interpolations; in JSON the name of the property as it is.
+    /// Returns the key if it is a bare name or a literal string. A JSON property name is returned
+    /// verbatim.
     pub fn text(self) -> Option<Cow<'t, str>> {
         match self {
             Self::Native(item) => match item.key()? {

@@ -1,10 +1,10 @@
-//! Expressions that are not what was wanted.
+//! Static analysis errors.
 
 use std::ops::Range;
 
 use strata_diagnostics::{Code, Diagnostic, SourceFile};
 
-/// What an expression was to be.
+/// The expected form of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wanted {
     /// `[a, b]`
@@ -17,17 +17,17 @@ pub enum Wanted {
     Reference,
 }
 
-/// An expression is not written as what was wanted.
+/// An error for an expression that does not have the expected static form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotStatic {
-    /// What was wanted.
+    /// The expected form.
     pub wanted: Wanted,
-    /// The bytes of the expression or of its beginning.
+    /// The byte range of the expression or its start.
     pub range: Range<usize>,
 }
 
 impl NotStatic {
-    /// The name of the mistake.
+    /// Returns the message code.
     pub const fn code(&self) -> Code {
         match self.wanted {
             Wanted::List => "hcl-static-list",
@@ -37,20 +37,20 @@ impl NotStatic {
         }
     }
 
-    /// The error for people. `file` holds the text of the expression.
+    /// Builds a diagnostic. `file` must contain the expression.
     pub fn diagnostic(&self, file: &SourceFile) -> Diagnostic {
         let (message, hint) = match self.wanted {
-            Wanted::List => ("a list must be written out here", "write `[…]` with its elements"),
-            Wanted::Map => ("a map must be written out here", "write `{ name = … }`"),
-            Wanted::Call => ("a function call must be written out here", "write `name(…)`"),
+            Wanted::List => ("expected a list literal", "list the elements in `[…]`"),
+            Wanted::Map => ("expected a map literal", "write `{ name = … }`"),
+            Wanted::Call => ("expected a function call", "write `name(…)`"),
             Wanted::Reference => (
-                "a plain reference must stand here",
-                "write a name and the steps behind it, as `a.b[0]` or `a[\"key\"]`, without quotes, parentheses and calculations",
+                "expected a static reference",
+                "write a reference such as `a.b[0]` or `a[\"key\"]`, with no surrounding quotes, parentheses or operators",
             ),
         };
         Diagnostic::error(self.code(), message)
-            .at(file.span(self.range.clone()), "this is something else")
-            .note("it is read as it is written, before anything is evaluated")
+            .at(file.span(self.range.clone()), "not allowed here")
+            .note("this expression is read without being evaluated")
             .hint(hint)
     }
 }
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn every_code_has_a_page_whose_examples_are_as_said() {
+    fn every_code_has_a_page_with_working_examples() {
         let readers: [Reader; 4] = [
             |e| list(e).map(drop),
             |e| map(e).map(drop),

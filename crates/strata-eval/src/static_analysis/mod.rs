@@ -1,10 +1,9 @@
-//! What an expression says without being evaluated.
+//! Inspect expressions without evaluating them.
 //!
-//! Some arguments are no values: a list of references, a type, a keyword. These functions read an
-//! expression of a body, of native syntax or JSON, as such a thing, and give its parts with their
-//! bytes in the file. In JSON a string holds the native syntax of a reference or of a call, an array
-//! is a list, an object is a map. Nothing else counts, parentheses neither: what looks computed is to
-//! be computed.
+//! Some arguments hold a list of references, a type or a keyword instead of a value. These
+//! functions read such an expression and return its parts with their byte ranges. In JSON,
+//! references and calls are strings in native syntax, lists are arrays, and maps are objects. No
+//! other form is accepted, not even parentheses.
 //!
 //! ```
 //! use strata_eval::static_analysis as read;
@@ -26,8 +25,6 @@
 mod call;
 mod collection;
 mod error;
-mod json_text;
-mod reference;
 mod start_range;
 #[cfg(test)]
 mod tests;
@@ -37,8 +34,8 @@ mod variables;
 pub use call::{Call, call};
 pub use collection::{MapKey, Pair, list, map};
 pub use error::{NotStatic, Wanted};
-pub use reference::{absolute_traversal, keyword, relative_traversal};
 pub use start_range::start_range;
 pub use strata_diagnostics::messages::HCL_STATIC as PAGES;
 pub use traversal::{Step, StepKind, Traversal};
+pub use traversal::{absolute_traversal, keyword, relative_traversal};
 pub use variables::variables;

@@ -1,4 +1,4 @@
-//! The part that is shown where only the beginning of an expression is pointed at.
+//! Finding the start of an expression, for short underlines in messages.
 
 use std::ops::Range;
 
@@ -7,10 +7,11 @@ use strata_syntax::{NodeRef, SyntaxKind, schema::Expression};
 
 use super::traversal::is_literal;
 
-/// The bytes of the beginning of an expression: an opening bracket, an operator, the head of a call.
+/// Returns the byte range of an expression's opening bracket, operator or call head, or of the
+/// whole expression if it has none.
 ///
-/// What has no such part is shown as a whole. As in the reference, the beginning of an operation is
-/// that of its first operand, and the beginning of an index or a splat is its bracket.
+/// As in Go HCL, a binary operation uses its first operand, and an index or splat uses its
+/// bracket.
 pub fn start_range(expression: Expression<'_>) -> Range<usize> {
     match expression {
         Expression::Native(native) => of_native(native),
@@ -20,7 +21,7 @@ pub fn start_range(expression: Expression<'_>) -> Range<usize> {
 
 fn of_native(mut expression: ast::Expression<'_>) -> Range<usize> {
     use ast::Expression as E;
-    // Down to the expression that stands first, whose beginning it is.
+    // Descend to the leftmost expression.
     loop {
         let whole = expression.range();
         let first = match expression {
@@ -48,19 +49,18 @@ fn of_native(mut expression: ast::Expression<'_>) -> Range<usize> {
     }
 }
 
-/// Where a template begins.
 enum First<'t> {
     Range(Range<usize>),
     Expression(Option<ast::Expression<'t>>),
 }
 
-/// The beginning of a template that is more than one interpolation.
+/// The template must be more than a single interpolation.
 fn of_template(template: ast::Template<'_>) -> First<'_> {
     if template.wrapped().is_some() {
         return First::Range(template.range());
     }
     match template.parts().next() {
-        // The reference lets an empty text stand behind its closing quote.
+        // Go HCL locates an empty string after its closing quote.
         None => First::Range(template.range().end..template.range().end),
         Some(Part::Text(_)) => First::Range(first_text(template)),
         Some(Part::Interpolation(view)) => First::Expression(view.expression()),
@@ -72,7 +72,7 @@ fn of_template(template: ast::Template<'_>) -> First<'_> {
     }
 }
 
-/// The text that a template begins with, in `<<-` without the indentation that is taken away.
+/// Returns the range of the leading text, excluding the indentation that `<<-` strips.
 fn first_text(template: ast::Template<'_>) -> Range<usize> {
     if template.is_flush()
         && let Some(Segment::Text { range, .. }) = template.segments().into_iter().next()
@@ -86,15 +86,15 @@ fn first_text(template: ast::Template<'_>) -> Range<usize> {
     texts.reduce(|first, last| first.start..last.end).unwrap_or_else(|| template.range())
 }
 
-/// The bracket of the last index or splat that is an operation of its own. Names and literal keys
-/// behind it make a reference again, which has no beginning but itself.
+/// Returns the bracket of the last computed index or splat. If constant steps follow it, they form
+/// a traversal, whose start range is the whole expression.
 fn of_traversal(traversal: ast::Traversal<'_>) -> Range<usize> {
     let whole = traversal.range();
     let mut start = whole.clone();
     let mut in_attribute_splat = false;
     for (node, step) in traversal.steps() {
         match step {
-            // Takes all that follows.
+            // A full splat consumes all remaining steps.
             Step::FullSplat => return node.range(),
             Step::AttributeSplat => {
                 start = node.range();
@@ -131,9 +131,9 @@ mod tests {
         of_native(expression.expect("an expression"))
     }
 
-    /// What HCL 2.24 gives.
+    /// The expected ranges come from HCL 2.24.
     #[test]
-    fn beginnings_are_those_of_the_reference() {
+    fn start_ranges_match_go() {
         for (text, range) in [
             ("\"\"", 2..2),
             ("<<E\nE\n", 5..5),

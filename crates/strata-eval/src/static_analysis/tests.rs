@@ -1,4 +1,4 @@
-//! What people write in arguments that are no values, in both syntaxes; and laws of variables.
+//! Tests of static analysis in both syntaxes.
 
 use proptest::prelude::*;
 use strata_diagnostics::SourceMap;
@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 use super::{absolute_traversal, call, keyword, list, map, variables};
 use crate::{Program, Scope};
 
-/// Reads the expression of the one attribute of a file of native syntax or of JSON.
+/// Calls `read` with the only attribute of a native or JSON file.
 fn with<T>(text: &str, read: impl FnOnce(Expression<'_>) -> T) -> T {
     let (tree, document);
     let body = if text.starts_with('{') {
@@ -25,13 +25,13 @@ fn with<T>(text: &str, read: impl FnOnce(Expression<'_>) -> T) -> T {
     read(attributes[0].expression.expect("an expression"))
 }
 
-/// The texts of the file at which the variables of its expression stand.
+/// Returns the source text of each reference.
 fn places(text: &str) -> Vec<&str> {
     with(text, |e| variables(e).into_iter().map(|found| &text[found.range]).collect())
 }
 
 #[test]
-fn json_says_the_same_as_native_syntax() {
+fn json_matches_native_syntax() {
     for (native, json) in [
         ("a = [x.y, z[0]]", r#"{"a": ["x.y", "z[0]"]}"#),
         ("a = [x[\"k\"], null]", r#"{"a": ["x[\"k\"]", "null"]}"#),
@@ -57,7 +57,7 @@ fn json_says_the_same_as_native_syntax() {
 }
 
 #[test]
-fn a_call_in_a_string_has_its_place_in_the_file() {
+fn calls_in_json_strings_have_file_offsets() {
     let text = r#"{"a": "\tf(x, \"\u00e9\", z...)"}"#;
     let found = with(text, |e| call(e).expect("a call"));
     assert_eq!(&text[found.name_range], "f");
@@ -68,7 +68,7 @@ fn a_call_in_a_string_has_its_place_in_the_file() {
 }
 
 #[test]
-fn variables_of_strings_have_their_place_in_the_file() {
+fn variables_in_json_strings_have_file_offsets() {
     let text = r#"{"a": {"\u0024{k}": ["${v.x}", "\n\ud83d\ude00${w}", "plain", "${"]}}"#;
     assert_eq!(places(text), ["k", "v.x", "w"]);
     assert_eq!(places("a = \"${b[c.d]}\" != x[*].y[z]\n"), ["b", "c.d", "x", "z"]);
@@ -82,7 +82,7 @@ fn steps_are_shown_in_native_syntax() {
     assert_eq!(shown, r#"x["k\""][1.5][true][null].y"#);
 }
 
-/// Expressions over a few names, some of which `for` binds.
+/// Generates expressions over a few names, some of them bound by `for`.
 fn arb_expression() -> impl Strategy<Value = String> {
     let name = prop::sample::select(vec!["a", "b", "c", "d"]);
     let leaf = prop_oneof![
@@ -111,7 +111,7 @@ fn arb_expression() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn the_variables_found_are_those_that_evaluation_wants(text in arb_expression()) {
+    fn found_variables_match_evaluation(text in arb_expression()) {
         let source = format!("x = {text}\n");
         with(&source, |expression| {
             let found = variables(expression);
@@ -130,7 +130,7 @@ proptest! {
                 found.filter(|e| e.code == "hcl-unknown-variable").count()
             };
             assert_eq!(errors(unknown(&roots)), 0, "{source}: {roots:?}");
-            // Without them it fails: at one of them, or at what stands before it.
+            // Without the variables, evaluation fails at or before one of the references.
             let without = program.evaluate(&unknown(&[]));
             assert!(roots.is_empty() || without.is_err(), "{source}: {roots:?}");
         });

@@ -1,54 +1,58 @@
-//! A reference: a name and the steps behind it.
+//! Static references and keywords (Go: `AbsTraversalForExpr`, `RelTraversalForExpr`,
+//! `ExprAsKeyword`).
 
+use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
 
 use strata_syntax::ast::{self, Expression, Label};
-use strata_syntax::{NodeRef, SyntaxKind as K, Tree};
+use strata_syntax::json::{self, Offsets, Property};
+use strata_syntax::schema;
+use strata_syntax::{NodeRef, SyntaxKind as K, Tree, parse_traversal_abs};
 use strata_value::{Kind, Value};
 
-use crate::program::{constant_key, literal};
+use super::{NotStatic, Wanted};
+use crate::program::constant_key;
 
-/// A name and the steps behind it, as `a.b[0]`.
+/// A name followed by constant steps, such as `a.b[0]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Traversal {
-    /// The steps in order; an absolute traversal begins with a [`StepKind::Root`].
+    /// The steps in order. An absolute traversal starts with [`StepKind::Root`].
     pub steps: Vec<Step>,
-    /// The bytes from the first step to the last.
+    /// The byte range of the whole traversal.
     pub range: Range<usize>,
 }
 
-/// A step of a traversal.
+/// One step of a [`Traversal`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// What it is.
+    /// The operation and its name or key.
     pub kind: StepKind,
-    /// Its bytes, with the dot or the brackets.
+    /// The byte range, including the dot or brackets.
     pub range: Range<usize>,
 }
 
-/// What a step is.
+/// The operation that a [`Step`] performs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StepKind {
-    /// The name of a variable.
+    /// A variable name.
     Root(String),
     /// `.name`
     Attribute(String),
-    /// `[key]`; a literal: a number, a text, a truth value or null.
+    /// `[key]`, with a literal number, string, bool or null.
     Index(Value),
-    /// `[*]`, in a text that was parsed by `parse_traversal_partial`.
+    /// `[*]`, which only `parse_traversal_partial` produces.
     Splat,
 }
 
 impl Traversal {
-    /// The traversal that a whole text is, as `parse_traversal_abs` and `parse_traversal_partial` read
-    /// it; `None` if the text has errors.
+    /// Converts a tree from `parse_traversal_abs` or `parse_traversal_partial`. Returns `None` if
+    /// it has errors.
     pub fn of_tree(tree: &Tree) -> Option<Self> {
         let view = ast::Traversal::cast(tree.root()).filter(|_| tree.errors().is_empty())?;
         Self::begin(view.base()?)?.with_all(view)
     }
 
-    /// The traversal that an expression is as written; `None` if it is anything else.
     pub(super) fn of(expression: Expression<'_>) -> Option<Self> {
         match expression {
             Expression::Traversal(view) => Self::begin(view.base()?)?.with_all(view),
@@ -56,7 +60,7 @@ impl Traversal {
         }
     }
 
-    /// A variable and the constant steps right behind it; what is behind these is left out.
+    /// Returns the variable and its leading constant steps.
     pub(super) fn begin_of(view: ast::Traversal<'_>) -> Option<Self> {
         let Some(Expression::Variable(root)) = view.base() else { return None };
         let mut found = Self::root_at(root.name(), root.range());
@@ -66,7 +70,7 @@ impl Traversal {
         Some(found)
     }
 
-    /// A root alone. The words `true`, `false` and `null` are names where a reference is wanted.
+    /// Returns just the root. In a reference, `true`, `false` and `null` are ordinary names.
     fn begin(expression: Expression<'_>) -> Option<Self> {
         let node = match expression {
             Expression::Variable(view) => view.node(),
@@ -83,7 +87,7 @@ impl Traversal {
 
     fn with_all(mut self, view: ast::Traversal<'_>) -> Option<Self> {
         for (node, step) in view.steps() {
-            // A text that is one traversal may have splats; an expression becomes another one by them.
+            // A standalone traversal may contain splats, but a splat expression is not a traversal.
             let splat = step == ast::Step::FullSplat && view.node().kind() == K::TraversalRoot;
             let found = if splat {
                 Some(Step { kind: StepKind::Splat, range: node.range() })
@@ -100,7 +104,7 @@ impl Traversal {
         self.steps.push(step);
     }
 
-    /// The name of the variable, if the traversal is absolute.
+    /// Returns the variable name if the traversal is absolute.
     pub fn root(&self) -> Option<&str> {
         match &self.steps.first()?.kind {
             StepKind::Root(name) => Some(name),
@@ -108,7 +112,7 @@ impl Traversal {
         }
     }
 
-    /// The same steps as a relative traversal: the root is an attribute of something.
+    /// Makes the traversal relative by turning its root into an attribute step.
     #[must_use]
     pub fn relative(mut self) -> Self {
         if let Some(Step { kind, .. }) = self.steps.first_mut()
@@ -119,7 +123,7 @@ impl Traversal {
         self
     }
 
-    /// The same steps at other places.
+    /// Maps every byte offset through `to`.
     pub(super) fn moved(mut self, to: impl Fn(usize) -> usize) -> Self {
         let ranges = self.steps.iter_mut().map(|step| &mut step.range);
         for range in ranges.chain([&mut self.range]) {
@@ -129,12 +133,11 @@ impl Traversal {
     }
 }
 
-/// A step that needs no evaluation.
 fn constant(node: NodeRef<'_>, step: ast::Step<'_>) -> Option<Step> {
     let kind = match step {
         ast::Step::Attribute(name) => StepKind::Attribute(name.text().to_owned()),
         ast::Step::LegacyIndex(number) => {
-            StepKind::Index(literal::number(number.text()).unwrap_or_else(Value::dynamic))
+            StepKind::Index(Value::parse_number(number.text()).unwrap_or_else(|_| Value::dynamic()))
         }
         ast::Step::Index(key) => StepKind::Index(literal_key(key)?),
         ast::Step::AttributeSplat | ast::Step::FullSplat => return None,
@@ -142,7 +145,6 @@ fn constant(node: NodeRef<'_>, step: ast::Step<'_>) -> Option<Step> {
     Some(Step { kind, range: node.range() })
 }
 
-/// Whether the key of an index is a literal.
 pub(super) fn is_literal(key: NodeRef<'_>) -> bool {
     match Expression::cast(key) {
         Some(Expression::Literal(_)) => true,
@@ -151,16 +153,16 @@ pub(super) fn is_literal(key: NodeRef<'_>) -> bool {
     }
 }
 
-/// The value of a literal key, which in a text that is one traversal may be a quoted label.
+/// In a standalone traversal, a string key is parsed as a label.
 fn literal_key(key: NodeRef<'_>) -> Option<Value> {
     match Label::cast(key) {
-        Some(label) => Some(literal::text(&label.value())),
+        Some(label) => Some(Value::text(&label.value())),
         None => constant_key(key),
     }
 }
 
 impl fmt::Display for Traversal {
-    /// The traversal in native syntax: `a.b[0]["k"]`.
+    /// Writes native syntax, such as `a.b[0]["k"]`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, step) in self.steps.iter().enumerate() {
             match &step.kind {
@@ -181,5 +183,62 @@ fn write_index(key: &Value, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Kind::Bool(value) => write!(f, "[{value}]"),
         Kind::Null => f.write_str("[null]"),
         _ => write!(f, "[{}]", key.number_text().unwrap_or_else(|| "…".to_owned())),
+    }
+}
+
+/// Reads an expression as a name followed by attributes and literal indexes.
+///
+/// `true`, `false` and `null` count as names. In JSON, the reference is a string without `${…}`.
+pub fn absolute_traversal(expression: schema::Expression<'_>) -> Result<Traversal, NotStatic> {
+    let found = match expression {
+        schema::Expression::Native(native) => Traversal::of(native),
+        schema::Expression::Json(value) => {
+            JsonString::of_value(value).and_then(|text| of_text(&text))
+        }
+    };
+    found.ok_or_else(|| NotStatic { wanted: Wanted::Reference, range: expression.range() })
+}
+
+/// Like [`absolute_traversal`], but treats the first name as an attribute.
+pub fn relative_traversal(expression: schema::Expression<'_>) -> Result<Traversal, NotStatic> {
+    absolute_traversal(expression).map(Traversal::relative)
+}
+
+/// Returns the name if the expression is a single identifier, including `true` or `null`.
+pub fn keyword(expression: schema::Expression<'_>) -> Option<String> {
+    single_name(&absolute_traversal(expression).ok()?)
+}
+
+pub(super) fn single_name(traversal: &Traversal) -> Option<String> {
+    if traversal.steps.len() == 1 { traversal.root().map(str::to_owned) } else { None }
+}
+
+pub(super) fn of_text(text: &JsonString<'_>) -> Option<Traversal> {
+    let found = Traversal::of_tree(&parse_traversal_abs(text.as_str()))?;
+    Some(found.moved(|offset| text.in_file(offset)))
+}
+
+/// A decoded JSON string that contains native syntax.
+pub(super) struct JsonString<'t> {
+    text: Cow<'t, str>,
+    offsets: Offsets,
+}
+
+impl<'t> JsonString<'t> {
+    pub(super) fn of_value(value: json::Value<'t>) -> Option<Self> {
+        Some(Self { text: value.as_str()?, offsets: value.offsets()? })
+    }
+
+    pub(super) fn of_name(property: Property<'t>) -> Self {
+        Self { text: property.name(), offsets: property.name_offsets() }
+    }
+
+    pub(super) fn as_str(&self) -> &str {
+        &self.text
+    }
+
+    /// Maps an offset in the decoded string to an offset in the file.
+    pub(super) fn in_file(&self, offset: usize) -> usize {
+        self.offsets.in_file(offset)
     }
 }

@@ -1,17 +1,15 @@
-//! The variables of an expression (reference: `hclsyntax.Variables` and the JSON profile).
+//! Finding an expression's free variables (Go: `hclsyntax.Variables`).
 
 use strata_syntax::ast::{self, ForNames, Part, Step};
 use strata_syntax::{NodeRef, json, parse_template, schema::Expression};
 
 use super::Traversal;
-use super::json_text::JsonText;
-use super::traversal::is_literal;
+use super::traversal::{JsonString, is_literal};
 
-/// The references of an expression to variables around it, in the order of the text; what is named
-/// twice comes twice.
+/// Returns the references to free variables in source order, including duplicates.
 ///
-/// A reference goes as far as its steps are literal. Names that a `for` binds are left out where they
-/// are bound. A string of JSON that is no template has none.
+/// Each reference ends before its first computed step. Variables bound by `for` are excluded. A
+/// JSON string that is not a valid template has no references.
 pub fn variables(expression: Expression<'_>) -> Vec<Traversal> {
     match expression {
         Expression::Native(native) => of_native(native),
@@ -29,21 +27,21 @@ fn of_native(expression: ast::Expression<'_>) -> Vec<Traversal> {
     walk.found
 }
 
-/// JSON is nested at most [`MAX_DEPTH`](strata_syntax::MAX_DEPTH) levels.
+/// [`MAX_DEPTH`](strata_syntax::MAX_DEPTH) bounds this recursion.
 fn of_json(value: json::Value<'_>, found: &mut Vec<Traversal>) {
-    if let Some(text) = JsonText::of_value(value) {
+    if let Some(text) = JsonString::of_value(value) {
         return of_text(&text, found);
     }
     for element in value.elements() {
         of_json(element, found);
     }
     for property in value.properties() {
-        of_text(&JsonText::of_name(property), found);
+        of_text(&JsonString::of_name(property), found);
         of_json(property.value(), found);
     }
 }
 
-fn of_text(text: &JsonText<'_>, found: &mut Vec<Traversal>) {
+fn of_text(text: &JsonString<'_>, found: &mut Vec<Traversal>) {
     let tree = parse_template(text.as_str());
     if let Some(root) = ast::Expression::cast(tree.root()).filter(|_| tree.errors().is_empty()) {
         let variables = of_native(root).into_iter();
@@ -51,11 +49,10 @@ fn of_text(text: &JsonText<'_>, found: &mut Vec<Traversal>) {
     }
 }
 
-/// A walk over a native expression, which is nested at most
-/// [`MAX_DEPTH`](strata_syntax::MAX_DEPTH) levels.
+/// Walks a native expression. [`MAX_DEPTH`](strata_syntax::MAX_DEPTH) bounds the recursion.
 #[derive(Default)]
 struct Walk<'t> {
-    /// The names that are bound around.
+    /// The loop variables in scope.
     bound: Vec<&'t str>,
     found: Vec<Traversal>,
 }
@@ -100,7 +97,7 @@ impl<'t> Walk<'t> {
         }
     }
 
-    /// A plain name as a key is none of a variable.
+    /// A bare name used as a key is not a variable.
     fn item(&mut self, item: ast::ObjectItem<'t>) {
         if item.key_name().is_none() {
             self.all(item.key());
@@ -144,7 +141,7 @@ impl<'t> Walk<'t> {
         }
     }
 
-    /// Walks over what stands in the scope of bound names.
+    /// Runs `walk` with `names` bound.
     fn within(&mut self, names: Option<ForNames<'t>>, walk: impl FnOnce(&mut Self)) {
         let outside = self.bound.len();
         if let Some(ForNames { key, value }) = names {

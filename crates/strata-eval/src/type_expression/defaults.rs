@@ -1,30 +1,29 @@
-//! The defaults of optional attributes.
+//! Defaults for optional attributes.
 
 use strata_value::{Entry, Key, Kind, Map, Origin, Safety, Seq, Type, Value, unify};
 
-/// The defaults of the optional attributes of a type, at every depth.
+/// The defaults for a type's optional attributes, at every depth.
 ///
-/// [`Defaults::apply`] puts them into a value, which is then converted to the type.
+/// Call [`Defaults::apply`] on a value before converting it to the type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Defaults {
-    /// The defaults of attributes that are not given, in the order of names.
+    /// Sorted by name.
     values: Vec<(Key, Value)>,
     children: Children,
 }
 
-/// The defaults of what is in a type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Children {
-    /// Of the attributes of an object, in the order of names.
+    /// For an object, sorted by name.
     Attributes(Vec<(Key, Defaults)>),
-    /// Of the elements of a tuple.
+    /// For a tuple.
     Elements(Vec<Option<Defaults>>),
-    /// Of each element of a list, set or map.
+    /// For a list, set or map.
     Each(Box<Defaults>),
 }
 
 impl Defaults {
-    /// Of the attributes of an object type; `None` if there are none.
+    /// Returns `None` if there are no defaults at any depth.
     pub(super) fn of_attributes(
         mut values: Vec<(Key, Value)>,
         mut children: Vec<(Key, Self)>,
@@ -35,24 +34,22 @@ impl Defaults {
         some.then_some(Self { values, children: Children::Attributes(children) })
     }
 
-    /// Of the elements of a tuple type; `None` if there are none.
+    /// Returns `None` if there are no defaults at any depth.
     pub(super) fn of_elements(children: Vec<Option<Self>>) -> Option<Self> {
         let some = children.iter().any(Option::is_some);
         some.then_some(Self { values: Vec::new(), children: Children::Elements(children) })
     }
 
-    /// Of a list, set or map type with elements that have these.
     pub(super) fn of_each(element: Self) -> Self {
         Self { values: Vec::new(), children: Children::Each(Box::new(element)) }
     }
 
-    /// The defaults of the attributes of this type itself, in the order of names; each is already of
-    /// the type of its attribute.
+    /// Returns the top-level defaults, sorted by name and converted to their attributes' types.
     pub fn values(&self) -> &[(Key, Value)] {
         &self.values
     }
 
-    /// The defaults of an attribute; those of all elements of a list, set or map for any name.
+    /// Returns the defaults nested in an attribute. For a list, set or map, `name` is ignored.
     pub fn of_attribute(&self, name: Key) -> Option<&Self> {
         match &self.children {
             Children::Attributes(children) => {
@@ -64,7 +61,7 @@ impl Defaults {
         }
     }
 
-    /// The defaults of an element; those of all elements of a list, set or map for any position.
+    /// Returns the defaults nested in an element. For a list, set or map, `at` is ignored.
     pub fn of_element(&self, at: usize) -> Option<&Self> {
         match &self.children {
             Children::Attributes(_) => None,
@@ -73,17 +70,19 @@ impl Defaults {
         }
     }
 
-    /// The value with defaults where attributes are missing or null (HCL: `Defaults.Apply`).
+    /// Fills in missing or null attributes (Go: `Defaults.Apply`).
     ///
-    /// The value need not fit the type: where it does not, it stays as it is, for the conversion to say
-    /// so. A null or unknown value stays; what is not changed is shared; marks stay. A list, set or map
-    /// whose elements differ in type afterwards is brought to what they have in common, or becomes a
-    /// tuple or object. An attribute whose default is not null is not null where it is unknown.
+    /// Parts that do not match the type are left for the conversion to report. A null or unknown
+    /// value is returned unchanged, marks are preserved, and unchanged parts are shared. An unknown
+    /// attribute with a non-null default is refined as not null.
+    ///
+    /// If a collection's elements end up with different types, they are converted to a common type.
+    /// Failing that, the collection becomes a tuple or object.
     pub fn apply(&self, value: &Value) -> Value {
         self.changed(value).unwrap_or_else(|| value.clone())
     }
 
-    /// The value with its defaults; `None` if nothing changes.
+    /// Returns `None` if no default applies.
     fn changed(&self, value: &Value) -> Option<Value> {
         let marks = value.marks();
         let applied = match value.reveal(marks).kind() {
@@ -141,13 +140,13 @@ impl Defaults {
         Some(all)
     }
 
-    /// A default with the defaults of what is in it.
+    /// Applies nested defaults to a default.
     fn whole(&self, name: Key, default: &Value) -> Value {
         self.of_attribute(name).map_or_else(|| default.clone(), |inner| inner.apply(default))
     }
 }
 
-/// Whether this is null, whatever its marks: they go with it.
+/// Ignores marks, which are dropped along with the null.
 fn is_null(value: &Value) -> bool {
     value.reveal(value.marks()).is_null()
 }
@@ -175,7 +174,7 @@ fn map(mut entries: Vec<Entry>) -> Value {
     Value::map(Map::new(entries).with_element_type(ty))
 }
 
-/// The values as ones of the type that they have in common, if there is one.
+/// Converts values to their common type, if there is one.
 fn of_one_type(values: &[Value]) -> Option<(Vec<Value>, Type)> {
     let types: Vec<Type> = values.iter().map(Value::ty).collect();
     let common = unify(&types, Safety::Unsafe)?;

@@ -1,45 +1,31 @@
-//! What is wrong with a type expression, in words.
+//! Diagnostics for type expressions.
 
 use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_value::{ConvertError, Key};
 
-/// A mistake in a type expression.
-pub(super) enum Mistake {
-    /// An expression that names no type.
-    NoType,
-    /// A name that is none of a type.
+pub(super) enum ErrorKind {
+    NotAType,
     UnknownType(String),
-    /// A call of what makes no type.
     UnknownConstructor(String),
-    /// `any` where the type must be exact.
     AnyInExact,
-    /// `string(…)` and its like.
+    /// A primitive type used as a call, such as `string(…)`.
     NeedsNoArguments(String),
-    /// `list` and its like without exactly one argument.
+    /// A type constructor without exactly one argument.
     NeedsArgument(String),
-    /// The argument of `tuple` is no list.
     NoElementTypes,
-    /// The argument of `object` is no object.
     NoAttributeTypes,
-    /// A key of an object type that is no plain name.
-    NoName,
-    /// An attribute that is there already, at the other place.
+    InvalidName,
+    /// Holds the location of the first declaration.
     Duplicate(Key, Span),
-    /// `optional` that is not the type of an attribute.
     OptionalElsewhere,
-    /// `optional` where the type must be exact.
     OptionalInExact,
-    /// `optional()`
     OptionalWithoutType,
-    /// `optional` with more than a type and a default.
     OptionalWithTooMany,
-    /// `optional` with a default where none can be given.
     DefaultInConstraint,
-    /// A default that is not of the type.
     Default(ConvertError),
 }
 
-/// The names of types, and how each is used.
+/// Each type name with an example of its use.
 const TYPES: [(&str, &str); 9] = [
     ("any", "any"),
     ("bool", "bool"),
@@ -52,68 +38,66 @@ const TYPES: [(&str, &str); 9] = [
     ("tuple", "tuple([string, number])"),
 ];
 
-/// The mistake at a place, and what to do.
-pub(super) fn diagnostic(mistake: Mistake, at: Span) -> Diagnostic {
+pub(super) fn diagnostic(kind: ErrorKind, at: Span) -> Diagnostic {
     let invalid = |message: String| Diagnostic::error("hcl-type-invalid", message).at(at, "");
-    match mistake {
-        Mistake::NoType => invalid("this is not a type".to_owned()).hint(
-            "a type is `string`, `number`, `bool`, or made of others, as in `list(string)` and \
-             `object({ name = string })`; it is written without quotes and parentheses around it",
+    match kind {
+        ErrorKind::NotAType => invalid("expected a type".to_owned()).hint(
+            "write a type such as `string`, `number`, `bool`, `list(string)` or `object({ name = string })`, with no surrounding quotes or parentheses",
         ),
-        Mistake::UnknownType(name) | Mistake::UnknownConstructor(name) => {
+        ErrorKind::UnknownType(name) | ErrorKind::UnknownConstructor(name) => {
             let names = TYPES.map(|(name, _)| name);
             let hint = match did_you_mean(&name, names).or_else(|| other_name(&name)) {
                 Some(close) => format!("did you mean `{}`?", usage(close)),
-                None => format!("the types are {}", names.map(|name| format!("`{name}`")).join(", ")),
+                None => format!("available types: {}", names.map(|name| format!("`{name}`")).join(", ")),
             };
-            invalid(format!("there is no type `{name}`")).hint(hint)
+            invalid(format!("unknown type `{name}`")).hint(hint)
         }
-        Mistake::AnyInExact => invalid("`any` cannot stand here, where an exact type is needed".to_owned())
-            .hint("name the type: `string`, `list(number)`, …"),
-        Mistake::NeedsNoArguments(name) => invalid(format!("the type `{name}` takes no arguments"))
-            .hint(format!("write `{name}` alone")),
-        Mistake::NeedsArgument(name) => {
+        ErrorKind::AnyInExact => invalid("`any` is not allowed in an exact type".to_owned())
+            .hint("use a concrete type such as `string` or `list(number)`"),
+        ErrorKind::NeedsNoArguments(name) => invalid(format!("the type `{name}` takes no arguments"))
+            .hint(format!("write `{name}` without parentheses")),
+        ErrorKind::NeedsArgument(name) => {
             let what = match &*name {
                 "object" => "the types of its attributes",
                 "tuple" => "the types of its elements",
                 _ => "the type of its elements",
             };
             invalid(format!("`{name}` takes one argument: {what}"))
-                .hint(format!("as in `{}`", usage(&name)))
+                .hint(format!("for example `{}`", usage(&name)))
         }
-        Mistake::NoElementTypes => invalid("`tuple` takes a list of types".to_owned())
-            .hint(format!("put them in brackets, as in `{}`", usage("tuple"))),
-        Mistake::NoAttributeTypes => invalid("`object` takes names with types".to_owned())
-            .hint(format!("put them in braces, as in `{}`", usage("object"))),
-        Mistake::NoName => invalid("an attribute of an object type needs a plain name".to_owned())
-            .hint("write the name without quotes and parentheses, as in `name = string`"),
-        Mistake::Duplicate(name, first) => {
+        ErrorKind::NoElementTypes => invalid("`tuple` takes a list of types".to_owned())
+            .hint(format!("put them in brackets, for example `{}`", usage("tuple"))),
+        ErrorKind::NoAttributeTypes => invalid("`object` takes a map of attribute types".to_owned())
+            .hint(format!("put them in braces, for example `{}`", usage("object"))),
+        ErrorKind::InvalidName => invalid("an attribute name in an object type must be an identifier".to_owned())
+            .hint("remove any quotes or parentheses, for example `name = string`"),
+        ErrorKind::Duplicate(name, first) => {
             Diagnostic::error("hcl-type-duplicate", format!("the attribute `{name}` is declared twice"))
                 .at(at, "declared again here")
-                .label(first, "declared first here")
-                .hint("rename or remove one of the two")
+                .label(first, "first declared here")
+                .hint("rename or remove one of them")
         }
-        Mistake::OptionalElsewhere => {
-            invalid("only attributes of an object can be `optional`".to_owned())
-                .hint("as in `object({ name = optional(string) })`; elsewhere write the type alone")
+        ErrorKind::OptionalElsewhere => {
+            invalid("only object attributes can be `optional`".to_owned())
+                .hint("remove `optional`, or use it as in `object({ name = optional(string) })`")
         }
-        Mistake::OptionalInExact => {
-            invalid("`optional` cannot stand here, where an exact type is needed".to_owned())
-                .hint("write the type of the attribute alone")
+        ErrorKind::OptionalInExact => {
+            invalid("`optional` is not allowed in an exact type".to_owned())
+                .hint("remove `optional`")
         }
-        Mistake::OptionalWithoutType => invalid("`optional` needs the type of the attribute".to_owned())
-            .hint("as in `optional(string)`"),
-        Mistake::OptionalWithTooMany => {
-            invalid("`optional` takes a type and a default, no more".to_owned())
-                .hint("as in `optional(string, \"text\")`; a default of several elements is a list in brackets")
+        ErrorKind::OptionalWithoutType => invalid("`optional` requires a type".to_owned())
+            .hint("for example `optional(string)`"),
+        ErrorKind::OptionalWithTooMany => {
+            invalid("`optional` takes at most two arguments: a type and a default".to_owned())
+                .hint("for example `optional(string, \"text\")`; put a list default in brackets")
         }
-        Mistake::DefaultInConstraint => {
-            invalid("`optional` takes only a type here: there are no defaults".to_owned())
-                .hint("write `optional(type)`; the attribute is null where it is not given")
+        ErrorKind::DefaultInConstraint => {
+            invalid("defaults are not allowed here".to_owned())
+                .hint("write `optional(type)`, which defaults to null")
         }
-        Mistake::Default(error) => {
+        ErrorKind::Default(error) => {
             let mut diagnostic =
-                Diagnostic::error("hcl-type-default", format!("the default is not of the type: {}", error.problem()))
+                Diagnostic::error("hcl-type-default", format!("the default has the wrong type: {}", error.problem()))
                     .at(at, "");
             if !error.path().is_empty() {
                 diagnostic = diagnostic.path(error.path().to_string());
@@ -124,7 +108,7 @@ pub(super) fn diagnostic(mistake: Mistake, at: Span) -> Diagnostic {
     }
 }
 
-/// The type that people mean who know another language.
+/// Maps type names from other languages to HCL's.
 fn other_name(name: &str) -> Option<&'static str> {
     match name.to_ascii_lowercase().as_str() {
         "str" | "text" => Some("string"),

@@ -1,10 +1,8 @@
-//! Type expressions: `list(string)`, `object({ port = optional(number, 80) })` (HCL: `typeexpr`).
+//! Type expressions such as `object({ port = optional(number, 80) })` (Go: `ext/typeexpr`).
 //!
-//! An expression is [read](read()) as a type without being evaluated, and all that is wrong with it is
-//! told at once; [`type_string`] writes a type as an expression;
-//! [`Defaults`] are the values of optional attributes that are not given.
+//! [`read()`] turns an expression into a type without evaluating it, and [`type_string`] does the
+//! reverse. [`Defaults`] fills in optional attributes.
 
-mod constant;
 mod defaults;
 mod message;
 mod object;
@@ -14,7 +12,8 @@ mod tests;
 mod text;
 
 pub use defaults::Defaults;
+pub use object::constant;
 pub(crate) use read::read_native;
-pub use read::{Mode, TypeExpression, read};
+pub use read::{Mode, TypeExpression, read, with_native};
 pub use strata_diagnostics::messages::HCL_TYPES as PAGES;
 pub use text::type_string;

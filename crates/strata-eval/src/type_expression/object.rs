@@ -5,23 +5,24 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
+use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_syntax::ast::{Call, Expression};
 use strata_value::{Attribute, Key, ObjectType, Type, Value, convert};
 use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 use super::Defaults;
-use super::constant::constant;
-use super::message::Mistake;
-use super::read::{Mode, Reader, TypeExpression, arguments_range};
+use super::message::ErrorKind;
+use super::read::{Locate, Mode, Reader, TypeExpression, arguments_range};
+use crate::message::relocate;
+use crate::{Program, Scope};
 
 impl Reader<'_> {
-    /// The type of the attributes that an object constructor names.
     pub(super) fn object(
         &mut self,
         argument: Expression<'_>,
-    ) -> Result<TypeExpression, (Mistake, Range<usize>)> {
+    ) -> Result<TypeExpression, (ErrorKind, Range<usize>)> {
         let Expression::Object(object) = argument else {
-            return Err((Mistake::NoAttributeTypes, argument.range()));
+            return Err((ErrorKind::NoAttributeTypes, argument.range()));
         };
         let mut attributes: Vec<(Key, Attribute)> = Vec::new();
         let mut values: Vec<(Key, Value)> = Vec::new();
@@ -30,13 +31,13 @@ impl Reader<'_> {
         for item in object.items() {
             let (Some(key), Some(value)) = (item.key(), item.value()) else { continue };
             let Some(name) = item.key_name() else {
-                self.mistake(Mistake::NoName, key.range());
+                self.report(ErrorKind::InvalidName, key.range());
                 continue;
             };
-            let name = Key::new(&normal(name));
+            let name = Key::new(&normalize(name));
             if let Some(first) = places.get(&name) {
-                let first = (self.place)(first.clone());
-                self.mistake(Mistake::Duplicate(name, first), key.range());
+                let first = (self.locate)(first.clone());
+                self.report(ErrorKind::Duplicate(name, first), key.range());
                 continue;
             }
             let Some(attribute) = self.attribute(value) else { continue };
@@ -50,7 +51,7 @@ impl Reader<'_> {
         Ok(TypeExpression { ty, defaults: Defaults::of_attributes(values, children) })
     }
 
-    /// The type of an attribute, which may be optional; `None` if it has none.
+    /// Returns `None` if `optional` has no type argument.
     fn attribute(&mut self, value: Expression<'_>) -> Option<AttributeType> {
         let optional = match value {
             Expression::Call(call) if call.name() == "optional" => call,
@@ -58,20 +59,20 @@ impl Reader<'_> {
         };
         let arguments: Vec<Expression<'_>> = optional.arguments().collect();
         let Some(ty) = arguments.first() else {
-            self.mistake(Mistake::OptionalWithoutType, arguments_range(optional));
+            self.report(ErrorKind::OptionalWithoutType, arguments_range(optional));
             return None;
         };
-        // The reference evaluates the default before it reads the type.
+        // Go HCL evaluates the default before it reads the type.
         let (is_optional, default) = self.modifier(optional, &arguments);
         let inner = self.expression(*ty);
         let default = default.and_then(|(range, default)| {
             let converted = convert(&default, &inner.ty);
-            converted.map_err(|e| self.mistake(Mistake::Default(e), range)).ok()
+            converted.map_err(|e| self.report(ErrorKind::Default(e), range)).ok()
         });
         Some(AttributeType { inner, optional: is_optional, default })
     }
 
-    /// Whether an attribute is optional, and its default.
+    /// Returns whether the attribute is optional, and its default.
     fn modifier(
         &mut self,
         call: Call<'_>,
@@ -79,11 +80,11 @@ impl Reader<'_> {
     ) -> (bool, Option<(Range<usize>, Value)>) {
         match (self.mode, arguments) {
             (Mode::Exact, _) => {
-                self.mistake(Mistake::OptionalInExact, call.name_range());
+                self.report(ErrorKind::OptionalInExact, call.name_range());
                 (false, None)
             }
             (_, [_]) => (true, None),
-            (Mode::Defaults, [_, default]) => match constant(*default, self.place) {
+            (Mode::Defaults, [_, default]) => match constant(*default, self.locate) {
                 Ok(value) => (true, Some((default.range(), value))),
                 Err(wrong) => {
                     self.found.extend(wrong);
@@ -91,12 +92,12 @@ impl Reader<'_> {
                 }
             },
             (mode, _) => {
-                let mistake = if mode == Mode::Defaults {
-                    Mistake::OptionalWithTooMany
+                let kind = if mode == Mode::Defaults {
+                    ErrorKind::OptionalWithTooMany
                 } else {
-                    Mistake::DefaultInConstraint
+                    ErrorKind::DefaultInConstraint
                 };
-                self.mistake(mistake, arguments_range(call));
+                self.report(kind, arguments_range(call));
                 (false, None)
             }
         }
@@ -115,7 +116,17 @@ impl AttributeType {
     }
 }
 
-/// A name in the normal form of HCL.
-fn normal(name: &str) -> Cow<'_, str> {
+/// Normalizes a name to NFC.
+fn normalize(name: &str) -> Cow<'_, str> {
     if is_nfc(name) { name.into() } else { name.nfc().collect::<String>().into() }
+}
+
+/// Evaluates an expression, such as a default, without variables or functions.
+///
+/// `locate` maps byte ranges in the expression's source to locations for errors.
+pub fn constant(expression: Expression<'_>, locate: Locate<'_>) -> Result<Value, Vec<Diagnostic>> {
+    let alone = SourceMap::default().add("", expression.node().tree().text().clone());
+    let value = Program::of_native(expression, &alone).evaluate(&Scope::new());
+    value
+        .map_err(|errors| errors.into_iter().map(|error| relocate(error, &alone, locate)).collect())
 }

@@ -4,37 +4,35 @@ use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_syntax::ast::{Call, Expression};
-use strata_syntax::{json, parse_expression, schema};
+use strata_syntax::{parse_expression, schema};
 use strata_value::Type;
 
 use super::Defaults;
-use super::message::{self, Mistake};
+use super::message::{self, ErrorKind};
 
-/// What a type expression may say.
+/// The constructs that a type expression may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
-    /// An exact type: neither `any` nor `optional`.
+    /// An exact type, without `any` or `optional`.
     Exact,
-    /// A constraint: `any`, and attributes that are `optional(type)`.
+    /// A constraint, which allows `any` and `optional(type)`.
     Constraint,
-    /// A constraint with defaults: also `optional(type, value)`.
+    /// A constraint that also allows `optional(type, default)`.
     Defaults,
 }
 
-/// A type that was read.
+/// A type with its defaults.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TypeExpression {
-    /// The type, with its optional attributes.
+    /// The type, including which attributes are optional.
     pub ty: Type,
-    /// The defaults of optional attributes, if there are any.
+    /// The defaults for optional attributes, if any.
     pub defaults: Option<Defaults>,
 }
 
-/// The type that an expression of a body is, or what is wrong with it, in the order of reading.
+/// Reads an expression from `file` as a type. All errors are reported together.
 ///
-/// In JSON it is a text that holds an expression of the native syntax. Diagnostics have places in
-/// `file`, whose text must be the one that was parsed. Defaults may use neither variables nor
-/// functions.
+/// In JSON, the type is a string in native syntax. Defaults cannot use variables or functions.
 ///
 /// ```
 /// use strata_diagnostics::SourceMap;
@@ -58,94 +56,95 @@ pub fn read(
     mode: Mode,
     file: &SourceFile,
 ) -> Result<TypeExpression, Vec<Diagnostic>> {
-    let place = |range: Range<usize>| file.span(range);
-    match expression {
-        schema::Expression::Native(expression) => read_native(expression, mode, &place),
-        schema::Expression::Json(value) => read_json(value, mode, &place),
-    }
+    with_native(expression, file, |native, locate| read_native(native, mode, locate))
+        .unwrap_or_else(|| {
+            Err(vec![message::diagnostic(ErrorKind::NotAType, file.span(expression.range()))])
+        })
 }
 
-/// As [`read`], for a native expression; `place` tells the span of a range of its text.
+/// Calls `read` with an expression in native syntax, and a function that locates its byte ranges.
+///
+/// Use this to read a type grammar of your own from either syntax. Returns `None` for JSON that is
+/// not a string containing a valid expression.
+pub fn with_native<T>(
+    expression: schema::Expression<'_>,
+    file: &SourceFile,
+    read: impl FnOnce(Expression<'_>, Locate<'_>) -> T,
+) -> Option<T> {
+    let value = match expression {
+        schema::Expression::Native(native) => return Some(read(native, &|range| file.span(range))),
+        schema::Expression::Json(value) => value,
+    };
+    let (text, offsets) = (value.as_str()?, value.offsets()?);
+    let tree = parse_expression(&*text);
+    let native = tree.root().children().find_map(Expression::cast)?;
+    let locate =
+        |range: Range<usize>| file.span(offsets.in_file(range.start)..offsets.in_file(range.end));
+    tree.errors().is_empty().then(|| read(native, &locate))
+}
+
 pub(crate) fn read_native(
     expression: Expression<'_>,
     mode: Mode,
-    place: Place<'_>,
+    locate: Locate<'_>,
 ) -> Result<TypeExpression, Vec<Diagnostic>> {
-    let mut reader = Reader { mode, place, found: Vec::new() };
+    let mut reader = Reader { mode, locate, found: Vec::new() };
     let read = reader.expression(expression);
     if reader.found.is_empty() { Ok(read) } else { Err(reader.found) }
 }
 
-fn read_json(
-    value: json::Value<'_>,
-    mode: Mode,
-    place: Place<'_>,
-) -> Result<TypeExpression, Vec<Diagnostic>> {
-    let no_type = || Err(vec![message::diagnostic(Mistake::NoType, place(value.range()))]);
-    let (Some(text), Some(offsets)) = (value.as_str(), value.offsets()) else { return no_type() };
-    let tree = parse_expression(&*text);
-    let expression = tree.root().children().find_map(Expression::cast);
-    let Some(expression) = expression.filter(|_| tree.errors().is_empty()) else {
-        return no_type();
-    };
-    let inside =
-        |range: Range<usize>| place(offsets.in_file(range.start)..offsets.in_file(range.end));
-    read_native(expression, mode, &inside)
-}
+/// Maps a byte range in the expression's source to a location.
+pub(super) type Locate<'r> = &'r dyn Fn(Range<usize>) -> Span;
 
-/// Tells the span of a range of the text that is read.
-pub(super) type Place<'r> = &'r dyn Fn(Range<usize>) -> Span;
-
-/// Reads the type expressions of one text, and notes what is wrong.
 pub(super) struct Reader<'r> {
     pub(super) mode: Mode,
-    pub(super) place: Place<'r>,
+    pub(super) locate: Locate<'r>,
     pub(super) found: Vec<Diagnostic>,
 }
 
 impl Reader<'_> {
-    /// Reads an expression; if it is no type it is any, and the mistake is noted.
+    /// On an error, records it and returns `any`.
     pub(super) fn expression(&mut self, expression: Expression<'_>) -> TypeExpression {
         let range = expression.range();
         let wrong = match expression {
             Expression::Variable(name) => match keyword(name.name(), self.mode) {
                 Ok(ty) => return TypeExpression { ty, defaults: None },
-                Err(mistake) => mistake,
+                Err(kind) => kind,
             },
             Expression::Literal(literal)
                 if literal.node().text().starts_with(char::is_alphabetic) =>
             {
-                Mistake::UnknownType(literal.node().text().to_owned())
+                ErrorKind::UnknownType(literal.node().text().to_owned())
             }
             Expression::Call(call) => match self.call(call) {
                 Ok(read) => return read,
-                Err((mistake, range)) => return self.no_type(mistake, range),
+                Err((kind, range)) => return self.no_type(kind, range),
             },
-            _ => Mistake::NoType,
+            _ => ErrorKind::NotAType,
         };
         self.no_type(wrong, range)
     }
 
-    fn call(&mut self, call: Call<'_>) -> Result<TypeExpression, (Mistake, Range<usize>)> {
+    fn call(&mut self, call: Call<'_>) -> Result<TypeExpression, (ErrorKind, Range<usize>)> {
         let name = call.name();
         let arguments: Vec<Expression<'_>> = call.arguments().collect();
         let argument = match (&*name, &*arguments) {
             ("bool" | "string" | "number" | "any", _) => {
-                let mistake = Mistake::NeedsNoArguments(name.into_owned());
-                return Err((mistake, arguments_range(call)));
+                let kind = ErrorKind::NeedsNoArguments(name.into_owned());
+                return Err((kind, arguments_range(call)));
             }
             ("list" | "set" | "map" | "object" | "tuple", [one]) => *one,
             ("list" | "set" | "map" | "object" | "tuple", _) => {
-                // Arguments that are too many are the place; where one is missing it is the parentheses.
+                // Point at the extra arguments, or at the parentheses if the argument is missing.
                 let range = match &*arguments {
                     [_, second, .., last] => second.range().start..last.range().end,
                     [_, second] => second.range(),
                     _ => arguments_range(call),
                 };
-                return Err((Mistake::NeedsArgument(name.into_owned()), range));
+                return Err((ErrorKind::NeedsArgument(name.into_owned()), range));
             }
-            ("optional", _) => return Err((Mistake::OptionalElsewhere, call.name_range())),
-            _ => return Err((Mistake::UnknownConstructor(name.into_owned()), call.range())),
+            ("optional", _) => return Err((ErrorKind::OptionalElsewhere, call.name_range())),
+            _ => return Err((ErrorKind::UnknownConstructor(name.into_owned()), call.range())),
         };
         Ok(match &*name {
             "list" => self.collection(argument, Type::List),
@@ -169,9 +168,9 @@ impl Reader<'_> {
     fn tuple(
         &mut self,
         argument: Expression<'_>,
-    ) -> Result<TypeExpression, (Mistake, Range<usize>)> {
+    ) -> Result<TypeExpression, (ErrorKind, Range<usize>)> {
         let Expression::Tuple(tuple) = argument else {
-            return Err((Mistake::NoElementTypes, argument.range()));
+            return Err((ErrorKind::NoElementTypes, argument.range()));
         };
         let elements: Vec<TypeExpression> =
             tuple.elements().map(|element| self.expression(element)).collect();
@@ -180,31 +179,32 @@ impl Reader<'_> {
         Ok(TypeExpression { ty: Type::tuple(types), defaults: Defaults::of_elements(defaults) })
     }
 
-    /// Notes what is wrong with an expression, which stands for any type.
-    fn no_type(&mut self, mistake: Mistake, range: Range<usize>) -> TypeExpression {
-        self.mistake(mistake, range);
+    /// Records an error and returns `any` as a placeholder.
+    fn no_type(&mut self, kind: ErrorKind, range: Range<usize>) -> TypeExpression {
+        self.report(kind, range);
         TypeExpression { ty: Type::Dynamic, defaults: None }
     }
 
-    pub(super) fn mistake(&mut self, mistake: Mistake, range: Range<usize>) {
-        self.found.push(message::diagnostic(mistake, (self.place)(range)));
+    pub(super) fn report(&mut self, kind: ErrorKind, range: Range<usize>) {
+        self.found.push(message::diagnostic(kind, (self.locate)(range)));
     }
 }
 
-/// The type that a plain name is.
-fn keyword(name: &str, mode: Mode) -> Result<Type, Mistake> {
+fn keyword(name: &str, mode: Mode) -> Result<Type, ErrorKind> {
     match name {
         "bool" => Ok(Type::Bool),
         "string" => Ok(Type::String),
         "number" => Ok(Type::Number),
         "any" if mode != Mode::Exact => Ok(Type::Dynamic),
-        "any" => Err(Mistake::AnyInExact),
-        "list" | "set" | "map" | "object" | "tuple" => Err(Mistake::NeedsArgument(name.to_owned())),
-        _ => Err(Mistake::UnknownType(name.to_owned())),
+        "any" => Err(ErrorKind::AnyInExact),
+        "list" | "set" | "map" | "object" | "tuple" => {
+            Err(ErrorKind::NeedsArgument(name.to_owned()))
+        }
+        _ => Err(ErrorKind::UnknownType(name.to_owned())),
     }
 }
 
-/// From the opening parenthesis of a call to the closing one.
+/// The range includes the parentheses.
 pub(super) fn arguments_range(call: Call<'_>) -> Range<usize> {
     let whole = call.range();
     let start = call.open_range().map_or(whole.start, |open| open.start);

@@ -1,15 +1,15 @@
-//! Types as type expressions.
+//! Formatting types as type expressions.
 
 use std::fmt::Write as _;
 
 use strata_syntax::is_identifier;
 use strata_value::{Key, Type};
 
-/// The type as a type expression without spaces: `object({a=number,b=list(any)})`.
+/// Formats a type without spaces, such as `object({a=number,b=list(any)})` (Go:
+/// `typeexpr.TypeString`).
 ///
-/// Attributes are in order of their names; an optional one is shown as if it had to be there, and a
-/// name that is no identifier is in quotes (HCL: `typeexpr.TypeString`). The type of a capsule, which no
-/// type expression names, is its name.
+/// Attributes are sorted, `optional` is omitted, and names that are not identifiers are quoted. A
+/// capsule type has no syntax, so it prints as its name.
 pub fn type_string(ty: &Type) -> String {
     let mut text = String::new();
     write_type(ty, &mut text);

@@ -1,25 +1,25 @@
-//! Limits of calls in each other.
+//! Recursion limits for user-defined functions.
 
 use std::cell::Cell;
 
 use super::definition::Definition;
 use crate::FunctionError;
 
-/// How deep the expressions of calls that are in each other may be, all together, a call itself being
-/// as deep as four expressions: about a hundred calls of the simplest functions. It bounds the stack.
+/// The maximum total expression depth of nested calls, which bounds the stack. Each call adds four
+/// levels, so simple functions can nest about 100 deep.
 pub const MAX_CALL_LEVELS: u32 = 512;
 
-/// How many defined functions one call may call in all.
+/// The maximum number of calls to user-defined functions that one outermost call can trigger.
 pub const MAX_CALLS: u32 = 100_000;
 
-/// The levels that a call has beside those of its expression.
+/// The levels that a call adds to the depth of its expression.
 const OWN_LEVELS: u32 = 4;
 
-/// The calls that a thread is in.
+/// The calls in progress on this thread.
 #[derive(Clone, Copy, Default)]
 struct Calls {
     levels: u32,
-    /// All calls since the outermost of them began.
+    /// The number of calls since the outermost one started.
     count: u32,
 }
 
@@ -27,13 +27,12 @@ thread_local! {
     static CALLS: Cell<Calls> = const { Cell::new(Calls { levels: 0, count: 0 }) };
 }
 
-/// A call that is going on.
+/// A guard for a call in progress.
 pub(super) struct Call {
     levels: u32,
 }
 
 impl Call {
-    /// Begins a call, unless a limit is reached.
     pub(super) fn begin(definition: &Definition) -> Result<Self, FunctionError> {
         let now = CALLS.get();
         let levels = definition.result.depth() + OWN_LEVELS;
@@ -43,15 +42,15 @@ impl Call {
         };
         let limit = if next.levels > MAX_CALL_LEVELS {
             format!(
-                "calls of defined functions in each other are more than {MAX_CALL_LEVELS} expressions deep"
+                "calls to user-defined functions are nested more than {MAX_CALL_LEVELS} expressions deep"
             )
         } else if next.count > MAX_CALLS {
-            format!("one call leads to more than {MAX_CALLS} calls of defined functions")
+            format!("one call triggers more than {MAX_CALLS} calls to user-defined functions")
         } else {
             CALLS.set(next);
             return Ok(Self { levels });
         };
-        let hint = "both sides of a conditional are evaluated: a function that calls itself ends by a `for` over an empty list";
+        let hint = "both branches of a conditional are evaluated, so end the recursion with a `for` over an empty list";
         Err(FunctionError::new(limit).hint(hint))
     }
 }

@@ -1,4 +1,4 @@
-//! A block that defines a function.
+//! Reading a function definition.
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_syntax::schema::Schema;
@@ -8,7 +8,6 @@ use crate::body::{Attribute, Block};
 use crate::static_analysis;
 use crate::{Accepts, OwnedParameter, Program};
 
-/// A function as it is defined.
 #[derive(Debug)]
 pub(super) struct Definition {
     pub(super) name: String,
@@ -18,7 +17,7 @@ pub(super) struct Definition {
 }
 
 impl Definition {
-    /// Reads a block, whose label is the name.
+    /// The block's label is the function's name.
     pub(super) fn read(block: &Block<'_>) -> Result<Self, Vec<Diagnostic>> {
         let schema = Schema::new().required("params").optional("variadic_param").required("result");
         let (content, mut errors) = block.body.content(&schema);
@@ -36,7 +35,7 @@ impl Definition {
         }
     }
 
-    /// The variables of a call.
+    /// Binds arguments to parameter names.
     pub(super) fn variables(&self, arguments: &[Value]) -> Map {
         let (given, further) = arguments.split_at(self.parameters.len().min(arguments.len()));
         let variadic = self.variadic.map(|name| (name, Value::tuple(further.to_vec())));
@@ -52,7 +51,6 @@ impl Definition {
     }
 }
 
-/// The names in `params`.
 fn parameter_names(set: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<Key> {
     let Some(list) = set.expression.syntax() else { return Vec::new() };
     let file = set.expression.file();
@@ -73,7 +71,6 @@ fn parameter_names(set: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<Key
     names
 }
 
-/// The name in `variadic_param`.
 fn variadic_name(set: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Option<Key> {
     let name = static_analysis::keyword(set.expression.syntax()?);
     if name.is_none() {
@@ -82,7 +79,6 @@ fn variadic_name(set: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Option<Ke
     name.map(|name| Key::new(&name))
 }
 
-/// A parameter of any type.
 fn parameter(name: Key) -> OwnedParameter {
     OwnedParameter {
         name: name.to_string(),
@@ -94,6 +90,6 @@ fn parameter(name: Key) -> OwnedParameter {
 
 fn no_name(span: Span, message: &str) -> Diagnostic {
     Diagnostic::error("hcl-function-parameter", message)
-        .at(span, "not a name")
-        .hint("write a name without quotes, as in `params = [name]`")
+        .at(span, "expected a name")
+        .hint("write the name without quotes, for example `params = [name]`")
 }

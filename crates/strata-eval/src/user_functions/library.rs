@@ -1,4 +1,4 @@
-//! The functions of a body, which see each other.
+//! Linking a body's functions so that they can call each other.
 
 use std::sync::{Arc, Weak};
 
@@ -11,21 +11,22 @@ use super::definition::Definition;
 use crate::body::{Body, sort};
 use crate::{Custom, Function, FunctionError, Functions, Scope};
 
-/// What defined functions see beside their parameters and each other: nothing by default.
+/// The names that user-defined functions can use besides their parameters and each other. Empty by
+/// default.
 #[derive(Clone, Debug, Default)]
 pub struct Surroundings {
-    /// Variables, if there are any.
+    /// Global variables, if any.
     pub variables: Option<Map>,
-    /// Functions; those that are defined hide others of the same name.
+    /// Other functions. A user-defined function with the same name shadows them.
     pub functions: Functions,
 }
 
-/// The functions that the blocks of a type define, each named by its label; the rest of the body; and
-/// what is wrong.
+/// Defines one function per block of the given type, named by its label. Returns the functions, the
+/// remaining body and any errors.
 ///
-/// A function that is wrong is left out. Functions may call each other, in any order, and themselves,
-/// up to [`MAX_CALL_LEVELS`](super::MAX_CALL_LEVELS) and [`MAX_CALLS`](super::MAX_CALLS). (In the
-/// reference it is up to the program what they see.)
+/// Invalid definitions are skipped. Functions can call each other and themselves, within
+/// [`MAX_CALL_LEVELS`](super::MAX_CALL_LEVELS) and [`MAX_CALLS`](super::MAX_CALLS). Go HCL
+/// leaves that choice to the embedding program.
 pub fn user_functions<'t>(
     body: &Body<'t>,
     block_type: &str,
@@ -44,11 +45,10 @@ pub fn user_functions<'t>(
     (Library::new(definitions, surroundings).functions(), rest, errors)
 }
 
-/// The functions of a body.
 struct Library {
     definitions: Vec<Definition>,
     surroundings: Surroundings,
-    /// The functions as they see each other. They do not keep the library: it would never go.
+    /// The table for calls between the functions. It holds weak references to avoid a cycle.
     within: Functions,
 }
 
@@ -59,14 +59,16 @@ impl Library {
                 let library = Weak::clone(library);
                 move |arguments: &[Value]| {
                     let library = library.upgrade();
-                    library.expect("what is called from the library keeps it").call(at, arguments)
+                    library
+                        .expect("the outermost caller keeps the library alive")
+                        .call(at, arguments)
                 }
             });
             Self { definitions, surroundings, within }
         })
     }
 
-    /// The functions, each of which keeps the library.
+    /// Returns the public table, whose functions keep the library alive.
     fn functions(self: &Arc<Self>) -> Functions {
         table(&self.definitions, |at| {
             let library = Arc::clone(self);
@@ -87,7 +89,6 @@ impl Library {
     }
 }
 
-/// A table of functions, made of what calls each.
 fn table<C>(definitions: &[Definition], caller: impl Fn(usize) -> C) -> Functions
 where
     C: Fn(&[Value]) -> Result<Value, FunctionError> + Send + Sync + 'static,
@@ -107,10 +108,9 @@ where
     functions
 }
 
-/// That the result of a function could not be evaluated.
 fn failure(name: &str, errors: Vec<Diagnostic>) -> FunctionError {
     let message = format!("the result of `{name}` cannot be evaluated");
     FunctionError::new(message)
-        .hint("why is not told, since an argument is marked: call it with another one")
+        .hint("the details are hidden because an argument is marked; try an unmarked value to see them")
         .because(errors)
 }

@@ -1,28 +1,26 @@
-//! Functions that are defined in a body (the reference's `ext/userfunc`).
+//! Functions defined in HCL (Go: `ext/userfunc`).
 //!
 //! ```hcl
 //! function "greet" {
 //!   params         = [name]
-//!   variadic_param = more       # gets all further arguments as a tuple; may be left out
+//!   variadic_param = more       # optional: a tuple of the remaining arguments
 //!   result         = "Hello, ${name}!"
 //! }
 //! ```
 //!
 //! ```
-//! use strata_diagnostics::SourceMap;
 //! use strata_eval::{Functions, Program, Scope, body::Body, user_functions::{Surroundings, user_functions}};
-//! use strata_syntax::{parse_body, parse_expression};
+//! use strata_syntax::{Parsed, SourceFile};
 //!
-//! let sources = SourceMap::default();
 //! let text = "function \"double\" {\n  params = [n]\n  result = 2 * n\n}\n";
-//! let file = sources.add("main.hcl", text.into());
-//! let tree = parse_body(file.text().clone());
-//! let body = Body::of_tree(&tree, &file);
+//! let file = SourceFile::new("main.hcl", text);
+//! let parsed = Parsed::body(file);
+//! let body = Body::from(&parsed);
 //! let (functions, _, errors) = user_functions(&body, "function", Surroundings::default());
 //! assert!(errors.is_empty());
 //!
-//! let call = sources.add("call", "double(21)".into());
-//! let program = Program::of_tree(&parse_expression(call.text().clone()), &call);
+//! let call = SourceFile::new("call", "double(21)");
+//! let program = Program::from(&Parsed::expression(call));
 //! let scope = Scope::new().with_functions(&functions);
 //! assert_eq!(program.evaluate(&scope).unwrap().as_int(), Some(42));
 //! ```
@@ -30,8 +28,6 @@
 mod calls;
 mod definition;
 mod library;
-#[cfg(test)]
-mod pages;
 
 pub use calls::{MAX_CALL_LEVELS, MAX_CALLS};
 pub use library::{Surroundings, user_functions};

@@ -1,4 +1,4 @@
-//! A program that is evaluated allocates for its result only.
+//! Evaluation allocates only for its result.
 
 use allocation_counter::measure;
 use strata_eval::{Scope, functions};
@@ -6,8 +6,8 @@ use strata_value::Value;
 
 use crate::support::{program, variables};
 
-/// Expressions, and how often their evaluation may ask for memory: once for each collection and text
-/// of the result, and for the buffer in which texts are put together.
+/// Expressions with their allocation budgets: one for each collection or string in the result, plus
+/// the template buffer.
 const CASES: &[(&str, u64)] = &[
     ("1 + 2 * 3", 0),
     ("a.b.c", 0),
@@ -46,7 +46,7 @@ fn evaluation_allocates_for_the_result_only() {
                 assert!(program.evaluate(scope).is_ok(), "{text}");
             }
         };
-        // Shared values are made once.
+        // Warm up lazily initialized values.
         run();
         let count = measure(run).count_total;
         assert!(count <= most * 100, "{text}: {count} allocations in 100 evaluations");

@@ -1,4 +1,4 @@
-//! Bodies: merged, and with places.
+//! Merged bodies and their error locations.
 
 use proptest::prelude::*;
 use strata_diagnostics::SourceMap;
@@ -6,19 +6,19 @@ use strata_eval::Scope;
 use strata_eval::body::{Body, Content};
 use strata_syntax::schema::Schema;
 
-use crate::files::{File, told};
+use crate::files::{File, summarize};
 
 fn schema() -> Schema {
     Schema::new().required("region").optional("size").block("service", ["name"])
 }
 
 #[test]
-fn merged_bodies_are_one() {
+fn merged_bodies_combine_their_items() {
     let sources = SourceMap::default();
     let a = File::new(&sources, "a.hcl", "region = \"eu\"\nservice \"web\" {\n  port = 80\n}\n");
     let b = File::new(&sources, "b.json", r#"{"service": {"db": {"port": 5432}}, "size": 3}"#);
     let (content, errors) = Body::merged([a.body(), b.body()]).content(&schema());
-    assert_eq!(told(&errors, &sources), [""; 0]);
+    assert_eq!(summarize(&errors, &sources), [""; 0]);
     let names: Vec<_> = content.attributes.iter().map(|a| &*a.name).collect();
     assert_eq!(names, ["region", "size"]);
     let services: Vec<_> = content.blocks.iter().map(|b| &*b.labels[0].value).collect();
@@ -30,14 +30,14 @@ fn merged_bodies_are_one() {
 }
 
 #[test]
-fn an_attribute_of_two_files_is_told_with_both_places() {
+fn duplicate_attribute_reports_both_files() {
     let sources = SourceMap::default();
     let a = File::new(&sources, "a.hcl", "\nregion = \"eu\"\n");
     let b = File::new(&sources, "b.hcl", "region = \"us\"\nbogus = 1\n");
     let merged = Body::merged([a.body(), b.body()]);
     let (content, errors) = merged.content(&schema());
     assert_eq!(
-        told(&errors, &sources),
+        summarize(&errors, &sources),
         [
             "b.hcl:1:1 hcl-duplicate-attribute: the argument `region` is set twice",
             "b.hcl:2:1 hcl-unsupported-argument: there is no argument `bogus` here",
@@ -51,29 +51,29 @@ fn an_attribute_of_two_files_is_told_with_both_places() {
 }
 
 #[test]
-fn what_all_files_lack_is_missing_once() {
+fn a_missing_attribute_is_reported_once() {
     let sources = SourceMap::default();
     let files = ["a.hcl", "b.hcl"].map(|name| File::new(&sources, name, "size = 1\n"));
     let (_, errors) = Body::merged(files.iter().map(File::body).take(1)).content(&schema());
-    assert_eq!(told(&errors, &sources).len(), 1);
+    assert_eq!(summarize(&errors, &sources).len(), 1);
     let (_, errors) = Body::merged(files.iter().map(File::body)).content(&schema());
     assert_eq!(
-        told(&errors, &sources),
+        summarize(&errors, &sources),
         [
-            "a.hcl:1:1 hcl-missing-argument: the argument `region` is missing",
+            "a.hcl:1:1 hcl-missing-argument: missing required argument `region`",
             "b.hcl:1:1 hcl-duplicate-attribute: the argument `size` is set twice",
         ]
     );
     let (content, errors) = Body::merged([]).content(&schema());
     assert!(content.attributes.is_empty() && content.missing_item.is_none());
     assert_eq!(
-        told(&errors, &sources),
-        ["nowhere hcl-missing-argument: the argument `region` is missing"]
+        summarize(&errors, &sources),
+        ["nowhere hcl-missing-argument: missing required argument `region`"]
     );
 }
 
 #[test]
-fn the_rest_of_merged_bodies_is_that_of_each() {
+fn the_remainder_includes_every_merged_body() {
     let sources = SourceMap::default();
     let a = File::new(&sources, "a.hcl", "region = \"eu\"\nservice \"web\" {\n}\n");
     let b = File::new(&sources, "b.hcl", "size = 3\nservice \"db\" {\n}\n");
@@ -84,12 +84,11 @@ fn the_rest_of_merged_bodies_is_that_of_each() {
         rest.partial_content(&Schema::new().optional("region")).1.content(&schema());
     assert_eq!(attributes.attributes.len(), 1);
     assert_eq!(
-        told(&errors, &sources),
-        ["a.hcl:1:1 hcl-missing-argument: the argument `region` is missing"]
+        summarize(&errors, &sources),
+        ["a.hcl:1:1 hcl-missing-argument: missing required argument `region`"]
     );
 }
 
-/// What can be seen of a content.
 fn seen(content: &Content<'_>) -> String {
     let attributes = content.attributes.iter().map(|a| (&a.name, a.name_span, a.span));
     let blocks = content.blocks.iter().map(|b| (&b.block_type, &b.labels, b.def_span, b.type_span));
@@ -99,9 +98,9 @@ fn seen(content: &Content<'_>) -> String {
 
 proptest! {
     #[test]
-    fn merging_one_body_is_that_body(items in proptest::collection::vec(0usize..6, 0..8)) {
+    fn merging_one_body_is_the_identity(items in proptest::collection::vec(0usize..6, 0..8)) {
         let lines = ["region = 1\n", "size = x.y\n", "service \"a\" {\n}\n", "service {\n}\n", "other {\n}\n", "bogus = 2\n"];
-        // An attribute that is set twice is a mistake of the text.
+        // A duplicate attribute would be a syntax error.
         let mut seen_items = Vec::new();
         let text: String = items.iter().filter(|at| {
             let twice = lines[**at].contains('=') && seen_items.contains(*at);

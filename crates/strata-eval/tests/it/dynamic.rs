@@ -7,9 +7,9 @@ use strata_eval::body::Body;
 use strata_eval::decode::{BlockSpec, Spec};
 use strata_value::{Key, Kind, Map, Marks, Type, Value};
 
-use crate::files::{File, told, variables};
+use crate::files::{File, summarize, variables};
 
-/// Blocks `b` with a label and an attribute, and blocks `c` in them.
+/// Returns the spec for labeled `b` blocks with an attribute and nested `c` blocks.
 fn spec() -> Spec {
     let inner = Spec::object([("v", Spec::attribute("v", Type::Dynamic))]);
     let outer = Spec::object([
@@ -25,10 +25,10 @@ fn decode(text: &str, scope: &Scope<'_>) -> (Value, Vec<String>) {
     let name = if text.starts_with('{') { "main.json" } else { "main.hcl" };
     let file = File::new(&sources, name, text);
     let (value, errors) = spec().decode(&file.body().expanded(scope), scope);
-    (value, told(&errors, &sources))
+    (value, summarize(&errors, &sources))
 }
 
-fn sound(text: &str, scope: &Scope<'_>) -> Value {
+fn decode_valid(text: &str, scope: &Scope<'_>) -> Value {
     let (value, errors) = decode(text, scope);
     assert_eq!(errors, [""; 0], "{text}");
     value
@@ -37,13 +37,13 @@ fn sound(text: &str, scope: &Scope<'_>) -> Value {
 #[test]
 fn elements_have_their_keys_and_values() {
     let scope = Scope::new().with_variables(variables(&[("m", "{y = 1, x = 2}")]));
-    let generated = sound(
+    let generated = decode_valid(
         "dynamic \"b\" {\n  for_each = m\n  labels = [\"${b.key}!\"]\n  content {\n    v = b.value\n  }\n}\n",
         &scope,
     );
-    assert_eq!(generated, sound("b \"x!\" {\n  v = 2\n}\nb \"y!\" {\n  v = 1\n}\n", &scope));
+    assert_eq!(generated, decode_valid("b \"x!\" {\n  v = 2\n}\nb \"y!\" {\n  v = 1\n}\n", &scope));
     let json = r#"{"dynamic": {"b": {"for_each": "${m}", "labels": ["${b.key}!"], "content": {"v": "${b.value}"}}}}"#;
-    assert_eq!(sound(json, &scope), generated);
+    assert_eq!(decode_valid(json, &scope), generated);
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn an_inner_iterator_hides_an_outer_one_and_a_variable() {
         }
       }
     ";
-    assert_eq!(sound(text, &scope), sound(written, &scope));
+    assert_eq!(decode_valid(text, &scope), decode_valid(written, &scope));
 }
 
 const GENERATED: &str = "
@@ -118,7 +118,7 @@ const GENERATED: &str = "
 fn an_unknown_for_each_makes_everything_unknown() {
     let unknown = Value::unknown_of(Type::list(Type::String));
     let scope = Scope::new().with_variables([(Key::new("each"), unknown)].into_iter().collect());
-    assert_eq!(sound(GENERATED, &scope), Value::dynamic());
+    assert_eq!(decode_valid(GENERATED, &scope), Value::dynamic());
     let sources = SourceMap::default();
     let file = File::new(&sources, "main.hcl", GENERATED);
     let body = file.body().expanded(&scope);
@@ -129,23 +129,23 @@ fn an_unknown_for_each_makes_everything_unknown() {
 }
 
 #[test]
-fn marks_of_for_each_are_on_everything_that_it_makes() {
+fn generated_blocks_inherit_marks() {
     let secret = Value::list(vec![Value::string("hunter2")]).marked(Marks::SENSITIVE);
     let scope = Scope::new().with_variables([(Key::new("each"), secret)].into_iter().collect());
-    let value = sound(GENERATED, &scope);
+    let value = decode_valid(GENERATED, &scope);
     let blocks = value.as_seq().unwrap();
     assert_eq!(blocks[0].marks(), Marks::SENSITIVE);
-    let Kind::Marked(block) = blocks[0].kind() else { panic!("it is marked") };
+    let Kind::Marked(block) = blocks[0].kind() else { panic!("a marked value") };
     let Some(Kind::Object(block)) = block.reveal(Marks::SENSITIVE) else { panic!("an object") };
     assert_eq!(block.get(Key::new("v")).unwrap().marks(), Marks::SENSITIVE);
-    // In the reference what a written block holds within has no marks.
+    // As in Go HCL, the contents of a nested static block are unmarked.
     let inner = &block.get(Key::new("c")).unwrap().as_seq().unwrap()[0];
     assert_eq!(inner.marks(), Marks::SENSITIVE);
     assert!(!format!("{value:?}").contains("hunter2"));
 }
 
 #[test]
-fn all_that_is_wrong_with_a_block_is_told_at_once() {
+fn all_errors_are_reported_together() {
     let text = "
 dynamic \"b\" {
   for_each = nope
@@ -168,18 +168,18 @@ dynamic \"b\" {
     assert_eq!(
         errors,
         [
-            "main.hcl:2:13 hcl-dynamic-content: the `content` block is missing",
-            "main.hcl:3:14 hcl-unknown-variable: there is no variable `nope`",
+            "main.hcl:2:13 hcl-dynamic-content: missing `content` block",
+            "main.hcl:3:14 hcl-unknown-variable: unknown variable `nope`",
             "main.hcl:4:14 hcl-dynamic-iterator: the iterator must be a single name",
-            "main.hcl:5:20 hcl-dynamic-label: blocks `b` get too many labels here",
+            "main.hcl:5:20 hcl-dynamic-label: too many labels for `b` blocks",
             "main.hcl:7:9 hcl-unsupported-block: there are no `bb` blocks here",
-            "main.hcl:13:14 hcl-dynamic-for-each: `for_each` cannot go through a number",
+            "main.hcl:13:14 hcl-dynamic-for-each: `for_each` cannot iterate over a number",
         ]
     );
 }
 
 #[test]
-fn a_label_is_told_once_for_all_elements() {
+fn an_invalid_label_is_reported_once() {
     let text = |label: &str| {
         format!(
             "dynamic \"b\" {{\n  for_each = range\n  labels = [{label}]\n  content {{\n  }}\n}}\n"
@@ -187,7 +187,7 @@ fn a_label_is_told_once_for_all_elements() {
     };
     let scope = Scope::new().with_variables(variables(&[("range", "[for n in [1, 2, 3]: n]")]));
     for (label, message) in
-        [("null", "null"), ("[]", "no text"), ("nope", "no variable"), ("b.value.x", "")]
+        [("null", "null"), ("[]", "not a string"), ("nope", "unknown variable"), ("b.value.x", "")]
     {
         let (_, errors) = decode(&text(label), &scope);
         assert_eq!(errors.len(), 1, "{errors:?}");
@@ -196,21 +196,21 @@ fn a_label_is_told_once_for_all_elements() {
 }
 
 #[test]
-fn what_is_left_still_has_its_dynamic_blocks() {
+fn the_remainder_keeps_its_dynamic_blocks() {
     let sources = SourceMap::default();
     let text = "a = 1\ndynamic \"b\" {\n  for_each = [1]\n  labels = [\"l\"]\n  content {\n  }\n}\ndynamic \"c\" {\n  for_each = [1, 2]\n  content {\n    v = c.value\n  }\n}\n";
     let file = File::new(&sources, "main.hcl", text);
     let scope = Scope::new();
     let (_, rest, errors) = spec().decode_partial(&file.body().expanded(&scope), &scope);
     assert!(rest.content(&spec().schema()).0.blocks.is_empty());
-    assert_eq!(told(&errors, &sources), [""; 0]);
+    assert_eq!(summarize(&errors, &sources), [""; 0]);
     let inner = Spec::object([("v", Spec::attribute("v", Type::Number))]);
     let rest_spec = Spec::object([
         ("a", Spec::attribute("a", Type::Number)),
         ("c", Spec::block_list("c", inner)),
     ]);
     let (value, errors) = rest_spec.decode(&rest, &scope);
-    assert_eq!(told(&errors, &sources), [""; 0]);
+    assert_eq!(summarize(&errors, &sources), [""; 0]);
     assert_eq!(value.as_map().unwrap().get(Key::new("c")).unwrap().as_seq().unwrap().len(), 2);
 }
 
@@ -226,13 +226,13 @@ fn dynamic_blocks_of_merged_bodies_are_expanded() {
     let scope = Scope::new();
     let merged = Body::merged(files.iter().map(File::body)).expanded(&scope);
     let (value, errors) = spec().decode(&merged, &scope);
-    assert_eq!(told(&errors, &sources), [""; 0]);
+    assert_eq!(summarize(&errors, &sources), [""; 0]);
     assert_eq!(value.as_seq().unwrap().len(), 2);
 }
 
 proptest! {
     #[test]
-    fn a_dynamic_block_is_the_blocks_that_it_stands_for(
+    fn dynamic_blocks_equal_their_expansion(
         values in proptest::collection::vec(prop_oneof![
             any::<i32>().prop_map(|n| n.to_string()),
             "[a-z]{0,3}".prop_map(|text| format!("{text:?}")),
@@ -251,6 +251,6 @@ proptest! {
         };
         let written: String = values.iter().enumerate().map(block).collect();
         let scope = Scope::new();
-        prop_assert_eq!(sound(&generated, &scope), sound(&format!("{own}{written}"), &scope));
+        prop_assert_eq!(decode_valid(&generated, &scope), decode_valid(&format!("{own}{written}"), &scope));
     }
 }

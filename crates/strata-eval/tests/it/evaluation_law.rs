@@ -1,18 +1,18 @@
-//! The law of evaluation: any text has a value or errors, in bounded time, and no error shows what is
-//! marked. The fuzz target `hcl_evaluate` checks it too.
+//! Any input evaluates to a value or errors in bounded time, and no error shows a marked value. The
+//! fuzz target `hcl_evaluate` checks this too.
 
 use strata_diagnostics::SourceMap;
 use strata_eval::{Program, Scope, functions};
 use strata_syntax::{Tree, parse_expression, parse_template};
 use strata_value::{Key, Map, Marks, Type, Value};
 
-/// No text that people write by chance.
+/// Unlikely to appear in the input by chance.
 const SECRET: &str = "Xq7$secret";
 
-/// Enough for any text of some kilobytes that does not loop on purpose.
+/// Enough for a few kilobytes of input that does not loop on purpose.
 const MAX_STEPS: u64 = 100_000;
 
-/// Checks the law for a text, as an expression and as a template.
+/// Checks the input both as an expression and as a template.
 pub(crate) fn any_text_has_a_value_or_errors(text: &str) {
     let variables = variables();
     check(&parse_expression(text), &variables);
@@ -23,7 +23,7 @@ fn check(tree: &Tree, variables: &Map) {
     let file = SourceMap::default().add("text", tree.text().clone());
     let scope = Scope::new().with_variables(variables.clone());
     let scope = scope.with_functions(functions::standard());
-    // A text with mistakes has a program too, with unknown values in it.
+    // Input with syntax errors still compiles, with unknown values for the missing parts.
     let program = Program::of_tree(tree, &file);
     match program.evaluate_within(&scope, MAX_STEPS) {
         Ok(value) => {
@@ -31,7 +31,7 @@ fn check(tree: &Tree, variables: &Map) {
             assert_eq!(again.as_ref(), Ok(&value), "two evaluations differ");
         }
         Err(errors) => {
-            assert!(!errors.is_empty(), "no value, and no error");
+            assert!(!errors.is_empty(), "evaluation failed without an error");
             for error in &errors {
                 assert!(!error.message.is_empty() && !error.code.is_empty());
                 assert!(!format!("{error:?}").contains(SECRET), "a secret is shown: {error:?}");
@@ -45,7 +45,7 @@ fn check(tree: &Tree, variables: &Map) {
     }
 }
 
-/// Variables of every kind: `a` to `h`, unknown and marked ones among them.
+/// Returns variables `a` to `h` of every kind, including unknown and marked values.
 fn variables() -> Map {
     let secret = || Value::string(SECRET).marked(Marks::SENSITIVE);
     let object = |pairs: Vec<(&str, Value)>| {

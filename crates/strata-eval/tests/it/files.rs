@@ -1,4 +1,4 @@
-//! Files for tests.
+//! Helpers for tests that read bodies.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use strata_eval::{Program, Scope};
 use strata_syntax::{Tree, json, parse_body, parse_expression};
 use strata_value::{Key, Map, Value};
 
-/// A file that was parsed without a mistake.
+/// A file without syntax errors.
 pub(crate) struct File {
     file: Arc<SourceFile>,
     text: Parsed,
@@ -20,7 +20,7 @@ enum Parsed {
 }
 
 impl File {
-    /// A file of native syntax, or of JSON if its name says so.
+    /// A name that ends in `.json` selects JSON syntax.
     pub(crate) fn new(sources: &SourceMap, name: &str, text: &str) -> Self {
         let file = sources.add(name, text.into());
         let text = if std::path::Path::new(name).extension().is_some_and(|e| e == "json") {
@@ -43,19 +43,18 @@ impl File {
     }
 }
 
-/// `line:column code: message` of each error.
-pub(crate) fn told(errors: &[Diagnostic], sources: &SourceMap) -> Vec<String> {
-    let tell = |error: &Diagnostic| {
+/// Formats each error as `file:line:column code: message`.
+pub(crate) fn summarize(errors: &[Diagnostic], sources: &SourceMap) -> Vec<String> {
+    let summary = |error: &Diagnostic| {
         let place = error.primary.as_ref().and_then(|label| sources.locate(label.span.start));
         let place = place.map_or("nowhere".to_owned(), |at| {
             format!("{}:{}:{}", at.file.name(), at.line, at.column)
         });
         format!("{place} {}: {}", error.code, error.message)
     };
-    errors.iter().map(tell).collect()
+    errors.iter().map(summary).collect()
 }
 
-/// The value of an expression.
 pub(crate) fn value(text: &str) -> Value {
     evaluate(text, &Scope::new()).unwrap_or_else(|errors| panic!("{text}: {errors:?}"))
 }
@@ -65,7 +64,6 @@ pub(crate) fn evaluate(text: &str, scope: &Scope<'_>) -> Result<Value, Vec<Diagn
     Program::of_tree(&parse_expression(text), &file).evaluate(scope)
 }
 
-/// Variables of these expressions.
 pub(crate) fn variables(named: &[(&str, &str)]) -> Map {
     named.iter().map(|(name, text)| (Key::new(name), value(text))).collect()
 }

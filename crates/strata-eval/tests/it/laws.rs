@@ -1,10 +1,10 @@
-//! Laws of evaluation on random texts.
+//! Property tests on random input.
 
 use proptest::prelude::*;
 
 use crate::evaluation_law::any_text_has_a_value_or_errors;
 
-/// Pieces of expressions, so that many of the texts are sound.
+/// Fragments that often combine into valid expressions.
 const PIECES: &[&str] = &[
     "a",
     "b",
@@ -75,13 +75,13 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 512, ..ProptestConfig::default() })]
 
     #[test]
-    fn texts_of_pieces_have_values_or_errors(pieces in prop::collection::vec(0..PIECES.len(), 0..24)) {
+    fn random_fragments_evaluate_or_fail(pieces in prop::collection::vec(0..PIECES.len(), 0..24)) {
         let text: String = pieces.into_iter().map(|at| PIECES[at]).collect();
         any_text_has_a_value_or_errors(&text);
     }
 
     #[test]
-    fn any_text_has_a_value_or_errors_(text in "\\PC{0,40}") {
+    fn random_strings_evaluate_or_fail(text in "\\PC{0,40}") {
         any_text_has_a_value_or_errors(&text);
     }
 }

@@ -1,4 +1,4 @@
-//! What would not end, or fill the memory, ends with an error that says so.
+//! Unbounded work and memory use stop with an error.
 
 use strata_eval::limits::{MAX_ERRORS, MAX_SPLATS};
 use strata_eval::{Scope, functions};
@@ -10,12 +10,14 @@ use crate::support::{code, evaluate, program, variables};
 fn a_for_over_a_million_elements_has_a_million_elements() {
     let list =
         || variables([("list", Value::list((0..1_000_000).map(Value::int).collect::<Vec<_>>()))]);
-    let doubled = evaluate("[for n in list : n * 2 if n % 2 == 0]", list()).expect("it is sound");
+    let doubled =
+        evaluate("[for n in list : n * 2 if n % 2 == 0]", list()).expect("a valid expression");
     let doubled = doubled.as_seq().expect("a tuple");
     assert_eq!((doubled.len(), doubled[499_999].as_int()), (500_000, Some(1_999_996)));
-    let object = evaluate("{for n in list : n => n if n < 1000}", list()).expect("it is sound");
+    let object =
+        evaluate("{for n in list : n => n if n < 1000}", list()).expect("a valid expression");
     assert_eq!(object.as_map().map(Map::len), Some(1000));
-    let text = evaluate("\"%{ for n in list }x%{ endfor }\"", list()).expect("it is sound");
+    let text = evaluate("\"%{ for n in list }x%{ endfor }\"", list()).expect("a valid expression");
     assert_eq!(text.as_str().map(str::len), Some(1_000_000));
 }
 
@@ -35,7 +37,7 @@ fn chains_of_any_length_are_evaluated_without_recursion() {
 }
 
 #[test]
-fn work_without_end_is_ended_and_nothing_can_catch_that() {
+fn the_step_limit_cannot_be_caught() {
     let list = Value::list((0..1000).map(Value::int).collect::<Vec<_>>());
     let text = "[for a in l : length([for b in l : length([for c in l : a])])]";
     let vars = variables([("l", list)]);
@@ -43,7 +45,7 @@ fn work_without_end_is_ended_and_nothing_can_catch_that() {
 }
 
 #[test]
-fn a_function_takes_a_step_for_each_value_that_it_goes_through() {
+fn functions_cost_one_step_per_value() {
     let list = Value::list((0..1000).map(Value::int).collect::<Vec<_>>());
     let map = (0..1000).map(|n| (Key::new(&n.to_string()), list.clone())).collect::<Map>();
     let text = Value::string("x".repeat(100_000));
@@ -61,7 +63,7 @@ fn a_function_takes_a_step_for_each_value_that_it_goes_through() {
     for text in ["length(l)", "element(l, 5)", "lookup(m, \"5\", l)", "m[\"5\"][7]"] {
         assert!(ends_within(100, text), "{text}");
     }
-    // The top level alone.
+    // Only top-level elements are charged.
     assert!(ends_within(10_000, "length(keys(m))") && !ends_within(900, "length(keys(m))"));
     for text in [
         "sort(l)",
@@ -79,7 +81,7 @@ fn a_function_takes_a_step_for_each_value_that_it_goes_through() {
 }
 
 #[test]
-fn a_value_in_itself_again_and_again_is_ended() {
+fn exponential_values_are_bounded() {
     let doubled =
         (0..40).fold("1".to_owned(), |inner, _| format!("[for x in [{inner}] : [x, x]][0]"));
     for text in [doubled.clone(), format!("jsonencode({doubled})")] {
@@ -88,7 +90,7 @@ fn a_value_in_itself_again_and_again_is_ended() {
 }
 
 #[test]
-fn memory_without_end_is_ended() {
+fn memory_is_bounded() {
     let list = Value::list((0..1000).map(Value::int).collect::<Vec<_>>());
     let long = Value::string("x".repeat(1_000_000));
     let vars = || variables([("l", list.clone()), ("s", long.clone())]);
@@ -110,7 +112,7 @@ fn memory_without_end_is_ended() {
 }
 
 #[test]
-fn text_without_end_is_ended() {
+fn string_size_is_bounded() {
     let long = Value::string("x".repeat(1_000_000));
     let list = Value::list((0..1000).map(Value::int).collect::<Vec<_>>());
     let vars = || variables([("s", long.clone()), ("l", list.clone())]);
@@ -119,7 +121,7 @@ fn text_without_end_is_ended() {
 }
 
 #[test]
-fn splats_within_splats_end() {
+fn splat_nesting_is_bounded() {
     let splats = |count: usize| format!("x{}", "[*]".repeat(count));
     let vars = || variables([("x", Value::int(1))]);
     assert!(evaluate(&splats(MAX_SPLATS as usize), vars()).is_ok());
@@ -128,13 +130,13 @@ fn splats_within_splats_end() {
 }
 
 #[test]
-fn templates_that_evaluate_themselves_are_ended() {
+fn template_recursion_is_bounded() {
     let vars = variables([("t", Value::string("${templatestring(t, { t = t })}"))]);
     assert_eq!(code("templatestring(t, { t = t })", vars), "hcl-limit");
 }
 
 #[test]
-fn errors_without_end_are_counted_only() {
+fn the_error_count_is_bounded() {
     let list = Value::list((0..10_000).map(Value::int).collect::<Vec<_>>());
     let errors = evaluate("[for n in l : n.x]", variables([("l", list)])).expect_err("all fail");
     assert_eq!(errors.len(), MAX_ERRORS);

@@ -1,4 +1,4 @@
-//! Tests of what the crate gives to others.
+//! Tests of the public API.
 
 mod allocations;
 mod bodies;
@@ -9,6 +9,7 @@ mod files;
 mod laws;
 mod limits;
 mod messages;
+mod pages;
 mod secrets;
 mod spec_files;
 mod support;

@@ -1,11 +1,11 @@
-//! What people read about mistakes in expressions.
+//! The wording of evaluation errors.
 
 use strata_value::Value;
 
 use crate::support::{evaluate, variables};
 
-/// Message, notes and hint of the first error.
-fn told(text: &str) -> String {
+/// Returns the message, labels, notes and hint of the first error.
+fn summarize(text: &str) -> String {
     let object = Value::object(variables([
         ("name", Value::string("web")),
         ("port", Value::int(80)),
@@ -30,11 +30,11 @@ fn told(text: &str) -> String {
 }
 
 #[test]
-fn mistakes_are_told_so_that_one_can_go_on() {
+fn errors_explain_how_to_fix_them() {
     let rows = [
         (
             "servise.name",
-            "hcl-unknown-variable: there is no variable `servise`\nhint: did you mean `service`?",
+            "hcl-unknown-variable: unknown variable `servise`\nhint: did you mean `service`?",
         ),
         (
             "service.prot",
@@ -46,53 +46,53 @@ fn mistakes_are_told_so_that_one_can_go_on() {
             "services.name",
             "hcl-unsupported-attribute: `name` is an attribute of the elements, not of the list\n\
              note: `services` is a list of 1 element\n\
-             hint: write `[0].name` for one element, `[*].name` for all",
+             hint: write `[0].name` for one element, or `[*].name` for all",
         ),
         (
             "port + 1",
-            "hcl-operand-type: the left operand must be a number, and this is string\n\
+            "hcl-operand-type: the left operand must be a number, found string\n\
              note: number is required, and this text is not a number\n\
-             note: the text is \"http\"\n\
-             note: `port` is the text \"http\"",
+             note: the string is \"http\"\n\
+             note: `port` is the string \"http\"",
         ),
         (
             "services[1].name",
-            "hcl-invalid-index: the index is beyond the end\n\
-             note: there are 1 element; the last index is 0\n\
+            "hcl-invalid-index: index out of range\n\
+             note: the collection has 1 element, so the last index is 0\n\
              note: `services` is a list of 1 element",
         ),
         (
             "\"a ${nothing}\"",
-            "hcl-template-value: null cannot be a part of a text\n\
+            "hcl-template-value: cannot interpolate null into a string\n\
              note: `nothing` is null\n\
-             hint: give a value for it, as in `${coalesce(…, \"none\")}`",
+             hint: provide a fallback, for example `${coalesce(…, \"none\")}`",
         ),
         (
             "uper(\"a\")",
-            "hcl-unknown-function: there is no function `uper`\nhint: did you mean `upper`?",
+            "hcl-unknown-function: unknown function `uper`\nhint: did you mean `upper`?",
         ),
         (
             "lookup(service)",
-            "hcl-argument-count: `lookup` lacks its argument `key`\n\
-             note: it takes 3 arguments, and 1 is given\n\
-             note: call it as `lookup(inputMap, key, default)`",
+            "hcl-argument-count: missing argument `key` in call to `lookup`\n\
+             note: expected 3 arguments, found 1\n\
+             note: the signature is `lookup(inputMap, key, default)`",
         ),
         (
             "true ? { a = 1 } : { a = [1] }",
-            "hcl-branch-types: the two results of the conditional have no type in common\n\
+            "hcl-branch-types: the branches of the conditional have incompatible types\n\
              label: if true: object\n\
              label: if false: object\n\
-             note: at `a`: one is number, the other tuple\n\
-             note: a conditional has one type, whatever the condition says\n\
-             hint: give both the same attributes; one that has no value can be null",
+             note: at `a`: the types are number and tuple\n\
+             note: both branches must convert to the same type\n\
+             hint: give both objects the same attributes, using null for missing values",
         ),
         (
             "{ for s in [service, service] : s.name => s }",
-            "hcl-duplicate-key: two items of the `for` have the key \"web\"\n\
-             hint: write `...` behind the value to gather the values of one key in a list",
+            "hcl-duplicate-key: duplicate key \"web\" in `for` expression\n\
+             hint: add `...` after the value to group values by key",
         ),
     ];
     for (text, expected) in rows {
-        assert_eq!(told(text), expected, "{text}");
+        assert_eq!(summarize(text), expected, "{text}");
     }
 }

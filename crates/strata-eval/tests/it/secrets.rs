@@ -1,4 +1,4 @@
-//! A marked value is in no message, whatever goes wrong with it.
+//! Marked values never appear in messages.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Marks, Value};
@@ -7,7 +7,7 @@ use crate::support::{evaluate, variables};
 
 const SECRET: &str = "hunter2";
 
-/// Expressions that fail with a secret text, number, list or object.
+/// Expressions that fail on a secret string, number, list or object.
 const FAILURES: &[&str] = &[
     "secret + 1",
     "-secret",
@@ -97,11 +97,13 @@ fn no_message_shows_a_marked_value() {
 #[test]
 fn a_value_that_is_not_marked_is_shown() {
     let vars = variables([("port", Value::string("http"))]);
-    let errors = evaluate("port + 1", vars).expect_err("it is no number");
-    assert!(errors[0].notes.iter().any(|note| note == "`port` is the text \"http\""), "{errors:?}");
+    let errors = evaluate("port + 1", vars).expect_err("not a number");
+    assert!(
+        errors[0].notes.iter().any(|note| note == "`port` is the string \"http\""),
+        "{errors:?}"
+    );
 }
 
-/// All that a diagnostic says.
 fn words(error: &Diagnostic) -> String {
     format!("{error:?}")
 }

@@ -1,16 +1,17 @@
-//! Specifications that are written in HCL.
+//! Specs written in HCL.
 
 use strata_diagnostics::SourceMap;
 use strata_eval::decode::SpecFile;
 use strata_eval::functions;
 use strata_value::Value;
 
-use crate::files::{File, told, value};
+use crate::files::{File, summarize, value};
 
 fn read(text: &str) -> Result<SpecFile, Vec<String>> {
     let sources = SourceMap::default();
     let file = File::new(&sources, "spec.hcldec", text);
-    SpecFile::read(&file.body(), functions::standard()).map_err(|errors| told(&errors, &sources))
+    SpecFile::read(&file.body(), functions::standard())
+        .map_err(|errors| summarize(&errors, &sources))
 }
 
 fn decode(spec: &str, text: &str) -> Value {
@@ -18,13 +19,13 @@ fn decode(spec: &str, text: &str) -> Value {
     let sources = SourceMap::default();
     let file = File::new(&sources, "main.hcl", text);
     let (value, errors) = spec.spec.decode(&file.body(), &spec.scope());
-    assert_eq!(told(&errors, &sources), [""; 0]);
+    assert_eq!(summarize(&errors, &sources), [""; 0]);
     value
 }
 
 #[test]
-#[expect(clippy::too_many_lines, reason = "most of them are one file")]
-fn every_block_of_the_language_is_read() {
+#[expect(clippy::too_many_lines, reason = "most of the lines are one fixture")]
+fn every_spec_block_type_is_supported() {
     let spec = r#"
 variables {
   region = "eu"
@@ -136,7 +137,7 @@ labels {
 }
 
 #[test]
-fn what_is_wrong_with_a_specification_is_told_at_once() {
+fn all_errors_are_reported_together() {
     let errors = read(
         r#"
 object {
@@ -173,27 +174,24 @@ literal {
 }
 "#,
     );
-    // One block is wanted, so that those there are not looked at.
-    let two = "spec.hcldec:31:1 hcl-spec-block: there is more than one block for a specification";
+    // With more than one root block, their contents are not checked.
+    let two = "spec.hcldec:31:1 hcl-spec-block: more than one block defines the root spec";
     assert_eq!(errors.unwrap_err(), [two]);
-    assert_eq!(
-        read("").unwrap_err(),
-        ["spec.hcldec:1:1 hcl-spec-block: a specification is missing"]
-    );
+    assert_eq!(read("").unwrap_err(), ["spec.hcldec:1:1 hcl-spec-block: the root spec is missing"]);
     assert_eq!(
         read(
             "object {\n  attr \"a\" {\n    type = strin\n    bogus = 1\n  }\n  attr \"b\" {\n  }\n  block \"c\" {\n  }\n  block_list \"d\" {\n    min_items = 1.5\n    literal {\n      value = nope\n    }\n  }\n  block_map \"e\" {\n    attr {\n      name = \"x\"\n      type = string\n    }\n  }\n  block_map \"f\" {\n    labels = [\"l\"]\n    attr {\n      name = \"x\"\n      type = any\n    }\n  }\n}\n"
         )
         .unwrap_err(),
         [
-            "spec.hcldec:3:12 hcl-type-invalid: there is no type `strin`",
+            "spec.hcldec:3:12 hcl-type-invalid: unknown type `strin`",
             "spec.hcldec:4:5 hcl-unsupported-argument: there is no argument `bogus` here",
-            "spec.hcldec:6:12 hcl-missing-argument: the argument `type` is missing",
-            "spec.hcldec:8:13 hcl-spec-block: what the block holds is missing",
-            "spec.hcldec:11:17 hcl-spec-setting: `min_items` must be a whole number from 0 on",
-            "spec.hcldec:13:15 hcl-variables-not-allowed: a variable cannot be used here",
+            "spec.hcldec:6:12 hcl-missing-argument: missing required argument `type`",
+            "spec.hcldec:8:13 hcl-spec-block: the nested spec is missing",
+            "spec.hcldec:11:17 hcl-spec-setting: `min_items` must be a non-negative whole number",
+            "spec.hcldec:13:15 hcl-variables-not-allowed: variables are not allowed here",
             "spec.hcldec:16:17 hcl-spec-block: `block_map` must have 1 to 32 labels",
-            "spec.hcldec:22:17 hcl-spec-block: the values of a `block_map` must be of one type",
+            "spec.hcldec:22:17 hcl-spec-block: the values of a `block_map` must all have the same type",
         ]
     );
 }

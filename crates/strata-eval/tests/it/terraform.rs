@@ -1,7 +1,7 @@
-//! Functions named as Terraform's do what Terraform's do.
+//! Compares the Terraform functions with Terraform.
 //!
-//! `terraform.jsonl` has on each line an expression and the text that `jsonencode` makes of it in
-//! `terraform console` 1.11.4, or null if that is an error.
+//! Each line of `terraform.jsonl` has an expression and its `jsonencode` result in
+//! `terraform console` 1.11.4, or null for an error.
 
 use strata_eval::{Scope, functions};
 use strata_value::Map;
@@ -9,7 +9,7 @@ use strata_value::Map;
 use crate::support::program;
 
 #[test]
-fn results_are_those_of_terraform_console() {
+fn results_match_terraform_console() {
     let scope = Scope::new().with_variables(Map::default()).with_functions(functions::terraform());
     let mut different = Vec::new();
     for line in include_str!("terraform.jsonl").lines() {
@@ -25,7 +25,7 @@ fn results_are_those_of_terraform_console() {
 }
 
 #[test]
-fn the_table_of_the_reference_stays_as_it_is() {
+fn standard_functions_keep_go_cty_behavior() {
     let scope = Scope::new().with_functions(functions::standard());
     let value = |text: &str| program(text).evaluate(&scope).ok().map(|value| format!("{value:?}"));
     assert_eq!(value("coalesce(\"\", \"a\")"), value("\"\""));

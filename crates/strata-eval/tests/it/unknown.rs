@@ -1,12 +1,10 @@
-//! What is certain of results while some values are not known. The expectations are those of HCL 2.24
-//! with go-cty 1.18.
+//! Results with unknown values. The expectations come from HCL 2.24 with go-cty 1.18.
 
 use strata_diagnostics::SourceMap;
 use strata_eval::{Program, Scope, functions};
 use strata_syntax::parse_expression;
 use strata_value::{Key, Map, Marks, Seq, Type, Value};
 
-/// Values that are known, in part, or not at all.
 fn variables() -> Map {
     let number = || Value::unknown_of(Type::Number);
     let text = || Value::unknown_of(Type::String);
@@ -23,41 +21,41 @@ fn variables() -> Map {
     entries.into_iter().map(|(name, value)| (Key::new(name), value)).collect()
 }
 
-/// The value of an expression, or the code of its first error.
+/// Returns the value, or the code of the first error.
 fn evaluate(text: &str) -> Result<Value, &'static str> {
     run(text).map_err(|(code, _)| code)
 }
 
-/// The same with the text at which the error is.
+/// Like `evaluate`, but also returns the source text that the error points at.
 fn run(text: &str) -> Result<Value, (&'static str, &str)> {
     let tree = parse_expression(text);
     assert!(tree.errors().is_empty(), "{text}");
     let file = SourceMap::default().add("expression", tree.text().clone());
     let scope = Scope::new().with_variables(variables()).with_functions(functions::standard());
     Program::of_tree(&tree, &file).evaluate(&scope).map_err(|errors| {
-        let span = errors[0].primary.as_ref().expect("a place").span;
+        let span = errors[0].primary.as_ref().expect("a location").span;
         let offset = |address: u32| (address - file.base()) as usize;
         (errors[0].code, &text[offset(span.start)..offset(span.end)])
     })
 }
 
 #[test]
-fn a_condition_of_a_for_must_be_able_to_be_a_truth_value() {
+fn a_for_condition_must_convert_to_bool() {
     assert_eq!(evaluate("[for x in [1, 2]: x if list]"), Err("hcl-condition-type"));
     assert_eq!(evaluate("{for x in [1, 2]: x => x if list}"), Err("hcl-condition-type"));
-    // Whether an element is taken is not known, and in a tuple its type does not matter before.
+    // The tuple form does not check the type of an unknown condition.
     assert_eq!(evaluate("[for x in [number]: x if x]"), Ok(Value::dynamic()));
     assert_eq!(evaluate("{for x in [number]: x => x if x}"), Err("hcl-condition-type"));
 }
 
 #[test]
-fn a_mistake_in_a_condition_that_no_element_can_mend_is_told_alone() {
+fn an_error_independent_of_the_element_is_reported_once() {
     assert_eq!(run("[for x in [\"a\"]: x if x % \"b\"]"), Err(("hcl-operand-type", "\"b\"")));
     assert_eq!(run("[for x in [\"a\"]: x if x % 2 == 0]"), Err(("hcl-operand-type", "x")));
 }
 
 #[test]
-fn convert_does_with_marks_and_unknown_values_as_every_function() {
+fn convert_propagates_marks_and_unknowns() {
     let unknown = |ty: Type| Ok(Value::unknown_of(ty));
     assert_eq!(evaluate("convert(finite, string)"), unknown(Type::String));
     let ty = Type::object([("zz", Type::String)]);
@@ -70,7 +68,7 @@ fn convert_does_with_marks_and_unknown_values_as_every_function() {
 }
 
 #[test]
-fn a_splat_over_a_list_has_one_type_also_for_what_is_not_known() {
+fn list_splats_unify_unknown_elements() {
     let inner = Type::tuple([Type::String]);
     let known = Value::tuple(vec![Value::string("a")]);
     let list = Seq::typed(vec![known, Value::unknown_of(inner.clone())], Some(inner));
@@ -86,7 +84,7 @@ fn the_length_of_a_set_with_unknown_elements_does_not_bound_a_result() {
 }
 
 #[test]
-fn a_number_of_which_anything_is_certain_is_finite() {
+fn refined_numbers_are_finite() {
     assert_eq!(evaluate("finite == 1 / 0"), Ok(Value::bool(false)));
     assert_eq!(evaluate("finite != -1 / 0"), Ok(Value::bool(true)));
     assert_eq!(evaluate("number == 1 / 0"), Ok(Value::unknown_not_null(Type::Bool)));

@@ -1,21 +1,20 @@
-//! Functions that are defined in a body.
+//! User-defined functions.
 
 use strata_diagnostics::SourceMap;
 use strata_eval::user_functions::{Surroundings, user_functions};
 use strata_eval::{Functions, Scope, functions};
 use strata_value::{Key, Map, Type, Value};
 
-use crate::files::{File, evaluate, told, value, variables};
+use crate::files::{File, evaluate, summarize, value, variables};
 use crate::support::program;
 
 fn defined(text: &str, surroundings: Surroundings) -> (Functions, Vec<String>) {
     let sources = SourceMap::default();
     let file = File::new(&sources, "main.hcl", text);
     let (functions, _, errors) = user_functions(&file.body(), "function", surroundings);
-    (functions, told(&errors, &sources))
+    (functions, summarize(&errors, &sources))
 }
 
-/// The value of an expression with the functions of a body.
 fn call(text: &str, expression: &str) -> Result<Value, String> {
     let surroundings = Surroundings {
         variables: Some(variables(&[("up", "\"upvalue\"")])),
@@ -43,7 +42,7 @@ fn arguments_are_variables_of_the_result() {
 }
 
 #[test]
-fn what_a_function_evaluates_is_work_of_its_caller() {
+fn calls_share_the_callers_budget() {
     let text =
         "function \"pairs\" {\n  params = [l]\n  result = [for a in l : [for b in l : b]]\n}\n";
     let (functions, _) = defined(text, Surroundings::default());
@@ -57,7 +56,7 @@ fn what_a_function_evaluates_is_work_of_its_caller() {
 }
 
 #[test]
-fn functions_see_their_surroundings_and_each_other_and_no_caller() {
+fn functions_are_lexically_scoped() {
     let text = "
       function \"twice\" {
         params = [x]
@@ -102,7 +101,8 @@ const COUNT_DOWN: &str = "
 fn recursion_is_bounded() {
     assert_eq!(call(COUNT_DOWN, "down(40)"), Ok(value("\"\"")));
     let error = call(COUNT_DOWN, "down(-1)").unwrap_err();
-    let message = "`down` failed: calls of defined functions in each other are more than 512 expressions deep";
+    let message =
+        "`down` failed: calls to user-defined functions are nested more than 512 expressions deep";
     assert!(error.starts_with(&format!("hcl-function-failed: {message} ")), "{error}");
     assert!(error.len() < 300, "{error}");
 }
@@ -112,13 +112,14 @@ fn the_number_of_calls_is_bounded() {
     let text = "function \"tree\" {\n  params = [n]\n  result = \"${n}${join(\"\", [for m in n == 0 ? [] : [n - 1, n - 1]: tree(m)])}\"\n}\n";
     assert_eq!(call(text, "tree(2)"), Ok(value("\"2100100\"")));
     let error = call(text, "tree(40)").unwrap_err();
-    let message = "`tree` failed: one call leads to more than 100000 calls of defined functions";
+    let message =
+        "`tree` failed: one call triggers more than 100000 calls to user-defined functions";
     assert!(error.starts_with(&format!("hcl-function-failed: {message} ")), "{error}");
 }
 
 #[test]
-#[expect(clippy::disallowed_types, reason = "only a thread has a stack of a chosen size")]
-fn the_deepest_calls_of_the_deepest_results_fit_a_small_stack() {
+#[expect(clippy::disallowed_types, reason = "only a new thread can have a custom stack size")]
+fn maximum_recursion_fits_a_small_stack() {
     let nested = format!("{}n == 0 ? 0 : deep(n - 1){}", "(".repeat(200), ")".repeat(200));
     let text = format!("function \"deep\" {{\n  params = [n]\n  result = {nested}\n}}\n");
     let thread = std::thread::Builder::new().stack_size(2 * 1024 * 1024);
@@ -128,7 +129,7 @@ fn the_deepest_calls_of_the_deepest_results_fit_a_small_stack() {
 }
 
 #[test]
-fn what_is_wrong_with_a_definition_is_told_at_once() {
+fn all_errors_are_reported_together() {
     let text = "
 function \"a\" {
   parrams = [x]
@@ -151,19 +152,19 @@ function {
     assert_eq!(
         errors,
         [
-            "main.hcl:2:14 hcl-missing-argument: the argument `params` is missing",
+            "main.hcl:2:14 hcl-missing-argument: missing required argument `params`",
             "main.hcl:3:3 hcl-unsupported-argument: there is no argument `parrams` here",
             "main.hcl:7:21 hcl-function-parameter: a parameter must be a name",
             "main.hcl:7:26 hcl-function-parameter: a parameter must be a name",
             "main.hcl:8:20 hcl-function-parameter: `variadic_param` must be a name",
-            "main.hcl:12:12 hcl-static-list: a list must be written out here",
+            "main.hcl:12:12 hcl-static-list: expected a list literal",
             "main.hcl:15:10 hcl-block-labels: the block `function` has too few labels",
         ]
     );
 }
 
 #[test]
-fn an_error_in_a_result_is_told_with_the_calls_that_lead_to_it() {
+fn errors_include_the_call_chain() {
     let sources = SourceMap::default();
     let text = "function \"f\" {\n  params = [x]\n  result = x.name\n}\nfunction \"g\" {\n  params = [x]\n  result = f(x)\n}\n";
     let file = File::new(&sources, "main.hcl", text);
@@ -173,10 +174,10 @@ fn an_error_in_a_result_is_told_with_the_calls_that_lead_to_it() {
         Scope::new().with_functions(&functions).with_variables(variables)
     };
     let errors = evaluate("g(x)", &scope(Value::string("hunter2"))).unwrap_err();
-    assert_eq!(told(&errors, &sources).len(), 1);
-    assert!(told(&errors, &sources)[0].starts_with("main.hcl:3:"), "{errors:?}");
+    assert_eq!(summarize(&errors, &sources).len(), 1);
+    assert!(summarize(&errors, &sources)[0].starts_with("main.hcl:3:"), "{errors:?}");
     let labels: Vec<_> = errors[0].labels.iter().map(|label| &*label.message).collect();
-    assert_eq!(labels, ["in this call of `f`", "in this call of `g`"]);
+    assert_eq!(labels, ["in this call to `f`", "in this call to `g`"]);
     let secret = Value::string("hunter2").marked(strata_value::Marks::SENSITIVE);
     let errors = evaluate("g(x)", &scope(secret)).unwrap_err();
     assert!(!format!("{errors:?}").contains("hunter2"), "{errors:?}");

@@ -1,16 +1,15 @@
-//! What a body must remember to expand its `dynamic` blocks.
+//! The state that a body needs to expand its `dynamic` blocks.
 
 use strata_syntax::schema::{AttributeSchema, Schema};
 
 use crate::Scope;
 
-/// The type of blocks that generate others.
 pub(in crate::body) const DYNAMIC: &str = "dynamic";
 
-/// How the `dynamic` blocks of a body are expanded, and what was taken out of the body before.
+/// Tracks the items that earlier partial schemas extracted.
 ///
-/// The body itself is always read as a whole, for a `dynamic` block may be of any type: what was
-/// taken before is allowed there and dropped.
+/// A `dynamic` block can generate any type, so every schema reads the whole body. Items that were
+/// already extracted are accepted and skipped.
 #[derive(Clone, Debug)]
 pub(in crate::body) struct Expansion<'t> {
     /// The scope for `for_each` and `labels`.
@@ -23,12 +22,12 @@ impl<'t> Expansion<'t> {
         Self { scope, hidden: Schema::new() }
     }
 
-    /// The expansion for a body inside, from which nothing was taken yet.
+    /// Returns the initial state for a nested body.
     pub(in crate::body) fn inside(&self) -> Self {
         Self::new(self.scope)
     }
 
-    /// The expansion for the rest that a schema leaves.
+    /// Returns the state for the remainder after `schema`.
     pub(in crate::body) fn hiding(&self, schema: &Schema) -> Self {
         let mut hidden = self.hidden.clone();
         let taken = schema.attributes.iter().map(|attribute| &attribute.name);
@@ -39,7 +38,7 @@ impl<'t> Expansion<'t> {
         Self { hidden, ..self.clone() }
     }
 
-    /// A schema that also allows `dynamic` blocks and what was taken before.
+    /// Extends `schema` to accept `dynamic` blocks and items that were already extracted.
     pub(in crate::body) fn extended(&self, schema: &Schema) -> Schema {
         let mut extended = schema.clone().block(DYNAMIC, ["type"]);
         extended.attributes.extend(self.hidden.attributes.iter().cloned());
@@ -47,12 +46,10 @@ impl<'t> Expansion<'t> {
         extended
     }
 
-    /// Whether an attribute was taken before.
     pub(in crate::body) fn hides_attribute(&self, name: &str) -> bool {
         self.hidden.attributes.iter().any(|attribute| attribute.name == name)
     }
 
-    /// Whether the blocks of a type were taken before.
     pub(in crate::body) fn hides_block(&self, block_type: &str) -> bool {
         self.hidden.blocks.iter().any(|block| block.block_type == block_type)
     }

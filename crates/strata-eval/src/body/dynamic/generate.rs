@@ -1,28 +1,24 @@
-//! The blocks that a `dynamic` block stands for.
+//! Generating blocks from a `dynamic` block.
 
 use std::borrow::Cow;
 
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_syntax::schema::{self, BlockSchema};
-use strata_value::{Map, Type, Value, convert};
+use strata_value::{Entry, Key, Map, Origin, Type, Value, convert};
 
 use super::Expansion;
-use super::iterator::with_iterator;
-use crate::body::context::Context;
+use crate::body::expression::Context;
 use crate::body::part::Part;
 use crate::body::{Block, Body, Expression, Label};
 
-/// Expands the `dynamic` blocks of a body.
 pub(in crate::body) struct Generator<'a, 't> {
     pub(in crate::body) file: &'t SourceFile,
-    /// What is around the `dynamic` blocks.
     pub(in crate::body) context: &'a Context,
     pub(in crate::body) expansion: &'a Expansion<'t>,
 }
 
 impl<'t> Generator<'_, 't> {
-    /// Adds the blocks of a `dynamic` block. Where a label is wrong the first such block is told, and
-    /// no further one is made.
+    /// Appends the generated blocks. Stops at the first invalid label, so it is reported only once.
     pub(in crate::body) fn generate(
         &self,
         dynamic: &schema::Block<'t>,
@@ -34,7 +30,7 @@ impl<'t> Generator<'_, 't> {
         let for_each = settings.for_each.reveal(marks);
         let elements = match for_each.elements() {
             Some(known) => known.map(|(key, value)| (key.to_value(), value.clone())).collect(),
-            // Nobody knows how many: one block stands for all.
+            // The number of blocks is unknown, so one placeholder represents them all.
             None => vec![(Value::dynamic(), Value::dynamic())],
         };
         for (key, value) in elements {
@@ -61,7 +57,6 @@ impl<'t> Generator<'_, 't> {
         Ok(())
     }
 
-    /// The text of a label.
     fn label(
         &self,
         label: schema::Expression<'t>,
@@ -73,22 +68,41 @@ impl<'t> Generator<'_, 't> {
         let value = label.evaluate(self.expansion.scope)?;
         let wrong = |message: &str, hint: &str| {
             let found = Diagnostic::error("hcl-dynamic-label", format!("this label {message}"));
-            vec![found.at(span, "a label of the generated block").hint(hint)]
+            vec![found.at(span, "label of the generated block").hint(hint)]
         };
         let text = convert(&value, &Type::String)
-            .map_err(|_| wrong("is no text", "give a string, a number or a bool"))?;
+            .map_err(|_| wrong("is not a string", "use a string, number or bool"))?;
         if !text.marks().is_empty() {
             return Err(wrong(
                 "is marked",
-                "labels are shown everywhere: give a value without marks",
+                "labels cannot be hidden, so use a value without marks",
             ));
         }
         if text.is_null() {
-            return Err(wrong("is null", "give a text"));
+            return Err(wrong("is null", "use a string"));
         }
         let Some(text) = text.as_str() else {
-            return Err(wrong("is not known yet", "labels must be known before anything else is"));
+            return Err(wrong(
+                "is not known yet",
+                "use a value that is known when the block is expanded",
+            ));
         };
         Ok(Label { value: Cow::Owned(text.to_owned()), span })
     }
+}
+
+/// Adds an iterator, an object with `key` and `value`, to those of the enclosing blocks.
+pub(super) fn with_iterator(outer: Option<&Map>, name: Key, key: Value, value: Value) -> Map {
+    let attributes = [(Key::new("key"), key), (Key::new("value"), value)];
+    let value = Value::object(attributes.into_iter().collect::<Map>());
+    let own = Entry { key: name, key_origin: Origin::NONE, value };
+    match outer {
+        Some(outer) => outer.with_changes([], vec![own]),
+        None => Map::new(vec![own]),
+    }
+}
+
+/// The dynamic type counts, because it may turn out to be a collection.
+pub(super) fn has_elements(ty: &Type) -> bool {
+    !matches!(ty, Type::Bool | Type::Number | Type::String | Type::Capsule(_))
 }

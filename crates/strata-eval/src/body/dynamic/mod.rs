@@ -1,10 +1,10 @@
-//! Dynamic blocks: `dynamic "type" { … }` stands for blocks of the type, one for each element.
+//! Dynamic blocks: `dynamic "type" { … }` generates one block for each element of a collection.
 //!
 //! ```hcl
 //! dynamic "port" {
 //!   for_each = var.ports      # a list, set, map, tuple or object
-//!   iterator = it             # the name of the iteration variable; without it, the type
-//!   labels   = [it.key]       # if blocks of the type have labels
+//!   iterator = it             # defaults to the block type
+//!   labels   = [it.key]       # only if the block type has labels
 //!   content {
 //!     number = it.value
 //!   }
@@ -13,9 +13,6 @@
 
 mod expansion;
 mod generate;
-mod iterator;
-#[cfg(test)]
-mod pages;
 mod settings;
 mod variables;
 

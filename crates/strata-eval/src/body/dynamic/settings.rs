@@ -1,28 +1,26 @@
-//! What a `dynamic` block says of the blocks that it stands for.
+//! The arguments and `content` block of a `dynamic` block.
 
 use strata_diagnostics::Diagnostic;
 use strata_syntax::schema::{self, BlockSchema, Content, Schema};
 use strata_value::{Key, Value};
 
 use super::Generator;
-use super::iterator::has_elements;
+use super::generate::has_elements;
 use crate::body::Expression;
-use crate::body::context::Context;
+use crate::body::expression::Context;
 use crate::static_analysis;
 
-/// What a `dynamic` block says.
 pub(super) struct Settings<'t> {
-    /// A collection, tuple or object, or unknown.
+    /// A collection, tuple, object or unknown value.
     pub(super) for_each: Value,
-    /// The name of the iteration variable.
     pub(super) iterator: Key,
     pub(super) labels: Vec<schema::Expression<'t>>,
     pub(super) content: schema::Body<'t>,
 }
 
 impl<'t> Generator<'_, 't> {
-    /// Reads a `dynamic` block, which stands for blocks that are wanted so; all that is wrong with it
-    /// is told at once.
+    /// Checks a `dynamic` block against the schema of its block type. All errors are reported
+    /// together.
     pub(super) fn settings(
         &self,
         body: &schema::Body<'t>,
@@ -50,7 +48,7 @@ impl<'t> Generator<'_, 't> {
         }
     }
 
-    /// The name of the iteration variable: the type, unless another is given.
+    /// The iterator's name defaults to the block type.
     fn iterator(&self, found: &Content<'t>, wanted: &BlockSchema) -> Result<Key, Vec<Diagnostic>> {
         let Some(set) = found.attribute("iterator") else {
             return Ok(Key::new(&wanted.block_type));
@@ -61,12 +59,11 @@ impl<'t> Generator<'_, 't> {
         }
         Err(vec![
             Diagnostic::error("hcl-dynamic-iterator", "the iterator must be a single name")
-                .at(self.file.span(name.range()), "not a name alone")
-                .hint("write `iterator = item`, and `item.key` and `item.value` in the content"),
+                .at(self.file.span(name.range()), "expected a name")
+                .hint("write `iterator = item`, then use `item.key` and `item.value` in `content`"),
         ])
     }
 
-    /// The value of `for_each`.
     fn for_each(&self, found: &Content<'t>) -> Result<Value, Vec<Diagnostic>> {
         let Some(set) = found.attribute("for_each") else { return Err(Vec::new()) };
         let context = Context { iterators: self.context.iterators.clone(), ..Context::default() };
@@ -80,16 +77,15 @@ impl<'t> Generator<'_, 't> {
             return Ok(value);
         } else {
             let name = ty.friendly_name();
-            (format!("`for_each` cannot go through a {name}"), format!("a {name}"))
+            (format!("`for_each` cannot iterate over a {name}"), format!("a {name}"))
         };
         Err(vec![
             Diagnostic::error("hcl-dynamic-for-each", message)
                 .at(for_each.span(), label)
-                .hint("give a list, set, map, tuple or object; for one block a list of one element, for none `[]`"),
+                .hint("use a list, set, map, tuple or object; `[value]` generates one block and `[]` none"),
         ])
     }
 
-    /// The expressions of the labels, as many as are wanted.
     fn label_expressions(
         &self,
         found: &Content<'t>,
@@ -101,38 +97,37 @@ impl<'t> Generator<'_, 't> {
             static_analysis::list(list).map_err(|error| vec![error.diagnostic(self.file)])?;
         let (count, names) = (wanted.labels.len(), wanted.labels.join("`, `"));
         let (place, message, label) = match labels.get(count) {
-            Some(extra) => (extra.range(), "too many", "one label too many"),
+            Some(extra) => (extra.range(), "too many", "unexpected label"),
             None if labels.len() < count => (list.range(), "too few", "labels are missing"),
             None => return Ok(labels),
         };
-        let message = format!("blocks `{}` get {message} labels here", wanted.block_type);
+        let message = format!("{message} labels for `{}` blocks", wanted.block_type);
         Err(vec![
             Diagnostic::error("hcl-dynamic-label", message)
                 .at(self.file.span(place), label)
-                .note(format!("each block has {count}: `{names}`")),
+                .note(format!("each block needs {count}: `{names}`")),
         ])
     }
 
-    /// The body of the blocks.
     fn content(&self, found: &Content<'t>) -> Result<schema::Body<'t>, Vec<Diagnostic>> {
         let mut contents = found.blocks_of("content");
         let error = match (contents.next(), contents.next()) {
             (Some(only), None) => return Ok(only.body.clone()),
             (Some(first), Some(second)) => {
-                Diagnostic::error("hcl-dynamic-content", "there is more than one `content` block")
-                    .at(self.file.span(second.def_range.clone()), "one too many")
-                    .label(self.file.span(first.def_range.clone()), "the first one")
-                    .hint("put everything into one")
+                Diagnostic::error("hcl-dynamic-content", "duplicate `content` block")
+                    .at(self.file.span(second.def_range.clone()), "extra block")
+                    .label(self.file.span(first.def_range.clone()), "first defined here")
+                    .hint("merge them into one block")
             }
-            (None, _) => Diagnostic::error("hcl-dynamic-content", "the `content` block is missing")
-                .at(self.file.span(found.missing_item_range.clone()), "it must be in here")
-                .hint("write `content { … }` with what each block holds"),
+            (None, _) => Diagnostic::error("hcl-dynamic-content", "missing `content` block")
+                .at(self.file.span(found.missing_item_range.clone()), "expected in this body")
+                .hint("add `content { … }` with the body of the generated blocks"),
         };
         Err(vec![error])
     }
 }
 
-/// The result, or nothing and its errors put to the others.
+/// Returns the value, or appends the errors to `errors`.
 fn keep<T>(result: Result<T, Vec<Diagnostic>>, errors: &mut Vec<Diagnostic>) -> Option<T> {
     result.map_err(|found| errors.extend(found)).ok()
 }

@@ -1,36 +1,36 @@
-//! The references in a body, before its `dynamic` blocks are expanded.
+//! Finding references before `dynamic` blocks are expanded.
 
 use strata_syntax::schema::Schema;
 
 use crate::body::{Block, Body, Content, Expression, Reference};
 use crate::static_analysis::keyword;
 
-/// A body whose `dynamic` blocks are not expanded yet, on the way through its references, level by
-/// level: they tell which variables the scope of the expansion must have.
+/// Walks a body one level at a time before its `dynamic` blocks are expanded, to find the variables
+/// that the scope must provide.
 #[derive(Clone, Debug)]
 pub struct Unexpanded<'t> {
     body: Body<'t>,
-    /// The names of the iteration variables around.
+    /// The iterators of the enclosing blocks.
     iterators: Vec<String>,
-    /// Whether attributes of the body count, too.
+    /// Whether to include references in ordinary attributes.
     contents: bool,
 }
 
 impl<'t> Unexpanded<'t> {
-    /// For all references.
+    /// Starts a walk that finds all references.
     pub fn all(body: &Body<'t>) -> Self {
         Self { body: body.clone(), iterators: Vec::new(), contents: true }
     }
 
-    /// For the references that the expansion alone needs: those in `for_each` and `labels`.
+    /// Starts a walk that finds only the references in `for_each` and `labels`.
     pub fn expansion(body: &Body<'t>) -> Self {
         Self { contents: false, ..Self::all(body) }
     }
 
-    /// The references of this level, those to iteration variables left out, and the bodies of the blocks
-    /// in it with their types, a `dynamic` block being one of the type that it generates.
+    /// Returns the references at this level, except those to iterators, and the type and body of
+    /// each nested block. A `dynamic` block is listed under the type that it generates.
     ///
-    /// Mistakes are not told: reading the expanded body tells them.
+    /// Errors are ignored here. Reading the expanded body reports them.
     pub fn visit(&self, schema: &Schema) -> (Vec<Reference>, Vec<(String, Self)>) {
         let schema = schema.clone().block(super::DYNAMIC, ["type"]);
         let (content, _, _) = self.body.partial_content(&schema);
@@ -77,7 +77,7 @@ impl<'t> Unexpanded<'t> {
     }
 }
 
-/// The name of the iteration variable, unless it is none.
+/// Returns `None` if `iterator` is not a valid name.
 fn iterator(content: &Content<'_>, block_type: &str) -> Option<String> {
     match content.attribute("iterator") {
         Some(set) => keyword(set.expression.syntax()?),
@@ -85,7 +85,7 @@ fn iterator(content: &Content<'_>, block_type: &str) -> Option<String> {
     }
 }
 
-/// The references that are none to these names.
+/// Returns the references whose root is not in `names`.
 fn free(expression: &Expression<'_>, names: &[String]) -> Vec<Reference> {
     let mut found = expression.variables();
     found.retain(|found| found.traversal.root().is_none_or(|root| names.iter().all(|n| n != root)));

@@ -1,11 +1,11 @@
-//! Specifications of blocks.
+//! The spec file's `block*` block types.
 
 use super::super::{BlockSpec, LabelledSpec, Spec};
 use super::reader::Reader;
 use super::settings::Settings;
 use crate::body::Body;
 
-/// More labels than any block has; each is a level of maps.
+/// Each label adds a level of maps, so this bounds the nesting.
 const MAX_LABELS: usize = 32;
 
 impl Reader {
@@ -16,7 +16,6 @@ impl Reader {
         Some(Spec::Block { block_type, nested: Box::new(nested), required })
     }
 
-    /// `block_list` or `block_set`.
     pub(super) fn block_sequence(
         &mut self,
         kind: &str,
@@ -25,7 +24,7 @@ impl Reader {
     ) -> Option<Spec> {
         let settings = self.settings(body, &["block_type", "min_items", "max_items"]);
         let min = self.count(&settings, "min_items").unwrap_or(0);
-        // As in the reference, 0 is no limit.
+        // As in `hcldec`, 0 means unlimited.
         let max = self.count(&settings, "max_items").filter(|max| *max > 0);
         let (block_type, nested) = self.nested(body, &settings, name)?;
         let blocks = BlockSpec { block_type, nested: Box::new(nested), min, max };
@@ -38,13 +37,13 @@ impl Reader {
         let found = self.nested(body, &settings, name);
         if labels.is_empty() || labels.len() > MAX_LABELS {
             let message = format!("`block_map` must have 1 to {MAX_LABELS} labels");
-            self.wrong(body, message, "name each in `labels`");
+            self.wrong(body, message, "list their names in `labels`");
             return None;
         }
         let (block_type, nested) = found?;
         if nested.implied_type().has_dynamic() {
-            let message = "the values of a `block_map` must be of one type".to_owned();
-            self.wrong(body, message, "some are of type `any` in here");
+            let message = "the values of a `block_map` must all have the same type".to_owned();
+            self.wrong(body, message, "this uses the type `any`");
             return None;
         }
         Some(Spec::BlockMap(LabelledSpec { block_type, labels, nested: Box::new(nested) }))
@@ -52,21 +51,21 @@ impl Reader {
 
     pub(super) fn block_attributes(&mut self, body: &Body<'_>, name: Option<&str>) -> Option<Spec> {
         let settings = self.settings(body, &["block_type", "element_type!", "required"]);
-        self.nothing_else(&settings.rest);
+        self.reject_remaining(&settings.rest);
         let required = self.flag(&settings, "required");
         let element = settings.expression("element_type").and_then(|ty| self.ty(ty));
         let block_type = self.block_type(body, &settings, name)?;
         Some(Spec::BlockAttributes { block_type, element: element?, required })
     }
 
-    /// The type of the blocks, and the specification of their bodies.
+    /// Returns the block type and the spec for its bodies.
     fn nested(
         &mut self,
         body: &Body<'_>,
         settings: &Settings<'_>,
         name: Option<&str>,
     ) -> Option<(String, Spec)> {
-        let nested = self.only_block(&settings.rest, "what the block holds");
+        let nested = self.only_block(&settings.rest, "the nested spec");
         let block_type = self.block_type(body, settings, name)?;
         Some((block_type, nested?))
     }

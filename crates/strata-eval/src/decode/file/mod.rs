@@ -1,8 +1,8 @@
-//! Specifications that are written in HCL (the `.hcldec` files of the reference's `hcldec`).
+//! Specs written in HCL, in the format of Go HCL's `hcldec` tool.
 //!
 //! ```hcl
 //! variables {
-//!   region = "eu"                   # for the body that is decoded
+//!   region = "eu"                   # available to the decoded body
 //! }
 //! object {
 //!   attr "name" {
@@ -18,9 +18,9 @@
 //! }
 //! ```
 //!
-//! One block is the specification: `object`, `array`, `attr`, `literal`, `block`, `block_list`,
-//! `block_set`, `block_map`, `block_attrs`, `default` or `transform`. Blocks `function` define
-//! [functions](crate::user_functions).
+//! The file has one root spec block: `object`, `array`, `attr`, `literal`, `block`, `block_list`,
+//! `block_set`, `block_map`, `block_attrs`, `default` or `transform`. It may also define
+//! [functions](crate::user_functions) in `function` blocks.
 
 mod blocks;
 mod reader;
@@ -38,20 +38,19 @@ use crate::user_functions::{Surroundings, user_functions};
 use crate::{Functions, Scope};
 use reader::Reader;
 
-/// A specification that was read, and what the body to decode may use.
+/// A spec read from a file, with the variables and functions that the file defines.
 #[derive(Debug)]
 pub struct SpecFile {
-    /// The specification.
+    /// The root spec.
     pub spec: Spec,
-    /// The variables for the body, if the file has any.
+    /// The variables available to decoded bodies, if any.
     pub variables: Option<Map>,
-    /// The functions for the body, if the file has any.
+    /// The functions available to decoded bodies, if any.
     pub functions: Option<Functions>,
 }
 
 impl SpecFile {
-    /// Reads a file; the functions are those that its expressions may call. Everything that is wrong is
-    /// told at once.
+    /// Reads a spec file whose expressions may call `functions`. All errors are reported together.
     pub fn read(body: &Body<'_>, functions: &Functions) -> Result<Self, Vec<Diagnostic>> {
         let surroundings = Surroundings { variables: None, functions: functions.clone() };
         let (defined, body, mut errors) = user_functions(body, "function", surroundings);
@@ -71,7 +70,7 @@ impl SpecFile {
             }
         }
         let mut reader = Reader { functions: Arc::new(functions.clone()), errors };
-        let spec = reader.only_block(&body, "a specification");
+        let spec = reader.only_block(&body, "the root spec");
         match spec {
             Some(spec) if reader.errors.is_empty() => Ok(Self {
                 spec,
@@ -85,7 +84,7 @@ impl SpecFile {
         }
     }
 
-    /// The scope in which a body is decoded.
+    /// Returns the scope to decode bodies in.
     pub fn scope(&self) -> Scope<'_> {
         let mut scope = Scope::new();
         if let Some(variables) = &self.variables {

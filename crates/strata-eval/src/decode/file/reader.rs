@@ -1,4 +1,4 @@
-//! Reading the blocks of a specification.
+//! Reading the blocks of a spec file.
 
 use std::sync::Arc;
 
@@ -11,14 +11,12 @@ use crate::body::{Block, Body, Expression};
 use crate::type_expression::{self, Mode};
 use crate::{Functions, Scope};
 
-/// The state of reading a file.
 pub(super) struct Reader {
-    /// The functions for expressions in the file.
+    /// The functions that the spec file itself may call.
     pub(super) functions: Arc<Functions>,
     pub(super) errors: Vec<Diagnostic>,
 }
 
-/// The types of blocks that are specifications.
 const TYPES: [&str; 11] = [
     "object",
     "array",
@@ -34,7 +32,6 @@ const TYPES: [&str; 11] = [
 ];
 
 impl Reader {
-    /// The only specification in a body.
     pub(super) fn only_block(&mut self, body: &Body<'_>, what: &str) -> Option<Spec> {
         let before = self.errors.len();
         let blocks = self.blocks(body, &[]);
@@ -42,24 +39,23 @@ impl Reader {
             [only] => self.block(only),
             [] => {
                 if self.errors.len() == before {
-                    self.wrong(body, format!("{what} is missing"), "one block must be in here");
+                    self.wrong(body, format!("{what} is missing"), "expected one block here");
                 }
                 None
             }
             [first, second, ..] => {
-                let message = format!("there is more than one block for {what}");
+                let message = format!("more than one block defines {what}");
                 self.errors.push(
                     Diagnostic::error("hcl-spec-block", message)
-                        .at(second.def_span, "one too many")
-                        .label(first.def_span, "the first one")
-                        .hint("put them into one block `object` or `array`"),
+                        .at(second.def_span, "extra block")
+                        .label(first.def_span, "first defined here")
+                        .hint("wrap them in an `object` or `array` block"),
                 );
                 None
             }
         }
     }
 
-    /// The specifications in a body, each with such labels.
     fn blocks<'t>(&mut self, body: &Body<'t>, labels: &[&str]) -> Vec<Block<'t>> {
         let schema = TYPES.iter().fold(Schema::new(), |schema, block_type| {
             schema.block(*block_type, labels.iter().copied())
@@ -69,7 +65,7 @@ impl Reader {
         content.blocks
     }
 
-    /// A specification. No deeper than the text is.
+    /// The parser's nesting limit bounds this recursion.
     pub(super) fn block(&mut self, block: &Block<'_>) -> Option<Spec> {
         let (body, name) = (&block.body, block.labels.first().map(|label| &*label.value));
         match &*block.block_type {
@@ -98,7 +94,7 @@ impl Reader {
 
     fn attribute(&mut self, body: &Body<'_>, name: Option<&str>) -> Option<Spec> {
         let settings = self.settings(body, &["name", "type!", "required"]);
-        self.nothing_else(&settings.rest);
+        self.reject_remaining(&settings.rest);
         let required = self.flag(&settings, "required");
         let ty = settings.expression("type").and_then(|ty| self.ty(ty));
         let name = self.text(&settings, "name").or(name.map(str::to_owned));
@@ -108,7 +104,7 @@ impl Reader {
 
     fn literal(&mut self, body: &Body<'_>) -> Option<Spec> {
         let settings = self.settings(body, &["value!"]);
-        self.nothing_else(&settings.rest);
+        self.reject_remaining(&settings.rest);
         let functions = Arc::clone(&self.functions);
         let value = settings.expression("value")?;
         match value.evaluate(&Scope::new().with_functions(&functions)) {
@@ -124,7 +120,11 @@ impl Reader {
         let before = self.errors.len();
         let blocks = self.blocks(body, &[]);
         if blocks.is_empty() && self.errors.len() == before {
-            self.wrong(body, "`default` is empty".to_owned(), "one block for each possibility");
+            self.wrong(
+                body,
+                "`default` is empty".to_owned(),
+                "expected one block for each alternative",
+            );
         }
         let specs: Vec<Spec> = blocks.iter().filter_map(|block| self.block(block)).collect();
         specs.into_iter().reduce(Spec::or)
@@ -132,14 +132,13 @@ impl Reader {
 
     fn transform(&mut self, body: &Body<'_>) -> Option<Spec> {
         let settings = self.settings(body, &["result!"]);
-        let nested = self.only_block(&settings.rest, "what is transformed")?;
+        let nested = self.only_block(&settings.rest, "the spec to transform")?;
         let result = settings.expression("result")?.program()?;
         let functions = Arc::clone(&self.functions);
         let transform = Transform::expression(result, "nested", Map::default(), functions);
         Some(Spec::Transform(Box::new(nested), transform))
     }
 
-    /// The type that an expression names.
     pub(super) fn ty(&mut self, expression: &Expression<'_>) -> Option<Type> {
         match type_expression::read(expression.syntax()?, Mode::Constraint, expression.file()) {
             Ok(found) => Some(found.ty),
@@ -150,7 +149,6 @@ impl Reader {
         }
     }
 
-    /// A name that must be there.
     pub(super) fn named(
         &mut self,
         body: &Body<'_>,
@@ -160,13 +158,13 @@ impl Reader {
         let name = name.filter(|name| !name.is_empty());
         if name.is_none() {
             let message = format!("`{setting}` is missing");
-            self.wrong(body, message, "the block has no label, so it must be set in here");
+            self.wrong(body, message, "required because the block has no label");
         }
         name
     }
 
-    /// Nothing may be left in a body.
-    pub(super) fn nothing_else(&mut self, rest: &Body<'_>) {
+    /// Reports any items left in a body.
+    pub(super) fn reject_remaining(&mut self, rest: &Body<'_>) {
         let (_, errors) = rest.content(&Schema::new());
         self.errors.extend(errors);
     }

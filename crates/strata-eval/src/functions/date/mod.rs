@@ -1,9 +1,9 @@
-//! Functions of dates and times.
+//! Date and time functions.
 
-mod duration;
 mod pattern;
 mod timestamp;
 
+use strata_go::time::parse_duration;
 use strata_value::Value;
 
 use self::timestamp::Timestamp;
@@ -13,18 +13,17 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "formatdate",
-        "Writes a date and time in another form.",
+        "Formats a timestamp.",
         &[
             Parameter::new(
                 "format",
                 ParameterType::String,
-                "The form: `YYYY-MM-DD hh:mm:ss`, `EEE, D MMM YYYY`, `H:mm aa`, `ZZZZZ`; text with \
-                 letters stands in single quotes.",
+                "A format such as `YYYY-MM-DD hh:mm:ss`, `EEE, D MMM YYYY`, `H:mm aa` or `ZZZZZ`. Put literal letters in single quotes.",
             ),
             Parameter::new(
                 "time",
                 ParameterType::String,
-                "The timestamp (RFC 3339), as `2018-01-02T23:12:01Z`.",
+                "An RFC 3339 timestamp such as `2018-01-02T23:12:01Z`.",
             ),
         ],
         Body::Fixed(ParameterType::String, format_date),
@@ -37,7 +36,7 @@ pub(super) const TABLE: &[Builtin] = &[
             Parameter::new(
                 "duration",
                 ParameterType::String,
-                "The duration: numbers with units (`h`, `m`, `s`, `ms`, `us`, `ns`), as `1h30m` or `-1.5h`.",
+                "A duration such as `1h30m` or `-1.5h`. The units are `h`, `m`, `s`, `ms`, `us` and `ns`.",
             ),
         ],
         Body::Fixed(ParameterType::String, time_add),
@@ -47,8 +46,7 @@ pub(super) const TABLE: &[Builtin] = &[
 
 pub(super) const TERRAFORM: &[Builtin] = &[Builtin::new(
     "timecmp",
-    "Compares two timestamps: -1 if the first is earlier, 0 if they are the same moment, 1 if it is \
-     later.",
+    "Returns -1, 0 or 1 if the first timestamp is before, equal to or after the second.",
     &[
         Parameter::new("timestamp_a", ParameterType::String, "The first timestamp (RFC 3339)."),
         Parameter::new("timestamp_b", ParameterType::String, "The second timestamp (RFC 3339)."),
@@ -56,13 +54,12 @@ pub(super) const TERRAFORM: &[Builtin] = &[Builtin::new(
     Body::Fixed(ParameterType::Number, time_compare),
 )];
 
-/// The timestamp of an argument.
 fn timestamp(args: &[Value], at: usize) -> Result<Timestamp, FunctionError> {
     let text = text(args, at)?;
     Timestamp::parse(text).map_err(|problem| {
-        FunctionError::argument(at, format!("this is no timestamp: {problem}"))
-            .detail(format!("the text is {text:?}"))
-            .hint("write it as `2018-01-02T23:12:01Z` or `2018-01-02T23:12:01+02:00`")
+        FunctionError::argument(at, format!("invalid timestamp: {problem}"))
+            .detail(format!("the string is {text:?}"))
+            .hint("use RFC 3339, for example `2018-01-02T23:12:01Z` or `2018-01-02T23:12:01+02:00`")
     })
 }
 
@@ -72,13 +69,13 @@ fn format_date(args: &[Value]) -> Result<Value, FunctionError> {
 }
 
 fn time_add(args: &[Value]) -> Result<Value, FunctionError> {
-    // As in the reference, errors of the whole call.
+    // As in go-cty, errors point at the whole call.
     let of_call = |error: FunctionError| FunctionError { argument: None, ..error };
     let time = timestamp(args, 0).map_err(of_call)?;
     let text = text(args, 1)?;
-    let nanoseconds = duration::parse(text).map_err(|problem| {
-        FunctionError::new(format!("this is no duration: {problem}"))
-            .detail(format!("the text is {text:?}"))
+    let nanoseconds = parse_duration(text).map_err(|problem| {
+        FunctionError::new(format!("invalid duration: {problem}"))
+            .detail(format!("the string is {text:?}"))
             .hint("write numbers with units, such as `1h30m`, `-1.5h` or `500ms`")
     })?;
     Ok(Value::string(time.plus(nanoseconds).to_string()))

@@ -1,4 +1,4 @@
-//! The forms of dates that `formatdate` writes.
+//! The format language of `formatdate`.
 
 use std::fmt::Write;
 
@@ -7,8 +7,7 @@ use strata_go::calendar::Date;
 use super::timestamp::Timestamp;
 use crate::FunctionError;
 
-/// The text of a timestamp in a form: a letter, repeated, stands for a part of it; text in single
-/// quotes and all other signs for themselves.
+/// A run of one letter selects a field. Quoted text and all other characters are literal.
 pub(super) fn write(form: &str, time: &Timestamp) -> Result<String, FunctionError> {
     let mut out = String::with_capacity(form.len());
     let mut rest = form;
@@ -32,7 +31,7 @@ pub(super) fn write(form: &str, time: &Timestamp) -> Result<String, FunctionErro
     Ok(out)
 }
 
-/// Writes a quoted text and gives its length; a doubled quote is one quote.
+/// Writes a quoted literal and returns its source length. A doubled quote is an escape.
 fn quoted(text: &str, out: &mut String) -> Result<usize, FunctionError> {
     if text.starts_with("''") {
         out.push('\'');
@@ -43,7 +42,7 @@ fn quoted(text: &str, out: &mut String) -> Result<usize, FunctionError> {
         out.push_str(&text[at..at + quote]);
         at += quote + 1;
         match text[at..].strip_prefix('\'') {
-            // At the very end a doubled quote also ends the text, as in the reference.
+            // As in go-cty, a doubled quote at the end of the format also closes the literal.
             Some(rest) => {
                 out.push('\'');
                 at += 1;
@@ -54,11 +53,10 @@ fn quoted(text: &str, out: &mut String) -> Result<usize, FunctionError> {
             None => return Ok(at),
         }
     }
-    Err(FunctionError::argument(0, "a text in single quotes has no end")
+    Err(FunctionError::argument(0, "unterminated quoted literal")
         .hint("close it with `'`, and write `''` for a single quote"))
 }
 
-/// Writes the part of a timestamp that a letter stands for, so many times repeated.
 fn verb(letter: char, len: usize, time: &Timestamp, out: &mut String) -> Result<(), FunctionError> {
     let date = time.date();
     let Date { year, month, day } = date;
@@ -86,26 +84,26 @@ fn verb(letter: char, len: usize, time: &Timestamp, out: &mut String) -> Result<
             let colon = if matches!(len, 1 | 5) { ":" } else { "" };
             write!(out, "{sign}{hours:02}{colon}{minutes:02}")
         }
-        _ => return Err(no_verb(letter, len)),
+        _ => return Err(invalid_verb(letter, len)),
     };
     Ok(())
 }
 
-fn no_verb(letter: char, len: usize) -> FunctionError {
+fn invalid_verb(letter: char, len: usize) -> FunctionError {
     let forms = match letter {
-        'Y' => "a year is `YY` or `YYYY`",
-        'M' => "a month is `M`, `MM`, `MMM` or `MMMM`",
-        'D' => "a day of the month is `D` or `DD`",
-        'E' => "a day of the week is `EEE` or `EEEE`",
-        'h' => "an hour from 0 to 23 is `h` or `hh`",
-        'H' => "an hour from 1 to 12 is `H` or `HH`",
-        'A' | 'a' => "the half of the day is `AA` or `aa`",
-        'm' => "a minute is `m` or `mm`",
-        's' => "a second is `s` or `ss`",
-        'Z' => "an offset is `Z`, `ZZZ`, `ZZZZ` or `ZZZZZ`",
-        _ => "letters that stand for themselves need quotes: `'T'`",
+        'Y' => "use `YY` or `YYYY` for the year",
+        'M' => "use `M`, `MM`, `MMM` or `MMMM` for the month",
+        'D' => "use `D` or `DD` for the day of the month",
+        'E' => "use `EEE` or `EEEE` for the day of the week",
+        'h' => "use `h` or `hh` for the hour from 0 to 23",
+        'H' => "use `H` or `HH` for the hour from 1 to 12",
+        'A' | 'a' => "use `AA` or `aa` for AM and PM",
+        'm' => "use `m` or `mm` for the minute",
+        's' => "use `s` or `ss` for the second",
+        'Z' => "use `Z`, `ZZZ`, `ZZZZ` or `ZZZZZ` for the UTC offset",
+        _ => "quote literal letters, for example `'T'`",
     };
-    FunctionError::argument(0, "a letter of the format stands for no part of a date")
-        .detail(format!("it is `{letter}`, {len} times"))
+    FunctionError::argument(0, "invalid date format verb")
+        .detail(format!("found a run of `{letter}` of length {len}"))
         .hint(forms)
 }

@@ -11,7 +11,7 @@ fn sum(time: &str, duration: &str) -> Result<String, FunctionError> {
 }
 
 #[test]
-fn letters_stand_for_parts_of_a_date() {
+fn verbs_select_date_fields() {
     let time = "2018-01-02T23:12:01-08:00";
     for (format, expected) in [
         ("EEE, DD MMM YYYY hh:mm:ss ZZZ", "Tue, 02 Jan 2018 23:12:01 -0800"),
@@ -28,14 +28,14 @@ fn letters_stand_for_parts_of_a_date() {
 }
 
 #[test]
-fn what_stands_for_nothing_is_an_error_of_the_format() {
+fn invalid_verbs_are_format_errors() {
     for format in ["YYY", "MMMMM", "DDD", "E", "hhh", "a", "ZZ", "x", "'open", "'"] {
         assert_eq!(date(format, "2018-01-02T23:12:01Z").expect_err(format).argument, Some(0));
     }
 }
 
 #[test]
-fn only_timestamps_of_rfc_3339_are_read() {
+fn only_rfc_3339_is_accepted() {
     for time in [
         "2018-01-02",
         "2018-01-02T23:12:01",
@@ -79,12 +79,12 @@ fn durations_move_timestamps() {
     ] {
         assert_eq!(sum(time, duration).as_deref(), Ok(expected), "{time} {duration}");
     }
-    let least = duration::parse("-2562047h47m16.854775808s");
+    let least = parse_duration("-2562047h47m16.854775808s");
     assert_eq!(least, Ok(i64::MIN));
 }
 
 #[test]
-fn a_wrong_duration_is_an_error_of_the_call() {
+fn invalid_durations_fail_the_call() {
     for duration in [
         "",
         "-",
@@ -104,7 +104,7 @@ fn a_wrong_duration_is_an_error_of_the_call() {
 }
 
 #[test]
-fn moments_are_compared_whatever_their_offset() {
+fn comparison_accounts_for_offsets() {
     let compared = |a, b| time_compare(&[Value::string(a), Value::string(b)]).expect("timestamps");
     assert_eq!(compared("2017-11-22T00:00:00Z", "2017-11-22T01:00:00+01:00"), Value::int(0));
     assert_eq!(compared("2017-11-22T00:00:00.1Z", "2017-11-22T00:00:00.01Z"), Value::int(1));
@@ -113,9 +113,9 @@ fn moments_are_compared_whatever_their_offset() {
 
 proptest::proptest! {
     #[test]
-    fn durations_there_and_back(seconds in 0i64..300_000_000_000, by in -9_000_000_000i64..9_000_000_000) {
+    fn adding_and_subtracting_round_trips(seconds in 0i64..300_000_000_000, by in -9_000_000_000i64..9_000_000_000) {
         let start = Timestamp::parse("0000-01-01T00:00:00Z").expect("a timestamp");
-        // In steps, since one duration is at most 292 years.
+        // Add in steps, because a duration is limited to 292 years.
         let start = (0..100).fold(start, |time, _| time.plus(seconds / 100 * 1_000_000_000));
         let moved = start.plus(by * 1_000_000_000);
         proptest::prop_assert_eq!(moved.plus(-by * 1_000_000_000), start);
@@ -126,7 +126,7 @@ proptest::proptest! {
     }
 
     #[test]
-    fn no_text_panics(text in "[0-9TZ:.+é-]{0,30}", format in "[A-Za-z' ]{0,12}") {
+    fn never_panics(text in "[0-9TZ:.+é-]{0,30}", format in "[A-Za-z' ]{0,12}") {
         let _ = date(&format, &text);
         let _ = sum(&text, &text);
         let _ = date(&format, "2018-01-02T23:12:01Z");

@@ -1,4 +1,4 @@
-//! Numbers in decimal, and rounding them (Go: `math/big`, `ftoa.go`).
+//! Rounding and printing numbers of any precision, as Go's `big.Float` does.
 
 use std::fmt::Write;
 
@@ -8,24 +8,23 @@ use strata_value::{BigNumber, Number, Value};
 /// A finite number in decimal: `0.d₁d₂d₃… · 10^point`.
 pub(super) struct Decimal {
     pub(super) negative: bool,
-    /// ASCII digits, without zeros at either end; none for zero.
+    /// ASCII digits without leading or trailing zeros. Empty for zero.
     digits: Vec<u8>,
     point: isize,
 }
 
-/// How to write a number.
 #[derive(Clone, Copy)]
 pub(super) enum Form {
     /// `123.457`
     Fixed { places: usize },
     /// `1.23457e+02`
     Exponent { places: usize, upper: bool },
-    /// One of both, by the size of the number; the precision counts all digits.
+    /// Either form, depending on magnitude. The precision counts significant digits.
     General { precision: Option<usize>, upper: bool },
 }
 
 impl Decimal {
-    /// The fewest digits that name a number among those of its precision; `None` for infinities.
+    /// Returns the fewest digits that identify the number at its precision, or `None` for infinity.
     pub(super) fn shortest(value: &Value) -> Option<Self> {
         let text = value.number_text()?;
         let (negative, text) = match text.strip_prefix('-') {
@@ -39,7 +38,7 @@ impl Decimal {
         Some(Self::of_digits(negative, [whole, fraction].concat().into_bytes(), fraction.len()))
     }
 
-    /// All digits of a number; `None` for infinities.
+    /// Returns every digit of the number, or `None` for infinity.
     pub(super) fn exact(value: &Value) -> Option<Self> {
         let (negative, significand, exponent) = match value.as_number()? {
             Number::Int(n) => (n < 0, UBig::from(n.unsigned_abs()), 0),
@@ -63,7 +62,7 @@ impl Decimal {
         Some(Self::of_digits(negative, scaled.to_string().into_bytes(), places))
     }
 
-    /// The number of digits of which so many are behind the point.
+    /// The last `places` digits come after the decimal point.
     fn of_digits(negative: bool, mut digits: Vec<u8>, places: usize) -> Self {
         let leading = digits.iter().take_while(|digit| **digit == b'0').count();
         digits.drain(..leading);
@@ -82,9 +81,9 @@ impl Decimal {
         }
     }
 
-    /// Rounds to so many digits, to nearest, ties to even.
+    /// Rounds to this many significant digits, ties to even.
     fn round(&mut self, digits: isize) {
-        // A number of fewer digits than none is less than a tenth of a unit.
+        // A negative count means that the number is too small to round up.
         let Ok(kept) = usize::try_from(digits) else { return };
         let Some(next) = self.digits.get(kept) else { return };
         let tie = *next == b'5' && self.digits.len() == kept + 1;
@@ -126,7 +125,7 @@ impl Decimal {
         }
         let len = self.digits.len();
         let most = precision.map_or(len, |precision| precision.max(1));
-        // From so many digits before the point on the number is written with an exponent.
+        // More integer digits than this switch to exponent form.
         let limit = match precision {
             None => 6,
             Some(_) if most > len && len.cast_signed() >= self.point => len,
@@ -163,7 +162,7 @@ impl Decimal {
         let _never_fails = write!(out, "{letter}{sign}{:02}", exponent.unsigned_abs());
     }
 
-    /// The digit at a position, which may be before or behind all that are written.
+    /// Positions outside the stored digits are zeros.
     fn digit(&self, at: isize) -> char {
         let digit = usize::try_from(at).ok().and_then(|at| self.digits.get(at));
         digit.map_or('0', |digit| char::from(*digit))
@@ -175,7 +174,7 @@ fn of_integer(significand: IBig, exponent: isize) -> (bool, UBig, isize) {
     (sign == dashu_int::Sign::Negative, magnitude, exponent)
 }
 
-/// The significand of a finite float, without its sign, and its exponent of two.
+/// Splits a finite float into its unsigned significand and binary exponent.
 fn parts(n: f64) -> (u64, isize) {
     const FRACTION: u64 = (1 << 52) - 1;
     let fraction = n.to_bits() & FRACTION;

@@ -1,4 +1,4 @@
-//! Functions that put values into text by a format, as `printf` does (go-cty: `format`).
+//! `printf`-style formatting. go-cty defines its own verbs, which differ from Go's `fmt`.
 
 mod decimal;
 mod number;
@@ -14,11 +14,11 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 const FORMAT: Parameter<'static> = Parameter::new(
     "format",
     ParameterType::String,
-    "The text, with a verb such as `%s` or `%05.1f` where an argument goes.",
+    "The format string, with a verb such as `%s` or `%05.1f` for each argument.",
 );
 
 const ARGUMENTS: Parameter<'static> =
-    Parameter::new("args", ParameterType::Any, "The values that the verbs show.")
+    Parameter::new("args", ParameterType::Any, "The values to format.")
         .or_null()
         .or_unknown()
         .or_dynamic();
@@ -26,15 +26,14 @@ const ARGUMENTS: Parameter<'static> =
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "format",
-        "Puts values into a text where verbs stand: `%s` text, `%d` whole numbers, `%f` numbers, \
-         `%q` text in quotes, `%t` truth values, `%v` any value, `%#v` JSON.",
+        "Formats values: `%s` string, `%d` whole number, `%f` number, `%q` quoted string, `%t` bool, `%v` any value, `%#v` JSON.",
         &[FORMAT],
         Body::Fixed(ParameterType::String, format),
     )
     .variadic(ARGUMENTS),
     Builtin::new(
         "formatlist",
-        "Formats, as `format` does, once for each element of the lists among the arguments.",
+        "Applies `format` to each element of its list arguments.",
         &[FORMAT],
         Body::Fixed(ParameterType::List(&ParameterType::String), format_list),
     )
@@ -45,7 +44,7 @@ fn format(args: &[Value]) -> Result<Value, FunctionError> {
     let format = text(args, 0)?;
     if args.iter().any(Value::contains_unknown) {
         let unknown = Value::unknown_of(Type::String);
-        // What stands before the first verb is certain.
+        // The text before the first verb is already known.
         let prefix = format.find('%').map_or("", |at| &format[..at]);
         return Ok(if prefix.is_empty() {
             unknown
@@ -56,7 +55,7 @@ fn format(args: &[Value]) -> Result<Value, FunctionError> {
     formatted(format, &args[1..])
 }
 
-/// The text of a format and known arguments, which must be as many as the verbs use.
+/// The arguments must be known. Extra arguments are an error.
 fn formatted(format: &str, args: &[Value]) -> Result<Value, FunctionError> {
     let mut out = String::with_capacity(format.len());
     let mut used = 0;
@@ -72,11 +71,11 @@ fn formatted(format: &str, args: &[Value]) -> Result<Value, FunctionError> {
     }
     if used < args.len() {
         let message = match used {
-            0 => "the format uses no argument".to_owned(),
+            0 => "the format uses no arguments".to_owned(),
             1 => "the format uses only one argument".to_owned(),
             _ => format!("the format uses only {used} arguments"),
         };
-        // The format itself is the argument before them.
+        // Argument 0 is the format string.
         return Err(FunctionError::argument(used + 1, message)
             .hint("add a verb, such as `%s`, for each argument"));
     }
@@ -117,7 +116,7 @@ fn format_list(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(Value::list(texts))
 }
 
-/// The length that the lists, sets and tuples among the arguments have, as far as it is known.
+/// Returns the length shared by all sequence arguments whose length is known.
 fn common_length(args: &[Value]) -> Result<Option<usize>, FunctionError> {
     let mut common: Option<(usize, usize)> = None;
     for (at, arg) in args.iter().enumerate() {
@@ -134,8 +133,7 @@ fn common_length(args: &[Value]) -> Result<Option<usize>, FunctionError> {
             Some((_, first)) if first == length => {}
             Some((of, first)) => {
                 let message = format!(
-                    "this has {length} elements, but argument {} has {first}; all lists must be \
-                     equally long",
+                    "this has {length} elements, but argument {} has {first}; all lists must have the same length",
                     of + 2
                 );
                 return Err(FunctionError::argument(at + 1, message));
@@ -145,13 +143,13 @@ fn common_length(args: &[Value]) -> Result<Option<usize>, FunctionError> {
     Ok(common.map(|(_, length)| length))
 }
 
-/// Whether it is not known which elements an argument has, or whether it has any.
+/// Returns whether the argument may be a sequence whose elements are not known yet.
 fn cannot_be_spread(arg: &Value) -> bool {
     match arg.kind() {
         Kind::Unknown(unknown) => {
             matches!(unknown.ty, Type::List(_) | Type::Set(_) | Type::Tuple(_) | Type::Dynamic)
         }
-        // Some of these could be equal.
+        // Unknown elements may turn out to be duplicates.
         Kind::Set(elements) => elements.iter().any(Value::contains_unknown),
         _ => false,
     }

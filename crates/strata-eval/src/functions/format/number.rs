@@ -1,4 +1,4 @@
-//! Numbers as text, as Go formats its big numbers.
+//! Signs, prefixes and padding of numbers, as in Go's `math/big`.
 
 use dashu_int::IBig;
 use dashu_int::Sign;
@@ -10,7 +10,6 @@ use super::verb::Verb;
 use super::write::problem;
 use crate::FunctionError;
 
-/// Writes a whole number in the base of the verb.
 pub(super) fn integer(
     verb: &Verb<'_>,
     value: &Value,
@@ -74,7 +73,7 @@ const fn sign_text(verb: &Verb<'_>, negative: bool) -> &'static str {
     }
 }
 
-/// A number as short as it can be, with an exponent if it is large or small.
+/// Formats a number for `%v`, with an exponent if it is very large or small.
 pub(super) fn shortest(value: &Value) -> String {
     let mut text = String::new();
     match Decimal::shortest(value) {
@@ -82,13 +81,12 @@ pub(super) fn shortest(value: &Value) -> String {
             text.push_str(if decimal.negative { "-" } else { "" });
             decimal.write(Form::General { precision: None, upper: false }, &mut text);
         }
-        // Infinities have a text of their own.
+        // The number is infinite.
         None => text = value.number_text().unwrap_or_default(),
     }
     text
 }
 
-/// Writes a number in one of the forms of floats.
 pub(super) fn float(verb: &Verb<'_>, value: &Value, out: &mut String) {
     let upper = verb.letter.is_ascii_uppercase();
     let form = match verb.letter {
@@ -108,7 +106,7 @@ pub(super) fn float(verb: &Verb<'_>, value: &Value, out: &mut String) {
         None => (infinity_sign(verb, value), "Inf".to_owned()),
     };
     let missing = verb.width.map_or(0, |width| width.saturating_sub(sign.len() + text.len()));
-    // Zeros win over `-`, other than for whole numbers.
+    // Unlike for integers, the `0` flag overrides `-`.
     let (zeros, left, right) = match verb {
         Verb { zero: true, .. } if text != "Inf" => (missing, 0, 0),
         Verb { minus: true, .. } => (0, 0, missing),
@@ -121,7 +119,7 @@ pub(super) fn float(verb: &Verb<'_>, value: &Value, out: &mut String) {
     out.extend(std::iter::repeat_n(' ', right));
 }
 
-/// The sign of an infinity, which is always shown unless a space stands for it.
+/// Infinity always has a sign, which the space flag replaces if it is `+`.
 fn infinity_sign(verb: &Verb<'_>, value: &Value) -> &'static str {
     match value.as_f64() {
         Some(n) if n < 0.0 => "-",

@@ -95,7 +95,7 @@ fn text_is_measured_in_grapheme_clusters() {
 }
 
 #[test]
-fn any_value_has_a_form() {
+fn any_value_can_be_formatted() {
     let list = Value::tuple(vec![Value::int(1), Value::string("a"), Value::NULL]);
     check("%v", &list, r#"[1,"a",null]"#);
     check("%12v|", &list, r#"[1,"a",null]|"#);
@@ -106,7 +106,7 @@ fn any_value_has_a_form() {
 }
 
 #[test]
-fn arguments_have_numbers() {
+fn verbs_select_arguments_by_number() {
     let args = ["a", "b", "c"].map(Value::string);
     assert_eq!(shown("%[2]s %s %[1]s", &args).as_deref(), Ok("b c a"));
     assert_eq!(shown("%5[1]s|", &args[..1]).as_deref(), Ok("    a|"));
@@ -116,13 +116,13 @@ fn arguments_have_numbers() {
 }
 
 #[test]
-fn mistakes_name_the_argument_and_no_value() {
+fn errors_name_the_argument_but_not_its_value() {
     for (format, part) in [
-        ("%z", "no such verb"),
+        ("%z", "unknown verb"),
         ("%", "letter"),
         ("%5", "letter"),
         ("%é", "letter"),
-        ("%[0]s", "number of an argument"),
+        ("%[0]s", "argument number"),
         ("%[1s", "`]`"),
         ("%[1]5d", "letter"),
         ("%s %s", "argument 3"),
@@ -162,7 +162,7 @@ proptest::proptest! {
 
     #[test]
     fn floats_agree_with_the_standard_library(n in proptest::num::f64::NORMAL, places in 0usize..20) {
-        // What both can do: exact digits, ties to even.
+        // Both use exact digits and round ties to even.
         let value = Value::from_f64(n).expect("a number");
         let fixed = shown(&format!("%.{places}f"), std::slice::from_ref(&value));
         proptest::prop_assert_eq!(fixed, Ok(format!("{n:.places$}")));

@@ -1,47 +1,37 @@
-//! The verbs of a format (go-cty: `format_fsm.rl`).
+//! Parsing format strings (go-cty: `format_fsm.rl`).
 
 use crate::FunctionError;
 
-/// The greatest width and precision.
+/// Applies to both width and precision.
 const MAX_WIDTH: usize = 1_000_000;
 
-/// A piece of a format.
 pub(super) enum Piece<'f> {
-    /// As it stands.
     Text(&'f str),
-    /// Where an argument goes.
     Verb(Verb<'f>),
 }
 
-/// A verb with all that says how to show its argument.
 #[derive(Clone, Copy, Debug, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the syntax")]
+#[expect(clippy::struct_excessive_bools, reason = "one field per format flag")]
 pub(super) struct Verb<'f> {
-    /// The verb as it is written, for messages about it.
+    /// The source text, for messages.
     pub(super) written: &'f str,
-    /// The number of the argument, from 1.
+    /// One-based.
     pub(super) argument: usize,
-    /// The letter.
     pub(super) letter: char,
-    /// `0`
     pub(super) zero: bool,
-    /// `#`
     pub(super) sharp: bool,
-    /// `+`
     pub(super) plus: bool,
-    /// `-`
     pub(super) minus: bool,
-    /// A space.
     pub(super) space: bool,
     pub(super) width: Option<usize>,
     pub(super) precision: Option<usize>,
 }
 
-/// The pieces of a format, one after the other; nothing follows an error.
+/// Iterates over a format string, stopping after the first error.
 pub(super) struct Pieces<'f> {
     format: &'f str,
     at: usize,
-    /// The number of the argument that a verb takes which names none.
+    /// The argument for the next verb without an explicit `[n]`.
     next: usize,
 }
 
@@ -55,12 +45,12 @@ impl<'f> Pieces<'f> {
     }
 
     fn eat(&mut self, byte: u8) -> bool {
-        let there = self.peek() == Some(byte);
-        self.at += usize::from(there);
-        there
+        let matched = self.peek() == Some(byte);
+        self.at += usize::from(matched);
+        matched
     }
 
-    /// Reads digits as a number, which ends where numbers do.
+    /// Saturates on overflow.
     fn number(&mut self) -> usize {
         let mut number = 0usize;
         while let Some(digit @ b'0'..=b'9') = self.peek() {
@@ -93,13 +83,11 @@ impl<'f> Pieces<'f> {
         }
         if self.eat(b'[') {
             if !matches!(self.peek(), Some(b'1'..=b'9')) {
-                return Err(
-                    self.error(start, "behind `[` stands the number of an argument, from 1")
-                );
+                return Err(self.error(start, "expected an argument number of 1 or more after `[`"));
             }
             verb.argument = self.number();
             if !self.eat(b']') {
-                return Err(self.error(start, "`]` is missing behind the number of an argument"));
+                return Err(self.error(start, "expected `]` after the argument number"));
             }
         }
         let Some(letter @ (b'a'..=b'z' | b'A'..=b'Z')) = self.peek() else {
@@ -107,7 +95,7 @@ impl<'f> Pieces<'f> {
         };
         self.at += 1;
         if verb.width.max(verb.precision) > Some(MAX_WIDTH) {
-            let message = format!("width and precision end at {MAX_WIDTH}");
+            let message = format!("width and precision must not exceed {MAX_WIDTH}");
             return Err(self.error(start, &message));
         }
         self.next = verb.argument.saturating_add(1);

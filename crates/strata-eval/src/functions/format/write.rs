@@ -1,4 +1,4 @@
-//! Arguments as text.
+//! Formatting one argument.
 
 use strata_value::{ConvertError, Kind, Type, Value, convert};
 
@@ -7,19 +7,17 @@ use super::verb::Verb;
 use crate::FunctionError;
 use crate::evaluate::spend_in_function;
 use crate::functions::json;
-use crate::functions::unicode::{behind, clusters};
+use crate::functions::string::{cluster_offset, clusters};
 
 /// A float is rounded from its exact value, which has hundreds of digits.
-const STEPS_A_FLOAT: u64 = 40;
+const STEPS_PER_FLOAT: u64 = 40;
 
-/// Writes the argument that a verb shows.
 pub(super) fn verb(verb: &Verb<'_>, args: &[Value], out: &mut String) -> Result<(), FunctionError> {
     let Some(value) = args.get(verb.argument - 1) else {
-        return Err(problem(verb, "there is no such argument")
-            .hint("give a value for each verb of the format"));
+        return Err(problem(verb, "not enough arguments").hint("pass one value for each verb"));
     };
     if verb.letter != 'v' && value.is_null() {
-        return Err(problem(verb, "it is null").hint("`%v` shows null as `null`"));
+        return Err(problem(verb, "the value is null").hint("use `%v` to print `null`"));
     }
     match verb.letter {
         'v' => as_is(verb, value, out)?,
@@ -31,24 +29,22 @@ pub(super) fn verb(verb: &Verb<'_>, args: &[Value], out: &mut String) -> Result<
             number::integer(verb, &converted(verb, value, &Type::Number)?, out)?;
         }
         'e' | 'E' | 'f' | 'g' | 'G' => {
-            spend_in_function(STEPS_A_FLOAT)?;
+            spend_in_function(STEPS_PER_FLOAT)?;
             number::float(verb, &converted(verb, value, &Type::Number)?, out);
         }
         's' | 'q' => string(verb, &converted(verb, value, &Type::String)?, out),
         _ => {
-            return Err(problem(verb, "there is no such verb").hint(
-                "verbs are `%v`, `%t`, `%s`, `%q`, `%d`, `%b`, `%o`, `%x`, `%X`, `%e`, `%E`, `%f`, \
-                 `%g` and `%G`",
+            return Err(problem(verb, "unknown verb").hint(
+                "use `%v`, `%t`, `%s`, `%q`, `%d`, `%b`, `%o`, `%x`, `%X`, `%e`, `%E`, `%f`, `%g` or `%G`",
             ));
         }
     }
     Ok(())
 }
 
-/// Why an argument cannot be shown.
 pub(super) fn problem(verb: &Verb<'_>, message: &str) -> FunctionError {
     let position = verb.argument.saturating_add(1);
-    FunctionError::new(format!("argument {position} cannot be formatted: {message}"))
+    FunctionError::new(format!("cannot format argument {position}: {message}"))
         .detail(format!("the verb is `{}`", verb.written))
 }
 
@@ -64,7 +60,7 @@ fn converted(verb: &Verb<'_>, value: &Value, ty: &Type) -> Result<Value, Functio
     })
 }
 
-/// Writes a value by its type: text as it is, numbers as short as they can be, others as JSON.
+/// Implements `%v`: strings verbatim, numbers in their shortest form, and anything else as JSON.
 fn as_is(verb: &Verb<'_>, value: &Value, out: &mut String) -> Result<(), FunctionError> {
     match value.kind() {
         Kind::String(text) if !verb.sharp => padded(verb, text, out),
@@ -81,20 +77,19 @@ fn as_is(verb: &Verb<'_>, value: &Value, out: &mut String) -> Result<(), Functio
 
 fn string(verb: &Verb<'_>, value: &Value, out: &mut String) {
     let mut text = value.as_str().unwrap_or_default();
-    // A precision of 0 cuts nothing, as in the reference.
+    // As in go-cty, a precision of 0 does not truncate.
     if let Some(most @ 1..) = verb.precision {
-        text = &text[..behind(text, most).unwrap_or(text.len())];
+        text = &text[..cluster_offset(text, most).unwrap_or(text.len())];
     }
     if verb.letter == 'q' {
         let mut quoted = String::with_capacity(text.len() + 2);
-        json::write_string(text, &mut quoted);
+        strata_go::json::write_string(text, &mut quoted);
         padded(verb, &quoted, out);
     } else {
         padded(verb, text, out);
     }
 }
 
-/// Writes a text with as many characters before or behind it as the width wants.
 fn padded(verb: &Verb<'_>, text: &str, out: &mut String) {
     let missing = verb.width.map_or(0, |width| width.saturating_sub(clusters(text)));
     let padding = std::iter::repeat_n(if verb.zero { '0' } else { ' ' }, missing);

@@ -10,11 +10,11 @@ fn encoded(value: &Value) -> Result<String, FunctionError> {
 }
 
 fn decoded(text: &str) -> Result<Value, FunctionError> {
-    decode::decode(&[Value::string(text)])
+    decode(&[Value::string(text)])
 }
 
 #[test]
-fn texts_are_escaped_as_in_go() {
+fn strings_are_escaped_as_in_go() {
     let text = Value::string("<&>\"\\\n\u{8}\u{1}\u{2028}é\u{7f}");
     let expected = r#""\u003c\u0026\u003e\"\\\n\b\u0001\u2028é"#.to_owned() + "\u{7f}\"";
     assert_eq!(encoded(&text), Ok(expected));
@@ -22,7 +22,7 @@ fn texts_are_escaped_as_in_go() {
 }
 
 #[test]
-fn values_are_those_of_hcl() {
+fn decoding_produces_hcl_values() {
     let value = decoded(r#"{"b": [1, "e\u0301", null], "a": 0.1, "b": [2, "\ud83d", null]}"#);
     let list = vec![Value::int(2), Value::string("\u{fffd}"), Value::NULL];
     let tenth = Value::parse_number("0.1").expect("a number");
@@ -33,7 +33,7 @@ fn values_are_those_of_hcl() {
 }
 
 #[test]
-fn what_the_reference_refuses_is_refused() {
+fn rejects_the_same_input_as_go() {
     for text in ["", "{a:1}", "01", ".5", "[1,]", "1 2", "nul", "\"\t\"", r#"{"e\u0301": 1}"#] {
         assert_eq!(decoded(text).expect_err(text).argument, None, "{text}");
     }
@@ -43,11 +43,12 @@ fn what_the_reference_refuses_is_refused() {
 }
 
 #[test]
-fn the_beginning_of_an_unknown_text_tells_its_type() {
+fn a_known_prefix_determines_the_type() {
     let beginning = |text: &str| {
         let unknown = Value::unknown_of(Type::String);
-        let refined = unknown.refine().full_string_prefix(text).finish().expect("no contradiction");
-        decode::decoded_type(&[refined])
+        let refined =
+            unknown.refine().full_string_prefix(text).finish().expect("a consistent refinement");
+        super::decoded_type(&[refined])
     };
     assert_eq!(beginning(" {"), Ok(Type::Dynamic));
     assert_eq!(beginning("\"a"), Ok(Type::String));
@@ -78,13 +79,13 @@ fn value() -> impl Strategy<Value = Value> {
 
 proptest! {
     #[test]
-    fn what_is_encoded_is_decoded_again(value in value()) {
+    fn encoding_round_trips(value in value()) {
         let text = encoded(&value).expect("plain values");
         prop_assert_eq!(decoded(&text), Ok(value), "{}", text);
     }
 
     #[test]
-    fn no_text_panics(text in r#"[\[\]{}:,"0-9a-f\\u.+ -]{0,24}"#) {
+    fn never_panics(text in r#"[\[\]{}:,"0-9a-f\\u.+ -]{0,24}"#) {
         let _ = decoded(&text);
     }
 }

@@ -32,7 +32,7 @@ fn hosts_are_numbered_from_both_ends() {
 }
 
 #[test]
-fn networks_are_in_networks() {
+fn subnets_are_numbered() {
     for (prefix, numbers, expected) in [
         ("172.16.0.0/12", [4, 2], "172.18.0.0/16"),
         ("10.1.2.0/24", [4, 15], "10.1.2.240/28"),
@@ -51,7 +51,7 @@ fn networks_are_in_networks() {
 }
 
 #[test]
-fn networks_follow_each_other() {
+fn subnets_are_consecutive() {
     let listed = call("cidrsubnets", &args("10.1.0.0/16", &[4, 4, 8, 4]));
     assert_eq!(listed.as_deref(), Ok("10.1.0.0/20 10.1.16.0/20 10.1.32.0/24 10.1.48.0/20"));
     assert_eq!(call("cidrsubnets", &args("10.1.0.0/16", &[])).as_deref(), Ok(""));

@@ -1,32 +1,29 @@
-//! Replacements that name the groups of a match.
+//! Expanding `$1` and `${name}` in replacements.
 
 use regex::Captures;
 use strata_value::Key;
 
 use super::pattern::Pattern;
 
-/// A piece of a replacement.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Piece<'t> {
-    /// As it stands.
     Text(&'t str),
-    /// What the group of this number has matched.
     Group(usize),
 }
 
-/// The pieces of a replacement. What names no group of the pattern is nothing.
+/// References to unknown groups expand to nothing.
 pub(super) fn pieces<'t>(replacement: &'t str, pattern: &Pattern) -> Vec<Piece<'t>> {
     let mut pieces = Vec::new();
     let mut rest = replacement;
-    while let Some((text, behind)) = rest.split_once('$') {
+    while let Some((text, after)) = rest.split_once('$') {
         pieces.push(Piece::Text(text));
-        rest = behind;
-        if let Some(behind) = rest.strip_prefix('$') {
+        rest = after;
+        if let Some(after) = rest.strip_prefix('$') {
             pieces.push(Piece::Text("$"));
-            rest = behind;
-        } else if let Some((name, behind)) = group_name(rest) {
+            rest = after;
+        } else if let Some((name, after)) = group_name(rest) {
             pieces.extend(group(name, pattern).map(Piece::Group));
-            rest = behind;
+            rest = after;
         } else {
             pieces.push(Piece::Text("$"));
         }
@@ -35,16 +32,16 @@ pub(super) fn pieces<'t>(replacement: &'t str, pattern: &Pattern) -> Vec<Piece<'
     pieces
 }
 
-/// The name of a group behind `$`, as long as it can be, and what follows: `name` or `{name}`.
+/// Parses the longest `name` or `{name}`, and returns the remaining input too.
 fn group_name(text: &str) -> Option<(&str, &str)> {
     let (braces, text) = match text.strip_prefix('{') {
         Some(text) => (true, text),
         None => (false, text),
     };
     let end = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
-    let (name, behind) = text.split_at(end);
-    let behind = if braces { behind.strip_prefix('}')? } else { behind };
-    (!name.is_empty()).then_some((name, behind))
+    let (name, after) = text.split_at(end);
+    let after = if braces { after.strip_prefix('}')? } else { after };
+    (!name.is_empty()).then_some((name, after))
 }
 
 fn group(name: &str, pattern: &Pattern) -> Option<usize> {
@@ -57,7 +54,6 @@ fn group(name: &str, pattern: &Pattern) -> Option<usize> {
     Some(position + 1)
 }
 
-/// Writes the pieces of a replacement for one match.
 pub(super) fn expand(pieces: &[Piece<'_>], found: &Captures<'_>, out: &mut String) {
     for piece in pieces {
         match *piece {

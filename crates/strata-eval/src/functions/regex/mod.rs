@@ -1,7 +1,7 @@
-//! Functions of regular expressions, in the syntax RE2, which Go has.
+//! Regular expression functions, using Go's RE2 syntax.
 //!
-//! The library is the crate `regex`, whose syntax is a little different: a pattern is
-//! [translated](strata_go::regexp). Matching takes linear time in the text for each match.
+//! Patterns are [translated](strata_go::regexp) for the `regex` crate, whose syntax differs
+//! slightly. Each match takes time linear in the string.
 
 mod expand;
 mod pattern;
@@ -17,21 +17,20 @@ use crate::evaluate::spend_in_function;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const PATTERN: Parameter<'static> =
-    Parameter::new("pattern", ParameterType::String, "The regular expression, in the syntax RE2.");
+    Parameter::new("pattern", ParameterType::String, "A regular expression in RE2 syntax.");
 const TEXT: Parameter<'static> =
-    Parameter::new("string", ParameterType::String, "The text to search.");
+    Parameter::new("string", ParameterType::String, "The string to search.");
 
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "regex",
-        "Finds the first match of a regular expression: the match, or its groups as a tuple, or, if \
-         they have names, as an object. It is an error if there is none.",
+        "Returns the first match of a regular expression, or fails if there is none. Unnamed groups produce a tuple, and named groups an object.",
         &[PATTERN, TEXT],
         Body::Computed { result: regex_type, body: regex },
     ),
     Builtin::new(
         "regexall",
-        "Lists all matches of a regular expression, each as `regex` gives it.",
+        "Returns all matches of a regular expression, each in the same form as `regex`.",
         &[PATTERN, TEXT],
         Body::Computed { result: regex_all_type, body: regex_all },
     ),
@@ -39,44 +38,44 @@ pub(super) const TABLE: &[Builtin] = &[
         "regexreplace",
         "Replaces all matches of a regular expression.",
         &[
-            Parameter::new("str", ParameterType::String, "The text to search."),
+            Parameter::new("str", ParameterType::String, "The string to search."),
             PATTERN,
             Parameter::new(
                 "replace",
                 ParameterType::String,
-                "What to put in place of a match; `$1`, `${1}` and `${name}` are its groups, `$$` is `$`.",
+                "The replacement. `$1`, `${1}` and `${name}` insert groups, and `$$` inserts `$`.",
             ),
         ],
         Body::Fixed(ParameterType::String, regex_replace),
     ),
 ];
 
-/// The pattern of an argument.
 fn pattern(args: &[Value], at: usize) -> Result<Rc<Pattern>, FunctionError> {
     let text = text(args, at)?;
-    if let Some(pattern) = pattern::kept(text) {
+    if let Some(pattern) = pattern::cached(text) {
         return Ok(pattern);
     }
     for size in [Size::Usual, Size::Large] {
         spend_in_function(size.steps())?;
-        let compiled = pattern::compiled(text, size).map_err(|error| refused(at, text, &error))?;
+        let compiled =
+            pattern::compiled(text, size).map_err(|error| pattern_error(at, text, &error))?;
         if let Some(pattern) = compiled {
             return Ok(pattern);
         }
     }
-    Err(refused(at, text, &PatternError::new("it is too large")))
+    Err(pattern_error(at, text, &PatternError::new("the pattern is too large")))
 }
 
-/// The pattern of the first argument, and what a match of it gives.
 fn pattern_and_shape(args: &[Value]) -> Result<(Rc<Pattern>, Shape), FunctionError> {
     let pattern = pattern(args, 0)?;
-    let shape =
-        pattern.shape().map_err(|error| refused(0, text(args, 0).unwrap_or_default(), &error))?;
+    let shape = pattern
+        .shape()
+        .map_err(|error| pattern_error(0, text(args, 0).unwrap_or_default(), &error))?;
     Ok((pattern, shape))
 }
 
-fn refused(at: usize, pattern: &str, error: &PatternError) -> FunctionError {
-    FunctionError::argument(at, format!("this is no regular expression: {error}"))
+fn pattern_error(at: usize, pattern: &str, error: &PatternError) -> FunctionError {
+    FunctionError::argument(at, format!("invalid regular expression: {error}"))
         .detail(format!("the pattern is {pattern:?}"))
 }
 
@@ -91,8 +90,9 @@ fn regex(args: &[Value]) -> Result<Value, FunctionError> {
     let (pattern, shape) = pattern_and_shape(args)?;
     let text = text(args, 1)?;
     let found = pattern.regex.captures(text).ok_or_else(|| {
-        FunctionError::new("the pattern matches no part of the text")
-            .hint("`length(regexall(…)) > 0` tests for a match; `try` gives another value")
+        FunctionError::new("the pattern does not match the string").hint(
+            "test for a match with `length(regexall(…)) > 0`, or provide a fallback with `try`",
+        )
     })?;
     Ok(shape.result(&found))
 }
@@ -109,10 +109,9 @@ fn regex_all(args: &[Value]) -> Result<Value, FunctionError> {
     Ok(Value::list(Seq::typed(found, element)))
 }
 
-/// Replaces the matches of the second argument in the first by the third.
 pub(super) fn regex_replace(args: &[Value]) -> Result<Value, FunctionError> {
     let (text, replacement) = (text(args, 0)?, text(args, 2)?);
-    // As in the reference, an error of the whole call.
+    // As in go-cty, the error points at the whole call.
     let pattern = pattern(args, 1).map_err(|error| FunctionError { argument: None, ..error })?;
     let pieces = expand::pieces(replacement, &pattern);
     let mut replaced = String::new();

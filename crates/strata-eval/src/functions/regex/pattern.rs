@@ -1,4 +1,4 @@
-//! Compiled patterns, and what a match of one gives.
+//! Compiling and caching patterns.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -8,38 +8,37 @@ use regex::{Captures, Regex, RegexBuilder};
 use strata_go::regexp::{PatternError, translate};
 use strata_value::{Key, Map, Type, Value};
 
-/// A regular expression, ready to match.
 pub(super) struct Pattern {
     pub(super) regex: Regex,
-    /// The names of the groups from 1.
+    /// The group names, starting with group 1.
     pub(super) names: Vec<Option<Key>>,
 }
 
-/// What a match gives.
+/// The form of the value that a match produces.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Shape {
-    /// What was matched.
+    /// The matched string.
     Whole,
-    /// A tuple of so many groups.
+    /// A tuple of this many groups.
     Groups(usize),
-    /// An object of the groups from 1, in the order of their names.
+    /// An object. Holds each group's name and number, sorted by name.
     Named(Vec<(Key, usize)>),
 }
 
-/// So many patterns are kept by each thread.
-const KEPT: usize = 64;
+/// The number of patterns cached per thread.
+const CACHE_SIZE: usize = 64;
 
-/// How large a pattern may be, in bytes.
+/// The size limit for a compiled pattern, in bytes.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Size {
-    /// As nearly all are.
+    /// Enough for nearly all patterns.
     Usual = 64 << 10,
     /// `\pL{50}`, for example, takes milliseconds to compile.
     Large = 2 << 20,
 }
 
 impl Size {
-    /// The steps that compiling such a pattern counts as.
+    /// Returns the cost of compiling a pattern of this size.
     pub(super) const fn steps(self) -> u64 {
         match self {
             Self::Usual => 2_000,
@@ -52,17 +51,16 @@ thread_local! {
     static PATTERNS: RefCell<HashMap<Box<str>, Rc<Pattern>>> = RefCell::default();
 }
 
-/// The pattern of a text if an earlier call has compiled it.
-pub(super) fn kept(text: &str) -> Option<Rc<Pattern>> {
+pub(super) fn cached(text: &str) -> Option<Rc<Pattern>> {
     PATTERNS.with_borrow(|patterns| patterns.get(text).cloned())
 }
 
-/// The pattern of a text, which is kept; none if it is larger than that.
+/// Compiles and caches a pattern. Returns `None` if it exceeds `size`.
 pub(super) fn compiled(text: &str, size: Size) -> Result<Option<Rc<Pattern>>, PatternError> {
     let Some(pattern) = Pattern::new(text, size)? else { return Ok(None) };
     let pattern = Rc::new(pattern);
     PATTERNS.with_borrow_mut(|patterns| {
-        if patterns.len() == KEPT {
+        if patterns.len() == CACHE_SIZE {
             patterns.clear();
         }
         patterns.insert(text.into(), Rc::clone(&pattern));
@@ -77,14 +75,13 @@ impl Pattern {
         let regex = match built {
             Ok(regex) => regex,
             Err(regex::Error::CompiledTooBig(_)) => return Ok(None),
-            // What is wrong with the translation would show what the user did not write.
-            Err(_) => return Err(PatternError::new("it is not supported")),
+            // The original error would quote the translated pattern, which the user did not write.
+            Err(_) => return Err(PatternError::new("the pattern is not supported")),
         };
         let names = translated.groups.iter().map(|name| name.as_deref().map(Key::new)).collect();
         Ok(Some(Self { regex, names }))
     }
 
-    /// What a match gives. Groups with names and without cannot stand in one pattern.
     pub(super) fn shape(&self) -> Result<Shape, PatternError> {
         let named = self.names.iter().zip(1..).filter_map(|(name, at)| Some(((*name)?, at)));
         let mut named: Vec<(Key, usize)> = named.collect();
@@ -93,7 +90,7 @@ impl Pattern {
             return Ok(if groups == 0 { Shape::Whole } else { Shape::Groups(groups) });
         }
         if named.len() < self.names.len() {
-            return Err(PatternError::new("either all of its groups have names or none has"));
+            return Err(PatternError::new("cannot mix named and unnamed groups"));
         }
         named.sort_unstable_by(|a, b| a.0.cmp_text(b.0));
         Ok(Shape::Named(named))
@@ -101,7 +98,6 @@ impl Pattern {
 }
 
 impl Shape {
-    /// The type of what a match gives.
     pub(super) fn ty(&self) -> Type {
         match self {
             Self::Whole => Type::String,
@@ -110,7 +106,6 @@ impl Shape {
         }
     }
 
-    /// What this match gives.
     pub(super) fn result(&self, found: &Captures<'_>) -> Value {
         let group = |at: usize| {
             found

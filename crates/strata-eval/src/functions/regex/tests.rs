@@ -8,12 +8,11 @@ fn call(
     function(&args)
 }
 
-/// The first match of a pattern without groups.
 fn first(pattern: &str, text: &str) -> Option<String> {
     call(regex, &[pattern, text]).ok().map(|found| found.as_str().expect("a string").to_owned())
 }
 
-fn refused(pattern: &str) -> String {
+fn pattern_error(pattern: &str) -> String {
     call(regex_all, &[pattern, ""]).expect_err(pattern).message.into_string()
 }
 
@@ -26,13 +25,13 @@ fn groups_make_a_tuple_and_names_an_object() {
     assert_eq!(entries[0].key.as_str(), Some("m"));
     assert_eq!(entries[1].value, Value::string("2021"));
     assert_eq!(named.ty(), regex_type(&[Value::string("(?P<y>a)(?P<m>b)")]).expect("a pattern"));
-    assert!(refused("(?P<a>a)(b)").contains("either all"));
+    assert!(pattern_error("(?P<a>a)(b)").contains("cannot mix named"));
     let both = call(regex_replace, &["ab", "(?P<a>a)(b)", "$2$a"]).expect("a pattern");
     assert_eq!(both.as_str(), Some("ba"));
 }
 
 #[test]
-fn short_classes_are_of_ascii() {
+fn perl_classes_are_ascii() {
     assert_eq!(first(r"\d+", "٣4"), Some("4".to_owned()));
     assert_eq!(first(r"\w+", "éa_1é"), Some("a_1".to_owned()));
     assert_eq!(first(r"\s", "\u{a0}\x0b\t"), Some("\t".to_owned()));
@@ -41,7 +40,7 @@ fn short_classes_are_of_ascii() {
 }
 
 #[test]
-fn what_is_special_only_in_the_other_syntax_is_literal() {
+fn rust_only_metacharacters_are_literal() {
     assert_eq!(first(r"[a&&b~~[-]+", "x[&b~-"), Some("[&b~-".to_owned()));
     assert_eq!(first("a{,2}", "a{,2}"), Some("a{,2}".to_owned()));
     assert_eq!(first("x{", "x{"), Some("x{".to_owned()));
@@ -53,18 +52,18 @@ fn what_is_special_only_in_the_other_syntax_is_literal() {
 }
 
 #[test]
-fn what_only_the_other_syntax_has_is_refused() {
+fn rust_only_syntax_is_rejected() {
     for pattern in
         ["(?x)a", "(?u:a)", r"a(?=b)", r"\Z", r"\p{Alphabetic}", r"\p{sc=Greek}", r"\u0041", r"\1"]
     {
-        assert!(refused(pattern).starts_with("this is no regular expression"), "{pattern}");
+        assert!(pattern_error(pattern).starts_with("invalid regular expression"), "{pattern}");
     }
 }
 
 #[test]
 fn repetitions_are_as_in_go() {
     for pattern in ["*", "a|*", "(+)", "a**", "a{2}{3}", "a{2,1}", "a{1001}", "(a{40}){40}"] {
-        assert!(!refused(pattern).is_empty(), "{pattern}");
+        assert!(!pattern_error(pattern).is_empty(), "{pattern}");
     }
     assert_eq!(first("a{2,3}?", "aaa"), Some("aa".to_owned()));
     assert_eq!(first("(?:a{30}){33}", &"a".repeat(990)).map(|found| found.len()), Some(990));
@@ -77,9 +76,9 @@ fn flags_are_written_once() {
     assert_eq!(first("(?)b", "b"), Some("b".to_owned()));
     assert_eq!(first("(?m)^b$", "a\nb\nc"), Some("b".to_owned()));
     assert_eq!(first("^b$", "a\nb\nc"), None);
-    // Flags are nothing that could be repeated.
+    // A flag group cannot be repeated, so `+` applies to the `a`.
     assert_eq!(first("a(?i)+B", "aaab"), Some("aaab".to_owned()));
-    assert!(refused("a(?U)+").contains("`U`"));
+    assert!(pattern_error("a(?U)+").contains("`U`"));
 }
 
 #[test]
@@ -97,7 +96,7 @@ fn replacements_name_groups() {
 }
 
 #[test]
-fn the_value_of_an_error_is_in_its_detail_only() {
+fn the_pattern_appears_only_in_the_detail() {
     let error = call(regex, &["hunter2(", "a"]).expect_err("open");
     assert_eq!(error.argument, Some(0));
     assert!(!error.message.contains("hunter2"));
@@ -114,7 +113,7 @@ proptest::proptest! {
     }
 
     #[test]
-    fn a_quoted_text_matches_itself(text in r"[^\\]{1,12}") {
+    fn a_quoted_string_matches_itself(text in r"[^\\]{1,12}") {
         let found = call(regex, &[&format!(r"\Q{text}\E"), &format!("<{text}>")]);
         proptest::prop_assert_eq!(found, Ok(Value::string(text)));
     }

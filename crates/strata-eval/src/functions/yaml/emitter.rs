@@ -1,17 +1,16 @@
-//! Writing YAML as libyaml does: where lines begin, and how scalars are quoted.
+//! Line breaking and quoting that match libyaml's output.
 
-/// Lines are broken at the first space behind so many columns, in double quotes.
+/// Double-quoted scalars wrap at the first space after this column.
 const WIDTH: usize = 80;
 
-/// The text that is written, and what the end of it is.
 pub(super) struct Emitter {
     out: String,
     column: usize,
-    /// Whether only indentation and signs that begin an entry stand on the line.
+    /// Whether the line so far has only indentation and entry indicators.
     pub(super) indention: bool,
-    /// Whether a blank, or nothing, is the last on the line.
+    /// Whether the line is empty or ends in a space.
     whitespace: bool,
-    /// Whether the end of the document must be marked, because more could belong to it.
+    /// Whether the document needs an explicit end marker.
     open_ended: bool,
 }
 
@@ -20,12 +19,10 @@ impl Emitter {
         Self { out: String::new(), column: 0, indention: true, whitespace: true, open_ended: false }
     }
 
-    /// The bytes written so far.
     pub(super) fn len(&self) -> usize {
         self.out.len()
     }
 
-    /// The text, with the end of its document.
     pub(super) fn finish(mut self) -> String {
         self.start_line(0);
         if self.open_ended {
@@ -44,10 +41,10 @@ impl Emitter {
         self.column = 0;
     }
 
-    /// Goes to an indentation, on a new line unless this one has room for it.
+    /// Pads to `indent`, starting a new line if necessary.
     pub(super) fn start_line(&mut self, indent: usize) {
-        let behind = self.column > indent || (self.column == indent && !self.whitespace);
-        if !self.indention || behind {
+        let past_indent = self.column > indent || (self.column == indent && !self.whitespace);
+        if !self.indention || past_indent {
             self.end_line();
         }
         while self.column < indent {
@@ -57,14 +54,13 @@ impl Emitter {
         self.indention = true;
     }
 
-    /// Writes a sign that begins an entry: `-` or `?`, or `:` on a line of its own.
+    /// Writes an entry indicator: `-`, `?`, or a `:` that starts a line.
     pub(super) fn entry(&mut self, sign: char) {
         let indention = self.indention;
         self.sign(sign, true);
         self.indention = indention;
     }
 
-    /// Writes a sign, behind a space if one is wanted.
     pub(super) fn sign(&mut self, sign: char, spaced: bool) {
         if spaced && !self.whitespace {
             self.put(' ');
@@ -75,7 +71,6 @@ impl Emitter {
         self.open_ended = false;
     }
 
-    /// Writes what needs no quotes.
     pub(super) fn plain(&mut self, text: &str, root: bool) {
         if !self.whitespace {
             self.put(' ');
@@ -86,7 +81,7 @@ impl Emitter {
         self.open_ended = root;
     }
 
-    /// Writes a text in double quotes; a key stays on one line.
+    /// Writes a double-quoted scalar. Keys never wrap.
     pub(super) fn quoted(&mut self, text: &str, indent: usize, key: bool) {
         self.sign('"', true);
         let mut chars = text.char_indices().peekable();
@@ -96,7 +91,7 @@ impl Emitter {
                 let inside = at > 0 && at + 1 < text.len();
                 if !key && !after_space && self.column > WIDTH && inside {
                     self.start_line(indent);
-                    // The next space would be taken for indentation.
+                    // A leading space would be read as indentation.
                     if chars.peek().is_some_and(|(_, next)| *next == ' ') {
                         self.put('\\');
                     }
@@ -146,7 +141,7 @@ impl Emitter {
         self.put(short);
     }
 
-    /// Writes a text of several lines below `|`.
+    /// Writes a `|` block scalar.
     pub(super) fn literal(&mut self, text: &str, indent: usize) {
         self.sign('|', true);
         if text.starts_with(|c| c == ' ' || is_break(c)) {
@@ -180,7 +175,7 @@ impl Emitter {
     }
 }
 
-/// Whether a text can be written below `|`: nothing in it needs an escape, and no space ends a line.
+/// A block scalar cannot contain escapes or trailing spaces.
 pub(super) fn can_be_literal(text: &str) -> bool {
     let mut before = None;
     for c in text.chars() {
@@ -192,12 +187,11 @@ pub(super) fn can_be_literal(text: &str) -> bool {
     before.is_some_and(|last| last != ' ')
 }
 
-/// Whether a line ends with this character.
 pub(super) const fn is_break(c: char) -> bool {
     matches!(c, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
 }
 
-/// What libyaml writes as it is: the printable characters of the basic plane but for the tab.
+/// libyaml escapes tabs and everything outside the Basic Multilingual Plane.
 const fn is_printable(c: char) -> bool {
     matches!(c, '\n' | ' '..='~' | '\u{a0}'..='\u{d7ff}' | '\u{e000}'..='\u{fefe}' | '\u{ff00}'..='\u{fffd}')
 }

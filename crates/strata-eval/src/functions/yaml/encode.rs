@@ -1,4 +1,4 @@
-//! Values to YAML, as Terraform writes it (go-cty-yaml).
+//! Encoding values as YAML, as Terraform does (go-cty-yaml).
 
 use strata_value::{ElementKey, Kind, Value};
 
@@ -6,37 +6,38 @@ use super::emitter::{Emitter, can_be_literal, is_break};
 use crate::FunctionError;
 use crate::functions::argument::check_size;
 
-/// A longer key is written behind `?`.
+/// Longer keys use the explicit `?` form.
 const LONGEST_KEY: usize = 128;
 
 pub(super) fn encode(args: &[Value]) -> Result<Value, FunctionError> {
     let value = args.first().ok_or_else(|| FunctionError::argument(0, "a value is required"))?;
     if value.contains_unknown() {
-        return Err(FunctionError::argument(0, "a part of the value is not known yet"));
+        return Err(FunctionError::argument(0, "part of the value is not known yet"));
     }
-    // What follows recurses as deep as the value.
+    // This bounds the recursion below.
     if value.depth() > Value::MAX_DEPTH {
         let limit = Value::MAX_DEPTH;
-        return Err(FunctionError::argument(0, format!("it nests deeper than {limit} levels")));
+        return Err(FunctionError::argument(
+            0,
+            format!("the value is nested deeper than {limit} levels"),
+        ));
     }
     let mut emitter = Emitter::new();
-    write(value, Place::Root, &mut emitter)?;
+    write(value, Position::Root, &mut emitter)?;
     Ok(Value::text(&emitter.finish()))
 }
 
-/// Where a value stands.
 #[derive(Clone, Copy)]
-enum Place {
-    /// It is the document.
+enum Position {
     Root,
-    /// It is an element of a sequence with this indentation.
+    /// In a sequence with this indentation.
     Element(usize),
-    /// It is a key or a value of a mapping with this indentation.
+    /// In a map with this indentation.
     Entry(usize),
 }
 
-impl Place {
-    /// The indentation of what is in the value.
+impl Position {
+    /// Returns the indentation for nested values.
     const fn inner(self) -> usize {
         match self {
             Self::Root => 0,
@@ -44,7 +45,7 @@ impl Place {
         }
     }
 
-    /// The indentation of further lines of a scalar.
+    /// Returns the indentation for a scalar's continuation lines.
     const fn scalar(self) -> usize {
         match self {
             Self::Root => 2,
@@ -53,8 +54,8 @@ impl Place {
     }
 }
 
-fn write(value: &Value, place: Place, emitter: &mut Emitter) -> Result<(), FunctionError> {
-    let root = matches!(place, Place::Root);
+fn write(value: &Value, position: Position, emitter: &mut Emitter) -> Result<(), FunctionError> {
+    let root = matches!(position, Position::Root);
     match value.kind() {
         Kind::Null => emitter.plain("null", root),
         Kind::Bool(b) => emitter.plain(if b { "true" } else { "false" }, root),
@@ -64,13 +65,13 @@ fn write(value: &Value, place: Place, emitter: &mut Emitter) -> Result<(), Funct
         Kind::Int(_) | Kind::Float(_) | Kind::Big(_) => {
             emitter.plain(&value.number_text().unwrap_or_default(), root);
         }
-        Kind::String(text) => string(text, place, emitter),
+        Kind::String(text) => string(text, position, emitter),
         Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => {
             if seq.is_empty() {
                 emitter.sign('[', true);
                 emitter.sign(']', false);
             } else {
-                sequence(seq, place, emitter)?;
+                sequence(seq, position, emitter)?;
             }
         }
         Kind::Map(map) | Kind::Object(map) => {
@@ -78,34 +79,38 @@ fn write(value: &Value, place: Place, emitter: &mut Emitter) -> Result<(), Funct
                 emitter.sign('{', true);
                 emitter.sign('}', false);
             } else {
-                mapping(value, place.inner(), emitter)?;
+                mapping(value, position.inner(), emitter)?;
             }
         }
         Kind::Capsule(_) | Kind::Unknown(_) | Kind::Marked(_) => {
-            return Err(FunctionError::argument(0, "a part of the value has no form in YAML"));
+            return Err(FunctionError::argument(0, "YAML cannot represent part of the value"));
         }
     }
     Ok(())
 }
 
-fn string(text: &str, place: Place, emitter: &mut Emitter) {
+fn string(text: &str, position: Position, emitter: &mut Emitter) {
     if text.contains('\n') && can_be_literal(text) {
-        emitter.literal(text, place.scalar());
+        emitter.literal(text, position.scalar());
     } else {
-        emitter.quoted(text, place.scalar(), false);
+        emitter.quoted(text, position.scalar(), false);
     }
 }
 
-fn sequence(elements: &[Value], place: Place, emitter: &mut Emitter) -> Result<(), FunctionError> {
-    let indent = match place {
-        // Below its key a sequence is not indented.
-        Place::Entry(indent) if !emitter.indention => indent,
-        _ => place.inner(),
+fn sequence(
+    elements: &[Value],
+    position: Position,
+    emitter: &mut Emitter,
+) -> Result<(), FunctionError> {
+    let indent = match position {
+        // A sequence is not indented under its key.
+        Position::Entry(indent) if !emitter.indention => indent,
+        _ => position.inner(),
     };
     for element in elements {
         emitter.start_line(indent);
         emitter.entry('-');
-        write(element, Place::Element(indent), emitter)?;
+        write(element, Position::Element(indent), emitter)?;
         check_size(Some(emitter.len()))?;
     }
     Ok(())
@@ -121,11 +126,11 @@ fn mapping(value: &Value, indent: usize, emitter: &mut Emitter) -> Result<(), Fu
             emitter.sign(':', false);
         } else {
             emitter.entry('?');
-            string(name, Place::Entry(indent), emitter);
+            string(name, Position::Entry(indent), emitter);
             emitter.start_line(indent);
             emitter.entry(':');
         }
-        write(element, Place::Entry(indent), emitter)?;
+        write(element, Position::Entry(indent), emitter)?;
         check_size(Some(emitter.len()))?;
     }
     Ok(())

@@ -1,5 +1,6 @@
-use super::*;
 use strata_value::{Map, Value};
+
+use super::*;
 
 fn encoded(value: &Value) -> String {
     let text = encode::encode(std::slice::from_ref(value)).expect("a value");
@@ -7,7 +8,7 @@ fn encoded(value: &Value) -> String {
 }
 
 fn decoded(text: &str) -> Result<Value, crate::FunctionError> {
-    decode::decode(&[Value::string(text)])
+    decode(&[Value::string(text)])
 }
 
 fn json(text: &str) -> Value {
@@ -36,7 +37,7 @@ fn values_are_written_in_block_style() {
 }
 
 #[test]
-fn long_texts_are_folded() {
+fn long_strings_are_folded() {
     let words = ["word"; 30].join(" ");
     let folded =
         encoded(&Value::object(Map::from_iter([("k".into(), Value::string(words.as_str()))])));
@@ -46,20 +47,20 @@ fn long_texts_are_folded() {
 }
 
 #[test]
-fn booleans_are_those_of_yaml_1_1_and_numbers_are_exact() {
+fn bools_follow_yaml_1_1_and_numbers_are_exact() {
     let value = decoded("a: [1, 0.1, yes, true, ~]\n1: {x: &x 2, z: *x}\n").expect("YAML");
     assert_eq!(value, json(r#"{"1": {"x": 2, "z": 2}, "a": [1, 0.1, true, true, null]}"#));
     assert_eq!(decoded("---").expect("nothing"), Value::NULL);
     assert!(decoded("# nothing\n").is_err());
     assert_eq!(
         value.ty(),
-        decode::decoded_type(&[Value::string("a: [1, 0.1, yes, true, ~]\n1: {x: &x 2, z: *x}\n")])
+        decoded_type(&[Value::string("a: [1, 0.1, yes, true, ~]\n1: {x: &x 2, z: *x}\n")])
             .expect("YAML")
     );
 }
 
 #[test]
-fn mistakes_show_no_text_in_their_message() {
+fn error_messages_omit_the_input() {
     for text in ["a: [hunter2", "a: .nan", "--- a\n--- b\n", "? [hunter2]\n: 1\n"] {
         let error = decoded(text).expect_err(text);
         assert_eq!(error.argument, Some(0), "{text}");
@@ -69,7 +70,7 @@ fn mistakes_show_no_text_in_their_message() {
 
 proptest::proptest! {
     #[test]
-    fn what_is_written_is_read_again(
+    fn encoding_round_trips(
         texts in proptest::collection::vec("[a-c \n\t\"'#:|>é😀-]{0,12}", 0..4),
         number in proptest::num::i64::ANY,
     ) {

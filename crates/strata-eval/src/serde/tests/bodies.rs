@@ -22,12 +22,12 @@ fn scope() -> Scope<'static> {
 
 #[track_caller]
 fn reads<T: DeserializeOwned + PartialEq + Debug>(text: &str, expected: &T) {
-    assert_eq!(&from_str::<T>(text, &scope()).expect("it fits"), expected);
+    assert_eq!(&from_str::<T>(text, &scope()).expect("valid input"), expected);
 }
 
 #[track_caller]
 fn refuses<T: DeserializeOwned + Debug>(text: &str, expected: &str) {
-    let error = from_str::<T>(text, &scope()).expect_err("it does not fit");
+    let error = from_str::<T>(text, &scope()).expect_err("invalid input");
     assert_eq!(error.to_string(), expected);
 }
 
@@ -73,17 +73,20 @@ fn arguments_and_blocks_are_fields() {
 }
 
 #[test]
-fn json_means_the_same() {
+fn json_matches_native_syntax() {
     let text = r#"{"//": "a comment", "region": "e${\"u\"}",
         "service": {"web": {"port": "${port + 1}", "tags": ["a"]}, "db": {"port": 5}}}"#;
-    let read: Config = from_json(text, &scope()).expect("it fits");
+    let read: Config = from_json(text, &scope()).expect("valid input");
     assert_eq!(read.region.as_deref(), Some("eu"));
     assert_eq!(read.service["web"], service(81, &["a"]));
     let both = r#"[{"region": "eu"}, {"service": {}}]"#;
-    assert_eq!(from_json::<Config>(both, &scope()).expect("it fits").region.as_deref(), Some("eu"));
+    assert_eq!(
+        from_json::<Config>(both, &scope()).expect("valid input").region.as_deref(),
+        Some("eu")
+    );
 
     let wrong = "{\n  \"service\": {\"web\": {\"port\": 1, \"tags\": [\"a\", []]}}\n}";
-    let error = from_json::<Config>(wrong, &scope()).expect_err("no text");
+    let error = from_json::<Config>(wrong, &scope()).expect_err("not a string");
     assert_eq!(
         error.to_string(),
         "text.json:2:48: error[hcl-decode]: expected a string, found sequence (at `service.web.tags.1`)"
@@ -91,15 +94,15 @@ fn json_means_the_same() {
     let error = from_json::<Config>("{\"regoin\": 1}", &scope()).expect_err("unknown");
     assert_eq!(
         error.to_string(),
-        "text.json:1:2: error[hcl-decode]: `regoin` is not known here (help: did you mean `region`?)"
+        "text.json:1:2: error[hcl-decode]: unknown field `regoin` (help: did you mean `region`?)"
     );
     from_json::<Config>("{\"region\": 1", &scope()).expect_err("broken");
-    from_json::<Config>("[1]", &scope()).expect_err("no object");
+    from_json::<Config>("[1]", &scope()).expect_err("not an object");
     from_json::<Config>("[{\"region\": 1}, {\"region\": 1}]", &scope()).expect_err("twice");
 }
 
 #[test]
-fn one_block_of_json_may_stand_in_an_array_or_not() {
+fn a_single_json_block_may_be_in_an_array() {
     #[derive(Debug, PartialEq, Deserialize)]
     struct Blocks {
         many: Vec<Service>,
@@ -110,22 +113,22 @@ fn one_block_of_json_may_stand_in_an_array_or_not() {
         r#"{"many": [{"port": 1}], "one": {"port": 2}}"#,
         r#"{"many": {"port": 1}, "one": [{"port": 2}]}"#,
     ] {
-        assert_eq!(from_json::<Blocks>(text, &scope()).expect("it fits"), expected);
+        assert_eq!(from_json::<Blocks>(text, &scope()).expect("valid input"), expected);
     }
     let two = r#"{"many": [], "one": [{"port": 1}, {"port": 2}]}"#;
-    from_json::<Blocks>(two, &scope()).expect_err("two for one");
-    from_str::<Blocks>("many = []\none = [80]\n", &scope()).expect_err("no struct");
+    from_json::<Blocks>(two, &scope()).expect_err("too many blocks");
+    from_str::<Blocks>("many = []\none = [80]\n", &scope()).expect_err("not a struct");
 }
 
 #[test]
-fn what_is_wrong_has_its_place() {
+fn errors_have_locations() {
     refuses::<Config>(
         "region = \"eu\"\nservcie \"web\" {\n}\n",
-        "text:2:1: error[hcl-decode]: `servcie` is not known here (help: did you mean `service`?)",
+        "text:2:1: error[hcl-decode]: unknown field `servcie` (help: did you mean `service`?)",
     );
     refuses::<Config>(
         "service \"web\" {\n}\n",
-        "text:1:1: error[hcl-decode]: `port` is missing (at `service.web`; help: set `port`)",
+        "text:1:1: error[hcl-decode]: missing field `port` (at `service.web`; help: set `port`)",
     );
     refuses::<Config>(
         "service \"web\" {\n  port = 1\n  tags = [\n    \"a\",\n    {},\n  ]\n}\n",
@@ -133,7 +136,7 @@ fn what_is_wrong_has_its_place() {
     );
     refuses::<Config>(
         "service \"web\" {\n  port = 1\n}\nservice \"web\" {\n  port = 2\n}\n",
-        "text:4:1: error[hcl-decode]: only one block can stand here (at `service.web`; help: keep one of them)",
+        "text:4:1: error[hcl-decode]: only one block is allowed here (at `service.web`; help: remove one of them)",
     );
     refuses::<Config>(
         "service {\n  port = 1\n}\n",
@@ -142,15 +145,15 @@ fn what_is_wrong_has_its_place() {
 }
 
 #[test]
-fn mistakes_of_the_text_come_as_they_are() {
+fn syntax_and_evaluation_errors_pass_through() {
     let error = from_str::<Config>("region = = 1\n", &scope()).expect_err("no HCL");
     assert!(error.to_string().starts_with("text:1:10: error[hcl-"), "{error}");
-    let error = from_str::<Config>("region = nowhere\n", &scope()).expect_err("no variable");
+    let error = from_str::<Config>("region = nowhere\n", &scope()).expect_err("unknown variable");
     assert!(error.to_string().starts_with("text:1:10: error[hcl-unknown-variable]"), "{error}");
 }
 
 #[test]
-fn what_nobody_reads_is_not_evaluated() {
+fn ignored_attributes_are_not_evaluated() {
     #[derive(Debug, PartialEq, Deserialize)]
     struct Ports {
         port: u16,
@@ -190,7 +193,7 @@ fn a_block_can_hold_its_labels() {
     reads(text, &ByKind { resource: disks });
     refuses::<ByKind>(
         "resource \"disk\" {\n  size = 1\n}\n",
-        "text:1:1: error[hcl-decode]: the block must have one label, not 0 (at `resource.disk.0`)",
+        "text:1:1: error[hcl-decode]: expected one block label, found 0 (at `resource.disk.0`)",
     );
 }
 
@@ -212,41 +215,41 @@ fn a_label_can_name_a_variant() {
     reads("backend = \"local\"\n", &Terraform { backend: Backend::Local });
     refuses::<Terraform>(
         "backend \"s4\" {\n}\n",
-        "text:1:1: error[hcl-decode]: `s4` is not one of the choices (at `backend`; help: did you mean `s3`?)",
+        "text:1:1: error[hcl-decode]: unknown variant `s4` (at `backend`; help: did you mean `s3`?)",
     );
 }
 
 #[test]
-fn any_type_shows_what_is_there() {
+fn untyped_targets_see_the_whole_body() {
     let text = "a = 1\nb \"x\" {\n  c = true\n}\nd {\n}\nd {\n}\n";
     let read: serde_json::Value = from_str(text, &scope()).expect("data");
     assert_eq!(read, serde_json::json!({"a": 1, "b": {"x": {"c": true}}, "d": [{}, {}]}));
 }
 
 #[test]
-fn secrets_need_a_place_for_secrets() {
+fn secrets_require_the_sensitive_wrapper() {
     #[derive(Debug, Deserialize)]
     struct Login {
         password: Sensitive<String>,
         later: Option<Verbatim>,
     }
     let login: Login =
-        from_str("password = \"x-${secret}\"\nlater = later\n", &scope()).expect("it fits");
+        from_str("password = \"x-${secret}\"\nlater = later\n", &scope()).expect("valid input");
     assert_eq!(login.password.0, "x-hunter2");
-    assert_eq!(login.later.expect("it is there").0, Value::unknown_of(Type::String));
+    assert_eq!(login.later.expect("present").0, Value::unknown_of(Type::String));
     let text = "\n# a comment\nregion = \"${secret}\"\n";
     let error = from_str::<Config>(text, &scope()).expect_err("a secret");
     assert!(error.to_string().starts_with("text:3:10: error[hcl-decode]: a sensitive"), "{error}");
     let error = from_str::<BTreeMap<String, Sensitive<u8>>>("a = secret\n", &scope());
-    let error = error.expect_err("no number");
+    let error = error.expect_err("not a number");
     assert!(!format!("{error} {error:?}").contains("hunter2"), "{error}");
 }
 
 #[test]
-fn names_of_two_kinds_and_extra_blocks_are_refused() {
+fn name_conflicts_and_extra_blocks_are_errors() {
     refuses::<BTreeMap<String, serde_json::Value>>(
         "a = 1\na {\n}\n",
-        "text:2:1: error[hcl-decode]: `a` is both an argument and a block (help: keep one of them)",
+        "text:2:1: error[hcl-decode]: `a` is both an argument and a block (help: remove one of them)",
     );
     refuses::<BTreeMap<String, (Config, Config)>>(
         "a {\n}\na {\n}\na {\n}\n",
@@ -255,10 +258,10 @@ fn names_of_two_kinds_and_extra_blocks_are_refused() {
 }
 
 #[test]
-fn a_file_has_its_name() {
+fn errors_name_the_file() {
     let sources = strata_diagnostics::SourceMap::default();
     let file = sources.add("conf/main.json", "{\"region\": []}".into());
-    let errors = from_file::<Config>(&file, &scope()).expect_err("no text");
+    let errors = from_file::<Config>(&file, &scope()).expect_err("not a string");
     let shown: Vec<String> = errors.concise(&sources).collect();
     assert_eq!(
         shown,

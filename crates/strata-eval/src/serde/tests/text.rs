@@ -81,34 +81,34 @@ moved {
 }
 "#;
     assert_eq!(to_string(&config).expect("data"), expected);
-    assert_eq!(from_str::<Config>(expected, &Scope::new()).expect("it fits"), config);
+    assert_eq!(from_str::<Config>(expected, &Scope::new()).expect("valid input"), config);
     assert_eq!(strata_edit::format::format(expected), expected);
 }
 
 #[track_caller]
 fn refused<T: Serialize>(data: &T, expected: &str) {
-    assert_eq!(to_string(data).expect_err("no text").to_string(), expected);
+    assert_eq!(to_string(data).expect_err("not representable").to_string(), expected);
 }
 
 #[test]
-fn what_has_no_text_is_refused_with_its_place() {
-    refused(&1, "a file holds attributes and blocks, not an integer; write a struct or a map");
+fn unrepresentable_values_report_their_path() {
+    refused(&1, "cannot serialize an integer as an HCL file; use a struct or a map");
     refused(
         &BTreeMap::from([("a b", 1)]),
-        "`a b` is no name of an attribute or block; rename the field, or put the map into an attribute",
+        "`a b` is not a valid attribute or block name; rename the field, or nest the map in an attribute",
     );
     refused(
         &BTreeMap::from([("a", Sensitive("hunter2"))]),
-        "a: the value cannot be written as text: it holds a value that is marked, as a secret is",
+        "a: cannot write the value as HCL: it contains a secret or other marked value",
     );
     refused(
         &BTreeMap::from([("a", f64::INFINITY)]),
-        "a: the value cannot be written as text: it holds an infinity",
+        "a: cannot write the value as HCL: it holds an infinity",
     );
 }
 
 #[test]
-fn values_and_nothing_are_written_too() {
+fn verbatim_and_empty_values_serialize() {
     let object: strata_value::Map =
         [(strata_value::Key::new("a"), Value::int(1))].into_iter().collect();
     assert_eq!(to_string(&Verbatim(Value::object(object))).expect("data"), "a = 1\n");
@@ -131,7 +131,7 @@ fn config() -> impl Strategy<Value = Config> {
         prop::option::of(settings().prop_map(Block)),
     )
         .prop_map(|(labels, port, check)| Service { labels, port, check });
-    // A map or sequence of blocks that is empty is not written.
+    // Empty collections of blocks are omitted, so they would not round-trip.
     let provider = prop::collection::btree_map(text(), settings(), 1..3);
     let parts = (
         text(),
@@ -153,21 +153,21 @@ fn config() -> impl Strategy<Value = Config> {
 
 proptest! {
     #[test]
-    fn a_file_that_was_written_reads_back_the_same(config in config()) {
+    fn files_round_trip(config in config()) {
         let text = to_string(&config).expect("data");
         prop_assert_eq!(&strata_edit::format::format(&text), &text);
-        prop_assert_eq!(from_str::<Config>(&text, &Scope::new()).expect("it fits"), config);
+        prop_assert_eq!(from_str::<Config>(&text, &Scope::new()).expect("valid input"), config);
     }
 
     #[test]
-    fn what_is_written_means_the_value(tags in prop::collection::btree_map(text(), any::<Option<i64>>(), 0..4)) {
+    fn output_evaluates_to_the_same_value(tags in prop::collection::btree_map(text(), any::<Option<i64>>(), 0..4)) {
         let text = to_string(&BTreeMap::from([("tags", &tags)])).expect("data");
-        let read: BTreeMap<String, Verbatim> = from_str(&text, &Scope::new()).expect("it fits");
+        let read: BTreeMap<String, Verbatim> = from_str(&text, &Scope::new()).expect("valid input");
         prop_assert_eq!(&read["tags"].0, &to_value(&tags).expect("data"));
     }
 
     #[test]
-    fn no_text_makes_a_reader_panic(text in "[a-c =\"{}\\[\\]\\n0-9$]{0,40}") {
+    fn deserializing_never_panics(text in "[a-c =\"{}\\[\\]\\n0-9$]{0,40}") {
         let _ = from_str::<Config>(&text, &Scope::new());
         let _ = from_str::<serde_json::Value>(&text, &Scope::new());
         let _ = crate::serde::from_json::<serde_json::Value>(&text, &Scope::new());

@@ -15,12 +15,12 @@ fn value(json: &str) -> Value {
 #[track_caller]
 #[expect(clippy::needless_pass_by_value, reason = "an expectation reads better without `&`")]
 fn reads<T: DeserializeOwned + PartialEq + Debug>(json: &str, expected: T) {
-    assert_eq!(from_value::<T>(&value(json)).expect("it fits"), expected);
+    assert_eq!(from_value::<T>(&value(json)).expect("valid input"), expected);
 }
 
 #[track_caller]
 fn refuses<T: DeserializeOwned + Debug>(value: &Value, expected: &str) {
-    let error = from_value::<T>(value).expect_err("it does not fit");
+    let error = from_value::<T>(value).expect_err("invalid input");
     assert_eq!(error.to_string(), expected);
 }
 
@@ -45,7 +45,7 @@ enum Check {
 }
 
 #[test]
-fn a_struct_takes_what_it_names() {
+fn structs_read_their_fields() {
     let full = r#"{"name": "web", "port": 80, "tags": ["a"], "limits": {"cpu": 2}, "check": {"http": {"path": "/"}}}"#;
     let expected = Service {
         name: "web".into(),
@@ -76,7 +76,7 @@ fn scalars_are_converted_as_arguments_are() {
 }
 
 #[test]
-fn integers_are_exact_or_refused() {
+fn integers_must_fit_exactly() {
     reads("18446744073709551615", u64::MAX);
     reads("18446744073709551616", u128::from(u64::MAX) + 1);
     reads("-170141183460469231731687303715884105728", i128::MIN);
@@ -85,38 +85,41 @@ fn integers_are_exact_or_refused() {
     refuses::<u8>(&value("256"), "invalid value: integer `256`, expected u8");
     refuses::<u8>(&value("1.5"), "expected u8, found floating point `1.5`");
     refuses::<i64>(&value("1e300"), "expected i64, found an integer of more than 128 bits");
-    assert_eq!(from_value::<u64>(&Value::float(2e18)).expect("it fits"), 2_000_000_000_000_000_000);
+    assert_eq!(
+        from_value::<u64>(&Value::float(2e18)).expect("valid input"),
+        2_000_000_000_000_000_000
+    );
 }
 
 #[test]
-fn floats_are_the_nearest() {
+fn floats_round_to_nearest() {
     reads("0.1", 0.1f64);
     reads("9007199254740993", 9_007_199_254_740_992f64);
     reads("1e300", 1e300f64);
-    refuses::<f64>(&value("1e400"), "the number is too large for a float of 64 bits");
+    refuses::<f64>(&value("1e400"), "the number is too large for a 64-bit float");
 }
 
 #[test]
-fn an_error_names_the_place_and_what_helps() {
+fn errors_have_a_path_and_a_hint() {
     let service = r#"{"name": "web", "prot": 80, "limits": {}, "check": "none"}"#;
-    refuses::<Service>(&value(service), "`prot` is not known here; did you mean `port`?");
+    refuses::<Service>(&value(service), "unknown field `prot`; did you mean `port`?");
     let service = r#"{"name": "web", "limits": {"cpu": -1}, "check": "none"}"#;
     let expected = "limits.cpu: invalid value: integer `-1`, expected u64";
     refuses::<Service>(&value(service), expected);
-    refuses::<Service>(&value(r#"{"name": "web"}"#), "`limits` is missing; set `limits`");
+    refuses::<Service>(&value(r#"{"name": "web"}"#), "missing field `limits`; set `limits`");
     refuses::<Vec<Check>>(
         &value(r#"["none", "udp"]"#),
-        "1: `udp` is not one of the choices; known are `none`, `tcp`, `http` and `between`",
+        "1: unknown variant `udp`; expected `none`, `tcp`, `http` or `between`",
     );
     refuses::<Check>(
         &value(r#"{"tcp": 1, "http": 2}"#),
-        "expected enum Check, found an object with 2 attributes; the one attribute of the object names the variant",
+        "expected enum Check, found an object with 2 attributes; use a single attribute named after the variant",
     );
     refuses::<(u8, u8)>(&value("[1, 2, 3]"), "expected 2 elements, found 3 elements");
 }
 
 #[test]
-fn keys_are_numbers_and_names_too() {
+fn keys_convert_to_numbers_and_variants() {
     reads(r#"{"80": "web"}"#, BTreeMap::from([(80u16, "web".to_owned())]));
     reads(r#"{"true": 1}"#, BTreeMap::from([(true, 1)]));
     assert_eq!(
@@ -127,21 +130,21 @@ fn keys_are_numbers_and_names_too() {
                 .collect::<strata_value::Map>()
         )
     );
-    let error = to_value(&BTreeMap::from([(vec![1], 1)])).expect_err("no key");
-    assert_eq!(error.to_string(), "a tuple cannot be a key, only text, a number or a boolean");
+    let error = to_value(&BTreeMap::from([(vec![1], 1)])).expect_err("invalid key");
+    assert_eq!(error.to_string(), "a key must be a string, number or bool, found a tuple");
 }
 
 #[test]
-fn what_is_marked_or_unknown_is_refused_but_in_its_wrappers() {
+fn marked_and_unknown_values_need_wrappers() {
     let secret = Value::string("hunter2").marked(Marks::SENSITIVE);
     let list = Value::list(vec![Value::string("a"), secret.clone()]);
     let expected = "1: a sensitive or marked value cannot be read here; remove the mark, or read it into `Sensitive` or `Verbatim`";
     refuses::<Vec<String>>(&list, expected);
     refuses::<Option<Vec<String>>>(&list, expected);
-    let read: Vec<Sensitive<String>> = from_value(&list).expect("it fits");
+    let read: Vec<Sensitive<String>> = from_value(&list).expect("valid input");
     assert_eq!(read[1].0, "hunter2");
     assert_eq!(format!("{read:?}"), "[(sensitive), (sensitive)]");
-    let whole: Sensitive<Vec<String>> = from_value(&list).expect("it fits");
+    let whole: Sensitive<Vec<String>> = from_value(&list).expect("valid input");
     assert_eq!(whole.0, ["a", "hunter2"]);
     let error = from_value::<Vec<Sensitive<u8>>>(&list).expect_err("text");
     assert!(!error.to_string().contains("hunter2"), "{error}");
@@ -150,20 +153,17 @@ fn what_is_marked_or_unknown_is_refused_but_in_its_wrappers() {
     from_value::<Sensitive<u8>>(&other).expect_err("another mark");
 
     let unknown = Value::unknown_of(Type::String);
-    refuses::<String>(
-        &unknown,
-        "the value is not known yet; only `Verbatim` reads what is unknown",
-    );
+    refuses::<String>(&unknown, "the value is not known yet; read unknown values into `Verbatim`");
     let parts = Value::tuple(vec![secret, unknown, Value::null_of(Type::Bool)]);
-    let read: Vec<Verbatim> = from_value(&parts).expect("it fits");
+    let read: Vec<Verbatim> = from_value(&parts).expect("valid input");
     assert_eq!(to_value(&read).expect("values"), parts);
     assert_eq!(read[2].0.null_type(), Some(&Type::Bool));
 }
 
 #[test]
-fn values_as_they_are_belong_to_values_of_strata() {
-    serde_json::to_string(&Verbatim(Value::int(1))).expect_err("no value of JSON");
-    serde_json::from_str::<Verbatim>("1").expect_err("no value of Strata");
+fn verbatim_rejects_other_formats() {
+    serde_json::to_string(&Verbatim(Value::int(1))).expect_err("unsupported serializer");
+    serde_json::from_str::<Verbatim>("1").expect_err("unsupported deserializer");
 }
 
 #[test]
@@ -185,22 +185,22 @@ fn deep_data_is_refused() {
 }
 
 #[test]
-fn text_comes_in_normal_form() {
+fn strings_are_normalized() {
     assert_eq!(to_value("e\u{301}").expect("text"), Value::string("\u{e9}"));
 }
 
 #[test]
-fn numbers_have_their_one_form() {
+fn numbers_are_canonical() {
     assert_eq!(to_value(&2.0f64).expect("data"), Value::int(2));
     assert_eq!(to_value(&0.5f32).expect("data"), Value::float(0.5));
     assert_eq!(to_value(&1e300f64).expect("data"), Value::float(1e300));
     assert_eq!(to_value(&u64::MAX).expect("data"), value("18446744073709551615"));
     let zero = to_value(&-0.0f64).expect("data");
     assert_eq!(zero.number_text().as_deref(), Some("-0"));
-    to_value(&f64::NAN).expect_err("no number");
+    to_value(&f64::NAN).expect_err("not a number");
 }
 
-/// Text in normal form, as all text of HCL is.
+/// Generates strings in NFC, the form that HCL uses.
 pub(super) fn text() -> impl Strategy<Value = String> {
     let normal = |text: String| Value::text(&text).as_str().map(str::to_owned);
     any::<String>().prop_filter_map("text", normal)
@@ -221,21 +221,21 @@ fn service() -> impl Strategy<Value = Service> {
 
 proptest! {
     #[test]
-    fn what_was_written_reads_back_the_same(services in prop::collection::vec(service(), 0..4)) {
+    fn values_round_trip(services in prop::collection::vec(service(), 0..4)) {
         let written = to_value(&services).expect("data");
-        prop_assert_eq!(from_value::<Vec<Service>>(&written).expect("it fits"), services);
+        prop_assert_eq!(from_value::<Vec<Service>>(&written).expect("valid input"), services);
     }
 
     #[test]
-    fn numbers_read_back_the_same(n in any::<i128>(), u in any::<u64>(), f in any::<f64>()) {
+    fn numbers_round_trip(n in any::<i128>(), u in any::<u64>(), f in any::<f64>()) {
         prop_assume!(!f.is_nan());
         let written = to_value(&(n, u, f)).expect("data");
-        prop_assert_eq!(from_value::<(i128, u64, f64)>(&written).expect("it fits"), (n, u, f));
+        prop_assert_eq!(from_value::<(i128, u64, f64)>(&written).expect("valid input"), (n, u, f));
     }
 
     #[test]
-    fn any_value_is_read_as_it_is(value in strata_value::arbitrary::arb_value()) {
-        let read: Verbatim = from_value(&value).expect("it fits");
+    fn verbatim_preserves_any_value(value in strata_value::arbitrary::arb_value()) {
+        let read: Verbatim = from_value(&value).expect("valid input");
         prop_assert_eq!(&read.0, &value);
         prop_assert_eq!(to_value(&read).expect("a value"), value);
     }

@@ -1,35 +1,34 @@
-//! What Rust data becomes before it is a value or text.
+//! The serializer's intermediate form.
 
 use strata_value::{Entry, Key, Map, Origin, Value};
 
-/// Rust data as a value that still knows which of its parts are blocks.
-pub(super) enum Node {
-    /// Without blocks in it.
+/// A serialized value that remembers which parts are blocks.
+pub(super) enum Serialized {
+    /// Contains no blocks.
     Value(Value),
-    Tuple(Vec<Node>),
+    Tuple(Vec<Serialized>),
     Object(Object),
-    /// What [`Block`](super::Block) holds.
-    Block(Box<Node>),
+    /// The contents of a [`Block`](super::Block).
+    Block(Box<Serialized>),
 }
 
 pub(super) struct Object {
-    /// In the order of the Rust type.
-    pub(super) attributes: Vec<(Key, Node)>,
-    /// Whether it was a map, not a struct.
+    /// In serialization order.
+    pub(super) attributes: Vec<(Key, Serialized)>,
+    /// True for a map, false for a struct.
     pub(super) is_map: bool,
 }
 
-/// The order of the attributes of objects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Order {
-    /// That of the Rust type.
+    /// Serialization order.
     Source,
-    /// By name, as all objects of HCL have it.
+    /// Sorted by name, like all HCL objects.
     Names,
 }
 
-impl Node {
-    /// The value; blocks are as their content.
+impl Serialized {
+    /// Converts to a value, replacing blocks with their contents.
     pub(super) fn into_value(self, order: Order) -> Value {
         match self {
             Self::Value(value) => value,
@@ -43,8 +42,8 @@ impl Node {
     }
 }
 
-fn map_of(attributes: Vec<(Key, Node)>, order: Order) -> Map {
-    let entry = |(key, node): (Key, Node)| Entry {
+fn map_of(attributes: Vec<(Key, Serialized)>, order: Order) -> Map {
+    let entry = |(key, node): (Key, Serialized)| Entry {
         key,
         key_origin: Origin::NONE,
         value: node.into_value(order),

@@ -1,4 +1,4 @@
-//! What values are, for messages: never the content of a marked one.
+//! Notes that describe the values involved in an error. Marked values are never shown.
 
 use std::fmt::Write as _;
 
@@ -7,23 +7,22 @@ use strata_value::{Kind, Value};
 
 use super::Evaluation;
 use crate::message::MAX_SHOWN;
-use crate::program::{Node, NodeId, Step};
+use crate::program::{Instruction, InstructionId, Step};
 
-/// References shown with one error.
+/// The maximum number of references to describe per error.
 const MAX_REFERENCES: usize = 4;
 
-/// Names shown of an object.
+/// The maximum number of attribute names to list per object.
 const MAX_NAMES: usize = 8;
 
 impl Evaluation<'_> {
-    /// Takes an error down, with what the references in a node are.
-    pub(super) fn fail_shown(&mut self, error: Diagnostic, node: NodeId) -> Value {
-        let error = self.with_shown(error, node);
+    /// Records an error with notes that describe the references in `node`.
+    pub(super) fn fail_with_values(&mut self, error: Diagnostic, node: InstructionId) -> Value {
+        let error = self.with_values(error, node);
         self.fail(error)
     }
 
-    /// With what the references in a node are.
-    pub(super) fn with_shown(&self, mut error: Diagnostic, node: NodeId) -> Diagnostic {
+    pub(super) fn with_values(&self, mut error: Diagnostic, node: InstructionId) -> Diagnostic {
         let mut references = Vec::new();
         self.references(node, &mut references);
         for (name, value) in references {
@@ -35,11 +34,10 @@ impl Evaluation<'_> {
         error
     }
 
-    /// With what an operand and the steps behind it are.
-    pub(super) fn with_path_shown(
+    pub(super) fn with_path_value(
         &self,
         error: Diagnostic,
-        base: NodeId,
+        base: InstructionId,
         steps: &[(Step, Span)],
     ) -> Diagnostic {
         match self.reference(base, steps) {
@@ -48,20 +46,24 @@ impl Evaluation<'_> {
         }
     }
 
-    /// The references that a node is made of directly.
-    fn references<'s>(&'s self, node: NodeId, found: &mut Vec<(String, &'s Value)>) {
+    /// Collects the references that `node` uses directly.
+    fn references<'s>(&'s self, node: InstructionId, found: &mut Vec<(String, &'s Value)>) {
         if found.len() == MAX_REFERENCES {
             return;
         }
-        match self.code.node(node) {
-            Node::Variable(_) | Node::Local(..) => found.extend(self.reference(node, &[])),
-            Node::Path { base, steps } => {
+        match self.code.instruction(node) {
+            Instruction::Variable(_) | Instruction::Local(..) => {
+                found.extend(self.reference(node, &[]));
+            }
+            Instruction::Path { base, steps } => {
                 found.extend(self.reference(base, self.code.steps(steps)));
             }
-            Node::Parenthesised(inner) | Node::Wrap(inner) | Node::Unary(_, inner) => {
+            Instruction::Parenthesised(inner)
+            | Instruction::Wrap(inner)
+            | Instruction::Unary(_, inner) => {
                 self.references(inner, found);
             }
-            Node::Binary { first, rest } => {
+            Instruction::Binary { first, rest } => {
                 self.references(first, found);
                 for (_, operand) in self.code.operations(rest) {
                     self.references(*operand, found);
@@ -71,15 +73,15 @@ impl Evaluation<'_> {
         }
     }
 
-    /// A reference as it is written, and its value, as far as it needs no evaluation.
+    /// Returns a reference's source form and value, if it can be resolved without evaluation.
     fn reference<'s>(
         &'s self,
-        base: NodeId,
+        base: InstructionId,
         steps: &[(Step, Span)],
     ) -> Option<(String, &'s Value)> {
-        let (mut name, mut value) = match self.code.node(base) {
-            Node::Variable(name) => (name.to_string(), self.scope.variable(name)?),
-            Node::Local(slot, Some(name)) => (name.to_string(), &self.locals[slot as usize]),
+        let (mut name, mut value) = match self.code.instruction(base) {
+            Instruction::Variable(name) => (name.to_string(), self.scope.variable(name)?),
+            Instruction::Local(slot, Some(name)) => (name.to_string(), &self.locals[slot as usize]),
             _ => return None,
         };
         for (step, _) in steps {
@@ -106,7 +108,7 @@ impl Evaluation<'_> {
     }
 }
 
-/// What a value is: a scalar itself, of a collection what it is made of.
+/// Prints a scalar, or summarizes a collection.
 fn describe(value: &Value) -> String {
     match value.kind() {
         Kind::Marked(_) => "marked, so it is not shown".to_owned(),
@@ -115,9 +117,9 @@ fn describe(value: &Value) -> String {
         Kind::Bool(_) | Kind::Int(_) | Kind::Float(_) | Kind::Big(_) => {
             value.number_text().unwrap_or_else(|| format!("{value:?}"))
         }
-        Kind::String(text) if text.chars().count() <= MAX_SHOWN => format!("the text {text:?}"),
-        Kind::String(text) => format!("a text of {} characters", text.chars().count()),
-        Kind::Object(map) if map.is_empty() => "an object without attributes".to_owned(),
+        Kind::String(text) if text.chars().count() <= MAX_SHOWN => format!("the string {text:?}"),
+        Kind::String(text) => format!("a string of {} characters", text.chars().count()),
+        Kind::Object(map) if map.is_empty() => "an empty object".to_owned(),
         Kind::Object(map) => {
             let sorted = map.sorted();
             let names = sorted.iter().take(MAX_NAMES).map(|entry| format!("`{}`", entry.key));

@@ -1,40 +1,39 @@
-//! What programs are made of.
+//! The compiled form of expressions.
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Key, Type, Value};
 
 use super::{Binary, Unary};
 
-/// The place of a node in [`Code`].
+/// An index into the instructions of [`Code`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NodeId(pub(super) u32);
+pub(crate) struct InstructionId(pub(super) u32);
 
-/// A run of children in [`Code`].
+/// A range of children in [`Code`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct List {
     pub(super) start: u32,
     pub(super) len: u32,
 }
 
-/// A run of keys and values in [`Code`]: each key is followed by its value.
+/// A range of alternating keys and values in [`Code`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Pairs(pub(super) List);
 
-/// A run of steps in [`Code`].
+/// A range of steps in [`Code`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Steps {
     pub(super) start: u32,
     pub(super) len: u32,
 }
 
-/// A run of operators and operands in [`Code`].
+/// A range of operators and their right operands in [`Code`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Operations {
     pub(super) start: u32,
     pub(super) len: u32,
 }
 
-/// A step behind an operand.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Step {
     /// `.name`
@@ -42,22 +41,24 @@ pub(crate) enum Step {
     /// `[0]`, `["name"]`, `.0`: the key is a constant.
     Element(u32),
     /// `[key]`
-    Index(NodeId),
-    /// `.*`, `[*]`: `each` has the item as the local variable `slot`.
-    Splat { each: NodeId, slot: u32 },
+    Index(InstructionId),
+    /// `.*`, `[*]`: `each` reads the element from the local variable `slot`.
+    Splat { each: InstructionId, slot: u32 },
 }
 
-/// One operation. What it refers to stands before it.
+/// One operation. Its operands precede it in the array.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Node {
-    /// A value that is known when the program is made.
+pub(crate) enum Instruction {
     Constant(u32),
-    /// A variable of the scope.
+    /// A variable from the scope.
     Variable(Key),
-    /// A variable of a `for` around it, by its number and name; or the item of a splat.
+    /// The slot and name of a loop variable. A splat's element has no name.
     Local(u32, Option<Key>),
-    /// `base.name[0].*`: an operand and the steps behind it.
-    Path { base: NodeId, steps: Steps },
+    /// `base.name[0].*`
+    Path {
+        base: InstructionId,
+        steps: Steps,
+    },
     /// `[a, b]`
     Tuple(List),
     /// `{ a = b }`
@@ -67,101 +68,100 @@ pub(crate) enum Node {
     /// `name(…)`
     Call(u32),
     /// `-a`, `!a`
-    Unary(Unary, NodeId),
-    /// `a + b - c`, from the left.
-    Binary { first: NodeId, rest: Operations },
-    /// `a ? b : c`; the three are in a list.
+    Unary(Unary, InstructionId),
+    /// `a + b - c`, evaluated from left to right.
+    Binary {
+        first: InstructionId,
+        rest: Operations,
+    },
+    /// `a ? b : c`, as a list of three.
     Conditional(List),
-    /// Parts that make one text.
     Template(List),
-    /// The texts of a `for` directive made one text.
-    Join(NodeId),
+    /// Concatenates the results of a `for` directive.
+    Join(InstructionId),
     /// `(a)`
-    Parenthesised(NodeId),
-    /// `"${a}"`, which is `a`, not a text.
-    Wrap(NodeId),
-    /// A key of an object that a name may stand for, but not a reference.
+    Parenthesised(InstructionId),
+    /// `"${a}"`, which yields `a` without converting it to a string.
+    Wrap(InstructionId),
+    /// An object key such as `a.b` without parentheses.
     AmbiguousKey,
-    /// An object of JSON, whose rules of keys differ.
+    /// A JSON object, which has different rules for keys.
     JsonObject(Pairs),
-    /// What cannot be a program: its errors.
+    /// Reports compile errors when it is evaluated.
     Broken(u32),
 }
 
-/// A `for` expression.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct For {
-    pub(crate) collection: NodeId,
-    /// The local variable of the key or index, if it is asked for.
+    pub(crate) collection: InstructionId,
+    /// The local variable for the key or index, if one is declared.
     pub(crate) key_slot: Option<u32>,
-    /// The local variable of the element.
     pub(crate) value_slot: u32,
-    /// The key of each item, if an object is made.
-    pub(crate) key: Option<NodeId>,
-    pub(crate) value: NodeId,
-    pub(crate) condition: Option<NodeId>,
-    /// Whether values of one key are gathered.
+    /// The key expression, if the result is an object.
+    pub(crate) key: Option<InstructionId>,
+    pub(crate) value: InstructionId,
+    pub(crate) condition: Option<InstructionId>,
+    /// Whether `...` groups values by key.
     pub(crate) grouping: bool,
 }
 
-/// A function call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call {
     pub(crate) name: Key,
     pub(crate) arguments: List,
-    /// Whether the last argument is expanded.
+    /// Whether `...` follows the last argument.
     pub(crate) expanding: bool,
     pub(crate) name_span: Span,
     /// From the name to the opening parenthesis.
     pub(crate) start_span: Span,
     pub(crate) close_span: Span,
-    /// The type that the second argument names, if `convert` is called.
+    /// The type argument, if this calls `convert`.
     pub(super) ty: Option<u32>,
 }
 
-/// All that the programs of one compiler are made of.
+/// The storage shared by all programs from one compiler.
 #[derive(Debug, Default)]
 pub(crate) struct Code {
-    pub(super) nodes: Vec<Node>,
-    /// The place of each node.
+    pub(super) nodes: Vec<Instruction>,
+    /// One location per instruction.
     pub(super) spans: Vec<Span>,
     pub(super) steps: Vec<(Step, Span)>,
-    pub(super) operations: Vec<(Binary, NodeId)>,
-    /// Where templates begin to say something, which is behind their quote or marker; by node.
-    pub(super) starts: Vec<(NodeId, Span)>,
+    pub(super) operations: Vec<(Binary, InstructionId)>,
+    /// The start of each template's content, after its quote or heredoc marker, sorted by
+    /// instruction.
+    pub(super) starts: Vec<(InstructionId, Span)>,
     pub(super) constants: Vec<Value>,
-    pub(super) children: Vec<NodeId>,
+    pub(super) children: Vec<InstructionId>,
     pub(super) fors: Vec<For>,
     pub(super) calls: Vec<Call>,
     pub(super) broken: Vec<Vec<Diagnostic>>,
-    /// The types that second arguments of `convert` name.
+    /// The type arguments of `convert` calls.
     pub(super) types: Vec<Result<Type, Vec<Diagnostic>>>,
-    /// The number of local variables that are alive at once.
+    /// The maximum number of live local variables.
     pub(super) locals: u32,
-    /// How many expressions are in each other at most.
+    /// The maximum nesting depth of expressions.
     pub(super) depth: u32,
 }
 
 impl Code {
-    pub(crate) fn node(&self, id: NodeId) -> Node {
+    pub(crate) fn instruction(&self, id: InstructionId) -> Instruction {
         self.nodes[id.0 as usize]
     }
 
-    /// The place of a node.
-    pub(crate) fn span(&self, id: NodeId) -> Span {
+    pub(crate) fn span(&self, id: InstructionId) -> Span {
         self.spans[id.0 as usize]
     }
 
-    /// The beginning of a node, which messages underline where the whole would be too much
-    /// (reference: `Expression.StartRange`).
-    pub(crate) fn start_span(&self, mut id: NodeId) -> Span {
+    /// Returns the part to underline when the whole expression would be too long (Go:
+    /// `Expression.StartRange`).
+    pub(crate) fn start_span(&self, mut id: InstructionId) -> Span {
         loop {
-            id = match self.node(id) {
-                Node::Parenthesised(inner) => inner,
-                Node::Binary { first, .. } => first,
-                Node::Conditional(list) => self.list(list)[0],
-                Node::Call(call) => return self.call(call).start_span,
-                Node::Path { steps, .. } => {
+            id = match self.instruction(id) {
+                Instruction::Parenthesised(inner) => inner,
+                Instruction::Binary { first, .. } => first,
+                Instruction::Conditional(list) => self.list(list)[0],
+                Instruction::Call(call) => return self.call(call).start_span,
+                Instruction::Path { steps, .. } => {
                     return match self.steps(steps).last() {
                         Some((Step::Index(_) | Step::Splat { .. }, span)) => *span,
                         _ => self.span(id),
@@ -175,12 +175,11 @@ impl Code {
         }
     }
 
-    /// The steps of a path, each with its place.
     pub(crate) fn steps(&self, steps: Steps) -> &[(Step, Span)] {
         &self.steps[steps.start as usize..(steps.start + steps.len) as usize]
     }
 
-    pub(crate) fn operations(&self, rest: Operations) -> &[(Binary, NodeId)] {
+    pub(crate) fn operations(&self, rest: Operations) -> &[(Binary, InstructionId)] {
         &self.operations[rest.start as usize..(rest.start + rest.len) as usize]
     }
 
@@ -188,11 +187,14 @@ impl Code {
         &self.constants[at as usize]
     }
 
-    pub(crate) fn list(&self, list: List) -> &[NodeId] {
+    pub(crate) fn list(&self, list: List) -> &[InstructionId] {
         &self.children[list.start as usize..(list.start + list.len) as usize]
     }
 
-    pub(crate) fn pairs(&self, pairs: Pairs) -> impl ExactSizeIterator<Item = (NodeId, NodeId)> {
+    pub(crate) fn pairs(
+        &self,
+        pairs: Pairs,
+    ) -> impl ExactSizeIterator<Item = (InstructionId, InstructionId)> {
         self.list(pairs.0).chunks_exact(2).map(|pair| (pair[0], pair[1]))
     }
 
@@ -204,7 +206,6 @@ impl Code {
         &self.calls[at as usize]
     }
 
-    /// The type that a call of `convert` names, or what is wrong with it.
     pub(crate) fn type_argument(&self, call: &Call) -> Option<&Result<Type, Vec<Diagnostic>>> {
         call.ty.map(|at| &self.types[at as usize])
     }
@@ -220,10 +221,10 @@ impl Code {
 
 #[cfg(test)]
 mod tests {
-    use super::Node;
+    use super::Instruction;
 
     #[test]
-    fn a_node_takes_16_bytes() {
-        assert_eq!(size_of::<Node>(), 16);
+    fn an_instruction_takes_16_bytes() {
+        assert_eq!(size_of::<Instruction>(), 16);
     }
 }

@@ -1,42 +1,41 @@
-//! Functions that measure text and take it apart.
+//! Measuring, slicing and searching strings. Lengths count grapheme clusters.
 
 use strata_value::{Bound, Kind, Refinements, Type, Unknown, Value};
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::argument::{check_size, text, whole};
-use super::unicode::{behind, clusters, one_byte_each};
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "strlen",
-        "Counts the characters of a text, as a reader sees them (grapheme clusters).",
-        &[Parameter::new("str", ParameterType::String, "The text to measure.")
+        "Returns the number of characters (grapheme clusters) in a string.",
+        &[Parameter::new("str", ParameterType::String, "The string to measure.")
             .or_unknown()
             .or_dynamic()],
         Body::Fixed(ParameterType::Number, strlen),
     ),
     Builtin::new(
         "strrev",
-        "Puts the characters of a text in reverse order.",
-        &[Parameter::new("str", ParameterType::String, "The text to reverse.").or_dynamic()],
+        "Reverses the characters of a string.",
+        &[Parameter::new("str", ParameterType::String, "The string to reverse.").or_dynamic()],
         Body::Fixed(ParameterType::String, strrev),
     ),
     Builtin::new(
         "substr",
-        "Takes a part of a text.",
+        "Returns a substring.",
         &[
-            Parameter::new("str", ParameterType::String, "The text to take from.").or_dynamic(),
+            Parameter::new("str", ParameterType::String, "The source string.").or_dynamic(),
             Parameter::new(
                 "offset",
                 ParameterType::Number,
-                "Where the part begins, in characters from 0; from the end if negative.",
+                "The zero-based start, in characters. Negative offsets count from the end.",
             )
             .or_dynamic(),
             Parameter::new(
                 "length",
                 ParameterType::Number,
-                "The greatest number of characters; negative for all that follow.",
+                "The maximum number of characters, or a negative number for the rest of the string.",
             )
             .or_dynamic(),
         ],
@@ -44,16 +43,16 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "chomp",
-        "Removes all line ends from the end of a text.",
-        &[Parameter::new("str", ParameterType::String, "The text to shorten.")],
+        "Removes trailing line breaks from a string.",
+        &[Parameter::new("str", ParameterType::String, "The string to trim.")],
         Body::Fixed(ParameterType::String, chomp),
     ),
     Builtin::new(
         "indent",
-        "Indents every line of a text but the first.",
+        "Indents every line of a string except the first.",
         &[
             Parameter::new("spaces", ParameterType::Number, "The number of spaces to add."),
-            Parameter::new("str", ParameterType::String, "The text to indent."),
+            Parameter::new("str", ParameterType::String, "The string to indent."),
         ],
         Body::Fixed(ParameterType::String, indent),
     ),
@@ -63,14 +62,13 @@ pub(super) fn strlen(args: &[Value]) -> Result<Value, FunctionError> {
     let Some(Kind::Unknown(unknown)) = args.first().map(Value::kind) else {
         return Ok(count(clusters(text(args, 0)?)));
     };
-    // A text that begins so has at least as many characters.
+    // The string is at least as long as its known prefix.
     let prefix = unknown.refinements.string_prefix.as_deref().unwrap_or_default();
     let least = Bound { limit: count(clusters(prefix)), inclusive: true };
     let refinements = Refinements { number_min: Some(least), ..Refinements::default() };
     Ok(Value::unknown(Unknown { ty: Type::Number, refinements }))
 }
 
-/// A number of characters.
 fn count(clusters: usize) -> Value {
     Value::count(i64::try_from(clusters).unwrap_or(i64::MAX))
 }
@@ -93,13 +91,12 @@ fn substr(args: &[Value]) -> Result<Value, FunctionError> {
     } else if length == 0 {
         return Ok(Value::string(""));
     }
-    let rest = &text[behind(text, size(offset)).unwrap_or(text.len())..];
-    // From the end, a length of 0 means all that follow: so the reference has it.
-    let end = if length > 0 { behind(rest, size(length)) } else { None };
+    let rest = &text[cluster_offset(text, size(offset)).unwrap_or(text.len())..];
+    // As in go-cty, a negative offset with a length of 0 selects the rest of the string.
+    let end = if length > 0 { cluster_offset(rest, size(length)) } else { None };
     Ok(Value::string(&rest[..end.unwrap_or(rest.len())]))
 }
 
-/// A number that is not negative as a size.
 fn size(number: i64) -> usize {
     usize::try_from(number).unwrap_or(usize::MAX)
 }
@@ -114,10 +111,72 @@ fn indent(args: &[Value]) -> Result<Value, FunctionError> {
     let Ok(spaces) = usize::try_from(spaces) else {
         return Err(FunctionError::new("`spaces` must not be negative"));
     };
-    // A single line is not indented, but too many spaces are an error all the same.
+    // Too many spaces are an error even for a single line, which is not indented.
     let lines = text.bytes().filter(|byte| *byte == b'\n').count().max(1);
     check_size(lines.checked_mul(spaces).and_then(|added| added.checked_add(text.len())))?;
     Ok(Value::string(text.replace('\n', &format!("\n{}", " ".repeat(spaces)))))
+}
+
+/// CRLF is the only ASCII grapheme cluster longer than one byte.
+pub(super) fn one_byte_each(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii() && byte != b'\r')
+}
+
+pub(super) fn clusters(text: &str) -> usize {
+    if one_byte_each(text) { text.len() } else { text.graphemes(true).count() }
+}
+
+/// Returns the byte offset after `count` grapheme clusters, or `None` if there are fewer.
+pub(super) fn cluster_offset(text: &str, count: usize) -> Option<usize> {
+    if one_byte_each(text) {
+        return (count <= text.len()).then_some(count);
+    }
+    let ends = text.grapheme_indices(true).map(|(start, cluster)| start + cluster.len());
+    std::iter::once(0).chain(ends).nth(count)
+}
+
+const HAYSTACK: Parameter<'static> =
+    Parameter::new("str", ParameterType::String, "The string to search.");
+
+pub(super) const TERRAFORM: &[Builtin] = &[
+    Builtin::new(
+        "startswith",
+        "Returns whether a string starts with a prefix.",
+        &[HAYSTACK.or_unknown(), Parameter::new("prefix", ParameterType::String, "The prefix.")],
+        Body::Fixed(ParameterType::Bool, starts_with),
+    ),
+    Builtin::new(
+        "endswith",
+        "Returns whether a string ends with a suffix.",
+        &[HAYSTACK, Parameter::new("suffix", ParameterType::String, "The suffix.")],
+        Body::Fixed(ParameterType::Bool, |args| {
+            Ok(Value::bool(text(args, 0)?.ends_with(text(args, 1)?)))
+        }),
+    ),
+    Builtin::new(
+        "strcontains",
+        "Returns whether a string contains a substring.",
+        &[HAYSTACK, Parameter::new("substr", ParameterType::String, "The substring to look for.")],
+        Body::Fixed(ParameterType::Bool, |args| {
+            Ok(Value::bool(text(args, 0)?.contains(text(args, 1)?)))
+        }),
+    ),
+];
+
+fn starts_with(args: &[Value]) -> Result<Value, FunctionError> {
+    let prefix = text(args, 1)?;
+    if !matches!(args.first().map(Value::kind), Some(Kind::Unknown(_))) {
+        return Ok(Value::bool(text(args, 0)?.starts_with(prefix)));
+    }
+    // An unknown string may have a known prefix.
+    let known = args[0].known_prefix();
+    Ok(if known.starts_with(prefix) {
+        Value::bool(true)
+    } else if prefix.starts_with(known) {
+        Value::unknown_not_null(strata_value::Type::Bool)
+    } else {
+        Value::bool(false)
+    })
 }
 
 #[cfg(test)]
@@ -130,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_are_counted_in_grapheme_clusters() {
+    fn substr_counts_grapheme_clusters() {
         assert_eq!(part("hello", 1, 3), "ell");
         assert_eq!(part("hello", -3, 2), "ll");
         assert_eq!(part("hello", -10, 2), "he");
@@ -143,8 +202,8 @@ mod tests {
     }
 
     #[test]
-    fn from_the_end_a_length_of_zero_is_all_that_follow() {
-        // go-cty tests for a length of 0 only where the offset is not negative.
+    fn negative_offset_with_zero_length_takes_the_rest() {
+        // go-cty checks for a length of 0 only if the offset is not negative.
         assert_eq!(part("hello", -3, 0), "llo");
     }
 
@@ -160,7 +219,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn two_parts_are_the_whole(text in ".*", at in 0i64..12) {
+        fn substrings_concatenate_to_the_original(text in ".*", at in 0i64..12) {
             let (start, end) = (part(&text, 0, at), part(&text, at, -1));
             proptest::prop_assert_eq!(start + &end, text);
         }

@@ -1,4 +1,4 @@
-//! Functions that list what is in maps and objects.
+//! Listing the keys and values of maps and objects.
 
 use strata_value::{Kind, Map, Seq, Type, Value};
 
@@ -9,7 +9,7 @@ use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 pub(super) const TABLE: &[Builtin] = &[
     Builtin::new(
         "keys",
-        "Gives the keys of a map, or the names of the attributes of an object, sorted.",
+        "Returns the sorted keys of a map or object.",
         &[Parameter::new("inputMap", ParameterType::Any, "The map or object.")
             .or_unknown()
             .or_marked()],
@@ -17,7 +17,7 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
     Builtin::new(
         "values",
-        "Gives the elements of a map or object in the order of their keys.",
+        "Returns the values of a map or object, sorted by key.",
         &[Parameter::new("mapping", ParameterType::Any, "The map or object.").or_marked()],
         Body::Computed { result: values_type, body: values },
     ),
@@ -37,7 +37,7 @@ fn keys(args: &[Value]) -> Result<Value, FunctionError> {
         Kind::Map(map) => strings(sorted_keys(map)),
         Kind::Object(map) => Value::tuple(sorted_keys(map)),
         Kind::Unknown(unknown) => match &unknown.ty {
-            // What is not known of an object are its attributes, not their names.
+            // The type of an unknown object still gives its attribute names.
             Type::Object(object) => {
                 Value::tuple(object.iter().map(|(name, _)| name.to_value()).collect::<Vec<_>>())
             }
@@ -57,7 +57,7 @@ fn sorted_keys(map: &Map) -> Vec<Value> {
             }
             names.into_iter().map(Value::string).collect()
         }
-        // No map of HCL has keys that are no text.
+        // Maps built by HCL have only string keys.
         None => map.sorted().into_iter().map(|entry| entry.key.to_value()).collect(),
     }
 }

@@ -1,4 +1,4 @@
-//! Where the value of a specification stands.
+//! Locating the source of a decoded value.
 
 use strata_diagnostics::Span;
 
@@ -6,8 +6,8 @@ use super::Spec;
 use crate::body::{Body, Content, Label};
 
 impl Spec {
-    /// The place of what a specification is decoded from; where that is missing, the place where it
-    /// could stand. Best for a single attribute or block.
+    /// Returns the location that the spec reads, or where a missing item belongs. This is most
+    /// precise for a single attribute or block.
     pub fn span(&self, body: &Body<'_>) -> Span {
         let (content, _, _) = body.partial_content(&self.schema());
         self.span_in(&content, &[])
@@ -45,7 +45,7 @@ impl Spec {
         }
     }
 
-    /// The labels of a block that the specification of its body may ask for.
+    /// Returns the labels that are available to the nested spec.
     pub(super) fn own_labels<'b, 't>(&self, labels: &'b [Label<'t>]) -> &'b [Label<'t>] {
         match self {
             Self::BlockMap(spec) | Self::BlockObject(spec) => {
