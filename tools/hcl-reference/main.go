@@ -1,9 +1,9 @@
 // Evaluates expressions with the reference implementation of HCL.
 //
-// Reads one JSON object a line: first {"vars": {name: {"type", "value"}}}, then one {"src"} for each
-// expression ({"src", "template": true} for a template). Answers each with a line: {"type", "value"},
-// or {"errors": [{"summary", "start"}]}. Types, values and places are written as in
-// conformance/hcl/README.md.
+// The input has one JSON object per line. The first is {"vars": {name: {"type", "value"}}}. Each later
+// line is {"src"} for an expression or {"src", "template": true} for a template, and produces one line
+// of output: {"type", "value"} or {"errors": [{"summary", "start"}]}. conformance/hcl/README.md
+// describes the encoding of types, values and locations.
 package main
 
 import (
@@ -51,7 +51,7 @@ func main() {
 }
 
 func evaluate(line request, context *hcl.EvalContext) (answer map[string]any) {
-	// A crash of the reference is an error of the expression.
+	// Report a panic in the reference as an evaluation error.
 	defer func() {
 		if cause := recover(); cause != nil {
 			summary := fmt.Sprint("crash: ", cause)

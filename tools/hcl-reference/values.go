@@ -87,7 +87,7 @@ func decode(value any, ty cty.Type) cty.Value {
 			return cty.MapVal(values)
 		}
 	}
-	panic("a value of a type that variables do not have: " + ty.GoString())
+	panic("unsupported variable type: " + ty.GoString())
 }
 
 func refine(value cty.Value, refinements map[string]any) cty.Value {
@@ -242,7 +242,7 @@ func encodeRange(value cty.Value) map[string]any {
 	return out
 }
 
-// A decimal where it is exact, else the exact value in hexadecimal beside the shortest decimal.
+// encodeNumber returns an exact decimal if possible, or else the shortest decimal plus exact hexadecimal.
 func encodeNumber(number *big.Float) any {
 	if number.IsInf() {
 		if number.Signbit() {

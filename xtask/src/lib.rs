@@ -1,4 +1,4 @@
-//! Tasks of the repository: conformance with the reference implementations, comparison with a live one.
+//! Development tasks that compare Strata with the reference implementations.
 
 pub mod compare;
 pub mod conformance;

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use xtask::{compare, conformance};
 
-/// Tasks of the repository.
+/// Development tasks for Strata
 #[derive(Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask")]
 struct Cli {
@@ -16,29 +16,30 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Task {
-    /// Runs the conformance suites below a directory and compares with `conformance.toml`.
+    /// Run the conformance suites and check the results against `conformance.toml`
     Conformance {
-        /// The directory of suites (default: `conformance`, and `../shared/conformance` for what is not there).
+        /// Directory of suites (default: `conformance`, then `../shared/conformance`)
         dir: Option<PathBuf>,
-        /// Only these suites (`hiera5`, `bugs`, `hcl/bodies`, …).
+        /// Run only this suite, for example `hiera5` or `hcl/bodies` (repeatable)
         #[arg(long = "suite", value_name = "NAME")]
         suites: Vec<String>,
-        /// Checks a corpus of real HCL files (`../shared/corpus/hcl`); other suites only if named.
+        /// Check a corpus of real HCL files, such as `../shared/corpus/hcl`; other suites run only
+        /// if named
         #[arg(long, value_name = "DIR")]
         corpus: Option<PathBuf>,
-        /// Tells each case that fails, with what was expected and what came.
+        /// Print the expected and actual result of each failing case
         #[arg(long)]
         failures: bool,
     },
-    /// Evaluates random expressions with Strata and with the reference, which needs Go.
+    /// Compare Strata with hashicorp/hcl on random expressions (requires Go)
     Compare {
-        /// The number of expressions.
+        /// Number of expressions
         #[arg(long, default_value_t = 100_000)]
         count: usize,
-        /// Where the random numbers begin.
+        /// Random seed
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// The most differences that are shown.
+        /// Maximum number of differences to print
         #[arg(long, default_value_t = 20)]
         show: usize,
     },

@@ -1,5 +1,5 @@
-//! Our explanations against those that Puppet 7 printed (`conformance/hiera5/explain`): the same
-//! levels with the same places, the same outcome of each, the same strategy, the same value.
+//! Compares Strata's explanations with Puppet 7's (`conformance/hiera5/explain`). The levels,
+//! paths, outcomes, strategy and value must all match.
 
 mod recording;
 
@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use recording::{Outcome as Recorded, Recording};
+use strata_files::Disk;
 use strata_hiera::{
-    Dialect, Explanation, Layer, Layout, LevelReport, LookupKey, MapScope, Node, Outcome, Query,
+    Dialect, Explanation, Host, Layer, Layout, LevelReport, LookupKey, MapScope, Outcome, Query,
     StrategySource, Tree,
 };
-use strata_sources::Files;
 use strata_value::{Map, Marks, Value, json};
 
 fn directory() -> PathBuf {
@@ -21,10 +21,10 @@ fn directory() -> PathBuf {
 fn check(name: &str) {
     for dialect in [Dialect::Puppet7, Dialect::Puppet8, Dialect::Hiera] {
         let site = Site::new();
-        let node = site.node(dialect);
+        let host = site.host(dialect);
         let recording = Recording::read(&directory().join(name));
         let key = LookupKey::parse(&recording.key, dialect).unwrap();
-        let explanation = node.explain(&key, &Query::default());
+        let explanation = host.explain(&key, &Query::default());
         compare(&explanation, &recording, &site);
     }
 }
@@ -32,14 +32,14 @@ fn check(name: &str) {
 #[track_caller]
 fn compare(ours: &Explanation, recording: &Recording, site: &Site) {
     for (at, theirs) in recording.levels.iter().enumerate() {
-        let level = ours.levels.get(at).unwrap_or_else(|| panic!("we lack {theirs:?}"));
+        let level = ours.levels.get(at).unwrap_or_else(|| panic!("missing level {theirs:?}"));
         assert_eq!(layer(level), theirs.layer, "layer of level {at}");
         assert_eq!(level.name, theirs.name, "name of level {at}");
-        assert_eq!(site.puppets(level.place.as_deref().unwrap()), theirs.path);
+        assert_eq!(site.recorded_path(level.place.as_deref().unwrap()), theirs.path);
         let template = theirs.original.rsplit_once("/data/").map_or(&*theirs.original, |(_, t)| t);
         assert_eq!(level.template, template, "template of {}", theirs.path);
         let same = match theirs.outcome {
-            // A level whose value leads to an error has the key, but has not won.
+            // A level whose value causes an error has the key but does not win.
             Recorded::Found if ours.result.is_err() => {
                 matches!(level.outcome, Outcome::Present(_))
             }
@@ -49,7 +49,7 @@ fn compare(ours: &Explanation, recording: &Recording, site: &Site) {
         };
         assert!(same, "{}: {:?}, recorded {:?}", theirs.path, level.outcome, theirs.outcome);
     }
-    // Puppet stops where the key is found; we say of the levels below what is hidden in them.
+    // Puppet stops at the level that has the key. Strata also lists the shadowed levels.
     for level in &ours.levels[recording.levels.len()..] {
         let hidden = !matches!(level.outcome, Outcome::Won(_) | Outcome::Merged(_));
         assert!(hidden && recording.value.is_some(), "not recorded: {level:?}");
@@ -64,11 +64,10 @@ fn compare(ours: &Explanation, recording: &Recording, site: &Site) {
             assert_eq!(json::write(&value, &json::Options::default()).unwrap(), *expected);
         }
         (Ok(None), None) => assert!(recording.error.is_none(), "{:?}", recording.error),
-        (Err(findings), None) => {
-            let theirs = recording.error.as_deref().unwrap_or_else(|| panic!("{findings:?}"));
+        (Err(errors), None) => {
+            let theirs = recording.error.as_deref().unwrap_or_else(|| panic!("{errors:?}"));
             assert!(theirs.contains("Recursive lookup"), "recorded: {theirs}");
-            let message = &findings.iter().next().unwrap().message;
-            assert!(message.contains("loop detected"), "{message}");
+            assert_eq!(errors.iter().next().unwrap().code, "hiera-recursion");
         }
         (ours, theirs) => panic!("{ours:?}, recorded {theirs:?}"),
     }
@@ -92,13 +91,13 @@ impl Site {
     fn new() -> Self {
         let root = directory().join("site").canonicalize().unwrap();
         let path = |name: &str| root.join(name).to_string_lossy().into_owned();
-        let tree = Tree::new(
+        let tree = Tree::from_layout(
             Layout {
                 global: Some(path("puppet/hiera.yaml")),
                 environment: Some(path("code/environments/production/hiera.yaml")),
                 module_path: vec![path("code/environments/production/modules")],
             },
-            Arc::new(Files::unconfined()),
+            Arc::new(Disk::unconfined()),
         );
         let facts = std::fs::read_to_string(root.join("facts.json")).unwrap();
         let facts = json::parse(&facts).unwrap();
@@ -107,12 +106,12 @@ impl Site {
         Self { root, tree, scope }
     }
 
-    fn node(&self, dialect: Dialect) -> Node<'_> {
-        Node::new(&self.tree, &self.scope, dialect)
+    fn host(&self, dialect: Dialect) -> Host<'_> {
+        Host::new(&self.tree, &self.scope, dialect)
     }
 
-    /// The path as it was on the machine of the recordings.
-    fn puppets(&self, path: &str) -> String {
+    /// Translates a path to the one used in the recordings.
+    fn recorded_path(&self, path: &str) -> String {
         let relative = Path::new(path).strip_prefix(&self.root).unwrap();
         format!("/etc/puppetlabs/{}", relative.display())
     }
@@ -178,7 +177,7 @@ fn explain_options_only() {
     let site = Site::new();
     let recording = Recording::read(&directory().join("09-explain-options-only.txt"));
     let key = LookupKey::parse(&recording.key, Dialect::Puppet7).unwrap();
-    let options = site.node(Dialect::Puppet7).lookup_options(&key).unwrap();
+    let options = site.host(Dialect::Puppet7).lookup_options(&key).unwrap();
     let options = json::write(&Value::map(options), &json::Options::default()).unwrap();
     assert_eq!(options, recording.value.unwrap());
 }

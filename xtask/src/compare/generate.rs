@@ -1,12 +1,12 @@
-//! Random expressions, well typed for the most part.
+//! Generates random, mostly well-typed expressions.
 
 use strata_eval::{Function, ParameterType, functions};
 use strata_value::Key;
 
-/// Operations within each other.
+/// The maximum nesting depth of operations.
 const MAX_DEPTH: u32 = 4;
 
-/// What an expression should be.
+/// The intended type of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Want {
     Number,
@@ -16,36 +16,34 @@ enum Want {
     Sequence,
     /// A map or object.
     Mapping,
-    /// Anything.
     Any,
 }
 
 use Want::{Any, Bool, Mapping, Number, Sequence, Text};
 
-/// Makes expressions from a seed: the same on every run.
+/// Generates expressions deterministically from a seed.
 #[derive(Debug)]
 pub(super) struct Generator {
     state: u64,
-    /// The names of `for` variables in sight.
+    /// The `for` variables in scope.
     locals: Vec<&'static str>,
     functions: Vec<&'static str>,
 }
 
 impl Generator {
     pub(super) fn new(seed: u64) -> Self {
-        // Logarithms and powers of floats differ in their last digit between machines.
+        // The last digit of `log` and `pow` differs between machines.
         let named = functions::reference().names().into_iter();
         let functions = named.filter(|name| !matches!(*name, "log" | "pow")).collect();
         Self { state: seed, locals: Vec::new(), functions }
     }
 
-    /// The next expression.
     pub(super) fn expression(&mut self) -> String {
         self.locals.clear();
         self.any(Any, 0)
     }
 
-    /// splitmix64.
+    /// Returns a random number below `n`, using splitmix64.
     fn below(&mut self, n: usize) -> usize {
         self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut z = self.state;
@@ -58,7 +56,7 @@ impl Generator {
         words[self.below(words.len())]
     }
 
-    /// An expression that should be what is wanted; one in twelve is not.
+    /// Generates an expression of type `want`, or of a random type one time in twelve.
     fn any(&mut self, want: Want, depth: u32) -> String {
         let want = match want {
             Any => [Number, Text, Bool, Sequence, Mapping][self.below(5)],
@@ -160,7 +158,7 @@ impl Generator {
         format!("({condition} ? {a} : {b})")
     }
 
-    /// A call of a function, with arguments of the types of its parameters.
+    /// Generates a call whose arguments match the parameter types.
     fn call(&mut self, want: Want, depth: u32) -> String {
         let names: &[&'static str] = match want {
             Number if self.below(2) == 0 => {
@@ -259,7 +257,7 @@ impl Generator {
         }
     }
 
-    /// An operand behind which a step may stand.
+    /// Generates an operand that an index or attribute access can follow.
     fn base(&mut self, want: Want, depth: u32) -> String {
         format!("({})", self.any(want, depth + 1))
     }
@@ -340,7 +338,8 @@ impl Generator {
         }
     }
 
-    /// `for` with its variables in sight of the body, which gives the opening bracket and the rest.
+    /// Generates a `for` expression. `body` runs with the loop variables in scope, and returns the
+    /// opening bracket and everything after the colon.
     fn for_over(
         &mut self,
         collection: &str,

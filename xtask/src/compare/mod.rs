@@ -1,9 +1,8 @@
-//! `cargo xtask compare`: random expressions, evaluated by Strata and by the reference.
+//! `cargo xtask compare`: evaluates random expressions with Strata and hashicorp/hcl.
 //!
-//! The reference is the program in `tools/hcl-reference`, which needs Go. Expressions are made from a
-//! seed, well typed for the most part. What must agree is what `conformance/hcl/README.md` says:
-//! success or failure, on success type, value, marks and refinements, on failure the place of the
-//! first error.
+//! The reference runs in `tools/hcl-reference`, which requires Go. The comparison follows
+//! `conformance/hcl/README.md`. Either both succeed with the same type, value, marks and
+//! refinements, or both report their first error at the same location.
 
 mod generate;
 mod reference;
@@ -16,42 +15,44 @@ use strata_eval::{Program, Scope};
 use strata_syntax::{Positions, parse_expression};
 use strata_value::Map;
 
-use crate::conformance::{MarkNames, Tolerance, all_functions, compare_typed, read_typed};
+use crate::conformance::{
+    MarkNames, Mismatch, Tolerance, all_functions, compare_detailed, read_typed,
+};
 use generate::Generator;
 use reference::Reference;
 
-/// What to compare.
+/// Options for [`run`].
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
     /// The number of expressions.
     pub count: usize,
-    /// Where the random numbers begin.
+    /// The random seed.
     pub seed: u64,
 }
 
-/// A difference that was found.
+/// An expression on which Strata and the reference disagree.
 #[derive(Debug)]
 pub struct Difference {
     /// The expression.
     pub source: String,
-    /// What each of the two says.
+    /// Both results.
     pub detail: String,
 }
 
-/// What a comparison gave.
+/// The result of [`run`].
 #[derive(Debug, Default)]
 pub struct Outcome {
-    /// The expressions that have a value.
+    /// The number of expressions with matching values.
     pub values: usize,
-    /// The expressions that have an error.
+    /// The number of expressions with matching errors.
     pub errors: usize,
-    /// The expressions in which a known difference shows.
+    /// The number of expressions that hit a known difference.
     pub known: usize,
-    /// Those that differ.
+    /// The unexpected differences.
     pub differences: Vec<Difference>,
 }
 
-/// Compares expressions until all are done.
+/// Generates and compares `options.count` expressions.
 pub fn run(options: Options) -> Result<Outcome, String> {
     let mut reference = Reference::start(&variables())?;
     let mut marks = MarkNames::default();
@@ -66,16 +67,18 @@ pub fn run(options: Options) -> Result<Outcome, String> {
     for _ in 0..options.count {
         let source = generator.expression();
         let Ok(theirs) = reference.ask(&json!({ "src": source })) else {
-            // It ran out of memory: nothing can be compared.
+            // The reference ran out of memory, so there is nothing to compare.
             reference = Reference::start(&variables())?;
             outcome.known += 1;
             continue;
         };
         let compared = AssertUnwindSafe(|| compare(&source, &scope, &theirs, &mut marks));
-        let result = catch_unwind(compared).unwrap_or_else(|_| Err("a panic".to_owned()));
+        let result = catch_unwind(compared).unwrap_or_else(|_| Err("panicked".to_owned().into()));
         match (result, theirs["errors"].is_array()) {
-            (Err(detail), _) if is_known(&source, &detail) => outcome.known += 1,
-            (Err(detail), _) => outcome.differences.push(Difference { source, detail }),
+            (Err(mismatch), _) if is_known(&source, &mismatch) => outcome.known += 1,
+            (Err(Mismatch { detail, .. }), _) => {
+                outcome.differences.push(Difference { source, detail });
+            }
             (Ok(()), true) => outcome.errors += 1,
             (Ok(()), false) => outcome.values += 1,
         }
@@ -83,7 +86,7 @@ pub fn run(options: Options) -> Result<Outcome, String> {
     Ok(outcome)
 }
 
-/// The variables of all expressions, by name.
+/// The variables that generated expressions can use.
 fn variables() -> Json {
     json!({
         "n": { "type": "number", "value": "3" },
@@ -123,30 +126,31 @@ fn variables() -> Json {
     })
 }
 
-/// Compares one expression.
 fn compare(
     source: &str,
     scope: &Scope<'_>,
     theirs: &Json,
     marks: &mut MarkNames,
-) -> Result<(), String> {
+) -> Result<(), Mismatch> {
     let tree = parse_expression(source);
     let first = &theirs["errors"][0];
     if let Some(error) = tree.errors().first() {
         return match theirs["phase"].as_str() {
             Some("parse") => Ok(()),
-            _ => Err(format!("only Strata has an error in the text: {:?}", error.kind)),
+            _ => Err(format!("only Strata reports a syntax error: {:?}", error.kind).into()),
         };
     }
     if theirs["phase"] == "parse" {
-        return Err(format!("only the reference has an error in the text: {first}"));
+        return Err(format!("only the reference reports a syntax error: {first}").into());
     }
     let sources = SourceMap::default();
     let file = sources.add("expression", tree.text().clone());
     match (Program::of_tree(&tree, &file).evaluate(scope), theirs["errors"].is_array()) {
-        (Ok(value), false) => compare_typed(&value, theirs, marks, Tolerance::default()),
-        (Ok(_), true) => Err(format!("only the reference has an error: {first}")),
-        (Err(errors), false) => Err(format!("only Strata has an error: {}", errors[0].message)),
+        (Ok(value), false) => compare_detailed(&value, theirs, marks, Tolerance::default()),
+        (Ok(_), true) => Err(format!("only the reference reports an error: {first}").into()),
+        (Err(errors), false) => {
+            Err(format!("only Strata reports an error: {}", errors[0].message).into())
+        }
         (Err(errors), true) => {
             let start = errors[0].primary.as_ref().map(|label| label.span.start - file.base());
             let Some(start) = start else { return Ok(()) };
@@ -155,20 +159,21 @@ fn compare(
             if wanted.0.is_none() || wanted == (Some(mine.line.into()), Some(mine.column.into())) {
                 return Ok(());
             }
-            let told = (&errors[0].message, mine.line, mine.column);
-            Err(format!("the first error is {told:?}, in the reference {first}"))
+            let ours = (&errors[0].message, mine.line, mine.column);
+            Err(format!("the first error is {ours:?}, but the reference reports {first}").into())
         }
     }
 }
 
-/// Whether a difference is one of those that are known. The published version of the reference differs
-/// from the one that made the vectors, which decide:
+/// The published reference differs from the version that recorded the vectors, and Strata follows
+/// the vectors. The two versions disagree on:
 ///
-/// * how much of the beginning of an unknown text is certain (`safe_prefix` in `strata-value`), and so
-///   how long it is at least;
-/// * what is known of an unknown collection that is converted.
-fn is_known(source: &str, detail: &str) -> bool {
-    let is_about_texts = detail.contains("\"prefix\"") || source.contains("strlen");
-    detail.contains("unknown with")
-        && (is_about_texts || source.contains("convert") && detail.ends_with("recorded {}"))
+/// * the known prefix of an unknown string (`safe_prefix` in `strata-value`), and therefore its
+///   minimum length;
+/// * the refinements that an unknown collection keeps after conversion.
+fn is_known(source: &str, mismatch: &Mismatch) -> bool {
+    let Some(theirs) = &mismatch.refinements else { return false };
+    theirs.get("prefix").is_some()
+        || source.contains("strlen")
+        || source.contains("convert") && *theirs == json!({})
 }

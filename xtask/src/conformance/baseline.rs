@@ -1,4 +1,4 @@
-//! `conformance.toml`: the figures that must be reached, and the differences that are wanted.
+//! Reads `conformance.toml`: the required pass counts and the known differences.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,14 +8,13 @@ use serde::Deserialize;
 
 use super::Suite;
 
-/// The recorded figures and differences.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Baseline {
-    /// For each suite the share of cases that must pass.
+    /// The required pass rate of each suite.
     #[serde(default)]
     suite: BTreeMap<String, Figure>,
-    /// The cases in which Strata differs on purpose.
+    /// Cases in which Strata is known to differ.
     #[serde(default)]
     difference: Vec<Difference>,
 }
@@ -41,20 +40,20 @@ impl Baseline {
         toml::from_str(&text).map_err(|e| format!("{}: {e}", path.display()))
     }
 
-    /// Why a case differs on purpose.
+    /// Returns the reason for a known difference.
     pub(super) fn reason(&self, suite: &str, case: &str) -> Option<&str> {
         let found = self.difference.iter().find(|d| d.suite == suite && d.case == case);
         found.map(|difference| difference.reason.as_str())
     }
 
-    /// What is wrong with the figure of a suite. The same vectors must pass as often as recorded; of
-    /// other vectors of the suite, at least the same share.
+    /// Returns a message if the suite is below its baseline. Comparing rates instead of counts lets
+    /// the baseline apply to another set of vectors.
     pub(super) fn below(&self, suite: &Suite) -> Option<String> {
         let Some(figure) = self.suite.get(&suite.name) else {
-            return Some("conformance.toml has no figure for this suite".to_owned());
+            return Some("conformance.toml has no baseline for this suite".to_owned());
         };
         let passed = suite.total - suite.failures.len();
         let enough = passed * figure.total >= figure.passed * suite.total;
-        (!enough).then(|| format!("below the recorded {}/{}", figure.passed, figure.total))
+        (!enough).then(|| format!("below the baseline of {}/{}", figure.passed, figure.total))
     }
 }

@@ -1,14 +1,14 @@
-//! Suites of whole commands: what a user did, and what must come of it.
+//! The `cases` and `bugs` suites: end-to-end tests written as shell scripts.
 //!
-//! A case is a folder with a file `run`, a shell script that is executed in a scratch copy of the folder with
-//! `strata` first on the path. Beside it is what is expected; whatever has no file is not looked at:
+//! A case is a directory with a `run` script. The script runs in a temporary copy of the directory,
+//! with `strata` first on `PATH`. Optional files next to it describe the expected result:
 //!
 //! | file | content |
 //! | --- | --- |
-//! | `stdout` | the exact standard output, apart from newlines at its end |
-//! | `stderr` | a line for each text that standard error must contain, or after `!` must not contain |
-//! | `status` | the exit status; 0 without the file |
-//! | `why.md` | the rule, and the reason for it |
+//! | `stdout` | the exact standard output, ignoring trailing newlines |
+//! | `stderr` | required substrings, one per line; a leading `!` forbids the substring |
+//! | `status` | the exit status; defaults to 0 |
+//! | `why.md` | the rule under test and its rationale |
 
 use std::ffi::OsString;
 use std::fs;
@@ -16,18 +16,18 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::process::{Call, Finished, variable};
-use super::{Failure, Suite, program};
+use super::process::{self, Call, Finished, variable};
+use super::{Failure, Suite};
 
-/// The time that a case may take. Some work on large files, and a debug build is slow.
-const LIMIT: Duration = Duration::from_secs(120);
+/// The timeout for one case. Some cases process large files, and debug builds are slow.
+const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// What is not copied, since a script could read it: the expectations.
+/// These files are not copied, so that a script cannot read its own expectations.
 const EXPECTATIONS: [&str; 4] = ["stdout", "stderr", "status", "why.md"];
 
-/// Runs every folder below `dir` that has a file `run`.
+/// Runs every directory under `dir` that contains a `run` script.
 pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
-    let program = program::built()?;
+    let program = process::program()?;
     let mut cases = Vec::new();
     find(dir, &mut cases)?;
     cases.sort();
@@ -72,48 +72,53 @@ fn check(folder: &Path, program: &Path) -> Result<(), String> {
         directory: &case,
         environment: &environment(&home, &bin)?,
         umask: None,
-        limit: LIMIT,
+        limit: TIMEOUT,
     };
     compare(&call.run()?, folder)
 }
 
-/// The environment of this process, with a home and settings that are empty.
+/// Returns this process's environment with an empty home directory and no user configuration.
 fn environment(home: &Path, bin: &Path) -> Result<Vec<(OsString, OsString)>, String> {
     let inherited = std::env::var_os("PATH").unwrap_or_default();
     let paths = std::iter::once(bin.to_owned()).chain(std::env::split_paths(&inherited));
     let path = std::env::join_paths(paths).map_err(|e| e.to_string())?;
     let set = [variable("HOME", home), variable("PATH", path), variable("NO_COLOR", "1")];
     let cleared = ["XDG_CONFIG_HOME", "XDG_CACHE_HOME", "XDG_STATE_HOME"];
-    // Of a variable that is named twice the last value is taken.
+    // If a variable appears twice, the last value wins.
     Ok(std::env::vars_os().chain(cleared.map(|name| variable(name, ""))).chain(set).collect())
 }
 
 fn compare(finished: &Finished, folder: &Path) -> Result<(), String> {
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     let status = expected(folder, "status")?.unwrap_or_else(|| "0".to_owned());
     if finished.status.code().map(|code| code.to_string()).as_deref() != Some(status.trim()) {
-        wrong.push(format!("{}, not status {}", finished.ending(), status.trim()));
+        mismatches.push(format!(
+            "got {}, expected status {}",
+            finished.describe_status(),
+            status.trim()
+        ));
     }
     if let Some(stdout) = expected(folder, "stdout")?
         && stdout.trim_end_matches('\n') != finished.stdout.trim_end_matches('\n')
     {
-        wrong.push(format!("expected on standard output:\n{stdout}\nfound:\n{}", finished.stdout));
+        mismatches
+            .push(format!("expected on standard output:\n{stdout}\nfound:\n{}", finished.stdout));
     }
     for line in expected(folder, "stderr")?.unwrap_or_default().lines().filter(|l| !l.is_empty()) {
         match line.strip_prefix('!') {
             Some(text) if finished.stderr.contains(text) => {
-                wrong.push(format!("standard error has: {text}"));
+                mismatches.push(format!("unexpected in standard error: {text}"));
             }
             None if !finished.stderr.contains(line) => {
-                wrong.push(format!("standard error lacks: {line}"));
+                mismatches.push(format!("missing from standard error: {line}"));
             }
             _ => {}
         }
     }
-    if wrong.is_empty() {
+    if mismatches.is_empty() {
         return Ok(());
     }
-    Err(format!("{}\nstandard error:\n{}", wrong.join("\n"), finished.stderr))
+    Err(format!("{}\nstandard error:\n{}", mismatches.join("\n"), finished.stderr))
 }
 
 fn expected(folder: &Path, name: &str) -> Result<Option<String>, String> {
@@ -122,7 +127,7 @@ fn expected(folder: &Path, name: &str) -> Result<Option<String>, String> {
     file.is_file().then(read).transpose()
 }
 
-/// Copies a file, or a directory with all that is in it, into a directory.
+/// Recursively copies `from` into the directory `into`.
 fn copy(from: &Path, into: &Path) -> Result<(), String> {
     let Some(name) = from.file_name() else { return Ok(()) };
     let to = into.join(name);

@@ -1,63 +1,35 @@
-//! The conformance runner: vectors made by the reference implementations, against Strata.
+//! Checks Strata against vectors recorded from the reference implementations.
 
 mod baseline;
 mod cases;
-mod ccm_cli;
-mod ccm_env_output;
-mod ccm_expr;
-mod ccm_file_facts;
-mod ccm_gjson;
-mod ccm_jet;
-mod ccm_manifest;
-mod ccm_resolve;
-mod ccm_templates;
-mod ccm_url;
-mod ccm_value;
-mod ccm_vectors;
-mod expectation;
-mod hcl_attribute;
-mod hcl_bodies;
-mod hcl_corpus;
-mod hcl_decimal;
-mod hcl_edit;
-mod hcl_evaluate;
-mod hcl_format;
-mod hcl_places;
-mod hcl_schema;
-mod hcl_specsuite;
-mod hcl_static;
-mod hcl_structure;
-mod hcl_types;
-mod hcl_value;
-mod hcl_vectors;
+mod ccm;
+mod hcl;
 mod hiera5;
 mod manifest;
 mod process;
-mod program;
 mod site;
-mod web;
+mod vectors;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use baseline::Baseline;
-pub(crate) use hcl_evaluate::all_functions;
-pub(crate) use hcl_value::{MarkNames, Tolerance, compare_typed, read_typed};
-pub use program::use_program;
+pub(crate) use hcl::evaluate::all_functions;
+pub(crate) use hcl::value::{MarkNames, Mismatch, Tolerance, compare_detailed, read_typed};
+pub use process::use_program;
 
-/// What to run.
+/// Options for [`run`].
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// The directory of suites; without it the project's own copy, and the shared one for suites that it
-    /// does not have.
+    /// The directory of suites. Defaults to `conformance`, falling back to `../shared/conformance`.
     pub dir: Option<PathBuf>,
-    /// The names of the suites to run; empty: all that are found, or with a corpus none.
+    /// The suites to run. If empty, all available suites run, unless `corpus` is set.
     pub suites: Vec<String>,
-    /// A directory of real HCL files with the reference's findings.
+    /// A directory of real HCL files with the reference's results.
     pub corpus: Option<PathBuf>,
 }
 
-/// What a run gave.
+/// The result of [`run`].
 #[derive(Debug)]
 pub struct Report {
     suites: Vec<Suite>,
@@ -67,73 +39,74 @@ pub struct Report {
 /// The result of a suite.
 #[derive(Debug, Default)]
 pub struct Suite {
-    /// The name.
+    /// The suite's name, such as `hcl/bodies`.
     pub name: String,
     /// The number of cases.
     pub total: usize,
     /// The cases that failed.
     pub failures: Vec<Failure>,
-    /// What is not compared, if there is something to say about it.
+    /// Extra information, such as skipped cases.
     pub note: Option<String>,
 }
 
 /// A case that failed.
 #[derive(Clone, Debug)]
 pub struct Failure {
-    /// The case: `file/case/key` of its suite.
+    /// The case's name within its suite, such as `file/case/key`.
     pub case: String,
-    /// What was expected and what came.
+    /// The expected and actual results.
     pub detail: String,
 }
 
-/// A suite: its name, which is its path below the directory without the ending, and how it is run.
 type Runner = fn(&Path, &mut Suite) -> Result<(), String>;
+
+/// Each name is also the path of the suite's vectors, without an extension.
 const SUITES: &[(&str, Runner)] = &[
     ("hiera5", hiera5::run),
-    ("ccm/expr", ccm_expr::run),
+    ("ccm/expr", ccm::expr::run),
     ("bugs", cases::run),
-    ("ccm/resolve", ccm_resolve::run_resolve),
-    ("ccm/validate", ccm_resolve::run_validate),
-    ("ccm/env_output", ccm_env_output::run),
-    ("hcl/bodies", hcl_bodies::run),
-    ("hcl/schema", hcl_schema::run),
-    ("hcl/json", hcl_schema::run),
-    ("hcl/format", hcl_format::run),
-    ("hcl/edit", hcl_edit::run),
-    ("hcl/expressions", hcl_evaluate::run_expressions),
-    ("hcl/templates", hcl_evaluate::run_templates),
-    ("hcl/functions", hcl_evaluate::run_expressions),
-    ("hcl/static", hcl_static::run),
-    ("hcl/types", hcl_types::run),
-    ("hcl/dynamic", hcl_schema::run),
-    ("hcl/specsuite", hcl_specsuite::run),
-    ("ccm/templates", ccm_templates::run),
-    ("ccm/gjson", ccm_gjson::run),
-    ("ccm/manifest", ccm_manifest::run),
-    ("ccm/jet", ccm_jet::run),
-    ("ccm/file_facts", ccm_file_facts::run),
-    ("ccm/url", ccm_url::run),
-    ("ccm/cli", ccm_cli::run),
+    ("ccm/resolve", ccm::resolve::run_resolve),
+    ("ccm/validate", ccm::resolve::run_validate),
+    ("ccm/env_output", ccm::env_output::run),
+    ("hcl/bodies", hcl::bodies::run),
+    ("hcl/schema", hcl::schema::run),
+    ("hcl/json", hcl::schema::run),
+    ("hcl/format", hcl::format::run),
+    ("hcl/edit", hcl::edit::run),
+    ("hcl/expressions", hcl::evaluate::run_expressions),
+    ("hcl/templates", hcl::evaluate::run_templates),
+    ("hcl/functions", hcl::evaluate::run_expressions),
+    ("hcl/static", hcl::static_analysis::run),
+    ("hcl/types", hcl::types::run),
+    ("hcl/dynamic", hcl::schema::run),
+    ("hcl/specsuite", hcl::specsuite::run),
+    ("ccm/templates", ccm::templates::run),
+    ("ccm/gjson", ccm::gjson::run),
+    ("ccm/manifest", ccm::manifest::run),
+    ("ccm/jet", ccm::jet::run),
+    ("ccm/file_facts", ccm::file_facts::run),
+    ("ccm/url", ccm::url::run),
+    ("ccm/cli", ccm::cli::run),
     ("manifest", manifest::run),
     ("cases", cases::run),
 ];
 
-/// Suites of which the project has no copy, since they are other people's files.
+/// Suites of third-party files, which this repository does not include.
 pub const SHARED_ONLY: &[&str] = &["hcl/specsuite"];
 
-/// The names of all suites, in the order in which they run.
+/// Returns the names of all suites, in running order.
 pub fn names() -> impl Iterator<Item = &'static str> {
     SUITES.iter().map(|(name, _)| *name)
 }
 
-/// Runs the steps of the `EXPECTED.md` of an example project with the program.
+/// Runs the steps in an example project's `EXPECTED.md`.
 pub fn run_example(directory: &Path) -> Result<Suite, String> {
     let mut suite = Suite { name: directory.display().to_string(), ..Suite::default() };
     manifest::run_example(directory, &mut suite)?;
     Ok(suite)
 }
 
-/// Runs suites.
+/// Runs the selected suites. Failing cases appear in the report and are not an error.
 pub fn run(options: &Options) -> Result<Report, String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let dirs = match &options.dir {
@@ -142,33 +115,33 @@ pub fn run(options: &Options) -> Result<Report, String> {
     };
     if let Some(unknown) = options.suites.iter().find(|s| names().all(|name| name != *s)) {
         let names: Vec<&str> = names().collect();
-        return Err(format!("there is no suite `{unknown}`; the suites are {}", names.join(", ")));
+        return Err(format!("unknown suite `{unknown}`; expected one of {}", names.join(", ")));
     }
     let mut suites = Vec::new();
     for &(name, runner) in SUITES {
         let all = options.suites.is_empty() && options.corpus.is_none();
         let wanted = all || options.suites.iter().any(|s| s == name);
-        let mut places =
+        let mut paths =
             dirs.iter().flat_map(|dir| [dir.join(name), dir.join(format!("{name}.jsonl"))]);
-        if wanted && let Some(place) = places.find(|place| place.exists()) {
+        if wanted && let Some(path) = paths.find(|path| path.exists()) {
             let mut suite = Suite { name: name.to_owned(), ..Suite::default() };
-            runner(&place, &mut suite)?;
+            runner(&path, &mut suite)?;
             suites.push(suite);
         }
     }
     if let Some(corpus) = &options.corpus {
-        suites.extend(hcl_corpus::run(corpus)?);
+        suites.extend(hcl::corpus::run(corpus)?);
     }
     if suites.is_empty() {
         let dirs: Vec<String> = dirs.iter().map(|dir| dir.display().to_string()).collect();
-        return Err(format!("none of the suites is in {}", dirs.join(" or ")));
+        return Err(format!("no suites found in {}", dirs.join(" or ")));
     }
     let baseline = Baseline::read(&root.join("conformance.toml"))?;
     Ok(Report { suites, baseline })
 }
 
 impl Report {
-    /// One line a suite; with `failures` also each case that fails.
+    /// Lists each suite and its unexpected failures. `failures` adds details and known differences.
     pub fn text(&self, failures: bool) -> String {
         let mut out = String::new();
         for suite in &self.suites {
@@ -177,15 +150,15 @@ impl Report {
             if let Some(note) = suite.note.as_ref().filter(|_| failures) {
                 let _ = writeln!(out, "  note: {note}");
             }
-            let known =
+            let unexpected =
                 |failure: &&Failure| self.baseline.reason(&suite.name, &failure.case).is_none();
-            for failure in suite.failures.iter().filter(known) {
+            for failure in suite.failures.iter().filter(unexpected) {
                 let _ = writeln!(out, "  failed: {}", failure.case);
                 if failures {
                     let _ = writeln!(out, "{}", indented(&failure.detail));
                 }
             }
-            for failure in suite.failures.iter().filter(|f| failures && !known(f)) {
+            for failure in suite.failures.iter().filter(|f| failures && !unexpected(f)) {
                 let reason = self.baseline.reason(&suite.name, &failure.case);
                 let _ =
                     writeln!(out, "  differs: {} ({})", failure.case, reason.unwrap_or_default());
@@ -197,12 +170,12 @@ impl Report {
         out
     }
 
-    /// Whether no suite is below its recorded figure.
+    /// Whether every suite meets its baseline.
     pub fn is_good(&self) -> bool {
         self.suites.iter().all(|suite| self.baseline.below(suite).is_none())
     }
 
-    /// The suites.
+    /// Returns the result of each suite.
     pub fn suites(&self) -> &[Suite] {
         &self.suites
     }

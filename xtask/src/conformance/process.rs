@@ -1,30 +1,30 @@
-//! Running the program once, within a time.
+//! Builds `strata` and runs commands with a timeout.
 
 use std::ffi::{OsStr, OsString};
 use std::io::Read;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::OnceLock;
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
+use serde_json::Value as Json;
 
-/// What to run.
 pub(super) struct Call<'a> {
     pub(super) program: &'a Path,
     pub(super) arguments: &'a [String],
     pub(super) directory: &'a Path,
-    /// The whole environment.
+    /// The complete environment. Nothing is inherited.
     pub(super) environment: &'a [(OsString, OsString)],
-    /// A umask in octal digits; that of this process if there is none.
+    /// An octal umask, or `None` to inherit it.
     pub(super) umask: Option<&'a str>,
     pub(super) limit: Duration,
 }
 
-/// What came of it.
 pub(super) struct Finished {
     pub(super) status: ExitStatus,
     pub(super) stdout: String,
@@ -33,8 +33,8 @@ pub(super) struct Finished {
 }
 
 impl Finished {
-    /// The exit status, or the signal, in words.
-    pub(super) fn ending(&self) -> String {
+    /// Describes the exit status or signal.
+    pub(super) fn describe_status(&self) -> String {
         match (self.status.code(), self.status.signal()) {
             (Some(code), _) => format!("status {code}"),
             (None, Some(signal)) => format!("signal {signal}"),
@@ -44,20 +44,22 @@ impl Finished {
 }
 
 impl Call<'_> {
-    /// Runs it; the error says that it did not end, or why it did not start.
+    /// Runs the command. Fails if it cannot start or times out.
     pub(super) fn run(&self) -> Result<Finished, String> {
         let started = Instant::now();
         let mut child = self.command().spawn().map_err(|e| format!("cannot start: {e}"))?;
         let stdout = drain(child.stdout.take());
         let stderr = drain(child.stderr.take());
         let Some(status) = self.wait(&mut child, started)? else {
-            end_group(&mut child);
-            return Err(format!("it did not end within {} s", self.limit.as_secs()));
+            kill_group(&mut child);
+            return Err(format!("timed out after {} s", self.limit.as_secs()));
         };
         let elapsed = started.elapsed();
         let (Some(stdout), Some(stderr)) = (received(&stdout), received(&stderr)) else {
-            end_group(&mut child);
-            return Err("it ended, but something it started keeps its output open".to_owned());
+            kill_group(&mut child);
+            return Err(
+                "the command exited, but a child process still holds its output open".to_owned()
+            );
         };
         Ok(Finished { status, stdout, stderr, elapsed })
     }
@@ -65,7 +67,7 @@ impl Call<'_> {
     fn command(&self) -> Command {
         let mut command = match self.umask {
             None => Command::new(self.program),
-            // The standard library sets no umask for a child.
+            // `Command` cannot set a umask.
             Some(umask) => {
                 let mut shell = Command::new("/bin/sh");
                 shell.args(["-c", r#"umask "$0"; exec "$@""#, umask]).arg(self.program);
@@ -101,13 +103,13 @@ impl Call<'_> {
     }
 }
 
-/// Reads a stream to its end in a thread of its own, so that no pipe fills up.
+/// Reads a stream on another thread, so that the pipe never fills up.
 fn drain(stream: Option<impl Read + Send + 'static>) -> Receiver<Vec<u8>> {
     let (send, receive) = mpsc::channel();
     if let Some(mut stream) = stream {
         thread::spawn(move || {
             let mut bytes = Vec::new();
-            // What was read before an error counts, and nobody may be waiting any more.
+            // Keep partial output after an error. The receiver may have timed out.
             let _ = stream.read_to_end(&mut bytes);
             let _ = send.send(bytes);
         });
@@ -115,21 +117,58 @@ fn drain(stream: Option<impl Read + Send + 'static>) -> Receiver<Vec<u8>> {
     receive
 }
 
-/// What a stream held, unless somebody keeps it open.
+/// Returns a stream's contents, or `None` if it stays open.
 fn received(stream: &Receiver<Vec<u8>>) -> Option<String> {
     let bytes = stream.recv_timeout(Duration::from_secs(5)).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 
-fn end_group(child: &mut Child) {
+fn kill_group(child: &mut Child) {
     if let Ok(id) = i32::try_from(child.id()) {
-        // It may be gone already.
+        // The group may have exited already.
         let _ = killpg(Pid::from_raw(id), Signal::SIGKILL);
     }
     let _ = child.wait();
 }
 
-/// A variable of an environment.
 pub(super) fn variable(name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> (OsString, OsString) {
     (name.as_ref().to_owned(), value.as_ref().to_owned())
+}
+
+static PROGRAM: OnceLock<Result<PathBuf, String>> = OnceLock::new();
+
+/// Makes the suites run this executable instead of building one. Call it before any suite runs.
+pub fn use_program(path: PathBuf) {
+    PROGRAM.get_or_init(|| Ok(path));
+}
+
+/// Returns the path of `strata`, building it with xtask's own profile if needed. Set
+/// `STRATA_PROGRAM` to use an existing executable.
+pub(super) fn program() -> Result<PathBuf, String> {
+    if let Some(path) = std::env::var_os("STRATA_PROGRAM") {
+        return Ok(path.into());
+    }
+    PROGRAM.get_or_init(build).clone()
+}
+
+fn build() -> Result<PathBuf, String> {
+    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
+    let mut command = Command::new(cargo);
+    command
+        .args(["build", "--quiet", "--package", "strata-cli", "--bin", "strata"])
+        .args(["--message-format", "json-render-diagnostics"])
+        .current_dir(env!("CARGO_MANIFEST_DIR"));
+    if !cfg!(debug_assertions) {
+        command.arg("--release");
+    }
+    let output = command.output().map_err(|e| format!("cannot run cargo: {e}"))?;
+    if !output.status.success() {
+        return Err(format!("cannot build strata: {}", String::from_utf8_lossy(&output.stderr)));
+    }
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let messages = stdout.lines().filter_map(|line| serde_json::from_str::<Json>(line).ok());
+    messages
+        .filter(|message| message["target"]["name"] == "strata")
+        .find_map(|message| message["executable"].as_str().map(PathBuf::from))
+        .ok_or_else(|| "cargo did not report the path of strata".to_owned())
 }

@@ -1,4 +1,4 @@
-//! Temporary sites: files on disk, a tree and a node over them.
+//! Sets up a temporary site: its files, Hiera tree and scope.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -6,15 +6,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use base64ct::{Base64, Encoding};
+use strata_files::Disk;
 use strata_hiera::{Layout, MapScope, Tree};
 use strata_secrets::HieraEyaml;
-use strata_sources::Files;
 use strata_value::{Key, Map, Value};
 
-/// The text that stands for the root of the site in vectors.
+/// The vectors' placeholder for the site's root.
 const ROOT: &str = "{{ROOT}}";
 
-/// Writes the files of a case below a directory.
 pub(super) fn write_files(root: &Path, files: &Map) -> Result<(), String> {
     for entry in files {
         let name = entry.key.to_string();
@@ -36,13 +35,13 @@ pub(super) fn write_files(root: &Path, files: &Map) -> Result<(), String> {
             symlink(target.replace(ROOT, &root.to_string_lossy()), &path)
                 .map_err(|e| failed(&e))?;
         } else {
-            return Err(format!("{name}: neither text nor a known form"));
+            return Err(format!("{name}: expected a string, `$base64` or `$symlink`"));
         }
     }
     Ok(())
 }
 
-/// A value of a case with the real root in place of `{{ROOT}}`.
+/// Expands `{{ROOT}}` in every string of `value`.
 pub(super) fn with_root(value: &Value, root: &Path) -> Value {
     if let Some(text) = value.as_str() {
         return Value::string(text.replace(ROOT, &root.to_string_lossy()));
@@ -56,12 +55,11 @@ pub(super) fn with_root(value: &Value, root: &Path) -> Value {
     }
 }
 
-/// A tree over the real disk.
 pub(super) fn tree(layout: Layout) -> Tree {
-    Tree::new(layout, Arc::new(Files::unconfined())).with_decrypt(Arc::new(HieraEyaml::new()))
+    Tree::from_layout(layout, Arc::new(Disk::unconfined()))
+        .with_decrypt(Arc::new(HieraEyaml::new()))
 }
 
-/// The scope that a case describes.
 pub(super) fn scope(scope: Option<&Map>) -> MapScope {
     let part = |key: &str| scope.and_then(|s| s.get(Key::new(key)));
     let map = |key: &str| part(key).and_then(Value::as_map).cloned().unwrap_or_default();

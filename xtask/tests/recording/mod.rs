@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-/// What was recorded of one lookup.
+/// One recorded lookup.
 #[derive(Debug, Default)]
 pub(crate) struct Recording {
     pub(crate) key: String,
@@ -13,11 +13,11 @@ pub(crate) struct Recording {
     pub(crate) convert_to: Option<String>,
     /// The value as JSON on one line, if one was found.
     pub(crate) value: Option<String>,
-    /// The line that tells of a failure.
+    /// The error message, if the lookup failed.
     pub(crate) error: Option<String>,
 }
 
-/// A place of a level.
+/// One path of a hierarchy level.
 #[derive(Debug, Default)]
 pub(crate) struct Level {
     pub(crate) layer: String,
@@ -27,10 +27,9 @@ pub(crate) struct Level {
     pub(crate) outcome: Outcome,
 }
 
-/// What became of a place.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// Also of a place whose value could not be resolved.
+    /// The key exists, even if its value could not be resolved.
     #[default]
     Found,
     NoSuchKey,
@@ -47,7 +46,7 @@ impl Recording {
         if command.contains("--render-as yaml") {
             recording.read_yaml(&lines);
         } else if command.contains("--explain-options") {
-            // There is but the search for the options, without a heading.
+            // This output has only the search for options, with no heading.
             recording.read_text(&lines);
         } else {
             let asked = recording.key.split('.').next().unwrap();
@@ -70,7 +69,7 @@ impl Recording {
             if text.starts_with("Interpolation on")
                 || text.starts_with("Searching for \"lookup_options\"")
             {
-                // A search of its own within this one.
+                // Skip the nested search.
                 at += lines[at..].iter().take_while(|line| indent_of(line) > indent).count();
             } else if let Some(strategy) = text.strip_prefix("Merge strategy ") {
                 self.strategy.get_or_insert_with(|| strategy.to_owned());
@@ -88,11 +87,11 @@ impl Recording {
             } else if text.starts_with("Path not found") {
                 self.levels.last_mut().unwrap().outcome = Outcome::Missing;
             } else if text.starts_with("Found key") || text.starts_with("Merged result: ") {
-                let (_, begun) = text.split_once(": ").unwrap();
-                let begun = begun.split_once("value: ").map_or(begun, |(_, value)| value);
+                let (_, start) = text.split_once(": ").unwrap();
+                let start = start.split_once("value: ").map_or(start, |(_, value)| value);
                 let more = lines[at..].iter().take_while(|line| indent_of(line) > indent).count();
-                let close = usize::from(begun.ends_with(['{', '[']));
-                let whole = [&[begun], &lines[at..at + more * close + close]].concat().concat();
+                let close = usize::from(start.ends_with(['{', '[']));
+                let whole = [&[start], &lines[at..at + more * close + close]].concat().concat();
                 at += more * close + close;
                 self.value = Some(json(&whole));
             } else if let Some(arguments) = text.strip_prefix("Applying convert_to") {
@@ -104,8 +103,8 @@ impl Recording {
         }
     }
 
-    /// The tree with symbol keys that `--render-as yaml` prints: of each place `:event:` comes
-    /// before `:path:`, the level after both, its layer after that.
+    /// Reads the symbol-keyed tree that `--render-as yaml` prints. Each entry lists `:event:`, then
+    /// `:path:`, then its level, then its layer.
     fn read_yaml(&mut self, lines: &[&str]) {
         let (mut event, mut key) = ("", "");
         for line in lines {
@@ -114,7 +113,7 @@ impl Recording {
             let value = value.trim_matches('"');
             match field {
                 ":event" => event = value,
-                // An anchor holds a collection, which only the options are.
+                // Anchors mark collections, and the options are the only collection here.
                 ":value" if value.starts_with(['&', '*']) => {}
                 ":value" => self.value = Some(json(value)),
                 ":original_path" => {
@@ -143,7 +142,7 @@ impl Recording {
                     }
                 }
                 ":key" => key = value,
-                // The end of a search: that of the options goes first.
+                // Discard the search for options, which comes first.
                 ":type" if value == ":root" && key == "lookup_options" => {
                     *self = Self { key: std::mem::take(&mut self.key), ..Self::default() };
                 }
@@ -157,7 +156,7 @@ fn indent_of(line: &str) -> usize {
     line.len() - line.trim_start().len()
 }
 
-/// Ruby's notation of a value as JSON on one line; the recordings hold no text that looks like it.
+/// Converts Ruby's notation to compact JSON. No recorded string contains `=>`.
 fn json(ruby: &str) -> String {
     let compact = ruby.replace("=>", ":");
     let value = strata_value::json::parse(&compact).unwrap_or_else(|e| panic!("{compact}: {e:?}"));

@@ -1,4 +1,4 @@
-//! `before`: lasting changes ahead of a step.
+//! A step's `before` actions, whose changes persist for later steps.
 
 use std::fs::{self, OpenOptions};
 use std::io;
@@ -10,19 +10,20 @@ use strata_value::Value;
 use super::read::{get, int, list, map, pairs, text};
 use super::tree::remove;
 
-/// Does one action.
 pub(super) fn run(root: &Path, action: &Value) -> Result<(), String> {
     let [(name, of)] = pairs(action, "an action")?[..] else {
-        return Err("an action has not one key".to_owned());
+        return Err("an action must have exactly one key".to_owned());
     };
     let path = |value: &Value| text(value, name).map(|relative| root.join(relative));
     let done = match name {
         "copy" => {
-            let [from, to] = list(of, name)? else { return Err("copy is no pair".to_owned()) };
+            let [from, to] = list(of, name)? else { return Err("copy is not a pair".to_owned()) };
             fs::copy(path(from)?, path(to)?).map(drop)
         }
         "copy_tree" => {
-            let [from, to] = list(of, name)? else { return Err("copy_tree is no pair".to_owned()) };
+            let [from, to] = list(of, name)? else {
+                return Err("copy_tree is not a pair".to_owned());
+            };
             copy_tree(&path(from)?, &path(to)?)
         }
         "mkdir" => fs::create_dir_all(path(of)?),
@@ -36,12 +37,12 @@ pub(super) fn run(root: &Path, action: &Value) -> Result<(), String> {
             let opened = OpenOptions::new().write(true).open(&file);
             opened.and_then(|opened| opened.set_len(scaled(&file, to)?))
         }
-        other => return Err(format!("the action {other} is not known")),
+        other => return Err(format!("unknown action {other}")),
     };
     done.map_err(|e| format!("{name}: {e}"))
 }
 
-/// Copies a directory with everything in it; links stay links.
+/// Copies a directory recursively, preserving symbolic links.
 pub(super) fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
     let found = from.symlink_metadata()?;
     if found.is_symlink() {
@@ -65,8 +66,8 @@ fn file_and_fraction(
 ) -> Result<(std::path::PathBuf, (u64, u64)), String> {
     let of = map(of, "an action")?;
     let file = get(of, "file").ok_or("an action has no file")?;
-    let fraction = list(get(of, key).ok_or("an action has no place")?, key)?;
-    let [a, b] = fraction else { return Err(format!("{key} is no pair")) };
+    let fraction = list(get(of, key).ok_or("an action has no offset")?, key)?;
+    let [a, b] = fraction else { return Err(format!("{key} is not a pair")) };
     Ok((root.join(text(file, "file")?), (int(a, key)?, int(b, key)?.max(1))))
 }
 
@@ -77,7 +78,8 @@ fn scaled(file: &Path, (a, b): (u64, u64)) -> io::Result<u64> {
 fn flip_byte(file: &Path, at: (u64, u64)) -> io::Result<()> {
     let at = usize::try_from(scaled(file, at)?).map_err(io::Error::other)?;
     let mut bytes = fs::read(file)?;
-    let byte = bytes.get_mut(at).ok_or_else(|| io::Error::other("the place is behind the end"))?;
+    let byte =
+        bytes.get_mut(at).ok_or_else(|| io::Error::other("offset past the end of the file"))?;
     *byte ^= 1;
     fs::write(file, bytes)
 }

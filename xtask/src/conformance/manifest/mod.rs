@@ -1,7 +1,6 @@
-//! The suite `manifest`: scenarios of layered manifests, run with the built program.
+//! The `manifest` suite: runs the program on layered manifest scenarios.
 //!
-//! The README of `conformance/manifest` is the specification of every key. A case is a step; its name is
-//! `file/step`.
+//! `conformance/manifest/README.md` specifies every key. Each step is one case, named `file/step`.
 
 mod actions;
 mod expect;
@@ -18,22 +17,22 @@ use std::thread;
 
 use scenario::{Outcome, Scenario};
 
-use super::{Suite, program};
+use super::{Suite, process};
 
-/// Runs the scenario files below `dir/cases` and the examples below `dir/examples`, over all processors.
+/// Runs the scenarios in `dir/cases` and the examples in `dir/examples` in parallel.
 pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
-    run_all(&scenarios(dir)?, &program::built()?, suite)
+    run_all(&scenarios(dir)?, &process::program()?, suite)
 }
 
 /// Runs the steps of an `EXPECTED.md` in a copy of its directory.
 pub(super) fn run_example(dir: &Path, suite: &mut Suite) -> Result<(), String> {
-    run_all(&[Scenario::of_example(dir)?], &program::built()?, suite)
+    run_all(&[Scenario::of_example(dir)?], &process::program()?, suite)
 }
 
 fn scenarios(dir: &Path) -> Result<Vec<Scenario>, String> {
     let mut scenarios = Vec::new();
     for path in entries(&dir.join("cases"))? {
-        if path.extension().is_some_and(|ending| ending == "yaml") {
+        if path.extension().is_some_and(|extension| extension == "yaml") {
             scenarios.push(Scenario::of_file(&path)?);
         }
     }
@@ -63,12 +62,12 @@ fn run_all(scenarios: &[Scenario], program: &Path, suite: &mut Suite) -> Result<
             scope.spawn(|| {
                 while let Some(scenario) = scenarios.get(next.fetch_add(1, Ordering::Relaxed)) {
                     let outcome = scenario.run(program);
-                    done.lock().expect("no thread panics with the lock").push((scenario, outcome));
+                    done.lock().expect("the lock is not poisoned").push((scenario, outcome));
                 }
             });
         }
     });
-    let mut done = done.into_inner().expect("no thread panics with the lock");
+    let mut done = done.into_inner().expect("the lock is not poisoned");
     done.sort_by(|(a, _), (b, _)| a.name().cmp(b.name()));
     let mut skipped = Vec::new();
     for (scenario, outcome) in done {

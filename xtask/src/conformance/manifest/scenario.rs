@@ -1,4 +1,4 @@
-//! A scenario: a tree of files and steps that share it.
+//! A scenario is a sequence of steps that share a directory tree.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -14,19 +14,18 @@ use super::tree::Tree;
 /// A scenario file, or an example project with its `EXPECTED.md`.
 pub(super) struct Scenario {
     name: String,
-    /// Content for paths, in the order in which it is written.
+    /// Paths and their contents, in the order to write them.
     files: Vec<(String, Value)>,
-    /// A directory whose copy is the tree.
+    /// A directory to copy as the initial tree.
     copied: Option<PathBuf>,
     steps: Vec<Step>,
 }
 
-/// What the steps of a scenario gave.
 #[derive(Default)]
 pub(super) struct Outcome {
     pub(super) total: usize,
     pub(super) failures: Vec<Failure>,
-    /// The steps that cannot be run here, each with its reason.
+    /// The skipped steps, each with its reason.
     pub(super) skipped: Vec<String>,
 }
 
@@ -39,29 +38,29 @@ impl Scenario {
             let scenario = map(&value, "the scenario")?;
             for (key, _) in pairs(&value, "the scenario")? {
                 if !["topic", "files", "facts", "facts_text", "steps"].contains(&key) {
-                    return Err(format!("the key {key} is not known"));
+                    return Err(format!("unknown key {key}"));
                 }
             }
             let mut files = files_of(&value)?;
             if files.iter().all(|(name, _)| name != FACTS) {
                 files.push((FACTS.to_owned(), Value::text("{}")));
             }
-            let steps = get(scenario, "steps").ok_or("there are no steps")?;
+            let steps = get(scenario, "steps").ok_or("missing `steps`")?;
             let steps = list(steps, "steps")?.iter().map(Step::read).collect::<Result<_, _>>()?;
             Ok(Self { name: name.clone(), files, copied: None, steps })
         };
         read().map_err(|e| format!("{name}: {e}"))
     }
 
-    /// Reads the steps of the `EXPECTED.md` of a directory, whose copy is the tree.
+    /// Reads the steps in a directory's `EXPECTED.md`. They run in a copy of the directory.
     pub(super) fn of_example(directory: &Path) -> Result<Self, String> {
         let name = stem(directory);
         let page = file(&directory.join("EXPECTED.md"))?;
         let mut steps = Vec::new();
         let mut rest = page.as_str();
-        while let Some((_, behind)) = rest.split_once("\n```yaml\n") {
+        while let Some((_, tail)) = rest.split_once("\n```yaml\n") {
             let (block, after) =
-                behind.split_once("\n```\n").ok_or_else(|| format!("{name}: a block is open"))?;
+                tail.split_once("\n```\n").ok_or_else(|| format!("{name}: unclosed block"))?;
             let step = read::yaml(&name, block).and_then(|value| Step::read(&value));
             steps.push(step.map_err(|e| format!("{name}: {e}"))?);
             rest = after;
@@ -86,15 +85,16 @@ impl Scenario {
         let mut records: BTreeMap<String, Record> = BTreeMap::new();
         for step in &self.steps {
             let case = format!("{}/{}", self.name, step.name());
-            if let Some(reason) = step.cannot_run() {
+            if let Some(reason) = step.skip_reason() {
                 outcome.skipped.push(format!("{case} ({reason})"));
                 continue;
             }
             outcome.total += 1;
             let mut record = Record::default();
-            // What a step needs of an earlier one that failed may be missing.
+            // An error fails only this step, because an earlier failure may have left its input
+            // missing.
             let failed = step.run(program, &tree, &records, &mut record);
-            let failed = failed.unwrap_or_else(|why| vec![format!("it cannot be run: {why}")]);
+            let failed = failed.unwrap_or_else(|why| vec![format!("cannot run the step: {why}")]);
             if !failed.is_empty() {
                 outcome.failures.push(Failure { case, detail: failed.join("\n") });
             }
@@ -104,10 +104,9 @@ impl Scenario {
     }
 }
 
-/// The file of facts.
 const FACTS: &str = "facts.json";
 
-/// The `files` of a scenario or step, and its facts as a file of them.
+/// Returns the `files` of a scenario or step, plus a file for its facts.
 pub(super) fn files_of(of: &Value) -> Result<Vec<(String, Value)>, String> {
     let of = map(of, "a scenario or step")?;
     let mut files = Vec::new();
@@ -121,7 +120,6 @@ pub(super) fn files_of(of: &Value) -> Result<Vec<(String, Value)>, String> {
         files.push((FACTS.to_owned(), Value::string(text)));
     }
     if let Some(facts) = get(of, "facts_text") {
-        // Written as it is: `@ROOT@` stands for itself here.
         let form = [(Key::new("text"), Value::text(text(facts, "facts_text")?))];
         files.push((FACTS.to_owned(), Value::map(form.into_iter().collect::<strata_value::Map>())));
     }

@@ -1,4 +1,4 @@
-//! A step: the program is run once, and what came out is compared.
+//! A step runs the program once and checks the result.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,12 +9,11 @@ use strata_value::Value;
 
 use super::actions;
 use super::expect;
-use super::read::{self, get, int, list, map, pairs, text, texts};
+use super::read::{self, get, int, list, map, pairs, strings, text};
 use super::scenario::files_of;
 use super::tree::{Change, Tree, undo};
 use crate::conformance::process::{Call, Finished, variable};
 
-/// A step as it is written.
 pub(super) struct Step {
     name: String,
     arguments: Vec<String>,
@@ -22,26 +21,26 @@ pub(super) struct Step {
     written: Value,
 }
 
-/// What later steps may refer to.
+/// Results that later steps can refer to.
 #[derive(Default)]
 pub(super) struct Record {
     /// The bundle that the step compiled.
     pub(super) bundle: Option<Vec<u8>>,
-    /// What `bundle show` says of it.
+    /// The output of `bundle show`.
     pub(super) catalog: Option<Value>,
 }
 
-/// Everything the expectations of a step are about.
-pub(super) struct Seen<'a> {
+/// Everything that a step's expectations can inspect.
+pub(super) struct Observed<'a> {
     pub(super) tree: &'a Tree,
     pub(super) finished: &'a Finished,
     pub(super) record: &'a Record,
     pub(super) records: &'a BTreeMap<String, Record>,
-    /// The paths of `unchanged` as they were before the program ran.
+    /// The state of the `unchanged` paths before the program ran.
     pub(super) before: BTreeMap<String, Option<State>>,
 }
 
-/// What is at a path: its mode, and the bytes of a file or the target of a link.
+/// A path's mode, and its file contents or link target.
 #[derive(PartialEq, Eq)]
 pub(super) struct State {
     mode: u32,
@@ -72,10 +71,10 @@ impl Step {
         let name = text(get(step, "name").ok_or("a step has no name")?, "name")?.to_owned();
         for (key, _) in pairs(value, &name)? {
             if key != "expect" && !KEYS.contains(&key) {
-                return Err(format!("{name}: the key {key} is not known"));
+                return Err(format!("{name}: unknown key {key}"));
             }
         }
-        let arguments = texts(get(step, "args").ok_or("a step has no args")?, "args")?;
+        let arguments = strings(get(step, "args").ok_or("a step has no args")?, "args")?;
         Ok(Self { name, arguments, files: files_of(value)?, written: value.clone() })
     }
 
@@ -83,14 +82,14 @@ impl Step {
         &self.name
     }
 
-    /// Why the step is left out here.
-    pub(super) fn cannot_run(&self) -> Option<String> {
+    /// Returns the reason to skip the step on this machine, if any.
+    pub(super) fn skip_reason(&self) -> Option<String> {
         let requires = list(self.get("requires")?, "requires").ok()?;
         let root = nix::unistd::geteuid().is_root();
         requires.iter().find_map(|required| match required.as_str() {
             Some("nonroot") if !root => None,
-            Some("nonroot") => Some("the superuser may read everything".to_owned()),
-            other => Some(format!("{} is not known", other.unwrap_or("what it requires"))),
+            Some("nonroot") => Some("root can read every file".to_owned()),
+            other => Some(format!("unknown requirement {}", other.unwrap_or("(not a string)"))),
         })
     }
 
@@ -102,7 +101,7 @@ impl Step {
         self.get(key).map(|n| int(n, key).map(Duration::from_secs)).transpose()
     }
 
-    /// What is not as expected. An error is about the scenario itself.
+    /// Returns the failed expectations, or an error if the scenario itself is broken.
     pub(super) fn run(
         &self,
         program: &Path,
@@ -135,7 +134,7 @@ impl Step {
         let nothing = Value::map(strata_value::Map::default());
         let expected = self.get("expect").unwrap_or(&nothing);
         let unchanged = match get(map(expected, "expect")?, "unchanged") {
-            Some(paths) => texts(paths, "unchanged")?,
+            Some(paths) => strings(paths, "unchanged")?,
             None => Vec::new(),
         };
         let before = unchanged.into_iter().map(|path| {
@@ -144,36 +143,40 @@ impl Step {
         });
         let before = before.collect();
         let limit = self.seconds("max_seconds")?.unwrap_or(Duration::from_secs(60));
-        let arguments: Vec<String> = self.arguments.iter().map(|a| tree.filled(a)).collect();
+        let arguments: Vec<String> = self.arguments.iter().map(|a| tree.expand(a)).collect();
         let finished = match self.call(program, tree, &arguments, limit)? {
             Ok(finished) => finished,
             Err(message) => return Ok(vec![message]),
         };
         let mut failed = Vec::new();
         if finished.elapsed < self.seconds("min_seconds")?.unwrap_or_default() {
-            failed.push(format!("it ended after {:?} already", finished.elapsed));
+            failed.push(format!("exited too early, after {:?}", finished.elapsed));
         }
         let out = out_of(&arguments).map(|out| self.directory(tree).join(out));
         if let Some(out) = out.filter(|_| finished.status.success()) {
             record.bundle = fs::read(&out).ok();
             let show = ["bundle", "show", &out.to_string_lossy(), "--format", "json"];
             match self.call(program, tree, &show.map(str::to_owned), limit)? {
-                Ok(shown) if shown.status.success() => {
-                    match read::json("bundle show", &shown.stdout) {
+                Ok(output) if output.status.success() => {
+                    match read::json("bundle show", &output.stdout) {
                         Ok(catalog) => record.catalog = Some(catalog),
                         Err(error) => failed.push(format!("bundle show: {error}")),
                     }
                 }
-                Ok(shown) => {
-                    failed.push(format!("bundle show: {}, {}", shown.ending(), shown.stderr));
+                Ok(output) => {
+                    failed.push(format!(
+                        "bundle show: {}, {}",
+                        output.describe_status(),
+                        output.stderr
+                    ));
                 }
                 Err(message) => failed.push(format!("bundle show: {message}")),
             }
         }
-        let seen = Seen { tree, finished: &finished, record, records, before };
-        failed.extend(expect::check(&seen, expected)?);
+        let observed = Observed { tree, finished: &finished, record, records, before };
+        failed.extend(expect::check(&observed, expected)?);
         if !failed.is_empty() {
-            failed.push(format!("it was: {}", finished.ending()));
+            failed.push(format!("exited with {}", finished.describe_status()));
             for (name, stream) in [("stdout", &finished.stdout), ("stderr", &finished.stderr)] {
                 failed.push(format!("{name}: {}", excerpt(stream)));
             }
@@ -201,7 +204,7 @@ impl Step {
         ];
         if let Some(added) = self.get("env") {
             for (name, value) in pairs(added, "env")? {
-                environment.push(variable(name, tree.filled(text(value, name)?)));
+                environment.push(variable(name, tree.expand(text(value, name)?)));
             }
         }
         let umask = self.get("umask").map(|umask| text(umask, "umask")).transpose()?;
@@ -212,7 +215,7 @@ impl Step {
     }
 }
 
-/// What follows `--out` of a compilation.
+/// Returns the `--out` argument of a `compile` command.
 fn out_of(arguments: &[String]) -> Option<&str> {
     if arguments.first().is_none_or(|command| command != "compile") {
         return None;
@@ -221,7 +224,6 @@ fn out_of(arguments: &[String]) -> Option<&str> {
     arguments.get(at + 1).map(String::as_str)
 }
 
-/// What is at a path now.
 pub(super) fn state(path: &Path) -> Option<State> {
     use std::os::unix::ffi::OsStrExt as _;
     use std::os::unix::fs::MetadataExt as _;
@@ -238,8 +240,8 @@ pub(super) fn state(path: &Path) -> Option<State> {
 }
 
 fn excerpt(text: &str) -> String {
-    const MOST: usize = 2_000;
-    match text.char_indices().nth(MOST) {
+    const MAX_CHARS: usize = 2_000;
+    match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.trim_end().to_owned(),
     }

@@ -1,4 +1,4 @@
-//! The files of a scenario: writing them, and taking back what a step wrote.
+//! Writes a scenario's files and reverts each step's changes.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
@@ -10,40 +10,39 @@ use strata_value::Value;
 
 use super::read::{get, int, list, map, text};
 
-/// The directories of a scenario.
 pub(super) struct Tree {
-    /// Removed at the end, with everything in it.
+    /// Removed on drop.
     directory: tempfile::TempDir,
-    /// What the scenario calls its root, free of symbolic links.
+    /// The scenario's root, with symbolic links resolved.
     pub(super) root: PathBuf,
-    /// An empty directory outside of the root.
+    /// An empty directory outside the root.
     pub(super) home: PathBuf,
-    /// Where things lie while a step has something else in their place.
-    aside: PathBuf,
+    /// Holds the files that a step has temporarily replaced.
+    backups: PathBuf,
 }
 
-/// A path that a step changed, and what was there before.
+/// The information needed to restore a path that a step changed.
 pub(super) struct Change {
     path: PathBuf,
-    /// Where the earlier entry lies; none if there was none.
+    /// The backup of the previous entry, if there was one.
     before: Option<PathBuf>,
-    /// The highest directory that was made for the path.
-    made: Option<PathBuf>,
+    /// The topmost directory created for the path.
+    created: Option<PathBuf>,
 }
 
 impl Tree {
     pub(super) fn new() -> Result<Self, String> {
         let directory = tempfile::tempdir().map_err(|e| e.to_string())?;
         let base = directory.path().canonicalize().map_err(|e| e.to_string())?;
-        let [root, home, aside] = ["root", "home", "aside"].map(|name| base.join(name));
-        for made in [&root, &home, &aside] {
-            fs::create_dir(made).map_err(|e| e.to_string())?;
+        let [root, home, backups] = ["root", "home", "aside"].map(|name| base.join(name));
+        for created in [&root, &home, &backups] {
+            fs::create_dir(created).map_err(|e| e.to_string())?;
         }
-        Ok(Self { directory, root, home, aside })
+        Ok(Self { directory, root, home, backups })
     }
 
-    /// Puts the real paths in place of `@ROOT@` and `@PATH@`.
-    pub(super) fn filled(&self, text: &str) -> String {
+    /// Expands `@ROOT@` and `@PATH@`.
+    pub(super) fn expand(&self, text: &str) -> String {
         let path = std::env::var("PATH").unwrap_or_default();
         text.replace("@ROOT@", &self.root.to_string_lossy()).replace("@PATH@", &path)
     }
@@ -63,7 +62,7 @@ impl Tree {
             return Ok(());
         }
         if let Some(plain) = content.as_str() {
-            return write_file(path, self.filled(plain).as_bytes(), 0o644);
+            return write_file(path, self.expand(plain).as_bytes(), 0o644);
         }
         let form = map(content, "a file")?;
         let mode = match get(form, "mode") {
@@ -71,14 +70,14 @@ impl Tree {
             None => None,
         };
         if let Some(plain) = get(form, "text") {
-            write_file(path, self.filled(text(plain, "text")?).as_bytes(), mode.unwrap_or(0o644))
+            write_file(path, self.expand(text(plain, "text")?).as_bytes(), mode.unwrap_or(0o644))
         } else if let Some(encoded) = get(form, "base64") {
             let bytes = Base64::decode_vec(text(encoded, "base64")?).map_err(|e| failed(&e))?;
             write_file(path, &bytes, mode.unwrap_or(0o644))
         } else if let Some(parts) = get(form, "repeat") {
             write_file(path, repeated(parts)?.as_bytes(), mode.unwrap_or(0o644))
         } else if let Some(target) = get(form, "symlink") {
-            symlink(self.filled(text(target, "symlink")?), path).map_err(|e| failed(&e))
+            symlink(self.expand(text(target, "symlink")?), path).map_err(|e| failed(&e))
         } else if get(form, "dir").is_some() {
             fs::create_dir(path).map_err(|e| failed(&e))?;
             set_mode(path, mode.unwrap_or(0o755))
@@ -86,11 +85,11 @@ impl Tree {
             nix::unistd::mkfifo(path, Mode::S_IRUSR | Mode::S_IWUSR).map_err(|e| failed(&e))?;
             set_mode(path, mode.unwrap_or(0o644))
         } else {
-            Err("no known form".to_owned())
+            Err("unknown file form".to_owned())
         }
     }
 
-    /// Writes an entry in place of what is there, which comes back by [`undo`].
+    /// Replaces an entry until [`undo`] restores it.
     pub(super) fn replace(
         &self,
         name: &str,
@@ -99,20 +98,20 @@ impl Tree {
     ) -> Result<(), String> {
         let path = self.root.join(name);
         let parents = path.ancestors().skip(1).take_while(|p| p.starts_with(&self.root));
-        let made = parents.take_while(|p| !p.exists()).last().map(Path::to_owned);
-        let there = path.symlink_metadata().is_ok();
-        let before = there.then(|| self.aside.join(changes.len().to_string()));
+        let created = parents.take_while(|p| !p.exists()).last().map(Path::to_owned);
+        let exists = path.symlink_metadata().is_ok();
+        let before = exists.then(|| self.backups.join(changes.len().to_string()));
         if let Some(before) = &before {
             fs::rename(&path, before).map_err(|e| format!("{name}: {e}"))?;
         }
-        changes.push(Change { path, before, made });
+        changes.push(Change { path, before, created });
         self.write(name, content)
     }
 }
 
 impl Drop for Tree {
     fn drop(&mut self) {
-        // Directories that a step made unreadable would stay.
+        // Directories that a step made unreadable could not be removed otherwise.
         let _ = std::process::Command::new("chmod")
             .args(["-R", "u+rwX"])
             .arg(self.directory.path())
@@ -121,22 +120,22 @@ impl Drop for Tree {
     }
 }
 
-/// Gives every changed path its earlier content, the last change first.
+/// Reverts `changes`, most recent first.
 pub(super) fn undo(changes: Vec<Change>) -> Result<(), String> {
-    for Change { path, before, made } in changes.into_iter().rev() {
+    for Change { path, before, created } in changes.into_iter().rev() {
         let failed = |e: std::io::Error| format!("{}: {e}", path.display());
         remove(&path).map_err(failed)?;
         if let Some(before) = before {
             fs::rename(before, &path).map_err(failed)?;
         }
-        if let Some(made) = made {
-            remove(&made).map_err(failed)?;
+        if let Some(created) = created {
+            remove(&created).map_err(failed)?;
         }
     }
     Ok(())
 }
 
-/// Removes whatever is at a path; nothing is fine.
+/// Removes a file or directory if it exists.
 pub(super) fn remove(path: &Path) -> std::io::Result<()> {
     match path.symlink_metadata() {
         Ok(found) if found.is_dir() => fs::remove_dir_all(path),
@@ -155,10 +154,10 @@ fn set_mode(path: &Path, mode: u32) -> Result<(), String> {
 }
 
 fn octal(text: &str) -> Result<u32, String> {
-    u32::from_str_radix(text, 8).map_err(|e| format!("the mode {text}: {e}"))
+    u32::from_str_radix(text, 8).map_err(|e| format!("invalid mode {text}: {e}"))
 }
 
-/// Parts one after the other; a pair is a unit and how often it comes.
+/// Concatenates `parts`. Each is a string or a `[string, count]` pair.
 fn repeated(parts: &Value) -> Result<String, String> {
     let mut all = String::new();
     for part in list(parts, "repeat")? {
@@ -167,7 +166,7 @@ fn repeated(parts: &Value) -> Result<String, String> {
             continue;
         }
         let [unit, count] = list(part, "a part")? else {
-            return Err("a part is no pair".to_owned());
+            return Err("a part is not a pair".to_owned());
         };
         let unit = text(unit, "a unit")?;
         for number in 0..int(count, "a count")? {

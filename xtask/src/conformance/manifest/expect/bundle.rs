@@ -1,15 +1,15 @@
-//! What the bundle of a step holds.
+//! Checks the bundle that a step compiled.
 
 use strata_value::Value;
 
 use super::super::read::{get, list, map, pairs, text};
-use super::super::step::{Record, Seen};
-use super::shown;
+use super::super::step::{Observed, Record};
+use super::display;
 
-/// The outputs, resources and assets that `bundle show` tells.
+/// Checks the outputs, resources or assets that `bundle show` prints.
 pub(super) fn catalog(key: &str, record: &Record, expected: &Value) -> Result<Vec<String>, String> {
     let Some(catalog) = record.catalog.as_ref().and_then(Value::as_map) else {
-        return Ok(vec![format!("{key}: there is no bundle")]);
+        return Ok(vec![format!("{key}: no bundle was written")]);
     };
     match key {
         "resources" | "resources_any_order" => {
@@ -20,7 +20,7 @@ pub(super) fn catalog(key: &str, record: &Record, expected: &Value) -> Result<Ve
         "assets" => {
             let got = get(catalog, "assets").and_then(Value::as_seq).map_or(&[][..], |seq| seq);
             let good = same_elements(got, list(expected, key)?);
-            Ok(if good { Vec::new() } else { vec![format!("assets: {}", shown(expected))] })
+            Ok(if good { Vec::new() } else { vec![format!("assets: {}", display(expected))] })
         }
         _ => outputs(key, get(catalog, "outputs"), expected),
     }
@@ -41,8 +41,8 @@ fn outputs(key: &str, got: Option<&Value>, expected: &Value) -> Result<Vec<Strin
             _ => found == Some(wanted),
         };
         if !good {
-            let got = found.map_or_else(|| "nothing".to_owned(), shown);
-            failed.push(format!("{key}: {name} is {got}, expected {}", shown(wanted)));
+            let got = found.map_or_else(|| "nothing".to_owned(), display);
+            failed.push(format!("{key}: {name} is {got}, expected {}", display(wanted)));
         }
     }
     Ok(failed)
@@ -62,11 +62,12 @@ fn resources(key: &str, got: &[Value], wanted: &[Value]) -> Result<Vec<String>, 
     if good {
         return Ok(Vec::new());
     }
-    let lone = wanted.iter().zip(&table).filter(|(_, row)| !row.contains(&true));
-    let lone: Vec<String> = lone.map(|(entry, _)| format!("nothing is {}", shown(entry))).collect();
-    let all: Vec<String> = got.iter().map(shown).collect();
+    let unmatched = wanted.iter().zip(&table).filter(|(_, row)| !row.contains(&true));
+    let unmatched: Vec<String> =
+        unmatched.map(|(entry, _)| format!("no resource matches {}", display(entry))).collect();
+    let all: Vec<String> = got.iter().map(display).collect();
     let numbers = format!("{key}: {} resources, expected {}", got.len(), wanted.len());
-    Ok([vec![numbers], lone, all].concat())
+    Ok([vec![numbers], unmatched, all].concat())
 }
 
 fn matches(resource: &Value, entry: &Value) -> Result<bool, String> {
@@ -82,7 +83,7 @@ fn matches(resource: &Value, entry: &Value) -> Result<bool, String> {
             "sensitive" | "depends_on" => got.and_then(Value::as_seq).is_some_and(|got| {
                 list(wanted, member).is_ok_and(|wanted| same_elements(got, wanted))
             }),
-            other => return Err(format!("the member {other} of a resource is not known")),
+            other => return Err(format!("unknown resource field {other}")),
         };
         if !good {
             return Ok(false);
@@ -91,12 +92,17 @@ fn matches(resource: &Value, entry: &Value) -> Result<bool, String> {
     Ok(true)
 }
 
-/// Whether every row can have a column of its own (augmenting paths).
+/// Whether each row can be matched with a distinct column, using augmenting paths.
 fn all_matched(table: &[Vec<bool>], columns: usize) -> bool {
-    fn place(row: usize, table: &[Vec<bool>], seen: &mut [bool], of: &mut [Option<usize>]) -> bool {
+    fn assign(
+        row: usize,
+        table: &[Vec<bool>],
+        visited: &mut [bool],
+        of: &mut [Option<usize>],
+    ) -> bool {
         for column in 0..of.len() {
-            if table[row][column] && !std::mem::replace(&mut seen[column], true) {
-                let free = of[column].is_none_or(|other| place(other, table, seen, of));
+            if table[row][column] && !std::mem::replace(&mut visited[column], true) {
+                let free = of[column].is_none_or(|other| assign(other, table, visited, of));
                 if free {
                     of[column] = Some(row);
                     return true;
@@ -106,25 +112,30 @@ fn all_matched(table: &[Vec<bool>], columns: usize) -> bool {
         false
     }
     let mut of = vec![None; columns];
-    (0..table.len()).all(|row| place(row, table, &mut vec![false; columns], &mut of))
+    (0..table.len()).all(|row| assign(row, table, &mut vec![false; columns], &mut of))
 }
 
-/// Whether two lists hold the same elements, each as often.
+/// Whether two lists are equal as multisets.
 fn same_elements(a: &[Value], b: &[Value]) -> bool {
     let count = |list: &[Value], value: &Value| list.iter().filter(|v| *v == value).count();
     a.len() == b.len() && a.iter().all(|value| count(a, value) == count(b, value))
 }
 
-/// Comparisons with the bundle of another step.
-pub(super) fn other(key: &str, seen: &Seen<'_>, expected: &Value) -> Result<Vec<String>, String> {
+/// Compares the bundle with that of an earlier step.
+pub(super) fn other(
+    key: &str,
+    observed: &Observed<'_>,
+    expected: &Value,
+) -> Result<Vec<String>, String> {
     let name = text(expected, key)?;
-    let other = seen.records.get(name).ok_or_else(|| format!("there is no step {name} before"))?;
+    let other =
+        observed.records.get(name).ok_or_else(|| format!("no earlier step named {name}"))?;
     let digest = |record: &Record| -> Option<Value> {
         get(record.catalog.as_ref()?.as_map()?, "digest").cloned()
     };
     let good = match key {
-        "same_bytes_as" => other.bundle.is_some() && other.bundle == seen.record.bundle,
-        _ => match (digest(other), digest(seen.record)) {
+        "same_bytes_as" => other.bundle.is_some() && other.bundle == observed.record.bundle,
+        _ => match (digest(other), digest(observed.record)) {
             (Some(a), Some(b)) => (a == b) == (key == "same_digest_as"),
             _ => false,
         },
@@ -137,7 +148,7 @@ mod tests {
     use super::all_matched;
 
     #[test]
-    fn a_general_entry_makes_room_for_a_special_one() {
+    fn a_broad_entry_yields_to_a_specific_one() {
         assert!(all_matched(&[vec![true, true], vec![true, false]], 2));
         assert!(!all_matched(&[vec![true, false], vec![true, false]], 2));
     }

@@ -1,4 +1,4 @@
-//! Files after a step, and processes that must be gone.
+//! Checks the files and processes that a step leaves behind.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -8,25 +8,29 @@ use std::time::{Duration, Instant};
 
 use strata_value::Value;
 
-use super::super::read::{self, pairs, text, texts};
-use super::super::step::{Seen, state};
-use super::shown;
+use super::super::read::{self, pairs, strings, text};
+use super::super::step::{Observed, state};
+use super::display;
 
-pub(super) fn check(key: &str, seen: &Seen<'_>, expected: &Value) -> Result<Vec<String>, String> {
-    let root = &seen.tree.root;
+pub(super) fn check(
+    key: &str,
+    observed: &Observed<'_>,
+    expected: &Value,
+) -> Result<Vec<String>, String> {
+    let root = &observed.tree.root;
     let mut failed = Vec::new();
     match key {
         "no_file" => {
-            for path in texts(expected, key)? {
+            for path in strings(expected, key)? {
                 if root.join(&path).symlink_metadata().is_ok() {
                     failed.push(format!("{path} exists"));
                 }
             }
         }
         "unchanged" => {
-            for (path, before) in &seen.before {
+            for (path, before) in &observed.before {
                 if before.is_none() || *before != state(&root.join(path)) {
-                    failed.push(format!("{path} is not what it was"));
+                    failed.push(format!("{path} changed"));
                 }
             }
         }
@@ -45,10 +49,10 @@ pub(super) fn check(key: &str, seen: &Seen<'_>, expected: &Value) -> Result<Vec<
                         let other = fs::read(root.join(text(wanted, key)?)).ok();
                         other.is_some() && fs::read(&at).ok() == other
                     }
-                    _ => entries(&at) == Some(sorted(texts(wanted, key)?)),
+                    _ => entries(&at) == Some(sorted(strings(wanted, key)?)),
                 };
                 if !good {
-                    failed.push(format!("{key}: {path} is not {}", shown(wanted)));
+                    failed.push(format!("{key}: {path} is not {}", display(wanted)));
                 }
             }
         }
@@ -67,12 +71,12 @@ fn sorted(mut names: Vec<String>) -> Vec<String> {
     names
 }
 
-/// The processes that files name must be gone within two seconds.
+/// Checks that the processes in the given PID files exit within two seconds.
 pub(super) fn dead(root: &Path, expected: &Value) -> Result<Vec<String>, String> {
     let mut failed = Vec::new();
-    for name in texts(expected, "dead_pids")? {
+    for name in strings(expected, "dead_pids")? {
         let Ok(listed) = read::file(&root.join(&name)) else {
-            failed.push(format!("dead_pids: {name} is not there"));
+            failed.push(format!("dead_pids: {name} is missing"));
             continue;
         };
         for id in listed.split_whitespace() {
@@ -81,17 +85,17 @@ pub(super) fn dead(root: &Path, expected: &Value) -> Result<Vec<String>, String>
                 thread::sleep(Duration::from_millis(20));
             }
             if is_alive(id) {
-                failed.push(format!("the process {id} of {name} is alive"));
+                failed.push(format!("process {id} in {name} is still running"));
             }
         }
     }
     Ok(failed)
 }
 
-/// Whether a process runs; one that ended and waits for its parent does not.
+/// Zombies count as dead.
 fn is_alive(id: &str) -> bool {
     let Ok(stat) = fs::read_to_string(format!("/proc/{id}/stat")) else { return false };
-    // The name in parentheses may hold anything.
+    // The process name can itself contain `) `.
     let state = stat.rsplit_once(") ").and_then(|(_, rest)| rest.chars().next());
     !matches!(state, Some('Z' | 'X'))
 }

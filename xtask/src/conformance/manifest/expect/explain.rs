@@ -1,31 +1,31 @@
-//! What `--explain-inputs` prints.
+//! Checks the output of `--explain-inputs`.
 
 use std::collections::BTreeSet;
 
 use strata_value::Value;
 
-use super::super::read::{self, get, list, map, pairs, texts};
-use super::shown;
+use super::super::read::{self, get, list, map, pairs, strings};
+use super::display;
 
-/// The lines that begin with `[`, with runs of spaces made one.
+/// Compares the lines that start with `[`, collapsing runs of spaces.
 pub(super) fn text(stdout: &str, expected: &Value) -> Result<Vec<String>, String> {
     let lines = stdout.lines().filter(|line| line.starts_with('['));
     let got: Vec<String> = lines
         .map(|line| line.split(' ').filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" "))
         .collect();
-    let wanted = texts(expected, "explain_text")?;
+    let wanted = strings(expected, "explain_text")?;
     let good = got == wanted;
     Ok(if good { Vec::new() } else { vec![format!("explain_text: {}", wanted.join("\n"))] })
 }
 
-/// `explain`: the inputs one by one; `explain_includes`: each matches some input.
+/// `explain` lists all inputs in order. Each entry of `explain_includes` must match some input.
 pub(super) fn data(key: &str, stdout: &str, expected: &Value) -> Result<Vec<String>, String> {
     let document = match read::json("standard output", stdout) {
         Ok(document) => document,
         Err(error) => return Ok(vec![format!("{key}: {error}")]),
     };
     let inputs = document.as_map().and_then(|map| get(map, "inputs")).and_then(Value::as_seq);
-    let Some(inputs) = inputs else { return Ok(vec![format!("{key}: there are no inputs")]) };
+    let Some(inputs) = inputs else { return Ok(vec![format!("{key}: `inputs` is missing")]) };
     let wanted = list(expected, key)?;
     let mut failed = Vec::new();
     if key == "explain" && inputs.len() != wanted.len() {
@@ -45,7 +45,7 @@ pub(super) fn data(key: &str, stdout: &str, expected: &Value) -> Result<Vec<Stri
             any
         };
         if !good {
-            failed.push(format!("{key}: {}", shown(entry)));
+            failed.push(format!("{key}: {}", display(entry)));
         }
     }
     Ok(failed)
@@ -60,11 +60,11 @@ fn matches(input: &Value, entry: &Value) -> Result<bool, String> {
             "path" | "selected" | "removed_by" => got == Some(wanted),
             "shadowed" => {
                 let set = |value: &Value| {
-                    texts(value, member).map(|list| list.into_iter().collect::<BTreeSet<_>>())
+                    strings(value, member).map(|list| list.into_iter().collect::<BTreeSet<_>>())
                 };
                 got.and_then(|got| set(got).ok()) == Some(set(wanted)?)
             }
-            other => return Err(format!("the member {other} of an input is not known")),
+            other => return Err(format!("unknown input field {other}")),
         };
         if !good {
             return Ok(false);

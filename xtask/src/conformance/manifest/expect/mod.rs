@@ -1,4 +1,4 @@
-//! Expectations: what must hold after a step.
+//! Checks a step's `expect` section.
 
 mod bundle;
 mod disk;
@@ -9,52 +9,51 @@ mod streams;
 use strata_value::{Value, json};
 
 use super::read::{map, pairs};
-use super::step::Seen;
+use super::step::Observed;
 
-/// What does not hold. An error is about the expectation itself.
-pub(super) fn check(seen: &Seen<'_>, expected: &Value) -> Result<Vec<String>, String> {
+/// Returns the failed expectations, or an error if one is malformed.
+pub(super) fn check(observed: &Observed<'_>, expected: &Value) -> Result<Vec<String>, String> {
     map(expected, "expect")?;
-    let mut failed = streams::always(seen.finished);
+    let mut failed = streams::always(observed.finished);
     for (key, value) in pairs(expected, "expect")? {
         let found = match key {
-            "exit" => streams::exit(seen.finished, value)?,
+            "exit" => streams::exit(observed.finished, value)?,
             "stdout_json" | "stdout_json_at" | "stdout_json_empty_at" | "json_length_at" => {
-                streams::json(key, &seen.finished.stdout, value)?
+                streams::json(key, &observed.finished.stdout, value)?
             }
             "stdout_contains" | "stdout_excludes" => {
-                streams::text(key, &seen.finished.stdout, value)?
+                streams::text(key, &observed.finished.stdout, value)?
             }
             "stderr_contains" | "stderr_excludes" => {
-                streams::text(key, &seen.finished.stderr, value)?
+                streams::text(key, &observed.finished.stderr, value)?
             }
             "stderr_paths" | "stderr_path_prefixes" | "stderr_nothing_below" => {
-                paths::arrays(key, &seen.finished.stderr, value)?
+                paths::arrays(key, &observed.finished.stderr, value)?
             }
-            "stderr_position" => paths::position(&seen.finished.stderr),
-            "stderr_positions" => paths::positions(&seen.finished.stderr, value)?,
-            "explain_text" => explain::text(&seen.finished.stdout, value)?,
-            "explain" | "explain_includes" => explain::data(key, &seen.finished.stdout, value)?,
+            "stderr_position" => paths::position(&observed.finished.stderr),
+            "stderr_positions" => paths::positions(&observed.finished.stderr, value)?,
+            "explain_text" => explain::text(&observed.finished.stdout, value)?,
+            "explain" | "explain_includes" => explain::data(key, &observed.finished.stdout, value)?,
             "outputs"
             | "outputs_as_sets"
             | "output_sensitive"
             | "resources"
             | "resources_any_order"
-            | "assets" => bundle::catalog(key, seen.record, value)?,
+            | "assets" => bundle::catalog(key, observed.record, value)?,
             "same_digest_as" | "different_digest_from" | "same_bytes_as" => {
-                bundle::other(key, seen, value)?
+                bundle::other(key, observed, value)?
             }
             "file_mode" | "no_file" | "dir_entries" | "unchanged" | "file_text" | "same_file" => {
-                disk::check(key, seen, value)?
+                disk::check(key, observed, value)?
             }
-            "dead_pids" => disk::dead(&seen.tree.root, value)?,
-            other => return Err(format!("the expectation {other} is not known")),
+            "dead_pids" => disk::dead(&observed.tree.root, value)?,
+            other => return Err(format!("unknown expectation {other}")),
         };
         failed.extend(found);
     }
     Ok(failed)
 }
 
-/// A value in a message.
-fn shown(value: &Value) -> String {
+fn display(value: &Value) -> String {
     json::write(value, &json::Options::default()).unwrap_or_else(|_| format!("{value:?}"))
 }

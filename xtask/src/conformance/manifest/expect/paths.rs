@@ -1,13 +1,14 @@
-//! Paths and positions in standard error.
+//! Checks the data paths and locations in standard error.
 
 use regex::Regex;
 use serde_json::Value as Json;
 use strata_value::Value;
 
 use super::super::read::{int, list, text};
-use super::shown;
+use super::display;
 
-/// Whether the paths occur: equal to an array, as its beginning, or with nothing behind them.
+/// Looks for each path among the JSON arrays in `stream`. Depending on `key`, it must appear
+/// exactly, appear as a prefix, or never be extended.
 pub(super) fn arrays(key: &str, stream: &str, expected: &Value) -> Result<Vec<String>, String> {
     let found = arrays_in(stream);
     let mut failed = Vec::new();
@@ -19,7 +20,7 @@ pub(super) fn arrays(key: &str, stream: &str, expected: &Value) -> Result<Vec<St
             _ => !found.iter().any(|path| path.starts_with(&wanted) && path.len() > wanted.len()),
         };
         if !good {
-            failed.push(format!("{key}: {}", shown(path)));
+            failed.push(format!("{key}: {}", display(path)));
         }
     }
     Ok(failed)
@@ -28,11 +29,11 @@ pub(super) fn arrays(key: &str, stream: &str, expected: &Value) -> Result<Vec<St
 fn step(value: &Value) -> Result<String, String> {
     match value.as_int() {
         Some(index) => Ok(index.to_string()),
-        None => text(value, "a step of a path").map(str::to_owned),
+        None => text(value, "a path segment").map(str::to_owned),
     }
 }
 
-/// The JSON arrays of a text that are complete and not empty, each element as text.
+/// Finds the complete, non-empty JSON arrays in `text` and converts their elements to strings.
 fn arrays_in(text: &str) -> Vec<Vec<String>> {
     let mut found = Vec::new();
     for (at, _) in text.match_indices('[') {
@@ -50,24 +51,24 @@ fn arrays_in(text: &str) -> Vec<Vec<String>> {
     found
 }
 
-/// Whether some position occurs.
+/// Checks that `stream` mentions a line and column.
 pub(super) fn position(stream: &str) -> Vec<String> {
     let pattern = r"(?is):\d+:\d+|line \d+.{0,4}col(?:umn)? \d+";
-    let there = Regex::new(pattern).expect("it is a pattern").is_match(stream);
-    if there { Vec::new() } else { vec!["stderr_position: there is none".to_owned()] }
+    let exists = Regex::new(pattern).expect("a valid pattern").is_match(stream);
+    if exists { Vec::new() } else { vec!["stderr_position: none found".to_owned()] }
 }
 
-/// Whether each `[file, line]` occurs.
+/// Checks that `stream` mentions each `[file, line]`.
 pub(super) fn positions(stream: &str, expected: &Value) -> Result<Vec<String>, String> {
     let mut failed = Vec::new();
     for pair in list(expected, "stderr_positions")? {
         let [file, line] = list(pair, "stderr_positions")? else {
-            return Err("stderr_positions holds something that is no pair".to_owned());
+            return Err("an element of stderr_positions is not a pair".to_owned());
         };
         let (file, line) = (regex::escape(text(file, "a file")?), int(line, "a line")?);
         let pattern = format!(r"(?s){file}(?::{line}|.{{0,20}}[Ll]ine {line})(?:[^0-9]|$)");
         if !Regex::new(&pattern).map_err(|e| e.to_string())?.is_match(stream) {
-            failed.push(format!("stderr_positions: {}", shown(pair)));
+            failed.push(format!("stderr_positions: {}", display(pair)));
         }
     }
     Ok(failed)
