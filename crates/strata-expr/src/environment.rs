@@ -1,44 +1,44 @@
-//! What an expression sees of the world while it is evaluated.
+//! The interface between an expression and the program that evaluates it.
 
 use strata_value::{Key, Map, Value};
 
-/// The values and functions of an evaluation.
+/// Provides the variables and functions for an evaluation.
 ///
-/// The core reads no clock: who wants `now()` to work hands the time in.
+/// An expression can access nothing else. Even `now()` only works if [`Self::now`] supplies the
+/// time.
 pub trait Environment {
-    /// The value of a variable; `None` is null to the expression.
+    /// Returns a variable's value. The expression sees `None` as `nil`.
     fn variable(&self, name: Key) -> Option<&Value>;
 
-    /// All variables, which an expression sees as `$env`.
+    /// Returns all variables, for `$env`.
     fn variables(&self) -> Map {
         Map::default()
     }
 
-    /// Calls a function that [`Names`](crate::Names) declares.
+    /// Calls a function declared in [`Names`](crate::Names). Returns `None` if it does not exist.
     ///
-    /// `None` where there is no such function. An error is one line without a full stop; it must not
-    /// hold what is marked. Arguments keep their marks; those of the result are the callee's to set.
+    /// Arguments keep their marks, and the implementation must mark the result. An error is one
+    /// line without a full stop and must not contain marked values.
     fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
         let _ = (function, arguments);
         None
     }
 
-    /// Calls a method of a value that the language itself has none for.
+    /// Calls a method that is not built in. Returns `None` if the value has no such method.
     ///
-    /// `None` where the value has no such method. An error is one line without a full stop; it must not hold what is
-    /// marked.
+    /// An error is one line without a full stop and must not contain marked values.
     fn method(&self, of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
         let _ = (of, name, arguments);
         None
     }
 
-    /// The time, in nanoseconds since 1970 in UTC; `None` where there is none.
+    /// Returns the current time in nanoseconds since the Unix epoch, if available.
     fn now(&self) -> Option<i128> {
         None
     }
 }
 
-/// Variables alone.
+/// An environment with variables but no functions.
 impl Environment for Map {
     fn variables(&self) -> Map {
         self.clone()
@@ -49,7 +49,7 @@ impl Environment for Map {
     }
 }
 
-/// Neither variables nor functions.
+/// The empty environment.
 impl Environment for () {
     fn variable(&self, _name: Key) -> Option<&Value> {
         None

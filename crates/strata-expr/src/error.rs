@@ -1,33 +1,31 @@
-//! What is wrong with an expression.
+//! Compilation and evaluation errors.
 
 use std::fmt;
 use std::ops::Range;
 
 use strata_diagnostics::{Code, Diagnostic, Span};
 
-/// When a mistake is found.
+/// The stage that detected an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// The text is no expression.
+    /// Parsing.
     Syntax,
-    /// The names, types or constants of the expression show it before evaluation.
+    /// Checking names, types and constants, before evaluation.
     Type,
-    /// A value shows it.
+    /// Evaluation.
     Runtime,
 }
 
-/// What is wrong with an expression, and where.
-///
-/// No text of it holds what is marked.
+/// An error in an expression. It never contains marked values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExprError {
-    /// When it is found.
+    /// The stage that detected the error.
     pub stage: Stage,
-    /// What is wrong: one line without a full stop.
+    /// One line, without a full stop.
     pub message: String,
-    /// Where, as bytes of the text of the expression.
+    /// The byte range in the expression's source.
     pub range: Range<usize>,
-    /// What to do.
+    /// A suggested fix.
     pub hint: Option<String>,
 }
 
@@ -41,7 +39,7 @@ impl ExprError {
         self
     }
 
-    /// The stable name of the kind of error.
+    /// Returns the stable message code.
     pub const fn code(&self) -> Code {
         match self.stage {
             Stage::Syntax => "expr-syntax",
@@ -50,7 +48,7 @@ impl ExprError {
         }
     }
 
-    /// The error as a diagnostic at a place; who embeds expressions works it out from [`Self::range`].
+    /// Converts the error to a diagnostic. The caller computes `span` from [`Self::range`].
     pub fn diagnostic(&self, span: Span) -> Diagnostic {
         let diagnostic = Diagnostic::error(self.code(), self.message.clone()).at(span, "");
         match &self.hint {
@@ -60,7 +58,7 @@ impl ExprError {
     }
 }
 
-/// The message with escapes for control characters, which may come in with what it quotes.
+/// Escapes control characters, which can come from quoted input.
 fn one_line(message: String) -> String {
     if !message.contains(char::is_control) {
         return message;

@@ -1,11 +1,21 @@
-//! The Expr language over values.
+//! The [Expr](https://expr-lang.org) 1.17 language and [GJSON paths](gjson), evaluated over Strata
+//! values.
 //!
-//! A text is [compiled](compile) once, against the [`Names`] that it may use, and evaluated as often
-//! as one likes, in an [`Environment`] that has the values. The language is that of Expr 1.17; its
-//! own types of value (times, durations, bytes, …) are capsules, which [`value`] makes and reads.
+//! [`compile`] an expression once against the [`Names`] it may use, then evaluate it in any
+//! [`Environment`]. Expr's own types, such as times, durations and bytes, are capsules; see
+//! [`value`].
+//!
+//! ```
+//! use strata_expr::{Names, compile};
+//!
+//! let program = compile("1..4 | filter(# % 2 == 0) | sum()", &Names::new())?;
+//! assert_eq!(program.evaluate(&())?.as_int(), Some(6));
+//! # Ok::<(), strata_expr::ExprError>(())
+//! ```
 
 mod builtins;
 mod check;
+mod compat;
 mod environment;
 mod error;
 mod evaluate;
@@ -14,13 +24,11 @@ mod lexer;
 mod names;
 mod parser;
 mod program;
-mod reference;
 pub mod value;
 
 pub use environment::Environment;
 pub use error::{ExprError, Stage};
 pub use evaluate::limits;
 pub use names::{Names, Signature, Type};
-pub use program::{Program, compile};
-pub use reference::Reference;
+pub use program::{Program, Reference, compile};
 pub use strata_diagnostics::messages::EXPR as PAGES;

@@ -1,28 +1,28 @@
-//! The names that an expression may use, as far as they are known before it is evaluated.
+//! Declarations of the variables and functions that an expression may use.
 
-/// The type of a value as it is known before evaluation.
+/// A static type.
 ///
-/// Mistakes that these types show are errors before evaluation, also in branches that never run.
+/// Type errors are reported at compile time, even in branches that never run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Type {
-    /// Nothing is known: all checks wait for the evaluation.
+    /// Any type. Checks are deferred to run time.
     Any,
-    /// The null of a literal.
+    /// The type of the `nil` literal.
     Null,
-    /// A truth value.
+    /// A boolean.
     Bool,
     /// An integer.
     Int,
     /// A float.
     Float,
-    /// Text.
+    /// A string.
     String,
-    /// Bytes.
+    /// A byte string.
     Bytes,
-    /// A list whose elements have a type.
+    /// A list with this element type.
     List(Box<Self>),
-    /// A map with keys of text, whose values have a type. Of a map of [`Type::String`] a missing key
-    /// is `""`, of another null.
+    /// A map from strings to this type. A missing key yields `""` for [`Type::String`] and null
+    /// otherwise.
     Map(Box<Self>),
     /// A map with keys of any type.
     AnyMap,
@@ -38,22 +38,22 @@ pub enum Type {
     Function,
 }
 
-/// A function of the environment.
+/// The signature of a function provided by the environment.
 #[derive(Clone, Debug)]
 pub struct Signature {
-    /// Its name.
+    /// The function's name.
     pub name: String,
-    /// The types of its parameters.
+    /// The parameter types.
     pub parameters: Vec<Type>,
-    /// How many arguments it needs at least; at most it takes all parameters.
+    /// The number of required parameters. The rest are optional.
     pub required: usize,
-    /// Whether it takes more arguments, each of the type of the last parameter.
+    /// Whether the last parameter may repeat.
     pub variadic: bool,
-    /// The type of its result.
+    /// The result type.
     pub result: Type,
 }
 
-/// The names of an environment.
+/// The variables and functions that an environment provides.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     pub(crate) variables: Vec<(String, Type)>,
@@ -62,25 +62,24 @@ pub struct Names {
 }
 
 impl Names {
-    /// No names: every name but those of the language is an error.
+    /// Creates an empty set. Using a name that is neither declared nor built in is a compile error.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Any name: variables that the environment does not have are null, unknown functions fail when
-    /// they are called.
+    /// Allows any name. Undefined variables are null, and undefined functions fail when called.
     pub fn open() -> Self {
         Self { open: true, ..Self::default() }
     }
 
-    /// With a variable.
+    /// Declares a variable.
     #[must_use]
     pub fn variable(mut self, name: impl Into<String>, ty: Type) -> Self {
         self.variables.push((name.into(), ty));
         self
     }
 
-    /// With a function.
+    /// Declares a function.
     #[must_use]
     pub fn function(mut self, signature: Signature) -> Self {
         self.functions.push(signature);
@@ -105,7 +104,7 @@ impl Names {
         self.signature(name).is_some()
     }
 
-    /// Whether a call of this name is one of the environment's.
+    /// Whether the environment handles calls to this name.
     pub(crate) fn overrides(&self, name: &str) -> bool {
         self.has_function(name)
     }

@@ -1,7 +1,7 @@
-//! The Gregorian calendar, which is taken to have held always.
+//! The proleptic Gregorian calendar, as used by Go's [`time.Date`](https://pkg.go.dev/time#Date).
 //!
-//! The languages with times (HCL, Expr, the types of Puppet) read and write them each in its own way, but
-//! count days alike. The crate knows no zone and no clock.
+//! HCL, Expr and Puppet's types each format times differently, but share this day arithmetic. It
+//! involves no time zone or clock.
 
 /// The names of the months.
 pub const MONTHS: [&str; 12] = [
@@ -23,31 +23,31 @@ pub const MONTHS: [&str; 12] = [
 pub const WEEKDAYS: [&str; 7] =
     ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
 
-/// Days of 400 years, after which the calendar repeats.
+/// Days in 400 years, after which the calendar repeats.
 const CYCLE: i64 = 146_097;
-/// Days from the first of March of the year 0 to the first of 1970.
+/// Days from 0000-03-01 to 1970-01-01.
 const EPOCH: i64 = 719_468;
 
 /// A date. Months and days are counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Date {
-    /// The year; 0 is the one before the year 1.
+    /// The year. Year 0 is 1 BC.
     pub year: i64,
-    /// The month.
+    /// The month, from 1 to 12.
     pub month: i64,
     /// The day of the month.
     pub day: i64,
 }
 
 impl Date {
-    /// The date so many days after the first of 1970.
+    /// Returns the date `days` days after 1970-01-01.
     ///
-    /// The number of days is at most `i64::MAX / 4` in size.
+    /// The magnitude of `days` must not exceed `i64::MAX / 4`.
     pub const fn of_days(days: i64) -> Self {
         let days = days + EPOCH;
         let (cycle, of_cycle) = (days.div_euclid(CYCLE), days.rem_euclid(CYCLE));
-        // Without the leap days before it, every year has 365 days. Years begin in March, so that the leap
-        // day is the last one.
+        // Subtracting the leap days leaves 365 days per year. Years start in March here, so the
+        // leap day comes last.
         let year = (of_cycle - of_cycle / 1460 + of_cycle / 36_524 - of_cycle / 146_096) / 365;
         let of_year = of_cycle - (365 * year + year / 4 - year / 100);
         let from_march = (5 * of_year + 2) / 153;
@@ -56,12 +56,13 @@ impl Date {
         Self { year: cycle * 400 + year + (month <= 2) as i64, month, day }
     }
 
-    /// Days since the first of 1970. The month is from 1 to 12; a day beyond the end of its month is one of
-    /// the next. Beyond the range of the result it is the end of the range.
+    /// Returns the days since 1970-01-01, saturating on overflow.
+    ///
+    /// The month must be from 1 to 12. Days past the end of the month carry over.
     pub const fn days(self) -> i64 {
         let year = self.year.saturating_sub((self.month <= 2) as i64);
         let (cycle, of_cycle) = (year.div_euclid(400), year.rem_euclid(400));
-        // From March on, five months have 153 days.
+        // Starting in March, every five months have 153 days.
         let of_year = (153 * ((self.month + 9) % 12) + 2) / 5 - 1;
         let of_cycle = of_cycle * 365 + of_cycle / 4 - of_cycle / 100;
         cycle
@@ -70,24 +71,24 @@ impl Date {
             .saturating_add(self.day)
     }
 
-    /// The day of the week; 0 is Sunday.
+    /// Returns the day of the week. Sunday is 0.
     pub const fn weekday(self) -> i64 {
-        // The first day of 1970 was a Thursday.
+        // 1970-01-01 was a Thursday.
         (self.days() + 4).rem_euclid(7)
     }
 
-    /// The name of the month.
+    /// Returns the English name of the month.
     pub const fn month_name(self) -> &'static str {
         MONTHS[(self.month - 1).rem_euclid(12).unsigned_abs() as usize]
     }
 
-    /// The name of the day of the week.
+    /// Returns the English name of the weekday.
     pub const fn weekday_name(self) -> &'static str {
         WEEKDAYS[self.weekday().unsigned_abs() as usize]
     }
 }
 
-/// The number of days of a month.
+/// Returns the number of days in a month.
 pub const fn days_of_month(year: i64, month: i64) -> i64 {
     match month {
         2 if year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) => 29,

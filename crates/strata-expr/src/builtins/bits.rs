@@ -1,13 +1,13 @@
-//! Functions of the bits of integers.
+//! Bitwise functions.
 
 use strata_value::Value;
 
 use super::check::{Check, Param};
-use super::{Builtin, Context, Outcome, Reading, integer};
+use super::{Access, Builtin, Context, Outcome, integer};
 
 const fn function(name: &'static str, call: fn(&mut Context<'_>, &[Value]) -> Outcome) -> Builtin {
     let check = Check::Lists(&[&[Param::Int, Param::Int]], Param::Int);
-    Builtin { name, reading: Reading::Deep, check, call }
+    Builtin { name, access: Access::Deep, check, call }
 }
 
 pub(super) const TABLE: &[Builtin] = &[
@@ -25,7 +25,7 @@ pub(super) const TABLE: &[Builtin] = &[
     }),
     Builtin {
         name: "bitnot",
-        reading: Reading::Deep,
+        access: Access::Deep,
         check: Check::Lists(&[&[Param::Int]], Param::Int),
         call: |_, arguments| Ok(Value::int(!integer("bitnot", &arguments[0])?)),
     },
@@ -38,7 +38,7 @@ fn two(name: &str, arguments: &[Value], of: fn(i64, i64) -> i64) -> Outcome {
 fn shift(name: &str, arguments: &[Value], of: fn(i64, u32) -> i64) -> Outcome {
     let (number, by) = (integer(name, &arguments[0])?, integer(name, &arguments[1])?);
     if by < 0 {
-        return Err(format!("`{name}` takes a number of bits that is not negative"));
+        return Err(format!("the shift count of `{name}` must not be negative"));
     }
     Ok(Value::int(of(number, u32::try_from(by).unwrap_or(u32::MAX))))
 }

@@ -1,17 +1,15 @@
-//! Which types functions take.
+//! Type checking of calls to built-in functions.
 
 use crate::Type;
 
-/// How the types of arguments are checked.
 #[derive(Debug)]
 pub(super) enum Check {
-    /// One of these lists of parameters, and the type of the result.
+    /// The parameter list of each overload, and the result type.
     Lists(&'static [&'static [Param]], Param),
-    /// A rule of its own, for so many arguments (at least, at most).
+    /// The minimum and maximum argument count, and a function that computes the result type.
     Rule(usize, usize, fn(&[Type]) -> Option<Type>),
 }
 
-/// The type of a parameter or a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Param {
     Any,
@@ -68,36 +66,41 @@ impl Check {
                 let given = shown(arguments.iter().map(Type::to_string).collect());
                 Err(format!("`{name}` takes {}, not {given}", wanted.join(" or ")))
             }
-            Self::Rule(least, most, rule) => {
-                let count = arguments.len();
-                if count < *least || count > *most {
-                    let wanted = match (*least, *most) {
-                        (least, usize::MAX) => format!("at least {least}"),
-                        (least, most) if least == most => least.to_string(),
-                        (least, most) => format!("{least} to {most}"),
-                    };
-                    return Err(format!("`{name}` takes {wanted} arguments, not {count}"));
-                }
+            Self::Rule(min, max, rule) => {
+                check_arity(name, *min, *max, arguments.len())?;
                 rule(arguments).ok_or_else(|| {
                     let given: Vec<String> = arguments.iter().map(Type::to_string).collect();
-                    format!("`{name}` does not take ({})", given.join(", "))
+                    format!("`{name}` does not accept arguments of type ({})", given.join(", "))
                 })
             }
         }
     }
 }
 
-/// A list or bytes, or what is not known.
 pub(super) fn is_list(ty: &Type) -> bool {
     ty.is_list() || ty.is_any()
 }
 
-/// A map, or what is not known.
 pub(super) fn is_map(ty: &Type) -> bool {
     ty.is_map() || ty.is_any()
 }
 
-/// What is stored as a number, or what is not known.
+/// Includes types that are stored as integers, such as durations.
 pub(super) fn is_number(ty: &Type) -> bool {
-    ty.is_number() || ty.is_counted() || ty.is_any()
+    ty.is_number() || ty.is_integer_backed() || ty.is_any()
+}
+
+/// `max` is `usize::MAX` for a variadic function.
+pub(crate) fn check_arity(name: &str, min: usize, max: usize, count: usize) -> Result<(), String> {
+    if (min..=max).contains(&count) {
+        return Ok(());
+    }
+    let expected = match (min, max) {
+        (1, 1) => "1 argument".to_owned(),
+        (1, usize::MAX) => "at least 1 argument".to_owned(),
+        (_, usize::MAX) => format!("at least {min} arguments"),
+        _ if min == max => format!("{min} arguments"),
+        _ => format!("{min} to {max} arguments"),
+    };
+    Err(format!("`{name}` takes {expected}, not {count}"))
 }

@@ -1,27 +1,28 @@
-//! Functions of dates and durations.
+//! Date and duration functions.
 
+use strata_go::time::parse_duration;
 use strata_value::Value;
 
 use super::check::{Check, Param};
-use super::{Builtin, Context, Outcome, Reading, text};
+use super::{Access, Builtin, Context, Outcome, text};
 use crate::Type;
-use crate::value::{Time, Zone, as_zone, duration, layout, parse_duration, time, zone};
+use crate::value::{Time, Zone, as_zone, duration, layout, time, zone};
 
 const fn function(
     name: &'static str,
     check: Check,
     call: fn(&mut Context<'_>, &[Value]) -> Outcome,
 ) -> Builtin {
-    Builtin { name, reading: Reading::Deep, check, call }
+    Builtin { name, access: Access::Deep, check, call }
 }
 
 pub(super) const TABLE: &[Builtin] = &[
     function("now", Check::Lists(&[&[], &[Param::Location]], Param::Time), now),
     function("duration", Check::Lists(&[&[Param::Text]], Param::Duration), |cx, arguments| {
         let of = text("duration", &arguments[0])?;
-        parse_duration(of).map(duration).ok_or_else(|| {
+        parse_duration(of).map(duration).map_err(|_| {
             let shown = cx.quote(of);
-            format!("{shown} is no duration; one is like \"1h30m\", of h, m, s, ms, us and ns")
+            format!("{shown} is not a valid duration; use the units h, m, s, ms, us and ns, for example \"1h30m\"")
         })
     }),
     function(
@@ -39,18 +40,19 @@ pub(super) const TABLE: &[Builtin] = &[
 ];
 
 fn now(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
-    let now = cx.now.ok_or("the time is not known here")?;
-    let now = Time::of_nanoseconds(now);
+    let now = cx.now.ok_or("the current time is not available here")?;
+    let now = Time::from_nanoseconds(now);
     Ok(time(&match arguments.first() {
         None => now,
         Some(zone) => {
-            let zone = as_zone(zone).ok_or_else(|| super::wrong("now", "a time zone", zone))?;
+            let zone =
+                as_zone(zone).ok_or_else(|| super::type_error("now", "a time zone", zone))?;
             now.in_zone(zone)
         }
     }))
 }
 
-/// What a date may look like, if no layout is given.
+/// The layouts that `date` tries if none is given.
 const LAYOUTS: [&str; 7] = [
     "2006-01-02",
     "15:04:05",
@@ -61,24 +63,24 @@ const LAYOUTS: [&str; 7] = [
     "Mon, 02 Jan 2006 15:04:05 MST",
 ];
 
-/// Trying the layouts takes as long as this many steps.
-const STEPS_A_DATE: usize = 30;
+/// The approximate cost of trying every layout.
+const STEPS_PER_DATE: usize = 30;
 
-/// A date: maybe a zone, the text, maybe a layout, maybe the name of a zone.
+/// `date([zone,] string [, layout [, zone name]])`
 fn date(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let (given, arguments) = match as_zone(&arguments[0]) {
         Some(zone) => (Some(zone), &arguments[1..]),
         None => (None, arguments),
     };
     let [of, rest @ ..] = arguments else {
-        return Err("`date` needs the text of a date".to_owned());
+        return Err("`date` requires a date string".to_owned());
     };
     let of = text("date", of)?;
-    cx.budget.steps(STEPS_A_DATE)?;
+    cx.budget.steps(STEPS_PER_DATE)?;
     let zone = match rest.get(1) {
         Some(name) => {
             let name = text("date", name)?;
-            Zone::of_name(name)
+            Zone::from_name(name)
                 .map_err(|_| format!("{} is not a known time zone", cx.quote(name)))?
         }
         None => given.unwrap_or(Zone::Utc),
@@ -90,8 +92,8 @@ fn date(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     parsed.map(|parsed| time(&parsed)).ok_or_else(|| {
         let shown = cx.quote(of);
         match rest.first() {
-            Some(_) => format!("{shown} is no date of this layout"),
-            None => format!("{shown} is no date; one is like \"2006-01-02\", \"15:04:05\" or both"),
+            Some(_) => format!("{shown} is not a valid date in this layout"),
+            None => format!("{shown} is not a valid date; expected a format like \"2006-01-02\", \"15:04:05\" or both"),
         }
     })
 }

@@ -1,4 +1,4 @@
-//! Functions of lists.
+//! List functions.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -6,51 +6,51 @@ use std::collections::hash_map::Entry;
 use strata_value::{Kind, Value};
 
 use super::check::{Check, Param, is_list};
-use super::{Builtin, Context, Outcome, Reading, elements, wrong};
+use super::{Access, Builtin, Context, Outcome, elements, type_error};
 use crate::Type;
 use crate::evaluate::{Num, Order, equal, sort};
 use crate::value::string_bytes;
 
 const fn function(
     name: &'static str,
-    reading: Reading,
+    access: Access,
     rule: fn(&[Type]) -> Option<Type>,
     call: fn(&mut Context<'_>, &[Value]) -> Outcome,
 ) -> Builtin {
-    Builtin { name, reading, check: Check::Rule(1, 1, rule), call }
+    Builtin { name, access, check: Check::Rule(1, 1, rule), call }
 }
 
 const SORT: &[&[Param]] = &[&[Param::List], &[Param::List, Param::Text]];
 
 pub(super) const TABLE: &[Builtin] = &[
-    function("len", Reading::Outer, has_length, length),
-    function("first", Reading::Outer, one_of, |_, arguments| Ok(end(&arguments[0], true))),
-    function("last", Reading::Outer, one_of, |_, arguments| Ok(end(&arguments[0], false))),
+    function("len", Access::Shallow, has_length, length),
+    function("first", Access::Shallow, one_of, |_, arguments| Ok(end(&arguments[0], true))),
+    function("last", Access::Shallow, one_of, |_, arguments| Ok(end(&arguments[0], false))),
     Builtin {
         name: "take",
-        reading: Reading::Outer,
+        access: Access::Shallow,
         check: Check::Rule(2, 2, |types| {
-            let counted = types[1].is_counted() || types[1].is_any();
+            let counted = types[1].is_integer_backed() || types[1].is_any();
             (is_list(&types[0]) && counted).then(|| types[0].clone())
         }),
         call: take,
     },
-    function("reverse", Reading::Outer, listed, |cx, arguments| {
+    function("reverse", Access::Shallow, listed, |cx, arguments| {
         let elements = elements("reverse", &arguments[0])?;
         cx.budget.elements(elements.len())?;
         Ok(Value::list(elements.iter().rev().cloned().collect::<Vec<_>>()))
     }),
     Builtin {
         name: "concat",
-        reading: Reading::Outer,
+        access: Access::Shallow,
         check: Check::Rule(1, usize::MAX, |types| types.iter().all(is_list).then(Type::list)),
         call: concat,
     },
-    function("flatten", Reading::Outer, listed, flatten),
-    function("uniq", Reading::Deep, listed, uniq),
+    function("flatten", Access::Shallow, listed, flatten),
+    function("uniq", Access::Deep, listed, uniq),
     Builtin {
         name: "sort",
-        reading: Reading::Deep,
+        access: Access::Deep,
         check: Check::Lists(SORT, Param::List),
         call: sorted,
     },
@@ -81,14 +81,14 @@ fn length(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
             Some(bytes) => String::from_utf8_lossy(bytes).chars().count(),
             None => match elements("len", value) {
                 Ok(elements) => elements.len(),
-                Err(_) => return Err(wrong("len", "a string, an array or a map", value)),
+                Err(_) => return Err(type_error("len", "a string, an array or a map", value)),
             },
         },
     };
     Ok(Value::int(i64::try_from(length).unwrap_or(i64::MAX)))
 }
 
-/// The first or last element; null of what has none.
+/// Returns the first or last element, or null if there is none.
 fn end(value: &Value, first: bool) -> Value {
     if let Some(bytes) = string_bytes(value) {
         let end = if first { bytes.first() } else { bytes.last() };
@@ -103,10 +103,10 @@ fn take(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let elements = elements("take", &arguments[0])?;
     let count = match Num::of(arguments[1].kind()) {
         Some(n) if !n.is_float() => n.int(),
-        _ => return Err(wrong("take", "an integer as the number of elements", &arguments[1])),
+        _ => return Err(type_error("take", "an integer count", &arguments[1])),
     };
     let Ok(count) = usize::try_from(count) else {
-        return Err("`take` takes a number of elements that is not negative".to_owned());
+        return Err("the count of `take` must not be negative".to_owned());
     };
     let count = count.min(elements.len());
     cx.budget.elements(count)?;
@@ -128,7 +128,7 @@ fn flatten(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let mut open: Vec<Value> = elements("flatten", &arguments[0])?.iter().rev().cloned().collect();
     while let Some(value) = open.pop() {
         cx.budget.elements(1)?;
-        // The marks of a list that is taken apart are those of its elements.
+        // The elements of a flattened list inherit its marks.
         let (bare, marks) = value.unmark();
         match elements("flatten", &bare) {
             Ok(inner) => {
@@ -141,9 +141,9 @@ fn flatten(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     Ok(Value::list(flat))
 }
 
-/// What all equal values have in common, so that they are found at once.
+/// A hash key shared by all equal values, so that finding duplicates is not quadratic.
 #[derive(PartialEq, Eq, Hash)]
-enum Like {
+enum HashKey {
     Number(u64),
     Text(String),
     Length(usize),
@@ -153,23 +153,23 @@ enum Like {
 fn uniq(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let elements = elements("uniq", &arguments[0])?;
     let mut kept: Vec<Value> = Vec::new();
-    let mut alike: HashMap<Like, Vec<usize>> = HashMap::new();
+    let mut deep_equal: HashMap<HashKey, Vec<usize>> = HashMap::new();
     for element in &elements {
         cx.budget.elements(1)?;
-        let like = match element.kind() {
-            Kind::String(text) => Like::Text(text.to_string()),
+        let hash_key = match element.kind() {
+            Kind::String(text) => HashKey::Text(text.to_string()),
             kind => {
                 match (Num::of(kind), element.as_seq().map(|seq| seq.len()), element.as_map()) {
-                    // Of zeros there are two.
-                    (Some(n), ..) => Like::Number((n.float() + 0.0).to_bits()),
-                    (_, Some(length), _) => Like::Length(length),
-                    (_, _, Some(map)) => Like::Length(map.len()),
-                    _ if crate::value::as_time(element).is_some() => Like::Length(0),
-                    _ => Like::Other(element.clone()),
+                    // Adding zero turns -0.0 into 0.0.
+                    (Some(n), ..) => HashKey::Number((n.float() + 0.0).to_bits()),
+                    (_, Some(length), _) => HashKey::Length(length),
+                    (_, _, Some(map)) => HashKey::Length(map.len()),
+                    _ if crate::value::as_time(element).is_some() => HashKey::Length(0),
+                    _ => HashKey::Other(element.clone()),
                 }
             }
         };
-        let candidates = match alike.entry(like) {
+        let candidates = match deep_equal.entry(hash_key) {
             Entry::Vacant(new) => new.insert(Vec::new()),
             Entry::Occupied(old) => old.into_mut(),
         };
@@ -188,7 +188,7 @@ fn uniq(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
 fn sorted(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let order =
         arguments.get(1).map_or(Ok(Order::Ascending), |order| Order::named(order.kind()))?;
-    // What is no array is sorted to an empty one, as in the reference.
+    // Sorting anything but an array returns an empty array, as in the reference.
     let Some(elements) = arguments[0].as_seq() else { return Ok(Value::list(Vec::new())) };
     cx.budget.elements(elements.len())?;
     let mut pairs: Vec<(Value, ())> = elements.iter().map(|value| (value.clone(), ())).collect();

@@ -1,11 +1,11 @@
-//! Functions of maps, and of values in general.
+//! Map functions, and functions that accept any value.
 
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use super::check::{Check, Param, is_list, is_map};
-use super::{Builtin, Context, Outcome, Reading, elements, wrong};
+use super::{Access, Builtin, Context, Outcome, elements, type_error};
 use crate::Type;
-use crate::evaluate::{Num, entry, may_have, what};
+use crate::evaluate::{Num, describe, entry, may_have};
 use crate::value::{BYTES, DURATION, LOCATION, RAW_TEXT, TIME, as_bytes, string_bytes};
 
 const fn function(
@@ -13,7 +13,7 @@ const fn function(
     rule: fn(&[Type]) -> Option<Type>,
     call: fn(&mut Context<'_>, &[Value]) -> Outcome,
 ) -> Builtin {
-    Builtin { name, reading: Reading::Outer, check: Check::Rule(1, 1, rule), call }
+    Builtin { name, access: Access::Shallow, check: Check::Rule(1, 1, rule), call }
 }
 
 pub(super) const TABLE: &[Builtin] = &[
@@ -29,10 +29,10 @@ pub(super) const TABLE: &[Builtin] = &[
         })
     }),
     function("fromPairs", |types| is_list(&types[0]).then_some(Type::AnyMap), from_pairs),
-    Builtin { name: "get", reading: Reading::Outer, check: Check::Rule(2, 2, got), call: get },
+    Builtin { name: "get", access: Access::Shallow, check: Check::Rule(2, 2, got), call: get },
     Builtin {
         name: "type",
-        reading: Reading::Outer,
+        access: Access::Shallow,
         check: Check::Lists(&[&[Param::Any]], Param::Text),
         call: |_, arguments| Ok(Value::string(type_name(&arguments[0]))),
     },
@@ -53,9 +53,9 @@ fn got(types: &[Type]) -> Option<Type> {
     fits.then(|| of.element())
 }
 
-/// A list of the entries of a map in the order of their keys.
+/// Converts each entry of a map to a list element, in key order.
 fn list(cx: &mut Context<'_>, name: &str, value: &Value, of: fn(&Entry) -> Value) -> Outcome {
-    let map = value.as_map().ok_or_else(|| wrong(name, "a map", value))?;
+    let map = value.as_map().ok_or_else(|| type_error(name, "a map", value))?;
     cx.budget.elements(map.len())?;
     Ok(Value::list(map.sorted().into_iter().map(of).collect::<Vec<_>>()))
 }
@@ -67,12 +67,12 @@ fn from_pairs(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     for pair in &pairs {
         let (bare, marks) = pair.unmark();
         let pair = elements("fromPairs", &bare)
-            .map_err(|_| wrong("fromPairs", "an array of pairs", &bare))?;
+            .map_err(|_| type_error("fromPairs", "an array of pairs", &bare))?;
         let [key, value] = &pair[..] else {
-            return Err(format!("a pair has two elements, not {}", pair.len()));
+            return Err(format!("a pair must have two elements, not {}", pair.len()));
         };
         if matches!(key.reveal(key.marks()).kind(), Kind::List(_) | Kind::Map(_)) {
-            return Err(format!("{} is no key", what(key.kind())));
+            return Err(format!("cannot use {} as a key", describe(key.kind())));
         }
         let key = Key::of(&key.clone().marked(marks));
         entries.push(Entry { key, key_origin: Origin::NONE, value: value.clone().marked(marks) });
@@ -80,12 +80,12 @@ fn from_pairs(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     Ok(Value::map(Map::new(entries)))
 }
 
-/// An element or entry, null if there is none.
+/// Like indexing, but returns null for a missing element or key.
 fn get(_: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let (of, by) = (&arguments[0], &arguments[1]);
     if let Some(map) = of.as_map() {
         if !map.is_empty() && !may_have(map, by) {
-            return Err(wrong("get", "a string as the key of this map", by));
+            return Err(type_error("get", "a string key for this map", by));
         }
         return Ok(entry(map, by).cloned().unwrap_or(Value::NULL));
     }
@@ -94,7 +94,7 @@ fn get(_: &mut Context<'_>, arguments: &[Value]) -> Outcome {
         return Ok(Value::NULL);
     };
     let Some(at) = Num::of(by.kind()).map(Num::int) else {
-        return Err(wrong("get", "an integer as an index", by));
+        return Err(type_error("get", "an integer index", by));
     };
     let at = if at < 0 { at.saturating_add_unsigned(length as u64) } else { at };
     let Some(at) = usize::try_from(at).ok().filter(|at| *at < length) else {
@@ -117,6 +117,6 @@ fn type_name(value: &Value) -> String {
             LOCATION => "time.Location".to_owned(),
             other => other.to_owned(),
         },
-        kind => what(kind),
+        kind => describe(kind),
     }
 }

@@ -1,23 +1,24 @@
-//! Functions of numbers.
+//! Numeric functions.
 
 use std::cmp::Ordering;
 
+use strata_go::strconv::parse_float;
 use strata_value::Value;
 
 use super::check::{Check, is_list, is_number};
-use super::{Builtin, Context, Outcome, Reading, wrong};
+use super::{Access, Builtin, Context, Outcome, type_error};
 use crate::Type;
 use crate::evaluate::{Num, less};
 use crate::value::{as_duration, as_named_number};
 
 const fn function(
     name: &'static str,
-    least: usize,
-    most: usize,
+    min: usize,
+    max: usize,
     rule: fn(&[Type]) -> Option<Type>,
     call: fn(&mut Context<'_>, &[Value]) -> Outcome,
 ) -> Builtin {
-    Builtin { name, reading: Reading::Deep, check: Check::Rule(least, most, rule), call }
+    Builtin { name, access: Access::Deep, check: Check::Rule(min, max, rule), call }
 }
 
 pub(super) const TABLE: &[Builtin] = &[
@@ -36,7 +37,7 @@ pub(super) const TABLE: &[Builtin] = &[
     function("mean", 1, usize::MAX, aggregated, mean),
     function("median", 1, usize::MAX, aggregated, |cx, arguments| {
         let mut numbers = numbers(cx, "median", arguments)?;
-        // What is not a number comes first, as in the reference.
+        // NaN sorts first, as in the reference.
         numbers.sort_by(|a, b| a.partial_cmp(b).unwrap_or_else(|| b.is_nan().cmp(&a.is_nan())));
         Ok(Value::float(match (numbers.len(), numbers.len() / 2) {
             (0, _) => 0.0,
@@ -54,7 +55,7 @@ fn converted(types: &[Type], to: Type) -> Option<Type> {
     (is_number(&types[0]) || types[0] == Type::String).then_some(to)
 }
 
-/// Numbers; once a list is among them, anything may follow.
+/// Requires numbers, but stops checking at the first list.
 fn aggregated(types: &[Type]) -> Option<Type> {
     for ty in types {
         if is_list(ty) {
@@ -72,14 +73,14 @@ fn abs(_: &mut Context<'_>, arguments: &[Value]) -> Outcome {
         Some(Num::Int(n)) => Ok(Value::int(n.wrapping_abs())),
         Some(Num::Float(n)) => Ok(Value::float(n.abs())),
         Some(Num::Unsigned(_)) => Ok(arguments[0].clone()),
-        None => Err(wrong("abs", "a number", &arguments[0])),
+        None => Err(type_error("abs", "a number", &arguments[0])),
     }
 }
 
 fn round(name: &str, value: &Value, round: fn(f64) -> f64) -> Outcome {
     match Num::of(value.kind()) {
         Some(n) => Ok(Value::float(round(n.float()))),
-        None => Err(wrong(name, "a number", value)),
+        None => Err(type_error(name, "a number", value)),
     }
 }
 
@@ -93,10 +94,10 @@ fn int(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
         let number = digits.parse::<i64>();
         return number
             .map(Value::int)
-            .map_err(|_| format!("{} is no decimal integer of 64 bits", cx.quote(text)));
+            .map_err(|_| format!("{} is not a 64-bit decimal integer", cx.quote(text)));
     }
     let counted = as_duration(value).or(as_named_number(value).map(|(_, n)| n));
-    counted.map(Value::int).ok_or_else(|| wrong("int", "a number or a string", value))
+    counted.map(Value::int).ok_or_else(|| type_error("int", "a number or a string", value))
 }
 
 fn float(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
@@ -105,20 +106,13 @@ fn float(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
         (Some(n), _) => Ok(Value::float(n.float())),
         (None, Some(text)) => match parse_float(text) {
             Some(n) => Ok(Value::float(n)),
-            None => Err(format!("{} is no number", cx.quote(text))),
+            None => Err(format!("{} is not a number", cx.quote(text))),
         },
-        _ => Err(wrong("float", "a number or a string", value)),
+        _ => Err(type_error("float", "a number or a string", value)),
     }
 }
 
-/// A float of a text: decimal, or an infinity or not-a-number by name.
-fn parse_float(text: &str) -> Option<f64> {
-    let number = text.parse::<f64>().ok()?;
-    let named = text.bytes().any(|b| matches!(b, b'n' | b'N'));
-    (named || number.is_finite()).then_some(number)
-}
-
-/// All numbers of the arguments, those in lists too.
+/// Flattens nested lists of arguments.
 fn flat(cx: &mut Context<'_>, name: &str, arguments: &[Value]) -> Result<Vec<Value>, String> {
     let mut found = Vec::new();
     let mut open: Vec<Value> = arguments.iter().rev().cloned().collect();
@@ -143,7 +137,7 @@ fn extreme(cx: &mut Context<'_>, name: &str, arguments: &[Value], wanted: Orderi
     for value in flat(cx, name, arguments)? {
         let number = Num::of(value.kind()).is_some() || as_duration(&value).is_some();
         if !number {
-            return Err(wrong(name, "numbers", &value));
+            return Err(type_error(name, "numbers", &value));
         }
         let better = match &best {
             None => true,
@@ -158,22 +152,22 @@ fn extreme(cx: &mut Context<'_>, name: &str, arguments: &[Value], wanted: Orderi
 }
 
 fn comes_before(name: &str, a: &Value, b: &Value) -> Result<bool, String> {
-    less(a, b).ok_or_else(|| wrong(name, "numbers that are of one kind", b))
+    less(a, b).ok_or_else(|| type_error(name, "numbers of the same kind", b))
 }
 
 fn numbers(cx: &mut Context<'_>, name: &str, arguments: &[Value]) -> Result<Vec<f64>, String> {
     flat(cx, name, arguments)?.iter().map(|value| float_of(name, value)).collect()
 }
 
-/// A number as a float; durations are counted in nanoseconds.
+/// Durations convert to nanoseconds.
 fn float_of(name: &str, value: &Value) -> Result<f64, String> {
     let counted = || as_duration(value).or(as_named_number(value).map(|(_, n)| n));
     let number = Num::of(value.kind()).or_else(|| counted().map(Num::Int));
-    number.map(Num::float).ok_or_else(|| wrong(name, "numbers", value))
+    number.map(Num::float).ok_or_else(|| type_error(name, "numbers", value))
 }
 
-/// The mean; the numbers of a list in a list are summed up first.
-#[expect(clippy::cast_precision_loss, reason = "there are at most some millions")]
+/// Each nested list is summed separately, which affects rounding.
+#[expect(clippy::cast_precision_loss, reason = "the budget limits the count to a few million")]
 fn mean(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let (count, sum) = total(cx, arguments)?;
     Ok(Value::float(if count == 0 { 0.0 } else { sum / count as f64 }))
@@ -185,7 +179,7 @@ fn total(cx: &mut Context<'_>, values: &[Value]) -> Result<(usize, f64), String>
         cx.budget.step()?;
         let (inner_count, inner_sum) = match super::elements("mean", value) {
             Ok(_) if value.depth() > crate::limits::MAX_VALUE_DEPTH => {
-                return Err("`mean` takes numbers, not arrays that are nested so deep".to_owned());
+                return Err("the arrays passed to `mean` are nested too deeply".to_owned());
             }
             Ok(inner) => total(cx, &inner)?,
             Err(_) => (1, float_of("mean", value)?),

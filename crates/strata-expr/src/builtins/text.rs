@@ -1,10 +1,11 @@
-//! Functions of text.
+//! String functions.
 
 use base64ct::{Base64, Encoding as _};
+use strata_go::unicode::{to_lower, to_upper};
 use strata_value::Value;
 
 use super::check::{Check, Param};
-use super::{Builtin, Context, Outcome, Reading, elements, text, wrong};
+use super::{Access, Builtin, Context, Outcome, elements, text, type_error};
 use crate::evaluate::Num;
 use crate::value::{string_bytes, string_of_bytes, write_text};
 
@@ -14,7 +15,7 @@ const fn function(
     result: Param,
     call: fn(&mut Context<'_>, &[Value]) -> Outcome,
 ) -> Builtin {
-    Builtin { name, reading: Reading::Deep, check: Check::Lists(parameters, result), call }
+    Builtin { name, access: Access::Deep, check: Check::Lists(parameters, result), call }
 }
 
 const ONE: &[&[Param]] = &[&[Param::Text]];
@@ -35,8 +36,8 @@ pub(super) const TABLE: &[Builtin] = &[
     function("trimSuffix", ONE_OR_TWO, Param::Text, |cx, arguments| {
         affix(cx, "trimSuffix", arguments, |of, affix| of.strip_suffix(affix))
     }),
-    function("upper", ONE, Param::Text, |cx, arguments| cased(cx, "upper", arguments, upper)),
-    function("lower", ONE, Param::Text, |cx, arguments| cased(cx, "lower", arguments, lower)),
+    function("upper", ONE, Param::Text, |cx, arguments| cased(cx, "upper", arguments, to_upper)),
+    function("lower", ONE, Param::Text, |cx, arguments| cased(cx, "lower", arguments, to_lower)),
     function("split", SPLIT, Param::Texts, |cx, arguments| split(cx, "split", arguments, false)),
     function("splitAfter", SPLIT, Param::Texts, |cx, arguments| {
         split(cx, "splitAfter", arguments, true)
@@ -60,7 +61,7 @@ pub(super) const TABLE: &[Builtin] = &[
     }),
     function("toBase64", ONE, Param::Text, |cx, arguments| {
         let bytes = string_bytes(&arguments[0]);
-        let bytes = bytes.ok_or_else(|| wrong("toBase64", "a string", &arguments[0]))?;
+        let bytes = bytes.ok_or_else(|| type_error("toBase64", "a string", &arguments[0]))?;
         cx.budget.text(bytes.len() / 3 * 4 + 4)?;
         Ok(Value::string(Base64::encode_string(bytes)))
     }),
@@ -69,7 +70,7 @@ pub(super) const TABLE: &[Builtin] = &[
         cx.budget.text(encoded.len())?;
         let plain = encoded.replace(['\r', '\n'], "");
         let bytes = Base64::decode_vec(&plain);
-        bytes.map(string_of_bytes).map_err(|_| "the text is no base64".to_owned())
+        bytes.map(string_of_bytes).map_err(|_| "the string is not valid base64".to_owned())
     }),
 ];
 
@@ -109,7 +110,6 @@ fn affix(
     Ok(Value::string(strip(of, affix).unwrap_or(of)))
 }
 
-/// Changes the case of each character by itself.
 fn cased(
     cx: &mut Context<'_>,
     name: &str,
@@ -121,44 +121,21 @@ fn cased(
     Ok(Value::string(of.chars().map(change).collect::<String>()))
 }
 
-/// The one capital of a character, or the character where its capital is several.
-fn upper(c: char) -> char {
-    match c {
-        // Their capitals are several, but they also have one that a title begins with.
-        '\u{1f80}'..='\u{1f87}' | '\u{1f90}'..='\u{1f97}' | '\u{1fa0}'..='\u{1fa7}' => {
-            char::from_u32(u32::from(c) + 8).unwrap_or(c)
-        }
-        '\u{1fb3}' | '\u{1fc3}' | '\u{1ff3}' => char::from_u32(u32::from(c) + 9).unwrap_or(c),
-        _ => {
-            let mut capitals = c.to_uppercase();
-            match (capitals.next(), capitals.next()) {
-                (Some(capital), None) => capital,
-                _ => c,
-            }
-        }
-    }
-}
-
-/// The small letter of a character, without signs that it may have besides.
-fn lower(c: char) -> char {
-    c.to_lowercase().next().unwrap_or(c)
-}
-
-/// A number of times; a fraction is cut off.
+/// Accepts a float and truncates it.
 fn count(name: &str, value: &Value) -> Result<i64, String> {
     match Num::of(value.kind()) {
         Some(n) => Ok(n.int()),
-        None => Err(wrong(name, "an integer", value)),
+        None => Err(type_error(name, "an integer", value)),
     }
 }
 
 fn split(cx: &mut Context<'_>, name: &str, arguments: &[Value], keep: bool) -> Outcome {
     let (of, by) = (text(name, &arguments[0])?, text(name, &arguments[1])?);
-    let most = arguments.get(2).map_or(Ok(-1), |n| count(name, n))?;
-    let most = usize::try_from(most).unwrap_or(usize::MAX);
+    let max = arguments.get(2).map_or(Ok(-1), |n| count(name, n))?;
+    let max = usize::try_from(max).unwrap_or(usize::MAX);
     cx.budget.read(of.len())?;
     let count = if by.is_empty() { of.chars().count() } else { of.matches(by).count() + 1 };
-    let count = count.min(most);
+    let count = count.min(max);
     cx.budget.elements(count)?;
     cx.budget.text(of.len())?;
     let mut parts = Vec::with_capacity(count);
@@ -180,10 +157,10 @@ fn split(cx: &mut Context<'_>, name: &str, arguments: &[Value], keep: bool) -> O
 fn replace(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let of = text("replace", &arguments[0])?;
     let (from, to) = (text("replace", &arguments[1])?, text("replace", &arguments[2])?);
-    let most = arguments.get(3).map_or(Ok(-1), |n| count("replace", n))?;
-    let most = usize::try_from(most).unwrap_or(usize::MAX);
+    let max = arguments.get(3).map_or(Ok(-1), |n| count("replace", n))?;
+    let max = usize::try_from(max).unwrap_or(usize::MAX);
     cx.budget.read(of.len())?;
-    let count = of.matches(from).count().min(most);
+    let count = of.matches(from).count().min(max);
     cx.budget.text(of.len().saturating_add(count.saturating_mul(to.len())))?;
     Ok(Value::string(of.replacen(from, to, count)))
 }
@@ -191,11 +168,11 @@ fn replace(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
 fn repeat(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let (of, times) = (text("repeat", &arguments[0])?, count("repeat", &arguments[1])?);
     let Ok(times) = usize::try_from(times) else {
-        return Err("`repeat` takes a number of times that is not negative".to_owned());
+        return Err("the count of `repeat` must not be negative".to_owned());
     };
     let limit = crate::limits::MAX_ELEMENTS;
     if times > limit || of.len().saturating_mul(times) > limit {
-        return Err(format!("`repeat` makes more than {limit} bytes, which is the limit"));
+        return Err(format!("the result of `repeat` exceeds the limit of {limit} bytes"));
     }
     cx.budget.text(of.len() * times)?;
     Ok(Value::string(of.repeat(times)))
@@ -207,7 +184,7 @@ fn join(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     cx.budget.steps(parts.len())?;
     let mut joined = String::new();
     for (at, part) in parts.iter().enumerate() {
-        let part = part.as_str().ok_or_else(|| wrong("join", "an array of strings", part))?;
+        let part = part.as_str().ok_or_else(|| type_error("join", "an array of strings", part))?;
         cx.budget.text(between.len() + part.len())?;
         if at > 0 {
             joined.push_str(between);

@@ -1,16 +1,17 @@
-//! Calls of functions of the environment.
+//! Type checking of calls to the environment's functions.
 
 use strata_diagnostics::did_you_mean;
 use strata_value::Key;
 
 use super::{Checker, error};
-use crate::parser::Node;
+use crate::builtins::check::check_arity;
+use crate::parser::ExprNode;
 use crate::{ExprError, Signature, Type, builtins};
 
 impl Checker<'_> {
     pub(super) fn call(
         &self,
-        node: &Node,
+        node: &ExprNode,
         name: Key,
         arguments: &[Type],
     ) -> Result<Type, ExprError> {
@@ -18,17 +19,17 @@ impl Checker<'_> {
         if let Some(signature) = self.names.signature(text) {
             return match mismatch(signature, arguments) {
                 None => Ok(signature.result.clone()),
-                Some(why) => Err(error(node, why)),
+                Some(reason) => Err(error(node, reason)),
             };
         }
         if self.names.has_variable(text) {
-            return Err(error(node, format!("`{text}` is no function")));
+            return Err(error(node, format!("`{text}` is not a function")));
         }
         if self.names.open {
             return Ok(Type::Any);
         }
         let own = self.names.functions.iter().map(|function| function.name.as_str());
-        let error = error(node, format!("the function `{text}` is unknown"));
+        let error = error(node, format!("unknown function `{text}`"));
         let mut known: Vec<&str> = own.collect();
         for name in builtins::names() {
             known.push(name);
@@ -40,21 +41,16 @@ impl Checker<'_> {
     }
 }
 
-/// Why a function does not take these arguments.
+/// Returns an error message if the arguments do not match the signature.
 fn mismatch(signature: &Signature, arguments: &[Type]) -> Option<String> {
     let Signature { name, parameters, required, variadic, .. } = signature;
-    let most = if *variadic { usize::MAX } else { parameters.len() };
-    if arguments.len() < *required || arguments.len() > most {
-        let wanted = match (*required, most) {
-            (least, usize::MAX) => format!("at least {least}"),
-            (least, most) if least == most => least.to_string(),
-            (least, most) => format!("{least} to {most}"),
-        };
-        return Some(format!("`{name}` takes {wanted} arguments, not {}", arguments.len()));
+    let max = if *variadic { usize::MAX } else { parameters.len() };
+    if let Err(message) = check_arity(name, *required, max, arguments.len()) {
+        return Some(message);
     }
     arguments.iter().enumerate().find_map(|(at, argument)| {
         let wanted = parameters.get(at).or(parameters.last())?;
         let fits = wanted.is_any() || argument.is_any() || argument.assignable_to(wanted);
-        (!fits).then(|| format!("argument {} of `{name}` is {wanted}, not {argument}", at + 1))
+        (!fits).then(|| format!("argument {} of `{name}` must be {wanted}, not {argument}", at + 1))
     })
 }

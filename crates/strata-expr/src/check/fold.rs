@@ -1,31 +1,31 @@
-//! Constants worked out once.
+//! Constant folding.
 
 use strata_value::{Kind, Value};
 
 use super::error;
 use crate::ExprError;
 use crate::evaluate::constant;
-use crate::parser::{Binary, NodeKind, Tree};
+use crate::parser::{Binary, ExprKind, Tree};
 
-/// Replaces operators, lists and maps of constants by what they are.
+/// Evaluates operators, lists and maps whose operands are all constants.
 ///
-/// What would fail is left to fail when it is reached, all but a remainder by zero.
+/// Errors are deferred to run time, except for modulo by zero.
 pub(crate) fn fold(tree: &mut Tree) -> Result<(), ExprError> {
     for id in 0..tree.nodes.len() {
         let node = &tree.nodes[id];
         let pure = match &node.kind {
-            NodeKind::Binary(Binary::Modulo, a, b)
+            ExprKind::Binary(Binary::Modulo, a, b)
                 if is_zero(tree, *b) && is_constant(tree, *a) =>
             {
-                return Err(error(node, "a remainder by zero does not exist"));
+                return Err(error(node, "modulo by zero"));
             }
             // Ranges may be large.
-            NodeKind::Binary(Binary::Range, ..) => false,
-            NodeKind::Unary(..)
-            | NodeKind::Binary(..)
-            | NodeKind::Match(..)
-            | NodeKind::List(_)
-            | NodeKind::Map(_) => true,
+            ExprKind::Binary(Binary::Range, ..) => false,
+            ExprKind::Unary(..)
+            | ExprKind::Binary(..)
+            | ExprKind::Match(..)
+            | ExprKind::List(_)
+            | ExprKind::Map(_) => true,
             _ => false,
         };
         if !pure {
@@ -34,7 +34,7 @@ pub(crate) fn fold(tree: &mut Tree) -> Result<(), ExprError> {
         let mut constants = true;
         tree.children(&node.kind, |child| constants &= is_constant(tree, child));
         if constants && let Some(value) = constant(tree, id as u32) {
-            tree.nodes[id].kind = NodeKind::Constant(value);
+            tree.nodes[id].kind = ExprKind::Constant(value);
         }
     }
     Ok(())
@@ -42,7 +42,7 @@ pub(crate) fn fold(tree: &mut Tree) -> Result<(), ExprError> {
 
 fn value(tree: &Tree, id: u32) -> Option<&Value> {
     match &tree.node(id).kind {
-        NodeKind::Constant(value) => Some(value),
+        ExprKind::Constant(value) => Some(value),
         _ => None,
     }
 }

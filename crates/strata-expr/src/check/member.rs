@@ -1,15 +1,15 @@
-//! Fields, indexes, slices and methods of types.
+//! Type checking of fields, indexes, slices and methods.
 
 use strata_value::Key;
 
 use super::{Checker, error};
-use crate::parser::{Keys, Node, NodeId, NodeKind, Tree};
+use crate::parser::{ExprId, ExprKind, ExprNode, Keys, Tree};
 use crate::value::methods;
 use crate::{ExprError, Type};
 
-/// Notes for the evaluation what is known of the keys of a map.
-pub(super) fn note_keys(tree: &mut Tree, id: usize, types: &[Type]) {
-    if let NodeKind::Field { of, keys, .. } | NodeKind::Index { of, keys, .. } =
+/// Records a map's static key and value types in the node, for the evaluator.
+pub(super) fn annotate_keys(tree: &mut Tree, id: usize, types: &[Type]) {
+    if let ExprKind::Field { of, keys, .. } | ExprKind::Index { of, keys, .. } =
         &mut tree.nodes[id].kind
     {
         *keys = match &types[*of as usize] {
@@ -24,13 +24,13 @@ impl Checker<'_> {
     pub(super) fn field(
         &self,
         tree: &Tree,
-        node: &Node,
-        of: NodeId,
+        node: &ExprNode,
+        of: ExprId,
         name: Key,
         optional: bool,
     ) -> Result<Type, ExprError> {
-        if matches!(tree.node(of).kind, NodeKind::Environment) {
-            // A link that may be missing asks for any name.
+        if matches!(tree.node(of).kind, ExprKind::Environment) {
+            // `$env?.name` may refer to an undeclared name.
             let known = self.names.type_of(name.as_str().unwrap_or_default());
             return match known {
                 None if optional => Ok(Type::Any),
@@ -49,17 +49,17 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn index(node: &Node, of: &Type, by: &Type) -> Result<Type, ExprError> {
+    pub(super) fn index(node: &ExprNode, of: &Type, by: &Type) -> Result<Type, ExprError> {
         match of {
             Type::Any | Type::AnyMap => Ok(Type::Any),
             Type::Map(element) if matches!(by, Type::String | Type::Any) => Ok((**element).clone()),
             Type::List(_) | Type::Bytes if matches!(by, Type::Int | Type::Any) => Ok(of.element()),
-            _ => Err(error(node, format!("{of} has no elements by {by}"))),
+            _ => Err(error(node, format!("cannot index {of} with {by}"))),
         }
     }
 
     pub(super) fn slice<'t>(
-        node: &Node,
+        node: &ExprNode,
         of: &Type,
         mut bounds: impl Iterator<Item = &'t Type>,
     ) -> Result<Type, ExprError> {
@@ -67,17 +67,15 @@ impl Checker<'_> {
             return Ok(Type::Any);
         }
         if !(of.is_list() || *of == Type::String) {
-            return Err(error(node, format!("{of} has no slices")));
+            return Err(error(node, format!("cannot slice {of}")));
         }
         match bounds.find(|ty| !matches!(ty, Type::Int | Type::Any)) {
-            Some(bound) => {
-                Err(error(node, format!("the bounds of a slice are integers, not {bound}")))
-            }
+            Some(bound) => Err(error(node, format!("slice bounds must be integers, not {bound}"))),
             None => Ok(of.clone()),
         }
     }
 
-    pub(super) fn method(node: &Node, of: &Type, name: Key) -> Result<Type, ExprError> {
+    pub(super) fn method(node: &ExprNode, of: &Type, name: Key) -> Result<Type, ExprError> {
         let text = name.as_str().unwrap_or_default();
         match of {
             Type::Any | Type::AnyMap => Ok(Type::Any),
@@ -87,7 +85,7 @@ impl Checker<'_> {
                 methods::result(of, text).ok_or_else(unknown)
             }
             _ => {
-                let hint = "functions take the value as an argument: `upper(x)`, `x | upper()`";
+                let hint = "pass the value to a function instead: `upper(x)` or `x | upper()`";
                 Err(error(node, format!("{of} has no method `{text}`")).hint(hint))
             }
         }

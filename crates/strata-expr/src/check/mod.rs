@@ -1,7 +1,6 @@
-//! What names, literals and types show before evaluation.
+//! Static checks of names, literals and types.
 //!
-//! Nodes are complete before their parents, so one pass along the tree sees every child before it is
-//! needed: no recursion, linear time.
+//! Children precede their parents in the tree, so one linear pass without recursion is enough.
 
 mod call;
 mod fold;
@@ -12,16 +11,16 @@ mod types;
 use strata_diagnostics::did_you_mean;
 use strata_value::Key;
 
-use crate::parser::{Node, NodeId, NodeKind, Pointer, Predicate, Tree};
+use crate::parser::{ExprId, ExprKind, ExprNode, Pointer, Predicate, Tree};
 use crate::{ExprError, Names, Stage, Type, builtins};
 
 pub(crate) use fold::fold;
 
-/// Checks a tree, and notes in it what the types tell the evaluation. The first mistake is the error.
+/// Checks a tree and annotates it for the evaluator. Stops at the first error.
 pub(crate) fn check(tree: &mut Tree, names: &Names) -> Result<Type, ExprError> {
     let mut checker = Checker { names, types: Vec::with_capacity(tree.nodes.len()) };
     for id in 0..tree.nodes.len() {
-        member::note_keys(tree, id, &checker.types);
+        member::annotate_keys(tree, id, &checker.types);
         let node = &tree.nodes[id];
         let ty = checker.node(tree, node)?;
         checker.types.push(ty);
@@ -34,82 +33,84 @@ pub(crate) fn check(tree: &mut Tree, names: &Names) -> Result<Type, ExprError> {
 
 struct Checker<'n> {
     names: &'n Names,
-    /// The types of the nodes so far.
+    /// The types of the nodes checked so far.
     types: Vec<Type>,
 }
 
-/// What is wrong with a type.
-fn error(node: &Node, message: impl Into<String>) -> ExprError {
+fn error(node: &ExprNode, message: impl Into<String>) -> ExprError {
     ExprError::new(Stage::Type, node.at.start as usize..node.at.end as usize, message)
 }
 
 impl Checker<'_> {
-    fn of(&self, id: NodeId) -> &Type {
+    fn of(&self, id: ExprId) -> &Type {
         &self.types[id as usize]
     }
 
-    fn node(&self, tree: &Tree, node: &Node) -> Result<Type, ExprError> {
+    fn node(&self, tree: &Tree, node: &ExprNode) -> Result<Type, ExprError> {
         Ok(match &node.kind {
-            NodeKind::Constant(value) => Type::of_constant(value),
-            NodeKind::Variable(name) => self.variable(node, *name)?,
-            NodeKind::FunctionName => Type::Function,
-            NodeKind::Unary(operator, of) => Self::unary(node, *operator, self.of(*of))?,
-            NodeKind::Binary(operator, a, b) => {
+            ExprKind::Constant(value) => Type::of_constant(value),
+            ExprKind::Variable(name) => self.variable(node, *name)?,
+            ExprKind::FunctionName => Type::Function,
+            ExprKind::Unary(operator, of) => Self::unary(node, *operator, self.of(*of))?,
+            ExprKind::Binary(operator, a, b) => {
                 Self::binary(node, *operator, self.of(*a), self.of(*b))?
             }
-            NodeKind::Match(..) => Type::Bool,
-            NodeKind::Local { value: of, .. } | NodeKind::Chain(of) => self.of(*of).clone(),
-            NodeKind::Field { of, name, optional, .. } => {
+            ExprKind::Match(..) => Type::Bool,
+            ExprKind::Local { value: of, .. } | ExprKind::Chain(of) => self.of(*of).clone(),
+            ExprKind::Field { of, name, optional, .. } => {
                 self.field(tree, node, *of, *name, *optional)?
             }
-            NodeKind::Index { of, by, .. } => Self::index(node, self.of(*of), self.of(*by))?,
-            NodeKind::Slice { of, from, to } => {
+            ExprKind::Index { of, by, .. } => Self::index(node, self.of(*of), self.of(*by))?,
+            ExprKind::Slice { of, from, to } => {
                 let bounds = from.iter().chain(to).map(|id| self.of(*id));
                 Self::slice(node, self.of(*of), bounds)?
             }
-            NodeKind::Method { of, name, .. } => Self::method(node, self.of(*of), *name)?,
-            NodeKind::Call { name, arguments } => {
+            ExprKind::Method { of, name, .. } => Self::method(node, self.of(*of), *name)?,
+            ExprKind::Call { name, arguments } => {
                 let arguments = self.all(tree.list(*arguments));
                 self.call(node, *name, &arguments)?
             }
-            NodeKind::Builtin { function, arguments } => {
+            ExprKind::Builtin { function, arguments } => {
                 let arguments = self.all(tree.list(*arguments));
-                function.check(&arguments).map_err(|why| error(node, why))?
+                function.check(&arguments).map_err(|reason| error(node, reason))?
             }
-            NodeKind::Predicate { function, over, body, extra } => {
+            ExprKind::Predicate { function, over, body, extra } => {
                 let (body, extra) = (body.map(|id| self.of(id)), extra.map(|id| self.of(id)));
                 Self::predicate(node, *function, self.of(*over), body, extra)?
             }
-            NodeKind::Pointer { pointer, over } => match pointer {
+            ExprKind::Pointer { pointer, over } => match pointer {
                 Pointer::Element => self.of(*over).element(),
                 Pointer::Index => Type::Int,
                 Pointer::Accumulator => Type::Any,
                 Pointer::Unknown => {
-                    let hint = "there are `#`, in `map` and `reduce` `#index`, in `reduce` `#acc`";
-                    return Err(error(node, "this predicate does not have this name").hint(hint));
+                    let hint =
+                        "use `#`; `map` and `reduce` also have `#index`, and `reduce` has `#acc`";
+                    return Err(
+                        error(node, "this name is not available in this predicate").hint(hint)
+                    );
                 }
             },
-            NodeKind::Let { name, body, shadows, .. } => {
+            ExprKind::Let { name, body, shadows, .. } => {
                 self.declaration(node, *name, *shadows)?;
                 self.of(*body).clone()
             }
-            NodeKind::Sequence(list) => {
+            ExprKind::Sequence(list) => {
                 tree.list(*list).last().map_or(Type::Null, |last| self.of(*last).clone())
             }
-            NodeKind::Conditional { condition, yes, no } => {
+            ExprKind::Conditional { condition, yes, no } => {
                 Self::condition(tree.node(*condition), self.of(*condition))?;
                 branches(self.of(*yes), self.of(*no))
             }
-            NodeKind::List(list) => self.list(tree.list(*list)),
-            NodeKind::Map(_) | NodeKind::Environment => Type::map(),
+            ExprKind::List(list) => self.list(tree.list(*list)),
+            ExprKind::Map(_) | ExprKind::Environment => Type::map(),
         })
     }
 
-    fn all(&self, ids: &[NodeId]) -> Vec<Type> {
+    fn all(&self, ids: &[ExprId]) -> Vec<Type> {
         ids.iter().map(|id| self.of(*id).clone()).collect()
     }
 
-    fn variable(&self, node: &Node, name: Key) -> Result<Type, ExprError> {
+    fn variable(&self, node: &ExprNode, name: Key) -> Result<Type, ExprError> {
         let text = name.as_str().unwrap_or_default();
         if let Some(ty) = self.names.type_of(text) {
             return Ok(ty.clone());
@@ -118,50 +119,51 @@ impl Checker<'_> {
             return Ok(Type::Any);
         }
         let known = self.names.variables.iter().map(|(name, _)| name.as_str());
-        let error = error(node, format!("the name `{text}` is unknown"));
+        let error = error(node, format!("unknown name `{text}`"));
         if let Some(close) = did_you_mean(text, known.clone()) {
             return Err(error.hint(format!("did you mean `{close}`?")));
         }
         let known: Vec<String> = known.map(|name| format!("`{name}`")).collect();
-        Err(error.hint(format!("the names are {}; text stands in quotes", known.join(", "))))
+        Err(error
+            .hint(format!("the available names are {}; put strings in quotes", known.join(", "))))
     }
 
-    /// Whether a name is free for a `let`.
-    fn declaration(&self, node: &Node, name: Key, shadows: bool) -> Result<(), ExprError> {
+    /// Checks that a `let` does not shadow another name.
+    fn declaration(&self, node: &ExprNode, name: Key, shadows: bool) -> Result<(), ExprError> {
         let name = name.as_str().unwrap_or_default();
         let taken = if shadows {
-            "a `let` around this one"
+            "an enclosing `let`"
         } else if self.names.has_variable(name) || self.names.has_function(name) {
-            "the environment"
+            "a name from the environment"
         } else if builtins::is_function(name) {
-            "a function of the language"
+            "a built-in function"
         } else {
             return Ok(());
         };
-        let message = format!("`let {name}` takes the name of {taken}");
+        let message = format!("`let {name}` shadows {taken}");
         Err(error(node, message).hint("choose another name"))
     }
 
-    fn condition(node: &Node, ty: &Type) -> Result<(), ExprError> {
+    fn condition(node: &ExprNode, ty: &Type) -> Result<(), ExprError> {
         if matches!(ty, Type::Bool | Type::Any) {
             return Ok(());
         }
         let message = format!("a condition must be true or false, not {ty}");
         Err(error(node, message)
-            .hint("compare it with something: `x != nil`, `x > 0`, `x != \"\"`"))
+            .hint("use a comparison, for example `x != nil`, `x > 0` or `x != \"\"`"))
     }
 
-    fn list(&self, elements: &[NodeId]) -> Type {
+    fn list(&self, elements: &[ExprId]) -> Type {
         let mut types = elements.iter().map(|id| self.of(*id));
-        let alike = types.clone().zip(types.clone().skip(1)).all(|(a, b)| a.same_kind(b));
+        let deep_equal = types.clone().zip(types.clone().skip(1)).all(|(a, b)| a.same_kind(b));
         match types.next_back() {
-            Some(last) if alike => Type::List(Box::new(last.clone())),
+            Some(last) if deep_equal => Type::List(Box::new(last.clone())),
             _ => Type::list(),
         }
     }
 
     fn predicate(
-        node: &Node,
+        node: &ExprNode,
         function: Predicate,
         over: &Type,
         body: Option<&Type>,
@@ -169,13 +171,13 @@ impl Checker<'_> {
     ) -> Result<Type, ExprError> {
         let name = function.name();
         if !over.is_list() && !over.is_any() {
-            return Err(error(node, format!("`{name}` goes over an array, not over {over}")));
+            return Err(error(node, format!("`{name}` takes an array, not {over}")));
         }
         if body == Some(&Type::Null) {
             return Err(error(node, format!("the predicate of `{name}` is nil")));
         }
         if let Some(body) = body.filter(|body| !matches!(body, Type::Bool | Type::Any))
-            && function.asks()
+            && function.requires_bool()
         {
             let message = format!("the predicate of `{name}` must be true or false, not {body}");
             return Err(error(node, message));
@@ -183,14 +185,13 @@ impl Checker<'_> {
         if function == Predicate::SortBy
             && let Some(order) = extra.filter(|order| !matches!(order, Type::String | Type::Any))
         {
-            let message = format!("the order of `sortBy` is \"asc\" or \"desc\", not {order}");
+            let message = format!("the order of `sortBy` must be \"asc\" or \"desc\", not {order}");
             return Err(error(node, message));
         }
         Ok(result(function, over, body))
     }
 }
 
-/// The type of the result of a function with a predicate.
 fn result(function: Predicate, over: &Type, body: Option<&Type>) -> Type {
     let body = || body.map_or_else(|| over.element(), Type::clone);
     match function {
@@ -205,7 +206,7 @@ fn result(function: Predicate, over: &Type, body: Option<&Type>) -> Type {
     }
 }
 
-/// The type of one of two branches.
+/// Returns the type of a conditional with these branches.
 fn branches(yes: &Type, no: &Type) -> Type {
     match (yes, no) {
         (Type::Null, other) | (other, Type::Null) => other.clone(),

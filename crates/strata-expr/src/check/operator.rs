@@ -1,29 +1,29 @@
-//! Which types operators take.
+//! Type checking of operators.
 
 use strata_value::Kind;
 
 use super::{Checker, error};
 use crate::evaluate::Pattern;
-use crate::parser::{Binary, Node, NodeKind, Tree, Unary};
+use crate::parser::{Binary, ExprKind, ExprNode, Tree, Unary};
 use crate::{ExprError, Type};
 
 impl Checker<'_> {
-    pub(super) fn unary(node: &Node, operator: Unary, of: &Type) -> Result<Type, ExprError> {
+    pub(super) fn unary(node: &ExprNode, operator: Unary, of: &Type) -> Result<Type, ExprError> {
         match operator {
             Unary::Not if matches!(of, Type::Bool | Type::Any) => Ok(Type::Bool),
             Unary::Minus | Unary::Plus if of.is_number() || of.is_any() => Ok(of.clone()),
-            _ => Err(error(node, format!("`{}` does not take {of}", operator.text()))),
+            _ => Err(error(node, format!("cannot apply `{}` to {of}", operator.text()))),
         }
     }
 
     pub(super) fn binary(
-        node: &Node,
+        node: &ExprNode,
         operator: Binary,
         a: &Type,
         b: &Type,
     ) -> Result<Type, ExprError> {
         binary(operator, a, b).ok_or_else(|| {
-            let message = format!("`{}` does not take {a} and {b}", operator.text());
+            let message = format!("cannot apply `{}` to {a} and {b}", operator.text());
             let error = error(node, message);
             match hint(operator, a, b) {
                 Some(hint) => error.hint(hint),
@@ -33,20 +33,20 @@ impl Checker<'_> {
     }
 }
 
-/// What to do instead, where people often expect something else.
+/// Suggests a fix for common type errors.
 fn hint(operator: Binary, a: &Type, b: &Type) -> Option<&'static str> {
     match operator {
         Binary::Add if *a == Type::String || *b == Type::String => {
-            Some("`string(…)` makes text of a number, `int(…)` a number of text")
+            Some("convert one operand with `string(…)` or `int(…)`")
         }
-        Binary::In if *b == Type::String => Some("`text contains part` looks into text"),
-        Binary::Or | Binary::And => Some("compare it with something: `x != nil`, `x > 0`"),
-        Binary::Modulo | Binary::Range => Some("`int(…)` makes an integer of a float"),
+        Binary::In if *b == Type::String => Some("use `text contains part` to search a string"),
+        Binary::Or | Binary::And => Some("use a comparison, for example `x != nil` or `x > 0`"),
+        Binary::Modulo | Binary::Range => Some("convert the float with `int(…)`"),
         _ => None,
     }
 }
 
-/// The type of the result; `None` where the operator does not take the two.
+/// Returns the result type, or `None` if the operand types are invalid.
 fn binary(operator: Binary, a: &Type, b: &Type) -> Option<Type> {
     let both = |ty: &Type| a == ty && b == ty;
     let numbers = a.is_number() && b.is_number();
@@ -59,8 +59,8 @@ fn binary(operator: Binary, a: &Type, b: &Type) -> Option<Type> {
             (both(&Type::Bool) || a.may_agree(b, |ty| *ty == Type::Bool)).then_some(Type::Bool)
         }
         Binary::Less | Binary::More | Binary::LessOrEqual | Binary::MoreOrEqual => {
-            let alike = numbers || a == b && ordered(a);
-            (alike || a.may_agree(b, ordered)).then_some(Type::Bool)
+            let deep_equal = numbers || a == b && ordered(a);
+            (deep_equal || a.may_agree(b, ordered)).then_some(Type::Bool)
         }
         Binary::Add => match (a, b) {
             _ if numbers => Some(number()),
@@ -122,12 +122,12 @@ fn is_in(a: &Type, b: &Type) -> bool {
     }
 }
 
-/// A match against a constant pattern, compiled once.
-pub(super) fn with_pattern(tree: &Tree, id: usize) -> Result<Option<NodeKind>, ExprError> {
+/// Precompiles the pattern of `matches` if it is a constant.
+pub(super) fn with_pattern(tree: &Tree, id: usize) -> Result<Option<ExprKind>, ExprError> {
     let node = &tree.nodes[id];
-    let NodeKind::Binary(Binary::Matches, text, pattern) = node.kind else { return Ok(None) };
-    let NodeKind::Constant(value) = &tree.node(pattern).kind else { return Ok(None) };
+    let ExprKind::Binary(Binary::Matches, text, pattern) = node.kind else { return Ok(None) };
+    let ExprKind::Constant(value) = &tree.node(pattern).kind else { return Ok(None) };
     let Kind::String(source) = value.kind() else { return Ok(None) };
-    let pattern = Pattern::new(source).map_err(|why| error(tree.node(pattern), why))?;
-    Ok(Some(NodeKind::Match(text, pattern)))
+    let pattern = Pattern::new(source).map_err(|reason| error(tree.node(pattern), reason))?;
+    Ok(Some(ExprKind::Match(text, pattern)))
 }

@@ -1,4 +1,4 @@
-//! Types as they are known before evaluation, and what they allow.
+//! Compatibility rules for static types.
 
 use std::fmt;
 
@@ -8,17 +8,14 @@ use crate::Type;
 use crate::value::{BYTES, DURATION, LOCATION, MONTH, TIME, WEEKDAY};
 
 impl Type {
-    /// A list of anything.
     pub(crate) fn list() -> Self {
         Self::List(Box::new(Self::Any))
     }
 
-    /// A map of text to anything.
     pub(crate) fn map() -> Self {
         Self::Map(Box::new(Self::Any))
     }
 
-    /// The type of a constant.
     pub(crate) fn of_constant(value: &Value) -> Self {
         match value.kind() {
             Kind::Null => Self::Null,
@@ -56,12 +53,11 @@ impl Type {
         matches!(self, Self::Map(_) | Self::AnyMap)
     }
 
-    /// Whether it is stored as an integer, as durations and named numbers are too.
-    pub(crate) fn is_counted(&self) -> bool {
+    /// Whether the type is stored as an integer. This includes durations, months and weekdays.
+    pub(crate) fn is_integer_backed(&self) -> bool {
         matches!(self, Self::Int | Self::Duration | Self::Named(_))
     }
 
-    /// The type of the elements.
     pub(crate) fn element(&self) -> Self {
         match self {
             Self::List(element) | Self::Map(element) => (**element).clone(),
@@ -70,7 +66,6 @@ impl Type {
         }
     }
 
-    /// Whether a value of this type can stand where the other is wanted.
     pub(crate) fn assignable_to(&self, wanted: &Self) -> bool {
         match (self, wanted) {
             (Self::Null, wanted) => {
@@ -85,7 +80,6 @@ impl Type {
         }
     }
 
-    /// Whether `==` may compare the two.
     pub(crate) fn comparable_to(&self, other: &Self) -> bool {
         let any = |ty: &Self| matches!(ty, Self::Any | Self::Null);
         any(self)
@@ -95,7 +89,7 @@ impl Type {
             || self.assignable_to(other)
     }
 
-    /// Whether nothing speaks against the two where one is unknown: the other must be one of these.
+    /// Whether one type is `Any` and the other could satisfy `is`.
     pub(crate) fn may_agree(&self, other: &Self, is: impl Fn(&Self) -> bool) -> bool {
         match (self.is_any(), other.is_any()) {
             (true, true) => true,
@@ -105,7 +99,7 @@ impl Type {
         }
     }
 
-    /// Whether two elements are alike enough to give a list the type of the last.
+    /// Whether two element types are similar enough for a list literal to take the later one.
     pub(crate) fn same_kind(&self, other: &Self) -> bool {
         let unknown = |ty: &Self| matches!(ty, Self::Any | Self::Null);
         unknown(self) && unknown(other)

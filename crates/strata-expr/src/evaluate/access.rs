@@ -1,21 +1,21 @@
-//! Fields, elements and slices.
+//! Field access, indexing and slicing.
 
 use std::borrow::Cow;
 
 use strata_diagnostics::did_you_mean;
 use strata_value::{Key, Kind, Map, Value};
 
-use super::{Evaluator, NULL, Num, Result2, Stop, what};
-use crate::parser::{Keys, NodeId};
+use super::{EvalResult, Evaluator, NULL, Num, Stop, describe};
+use crate::parser::{ExprId, Keys};
 use crate::value::{as_bytes, bytes, string_bytes, string_of_bytes};
 
-/// Whether a map can have an unmarked value as a key: one with keys of text alone has no others.
+/// Whether an unmarked value is a valid key. A map with only string keys rejects other types.
 pub(crate) fn may_have(map: &Map, by: &Value) -> bool {
     matches!(by.kind(), Kind::String(_) | Kind::Null)
         || map.iter().any(|entry| !entry.key.is_text())
 }
 
-/// The entry of a map by an unmarked value: null stands for the empty text.
+/// Looks up an unmarked key. Null is treated as the empty string.
 pub(crate) fn entry<'m>(map: &'m Map, by: &Value) -> Option<&'m Value> {
     match by.kind() {
         Kind::String(text) => map.get(Key::known(text)?),
@@ -28,12 +28,12 @@ pub(crate) fn entry<'m>(map: &'m Map, by: &Value) -> Option<&'m Value> {
 impl<'e> Evaluator<'e> {
     pub(super) fn field(
         &mut self,
-        id: NodeId,
-        of: NodeId,
+        id: ExprId,
+        of: ExprId,
         name: Key,
         optional: bool,
         keys: Keys,
-    ) -> Result2<Cow<'e, Value>> {
+    ) -> EvalResult<Cow<'e, Value>> {
         Ok(match self.operand(of)? {
             Cow::Borrowed(of) => match self.field_of(id, of, name, optional)? {
                 Some(value) => Cow::Borrowed(value),
@@ -48,11 +48,11 @@ impl<'e> Evaluator<'e> {
 
     fn field_of<'v>(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         of: &'v Value,
         name: Key,
         optional: bool,
-    ) -> Result2<Option<&'v Value>> {
+    ) -> EvalResult<Option<&'v Value>> {
         match self.open(of) {
             Kind::Map(map) | Kind::Object(map) => Ok(map.get(name)),
             Kind::Null if optional => Err(Stop::Missing),
@@ -61,11 +61,11 @@ impl<'e> Evaluator<'e> {
     }
 
     #[cold]
-    pub(super) fn no_field(&self, id: NodeId, of: Kind<'_>, name: Key) -> Stop {
-        let what = what(of);
+    pub(super) fn no_field(&self, id: ExprId, of: Kind<'_>, name: Key) -> Stop {
+        let what = describe(of);
         let message = format!("{what} has no field `{name}`");
         let hint = match of {
-            Kind::Null => format!("what stands before is missing; `?.{name}` is nil then"),
+            Kind::Null => format!("use `?.{name}` to get nil when the value is missing"),
             Kind::List(_) => "select an element first: `[0]`, `find(…)`".to_owned(),
             _ => return self.error(id, message),
         };
@@ -74,12 +74,12 @@ impl<'e> Evaluator<'e> {
 
     pub(super) fn index(
         &mut self,
-        id: NodeId,
-        of: NodeId,
-        by: NodeId,
+        id: ExprId,
+        of: ExprId,
+        by: ExprId,
         optional: bool,
         keys: Keys,
-    ) -> Result2<Value> {
+    ) -> EvalResult<Value> {
         let of = self.operand(of)?;
         if optional && matches!(self.open(&of), Kind::Null) {
             return Err(Stop::Missing);
@@ -88,11 +88,11 @@ impl<'e> Evaluator<'e> {
             if of.marks().is_empty() { of } else { Cow::Owned(self.unmarked(of.into_owned())) };
         let by = self.value(by)?;
         let by = self.bare(id, &by)?;
-        let by_what = || what(by.kind());
+        let by_what = || describe(by.kind());
         if let Kind::Map(map) | Kind::Object(map) = self.open(&of) {
             if keys != Keys::Any && !may_have(map, &by) {
                 return Err(
-                    self.error(id, format!("the keys of the map are text, not {}", by_what()))
+                    self.error(id, format!("the keys of this map are strings, not {}", by_what()))
                 );
             }
             return Ok(entry(map, &by).cloned().unwrap_or_else(|| missing(keys).into_owned()));
@@ -102,22 +102,19 @@ impl<'e> Evaluator<'e> {
             _ => bytes_of(&of).map(<[u8]>::len),
         };
         let Some(length) = length else {
-            let message = format!("{} has no elements", what(self.open(&of)));
+            let message = format!("cannot index {}", describe(self.open(&of)));
             return Err(self.error(id, message));
         };
         let Some(at) = Num::of(by.kind()).map(Num::int) else {
-            return Err(self.error(id, format!("an index is an integer, not {}", by_what())));
+            return Err(self.error(id, format!("an index must be an integer, not {}", by_what())));
         };
         let from_end = if at < 0 { at.saturating_add_unsigned(length as u64) } else { at };
         let place = usize::try_from(from_end).ok().filter(|at| *at < length);
         let Some(place) = place else {
-            let at = if self.marks().is_empty() {
-                format!("element {at}")
-            } else {
-                "the element".into()
-            };
-            let message = format!("{at} does not exist: the length is {length}");
-            let hint = "`get(list, index)` is nil then".to_owned();
+            let at =
+                if self.marks().is_empty() { format!("index {at}") } else { "the index".into() };
+            let message = format!("{at} is out of range: the length is {length}");
+            let hint = "use `get(list, index)` to get nil instead".to_owned();
             return Err(self.error_with_hint(id, message, hint));
         };
         Ok(match self.open(&of) {
@@ -128,11 +125,11 @@ impl<'e> Evaluator<'e> {
 
     pub(super) fn slice(
         &mut self,
-        id: NodeId,
-        of: NodeId,
-        from: Option<NodeId>,
-        to: Option<NodeId>,
-    ) -> Result2<Value> {
+        id: ExprId,
+        of: ExprId,
+        from: Option<ExprId>,
+        to: Option<ExprId>,
+    ) -> EvalResult<Value> {
         let value = self.value(of)?;
         let value = self.unmarked(value);
         let length = match value.as_seq() {
@@ -140,40 +137,40 @@ impl<'e> Evaluator<'e> {
             None => match bytes_of(&value) {
                 Some(bytes) => bytes.len(),
                 None => {
-                    return Err(self.error(id, format!("{} has no slices", what(value.kind()))));
+                    return Err(self.error(id, format!("cannot slice {}", describe(value.kind()))));
                 }
             },
         };
         let to = self.bound(id, to, length)?.unwrap_or(length);
         let from = self.bound(id, from, length)?.unwrap_or(0).min(to);
         if let Some(seq) = value.as_seq() {
-            self.made(id, to - from)?;
+            self.charge_elements(id, to - from)?;
             return Ok(Value::list(seq[from..to].to_vec()));
         }
-        self.budget.text(to - from).map_err(|why| self.error(id, why))?;
+        self.budget.text(to - from).map_err(|reason| self.error(id, reason))?;
         let part = bytes_of(&value).map_or_else(Vec::new, |bytes| bytes[from..to].to_vec());
         Ok(if as_bytes(&value).is_some() { bytes(part) } else { string_of_bytes(part) })
     }
 
-    /// A bound of a slice: from the end if negative, and never beyond.
+    /// Evaluates a slice bound and clamps it. Negative bounds count from the end.
     fn bound(
         &mut self,
-        id: NodeId,
-        bound: Option<NodeId>,
+        id: ExprId,
+        bound: Option<ExprId>,
         length: usize,
-    ) -> Result2<Option<usize>> {
+    ) -> EvalResult<Option<usize>> {
         let Some(bound) = bound else { return Ok(None) };
         let value = self.operand(bound)?;
         let kind = self.open(&value);
         let Some(n) = Num::of(kind).map(Num::int) else {
-            let message = format!("the bounds of a slice are integers, not {}", what(kind));
+            let message = format!("slice bounds must be integers, not {}", describe(kind));
             return Err(self.error(id, message));
         };
         let n = if n < 0 { n.saturating_add_unsigned(length as u64).max(0) } else { n };
         Ok(Some(usize::try_from(n).map_or(length, |n| n.min(length))))
     }
 
-    /// The names that a mistyped one may have meant.
+    /// Suggests a correction for a misspelled name.
     pub(super) fn close_name<'n>(
         name: &str,
         names: impl IntoIterator<Item = &'n str>,
@@ -182,7 +179,7 @@ impl<'e> Evaluator<'e> {
     }
 }
 
-/// What a missing entry is.
+/// Returns the value of a missing key.
 fn missing<'v>(keys: Keys) -> Cow<'v, Value> {
     match keys {
         Keys::TextToText => Cow::Owned(Value::string("")),
@@ -190,7 +187,7 @@ fn missing<'v>(keys: Keys) -> Cow<'v, Value> {
     }
 }
 
-/// The bytes of unmarked text or bytes.
+/// Accepts an unmarked string or byte string.
 fn bytes_of(value: &Value) -> Option<&[u8]> {
     string_bytes(value).or_else(|| as_bytes(value))
 }

@@ -1,26 +1,26 @@
-//! What an evaluation may cost.
+//! Resource limits.
 
 use strata_value::Value;
 
-const BYTES_A_STEP: usize = 64;
+const BYTES_PER_STEP: usize = 64;
 
-/// How much an evaluation may do and make.
+/// The limits of a single evaluation.
 pub mod limits {
-    /// How many steps it may take: parts of the expression that are worked out, elements that are
-    /// gone over, and pieces of 64 bytes of text.
+    /// The maximum number of steps. A step evaluates one node, visits one element or reads 64 bytes
+    /// of a string.
     pub const MAX_STEPS: u64 = 10_000_000;
 
-    /// How many elements of lists and maps it may make, all results in between together.
+    /// The maximum number of list and map elements created, including intermediate results.
     pub const MAX_ELEMENTS: usize = 1_000_000;
 
-    /// How many bytes of text it may make, all results in between together.
+    /// The maximum number of string bytes created, including intermediate results.
     pub const MAX_TEXT: usize = 64 << 20;
 
-    /// How deep lists and maps that it makes may be nested.
+    /// The maximum nesting depth of the lists and maps created.
     pub const MAX_VALUE_DEPTH: u32 = 500;
 }
 
-/// What is left of the limits.
+/// The remaining allowance under each limit.
 #[derive(Debug)]
 pub(crate) struct Budget {
     steps: u64,
@@ -33,13 +33,11 @@ impl Budget {
         Self { steps: limits::MAX_STEPS, elements: limits::MAX_ELEMENTS, text: limits::MAX_TEXT }
     }
 
-    /// Takes one step.
     #[inline]
     pub(crate) fn step(&mut self) -> Result<(), String> {
         self.steps(1)
     }
 
-    /// Takes so many steps.
     #[inline]
     pub(crate) fn steps(&mut self, count: usize) -> Result<(), String> {
         match self.steps.checked_sub(count as u64) {
@@ -47,23 +45,23 @@ impl Budget {
                 self.steps = left;
                 Ok(())
             }
-            None => Err(over("takes", limits::MAX_STEPS, "steps")),
+            None => Err(exceeded(limits::MAX_STEPS, "steps")),
         }
     }
 
-    /// Goes over so many bytes of text.
+    /// Charges for scanning a string.
     pub(crate) fn read(&mut self, bytes: usize) -> Result<(), String> {
-        self.steps(bytes / BYTES_A_STEP)
+        self.steps(bytes / BYTES_PER_STEP)
     }
 
-    /// Goes over a value if it is a string. The next step reports the limit, which keeps recursive frames small.
+    /// Charges for scanning a value if it is a string. The next step reports an exceeded limit,
+    /// which keeps recursive frames small.
     #[inline]
-    pub(crate) fn owe(&mut self, value: &Value) {
+    pub(crate) fn charge_string(&mut self, value: &Value) {
         let bytes = value.as_str().map_or(0, str::len);
-        self.steps = self.steps.saturating_sub((bytes / BYTES_A_STEP) as u64);
+        self.steps = self.steps.saturating_sub((bytes / BYTES_PER_STEP) as u64);
     }
 
-    /// Makes so many elements.
     pub(crate) fn elements(&mut self, count: usize) -> Result<(), String> {
         self.steps(count)?;
         match self.elements.checked_sub(count) {
@@ -71,23 +69,22 @@ impl Budget {
                 self.elements = left;
                 Ok(())
             }
-            None => Err(over("makes", limits::MAX_ELEMENTS as u64, "elements of arrays and maps")),
+            None => Err(exceeded(limits::MAX_ELEMENTS as u64, "elements in arrays and maps")),
         }
     }
 
-    /// Makes so many bytes of text.
     pub(crate) fn text(&mut self, bytes: usize) -> Result<(), String> {
         match self.text.checked_sub(bytes) {
             Some(left) => {
                 self.text = left;
                 Ok(())
             }
-            None => Err(over("makes", limits::MAX_TEXT as u64, "bytes of text")),
+            None => Err(exceeded(limits::MAX_TEXT as u64, "bytes of string data")),
         }
     }
 }
 
 #[cold]
-fn over(verb: &str, limit: u64, what: &str) -> String {
-    format!("the expression {verb} more than {limit} {what}, which is the limit")
+fn exceeded(limit: u64, what: &str) -> String {
+    format!("the expression exceeds the limit of {limit} {what}")
 }

@@ -1,24 +1,26 @@
-//! Equality and order.
+//! Equality, ordering and regular expression matching.
 
 use std::cmp::Ordering;
+use std::fmt;
 
+use regex::bytes::{Regex, RegexBuilder};
 use strata_value::{Kind, Value};
 
 use super::{Budget, Num};
 use crate::value::{as_duration, as_time};
 
-/// Whether two unmarked values are equal: numbers by their value, times by their instant, lists element by
-/// element; in maps the kinds count too.
+/// Compares two unmarked values: numbers by value, times by instant and lists by element. Inside
+/// maps, numbers must also have the same type.
 pub(crate) fn equal(a: &Value, b: &Value, budget: &mut Budget) -> Result<bool, String> {
     if a.depth().min(b.depth()) > super::limits::MAX_VALUE_DEPTH {
         let limit = super::limits::MAX_VALUE_DEPTH;
-        return Err(format!("values that are nested in more than {limit} levels are not compared"));
+        return Err(format!("cannot compare values nested more than {limit} levels deep"));
     }
-    alike(a, b, false, budget)
+    deep_equal(a, b, false, budget)
 }
 
-/// Equality; `strict` where the kinds of numbers count.
-fn alike(a: &Value, b: &Value, strict: bool, budget: &mut Budget) -> Result<bool, String> {
+/// With `strict`, an integer never equals a float.
+fn deep_equal(a: &Value, b: &Value, strict: bool, budget: &mut Budget) -> Result<bool, String> {
     budget.step()?;
     let (x, y) = (a.kind(), b.kind());
     if let (Some(x), Some(y)) = (Num::of(x), Num::of(y)) {
@@ -42,7 +44,7 @@ fn alike(a: &Value, b: &Value, strict: bool, budget: &mut Budget) -> Result<bool
             }
             for entry in x {
                 let Some(other) = y.get(entry.key) else { return Ok(false) };
-                if !alike(&entry.value, other, true, budget)? {
+                if !deep_equal(&entry.value, other, true, budget)? {
                     return Ok(false);
                 }
             }
@@ -54,7 +56,7 @@ fn alike(a: &Value, b: &Value, strict: bool, budget: &mut Budget) -> Result<bool
                     return Ok(false);
                 }
                 for (x, y) in x.iter().zip(y.iter()) {
-                    if !alike(x, y, strict, budget)? {
+                    if !deep_equal(x, y, strict, budget)? {
                         return Ok(false);
                     }
                 }
@@ -70,16 +72,14 @@ fn same_number(a: Num, b: Num) -> bool {
     if a.is_float() || b.is_float() { a.float() == b.float() } else { a.int() == b.int() }
 }
 
-/// How two values of one kind stand to each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Relation {
-    /// One comes before the other, or they are equal.
     Ordered(Ordering),
-    /// Neither, since one of them is not a number.
-    Apart,
+    /// One of the values is NaN.
+    Unordered,
 }
 
-/// The order of two unmarked values, if they have one: numbers, texts, times or durations.
+/// Orders two unmarked numbers, strings, times or durations. Returns `None` for other types.
 pub(crate) fn order(a: &Value, b: &Value) -> Option<Relation> {
     let (x, y) = (a.kind(), b.kind());
     let ordered = match (x, y) {
@@ -88,7 +88,7 @@ pub(crate) fn order(a: &Value, b: &Value) -> Option<Relation> {
         _ => match (Num::of(x), Num::of(y)) {
             (Some(a), Some(b)) if a.is_float() || b.is_float() => {
                 let order = a.float().partial_cmp(&b.float());
-                return Some(order.map_or(Relation::Apart, Relation::Ordered));
+                return Some(order.map_or(Relation::Unordered, Relation::Ordered));
             }
             (Some(a), Some(b)) => a.int().cmp(&b.int()),
             _ => match (as_duration(a), as_duration(b)) {
@@ -100,7 +100,36 @@ pub(crate) fn order(a: &Value, b: &Value) -> Option<Relation> {
     Some(Relation::Ordered(ordered))
 }
 
-/// Whether one unmarked value comes before another; `None` where they have no order.
+/// Returns `a < b` for unmarked values, or `None` if their types cannot be ordered.
 pub(crate) fn less(a: &Value, b: &Value) -> Option<bool> {
     order(a, b).map(|order| order == Relation::Ordered(Ordering::Less))
+}
+
+/// The maximum size of a compiled pattern, in bytes.
+const MAX_PATTERN_SIZE: usize = 10 << 20;
+
+/// A compiled RE2 regular expression.
+#[derive(Clone)]
+pub(crate) struct Pattern(Regex);
+
+impl Pattern {
+    pub(crate) fn new(text: &str) -> Result<Self, String> {
+        let translated = strata_go::regexp::translate(text)
+            .map_err(|reason| format!("invalid regular expression: {reason}"))?;
+        let regex = RegexBuilder::new(&translated.pattern).size_limit(MAX_PATTERN_SIZE).build();
+        regex.map(Self).map_err(|error| match error {
+            regex::Error::CompiledTooBig(_) => "the regular expression is too large".to_owned(),
+            _ => "the regular expression is not supported".to_owned(),
+        })
+    }
+
+    pub(crate) fn is_match(&self, text: &[u8]) -> bool {
+        self.0.is_match(text)
+    }
+}
+
+impl fmt::Debug for Pattern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
 }

@@ -1,8 +1,7 @@
-//! The value of a tree.
+//! The evaluator.
 //!
-//! What is read of a marked value leaves its marks with the evaluation ([`Evaluator::open`]), which
-//! puts them on what it makes: a part that is worked out into an element of a list or a map takes
-//! its marks along, all other marks go to the result.
+//! Reading a marked value taints the evaluation with its marks ([`Evaluator::open`]). Marks
+//! collected while computing a list or map element go on that element. All others go on the result.
 
 mod access;
 mod budget;
@@ -10,7 +9,6 @@ mod call;
 mod compare;
 mod number;
 mod operator;
-mod pattern;
 mod power;
 mod predicate;
 mod sort;
@@ -22,23 +20,21 @@ use strata_value::{Kind, Map, Marks, Value};
 pub(crate) use access::{entry, may_have};
 pub(crate) use budget::Budget;
 pub use budget::limits;
+pub(crate) use compare::{Pattern, equal, less};
 pub(crate) use number::Num;
-pub(crate) use pattern::Pattern;
 pub(crate) use sort::{Order, sort};
-pub(crate) use {compare::equal, compare::less};
 
-use crate::parser::{NodeId, NodeKind, Pointer, Tree};
+use crate::parser::{ExprId, ExprKind, Pointer, Tree};
 use crate::{Environment, ExprError, Stage};
 
 static NULL: Value = Value::NULL;
 
-/// Evaluates a tree.
 pub(crate) fn evaluate(tree: &Tree, environment: &dyn Environment) -> Result<Value, ExprError> {
     let mut evaluation = Evaluator::new(tree, environment);
     let value = match evaluation.operand(tree.root) {
         Ok(Cow::Borrowed(value)) => value.clone(),
         Ok(Cow::Owned(value)) => evaluation.finished(value)?,
-        // A link that is missing ends at its chain.
+        // The enclosing chain normally catches this.
         Err(Stop::Missing) => Value::NULL,
         Err(Stop::Error(error)) => return Err(*error),
     };
@@ -46,32 +42,31 @@ pub(crate) fn evaluate(tree: &Tree, environment: &dyn Environment) -> Result<Val
     Ok(if marks.is_empty() { value } else { value.marked(marks) })
 }
 
-/// The value of a node that needs no environment; `None` where it fails.
-pub(crate) fn constant(tree: &Tree, id: NodeId) -> Option<Value> {
+/// Evaluates a node that needs no environment. Returns `None` on error.
+pub(crate) fn constant(tree: &Tree, id: ExprId) -> Option<Value> {
     Evaluator::new(tree, &()).value(id).ok()
 }
 
-/// Why an evaluation stops.
+/// Why evaluation unwinds.
 pub(crate) enum Stop {
-    /// A link of `?.` is missing: the chain around it is null.
+    /// `?.` found nil, so the enclosing chain evaluates to nil.
     Missing,
-    /// A mistake.
     Error(Box<ExprError>),
 }
 
-pub(crate) type Result2<T> = Result<T, Stop>;
+pub(crate) type EvalResult<T> = Result<T, Stop>;
 
 pub(crate) struct Evaluator<'e> {
     tree: &'e Tree,
     environment: &'e dyn Environment,
     locals: Vec<Value>,
     scopes: Vec<Scope>,
-    /// The marks of what was read since the innermost element began.
+    /// The marks of everything read since the innermost element started.
     taint: Marks,
     budget: Budget,
 }
 
-/// What a predicate sees.
+/// The values of `#`, `#index` and `#acc` in a predicate.
 struct Scope {
     element: Value,
     index: i64,
@@ -90,90 +85,89 @@ impl<'e> Evaluator<'e> {
         }
     }
 
-    /// The value of a node.
-    pub(crate) fn value(&mut self, id: NodeId) -> Result2<Value> {
+    pub(crate) fn value(&mut self, id: ExprId) -> EvalResult<Value> {
         self.operand(id).map(Cow::into_owned)
     }
 
-    /// The value of a node, where it stands if it stands somewhere.
-    fn operand(&mut self, id: NodeId) -> Result2<Cow<'e, Value>> {
-        if let Err(why) = self.budget.step() {
-            return Err(self.error(id, why));
+    /// Evaluates a node, borrowing the result if possible.
+    fn operand(&mut self, id: ExprId) -> EvalResult<Cow<'e, Value>> {
+        if let Err(reason) = self.budget.step() {
+            return Err(self.error(id, reason));
         }
         let tree = self.tree;
         let value = match &tree.node(id).kind {
-            NodeKind::Constant(value) => Cow::Borrowed(value),
-            NodeKind::Variable(name) => {
+            ExprKind::Constant(value) => Cow::Borrowed(value),
+            ExprKind::Variable(name) => {
                 Cow::Borrowed(self.environment.variable(*name).unwrap_or(&NULL))
             }
-            NodeKind::Field { of, name, optional, keys } => {
+            ExprKind::Field { of, name, optional, keys } => {
                 self.field(id, *of, *name, *optional, *keys)?
             }
-            NodeKind::Chain(of) => match self.operand(*of) {
+            ExprKind::Chain(of) => match self.operand(*of) {
                 Err(Stop::Missing) => Cow::Borrowed(&NULL),
                 other => other?,
             },
             kind => Cow::Owned(self.computed(id, kind)?),
         };
-        // Whatever takes a string may hash, parse or compare it.
-        self.budget.owe(&value);
+        // The consumer may hash, parse or compare the whole string.
+        self.budget.charge_string(&value);
         Ok(value)
     }
 
-    /// The value of a node that is made anew.
-    fn computed(&mut self, id: NodeId, kind: &'e NodeKind) -> Result2<Value> {
+    /// Evaluates a node whose result cannot be borrowed.
+    fn computed(&mut self, id: ExprId, kind: &'e ExprKind) -> EvalResult<Value> {
         match kind {
-            NodeKind::Constant(_)
-            | NodeKind::Variable(_)
-            | NodeKind::Field { .. }
-            | NodeKind::Chain(_) => self.value(id),
-            NodeKind::Environment => Ok(Value::map(self.environment.variables())),
-            NodeKind::FunctionName => {
-                Err(self.error(id, "a function is no value; call it with `()`"))
+            ExprKind::Constant(_)
+            | ExprKind::Variable(_)
+            | ExprKind::Field { .. }
+            | ExprKind::Chain(_) => self.value(id),
+            ExprKind::Environment => Ok(Value::map(self.environment.variables())),
+            ExprKind::FunctionName => {
+                Err(self.error(id, "a function is not a value; call it with `()`"))
             }
-            NodeKind::Local { slot, .. } => Ok(self.locals[*slot as usize].clone()),
-            NodeKind::Unary(operator, of) => self.unary(id, *operator, *of),
-            NodeKind::Binary(operator, a, b) => self.binary(id, *operator, *a, *b),
-            NodeKind::Match(of, pattern) => self.matches(id, *of, pattern),
-            NodeKind::Index { of, by, optional, keys } => {
+            ExprKind::Local { slot, .. } => Ok(self.locals[*slot as usize].clone()),
+            ExprKind::Unary(operator, of) => self.unary(id, *operator, *of),
+            ExprKind::Binary(operator, a, b) => self.binary(id, *operator, *a, *b),
+            ExprKind::Match(of, pattern) => self.matches(id, *of, pattern),
+            ExprKind::Index { of, by, optional, keys } => {
                 self.index(id, *of, *by, *optional, *keys)
             }
-            NodeKind::Slice { of, from, to } => self.slice(id, *of, *from, *to),
-            NodeKind::Method { of, name, arguments, optional } => {
+            ExprKind::Slice { of, from, to } => self.slice(id, *of, *from, *to),
+            ExprKind::Method { of, name, arguments, optional } => {
                 self.method(id, *of, *name, tree_list(self.tree, *arguments), *optional)
             }
-            NodeKind::Call { name, arguments } => {
+            ExprKind::Call { name, arguments } => {
                 self.call(id, *name, tree_list(self.tree, *arguments))
             }
-            NodeKind::Builtin { function, arguments } => {
+            ExprKind::Builtin { function, arguments } => {
                 self.builtin(id, function, tree_list(self.tree, *arguments))
             }
-            NodeKind::Predicate { function, over, body, extra } => {
+            ExprKind::Predicate { function, over, body, extra } => {
                 self.predicate(id, *function, *over, *body, *extra)
             }
-            NodeKind::Pointer { pointer, .. } => Ok(self.pointer(*pointer)),
-            NodeKind::Let { slot, value, body, .. } => {
+            ExprKind::Pointer { pointer, .. } => Ok(self.pointer(*pointer)),
+            ExprKind::Let { slot, value, body, .. } => {
                 let value = self.element(*value)?;
                 self.locals[*slot as usize] = value;
                 self.value(*body)
             }
-            NodeKind::Sequence(all) => {
+            ExprKind::Sequence(all) => {
                 let mut last = Value::NULL;
                 for id in self.tree.list(*all) {
                     last = self.value(*id)?;
                 }
                 Ok(last)
             }
-            NodeKind::Conditional { condition, yes, no } => {
+            ExprKind::Conditional { condition, yes, no } => {
                 let branch = if self.truth(*condition)? { *yes } else { *no };
                 self.value(branch)
             }
-            NodeKind::List(list) => self.list(id, self.tree.list(*list)),
-            NodeKind::Map(list) => self.map(id, self.tree.list(*list)),
+            ExprKind::List(list) => self.list(id, self.tree.list(*list)),
+            ExprKind::Map(list) => self.map(id, self.tree.list(*list)),
         }
     }
 
-    /// What a value is; its marks stay with the evaluation.
+    /// Inspects a value and taints the evaluation with its marks.
     pub(crate) fn open<'a>(&mut self, value: &'a Value) -> Kind<'a> {
         match value.kind() {
             Kind::Marked(marked) => {
@@ -184,7 +178,7 @@ impl<'e> Evaluator<'e> {
         }
     }
 
-    /// A value without its own marks, which stay with the evaluation.
+    /// Moves a value's top-level marks to the evaluation.
     fn unmarked(&mut self, value: Value) -> Value {
         if value.marks().is_empty() {
             return value;
@@ -194,8 +188,8 @@ impl<'e> Evaluator<'e> {
         value
     }
 
-    /// The value of a node with the marks of all that was read for it.
-    fn element(&mut self, id: NodeId) -> Result2<Value> {
+    /// Evaluates a node and marks the result with everything read to compute it.
+    fn element(&mut self, id: ExprId) -> EvalResult<Value> {
         let outer = std::mem::take(&mut self.taint);
         let value = self.value(id);
         let marks = std::mem::replace(&mut self.taint, outer);
@@ -209,13 +203,12 @@ impl<'e> Evaluator<'e> {
         }
     }
 
-    /// The value of a condition.
-    fn truth(&mut self, id: NodeId) -> Result2<bool> {
+    fn truth(&mut self, id: ExprId) -> EvalResult<bool> {
         let value = self.operand(id)?;
         match self.open(&value) {
             Kind::Bool(truth) => Ok(truth),
             kind => {
-                let what = what(kind);
+                let what = describe(kind);
                 Err(self.error(id, format!("a condition must be true or false, not {what}")))
             }
         }
@@ -230,47 +223,47 @@ impl<'e> Evaluator<'e> {
         }
     }
 
-    fn list(&mut self, id: NodeId, elements: &[NodeId]) -> Result2<Value> {
-        self.made(id, elements.len())?;
+    fn list(&mut self, id: ExprId, elements: &[ExprId]) -> EvalResult<Value> {
+        self.charge_elements(id, elements.len())?;
         let mut values = Vec::with_capacity(elements.len());
         for element in elements {
             values.push(self.element(*element)?);
         }
-        self.not_too_deep(id, Value::list(values))
+        self.check_depth(id, Value::list(values))
     }
 
-    fn map(&mut self, id: NodeId, entries: &[NodeId]) -> Result2<Value> {
-        self.made(id, entries.len() / 2)?;
+    fn map(&mut self, id: ExprId, entries: &[ExprId]) -> EvalResult<Value> {
+        self.charge_elements(id, entries.len() / 2)?;
         let mut values = Vec::with_capacity(entries.len() / 2);
         for entry in entries.chunks_exact(2) {
             let key = self.operand(entry[0])?;
             let key = match self.open(&key) {
                 Kind::String(text) => strata_value::Key::new(text),
                 kind => {
-                    let what = what(kind);
-                    return Err(self.error(entry[0], format!("a key must be text, not {what}")));
+                    let what = describe(kind);
+                    return Err(self.error(entry[0], format!("a key must be a string, not {what}")));
                 }
             };
             values.push((key, self.element(entry[1])?));
         }
-        // Of two entries with one key the first counts, and of a map the last: the other way round.
+        // The first duplicate key wins in Expr, but the last wins when collecting a `Map`.
         values.reverse();
-        self.not_too_deep(id, Value::map(values.into_iter().collect::<Map>()))
+        self.check_depth(id, Value::map(values.into_iter().collect::<Map>()))
     }
 
-    fn made(&mut self, id: NodeId, elements: usize) -> Result2<()> {
-        self.budget.elements(elements).map_err(|why| self.error(id, why))
+    fn charge_elements(&mut self, id: ExprId, elements: usize) -> EvalResult<()> {
+        self.budget.elements(elements).map_err(|reason| self.error(id, reason))
     }
 
-    fn not_too_deep(&self, id: NodeId, value: Value) -> Result2<Value> {
+    fn check_depth(&self, id: ExprId, value: Value) -> EvalResult<Value> {
         if value.depth() <= limits::MAX_VALUE_DEPTH {
             return Ok(value);
         }
         let limit = limits::MAX_VALUE_DEPTH;
-        Err(self.error(id, format!("the value is nested in more than {limit} levels")))
+        Err(self.error(id, format!("the value is nested more than {limit} levels deep")))
     }
 
-    /// A result whose size is within the limits where it is written out: parts of it may be shared.
+    /// Checks the result's expanded size. Sharing lets a cheap value expand to a huge one.
     fn finished(&self, value: Value) -> Result<Value, ExprError> {
         let mut left = limits::MAX_ELEMENTS;
         let mut open = vec![&value];
@@ -295,22 +288,22 @@ impl<'e> Evaluator<'e> {
     #[cold]
     fn large(&self) -> ExprError {
         let limit = limits::MAX_ELEMENTS;
-        let message = format!("the result has more than {limit} elements, which is the limit");
+        let message = format!("the result exceeds the limit of {limit} elements");
         ExprError::new(Stage::Runtime, self.place_of(self.tree.root), message)
     }
 
-    fn place_of(&self, id: NodeId) -> std::ops::Range<usize> {
+    fn place_of(&self, id: ExprId) -> std::ops::Range<usize> {
         let at = &self.tree.node(id).at;
         at.start as usize..at.end as usize
     }
 
     #[cold]
-    pub(crate) fn error(&self, id: NodeId, message: impl Into<String>) -> Stop {
+    pub(crate) fn error(&self, id: ExprId, message: impl Into<String>) -> Stop {
         Stop::Error(Box::new(ExprError::new(Stage::Runtime, self.place_of(id), message)))
     }
 
     #[cold]
-    fn error_with_hint(&self, id: NodeId, message: impl Into<String>, hint: String) -> Stop {
+    fn error_with_hint(&self, id: ExprId, message: impl Into<String>, hint: String) -> Stop {
         match self.error(id, message) {
             Stop::Error(error) => Stop::Error(Box::new(error.hint(hint))),
             missing @ Stop::Missing => missing,
@@ -318,12 +311,12 @@ impl<'e> Evaluator<'e> {
     }
 }
 
-fn tree_list(tree: &Tree, list: crate::parser::List) -> &[NodeId] {
+fn tree_list(tree: &Tree, list: crate::parser::List) -> &[ExprId] {
     tree.list(list)
 }
 
-/// What a value is, in a word of the language.
-pub(crate) fn what(kind: Kind<'_>) -> String {
+/// Returns Expr's name for a value's type, for error messages.
+pub(crate) fn describe(kind: Kind<'_>) -> String {
     match kind {
         Kind::Null => "nil",
         Kind::Bool(_) => "bool",
@@ -333,7 +326,7 @@ pub(crate) fn what(kind: Kind<'_>) -> String {
         Kind::String(_) => "string",
         Kind::List(_) | Kind::Tuple(_) | Kind::Set(_) => "array",
         Kind::Map(_) | Kind::Object(_) => "map",
-        Kind::Unknown(_) => "a value that is not known yet",
+        Kind::Unknown(_) => "an unknown value",
         Kind::Marked(_) => "a marked value",
         Kind::Capsule(capsule) => capsule.type_name,
     }

@@ -1,15 +1,12 @@
-//! Numbers of the language.
+//! Numeric conversions.
 
 use strata_value::{BigNumber, Kind};
 
-/// A number.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Num {
-    /// An integer.
     Int(i64),
-    /// A float.
     Float(f64),
-    /// An integer beyond 64 bits with a sign, which wraps where an integer is wanted.
+    /// An integer above `i64::MAX`. It wraps when used as an `i64`.
     Unsigned(u64),
 }
 
@@ -27,8 +24,7 @@ impl Num {
         }
     }
 
-    /// As a float.
-    #[expect(clippy::cast_precision_loss, reason = "the language converts so")]
+    #[expect(clippy::cast_precision_loss, reason = "Expr converts the same way")]
     pub(crate) const fn float(self) -> f64 {
         match self {
             Self::Int(n) => n as f64,
@@ -37,13 +33,12 @@ impl Num {
         }
     }
 
-    /// As an integer: a fraction is cut off, what is beyond 64 bits is the least integer.
+    /// Truncates a float. An out-of-range float becomes `i64::MIN`.
     pub(crate) fn int(self) -> i64 {
         match self {
             Self::Int(n) => n,
             Self::Unsigned(n) => n.cast_signed(),
-            Self::Float(n) if n >= -(2f64.powi(63)) && n < 2f64.powi(63) => n as i64,
-            Self::Float(_) => i64::MIN,
+            Self::Float(n) => strata_go::int64(n),
         }
     }
 

@@ -4,12 +4,12 @@ use strata_value::{Kind, Marks, Value};
 
 use super::compare::{Relation, order};
 use super::power::power;
-use super::{Evaluator, Num, Pattern, Result2, Stop, equal, what};
-use crate::parser::{Binary, NodeId, NodeKind, Unary};
+use super::{EvalResult, Evaluator, Num, Pattern, Stop, describe, equal};
+use crate::parser::{Binary, ExprId, ExprKind, Unary};
 use crate::value::{as_bytes, as_duration, as_time, duration, string_bytes, time};
 
 impl Evaluator<'_> {
-    pub(super) fn unary(&mut self, id: NodeId, operator: Unary, of: NodeId) -> Result2<Value> {
+    pub(super) fn unary(&mut self, id: ExprId, operator: Unary, of: ExprId) -> EvalResult<Value> {
         let value = self.operand(of)?;
         let kind = self.open(&value);
         match (operator, Num::of(kind)) {
@@ -23,16 +23,16 @@ impl Evaluator<'_> {
             (Unary::Plus, _) => return Ok(value.into_owned()),
             _ => {}
         }
-        Err(self.error(id, format!("`{}` does not take {}", operator.text(), what(kind))))
+        Err(self.error(id, format!("cannot apply `{}` to {}", operator.text(), describe(kind))))
     }
 
     pub(super) fn binary(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         operator: Binary,
-        a: NodeId,
-        b: NodeId,
-    ) -> Result2<Value> {
+        a: ExprId,
+        b: ExprId,
+    ) -> EvalResult<Value> {
         match operator {
             Binary::And => {
                 return if self.truth(a)? { self.value(b) } else { Ok(Value::bool(false)) };
@@ -60,8 +60,8 @@ impl Evaluator<'_> {
         self.apply(id, operator, &left, &right)
     }
 
-    /// The value without any marks, its own and those in it, which stay with the evaluation.
-    pub(super) fn bare(&mut self, id: NodeId, value: &Value) -> Result2<Value> {
+    /// Moves all of a value's marks, including nested ones, to the evaluation.
+    pub(super) fn bare(&mut self, id: ExprId, value: &Value) -> EvalResult<Value> {
         if !value.contains_marks() {
             return Ok(value.clone());
         }
@@ -71,11 +71,11 @@ impl Evaluator<'_> {
         Ok(value)
     }
 
-    /// Takes a step for each element of a value that is gone over.
-    fn size_of(&mut self, id: NodeId, value: &Value) -> Result2<()> {
+    /// Charges one step per element of a value.
+    fn size_of(&mut self, id: ExprId, value: &Value) -> EvalResult<()> {
         let mut open = vec![value];
         while let Some(value) = open.pop() {
-            self.budget.step().map_err(|why| self.error(id, why))?;
+            self.budget.step().map_err(|reason| self.error(id, reason))?;
             match value.reveal(value.marks()).kind() {
                 Kind::List(_) | Kind::Tuple(_) | Kind::Set(_) | Kind::Map(_) | Kind::Object(_) => {}
                 _ => continue,
@@ -93,11 +93,12 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    /// An operator with two unmarked operands.
-    fn apply(&mut self, id: NodeId, operator: Binary, a: &Value, b: &Value) -> Result2<Value> {
+    /// Both operands must be unmarked.
+    fn apply(&mut self, id: ExprId, operator: Binary, a: &Value, b: &Value) -> EvalResult<Value> {
         let result = match operator {
             Binary::Equal | Binary::NotEqual => {
-                let same = equal(a, b, &mut self.budget).map_err(|why| self.error(id, why))?;
+                let same =
+                    equal(a, b, &mut self.budget).map_err(|reason| self.error(id, reason))?;
                 Some(Value::bool(same == (operator == Binary::Equal)))
             }
             Binary::Less | Binary::More | Binary::LessOrEqual | Binary::MoreOrEqual => {
@@ -106,7 +107,7 @@ impl Evaluator<'_> {
             Binary::Add => {
                 if let (Kind::String(a), Kind::String(b)) = (a.kind(), b.kind()) {
                     let length = a.len() + b.len();
-                    self.budget.text(length).map_err(|why| self.error(id, why))?;
+                    self.budget.text(length).map_err(|reason| self.error(id, reason))?;
                     let mut text = String::with_capacity(length);
                     text.push_str(a);
                     text.push_str(b);
@@ -122,7 +123,7 @@ impl Evaluator<'_> {
             Binary::Modulo => match numbers(a, b) {
                 Some((a, b)) if !a.is_float() && !b.is_float() => {
                     if b.int() == 0 {
-                        return Err(self.error(id, "a remainder by zero does not exist"));
+                        return Err(self.error(id, "modulo by zero"));
                     }
                     Some(Value::int(a.int().wrapping_rem(b.int())))
                 }
@@ -134,42 +135,42 @@ impl Evaluator<'_> {
             Binary::Contains | Binary::StartsWith | Binary::EndsWith => {
                 self.search(id, operator, a, b)?.map(Value::bool)
             }
-            // These do not come here.
+            // The caller handles short-circuiting operators.
             Binary::And | Binary::Or | Binary::Coalesce => None,
         };
         result.ok_or_else(|| self.mismatch(id, operator, a, b))
     }
 
     #[cold]
-    fn mismatch(&self, id: NodeId, operator: Binary, a: &Value, b: &Value) -> Stop {
-        let (a, b) = (what(a.kind()), what(b.kind()));
-        let message = format!("`{}` does not take {a} and {b}", operator.text());
+    fn mismatch(&self, id: ExprId, operator: Binary, a: &Value, b: &Value) -> Stop {
+        let (a, b) = (describe(a.kind()), describe(b.kind()));
+        let message = format!("cannot apply `{}` to {a} and {b}", operator.text());
         if a == "nil" || b == "nil" {
-            let hint = "a value is missing; give another in its place: `(x ?? 0)`, `(x ?? \"\")`";
+            let hint = "provide a default for the missing value: `(x ?? 0)` or `(x ?? \"\")`";
             return self.error_with_hint(id, message, hint.to_owned());
         }
         self.error(id, message)
     }
 
-    fn range(&mut self, id: NodeId, a: &Value, b: &Value) -> Result2<Value> {
+    fn range(&mut self, id: ExprId, a: &Value, b: &Value) -> EvalResult<Value> {
         let Some((a, b)) = numbers(a, b) else {
             return Err(self.mismatch(id, Binary::Range, a, b));
         };
         let (first, last) = (a.int(), b.int());
         let length = last.checked_sub(first).map_or(i64::MAX, |n| n.saturating_add(1)).max(0);
         let length = if last < first { 0 } else { length };
-        self.made(id, usize::try_from(length).unwrap_or(usize::MAX))?;
+        self.charge_elements(id, usize::try_from(length).unwrap_or(usize::MAX))?;
         Ok(Value::list((first..first + length).map(Value::int).collect::<Vec<_>>()))
     }
 
-    /// Whether an integer is in a range, which need not be made for it.
-    fn in_range(&mut self, a: NodeId, b: NodeId) -> Result2<Option<bool>> {
+    /// Evaluates `n in a..b` without building the range.
+    fn in_range(&mut self, a: ExprId, b: ExprId) -> EvalResult<Option<bool>> {
         let tree = self.tree;
-        let NodeKind::Binary(Binary::Range, from, to) = tree.node(b).kind else {
+        let ExprKind::Binary(Binary::Range, from, to) = tree.node(b).kind else {
             return Ok(None);
         };
         let constant = |id| match &tree.node(id).kind {
-            NodeKind::Constant(value) => value.as_int(),
+            ExprKind::Constant(value) => value.as_int(),
             _ => None,
         };
         let (Some(from), Some(to)) = (constant(from), constant(to)) else { return Ok(None) };
@@ -180,7 +181,7 @@ impl Evaluator<'_> {
         })
     }
 
-    fn is_in(&mut self, id: NodeId, a: &Value, b: &Value) -> Result2<Option<bool>> {
+    fn is_in(&mut self, id: ExprId, a: &Value, b: &Value) -> EvalResult<Option<bool>> {
         if let Some(bytes) = as_bytes(b) {
             let n = Num::of(a.kind()).filter(|n| !n.is_float()).map(Num::int);
             return Ok(Some(n.is_some_and(|n| bytes.iter().any(|byte| i64::from(*byte) == n))));
@@ -190,7 +191,7 @@ impl Evaluator<'_> {
             Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => {
                 for element in seq {
                     let same = equal(element, a, &mut self.budget);
-                    if same.map_err(|why| self.error(id, why))? {
+                    if same.map_err(|reason| self.error(id, reason))? {
                         return Ok(Some(true));
                     }
                 }
@@ -203,8 +204,12 @@ impl Evaluator<'_> {
         })
     }
 
-    /// A match against a constant pattern.
-    pub(super) fn matches(&mut self, id: NodeId, of: NodeId, pattern: &Pattern) -> Result2<Value> {
+    pub(super) fn matches(
+        &mut self,
+        id: ExprId,
+        of: ExprId,
+        pattern: &Pattern,
+    ) -> EvalResult<Value> {
         let value = self.value(of)?;
         let value = self.unmarked(value);
         if value.is_null() {
@@ -213,11 +218,11 @@ impl Evaluator<'_> {
         let Some(text) = string_bytes(&value).or_else(|| as_bytes(&value)) else {
             return Err(self.mismatch(id, Binary::Matches, &value, &Value::string("")));
         };
-        self.budget.read(text.len()).map_err(|why| self.error(id, why))?;
+        self.budget.read(text.len()).map_err(|reason| self.error(id, reason))?;
         Ok(Value::bool(pattern.is_match(text)))
     }
 
-    fn matches_value(&mut self, id: NodeId, a: &Value, b: &Value) -> Result2<Value> {
+    fn matches_value(&mut self, id: ExprId, a: &Value, b: &Value) -> EvalResult<Value> {
         if a.is_null() || b.is_null() {
             return Ok(Value::bool(false));
         }
@@ -225,28 +230,32 @@ impl Evaluator<'_> {
         let (Some(text), Some(pattern)) = (text, b.as_str()) else {
             return Err(self.mismatch(id, Binary::Matches, a, b));
         };
-        // A pattern that is a value is compiled each time.
-        self.budget.steps(1000 + pattern.len()).map_err(|why| self.error(id, why))?;
-        self.budget.read(text.len()).map_err(|why| self.error(id, why))?;
-        let compiled = Pattern::new(pattern).map_err(|why| {
-            let why = if self.taint.is_empty() { why } else { "the pattern is none".to_owned() };
-            self.error(id, why)
+        // A pattern that is not a constant is compiled on every match.
+        self.budget.steps(1000 + pattern.len()).map_err(|reason| self.error(id, reason))?;
+        self.budget.read(text.len()).map_err(|reason| self.error(id, reason))?;
+        let compiled = Pattern::new(pattern).map_err(|reason| {
+            let reason = if self.taint.is_empty() {
+                reason
+            } else {
+                "invalid regular expression".to_owned()
+            };
+            self.error(id, reason)
         })?;
         Ok(Value::bool(compiled.is_match(text)))
     }
 
     fn search(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         operator: Binary,
         a: &Value,
         b: &Value,
-    ) -> Result2<Option<bool>> {
+    ) -> EvalResult<Option<bool>> {
         if a.is_null() || b.is_null() {
             return Ok(Some(false));
         }
         let (Some(text), Some(part)) = (a.as_str(), b.as_str()) else { return Ok(None) };
-        self.budget.read(text.len()).map_err(|why| self.error(id, why))?;
+        self.budget.read(text.len()).map_err(|reason| self.error(id, reason))?;
         Ok(Some(match operator {
             Binary::StartsWith => text.starts_with(part),
             Binary::EndsWith => text.ends_with(part),
@@ -273,7 +282,7 @@ fn numbers(a: &Value, b: &Value) -> Option<(Num, Num)> {
     Some((Num::of(a.kind())?, Num::of(b.kind())?))
 }
 
-/// The sum of numbers, durations, or a time and a duration.
+/// Adds numbers, durations, or a time and a duration.
 pub(super) fn add(a: &Value, b: &Value) -> Option<Value> {
     if let Some(sum) = arithmetic(a, b, i64::wrapping_add, |a, b| a + b) {
         return Some(sum);
@@ -302,7 +311,7 @@ fn multiply(a: &Value, b: &Value) -> Option<Value> {
     if let Some(product) = arithmetic(a, b, i64::wrapping_mul, |a, b| a * b) {
         return Some(product);
     }
-    // With a float a duration is so many nanoseconds, as in the reference.
+    // Multiplying by a float treats the duration as plain nanoseconds, as in the reference.
     let times = |of: i64, by: Num| match by {
         Num::Float(by) => Value::float(Num::Int(of).float() * by),
         by => duration(of.wrapping_mul(by.int())),
@@ -315,7 +324,7 @@ fn multiply(a: &Value, b: &Value) -> Option<Value> {
     }
 }
 
-/// An operation on two numbers: on integers if both are.
+/// Uses integer arithmetic if both operands are integers.
 fn arithmetic(
     a: &Value,
     b: &Value,

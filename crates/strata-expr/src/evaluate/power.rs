@@ -1,9 +1,9 @@
-//! Powers of floats.
+//! Exponentiation.
 
-/// A power, by squaring the mantissa: with a whole exponent the last digit is that of the reference,
-/// which a library may round otherwise.
+/// Raises to a power by repeated squaring. For integer exponents this matches the reference to the
+/// last digit, while `powf` may round differently.
 #[expect(clippy::float_cmp, reason = "the special cases are exact")]
-#[expect(clippy::cast_sign_loss, reason = "what is cast is an absolute value")]
+#[expect(clippy::cast_sign_loss, reason = "casts an absolute value")]
 pub(super) fn power(base: f64, exponent: f64) -> f64 {
     if exponent == 0.5 {
         return base.sqrt();
@@ -45,17 +45,17 @@ pub(super) fn power(base: f64, exponent: f64) -> f64 {
     scaled(mantissa, binary)
 }
 
-/// The mantissa from a half to one, and the binary exponent of a normal number.
+/// Splits a normal float into a mantissa in [0.5, 1) and a binary exponent.
 fn parts(n: f64) -> (f64, i64) {
     let bits = n.to_bits();
     let exponent = i64::try_from(bits >> 52 & 0x7ff).unwrap_or(0) - 1022;
     (f64::from_bits(bits & !(0x7ff << 52) | 1022 << 52), exponent)
 }
 
-/// A number times a power of two.
+/// Returns `n * 2^exponent`.
 fn scaled(n: f64, exponent: i64) -> f64 {
     let exponent = i32::try_from(exponent.clamp(-2200, 2200)).unwrap_or(0);
-    // In two steps, since the power alone may be too large or too small.
+    // Scale in two steps, because the factor alone could overflow or underflow.
     let half = exponent / 2;
     n * 2f64.powi(half) * 2f64.powi(exponent - half)
 }
@@ -65,7 +65,7 @@ mod tests {
     use super::power;
 
     #[test]
-    fn whole_exponents_give_the_last_digit_of_the_reference() {
+    fn matches_the_reference_to_the_last_digit() {
         assert_eq!(power(1e3, 2.5).to_string(), "31622776.601683788");
         assert!((power(3.0, 2.5) - 15.588_457_268_119_895).abs() < 1e-14);
         assert_eq!(power(1.1, 10.0).to_bits(), 2.593_742_460_100_002f64.to_bits());

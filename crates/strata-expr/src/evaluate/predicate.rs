@@ -1,48 +1,50 @@
-//! Functions with a predicate.
+//! Built-in functions that take a predicate, such as `filter` and `map`.
 
 use strata_value::{Entry, Key, Kind, Map, Origin, Seq, Value};
 
 use super::operator::add;
-use super::{Evaluator, Order, Result2, Scope, sort, what};
-use crate::parser::{NodeId, Predicate};
+use super::{EvalResult, Evaluator, Order, Scope, describe, sort};
+use crate::parser::{ExprId, Predicate};
 use crate::value::{as_bytes, string_bytes};
 
 impl Evaluator<'_> {
     pub(super) fn predicate(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         function: Predicate,
-        over: NodeId,
-        body: Option<NodeId>,
-        extra: Option<NodeId>,
-    ) -> Result2<Value> {
+        over: ExprId,
+        body: Option<ExprId>,
+        extra: Option<ExprId>,
+    ) -> EvalResult<Value> {
         let value = self.value(over)?;
         let value = self.unmarked(value);
         let made;
         let elements: &Seq = if let Some(seq) = value.as_seq() {
             seq
         } else if let Some(of) = as_bytes(&value).or_else(|| string_bytes(&value)) {
-            self.made(id, of.len())?;
+            self.charge_elements(id, of.len())?;
             made = Seq::new(of.iter().map(|byte| Value::int(i64::from(*byte))).collect());
             &made
         } else if value.as_map().is_some_and(Map::is_empty) {
-            // There is nothing that could be no element.
+            // An empty map is accepted because it is never indexed.
             made = Seq::new(Vec::new());
             &made
         } else {
             let name = function.name();
-            let message = format!("`{name}` goes over an array, not over {}", what(value.kind()));
+            let message = format!("`{name}` takes an array, not {}", describe(value.kind()));
             let hint = match value.kind() {
-                Kind::Null => format!("the array is missing; `{name}(x ?? [], …)` goes over none"),
+                Kind::Null => {
+                    format!("provide a default for the missing array: `{name}(x ?? [], …)`")
+                }
                 Kind::Map(_) => {
-                    "`values(…)`, `keys(…)` and `toPairs(…)` make arrays of a map".into()
+                    "convert the map with `values(…)`, `keys(…)` or `toPairs(…)`".into()
                 }
                 _ => return Err(self.error(id, message)),
             };
             return Err(self.error_with_hint(id, message, hint));
         };
         if body.is_none() {
-            self.budget.steps(elements.len()).map_err(|why| self.error(id, why))?;
+            self.budget.steps(elements.len()).map_err(|reason| self.error(id, reason))?;
         }
         let outside = match extra {
             Some(extra) => Some(self.value(extra)?),
@@ -57,12 +59,12 @@ impl Evaluator<'_> {
 
     fn run(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         function: Predicate,
         elements: &Seq,
-        body: Option<NodeId>,
+        body: Option<ExprId>,
         outside: Option<Value>,
-    ) -> Result2<Value> {
+    ) -> EvalResult<Value> {
         match function {
             Predicate::All => {
                 Ok(Value::bool(self.first(elements.iter().enumerate(), body, false)?.is_none()))
@@ -75,11 +77,11 @@ impl Evaluator<'_> {
             }
             Predicate::Find | Predicate::FindIndex => {
                 let found = self.first(elements.iter().enumerate(), body, true)?;
-                Ok(of_found(function == Predicate::Find, elements, found))
+                Ok(search_result(function == Predicate::Find, elements, found))
             }
             Predicate::FindLast | Predicate::FindLastIndex => {
                 let found = self.first(elements.iter().enumerate().rev(), body, true)?;
-                Ok(of_found(function == Predicate::FindLast, elements, found))
+                Ok(search_result(function == Predicate::FindLast, elements, found))
             }
             Predicate::One | Predicate::Count => {
                 let mut count = 0;
@@ -93,23 +95,23 @@ impl Evaluator<'_> {
                 let mut kept = Vec::new();
                 for (at, element) in elements.iter().enumerate() {
                     if self.holds(id, body, at, element)? {
-                        self.made(id, 1)?;
+                        self.charge_elements(id, 1)?;
                         kept.push(element.clone());
                     }
                 }
                 Ok(Value::list(kept))
             }
             Predicate::Map => {
-                self.made(id, elements.len())?;
+                self.charge_elements(id, elements.len())?;
                 let mut made = Vec::with_capacity(elements.len());
                 for (at, element) in elements.iter().enumerate() {
-                    self.see(at, element);
+                    self.bind(at, element);
                     made.push(match body {
                         Some(body) => self.element(body)?,
                         None => element.clone(),
                     });
                 }
-                self.not_too_deep(id, Value::list(made))
+                self.check_depth(id, Value::list(made))
             }
             Predicate::Sum => self.sum(id, elements, body),
             Predicate::GroupBy => self.group(id, elements, body),
@@ -118,17 +120,22 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Lets the predicate see an element.
-    fn see(&mut self, at: usize, element: &Value) {
+    /// Binds `#` and `#index`.
+    fn bind(&mut self, at: usize, element: &Value) {
         if let Some(scope) = self.scopes.last_mut() {
             scope.index = i64::try_from(at).unwrap_or(i64::MAX);
             scope.element = element.clone();
         }
     }
 
-    /// The value of the predicate for an element; without one, the element.
-    fn seen(&mut self, body: Option<NodeId>, at: usize, element: &Value) -> Result2<Value> {
-        self.see(at, element);
+    /// Evaluates the predicate for an element. Without a predicate, returns the element.
+    fn apply_predicate(
+        &mut self,
+        body: Option<ExprId>,
+        at: usize,
+        element: &Value,
+    ) -> EvalResult<Value> {
+        self.bind(at, element);
         let value = match body {
             Some(body) => self.value(body)?,
             None => element.clone(),
@@ -138,26 +145,26 @@ impl Evaluator<'_> {
 
     fn holds(
         &mut self,
-        id: NodeId,
-        body: Option<NodeId>,
+        id: ExprId,
+        body: Option<ExprId>,
         at: usize,
         element: &Value,
-    ) -> Result2<bool> {
-        let value = self.seen(body, at, element)?;
+    ) -> EvalResult<bool> {
+        let value = self.apply_predicate(body, at, element)?;
         value.as_bool().ok_or_else(|| {
-            let what = what(value.kind());
+            let what = describe(value.kind());
             let message = format!("a predicate must be true or false, not {what}");
             self.error(body.unwrap_or(id), message)
         })
     }
 
-    /// The position of the first element for which the predicate is this.
+    /// Finds the first element for which the predicate has the wanted result.
     fn first<'v>(
         &mut self,
         elements: impl Iterator<Item = (usize, &'v Value)>,
-        body: Option<NodeId>,
+        body: Option<ExprId>,
         wanted: bool,
-    ) -> Result2<Option<usize>> {
+    ) -> EvalResult<Option<usize>> {
         let id = body.unwrap_or(self.tree.root);
         for (at, element) in elements {
             if self.holds(id, body, at, element)? == wanted {
@@ -167,34 +174,37 @@ impl Evaluator<'_> {
         Ok(None)
     }
 
-    fn sum(&mut self, id: NodeId, elements: &Seq, body: Option<NodeId>) -> Result2<Value> {
+    fn sum(&mut self, id: ExprId, elements: &Seq, body: Option<ExprId>) -> EvalResult<Value> {
         let mut sum = Value::int(0);
         for (at, element) in elements.iter().enumerate() {
-            let value = self.seen(body, at, element)?;
-            // A sum of durations begins with the first of them.
+            let value = self.apply_predicate(body, at, element)?;
+            // A sum of durations starts from the first duration instead of the integer 0.
             let begins = at == 0 && crate::value::as_duration(&value).is_some();
             sum = if begins { value } else { self.plus(id, &sum, &value)? };
         }
         Ok(sum)
     }
 
-    fn plus(&self, id: NodeId, sum: &Value, value: &Value) -> Result2<Value> {
+    fn plus(&self, id: ExprId, sum: &Value, value: &Value) -> EvalResult<Value> {
         add(sum, value).ok_or_else(|| {
-            self.error(id, format!("`sum` adds numbers or durations, not {}", what(value.kind())))
+            self.error(
+                id,
+                format!("`sum` takes numbers or durations, not {}", describe(value.kind())),
+            )
         })
     }
 
-    fn group(&mut self, id: NodeId, elements: &Seq, body: Option<NodeId>) -> Result2<Value> {
+    fn group(&mut self, id: ExprId, elements: &Seq, body: Option<ExprId>) -> EvalResult<Value> {
         let mut groups: Vec<(Key, Vec<Value>)> = Vec::new();
         let mut places = std::collections::HashMap::new();
         for (at, element) in elements.iter().enumerate() {
-            let by = self.seen(body, at, element)?;
+            let by = self.apply_predicate(body, at, element)?;
             if by.as_seq().is_some() || by.as_map().is_some() || as_bytes(&by).is_some() {
-                let message = format!("{} is no key of a group", what(by.kind()));
+                let message = format!("cannot group by {}", describe(by.kind()));
                 return Err(self.error(id, message));
             }
             let key = Key::of(&by);
-            self.made(id, 1)?;
+            self.charge_elements(id, 1)?;
             let place = *places.entry(key).or_insert(groups.len());
             match groups.get_mut(place) {
                 Some((_, group)) => group.push(element.clone()),
@@ -203,44 +213,46 @@ impl Evaluator<'_> {
         }
         let entry =
             |(key, group)| Entry { key, key_origin: Origin::NONE, value: Value::list(group) };
-        self.not_too_deep(id, Value::map(Map::new(groups.into_iter().map(entry).collect())))
+        self.check_depth(id, Value::map(Map::new(groups.into_iter().map(entry).collect())))
     }
 
     fn sorted(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         elements: &Seq,
-        body: Option<NodeId>,
+        body: Option<ExprId>,
         order: Option<&Value>,
-    ) -> Result2<Value> {
+    ) -> EvalResult<Value> {
         let order = match order {
-            Some(order) => Order::named(self.open(order)).map_err(|why| self.error(id, why))?,
+            Some(order) => {
+                Order::named(self.open(order)).map_err(|reason| self.error(id, reason))?
+            }
             None => Order::Ascending,
         };
-        self.made(id, elements.len())?;
+        self.charge_elements(id, elements.len())?;
         let mut pairs = Vec::with_capacity(elements.len());
         for (at, element) in elements.iter().enumerate() {
-            pairs.push((self.seen(body, at, element)?, element.clone()));
+            pairs.push((self.apply_predicate(body, at, element)?, element.clone()));
         }
-        sort(&mut pairs, order, &mut self.budget).map_err(|why| self.error(id, why))?;
+        sort(&mut pairs, order, &mut self.budget).map_err(|reason| self.error(id, reason))?;
         Ok(Value::list(pairs.into_iter().map(|(_, element)| element).collect::<Vec<_>>()))
     }
 
     fn reduce(
         &mut self,
-        id: NodeId,
+        id: ExprId,
         elements: &Seq,
-        body: Option<NodeId>,
+        body: Option<ExprId>,
         start: Option<Value>,
-    ) -> Result2<Value> {
+    ) -> EvalResult<Value> {
         let skipped = usize::from(start.is_none());
         let Some(mut accumulator) = start.or_else(|| elements.first().cloned()) else {
-            let message = "`reduce` of an empty array needs a value to begin with";
-            let hint = "give one: `reduce(x, #acc + #, 0)`".to_owned();
+            let message = "`reduce` on an empty array needs an initial value";
+            let hint = "pass it as the third argument: `reduce(x, #acc + #, 0)`".to_owned();
             return Err(self.error_with_hint(id, message, hint));
         };
         for (at, element) in elements.iter().enumerate().skip(skipped) {
-            self.see(at, element);
+            self.bind(at, element);
             if let Some(scope) = self.scopes.last_mut() {
                 scope.accumulator = std::mem::replace(&mut accumulator, Value::NULL);
             }
@@ -252,8 +264,8 @@ impl Evaluator<'_> {
     }
 }
 
-/// The element at a position that was found, or the position; null if nothing was.
-fn of_found(element: bool, elements: &Seq, found: Option<usize>) -> Value {
+/// Returns the matching element or its index, or null if nothing matched.
+fn search_result(element: bool, elements: &Seq, found: Option<usize>) -> Value {
     match found {
         Some(at) if element => elements[at].clone(),
         Some(at) => Value::int(i64::try_from(at).unwrap_or(i64::MAX)),

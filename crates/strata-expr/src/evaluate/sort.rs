@@ -1,34 +1,30 @@
-//! Sorting by the order of the language.
+//! Sorting for `sort` and `sortBy`.
 
 use std::cmp::Ordering;
 
 use strata_value::{Kind, Value};
 
 use super::compare::{self, Relation};
-use super::{Budget, Num, what};
+use super::{Budget, Num, describe};
 use crate::value::{as_duration, as_time};
 
-/// Which way to sort.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Order {
-    /// The least first.
     Ascending,
-    /// The greatest first.
     Descending,
 }
 
 impl Order {
-    /// The order of a name; an error is one line.
     pub(crate) fn named(name: Kind<'_>) -> Result<Self, String> {
         match name {
             Kind::String(name) if name == "asc" => Ok(Self::Ascending),
             Kind::String(name) if name == "desc" => Ok(Self::Descending),
-            _ => Err("the order is neither \"asc\" nor \"desc\"".to_owned()),
+            _ => Err("the order must be \"asc\" or \"desc\"".to_owned()),
         }
     }
 }
 
-/// What values that have an order are.
+/// A group of types that can be ordered against each other.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Class {
     Int,
@@ -49,9 +45,9 @@ fn class(value: &Value) -> Option<Class> {
     }
 }
 
-/// Sorts pairs by their unmarked keys; alike ones stay in their order. It is an error if two have no order.
+/// Stably sorts pairs by their unmarked keys. Fails if two keys cannot be ordered.
 ///
-/// Among floats integers are floats, and what is not a number comes last.
+/// If any key is a float, integers are compared as floats. NaN sorts last.
 pub(crate) fn sort<T>(
     pairs: &mut [(Value, T)],
     order: Order,
@@ -67,8 +63,8 @@ pub(crate) fn sort<T>(
             }
             (Some(a), Some(b)) if a == b => Some(a),
             _ => {
-                let (a, b) = (what(first.kind()), what(key.kind()));
-                return Err(format!("{a} and {b} have no order, so they cannot be sorted"));
+                let (a, b) = (describe(first.kind()), describe(key.kind()));
+                return Err(format!("cannot sort: {a} and {b} are not comparable"));
             }
         };
     }
@@ -86,7 +82,6 @@ pub(crate) fn sort<T>(
     Ok(())
 }
 
-/// The order of floats, a total one.
 fn by_float(a: &Value, b: &Value) -> Ordering {
     let float = |value: &Value| Num::of(value.kind()).map_or(f64::NAN, Num::float);
     let (a, b) = (float(a), float(b));

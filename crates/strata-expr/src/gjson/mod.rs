@@ -1,43 +1,41 @@
-//! GJSON paths: `hosts.#(role=="web")#.name|@reverse`.
+//! GJSON paths, such as `hosts.#(role=="web")#.name|@reverse`.
 //!
-//! A [`Path`] is read once and asked often, in two forms that share all but the access to the
-//! data: over JSON text, giving the exact text of what is found ([`Path::find`]), and over a
-//! [`Value`](strata_value::Value) without serialising it ([`Path::lookup`]).
+//! Parse a [`Path`] once and reuse it. [`Path::find`] searches JSON text and preserves its
+//! formatting. [`Path::lookup`] searches a [`Value`](strata_value::Value) without serializing it.
+//! Both use the same search code.
 //!
-//! * `parse` turns the text of a path into steps (`path`); `split` and `selector` cut the text.
-//! * `search` walks the steps over a `Node`: a piece of JSON text, a value, or a collection that
-//!   the path itself has made. `scan` reads JSON text, leniently, as the reference does.
-//! * `modifier` and its neighbours hold what `@name` does; `render` and `result` give the answer.
+//! * `parse` turns a path into steps, using `split` and `selector` to find its components.
+//! * `search` applies the steps to a `JsonNode`. `scan` reads JSON text as leniently as GJSON does.
+//! * `modifier`, `reshape` and `pretty` implement `@name`. `render` and `result` build the result.
 //!
-//! There is no wrong path: it finds nothing. What looks wrong is told by [`Path::remarks`]. The
-//! errors are [`Limit`]s only. The rules are those of GJSON 1.19, as the vectors of
-//! `conformance/ccm/gjson.jsonl` pin them down.
+//! A malformed path is not an error; it finds nothing. [`Path::warnings`] reports likely typos, and
+//! the only errors are exceeded [`Limit`]s. The behavior follows GJSON 1.19, as recorded in
+//! `conformance/ccm/gjson.jsonl`.
 
-mod dig;
 mod limits;
-mod literal;
 mod modifier;
 mod nearest;
 mod node;
-mod number;
 mod options;
 mod parse;
 mod path;
 mod pretty;
 mod query;
-mod raw;
-mod remark;
 mod render;
 mod reshape;
 mod result;
+mod scalar;
 mod scan;
 mod search;
 mod selector;
 mod split;
-mod string;
+mod warning;
 mod wildcard;
 
 pub use limits::{Limit, MAX_DEPTH, MAX_PATH, MAX_WORK};
 pub use path::Path;
-pub use remark::Remark;
+pub use warning::Warning;
+
+#[doc(hidden)]
+pub use crate::compat::Remark;
 pub use result::{Found, Type};

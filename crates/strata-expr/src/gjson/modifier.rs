@@ -1,17 +1,16 @@
 //! Modifiers: `@reverse`, `@flatten:{"deep":true}`.
 
-use super::dig::dig;
-use super::limits::{Ledger, Limit};
-use super::literal::is_json;
-use super::node::{Node, Shape};
-use super::number;
+use super::limits::{Budget, Limit};
+use super::node::{JsonNode, Shape};
 use super::options::{Layout, switch};
 use super::path::{GetId, Path};
 use super::pretty::{compact, pretty};
 use super::render::render;
 use super::reshape;
+use super::scalar;
+use super::scan::is_json;
+use super::search::Search;
 
-/// What a modifier does.
 #[derive(Clone, Debug)]
 pub(super) enum Modifier {
     Pretty(Box<Layout>),
@@ -29,19 +28,17 @@ pub(super) enum Modifier {
     Dig(GetId),
 }
 
-/// The names of all modifiers.
 const NAMES: [&str; 13] = [
     "dig", "flatten", "fromstr", "group", "join", "keys", "pretty", "reverse", "this", "tostr",
     "ugly", "valid", "values",
 ];
 
 impl Modifier {
-    /// Whether there is a modifier of this name.
     pub(super) fn exists(name: &str) -> bool {
         NAMES.contains(&name)
     }
 
-    /// The modifier of a name, if there is one. `dig` reads the argument as a path.
+    /// Looks up a modifier by name. `dig` parses the argument as a path.
     pub(super) fn of(name: &str, argument: &str, dig: impl FnOnce() -> GetId) -> Option<Self> {
         Some(match name {
             "pretty" => Self::Pretty(Box::new(Layout::parse(argument))),
@@ -61,53 +58,83 @@ impl Modifier {
         })
     }
 
-    /// The result for a value.
     pub(super) fn apply<'a>(
         &self,
         path: &'a Path,
-        node: Node<'a>,
-        ledger: &Ledger,
-    ) -> Result<Node<'a>, Limit> {
+        node: JsonNode<'a>,
+        budget: &Budget,
+    ) -> Result<JsonNode<'a>, Limit> {
         match self {
             Self::This => Ok(node),
-            Self::Pretty(layout) => pretty(&node, layout, ledger),
-            Self::Ugly => compact(node, ledger),
-            Self::Reverse => reshape::reverse(node, ledger),
-            Self::Flatten { deep } => reshape::flatten(node, *deep, ledger),
-            Self::Join { preserve } => reshape::join(node, *preserve, ledger),
-            Self::Keys => reshape::keys(&node, ledger),
-            Self::Values => reshape::values(node, ledger),
-            Self::Group => reshape::group(&node, ledger),
-            Self::Dig(what) => dig(path, *what, &node, ledger),
+            Self::Pretty(layout) => pretty(&node, layout, budget),
+            Self::Ugly => compact(node, budget),
+            Self::Reverse => reshape::reverse(node, budget),
+            Self::Flatten { deep } => reshape::flatten(node, *deep, budget),
+            Self::Join { preserve } => reshape::join(node, *preserve, budget),
+            Self::Keys => reshape::keys(&node, budget),
+            Self::Values => reshape::values(node, budget),
+            Self::Group => reshape::group(&node, budget),
+            Self::Dig(what) => dig(path, *what, &node, budget),
             Self::Valid => Ok(valid(node)),
             Self::ToString => {
                 let mut text = String::new();
-                render(&node, &mut text, ledger)?;
-                Ok(Node::String(text.into()))
+                render(&node, &mut text, budget)?;
+                Ok(JsonNode::String(text.into()))
             }
-            Self::FromString => Ok(from_string(node, ledger)),
+            Self::FromString => Ok(from_string(node, budget)),
         }
     }
 }
 
-/// What the path has made and values of the data are valid, text may not be.
-fn valid(node: Node<'_>) -> Node<'_> {
+/// `@valid`. Only raw text can be invalid.
+fn valid(node: JsonNode<'_>) -> JsonNode<'_> {
     match &node {
-        Node::Text(raw) if !is_json(raw.as_str()) => Node::Missing,
+        JsonNode::Text(raw) if !is_json(raw.as_str()) => JsonNode::Missing,
         _ => node,
     }
 }
 
-/// The JSON that is in a text; anything but text is its own text form.
-fn from_string<'a>(node: Node<'a>, ledger: &Ledger) -> Node<'a> {
+/// `@fromstr`: treats a string's content as JSON. Other values use their string form.
+fn from_string<'a>(node: JsonNode<'a>, budget: &Budget) -> JsonNode<'a> {
     let node = valid(node);
-    match node.shape(ledger) {
-        Shape::String(text) => Node::made(text.into_owned()),
-        Shape::Null => Node::Missing,
+    match node.shape(budget) {
+        Shape::String(text) => JsonNode::shared(text.into_owned()),
+        Shape::Null => JsonNode::Missing,
         Shape::Number(_) => match &node {
-            Node::Text(raw) => Node::made(number::text_form(raw.as_str().trim())),
+            JsonNode::Text(raw) => JsonNode::shared(scalar::number_text(raw.as_str().trim())),
             _ => node,
         },
         _ => node,
     }
+}
+
+/// `@dig`: applies a path to a value and all its descendants, parents first.
+fn dig<'a>(
+    path: &'a Path,
+    what: GetId,
+    root: &JsonNode<'a>,
+    budget: &Budget,
+) -> Result<JsonNode<'a>, Limit> {
+    let mut found = Vec::new();
+    visit(Search { path, budget }, what, root, &mut found)?;
+    budget.spend_members(found.len())?;
+    Ok(JsonNode::list(found))
+}
+
+fn visit<'a>(
+    search: Search<'a, '_>,
+    what: GetId,
+    node: &JsonNode<'a>,
+    found: &mut Vec<JsonNode<'a>>,
+) -> Result<(), Limit> {
+    search.budget.deeper(|| {
+        let here = search.get(what, node.clone())?;
+        found.extend(Some(here).filter(|here| !here.is_missing()));
+        if node.container(search.budget).is_some() {
+            for (_, item) in node.items(search.budget)? {
+                visit(search, what, &item, found)?;
+            }
+        }
+        Ok(())
+    })
 }

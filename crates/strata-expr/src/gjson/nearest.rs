@@ -6,9 +6,9 @@ use strata_value::Value;
 use super::Path;
 
 impl Path {
-    /// The path with its first unknown name replaced by a close one.
+    /// Returns the path with its first unknown key replaced by a similar existing key.
     ///
-    /// Only the plain names at the beginning are considered, not wildcards, queries and modifiers.
+    /// Checks only the leading plain keys, up to the first wildcard, query or modifier.
     pub fn nearest(&self, root: &Value) -> Option<String> {
         let text = self.as_str();
         let (mut map, mut start) = (root.as_map()?, 0);
@@ -37,7 +37,7 @@ mod tests {
     use super::Path;
 
     #[test]
-    fn a_name_is_replaced_by_the_one_beside_it() {
+    fn suggests_a_similar_key() {
         let data = json::parse(r#"{"web": {"port": 80, "hosts": []}}"#).expect("JSON");
         for (path, expected) in [
             ("web.prot", Some("web.port")),

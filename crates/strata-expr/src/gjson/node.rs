@@ -1,39 +1,34 @@
-//! What a step of a path stands at.
+//! A uniform view of the data that a path searches.
 
 use std::borrow::Cow;
 use std::rc::Rc;
 
 use strata_value::{Key, Kind, Map, Value};
 
-use super::limits::{Ledger, Limit};
-use super::raw::Raw;
-use super::scan::{Scanner, Token, leading_value};
-use super::string::unquoted;
+use super::limits::{Budget, Limit};
+use super::scalar::unquoted;
+use super::scan::{Raw, Scanner, Token, leading_value};
 
-/// A value in one of the forms that a path meets.
+/// Raw JSON text, a borrowed value, or an intermediate result.
 #[derive(Clone)]
-pub(super) enum Node<'a> {
-    /// Nothing was found.
+pub(super) enum JsonNode<'a> {
     Missing,
-    /// JSON text.
     Text(Raw<'a>),
-    /// A value of the data.
     Value(&'a Value),
-    /// The key of a map.
     Key(Key),
-    /// Text that a modifier has made.
+    /// A string produced by a modifier.
     String(Rc<str>),
-    /// A number of elements.
+    /// The result of `#`.
     Count(usize),
-    /// Null that a modifier has made.
+    /// A null produced by a modifier.
     Null,
-    /// An array that the path has made.
-    List(Rc<[Node<'a>]>),
-    /// An object that the path has made: keys and values, in the order in which they were made.
-    Object(Rc<[(Node<'a>, Node<'a>)]>),
+    /// An array built by the path.
+    List(Rc<[JsonNode<'a>]>),
+    /// An object built by the path, in insertion order.
+    Object(Rc<[(JsonNode<'a>, JsonNode<'a>)]>),
 }
 
-/// The view of a value that decides how steps, queries and modifiers treat it.
+/// A node's JSON type and scalar content, independent of its representation.
 pub(super) enum Shape<'a> {
     Missing,
     Null,
@@ -44,7 +39,7 @@ pub(super) enum Shape<'a> {
     Object,
 }
 
-impl<'a> Node<'a> {
+impl<'a> JsonNode<'a> {
     pub(super) fn list(elements: Vec<Self>) -> Self {
         Self::List(elements.into())
     }
@@ -53,9 +48,8 @@ impl<'a> Node<'a> {
         Self::Object(members.into())
     }
 
-    /// JSON text that a modifier has made.
-    pub(super) fn made(text: String) -> Self {
-        Self::Text(Raw::made(text))
+    pub(super) fn shared(text: String) -> Self {
+        Self::Text(Raw::shared(text))
     }
 
     pub(super) fn is_missing(&self) -> bool {
@@ -66,8 +60,8 @@ impl<'a> Node<'a> {
         }
     }
 
-    /// The same, but text without the blanks before its value and without what follows a scalar.
-    pub(super) fn settled(self) -> Self {
+    /// For raw text, drops leading whitespace and anything after a scalar.
+    pub(super) fn trim_to_value(self) -> Self {
         match self {
             Self::Text(raw) => leading_value(raw.as_str())
                 .map_or(Self::Missing, |(_, part)| Self::Text(raw.slice(part))),
@@ -75,7 +69,7 @@ impl<'a> Node<'a> {
         }
     }
 
-    /// The same as a member of something: text without blanks at its ends.
+    /// Trims raw text for use inside a collection.
     fn member(&self) -> Self {
         match self {
             Self::Text(raw) => {
@@ -87,21 +81,20 @@ impl<'a> Node<'a> {
         }
     }
 
-    /// The token that a text begins with.
     fn token(raw: &Raw<'_>) -> Option<Token> {
         let bytes = raw.as_bytes();
         Token::at(bytes, bytes.iter().position(|c| *c > b' ')?)
     }
 
-    /// Whether this is an array, an object or neither. Reads no scalar.
-    pub(super) fn container(&self, ledger: &Ledger) -> Option<Container> {
+    /// Cheaper than `shape`, because it does not decode scalars.
+    pub(super) fn container(&self, budget: &Budget) -> Option<Container> {
         match self {
             Self::Text(raw) => match Self::token(raw)? {
                 Token::Array => Some(Container::Array),
                 Token::Object => Some(Container::Object),
                 _ => None,
             },
-            Self::Value(value) => match revealed(value, ledger) {
+            Self::Value(value) => match revealed(value, budget) {
                 Kind::List(_) | Kind::Tuple(_) | Kind::Set(_) => Some(Container::Array),
                 Kind::Map(_) | Kind::Object(_) => Some(Container::Object),
                 _ => None,
@@ -112,7 +105,7 @@ impl<'a> Node<'a> {
         }
     }
 
-    pub(super) fn shape(&self, ledger: &Ledger) -> Shape<'_> {
+    pub(super) fn shape(&self, budget: &Budget) -> Shape<'_> {
         match self {
             Self::Missing => Shape::Missing,
             Self::Null => Shape::Null,
@@ -123,41 +116,40 @@ impl<'a> Node<'a> {
             Self::List(_) => Shape::Array,
             Self::Object(_) => Shape::Object,
             Self::Text(raw) => text_shape(raw),
-            Self::Value(value) => value_shape(value, ledger),
+            Self::Value(value) => value_shape(value, budget),
         }
     }
 
-    /// The elements of an array; nothing of anything else.
-    pub(super) fn elements(&self, ledger: &Ledger) -> Result<Vec<Self>, Limit> {
+    /// Returns an empty list for anything but an array.
+    pub(super) fn elements(&self, budget: &Budget) -> Result<Vec<Self>, Limit> {
         let elements: Vec<Self> = match self {
             Self::Text(raw) if Self::token(raw) == Some(Token::Array) => {
-                ledger.spend(raw.as_bytes().len())?;
+                budget.spend(raw.as_bytes().len())?;
                 let mut scanner = Scanner::within(raw.clone());
-                std::iter::from_fn(|| scanner.element()).map(Node::Text).collect()
+                std::iter::from_fn(|| scanner.element()).map(JsonNode::Text).collect()
             }
-            Self::Value(value) => match revealed(value, ledger) {
+            Self::Value(value) => match revealed(value, budget) {
                 Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => {
-                    s.iter().map(Node::Value).collect()
+                    s.iter().map(JsonNode::Value).collect()
                 }
                 _ => Vec::new(),
             },
             Self::List(list) => list.iter().map(Self::member).collect(),
             _ => Vec::new(),
         };
-        ledger.spend_members(elements.len())?;
+        budget.spend_members(elements.len())?;
         Ok(elements)
     }
 
-    /// The element at an index.
-    pub(super) fn element(&self, index: usize, ledger: &Ledger) -> Result<Self, Limit> {
+    pub(super) fn element(&self, index: usize, budget: &Budget) -> Result<Self, Limit> {
         let element = match self {
             Self::Text(raw) if Self::token(raw) == Some(Token::Array) => {
-                ledger.spend(raw.as_bytes().len())?;
+                budget.spend(raw.as_bytes().len())?;
                 let mut scanner = Scanner::within(raw.clone());
-                std::iter::from_fn(|| scanner.element()).nth(index).map(Node::Text)
+                std::iter::from_fn(|| scanner.element()).nth(index).map(JsonNode::Text)
             }
-            Self::Value(value) => match revealed(value, ledger) {
-                Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => s.get(index).map(Node::Value),
+            Self::Value(value) => match revealed(value, budget) {
+                Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => s.get(index).map(JsonNode::Value),
                 _ => None,
             },
             Self::List(list) => list.get(index).map(Self::member),
@@ -166,16 +158,15 @@ impl<'a> Node<'a> {
         Ok(element.unwrap_or(Self::Missing))
     }
 
-    /// The number of elements of an array.
-    pub(super) fn count(&self, ledger: &Ledger) -> Result<usize, Limit> {
+    pub(super) fn count(&self, budget: &Budget) -> Result<usize, Limit> {
         match self {
-            Self::Value(value) => match revealed(value, ledger) {
+            Self::Value(value) => match revealed(value, budget) {
                 Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => Ok(s.len()),
                 _ => Ok(0),
             },
             Self::List(list) => Ok(list.len()),
             Self::Text(raw) => {
-                ledger.spend(raw.as_bytes().len())?;
+                budget.spend(raw.as_bytes().len())?;
                 let mut scanner = Scanner::within(raw.clone());
                 Ok(std::iter::from_fn(|| scanner.element()).count())
             }
@@ -183,26 +174,26 @@ impl<'a> Node<'a> {
         }
     }
 
-    /// The members of an object: of text in its order, of a map by the bytes of the keys.
-    pub(super) fn members(&self, ledger: &Ledger) -> Result<Vec<(Self, Self)>, Limit> {
+    /// Returns an object's members: in source order for raw text, sorted by key for a map.
+    pub(super) fn members(&self, budget: &Budget) -> Result<Vec<(Self, Self)>, Limit> {
         let mut members = Vec::new();
-        self.each_member(ledger, &mut |key, value| {
+        self.each_member(budget, &mut |key, value| {
             members.push((key, value));
             Ok(false)
         })?;
         Ok(members)
     }
 
-    /// Calls `visit` with the members of an object, as [`Node::members`] gives them, until it says
-    /// `true`; says whether it did.
+    /// Visits members in the order of [`JsonNode::members`] until `visit` returns `true`. Returns
+    /// whether it stopped early.
     pub(super) fn each_member(
         &self,
-        ledger: &Ledger,
+        budget: &Budget,
         visit: &mut dyn FnMut(Self, Self) -> Result<bool, Limit>,
     ) -> Result<bool, Limit> {
         match self {
             Self::Text(raw) if Self::token(raw) == Some(Token::Object) => {
-                ledger.spend(raw.as_bytes().len())?;
+                budget.spend(raw.as_bytes().len())?;
                 let mut scanner = Scanner::within(raw.clone());
                 while let Some((key, value)) = scanner.member() {
                     if visit(Self::Text(key), Self::Text(value))? {
@@ -211,8 +202,8 @@ impl<'a> Node<'a> {
                 }
             }
             Self::Value(value) => {
-                let entries = map_of(value, ledger).map(Map::sorted).unwrap_or_default();
-                ledger.spend_members(entries.len())?;
+                let entries = map_of(value, budget).map(Map::sorted).unwrap_or_default();
+                budget.spend_members(entries.len())?;
                 for entry in entries {
                     if visit(Self::Key(entry.key), Self::Value(&entry.value))? {
                         return Ok(true);
@@ -220,7 +211,7 @@ impl<'a> Node<'a> {
                 }
             }
             Self::Object(members) => {
-                ledger.spend_members(members.len())?;
+                budget.spend_members(members.len())?;
                 for (key, value) in &**members {
                     if visit(key.clone(), value.member())? {
                         return Ok(true);
@@ -232,29 +223,27 @@ impl<'a> Node<'a> {
         Ok(false)
     }
 
-    /// What a modifier walks: the members of an object, the elements of an array (without keys), a
+    /// Returns what a modifier iterates over: an object's members, an array's elements, or the
     /// scalar itself.
-    pub(super) fn items(&self, ledger: &Ledger) -> Result<Vec<(Option<Self>, Self)>, Limit> {
+    pub(super) fn items(&self, budget: &Budget) -> Result<Vec<(Option<Self>, Self)>, Limit> {
         let alone = |value| (None, value);
-        Ok(match self.container(ledger) {
+        Ok(match self.container(budget) {
             Some(Container::Object) => {
-                self.members(ledger)?.into_iter().map(|(k, v)| (Some(k), v)).collect()
+                self.members(budget)?.into_iter().map(|(k, v)| (Some(k), v)).collect()
             }
-            Some(Container::Array) => self.elements(ledger)?.into_iter().map(alone).collect(),
+            Some(Container::Array) => self.elements(budget)?.into_iter().map(alone).collect(),
             None if self.is_missing() => Vec::new(),
-            None => vec![alone(self.clone().settled())],
+            None => vec![alone(self.clone().trim_to_value())],
         })
     }
 
-    /// The map of a value that is one.
-    pub(super) fn map(&self, ledger: &Ledger) -> Option<&'a Map> {
+    pub(super) fn map(&self, budget: &Budget) -> Option<&'a Map> {
         match self {
-            Self::Value(value) => map_of(value, ledger),
+            Self::Value(value) => map_of(value, budget),
             _ => None,
         }
     }
 
-    /// The text of the key of a member.
     pub(super) fn key_text(&self) -> Cow<'_, str> {
         match self {
             Self::Text(raw) => unquoted(raw.as_str()),
@@ -265,20 +254,19 @@ impl<'a> Node<'a> {
     }
 }
 
-/// The two kinds of values that hold others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Container {
     Array,
     Object,
 }
 
-/// What a value is, whatever its marks, which the ledger keeps for the result.
-pub(super) fn revealed<'a>(value: &'a Value, ledger: &Ledger) -> Kind<'a> {
-    ledger.reveal(value.marks());
+/// Inspects a possibly marked value and records its marks for the result.
+pub(super) fn revealed<'a>(value: &'a Value, budget: &Budget) -> Kind<'a> {
+    budget.reveal(value.marks());
     content(value)
 }
 
-/// What a value is, whatever its marks, which the caller must keep for the result.
+/// Inspects a possibly marked value. The caller must put its marks on the result.
 pub(super) fn content(value: &Value) -> Kind<'_> {
     match value.kind() {
         Kind::Marked(marked) => marked.reveal(marked.marks()).unwrap_or(Kind::Null),
@@ -286,14 +274,14 @@ pub(super) fn content(value: &Value) -> Kind<'_> {
     }
 }
 
-fn map_of<'a>(value: &'a Value, ledger: &Ledger) -> Option<&'a Map> {
-    match revealed(value, ledger) {
+fn map_of<'a>(value: &'a Value, budget: &Budget) -> Option<&'a Map> {
+    match revealed(value, budget) {
         Kind::Map(map) | Kind::Object(map) => Some(map),
         _ => None,
     }
 }
 
-/// The text of a key, as JSON writes it.
+/// Converts a key to the string that JSON output uses for it.
 pub(super) fn key_text(key: Key) -> Cow<'static, str> {
     key.as_str().map_or_else(|| key.to_string().into(), Cow::Borrowed)
 }
@@ -305,18 +293,21 @@ fn text_shape<'t>(raw: &'t Raw<'_>) -> Shape<'t> {
     match token {
         Token::Null => Shape::Null,
         Token::Bool(b) => Shape::Bool(b),
-        Token::Number => Shape::Number(super::number::parse(text)),
+        Token::Number => Shape::Number(super::scalar::parse_number(text)),
         Token::String => Shape::String(unquoted(text)),
         Token::Array => Shape::Array,
         Token::Object => Shape::Object,
     }
 }
 
-fn value_shape<'a>(value: &'a Value, ledger: &Ledger) -> Shape<'a> {
-    match revealed(value, ledger) {
+fn value_shape<'a>(value: &'a Value, budget: &Budget) -> Shape<'a> {
+    match revealed(value, budget) {
         Kind::Null | Kind::Unknown(_) | Kind::Marked(_) => Shape::Null,
         Kind::Bool(b) => Shape::Bool(b),
-        #[expect(clippy::cast_precision_loss, reason = "JSON numbers are floats to the reference")]
+        #[expect(
+            clippy::cast_precision_loss,
+            reason = "the reference treats JSON numbers as floats"
+        )]
         Kind::Int(n) => Shape::Number(n as f64),
         Kind::Float(n) => Shape::Number(n),
         Kind::Big(n) => Shape::Number(n.to_f64()),

@@ -1,20 +1,18 @@
-//! The arguments of modifiers: `@flatten:{"deep":true}`.
+//! Modifier arguments, as in `@flatten:{"deep":true}`.
 
-use super::limits::Ledger;
-use super::node::{Node, Shape};
+use super::limits::Budget;
+use super::node::{JsonNode, Shape};
 use super::query::truth;
-use super::raw::Raw;
+use super::scan::Raw;
 
-/// How `@pretty` lays out.
+/// The options of `@pretty`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Layout {
-    /// Objects by key.
     pub(super) sort_keys: bool,
     /// One level of indentation.
     pub(super) indent: Box<str>,
-    /// What every line begins with.
     pub(super) prefix: Box<str>,
-    /// The width that a list may have to stand in one line. Not positive: none stands in one line.
+    /// The maximum width of a single-line array. Zero or less disables single-line arrays.
     pub(super) width: i64,
 }
 
@@ -25,13 +23,12 @@ impl Default for Layout {
 }
 
 impl Layout {
-    /// The layout that an argument describes.
     pub(super) fn parse(argument: &str) -> Self {
         let mut layout = Self::default();
         each(argument, |key, value| match key {
             "sortKeys" => layout.sort_keys = truth(&value) == Some(true),
-            "indent" => layout.indent = blanks(&value),
-            "prefix" => layout.prefix = blanks(&value),
+            "indent" => layout.indent = spaces(&value),
+            "prefix" => layout.prefix = spaces(&value),
             "width" => layout.width = whole(&value),
             _ => {}
         });
@@ -39,7 +36,7 @@ impl Layout {
     }
 }
 
-/// Whether an argument sets a switch: `{"deep":true}`.
+/// Whether the argument enables a flag, as in `{"deep":true}`.
 pub(super) fn switch(argument: &str, name: &str) -> bool {
     let mut on = false;
     each(argument, |key, value| {
@@ -50,18 +47,18 @@ pub(super) fn switch(argument: &str, name: &str) -> bool {
     on
 }
 
-/// Calls `set` with the members of an argument that is an object.
+/// Calls `set` for each member if the argument is an object.
 fn each(argument: &str, mut set: impl FnMut(&str, Shape<'_>)) {
-    // An argument is part of a path, thus short: it can reach no limit.
-    let ledger = Ledger::default();
-    let node = Node::Text(Raw::Borrowed(argument)).settled();
-    for (key, value) in node.members(&ledger).unwrap_or_default() {
-        set(&key.key_text(), value.shape(&ledger));
+    // The argument is part of a path, so it is too short to exceed a limit.
+    let budget = Budget::default();
+    let node = JsonNode::Text(Raw::Borrowed(argument)).trim_to_value();
+    for (key, value) in node.members(&budget).unwrap_or_default() {
+        set(&key.key_text(), value.shape(&budget));
     }
 }
 
-/// The blanks of a text; what else is in it does not indent.
-fn blanks(value: &Shape<'_>) -> Box<str> {
+/// Keeps only whitespace; other characters cannot be used for indentation.
+fn spaces(value: &Shape<'_>) -> Box<str> {
     match value {
         Shape::String(text) => text
             .chars()
@@ -74,7 +71,6 @@ fn blanks(value: &Shape<'_>) -> Box<str> {
 
 fn whole(value: &Shape<'_>) -> i64 {
     match value {
-        // The fraction goes.
         Shape::Number(n) => *n as i64,
         Shape::Bool(true) => 1,
         Shape::String(text) => text.parse().unwrap_or(0),

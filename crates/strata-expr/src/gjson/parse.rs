@@ -1,19 +1,18 @@
-//! Reading a path.
+//! The path parser.
 
 use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::OnceLock;
 
 use super::limits::{Limit, MAX_DEPTH, MAX_PATH};
-use super::literal::literal;
 use super::modifier::Modifier;
 use super::path::{Get, GetId, Name, Next, Selector, Step, StepId};
 use super::query::{Query, Test};
 use super::scan::closing;
 use super::selector::selection;
-use super::split::{self, Tail};
+use super::split::{self, Tail, literal};
 
-/// Reads a text into steps. Each part of the text, a range of it, is read once in each role.
+/// Parses a path into steps. Results are cached by range, so each range is parsed once per role.
 pub(super) struct Parser<'p> {
     text: &'p str,
     gets: Vec<Get>,
@@ -23,7 +22,7 @@ pub(super) struct Parser<'p> {
     depth: usize,
 }
 
-/// The parts of a path that has been read, and where it begins.
+/// The tables of a parsed path, and its entry point.
 type Parts = (Vec<Get>, Vec<Step>, GetId);
 
 impl<'p> Parser<'p> {
@@ -43,7 +42,7 @@ impl<'p> Parser<'p> {
         Ok((parser.gets, parser.steps, root))
     }
 
-    /// A path that starts at a value.
+    /// Parses a complete path or subpath.
     fn get(&mut self, range: Range<usize>) -> GetId {
         if let Some(known) = self.known_gets.get(&range) {
             return *known;
@@ -97,10 +96,11 @@ impl<'p> Parser<'p> {
         self.step(range).map_or(Get::TooDeep, Get::Lines)
     }
 
-    /// What is asked of a result: the path behind `|` or `.`. Anything else there is ignored.
+    /// Parses the path after `|` or `.`, which applies to the previous result. Ignores anything
+    /// else.
     fn then(&mut self, range: Range<usize>) -> Option<GetId> {
-        let asks = self.text[range.clone()].starts_with(['|', '.']);
-        asks.then(|| self.get(range.start + 1..range.end))
+        let requires_bool = self.text[range.clone()].starts_with(['|', '.']);
+        requires_bool.then(|| self.get(range.start + 1..range.end))
     }
 
     fn modifier(&mut self, range: Range<usize>) -> Option<Get> {
@@ -116,7 +116,7 @@ impl<'p> Parser<'p> {
         Some(Get::Modifier { modifier, then: self.then(rest) })
     }
 
-    /// A selection; otherwise where what is left of the path begins, which is read as a key.
+    /// Parses a multipath. On failure, returns the offset from which the path is parsed as a key.
     fn selection(&mut self, range: Range<usize>) -> Result<Get, usize> {
         let path = &self.text[range.clone()];
         let (selected, end) = selection(path).ok_or(range.end)?;
@@ -135,7 +135,7 @@ impl<'p> Parser<'p> {
         Ok(Get::Object { members, then: self.then(rest..range.end) })
     }
 
-    /// A part of a path within an object or array; `None` beyond [`MAX_DEPTH`].
+    /// Parses one component. Returns `None` beyond [`MAX_DEPTH`].
     fn step(&mut self, range: Range<usize>) -> Option<StepId> {
         if let Some(known) = self.known_steps.get(&range) {
             return Some(*known);
@@ -145,8 +145,8 @@ impl<'p> Parser<'p> {
         }
         self.depth += 1;
         let path = &self.text[range.clone()];
-        // Arrays first: they take queries as a whole, so that what follows a query is met near the
-        // surface before it is met below the dots that stand in the query.
+        // Parse for arrays first, where a query is one component. That caches the rest of the path
+        // at a shallow depth, before object parsing descends through every dot inside the query.
         let (element, after_element) = self.element(path, range.clone());
         let (key, pattern, tail) = split::member(path);
         let after_member = self.next(tail, range.clone());
@@ -188,14 +188,14 @@ impl<'p> Parser<'p> {
         } else {
             Selector::Nothing
         };
-        // What follows something that selects nothing is not asked, unless it is piped.
+        // If nothing is selected, the rest only runs after a pipe.
         match (&selector, tail) {
             (Selector::Nothing | Selector::Count, Tail::Dot(_)) => (Selector::Nothing, Next::End),
             _ => (selector, self.next(tail, range)),
         }
     }
 
-    /// A path that is asked of elements, up to its pipe, and what is asked of the list of results.
+    /// Splits at the pipe into a path for each element and a path for the list of results.
     fn of_each(&mut self, range: Range<usize>) -> (GetId, Option<GetId>) {
         match split::pipe(&self.text[range.clone()]) {
             Some(at) => {
@@ -208,7 +208,7 @@ impl<'p> Parser<'p> {
 
     fn query(&mut self, path: &str, range: Range<usize>) -> (Selector, Next) {
         let Some(query) = split::query(path) else {
-            // A query that is not closed is one that asks nothing: the first scalar matches.
+            // An unclosed query has no condition, so the first scalar matches.
             let query = Query {
                 subject: self.get(range.end..range.end),
                 on_element: true,
@@ -236,7 +236,7 @@ impl<'p> Parser<'p> {
     }
 }
 
-/// The argument that begins at `from`: JSON in brackets or quotes, or all up to a pipe.
+/// Finds the argument at `from`: bracketed or quoted JSON, or everything up to the next pipe.
 fn argument_of(path: &str, from: usize) -> Range<usize> {
     let bytes = path.as_bytes();
     let squashed = |at: usize| match bytes[at] {

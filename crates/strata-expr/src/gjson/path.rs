@@ -1,4 +1,4 @@
-//! A path that has been read.
+//! Parsed paths.
 
 use std::fmt;
 use std::sync::OnceLock;
@@ -9,14 +9,14 @@ use super::limits::Limit;
 use super::modifier::Modifier;
 use super::parse::Parser;
 use super::query::Query;
-use super::remark::{Remark, remarks};
 use super::result::{Found, answer};
 use super::search;
+use super::warning::{Warning, warnings};
 
-/// A GJSON path, read once and asked often.
+/// A parsed, reusable GJSON path.
 ///
-/// How a part of a path is read depends on what it meets: `a\.b` is one key of an object, but to an
-/// array it is the index `a\` and then `b`. A path holds both readings of each part.
+/// The meaning of a component depends on the data. In an object, `a\.b` is one key; in an array, it
+/// is the index `a\` followed by `b`. A path stores both interpretations.
 #[derive(Clone)]
 pub struct Path {
     text: Box<str>,
@@ -25,32 +25,32 @@ pub struct Path {
     pub(super) root: GetId,
 }
 
-/// A path or a part of one that starts anew at a value: an index into [`Path::gets`].
+/// An index into [`Path::gets`].
 pub(super) type GetId = usize;
 
-/// A part of a path that is within an object or array: an index into [`Path::steps`].
+/// An index into [`Path::steps`].
 pub(super) type StepId = usize;
 
-/// What a path asks of a value.
+/// A complete path or subpath. `then` is the path applied to its result.
 #[derive(Clone, Debug)]
 pub(super) enum Get {
-    /// `@name:argument`, and what is asked of its result.
+    /// `@name:argument`.
     Modifier { modifier: Modifier, then: Option<GetId> },
-    /// `!literal`, and what is asked of it.
+    /// `!literal`.
     Literal { raw: Box<str>, then: Option<GetId> },
     /// `[path,path]`.
     List { paths: Vec<GetId>, then: Option<GetId> },
-    /// `{"key":path,path}`: keys as JSON strings.
+    /// `{"key":path,path}`. Keys are stored as quoted JSON strings.
     Object { members: Vec<(Box<str>, GetId)>, then: Option<GetId> },
-    /// `..path`: the document is one JSON text a line.
+    /// `..path`, which treats the document as JSON Lines.
     Lines(StepId),
     /// A key, index or query.
     Step(StepId),
-    /// What lies deeper than [`MAX_DEPTH`](super::MAX_DEPTH).
+    /// A subpath nested deeper than [`MAX_DEPTH`](super::MAX_DEPTH).
     TooDeep,
 }
 
-/// A part of a path and what follows it, as an object and as an array reads it.
+/// One component and its continuation, parsed both for an object and for an array.
 #[derive(Clone, Debug)]
 pub(super) struct Step {
     pub(super) member: Name,
@@ -59,43 +59,44 @@ pub(super) struct Step {
     pub(super) after_element: Next,
 }
 
-/// Which members of an object are meant.
+/// Selects members of an object.
 #[derive(Clone, Debug)]
 pub(super) enum Name {
-    /// The one with this key, and the key once it was met.
+    /// A literal key. Its interned form is cached once it exists.
     Exact(Box<str>, OnceLock<Key>),
-    /// Those whose keys match `*` and `?`.
+    /// A pattern with `*` or `?`.
     Pattern(Box<str>),
 }
 
-/// Which elements of an array are meant.
+/// Selects elements of an array.
 #[derive(Clone, Debug)]
 pub(super) enum Selector {
-    /// None: the part is neither an index nor begins with `#`.
+    /// The component is not an index and does not start with `#`.
     Nothing,
-    /// The element at an index.
     Index(usize),
     /// `#`: the number of elements.
     Count,
-    /// `#.path`: what the path finds in each element, and what is asked of the list of that.
-    Each { path: GetId, then: Option<GetId> },
+    /// `#.path`: applies `path` to each element and `then` to the list of results.
+    Each {
+        path: GetId,
+        then: Option<GetId>,
+    },
     /// `#(…)`, `#(…)#`.
     Query(Box<Query>),
 }
 
-/// What follows a part of a path.
+/// The continuation after a component.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Next {
-    /// Nothing.
     End,
-    /// More, within the member or element: `.part`.
+    /// `.component`, which descends into the member or element.
     Within(StepId),
-    /// A path that is asked of the result, found or not: `|path`, `.@modifier`, `.[…]`, `.{…}`.
+    /// `|path`, `.@modifier`, `.[…]` or `.{…}`. Runs even if nothing was found.
     Pipe(GetId),
 }
 
 impl Name {
-    /// The key of the one member that is meant, if there is such a key anywhere.
+    /// Returns the literal key if it is interned. Otherwise no map can contain it.
     pub(super) fn key(&self) -> Option<Key> {
         let Self::Exact(name, met) = self else { return None };
         met.get().copied().or_else(|| Key::known(name).inspect(|key| _ = met.set(*key)))
@@ -103,7 +104,7 @@ impl Name {
 }
 
 impl Path {
-    /// Reads a path. Every text is one; only its length is limited ([`Limit::Length`]).
+    /// Parses a path. Every string is valid unless it is too long ([`Limit::Length`]).
     ///
     /// ```
     /// use strata_expr::gjson::Path;
@@ -117,29 +118,28 @@ impl Path {
         Ok(Self { text: text.into(), gets, steps, root })
     }
 
-    /// The text of the path.
+    /// Returns the path as written.
     pub fn as_str(&self) -> &str {
         &self.text
     }
 
-    /// What looks wrong in the path, for a lint: such a path is allowed and finds nothing or little.
-    pub fn remarks(&self) -> Vec<Remark> {
-        remarks(&self.text)
+    /// Reports likely typos, in source order. Such a path is valid but usually finds nothing.
+    pub fn warnings(&self) -> Vec<Warning> {
+        warnings(&self.text)
     }
 
-    /// What the path finds in JSON text, in the exact spelling of the text where it is taken from
-    /// there; `None` if nothing.
+    /// Searches JSON text, preserving the original formatting of the match.
     ///
-    /// The text is not checked: of text that is no JSON, what can be found before the fault is found.
+    /// The text is not validated. In malformed JSON, anything before the error can still be found.
     pub fn find(&self, json: &str) -> Result<Option<Found>, Limit> {
         search::in_text(self, json, Found::of)
     }
 
-    /// What the path finds in a value, as if that were JSON with sorted keys; `None` if nothing.
+    /// Searches a value as if it were JSON with sorted keys.
     ///
-    /// Collections that are found whole are shared. A number that is found is an integer if its JSON
-    /// has neither point nor exponent; numbers in lists and maps are floats (`behaviour.md` §10). A
-    /// result carries the marks of all that was looked into to find it.
+    /// Unchanged collections are shared, not copied. A top-level number is an integer if its JSON
+    /// has no decimal point or exponent. Numbers inside lists and maps are floats
+    /// (`conformance/ccm/behaviour.md` §10). The result carries the marks of every value inspected.
     pub fn lookup(&self, root: &Value) -> Result<Option<Value>, Limit> {
         search::in_value(self, root, answer)
     }

@@ -1,22 +1,22 @@
 //! `@pretty` and `@ugly`.
 
-use super::limits::{Ledger, Limit};
-use super::node::{Container, Node};
+use super::limits::{Budget, Limit};
+use super::node::{Container, JsonNode};
 use super::options::Layout;
 use super::render::render;
 use super::scan::string_end;
 
-/// The JSON text without blanks between its tokens.
-pub(super) fn compact<'a>(node: Node<'a>, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    if matches!(node, Node::Value(_)) {
+/// Removes the whitespace between tokens.
+pub(super) fn compact<'a>(node: JsonNode<'a>, budget: &Budget) -> Result<JsonNode<'a>, Limit> {
+    if matches!(node, JsonNode::Value(_)) {
         return Ok(node);
     }
     let mut text = String::new();
-    render(&node, &mut text, ledger)?;
-    Ok(Node::made(without_blanks(&text)))
+    render(&node, &mut text, budget)?;
+    Ok(JsonNode::shared(without_whitespace(&text)))
 }
 
-fn without_blanks(text: &str) -> String {
+fn without_whitespace(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut out = String::with_capacity(text.len());
     let mut i = 0;
@@ -35,44 +35,44 @@ fn without_blanks(text: &str) -> String {
     out
 }
 
-/// The JSON text with one member a line; short lists that hold no objects stand in one line.
+/// Prints one member per line. Short arrays without objects stay on one line.
 pub(super) fn pretty<'a>(
-    node: &Node<'a>,
+    node: &JsonNode<'a>,
     layout: &Layout,
-    ledger: &Ledger,
-) -> Result<Node<'a>, Limit> {
-    let node = node.clone().settled();
+    budget: &Budget,
+) -> Result<JsonNode<'a>, Limit> {
+    let node = node.clone().trim_to_value();
     if node.is_missing() {
         return Ok(node);
     }
-    let mut writer = Writer { out: layout.prefix.to_string(), line: 0, layout, ledger };
+    let mut writer = Writer { out: layout.prefix.to_string(), line: 0, layout, budget };
     writer.value(&node, 0)?;
     writer.out.push('\n');
-    ledger.spend(writer.out.len())?;
-    Ok(Node::made(writer.out))
+    budget.spend(writer.out.len())?;
+    Ok(JsonNode::shared(writer.out))
 }
 
 struct Writer<'w> {
     out: String,
-    /// Where the line begins, by the count of the reference: at its line break if one was added, or
-    /// behind it if it took the place of a blank.
+    /// The start of the line as the reference counts it: at an inserted newline, or after a newline
+    /// that replaced a space.
     line: usize,
     layout: &'w Layout,
-    ledger: &'w Ledger,
+    budget: &'w Budget,
 }
 
 impl Writer<'_> {
-    fn value(&mut self, node: &Node<'_>, level: usize) -> Result<(), Limit> {
-        let ledger = self.ledger;
-        ledger.deeper(|| match node.container(ledger) {
+    fn value(&mut self, node: &JsonNode<'_>, level: usize) -> Result<(), Limit> {
+        let budget = self.budget;
+        budget.deeper(|| match node.container(budget) {
             Some(Container::Array) => self.array(node, level),
             Some(Container::Object) => self.object(node, level),
-            None => render(node, &mut self.out, ledger),
+            None => render(node, &mut self.out, budget),
         })
     }
 
-    fn array(&mut self, node: &Node<'_>, level: usize) -> Result<(), Limit> {
-        let elements = node.elements(self.ledger)?;
+    fn array(&mut self, node: &JsonNode<'_>, level: usize) -> Result<(), Limit> {
+        let elements = node.elements(self.budget)?;
         if self.layout.width > 0 {
             let room = usize::try_from(self.layout.width).unwrap_or(usize::MAX);
             let room = room.saturating_sub(self.out.len() - self.line);
@@ -89,7 +89,7 @@ impl Writer<'_> {
             if at > 0 {
                 self.out.push(',');
             }
-            // A width of -1 asks for no blank behind the comma, whose place the line break takes.
+            // The newline replaces the space after the comma, but a width of -1 omits that space.
             self.break_line(at > 0 && self.layout.width != -1, level + 1);
             self.value(element, level + 1)?;
         }
@@ -97,8 +97,8 @@ impl Writer<'_> {
         Ok(())
     }
 
-    fn object(&mut self, node: &Node<'_>, level: usize) -> Result<(), Limit> {
-        let mut members = node.members(self.ledger)?;
+    fn object(&mut self, node: &JsonNode<'_>, level: usize) -> Result<(), Limit> {
+        let mut members = node.members(self.budget)?;
         if self.layout.sort_keys {
             members.sort_by_cached_key(|(key, _)| key.key_text().into_owned());
         }
@@ -108,7 +108,7 @@ impl Writer<'_> {
                 self.out.push(',');
             }
             self.break_line(false, level + 1);
-            render(key, &mut self.out, self.ledger)?;
+            render(key, &mut self.out, self.budget)?;
             self.out.push_str(": ");
             self.value(value, level + 1)?;
         }
@@ -123,8 +123,8 @@ impl Writer<'_> {
         self.out.push(bracket);
     }
 
-    fn break_line(&mut self, in_place_of_blank: bool, level: usize) {
-        self.line = self.out.len() + usize::from(in_place_of_blank);
+    fn break_line(&mut self, replaces_space: bool, level: usize) {
+        self.line = self.out.len() + usize::from(replaces_space);
         self.out.push('\n');
         self.out.push_str(&self.layout.prefix);
         for _ in 0..level {
@@ -132,22 +132,23 @@ impl Writer<'_> {
         }
     }
 
-    /// Writes a list in one line; says whether it ends before `end` and holds no object.
-    fn one_line(&mut self, elements: &[Node<'_>], end: usize) -> Result<bool, Limit> {
+    /// Tries to write an array on one line. Returns `false` if it passes `end` or contains an
+    /// object.
+    fn one_line(&mut self, elements: &[JsonNode<'_>], end: usize) -> Result<bool, Limit> {
         self.out.push('[');
         for (at, element) in elements.iter().enumerate() {
             if at > 0 {
                 self.out.push_str(", ");
             }
-            let ledger = self.ledger;
-            let fits = match element.container(ledger) {
+            let budget = self.budget;
+            let fits = match element.container(budget) {
                 Some(Container::Object) => false,
                 Some(Container::Array) => {
-                    let inner = element.elements(ledger)?;
-                    ledger.deeper(|| self.one_line(&inner, end))?
+                    let inner = element.elements(budget)?;
+                    budget.deeper(|| self.one_line(&inner, end))?
                 }
                 None => {
-                    render(element, &mut self.out, ledger)?;
+                    render(element, &mut self.out, budget)?;
                     true
                 }
             };

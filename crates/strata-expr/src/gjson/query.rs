@@ -1,39 +1,36 @@
 //! Queries: `#(name=="web1")`.
 
 use super::node::Shape;
-use super::number;
 use super::path::GetId;
-use super::string::unescaped;
+use super::scalar::{self, unescaped};
 use super::wildcard;
 
 /// A query over the elements of an array.
 #[derive(Clone, Debug)]
 pub(super) struct Query {
-    /// What is compared.
+    /// The path of the left operand.
     pub(super) subject: GetId,
-    /// Whether the element itself is compared, which scalars need.
+    /// Whether the left operand is the element itself. Only such queries can match scalars.
     pub(super) on_element: bool,
-    /// The comparison.
     pub(super) test: Test,
-    /// Whether all elements that match are wanted, not the first.
+    /// Whether to return every match instead of the first.
     pub(super) all: bool,
-    /// What is asked of an element that matches.
+    /// Applied to each matching element.
     pub(super) path: Option<GetId>,
-    /// What is asked of the result.
+    /// Applied to the result.
     pub(super) then: Option<GetId>,
 }
 
-/// An operator and what it compares with.
+/// An operator and its right operand.
 #[derive(Clone, Debug)]
 pub(super) struct Test {
     pub(super) operator: Operator,
     pub(super) operand: Box<str>,
 }
 
-/// The operators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Operator {
-    /// No operator: what exists matches.
+    /// No operator: any existing value matches.
     Exists,
     Equal,
     NotEqual,
@@ -48,8 +45,8 @@ pub(super) enum Operator {
 }
 
 impl Test {
-    /// The test whose text stands behind the subject: an operator and an operand, without blanks
-    /// around. `escapes`: the operand is written with escapes, which count only within quotes.
+    /// Parses the trimmed operator and operand. `escapes` says that the operand contains escapes,
+    /// which are only decoded inside quotes.
     pub(super) fn parse(text: &str, escapes: bool) -> Self {
         const OPERATORS: [(&str, Operator); 9] = [
             ("!=", Operator::NotEqual),
@@ -78,7 +75,6 @@ impl Test {
         Self { operator, operand }
     }
 
-    /// Whether a value passes.
     pub(super) fn passes(&self, value: &Shape<'_>) -> bool {
         if let Some(class) = self.operand.strip_prefix('~') {
             return match in_class(value, class) {
@@ -99,13 +95,13 @@ impl Test {
                 Operator::NotLike => !wildcard::matches(text, operand),
                 operator => operator.holds(&&**text, &operand),
             },
-            Shape::Number(number) => self.operator.holds(number, &number::parse(operand)),
+            Shape::Number(number) => self.operator.holds(number, &scalar::parse_number(operand)),
             Shape::Bool(b) => self.compare_bool(*b, operand),
             Shape::Missing | Shape::Null | Shape::Array | Shape::Object => false,
         }
     }
 
-    /// Comparison with a word: what is neither `true` nor `false` only differs.
+    /// An operand other than `true` or `false` is unequal to both.
     fn compare_bool(&self, value: bool, operand: &str) -> bool {
         let same = operand == if value { "true" } else { "false" };
         let other = operand == if value { "false" } else { "true" };
@@ -135,7 +131,7 @@ impl Operator {
     }
 }
 
-/// Whether a value belongs to a class: `~true`, `~false`, `~null`, `~*`. `None`: no such class.
+/// Tests `~true`, `~false`, `~null` or `~*`. Returns `None` for an unknown class.
 fn in_class(value: &Shape<'_>, class: &str) -> Option<bool> {
     Some(match class {
         "*" => !matches!(value, Shape::Missing),
@@ -146,7 +142,7 @@ fn in_class(value: &Shape<'_>, class: &str) -> Option<bool> {
     })
 }
 
-/// What a value says as an answer to yes or no.
+/// Coerces a value to a boolean.
 pub(super) fn truth(value: &Shape<'_>) -> Option<bool> {
     match value {
         Shape::Bool(b) => Some(*b),

@@ -1,16 +1,16 @@
-//! Modifiers that put the members of a value into another order or form.
+//! Modifiers that reorder or restructure collections.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use super::limits::{Ledger, Limit};
-use super::node::{Container, Node};
+use super::limits::{Budget, Limit};
+use super::node::{Container, JsonNode};
 
-/// Elements or members from the last to the first; anything else as it is.
-pub(super) fn reverse<'a>(node: Node<'a>, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    match node.container(ledger) {
-        Some(Container::Array) => Ok(Node::list(reversed(node.elements(ledger)?))),
-        Some(Container::Object) => Ok(Node::object(reversed(node.members(ledger)?))),
+/// Reverses an array or object. Other values are unchanged.
+pub(super) fn reverse<'a>(node: JsonNode<'a>, budget: &Budget) -> Result<JsonNode<'a>, Limit> {
+    match node.container(budget) {
+        Some(Container::Array) => Ok(JsonNode::list(reversed(node.elements(budget)?))),
+        Some(Container::Object) => Ok(JsonNode::object(reversed(node.members(budget)?))),
         None => Ok(node),
     }
 }
@@ -20,26 +20,30 @@ fn reversed<T>(mut items: Vec<T>) -> Vec<T> {
     items
 }
 
-/// An array with the elements of its arrays in their place; `deep`: of all arrays in them too.
-pub(super) fn flatten<'a>(node: Node<'a>, deep: bool, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    if node.container(ledger) != Some(Container::Array) {
+/// Flattens one level of nested arrays, or every level with `deep`.
+pub(super) fn flatten<'a>(
+    node: JsonNode<'a>,
+    deep: bool,
+    budget: &Budget,
+) -> Result<JsonNode<'a>, Limit> {
+    if node.container(budget) != Some(Container::Array) {
         return Ok(node);
     }
     let mut flat = Vec::new();
-    flatten_into(&node, if deep { usize::MAX } else { 1 }, &mut flat, ledger)?;
-    Ok(Node::list(flat))
+    flatten_into(&node, if deep { usize::MAX } else { 1 }, &mut flat, budget)?;
+    Ok(JsonNode::list(flat))
 }
 
 fn flatten_into<'a>(
-    node: &Node<'a>,
+    node: &JsonNode<'a>,
     levels: usize,
-    flat: &mut Vec<Node<'a>>,
-    ledger: &Ledger,
+    flat: &mut Vec<JsonNode<'a>>,
+    budget: &Budget,
 ) -> Result<(), Limit> {
-    ledger.deeper(|| {
-        for element in node.elements(ledger)? {
-            if levels > 0 && element.container(ledger) == Some(Container::Array) {
-                flatten_into(&element, levels - 1, flat, ledger)?;
+    budget.deeper(|| {
+        for element in node.elements(budget)? {
+            if levels > 0 && element.container(budget) == Some(Container::Array) {
+                flatten_into(&element, levels - 1, flat, budget)?;
             } else {
                 flat.push(element);
             }
@@ -48,16 +52,20 @@ fn flatten_into<'a>(
     })
 }
 
-/// The objects of an array as one. Of members with one key the last value stands in the first place;
-/// `preserve` keeps them all.
-pub(super) fn join<'a>(node: Node<'a>, preserve: bool, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    if node.container(ledger) != Some(Container::Array) {
+/// Merges the objects in an array. A duplicate key keeps its first position and last value, unless
+/// `preserve` keeps all duplicates.
+pub(super) fn join<'a>(
+    node: JsonNode<'a>,
+    preserve: bool,
+    budget: &Budget,
+) -> Result<JsonNode<'a>, Limit> {
+    if node.container(budget) != Some(Container::Array) {
         return Ok(node);
     }
-    let mut joined: Vec<(Node<'a>, Node<'a>)> = Vec::new();
+    let mut joined: Vec<(JsonNode<'a>, JsonNode<'a>)> = Vec::new();
     let mut places = HashMap::new();
-    for element in node.elements(ledger)? {
-        for (key, value) in element.members(ledger)? {
+    for element in node.elements(budget)? {
+        for (key, value) in element.members(budget)? {
             if preserve {
                 joined.push((key, value));
                 continue;
@@ -74,40 +82,40 @@ pub(super) fn join<'a>(node: Node<'a>, preserve: bool, ledger: &Ledger) -> Resul
             }
         }
     }
-    Ok(Node::object(joined))
+    Ok(JsonNode::object(joined))
 }
 
-/// The keys of an object; of anything else null for each element.
-pub(super) fn keys<'a>(node: &Node<'a>, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    let items = node.items(ledger)?;
-    Ok(Node::list(items.into_iter().map(|(key, _)| key.unwrap_or(Node::Null)).collect()))
+/// Returns an object's keys. For other values, returns one null per element.
+pub(super) fn keys<'a>(node: &JsonNode<'a>, budget: &Budget) -> Result<JsonNode<'a>, Limit> {
+    let items = node.items(budget)?;
+    Ok(JsonNode::list(items.into_iter().map(|(key, _)| key.unwrap_or(JsonNode::Null)).collect()))
 }
 
-/// The values of an object; an array as it is; a scalar alone in a list.
-pub(super) fn values<'a>(node: Node<'a>, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    if node.container(ledger) == Some(Container::Array) {
+/// Returns an object's values. An array is unchanged, and a scalar is wrapped in an array.
+pub(super) fn values<'a>(node: JsonNode<'a>, budget: &Budget) -> Result<JsonNode<'a>, Limit> {
+    if node.container(budget) == Some(Container::Array) {
         return Ok(node);
     }
-    let items = node.items(ledger)?;
-    Ok(Node::list(items.into_iter().map(|(_, value)| value).collect()))
+    let items = node.items(budget)?;
+    Ok(JsonNode::list(items.into_iter().map(|(_, value)| value).collect()))
 }
 
-/// Of an object of arrays an array of objects: the first elements, the second elements, …
-pub(super) fn group<'a>(node: &Node<'a>, ledger: &Ledger) -> Result<Node<'a>, Limit> {
-    if node.container(ledger) != Some(Container::Object) {
-        return Ok(Node::Missing);
+/// Transposes an object of arrays into an array of objects.
+pub(super) fn group<'a>(node: &JsonNode<'a>, budget: &Budget) -> Result<JsonNode<'a>, Limit> {
+    if node.container(budget) != Some(Container::Object) {
+        return Ok(JsonNode::Missing);
     }
-    let mut groups: Vec<Vec<(Node<'a>, Node<'a>)>> = Vec::new();
-    for (key, value) in node.members(ledger)? {
-        if value.container(ledger) != Some(Container::Array) {
+    let mut groups: Vec<Vec<(JsonNode<'a>, JsonNode<'a>)>> = Vec::new();
+    for (key, value) in node.members(budget)? {
+        if value.container(budget) != Some(Container::Array) {
             continue;
         }
-        for (at, element) in value.elements(ledger)?.into_iter().enumerate() {
+        for (at, element) in value.elements(budget)?.into_iter().enumerate() {
             if at == groups.len() {
                 groups.push(Vec::new());
             }
             groups[at].push((key.clone(), element));
         }
     }
-    Ok(Node::list(groups.into_iter().map(Node::object).collect()))
+    Ok(JsonNode::list(groups.into_iter().map(JsonNode::object).collect()))
 }

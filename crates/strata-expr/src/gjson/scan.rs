@@ -1,13 +1,12 @@
-//! Reading JSON text without checking it.
+//! A lenient JSON scanner.
 //!
-//! As in the reference, text that is not JSON is no error: what stands in the place of a value and
-//! cannot begin one is skipped, and what is not closed reaches to the end.
+//! As in the reference, malformed JSON is not an error. The scanner skips bytes that cannot start a
+//! value, and an unclosed value extends to the end of the text.
 
 use std::ops::Range;
+use std::rc::Rc;
 
-use super::raw::Raw;
-
-/// What a value in JSON text is, told by its first byte.
+/// The type of a JSON value, determined by its first byte.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token {
     Null,
@@ -19,7 +18,6 @@ pub(super) enum Token {
 }
 
 impl Token {
-    /// The token that begins at `at`.
     pub(super) fn at(text: &[u8], at: usize) -> Option<Self> {
         Some(match text.get(at)? {
             b'"' => Self::String,
@@ -27,7 +25,7 @@ impl Token {
             b'[' => Self::Array,
             b't' => Self::Bool(true),
             b'f' => Self::Bool(false),
-            // `nan` is a number to the reference.
+            // The reference treats `nan` as a number.
             b'n' if text.get(at + 1).is_some_and(|c| *c != b'u') => Self::Number,
             b'n' => Self::Null,
             b'+' | b'-' | b'0'..=b'9' | b'i' | b'I' | b'N' => Self::Number,
@@ -35,7 +33,7 @@ impl Token {
         })
     }
 
-    /// Where the token that begins at `at` ends; `None` for a string without end.
+    /// Returns the end of the token at `at`, or `None` for an unterminated string.
     fn end(self, text: &[u8], at: usize) -> Option<usize> {
         let rest = &text[at..];
         let length = match self {
@@ -48,7 +46,7 @@ impl Token {
     }
 }
 
-/// The end of the string whose opening quote is at `at`, behind its closing quote.
+/// Returns the offset after the closing quote of the string at `at`.
 pub(super) fn string_end(text: &[u8], at: usize) -> Option<usize> {
     let mut i = at + 1;
     loop {
@@ -60,7 +58,7 @@ pub(super) fn string_end(text: &[u8], at: usize) -> Option<usize> {
     }
 }
 
-/// The bytes that tell how deep a text nests: brackets and quotes.
+/// Brackets and quotes, the only bytes that affect nesting.
 const STRUCTURAL: [bool; 256] = {
     let mut table = [false; 256];
     let bytes = b"\"{[(}])";
@@ -72,10 +70,10 @@ const STRUCTURAL: [bool; 256] = {
     table
 };
 
-/// The end of the bracket that opens at `at`, behind the bracket that closes it.
+/// Returns the offset after the bracket that closes the one at `at`.
 ///
-/// Brackets of all sorts count alike; those in strings do not count. The byte at `at` counts as a
-/// bracket whatever it is.
+/// All kinds of brackets are interchangeable, and those in strings are ignored. The byte at `at`
+/// always counts as an opening bracket.
 pub(super) fn closing(text: &[u8], at: usize) -> usize {
     let mut depth = 1_usize;
     let mut i = at + 1;
@@ -104,7 +102,7 @@ pub(super) fn closing(text: &[u8], at: usize) -> usize {
     text.len()
 }
 
-/// A walk over the members of a JSON array or object, or over values one after the other.
+/// Iterates over a JSON array, an object or a sequence of values.
 #[derive(Clone)]
 pub(super) struct Scanner<'a> {
     text: Raw<'a>,
@@ -112,24 +110,23 @@ pub(super) struct Scanner<'a> {
 }
 
 impl<'a> Scanner<'a> {
-    /// Over what is in the array or object that the text begins with.
+    /// Scans the array or object at the start of `text`.
     pub(super) fn within(text: Raw<'a>) -> Self {
         let at = text.as_bytes().iter().position(|c| b"[{".contains(c));
         let at = at.map_or(text.as_bytes().len(), |at| at + 1);
         Self { text, at }
     }
 
-    /// Over the values of a text that holds several (JSON lines).
+    /// Scans a sequence of top-level values (JSON Lines).
     pub(super) const fn lines(text: Raw<'a>) -> Self {
         Self { text, at: 0 }
     }
 
-    /// The next element of an array.
     pub(super) fn element(&mut self) -> Option<Raw<'a>> {
         self.value(|c| c == b']')
     }
 
-    /// The next key and value of an object, the key with its quotes.
+    /// Returns the next key, still quoted, and its value.
     pub(super) fn member(&mut self) -> Option<(Raw<'a>, Raw<'a>)> {
         let bytes = self.text.as_bytes();
         let start = self.at + bytes.get(self.at..)?.iter().position(|c| b"\"}".contains(c))?;
@@ -159,18 +156,55 @@ impl<'a> Scanner<'a> {
     }
 }
 
-/// The value that a text begins with, and where it stands: a scalar alone, an array or object with
-/// all that follows.
-///
-/// `None` if no value begins there.
+/// Finds the value at the start of `text`. For an array or object, the range extends to the end of
+/// the text.
 pub(super) fn leading_value(text: &str) -> Option<(Token, Range<usize>)> {
     let bytes = text.as_bytes();
     let at = bytes.iter().position(|c| *c > b' ')?;
     let token = Token::at(bytes, at)?;
     let end = match token {
         Token::Array | Token::Object => bytes.len(),
-        // A string that is not closed is all that is there.
+        // An unterminated string extends to the end.
         token => token.end(bytes, at).unwrap_or(bytes.len()),
     };
     Some((token, at..end))
+}
+
+pub(super) fn is_json(text: &str) -> bool {
+    serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
+}
+
+/// JSON text, either borrowed from the document or path, or produced by a modifier.
+#[derive(Clone)]
+pub(super) enum Raw<'a> {
+    Borrowed(&'a str),
+    Shared(Rc<str>, Range<usize>),
+}
+
+impl Raw<'_> {
+    pub(super) fn shared(text: String) -> Self {
+        let range = 0..text.len();
+        Self::Shared(text.into(), range)
+    }
+
+    pub(super) fn as_str(&self) -> &str {
+        match self {
+            Self::Borrowed(text) => text,
+            Self::Shared(text, range) => &text[range.clone()],
+        }
+    }
+
+    pub(super) fn as_bytes(&self) -> &[u8] {
+        self.as_str().as_bytes()
+    }
+
+    /// `part` must lie on token boundaries, which are also character boundaries.
+    pub(super) fn slice(&self, part: Range<usize>) -> Self {
+        match self {
+            Self::Borrowed(text) => Self::Borrowed(&text[part]),
+            Self::Shared(text, all) => {
+                Self::Shared(Rc::clone(text), all.start + part.start..all.start + part.end)
+            }
+        }
+    }
 }

@@ -1,61 +1,60 @@
-//! Walking the steps of a path over data.
+//! Evaluates a path against data.
 
 use strata_value::Value;
 
-use super::limits::{Ledger, Limit};
-use super::node::{Container, Node};
+use super::limits::{Budget, Limit};
+use super::node::{Container, JsonNode};
 use super::path::{Get, GetId, Name, Next, Path, Selector, Step, StepId};
 use super::query::Query;
-use super::raw::Raw;
+use super::scan::Raw;
 use super::scan::Scanner;
 use super::wildcard;
 
-/// Asks a path of JSON text and makes the answer of what is found.
+/// Searches JSON text and converts the match.
 pub(super) fn in_text<T>(
     path: &Path,
     json: &str,
-    answer: impl FnOnce(&Node<'_>, &Ledger) -> Result<Option<T>, Limit>,
+    answer: impl FnOnce(&JsonNode<'_>, &Budget) -> Result<Option<T>, Limit>,
 ) -> Result<Option<T>, Limit> {
-    let ledger = Ledger::default();
-    let found = Search { path, ledger: &ledger }.get(path.root, Node::Text(Raw::Borrowed(json)))?;
-    answer(&found, &ledger)
+    let budget = Budget::default();
+    let found =
+        Search { path, budget: &budget }.get(path.root, JsonNode::Text(Raw::Borrowed(json)))?;
+    answer(&found, &budget)
 }
 
-/// Asks a path of a value and makes the answer of what is found.
+/// Searches a value and converts the match.
 pub(super) fn in_value<T>(
     path: &Path,
     root: &Value,
-    answer: impl FnOnce(&Node<'_>, &Ledger) -> Result<Option<T>, Limit>,
+    answer: impl FnOnce(&JsonNode<'_>, &Budget) -> Result<Option<T>, Limit>,
 ) -> Result<Option<T>, Limit> {
-    let ledger = Ledger::default();
-    let found = Search { path, ledger: &ledger }.get(path.root, Node::Value(root))?;
-    answer(&found, &ledger)
+    let budget = Budget::default();
+    let found = Search { path, budget: &budget }.get(path.root, JsonNode::Value(root))?;
+    answer(&found, &budget)
 }
 
-/// A path at work.
+/// A search in progress.
 #[derive(Clone, Copy)]
 pub(super) struct Search<'a, 'l> {
     pub(super) path: &'a Path,
-    pub(super) ledger: &'l Ledger,
+    pub(super) budget: &'l Budget,
 }
 
-/// What the steps within one value have come to.
+/// The outcome of the steps within one value.
 struct Progress<'a> {
-    /// What was found.
-    found: Node<'a>,
-    /// What is asked of it, found or not.
+    found: JsonNode<'a>,
+    /// The path to apply next, even if nothing was found.
     pipe: Option<GetId>,
 }
 
 impl<'a> Search<'a, '_> {
-    /// What a path finds that starts at a value.
-    pub(super) fn get(self, get: GetId, node: Node<'a>) -> Result<Node<'a>, Limit> {
-        self.ledger.deeper(|| match &self.path.gets[get] {
+    pub(super) fn get(self, get: GetId, node: JsonNode<'a>) -> Result<JsonNode<'a>, Limit> {
+        self.budget.deeper(|| match &self.path.gets[get] {
             Get::Modifier { modifier, then } => {
-                let result = modifier.apply(self.path, node, self.ledger)?;
+                let result = modifier.apply(self.path, node, self.budget)?;
                 self.then(*then, result)
             }
-            Get::Literal { raw, then } => self.then(*then, Node::Text(Raw::Borrowed(raw))),
+            Get::Literal { raw, then } => self.then(*then, JsonNode::Text(Raw::Borrowed(raw))),
             Get::List { paths, then } => {
                 let mut elements = Vec::new();
                 for path in paths {
@@ -69,20 +68,20 @@ impl<'a> Search<'a, '_> {
                 for (key, path) in members {
                     let value = self.get(*path, node.clone())?;
                     if !value.is_missing() {
-                        found.push((Node::Text(Raw::Borrowed(key)), value));
+                        found.push((JsonNode::Text(Raw::Borrowed(key)), value));
                     }
                 }
-                self.ledger.spend_members(found.len())?;
-                self.then(*then, Node::object(found))
+                self.budget.spend_members(found.len())?;
+                self.then(*then, JsonNode::object(found))
             }
             Get::Lines(step) => {
                 let lines = self.lines(node)?;
-                let mut progress = Progress { found: Node::Missing, pipe: None };
+                let mut progress = Progress { found: JsonNode::Missing, pipe: None };
                 self.array(&lines, self.step(*step), &mut progress)?;
                 self.piped(progress)
             }
             Get::Step(step) => {
-                let mut progress = Progress { found: Node::Missing, pipe: None };
+                let mut progress = Progress { found: JsonNode::Missing, pipe: None };
                 self.within(&node, *step, &mut progress)?;
                 self.piped(progress)
             }
@@ -94,55 +93,55 @@ impl<'a> Search<'a, '_> {
         &self.path.steps[step]
     }
 
-    fn list(self, elements: Vec<Node<'a>>) -> Result<Node<'a>, Limit> {
-        self.ledger.spend_members(elements.len())?;
-        Ok(Node::list(elements))
+    fn list(self, elements: Vec<JsonNode<'a>>) -> Result<JsonNode<'a>, Limit> {
+        self.budget.spend_members(elements.len())?;
+        Ok(JsonNode::list(elements))
     }
 
-    fn then(self, then: Option<GetId>, node: Node<'a>) -> Result<Node<'a>, Limit> {
+    fn then(self, then: Option<GetId>, node: JsonNode<'a>) -> Result<JsonNode<'a>, Limit> {
         match then {
             Some(then) => self.get(then, node),
-            None => Ok(node.settled()),
+            None => Ok(node.trim_to_value()),
         }
     }
 
-    fn piped(self, progress: Progress<'a>) -> Result<Node<'a>, Limit> {
+    fn piped(self, progress: Progress<'a>) -> Result<JsonNode<'a>, Limit> {
         match progress.pipe {
             Some(pipe) => self.get(pipe, progress.found),
             None => Ok(progress.found),
         }
     }
 
-    /// The values of a text that holds several, one after the other. Anything else is the only one.
-    fn lines(self, node: Node<'a>) -> Result<Node<'a>, Limit> {
-        let Node::Text(raw) = node else {
+    /// Collects the top-level values of raw text into an array. Any other node is the only element.
+    fn lines(self, node: JsonNode<'a>) -> Result<JsonNode<'a>, Limit> {
+        let JsonNode::Text(raw) = node else {
             let present = Some(node).filter(|node| !node.is_missing());
             return self.list(present.into_iter().collect());
         };
-        self.ledger.spend(raw.as_bytes().len())?;
+        self.budget.spend(raw.as_bytes().len())?;
         let mut scanner = Scanner::lines(raw);
-        self.list(std::iter::from_fn(|| scanner.element()).map(Node::Text).collect())
+        self.list(std::iter::from_fn(|| scanner.element()).map(JsonNode::Text).collect())
     }
 
-    /// Takes a step in an object or array; says whether the search ends there. Nothing is in a scalar.
+    /// Takes one step into an object or array. Returns whether the search is finished.
     fn within(
         self,
-        node: &Node<'a>,
+        node: &JsonNode<'a>,
         step: StepId,
         progress: &mut Progress<'a>,
     ) -> Result<bool, Limit> {
-        self.ledger.deeper(|| match node.container(self.ledger) {
+        self.budget.deeper(|| match node.container(self.budget) {
             Some(Container::Object) => self.object(node, self.step(step), progress),
             Some(Container::Array) => self.array(node, self.step(step), progress),
             None => Ok(false),
         })
     }
 
-    /// What follows a member or element that was met.
+    /// Continues the path from a selected member or element.
     fn follow(
         self,
         next: Next,
-        child: Node<'a>,
+        child: JsonNode<'a>,
         progress: &mut Progress<'a>,
     ) -> Result<bool, Limit> {
         match next {
@@ -154,23 +153,23 @@ impl<'a> Search<'a, '_> {
         }
     }
 
-    /// The first member that is meant and in which the rest of the path is found.
+    /// Finds the first matching member that contains the rest of the path.
     fn object(
         self,
-        node: &Node<'a>,
+        node: &JsonNode<'a>,
         step: &'a Step,
         progress: &mut Progress<'a>,
     ) -> Result<bool, Limit> {
         if let Next::Pipe(pipe) = step.after_member {
             progress.pipe = Some(pipe);
         }
-        if let (Name::Exact(..), Some(map)) = (&step.member, node.map(self.ledger)) {
+        if let (Name::Exact(..), Some(map)) = (&step.member, node.map(self.budget)) {
             return match step.member.key().and_then(|key| map.get(key)) {
-                Some(value) => self.follow(step.after_member, Node::Value(value), progress),
+                Some(value) => self.follow(step.after_member, JsonNode::Value(value), progress),
                 None => Ok(false),
             };
         }
-        node.each_member(self.ledger, &mut |key, value| {
+        node.each_member(self.budget, &mut |key, value| {
             let meant = match &step.member {
                 Name::Exact(name, _) => key.key_text() == **name,
                 Name::Pattern(pattern) => wildcard::matches(&key.key_text(), pattern),
@@ -181,7 +180,7 @@ impl<'a> Search<'a, '_> {
 
     fn array(
         self,
-        node: &Node<'a>,
+        node: &JsonNode<'a>,
         step: &'a Step,
         progress: &mut Progress<'a>,
     ) -> Result<bool, Limit> {
@@ -190,17 +189,17 @@ impl<'a> Search<'a, '_> {
         }
         match &step.element {
             Selector::Nothing => Ok(false),
-            Selector::Index(index) => match node.element(*index, self.ledger)? {
-                Node::Missing => Ok(false),
+            Selector::Index(index) => match node.element(*index, self.budget)? {
+                JsonNode::Missing => Ok(false),
                 element => self.follow(step.after_element, element, progress),
             },
             Selector::Count => {
-                progress.found = Node::Count(node.count(self.ledger)?);
+                progress.found = JsonNode::Count(node.count(self.budget)?);
                 Ok(true)
             }
             Selector::Each { path, then } => {
                 let mut found = Vec::new();
-                for element in node.elements(self.ledger)? {
+                for element in node.elements(self.budget)? {
                     let one = self.get(*path, element)?;
                     found.extend(Some(one).filter(|one| !one.is_missing()));
                 }
@@ -212,16 +211,16 @@ impl<'a> Search<'a, '_> {
         }
     }
 
-    /// The first element that matches ends the search; all that match do not, so that a pattern before
-    /// the query goes on to the next member, whose list counts only if this one found none.
+    /// A first-match query ends the search. An all-matches query does not, so a preceding wildcard
+    /// moves on to the next member. That member's matches are used only if this one had none.
     fn query(
         self,
-        node: &Node<'a>,
+        node: &JsonNode<'a>,
         query: &Query,
         progress: &mut Progress<'a>,
     ) -> Result<bool, Limit> {
         let mut all = Vec::new();
-        for element in node.elements(self.ledger)? {
+        for element in node.elements(self.budget)? {
             if !self.passes(&element, query)? {
                 continue;
             }
@@ -242,12 +241,12 @@ impl<'a> Search<'a, '_> {
         Ok(false)
     }
 
-    /// Whether an element passes the test of a query. A scalar has no members to compare.
-    fn passes(self, element: &Node<'a>, query: &Query) -> Result<bool, Limit> {
-        if element.container(self.ledger).is_some() {
+    /// A scalar has no members, so it only passes a query on the element itself.
+    fn passes(self, element: &JsonNode<'a>, query: &Query) -> Result<bool, Limit> {
+        if element.container(self.budget).is_some() {
             let subject = self.get(query.subject, element.clone())?;
-            return Ok(query.test.passes(&subject.shape(self.ledger)));
+            return Ok(query.test.passes(&subject.shape(self.budget)));
         }
-        Ok(query.on_element && query.test.passes(&element.shape(self.ledger)))
+        Ok(query.on_element && query.test.passes(&element.shape(self.budget)))
     }
 }

@@ -1,24 +1,25 @@
-//! Selections: `[path,path]` and `{"key":path,path}`.
+//! Multipaths: `[path,path]` and `{"key":path,path}`.
 
 use std::ops::Range;
 
-use super::literal::is_json;
-use super::string::quoted;
+use super::scalar::quoted;
+use super::scan::is_json;
 
-/// One path of a selection, as ranges of its text.
+/// One entry of a multipath, as ranges of the source.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Selected {
     name: Range<usize>,
     pub(super) path: Range<usize>,
 }
 
-/// Reads the selection that a path begins with: its paths, and where it ends. `None`: it is not closed.
+/// Splits the multipath at the start of `path`. Returns its entries and its end, or `None` if it is
+/// unclosed.
 pub(super) fn selection(path: &str) -> Option<(Vec<Selected>, usize)> {
     let bytes = path.as_bytes();
     let mut selected = Vec::new();
     let mut start = 1;
     let mut colon = None;
-    // A colon behind a modifier is the one of its argument.
+    // A colon after a modifier starts the modifier's argument.
     let mut modifier = false;
     let mut depth = 1_usize;
     let mut i = 1;
@@ -53,7 +54,7 @@ pub(super) fn selection(path: &str) -> Option<(Vec<Selected>, usize)> {
 }
 
 impl Selected {
-    /// The key in the result, as a JSON string: the given name, or that of the last part of the path.
+    /// Returns the quoted output key: the explicit name, or else the path's last component.
     pub(super) fn key(&self, path: &str) -> String {
         let name = &path[self.name.clone()];
         if name.starts_with('"') && is_json(name) {
@@ -68,7 +69,7 @@ impl Selected {
     }
 }
 
-/// The last part of a path, behind `.` or `|`.
+/// Returns the component after the last `.` or `|`.
 fn last_part(path: &str) -> &str {
     let bytes = path.as_bytes();
     let separates = |at: usize| at == 0 || bytes[at - 1] != b'\\';

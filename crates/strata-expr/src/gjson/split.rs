@@ -1,4 +1,4 @@
-//! Cutting the text of a path at its separators.
+//! Splits a path at its separators.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -6,18 +6,17 @@ use std::ops::Range;
 use super::modifier::Modifier;
 use super::scan::{closing, string_end};
 
-/// What stands behind the first part of a path.
+/// The separator after the first component, with the offset of the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tail {
-    /// Nothing.
     End,
-    /// `.`; the rest begins here.
+    /// `.`
     Dot(usize),
-    /// `|`, or `.` before a modifier or selection; the rest begins here.
+    /// `|`, or `.` before a modifier or multipath.
     Pipe(usize),
 }
 
-/// Whether `.` before this text is a pipe: it begins a selection or a modifier that exists.
+/// Whether a `.` before `rest` acts as a pipe, because a multipath or known modifier follows.
 fn pipes(rest: &str) -> bool {
     match rest.as_bytes() {
         [b'[' | b'{', ..] => true,
@@ -29,8 +28,8 @@ fn pipes(rest: &str) -> bool {
     }
 }
 
-/// The first part of a path as an object reads it: the key without escapes, whether it is a pattern,
-/// and what follows.
+/// Splits off the first component for an object. Returns the unescaped key, whether it is a
+/// pattern, and the tail.
 pub(super) fn member(path: &str) -> (Cow<'_, str>, bool, Tail) {
     let mut pattern = false;
     let mut escaped: Option<String> = None;
@@ -63,9 +62,7 @@ pub(super) fn member(path: &str) -> (Cow<'_, str>, bool, Tail) {
     (escaped.map_or(Cow::Borrowed(&path[..end]), Cow::Owned), pattern, tail)
 }
 
-/// The first part of a path as an array reads it: the part and what follows.
-///
-/// `from` is where a query that the part begins with has ended.
+/// Splits off the first component for an array. `from` is the end of its leading query, if any.
 pub(super) fn element(path: &str, from: usize) -> (&str, Tail) {
     let rest = &path[from..];
     let Some(end) = rest.find(['.', '|']) else { return (path, Tail::End) };
@@ -76,20 +73,19 @@ pub(super) fn element(path: &str, from: usize) -> (&str, Tail) {
     (part, if piped { Tail::Pipe(next) } else { Tail::Dot(next) })
 }
 
-/// The text of a query in its parts.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct QueryText<'p> {
-    /// The path of the subject, as a range of the text.
+    /// The range of the left operand's path.
     pub(super) subject: Range<usize>,
-    /// Operator and operand; empty if there are none.
+    /// The operator and right operand, or empty.
     pub(super) test: &'p str,
-    /// Whether the operand is written with escapes.
+    /// Whether the operand contains escapes.
     pub(super) escapes: bool,
-    /// The end of the query, behind its bracket.
+    /// The offset after the closing bracket.
     pub(super) end: usize,
 }
 
-/// Reads the query that a path begins with; `None` if it is not closed.
+/// Splits the query at the start of `path`. Returns `None` if it is unclosed.
 pub(super) fn query(path: &str) -> Option<QueryText<'_>> {
     let bytes = path.as_bytes();
     let mut depth = 1_usize;
@@ -126,7 +122,7 @@ pub(super) fn query(path: &str) -> Option<QueryText<'_>> {
     Some(QueryText { subject, test, escapes, end: i + 1 })
 }
 
-/// The range without blanks and control characters at its ends.
+/// Trims spaces and control characters.
 fn trimmed(text: &str, range: Range<usize>) -> Range<usize> {
     let blank = |c: char| c <= ' ';
     let part = &text[range.clone()];
@@ -135,10 +131,10 @@ fn trimmed(text: &str, range: Range<usize>) -> Range<usize> {
     start..end
 }
 
-/// Where the path behind `#.` or a query ends: at the `|` that is no part of a query of its own.
+/// Finds the `|` that ends the path after `#.` or a query, skipping nested queries.
 ///
-/// A path that begins with `{` is cut only right behind its bracket; as in the reference, never if
-/// a quoted key or a bracket stands first in it.
+/// A path that starts with `{` is only split directly after the closing brace. As in the reference,
+/// it is never split if a quoted key or a bracket comes first inside.
 pub(super) fn pipe(path: &str) -> Option<usize> {
     let bytes = path.as_bytes();
     if !bytes.contains(&b'|') {
@@ -154,10 +150,10 @@ pub(super) fn pipe(path: &str) -> Option<usize> {
         match bytes.get(i)? {
             b'|' => return Some(i),
             b'\\' => i += 2,
-            // What stands behind `.#` and opens no query is passed over, even a pipe.
+            // Unless it opens a query, the byte after `.#` is skipped, even if it is a pipe.
             b'.' if bytes.get(i + 1) == Some(&b'#') => match bytes.get(i + 2)? {
-                b'[' => i = behind(bytes, i + 3, b'[', b']')?,
-                b'(' => i = behind(bytes, i + 3, b'(', b')')?,
+                b'[' => i = query_end(bytes, i + 3, b'[', b']')?,
+                b'(' => i = query_end(bytes, i + 3, b'(', b')')?,
                 _ => i += 3,
             },
             _ => i += 1,
@@ -165,8 +161,8 @@ pub(super) fn pipe(path: &str) -> Option<usize> {
     }
 }
 
-/// The end of the query whose bracket stands before `from`. Only brackets of its own sort count.
-fn behind(bytes: &[u8], from: usize, open: u8, close: u8) -> Option<usize> {
+/// Finds the end of the query opened before `from`, counting only brackets of the same kind.
+fn query_end(bytes: &[u8], from: usize, open: u8, close: u8) -> Option<usize> {
     let mut depth = 1_usize;
     let mut i = from;
     loop {
@@ -189,4 +185,19 @@ fn behind(bytes: &[u8], from: usize, open: u8, close: u8) -> Option<usize> {
         }
         i += 1;
     }
+}
+
+/// Finds a leading literal such as `!"text"`, `!42` or `!true`. Returns the range of its JSON and
+/// its end.
+pub(super) fn literal(path: &str) -> Option<(Range<usize>, usize)> {
+    let first = *path.as_bytes().get(1)?;
+    if matches!(first, b'{' | b'[' | b'"' | b'+' | b'-' | b'0'..=b'9') {
+        // The reference looks for a closing bracket even after a scalar. Without one, the literal
+        // extends to the end of the path.
+        let end = closing(path.as_bytes(), 1);
+        return Some((1..end, end));
+    }
+    let end = path.find(['|', '.']).unwrap_or(path.len());
+    let known = ["true", "false", "null", "nan", "inf"];
+    known.iter().any(|word| path[1..end].eq_ignore_ascii_case(word)).then_some((1..end, end))
 }

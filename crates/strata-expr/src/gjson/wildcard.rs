@@ -1,9 +1,8 @@
 //! Patterns with `*` and `?`.
 
-/// Whether a text matches a pattern: `*` any text, `?` any character, `\x` the character `x`.
+/// Matches a pattern in which `*` is any string, `?` is any character and `\x` is a literal `x`.
 ///
-/// Work is at most the product of the lengths: on a mismatch only the last `*` takes one more
-/// character.
+/// Only the last `*` backtracks, so the work is at most the product of the two lengths.
 pub(super) fn matches(text: &str, pattern: &str) -> bool {
     let (mut text, mut pattern) = (text.chars(), pattern.chars());
     let mut retry: Option<(std::str::Chars<'_>, std::str::Chars<'_>)> = None;
@@ -31,11 +30,11 @@ pub(super) fn matches(text: &str, pattern: &str) -> bool {
             (text, pattern) = (after, rest);
             continue;
         }
-        let Some((from, behind)) = &mut retry else { return false };
+        let Some((from, after)) = &mut retry else { return false };
         if from.next().is_none() {
             return false;
         }
-        (text, pattern) = (from.clone(), behind.clone());
+        (text, pattern) = (from.clone(), after.clone());
     }
 }
 
@@ -44,7 +43,7 @@ mod tests {
     use super::matches;
 
     #[test]
-    fn stars_questions_and_escapes() {
+    fn wildcards_and_escapes() {
         for (text, pattern, fits) in [
             ("web1", "w*", true),
             ("web1", "*1", true),
@@ -65,9 +64,9 @@ mod tests {
         }
     }
 
-    /// Going back to every star would take longer than anyone waits.
+    /// Backtracking to every star would take exponential time.
     #[test]
-    fn many_stars_end_soon() {
+    fn many_stars_match_quickly() {
         let text = "a".repeat(20_000);
         assert!(!matches(&text, &format!("{}b", "*a".repeat(2_000))));
         assert!(matches(&text, &format!("{}*", "*a".repeat(2_000))));

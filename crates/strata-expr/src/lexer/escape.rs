@@ -1,39 +1,38 @@
-//! What is written between quotes, and what it stands for.
+//! Escape sequences in string and byte literals.
 
 use std::borrow::Cow;
 
-/// The text of a string.
+use strata_go::strconv::{Unquoted, unquote_char};
+
 pub(super) fn text(content: &str, quote: char) -> Result<String, String> {
-    let content = with_line_feeds(content);
+    let content = normalize_newlines(content);
     let mut out = String::with_capacity(content.len());
     let mut rest = &*content;
     while let Some(at) = rest.find('\\') {
         out.push_str(&rest[..at]);
-        let (character, behind) = escaped(&rest[at + 1..], quote)?;
+        let (character, after) = escaped(&rest[at..], quote).ok_or_else(invalid_escape)?;
         out.push(character);
-        rest = behind;
+        rest = after;
     }
     out.push_str(rest);
     Ok(out)
 }
 
-/// The bytes of a byte string.
 pub(super) fn bytes(content: &str, quote: char) -> Result<Vec<u8>, String> {
-    let content = with_line_feeds(content);
+    let content = normalize_newlines(content);
     let mut out = Vec::with_capacity(content.len());
     let mut rest = &*content;
     while let Some(at) = rest.find('\\') {
         out.extend_from_slice(&rest.as_bytes()[..at]);
-        let (byte, behind) = escaped_byte(&rest[at + 1..], quote)?;
+        let (byte, after) = escaped_byte(&rest[at..], quote).ok_or_else(invalid_escape)?;
         out.push(byte);
-        rest = behind;
+        rest = after;
     }
     out.extend_from_slice(rest.as_bytes());
     Ok(out)
 }
 
-/// Line ends are line feeds, whatever the file has.
-fn with_line_feeds(content: &str) -> Cow<'_, str> {
+fn normalize_newlines(content: &str) -> Cow<'_, str> {
     if content.contains('\r') {
         content.replace("\r\n", "\n").replace('\r', "\n").into()
     } else {
@@ -41,79 +40,37 @@ fn with_line_feeds(content: &str) -> Cow<'_, str> {
     }
 }
 
-/// The character that the escape behind a backslash stands for, and what follows it.
-fn escaped(text: &str, quote: char) -> Result<(char, &str), String> {
-    let (c, behind) = first(text)?;
-    if let Some(simple) = simple(c, quote) {
-        return Ok((simple, behind));
-    }
-    match c {
-        'x' => character(behind, 2, 16),
-        'u' if behind.starts_with('{') => {
-            let digits = behind[1..].split_once('}').map(|(digits, _)| digits);
-            let digits = digits.filter(|d| (1..=6).contains(&d.len())).ok_or_else(unknown)?;
-            let (value, _) = character(&behind[1..], digits.len(), 16)?;
-            Ok((value, &behind[digits.len() + 2..]))
+/// Decodes the escape at the start of `text`. Unlike Go, Expr accepts `\u{41}` and surrogates, and
+/// reads `\xe9` as a code point.
+fn escaped(text: &str, quote: char) -> Option<(char, &str)> {
+    let (digits, rest) = match text.as_bytes() {
+        [_, b'u', b'{', ..] => {
+            text[3..].split_once('}').filter(|(digits, _)| (1..=6).contains(&digits.len()))?
         }
-        'u' => character(behind, 4, 16),
-        'U' => character(behind, 8, 16),
-        '0'..='3' => character(text, 3, 8),
-        _ => Err(unknown()),
-    }
-}
-
-/// As [`escaped`], for bytes.
-fn escaped_byte(text: &str, quote: char) -> Result<(u8, &str), String> {
-    let (c, behind) = first(text)?;
-    if let Some(simple) = simple(c, quote) {
-        return Ok((simple as u8, behind));
-    }
-    let (number, behind) = match c {
-        'x' => number(behind, 2, 16)?,
-        '0'..='3' => number(text, 3, 8)?,
-        _ => return Err(unknown()),
+        [_, b'u', ..] => text[2..].split_at_checked(4)?,
+        [_, b'U', ..] => text[2..].split_at_checked(8)?,
+        _ => {
+            return Some(match unquote_char(text, quote).ok()? {
+                (Unquoted::Char(c), rest) => (c, rest),
+                (Unquoted::Byte(byte), rest) => (char::from(byte), rest),
+            });
+        }
     };
-    u8::try_from(number).map(|byte| (byte, behind)).map_err(|_| unknown())
-}
-
-fn first(text: &str) -> Result<(char, &str), String> {
-    let c = text.chars().next().ok_or_else(unknown)?;
-    Ok((c, &text[c.len_utf8()..]))
-}
-
-const fn simple(c: char, quote: char) -> Option<char> {
-    Some(match c {
-        'a' => '\x07',
-        'b' => '\x08',
-        'f' => '\x0c',
-        'n' => '\n',
-        'r' => '\r',
-        't' => '\t',
-        'v' => '\x0b',
-        '\\' => c,
-        _ if c == quote => c,
-        _ => return None,
-    })
-}
-
-/// The character of so many digits; halves of a surrogate pair are the replacement character.
-fn character(text: &str, digits: usize, base: u32) -> Result<(char, &str), String> {
-    let (number, behind) = number(text, digits, base)?;
-    match char::from_u32(number) {
-        Some(c) => Ok((c, behind)),
-        None if number < 0xE000 => Ok((char::REPLACEMENT_CHARACTER, behind)),
-        None => Err(unknown()),
+    match digits.chars().try_fold(0, |code, c| Some(code << 4 | c.to_digit(16)?))? {
+        0xD800..0xE000 => Some((char::REPLACEMENT_CHARACTER, rest)),
+        code => Some((char::from_u32(code)?, rest)),
     }
 }
 
-fn number(text: &str, digits: usize, base: u32) -> Result<(u32, &str), String> {
-    let all = text.get(..digits).filter(|d| d.chars().all(|c| c.is_digit(base)));
-    let number = all.and_then(|d| u32::from_str_radix(d, base).ok()).ok_or_else(unknown)?;
-    Ok((number, &text[digits..]))
+fn escaped_byte(text: &str, quote: char) -> Option<(u8, &str)> {
+    if text[1..].starts_with(['u', 'U']) {
+        return None;
+    }
+    let (c, rest) = escaped(text, quote)?;
+    Some((u8::try_from(c).ok()?, rest))
 }
 
-fn unknown() -> String {
-    "a string has an escape that is none; there are \\n \\t \\r \\a \\b \\f \\v \\\\, \
-     the quote itself, \\x41, \\101, and in text \\u0041, \\u{41}, \\U00000041"
+fn invalid_escape() -> String {
+    "invalid escape; use \\n \\t \\r \\a \\b \\f \\v \\\\, an escaped quote, \\x41, \\101 or, outside byte strings, \\u0041, \\u{41} or \\U00000041"
         .to_owned()
 }

@@ -1,4 +1,4 @@
-//! Text to tokens.
+//! The lexer.
 
 mod escape;
 pub(crate) mod number;
@@ -7,37 +7,30 @@ use std::ops::Range;
 
 use crate::{ExprError, Stage};
 
-/// A token and where it stands.
 #[derive(Clone, Debug)]
 pub(crate) struct Token {
     pub(crate) kind: TokenKind,
     pub(crate) range: Range<usize>,
 }
 
-/// What a token is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum TokenKind {
-    /// A name, or a word that is a literal (`true`, `nil`).
+    /// A name or a literal keyword such as `true` or `nil`.
     Identifier,
-    /// A number as it is written.
     Number,
-    /// The content of a string.
     String(String),
-    /// The content of a byte string.
     Bytes(Vec<u8>),
-    /// A sign or a word that is an operator.
+    /// A symbol or a keyword operator.
     Operator,
-    /// A bracket.
     Bracket,
-    /// The end of the text.
     End,
 }
 
-/// Words that are operators and therefore no names.
+/// Keywords that are lexed as operators instead of names.
 const WORDS: [&str; 10] =
     ["in", "or", "and", "not", "matches", "contains", "startsWith", "endsWith", "let", "if"];
 
-/// Reads all tokens; the last is [`TokenKind::End`].
+/// Tokenizes an expression. The last token is always [`TokenKind::End`].
 pub(crate) fn tokens(text: &str) -> Result<Vec<Token>, ExprError> {
     let mut lexer = Lexer { text, at: 0, tokens: Vec::with_capacity(text.len() / 3 + 1) };
     while lexer.token()? {}
@@ -60,7 +53,6 @@ impl<'t> Lexer<'t> {
         self.rest().chars().next()
     }
 
-    /// Takes the next character if it is one of these.
     fn accept(&mut self, any_of: &str) -> bool {
         let found = self.peek().filter(|c| any_of.contains(*c));
         self.at += found.map_or(0, char::len_utf8);
@@ -80,7 +72,7 @@ impl<'t> Lexer<'t> {
         ExprError::new(Stage::Syntax, start..self.at.max(start), message)
     }
 
-    /// Reads one token or what is between tokens; false at the end.
+    /// Consumes a token, whitespace or a comment. Returns `false` at the end of the input.
     fn token(&mut self) -> Result<bool, ExprError> {
         let start = self.at;
         let Some(c) = self.peek() else { return Ok(false) };
@@ -89,7 +81,7 @@ impl<'t> Lexer<'t> {
             _ if c.is_whitespace() => self.accept_while(char::is_whitespace),
             '\'' | '"' => {
                 let content = self.quoted(c)?;
-                let text = escape::text(content, c).map_err(|why| self.error(start, why))?;
+                let text = escape::text(content, c).map_err(|reason| self.error(start, reason))?;
                 self.push(TokenKind::String(text), start);
             }
             '`' => self.raw()?,
@@ -97,7 +89,8 @@ impl<'t> Lexer<'t> {
                 self.at += 1;
                 let quote = next.unwrap_or('"');
                 let content = self.quoted(quote)?;
-                let bytes = escape::bytes(content, quote).map_err(|why| self.error(start, why))?;
+                let bytes =
+                    escape::bytes(content, quote).map_err(|reason| self.error(start, reason))?;
                 self.push(TokenKind::Bytes(bytes), start);
             }
             '0'..='9' => self.number(start)?,
@@ -130,7 +123,7 @@ impl<'t> Lexer<'t> {
         Ok(true)
     }
 
-    /// Reads an operator that is written with signs.
+    /// Consumes a symbolic operator.
     fn sign(&mut self, c: char) -> Result<(), ExprError> {
         let start = self.at;
         self.at += c.len_utf8();
@@ -141,13 +134,13 @@ impl<'t> Lexer<'t> {
             '.' => self.accept("."),
             '&' | '!' | '=' | '*' | '<' | '>' => self.accept("&=*"),
             ',' | ';' | '%' | '+' | '-' | '^' | '/' => false,
-            _ => return Err(self.error(start, format!("the character `{c}` means nothing here"))),
+            _ => return Err(self.error(start, format!("unexpected character `{c}`"))),
         };
         self.push(TokenKind::Operator, start);
         Ok(())
     }
 
-    /// Takes a string in quotes, and gives what is between them as it is written.
+    /// Consumes a quoted string and returns its content, still escaped.
     fn quoted(&mut self, quote: char) -> Result<&'t str, ExprError> {
         let open = self.at;
         self.at += 1;
@@ -165,14 +158,13 @@ impl<'t> Lexer<'t> {
                 _ => {}
             }
         }
-        let hint =
-            "end the string on its line; a string between back quotes may have several lines";
+        let hint = "close the string on the same line, or use backticks for a multi-line string";
         self.at = start;
         self.accept_while(|c| c != '\n');
-        Err(self.error(open, format!("a string begins here and no {quote} ends it")).hint(hint))
+        Err(self.error(open, format!("unterminated string: missing closing {quote}")).hint(hint))
     }
 
-    /// Takes a string between back quotes, in which two of them stand for one.
+    /// Consumes a string in backticks. A doubled backtick is a literal one.
     fn raw(&mut self) -> Result<(), ExprError> {
         let start = self.at;
         self.at += 1;
@@ -181,7 +173,7 @@ impl<'t> Lexer<'t> {
             let rest = self.rest();
             let Some(end) = rest.find('`') else {
                 self.at = self.text.len();
-                return Err(self.error(start, "a string begins here and no ` ends it"));
+                return Err(self.error(start, "unterminated string: missing closing backtick"));
             };
             content.push_str(&rest[..end]);
             self.at += end + 1;
@@ -197,14 +189,13 @@ impl<'t> Lexer<'t> {
     fn block_comment(&mut self) -> Result<(), ExprError> {
         let start = self.at;
         let Some(end) = self.rest()[2..].find("*/") else {
-            return Err(self.error(start, "a comment begins here and no */ ends it"));
+            return Err(self.error(start, "unterminated comment: missing `*/`"));
         };
         self.at += end + 4;
         Ok(())
     }
 }
 
-/// Whether a character can stand in a name.
 pub(crate) fn is_word(c: char) -> bool {
     c == '_' || c == '$' || c.is_alphanumeric()
 }

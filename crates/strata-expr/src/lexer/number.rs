@@ -1,10 +1,10 @@
-//! How far a number reaches.
+//! Number literals.
 
 use super::{Lexer, TokenKind, is_word};
 use crate::ExprError;
 
 impl Lexer<'_> {
-    /// Takes a number; a leading point is taken already.
+    /// The caller has already consumed a leading decimal point.
     pub(super) fn number(&mut self, start: usize) -> Result<(), ExprError> {
         let mut digits = "0123456789_";
         if self.accept("0") {
@@ -17,7 +17,7 @@ impl Lexer<'_> {
             }
         }
         self.accept_while(|c| digits.contains(c));
-        // Two points are the operator of ranges.
+        // `..` is the range operator.
         if !self.rest().starts_with("..") && self.accept(".") {
             self.accept_while(|c| digits.contains(c));
         }
@@ -28,27 +28,23 @@ impl Lexer<'_> {
         if self.peek().is_some_and(is_word) {
             self.accept_while(is_word);
             let text = &self.text[start..self.at];
-            return Err(self.error(start, format!("`{text}` is no number")));
+            return Err(self.error(start, format!("`{text}` is not a valid number")));
         }
         self.push(TokenKind::Number, start);
         Ok(())
     }
 }
 
-/// A number of the language.
 pub(crate) enum Literal {
-    /// An integer.
     Int(i64),
-    /// A float.
     Float(f64),
 }
 
-/// The number that a token is; an error is one line.
 pub(crate) fn literal(text: &str) -> Result<Literal, String> {
     let plain = text.replace('_', "").to_ascii_lowercase();
     let integer = |digits: &str, base| {
         i64::from_str_radix(digits, base).map(Literal::Int).map_err(|_| {
-            format!("`{text}` is no integer between {} and {}", i64::MIN + 1, i64::MAX)
+            format!("`{text}` is not an integer between {} and {}", i64::MIN + 1, i64::MAX)
         })
     };
     if let Some(digits) = plain.strip_prefix("0x") {
@@ -58,7 +54,7 @@ pub(crate) fn literal(text: &str) -> Result<Literal, String> {
         let number = plain.parse::<f64>().ok().filter(|n| n.is_finite());
         return number
             .map(Literal::Float)
-            .ok_or_else(|| format!("`{text}` is no number of 64 bits"));
+            .ok_or_else(|| format!("`{text}` is not a valid 64-bit float"));
     }
     match (plain.strip_prefix("0b"), plain.strip_prefix("0o")) {
         (Some(digits), _) => integer(digits, 2),

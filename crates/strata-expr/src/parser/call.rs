@@ -4,21 +4,21 @@ use std::ops::Range;
 
 use strata_value::Key;
 
-use super::{NodeId, NodeKind, Parser, Predicate};
+use super::{ExprId, ExprKind, Parser, Predicate};
 use crate::ExprError;
 use crate::builtins;
 
 impl<'t> Parser<'t> {
-    /// Parses the arguments of a function and makes the call; a piped value is the first argument.
+    /// Parses a call. A piped value becomes the first argument.
     ///
-    /// Functions of the environment go before those of the language, unless `::` stands before.
+    /// The environment's functions override built-in ones, unless the name is prefixed with `::`.
     pub(super) fn call(
         &mut self,
         name: &'t str,
         at: Range<usize>,
-        piped: Vec<NodeId>,
+        piped: Vec<ExprId>,
         environment_first: bool,
-    ) -> Result<NodeId, ExprError> {
+    ) -> Result<ExprId, ExprError> {
         if !(environment_first && self.names.overrides(name)) {
             if let Some(predicate) = Predicate::of(name) {
                 return self.predicate_call(predicate, at, piped.first().copied());
@@ -26,19 +26,19 @@ impl<'t> Parser<'t> {
             if let Some(function) = builtins::named(name) {
                 let arguments = self.arguments(piped)?;
                 let arguments = self.tree.add_list(&arguments);
-                return self.add(NodeKind::Builtin { function, arguments }, at);
+                return self.add(ExprKind::Builtin { function, arguments }, at);
             }
         }
         let arguments = self.arguments(piped)?;
         let arguments = self.tree.add_list(&arguments);
-        self.add(NodeKind::Call { name: Key::new(name), arguments }, at)
+        self.add(ExprKind::Call { name: Key::new(name), arguments }, at)
     }
 
-    /// Parses arguments in parentheses; a comma may follow the last.
+    /// Parses parenthesized arguments, allowing a trailing comma.
     pub(super) fn arguments(
         &mut self,
-        mut arguments: Vec<NodeId>,
-    ) -> Result<Vec<NodeId>, ExprError> {
+        mut arguments: Vec<ExprId>,
+    ) -> Result<Vec<ExprId>, ExprError> {
         self.expect_bracket("(")?;
         while !self.is_bracket(")") {
             arguments.push(self.expression(0)?);
@@ -54,12 +54,12 @@ impl<'t> Parser<'t> {
         &mut self,
         function: Predicate,
         at: Range<usize>,
-        piped: Option<NodeId>,
-    ) -> Result<NodeId, ExprError> {
+        piped: Option<ExprId>,
+    ) -> Result<ExprId, ExprError> {
         self.expect_bracket("(")?;
         let over = match piped {
             Some(over) => over,
-            None if self.is_bracket(")") => return Err(self.unexpected("a list")),
+            None if self.is_bracket(")") => return Err(self.unexpected("an array")),
             None => self.expression(0)?,
         };
         let mut body = None;
@@ -80,11 +80,11 @@ impl<'t> Parser<'t> {
         }
         self.take_operator(",");
         self.expect_bracket(")")?;
-        self.add(NodeKind::Predicate { function, over, body, extra }, at)
+        self.add(ExprKind::Predicate { function, over, body, extra }, at)
     }
 
-    /// Parses a predicate, in braces or without.
-    fn predicate(&mut self, function: Predicate, over: NodeId) -> Result<NodeId, ExprError> {
+    /// Parses a predicate. The braces are optional.
+    fn predicate(&mut self, function: Predicate, over: ExprId) -> Result<ExprId, ExprError> {
         let braces = self.take_bracket("{");
         self.predicates.push((function, over));
         let node = if braces { self.sequence()? } else { self.expression(0)? };

@@ -1,14 +1,14 @@
-//! Lists and maps.
+//! List and map literals.
 
 use strata_value::Value;
 
-use super::{NodeId, NodeKind, Parser};
+use super::{ExprId, ExprKind, Parser};
 use crate::ExprError;
 use crate::lexer::TokenKind;
 
 impl Parser<'_> {
-    /// Parses a list; a comma may follow the last element.
-    pub(super) fn list(&mut self) -> Result<NodeId, ExprError> {
+    /// Allows a trailing comma.
+    pub(super) fn list(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         self.next();
         let mut elements = Vec::new();
@@ -20,11 +20,11 @@ impl Parser<'_> {
         }
         self.expect_bracket("]")?;
         let elements = self.tree.add_list(&elements);
-        self.add(NodeKind::List(elements), at)
+        self.add(ExprKind::List(elements), at)
     }
 
-    /// Parses a map; a comma may follow the last entry.
-    pub(super) fn map(&mut self) -> Result<NodeId, ExprError> {
+    /// Allows a trailing comma.
+    pub(super) fn map(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         self.next();
         let mut entries = Vec::new();
@@ -38,18 +38,18 @@ impl Parser<'_> {
         }
         self.expect_bracket("}")?;
         let entries = self.tree.add_list(&entries);
-        self.add(NodeKind::Map(entries), at)
+        self.add(ExprKind::Map(entries), at)
     }
 
-    /// Parses a key: a name, a string, a number, whose text it is, or an expression in parentheses.
-    fn map_key(&mut self) -> Result<NodeId, ExprError> {
+    /// A name or number used as a key becomes a string, as written.
+    fn map_key(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         let text = match &self.token().kind {
             TokenKind::Identifier | TokenKind::Number => self.word().to_owned(),
             TokenKind::String(text) => text.clone(),
             _ if self.is_bracket("(") => return self.expression(0),
             _ => {
-                let expected = "a key (a name, text, a number, or an expression in parentheses)";
+                let expected = "a key (a name, string, number or parenthesized expression)";
                 return Err(self.unexpected(expected));
             }
         };

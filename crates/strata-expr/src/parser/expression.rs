@@ -3,13 +3,13 @@
 use strata_value::Key;
 
 use super::operator::Infix;
-use super::{Binary, MAX_NESTING, NodeId, NodeKind, Parser, Unary};
+use super::{Binary, ExprId, ExprKind, MAX_NESTING, Parser, Unary};
 use crate::ExprError;
 use crate::lexer::TokenKind;
 
 impl Parser<'_> {
-    /// Parses expressions with `;` between them, of which the last counts.
-    pub(super) fn sequence(&mut self) -> Result<NodeId, ExprError> {
+    /// Parses expressions separated by `;`. The last one is the result.
+    pub(super) fn sequence(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         let mut nodes = vec![self.expression(0)?];
         while self.take_operator(";") && self.token().kind != TokenKind::End {
@@ -19,11 +19,11 @@ impl Parser<'_> {
             return Ok(only);
         }
         let nodes = self.tree.add_list(&nodes);
-        self.add(NodeKind::Sequence(nodes), at)
+        self.add(ExprKind::Sequence(nodes), at)
     }
 
-    /// Parses an expression of operators that bind at least so tight.
-    pub(super) fn expression(&mut self, precedence: u32) -> Result<NodeId, ExprError> {
+    /// Parses an expression whose operators have at least this precedence.
+    pub(super) fn expression(&mut self, precedence: u32) -> Result<ExprId, ExprError> {
         if self.depth >= MAX_NESTING {
             return Err(Self::too_deep(self.range(), MAX_NESTING));
         }
@@ -33,7 +33,7 @@ impl Parser<'_> {
         node
     }
 
-    fn operators(&mut self, precedence: u32) -> Result<NodeId, ExprError> {
+    fn operators(&mut self, precedence: u32) -> Result<ExprId, ExprError> {
         if precedence == 0 && self.is_operator("let") {
             return self.variable();
         }
@@ -41,7 +41,7 @@ impl Parser<'_> {
             return self.conditional_with_braces();
         }
         let mut left = self.primary()?;
-        let mut behind_coalesce = false;
+        let mut after_coalesce = false;
         while let Some((infix, negated)) = self.infix(precedence)? {
             let at = self.range();
             let operator = match infix {
@@ -49,35 +49,34 @@ impl Parser<'_> {
                     self.next();
                     let (name, at) = self.expect_name()?;
                     left = self.call(name, at, vec![left], true)?;
-                    behind_coalesce = false;
+                    after_coalesce = false;
                     continue;
                 }
                 Infix::Binary(operator) => operator,
             };
-            if behind_coalesce && operator != Binary::Coalesce {
-                let message =
-                    format!("`{}` stands behind `??` without parentheses", operator.text());
-                let hint =
-                    "put parentheses around one of the two: `(a ?? b) + c` or `a ?? (b + c)`";
+            if after_coalesce && operator != Binary::Coalesce {
+                let message = format!("`{}` after `??` requires parentheses", operator.text());
+                let hint = "write `(a ?? b) + c` or `a ?? (b + c)`";
                 return Err(super::error(at, message).hint(hint));
             }
-            behind_coalesce = operator == Binary::Coalesce;
+            after_coalesce = operator == Binary::Coalesce;
             self.next();
             if operator.is_order() {
                 left = self.comparisons(left, operator, at)?;
                 continue;
             }
-            let right_first = operator == Binary::Power;
-            let right = self.expression(operator.precedence() + u32::from(!right_first))?;
-            left = self.add(NodeKind::Binary(operator, left, right), at.clone())?;
+            let is_right_associative = operator == Binary::Power;
+            let right =
+                self.expression(operator.precedence() + u32::from(!is_right_associative))?;
+            left = self.add(ExprKind::Binary(operator, left, right), at.clone())?;
             if negated {
-                left = self.add(NodeKind::Unary(Unary::Not, left), at)?;
+                left = self.add(ExprKind::Unary(Unary::Not, left), at)?;
             }
         }
         if precedence == 0 { self.conditional(left) } else { Ok(left) }
     }
 
-    /// The operator at the place, if it binds tight enough; a `not` before it is taken.
+    /// Returns the next operator if its precedence is high enough. Consumes a preceding `not`.
     fn infix(&mut self, precedence: u32) -> Result<Option<(Infix, bool)>, ExprError> {
         if self.token().kind != TokenKind::Operator {
             return Ok(None);
@@ -104,17 +103,17 @@ impl Parser<'_> {
     /// Parses a chain: `a < b < c` is `a < b and b < c`.
     fn comparisons(
         &mut self,
-        mut left: NodeId,
+        mut left: ExprId,
         mut operator: Binary,
         mut at: std::ops::Range<usize>,
-    ) -> Result<NodeId, ExprError> {
+    ) -> Result<ExprId, ExprError> {
         let mut all = None;
         loop {
             let right = self.expression(operator.precedence() + 1)?;
-            let one = self.add(NodeKind::Binary(operator, left, right), at.clone())?;
+            let one = self.add(ExprKind::Binary(operator, left, right), at.clone())?;
             let node = match all {
                 None => one,
-                Some(before) => self.add(NodeKind::Binary(Binary::And, before, one), at)?,
+                Some(before) => self.add(ExprKind::Binary(Binary::And, before, one), at)?,
             };
             all = Some(node);
             left = right;
@@ -133,8 +132,8 @@ impl Parser<'_> {
         }
     }
 
-    /// Parses `? … : …` behind a condition; `a ?: b` is `a ? a : b`.
-    fn conditional(&mut self, mut condition: NodeId) -> Result<NodeId, ExprError> {
+    /// Parses `? … : …` after a condition; `a ?: b` is `a ? a : b`.
+    fn conditional(&mut self, mut condition: ExprId) -> Result<ExprId, ExprError> {
         loop {
             let at = self.range();
             if !self.take_operator("?") {
@@ -148,22 +147,22 @@ impl Parser<'_> {
                 yes
             };
             let no = self.expression(0)?;
-            condition = self.add(NodeKind::Conditional { condition, yes, no }, at)?;
+            condition = self.add(ExprKind::Conditional { condition, yes, no }, at)?;
         }
     }
 
     /// Parses `if … { … } else { … }`.
-    fn conditional_with_braces(&mut self) -> Result<NodeId, ExprError> {
+    fn conditional_with_braces(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         self.next();
         let condition = self.expression(0)?;
         let yes = self.braces()?;
         self.expect_operator("else")?;
         let no = if self.is_operator("if") { self.expression(0)? } else { self.braces()? };
-        self.add(NodeKind::Conditional { condition, yes, no }, at)
+        self.add(ExprKind::Conditional { condition, yes, no }, at)
     }
 
-    fn braces(&mut self) -> Result<NodeId, ExprError> {
+    fn braces(&mut self) -> Result<ExprId, ExprError> {
         self.expect_bracket("{")?;
         let node = self.sequence()?;
         self.expect_bracket("}")?;
@@ -171,7 +170,7 @@ impl Parser<'_> {
     }
 
     /// Parses `let name = value; …`.
-    fn variable(&mut self) -> Result<NodeId, ExprError> {
+    fn variable(&mut self) -> Result<ExprId, ExprError> {
         self.next();
         let (name, at) = self.expect_name()?;
         self.expect_operator("=")?;
@@ -183,6 +182,6 @@ impl Parser<'_> {
         self.locals.push((name, slot, value));
         let body = self.sequence()?;
         self.locals.pop();
-        self.add(NodeKind::Let { name: Key::new(name), slot, value, body, shadows }, at)
+        self.add(ExprKind::Let { name: Key::new(name), slot, value, body, shadows }, at)
     }
 }

@@ -1,4 +1,4 @@
-//! Tokens to a flat tree.
+//! The parser, which builds a flat tree from tokens.
 
 mod call;
 mod collection;
@@ -11,23 +11,23 @@ use std::ops::Range;
 
 use strata_value::{Key, Value};
 
-pub(crate) use node::{Keys, List, Node, NodeId, NodeKind, PREDICATES, Pointer, Predicate, Tree};
+pub(crate) use node::{
+    ExprId, ExprKind, ExprNode, Keys, List, PREDICATES, Pointer, Predicate, Tree,
+};
 pub(crate) use operator::{Binary, Unary};
 
 use crate::lexer::number::{Literal, literal};
 use crate::lexer::{Token, TokenKind, tokens};
 use crate::{ExprError, Names, Stage};
 
-/// How deep an expression may be nested: how many levels its parts have.
+/// The maximum depth of the tree.
 pub(crate) const MAX_DEPTH: u16 = 200;
 
-/// How deep brackets, calls and signs may stand in each other.
+/// The maximum nesting of brackets, calls and unary operators.
 pub(crate) const MAX_NESTING: u16 = 100;
 
-/// How many parts an expression may have.
 pub(crate) const MAX_NODES: usize = 10_000;
 
-/// Parses an expression.
 pub(crate) fn parse(text: &str, names: &Names) -> Result<Tree, ExprError> {
     let mut parser = Parser {
         text,
@@ -41,7 +41,7 @@ pub(crate) fn parse(text: &str, names: &Names) -> Result<Tree, ExprError> {
     };
     let root = parser.sequence()?;
     if parser.token().kind != TokenKind::End {
-        return Err(parser.unexpected("an operator or the end"));
+        return Err(parser.unexpected("an operator or the end of the expression"));
     }
     parser.tree.root = root;
     Ok(parser.tree)
@@ -54,15 +54,15 @@ struct Parser<'t> {
     at: usize,
     depth: u16,
     tree: Tree,
-    /// The variables of `let` that can be seen, with their slots and values.
-    locals: Vec<(&'t str, u32, NodeId)>,
-    /// The predicates around the place, with what they go over.
-    predicates: Vec<(Predicate, NodeId)>,
+    /// The `let` variables in scope, with their slots and values.
+    locals: Vec<(&'t str, u32, ExprId)>,
+    /// The enclosing predicates, with the arrays they iterate over.
+    predicates: Vec<(Predicate, ExprId)>,
 }
 
 impl<'t> Parser<'t> {
     fn token(&self) -> &Token {
-        // The last token, the end, is never passed.
+        // The parser never advances past the final `End` token.
         &self.tokens[self.at]
     }
 
@@ -70,7 +70,6 @@ impl<'t> Parser<'t> {
         self.token().range.clone()
     }
 
-    /// The text of the token.
     fn word(&self) -> &'t str {
         &self.text[self.range()]
     }
@@ -111,7 +110,6 @@ impl<'t> Parser<'t> {
         if self.take_bracket(text) { Ok(()) } else { Err(self.unexpected(&format!("`{text}`"))) }
     }
 
-    /// Takes a name.
     fn expect_name(&mut self) -> Result<(&'t str, Range<usize>), ExprError> {
         if self.token().kind != TokenKind::Identifier {
             return Err(self.unexpected("a name"));
@@ -123,46 +121,48 @@ impl<'t> Parser<'t> {
 
     fn unexpected(&self, expected: &str) -> ExprError {
         let found = match self.token().kind {
-            TokenKind::End => "the expression ends".to_owned(),
-            _ => format!("there is `{}`", self.word()),
+            TokenKind::End => "the end of the expression".to_owned(),
+            _ => format!("`{}`", self.word()),
         };
-        error(self.range(), format!("{found} where {expected} is expected"))
+        error(self.range(), format!("expected {expected}, found {found}"))
     }
 
-    /// Adds a node.
-    fn add(&mut self, kind: NodeKind, at: Range<usize>) -> Result<NodeId, ExprError> {
+    fn add(&mut self, kind: ExprKind, at: Range<usize>) -> Result<ExprId, ExprError> {
         if self.tree.nodes.len() >= MAX_NODES {
-            return Err(error(at, format!("the expression has more than {MAX_NODES} parts")));
+            return Err(error(
+                at,
+                format!("the expression exceeds the limit of {MAX_NODES} nodes"),
+            ));
         }
         let (id, depth) = self.tree.add(kind, at.clone());
         if depth > MAX_DEPTH { Err(Self::too_deep(at, MAX_DEPTH)) } else { Ok(id) }
     }
 
     fn too_deep(at: Range<usize>, limit: u16) -> ExprError {
-        let message = format!("the expression is nested in more than {limit} levels");
-        error(at, message).hint("name its parts: `let part = …; …`")
+        let message = format!("the expression is nested more than {limit} levels deep");
+        error(at, message).hint("split it up with `let part = …; …`")
     }
 
-    fn constant(&mut self, value: Value, at: Range<usize>) -> Result<NodeId, ExprError> {
-        self.add(NodeKind::Constant(value), at)
+    fn constant(&mut self, value: Value, at: Range<usize>) -> Result<ExprId, ExprError> {
+        self.add(ExprKind::Constant(value), at)
     }
 
-    /// Parses what an operator can stand behind.
-    fn primary(&mut self) -> Result<NodeId, ExprError> {
+    /// Parses an operand.
+    fn primary(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         if self.token().kind == TokenKind::Operator {
             if let Some((operator, precedence)) = Unary::of(self.word()) {
                 self.next();
                 let of = self.expression(precedence)?;
-                let node = self.add(NodeKind::Unary(operator, of), at)?;
+                let node = self.add(ExprKind::Unary(operator, of), at)?;
                 return self.postfix(node);
             }
             if let Some(&(predicate, over)) = self.predicates.last()
                 && (self.is_operator("#") || self.is_operator("."))
             {
                 let pointer = self.pointer();
-                let pointer = if predicate.sees(pointer) { pointer } else { Pointer::Unknown };
-                let node = self.add(NodeKind::Pointer { pointer, over }, at)?;
+                let pointer = if predicate.provides(pointer) { pointer } else { Pointer::Unknown };
+                let node = self.add(ExprKind::Pointer { pointer, over }, at)?;
                 return self.postfix(node);
             }
             if self.take_operator("::") {
@@ -179,7 +179,7 @@ impl<'t> Parser<'t> {
         self.secondary()
     }
 
-    /// Takes `#` and a name behind it; a point is left to be a field of the element.
+    /// Consumes `#` and an optional name. A `.` is left to be parsed as field access.
     fn pointer(&mut self) -> Pointer {
         if !self.take_operator("#") || self.token().kind != TokenKind::Identifier {
             return Pointer::Element;
@@ -194,7 +194,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses a literal, a name or a call.
-    fn secondary(&mut self) -> Result<NodeId, ExprError> {
+    fn secondary(&mut self) -> Result<ExprId, ExprError> {
         let at = self.range();
         let node = match self.token().kind.clone() {
             TokenKind::Identifier => {
@@ -208,7 +208,7 @@ impl<'t> Parser<'t> {
                 }
             }
             TokenKind::Number => {
-                let number = literal(self.word()).map_err(|why| error(at.clone(), why))?;
+                let number = literal(self.word()).map_err(|reason| error(at.clone(), reason))?;
                 self.next();
                 let value = match number {
                     Literal::Int(n) => Value::int(n),
@@ -231,19 +231,19 @@ impl<'t> Parser<'t> {
         self.postfix(node)
     }
 
-    /// A name that is not called.
-    fn name(&mut self, name: &'t str, at: Range<usize>) -> Result<NodeId, ExprError> {
+    /// Resolves a name that is not followed by arguments.
+    fn name(&mut self, name: &'t str, at: Range<usize>) -> Result<ExprId, ExprError> {
         let local = self.locals.iter().rev().find(|(known, ..)| *known == name);
         let kind = if let Some(&(_, slot, value)) = local {
-            NodeKind::Local { slot, value }
+            ExprKind::Local { slot, value }
         } else if name == "$env" {
-            NodeKind::Environment
+            ExprKind::Environment
         } else if self.names.has_variable(name) {
-            NodeKind::Variable(Key::new(name))
+            ExprKind::Variable(Key::new(name))
         } else if self.names.has_function(name) || crate::builtins::is_function(name) {
-            NodeKind::FunctionName
+            ExprKind::FunctionName
         } else {
-            NodeKind::Variable(Key::new(name))
+            ExprKind::Variable(Key::new(name))
         };
         self.add(kind, at)
     }

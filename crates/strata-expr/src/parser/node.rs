@@ -1,4 +1,4 @@
-//! The flat program: nodes in the order in which they are complete, children before parents.
+//! The syntax tree, stored as an array in which children precede their parents.
 
 use std::ops::Range;
 
@@ -8,14 +8,12 @@ use super::operator::{Binary, Unary};
 use crate::builtins::Builtin;
 use crate::evaluate::Pattern;
 
-/// The number of a node.
-pub(crate) type NodeId = u32;
+pub(crate) type ExprId = u32;
 
-/// A part of an expression.
 #[derive(Clone, Debug)]
-pub(crate) struct Node {
-    pub(crate) kind: NodeKind,
-    /// Where its own sign stands: the operator, the name, the bracket.
+pub(crate) struct ExprNode {
+    pub(crate) kind: ExprKind,
+    /// The range of the node's own token: its operator, name or bracket.
     pub(crate) at: Range<u32>,
 }
 
@@ -26,67 +24,104 @@ pub(crate) struct List {
     len: u32,
 }
 
-/// What a node is.
 #[derive(Clone, Debug)]
-pub(crate) enum NodeKind {
-    /// A literal, or what is folded to one.
+pub(crate) enum ExprKind {
+    /// A literal or a folded constant.
     Constant(Value),
-    /// A variable of the environment.
     Variable(Key),
-    /// All variables of the environment.
+    /// `$env`
     Environment,
-    /// A name of a function that is not called.
+    /// A function name without a call.
     FunctionName,
-    /// A variable of a `let`: its slot, and the node of its value.
-    Local { slot: u32, value: NodeId },
-    /// An operator.
-    Unary(Unary, NodeId),
-    /// An operator.
-    Binary(Binary, NodeId, NodeId),
-    /// A match against a constant pattern.
-    Match(NodeId, Pattern),
-    /// Where a missing link of `?.` ends.
-    Chain(NodeId),
-    /// A field by a constant name.
-    Field { of: NodeId, name: Key, optional: bool, keys: Keys },
-    /// An element or field by a value.
-    Index { of: NodeId, by: NodeId, optional: bool, keys: Keys },
-    /// A part of a list or string.
-    Slice { of: NodeId, from: Option<NodeId>, to: Option<NodeId> },
-    /// A call of a method of a value.
-    Method { of: NodeId, name: Key, arguments: List, optional: bool },
-    /// A call of a function of the environment.
-    Call { name: Key, arguments: List },
-    /// A call of a function of the language.
-    Builtin { function: &'static Builtin, arguments: List },
-    /// A function with a predicate.
-    Predicate { function: Predicate, over: NodeId, body: Option<NodeId>, extra: Option<NodeId> },
-    /// What a predicate sees.
-    Pointer { pointer: Pointer, over: NodeId },
-    /// A variable for the rest of the expression.
-    Let { name: Key, slot: u32, value: NodeId, body: NodeId, shadows: bool },
-    /// Expressions of which the last counts.
+    /// A reference to a `let` variable.
+    Local {
+        slot: u32,
+        value: ExprId,
+    },
+    Unary(Unary, ExprId),
+    Binary(Binary, ExprId, ExprId),
+    /// `matches` with a precompiled pattern.
+    Match(ExprId, Pattern),
+    /// The extent that `?.` short-circuits.
+    Chain(ExprId),
+    /// `of.name`
+    Field {
+        of: ExprId,
+        name: Key,
+        optional: bool,
+        keys: Keys,
+    },
+    /// `of[by]`
+    Index {
+        of: ExprId,
+        by: ExprId,
+        optional: bool,
+        keys: Keys,
+    },
+    Slice {
+        of: ExprId,
+        from: Option<ExprId>,
+        to: Option<ExprId>,
+    },
+    Method {
+        of: ExprId,
+        name: Key,
+        arguments: List,
+        optional: bool,
+    },
+    /// A call to a function from the environment.
+    Call {
+        name: Key,
+        arguments: List,
+    },
+    Builtin {
+        function: &'static Builtin,
+        arguments: List,
+    },
+    /// A call such as `filter(over, body)` or `reduce(over, body, extra)`.
+    Predicate {
+        function: Predicate,
+        over: ExprId,
+        body: Option<ExprId>,
+        extra: Option<ExprId>,
+    },
+    /// `#`, `#index` or `#acc`.
+    Pointer {
+        pointer: Pointer,
+        over: ExprId,
+    },
+    /// `let name = value; body`
+    Let {
+        name: Key,
+        slot: u32,
+        value: ExprId,
+        body: ExprId,
+        shadows: bool,
+    },
+    /// `a; b; c`
     Sequence(List),
-    /// A condition and two branches.
-    Conditional { condition: NodeId, yes: NodeId, no: NodeId },
-    /// A list.
+    Conditional {
+        condition: ExprId,
+        yes: ExprId,
+        no: ExprId,
+    },
     List(List),
-    /// A map: keys and values in turn.
+    /// Alternating keys and values.
     Map(List),
 }
 
-/// What the keys of a map are, as far as it is known before evaluation.
+/// The static type of a map, as far as it affects lookups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Keys {
-    /// Text; what is missing is null.
+    /// String keys. A missing key yields null.
     Text,
-    /// Anything; what is missing is null.
+    /// Keys of any type. A missing key yields null.
     Any,
-    /// Text, to text; what is missing is `""`.
+    /// String keys and values. A missing key yields `""`.
     TextToText,
 }
 
-/// What a predicate sees.
+/// An implicit variable in a predicate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pointer {
     /// `#`
@@ -99,7 +134,6 @@ pub(crate) enum Pointer {
     Unknown,
 }
 
-/// A function with a predicate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Predicate {
     All,
@@ -119,7 +153,6 @@ pub(crate) enum Predicate {
     Reduce,
 }
 
-/// The names of the functions with a predicate.
 pub(crate) const PREDICATES: [(&str, Predicate); 15] = [
     ("all", Predicate::All),
     ("none", Predicate::None),
@@ -147,7 +180,6 @@ impl Predicate {
         PREDICATES.iter().find(|(_, known)| *known == self).map_or("", |(name, _)| name)
     }
 
-    /// Whether the predicate may be left out.
     pub(super) const fn body_is_optional(self) -> bool {
         matches!(self, Self::Count | Self::Sum)
     }
@@ -157,13 +189,13 @@ impl Predicate {
         matches!(self, Self::SortBy | Self::Reduce)
     }
 
-    /// Whether its predicate must be a truth value.
-    pub(crate) const fn asks(self) -> bool {
+    /// Whether the predicate must return a boolean.
+    pub(crate) const fn requires_bool(self) -> bool {
         !matches!(self, Self::Map | Self::Sum | Self::GroupBy | Self::SortBy | Self::Reduce)
     }
 
-    /// Whether its predicate sees this.
-    pub(super) const fn sees(self, pointer: Pointer) -> bool {
+    /// Whether the predicate may use this variable.
+    pub(super) const fn provides(self, pointer: Pointer) -> bool {
         match pointer {
             Pointer::Element => true,
             Pointer::Index => matches!(self, Self::Map | Self::Reduce),
@@ -173,80 +205,78 @@ impl Predicate {
     }
 }
 
-/// A parsed expression.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Tree {
-    pub(crate) nodes: Vec<Node>,
-    lists: Vec<NodeId>,
-    /// How many levels of nodes are below each node, itself counted.
+    pub(crate) nodes: Vec<ExprNode>,
+    lists: Vec<ExprId>,
+    /// The height of each node's subtree; 1 for a leaf.
     depths: Vec<u16>,
-    pub(crate) root: NodeId,
-    /// How many slots its variables need.
+    pub(crate) root: ExprId,
+    /// The number of slots for `let` variables.
     pub(crate) slots: u32,
 }
 
 impl Tree {
-    pub(crate) fn node(&self, id: NodeId) -> &Node {
+    pub(crate) fn node(&self, id: ExprId) -> &ExprNode {
         &self.nodes[id as usize]
     }
 
-    pub(crate) fn list(&self, list: List) -> &[NodeId] {
+    pub(crate) fn list(&self, list: List) -> &[ExprId] {
         &self.lists[list.start as usize..(list.start + list.len) as usize]
     }
 
-    pub(super) fn add_list(&mut self, ids: &[NodeId]) -> List {
+    pub(super) fn add_list(&mut self, ids: &[ExprId]) -> List {
         let start = self.lists.len() as u32;
         self.lists.extend_from_slice(ids);
         List { start, len: ids.len() as u32 }
     }
 
-    /// Adds a node; gives how deep it is.
-    pub(super) fn add(&mut self, kind: NodeKind, at: Range<usize>) -> (NodeId, u16) {
-        let id = self.nodes.len() as NodeId;
+    /// Adds a node and returns its id and height.
+    pub(super) fn add(&mut self, kind: ExprKind, at: Range<usize>) -> (ExprId, u16) {
+        let id = self.nodes.len() as ExprId;
         let mut below = 0;
         self.children(&kind, |child| below = below.max(self.depths[child as usize]));
-        self.nodes.push(Node { kind, at: at.start as u32..at.end as u32 });
+        self.nodes.push(ExprNode { kind, at: at.start as u32..at.end as u32 });
         self.depths.push(below.saturating_add(1));
         (id, below.saturating_add(1))
     }
 
-    /// Visits the children of a node.
-    pub(crate) fn children(&self, kind: &NodeKind, mut visit: impl FnMut(NodeId)) {
+    pub(crate) fn children(&self, kind: &ExprKind, mut visit: impl FnMut(ExprId)) {
         match kind {
-            NodeKind::Constant(_)
-            | NodeKind::Variable(_)
-            | NodeKind::Environment
-            | NodeKind::FunctionName
-            | NodeKind::Local { .. }
-            | NodeKind::Pointer { .. } => {}
-            NodeKind::Unary(_, of)
-            | NodeKind::Match(of, _)
-            | NodeKind::Chain(of)
-            | NodeKind::Field { of, .. } => visit(*of),
-            NodeKind::Binary(_, a, b)
-            | NodeKind::Index { of: a, by: b, .. }
-            | NodeKind::Let { value: a, body: b, .. } => {
+            ExprKind::Constant(_)
+            | ExprKind::Variable(_)
+            | ExprKind::Environment
+            | ExprKind::FunctionName
+            | ExprKind::Local { .. }
+            | ExprKind::Pointer { .. } => {}
+            ExprKind::Unary(_, of)
+            | ExprKind::Match(of, _)
+            | ExprKind::Chain(of)
+            | ExprKind::Field { of, .. } => visit(*of),
+            ExprKind::Binary(_, a, b)
+            | ExprKind::Index { of: a, by: b, .. }
+            | ExprKind::Let { value: a, body: b, .. } => {
                 visit(*a);
                 visit(*b);
             }
-            NodeKind::Slice { of, from, to } => {
+            ExprKind::Slice { of, from, to } => {
                 visit(*of);
                 from.iter().chain(to).for_each(|id| visit(*id));
             }
-            NodeKind::Method { of, arguments, .. } => {
+            ExprKind::Method { of, arguments, .. } => {
                 visit(*of);
                 self.list(*arguments).iter().for_each(|id| visit(*id));
             }
-            NodeKind::Call { arguments: list, .. }
-            | NodeKind::Builtin { arguments: list, .. }
-            | NodeKind::Sequence(list)
-            | NodeKind::List(list)
-            | NodeKind::Map(list) => self.list(*list).iter().for_each(|id| visit(*id)),
-            NodeKind::Predicate { over, body, extra, .. } => {
+            ExprKind::Call { arguments: list, .. }
+            | ExprKind::Builtin { arguments: list, .. }
+            | ExprKind::Sequence(list)
+            | ExprKind::List(list)
+            | ExprKind::Map(list) => self.list(*list).iter().for_each(|id| visit(*id)),
+            ExprKind::Predicate { over, body, extra, .. } => {
                 visit(*over);
                 body.iter().chain(extra).for_each(|id| visit(*id));
             }
-            NodeKind::Conditional { condition, yes, no } => {
+            ExprKind::Conditional { condition, yes, no } => {
                 visit(*condition);
                 visit(*yes);
                 visit(*no);

@@ -1,6 +1,5 @@
-//! Operators and how tight they bind.
+//! Operators and their precedence.
 
-/// An operator of two operands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Binary {
     Or,
@@ -26,7 +25,6 @@ pub(crate) enum Binary {
     Coalesce,
 }
 
-/// An operator of one operand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unary {
     Not,
@@ -34,12 +32,10 @@ pub(crate) enum Unary {
     Plus,
 }
 
-/// What may stand between two operands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Infix {
     /// The left side becomes the first argument of the call on the right.
     Pipe,
-    /// An operator.
     Binary(Binary),
 }
 
@@ -73,7 +69,7 @@ impl Infix {
         }))
     }
 
-    /// The greater, the tighter.
+    /// Higher values bind more tightly.
     pub(super) const fn precedence(self) -> u32 {
         match self {
             Self::Pipe => 0,
@@ -106,7 +102,7 @@ impl Binary {
         }
     }
 
-    /// Whether it may stand behind `not`, as in `not in`.
+    /// Whether the operator may follow `not`, as in `not in`.
     pub(super) const fn can_be_negated(self) -> bool {
         matches!(
             self,
@@ -114,12 +110,11 @@ impl Binary {
         )
     }
 
-    /// Whether a row of them is a chain, as `1 < x < 3`.
+    /// Whether the operator chains, as in `1 < x < 3`.
     pub(crate) const fn is_order(self) -> bool {
         matches!(self, Self::Less | Self::More | Self::LessOrEqual | Self::MoreOrEqual)
     }
 
-    /// As it is written.
     pub(crate) const fn text(self) -> &'static str {
         match self {
             Self::Or => "or",
@@ -157,7 +152,6 @@ impl Unary {
         })
     }
 
-    /// As it is written.
     pub(crate) const fn text(self) -> &'static str {
         match self {
             Self::Not => "not",

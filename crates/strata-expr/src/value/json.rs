@@ -1,18 +1,18 @@
-//! Values as JSON, as Go writes it.
+//! Serializes values as Go's `encoding/json` does.
 
 use std::fmt::Write as _;
 
 use base64ct::{Base64, Encoding as _};
+use strata_go::json::{Compact, Indented, Layout, write_float, write_string};
 use strata_value::{Kind, Map, Value};
 
 use super::{as_bytes, as_duration, as_location, as_named_number, as_time, layout, string_bytes};
 use crate::evaluate::{Budget, limits};
 
-/// The JSON of a value without marks: keys in order, `<`, `>`, `&`, U+2028 and U+2029 escaped, on one
-/// line or indented by so many blanks.
+/// Serializes an unmarked value as JSON, on one line or indented by `indent` spaces.
 ///
-/// An error, one line, tells of what JSON has not: infinities, keys that are no text, marked values;
-/// and of a value that is too large or nested too deep ([`limits`]).
+/// Sorts keys and escapes `<`, `>`, `&`, U+2028 and U+2029. Returns a one-line error for non-finite
+/// numbers, non-string keys, marked values and values that exceed the [`limits`].
 pub fn json(value: &Value, indent: Option<usize>) -> Result<String, String> {
     json_within(value, indent, &mut Budget::new())
 }
@@ -23,17 +23,24 @@ pub(crate) fn json_within(
     budget: &mut Budget,
 ) -> Result<String, String> {
     if value.depth() > limits::MAX_VALUE_DEPTH {
-        return Err(format!("the value is nested in more than {} levels", limits::MAX_VALUE_DEPTH));
+        return Err(format!(
+            "the value is nested more than {} levels deep",
+            limits::MAX_VALUE_DEPTH
+        ));
     }
-    let mut writer = Writer { out: String::new(), indent, level: 0, counted: 0, budget };
-    writer.value(value)?;
-    Ok(writer.out)
+    let (mut writer, mut out) = (Writer { charged: 0, budget }, String::new());
+    match indent {
+        Some(spaces) => writer.value(value, Indented::by(spaces), &mut out)?,
+        None => writer.value(value, Compact, &mut out)?,
+    }
+    Ok(out)
 }
 
-/// What JSON has for a value of a type that only this language has; none for any other value.
+/// Converts a value of one of Expr's own types to its JSON equivalent. Returns `None` for other
+/// values.
 ///
-/// Durations, months and days of the week are numbers, times strings of RFC 3339, bytes Base64, a time zone an
-/// object without members, as `encoding/json` of Go writes them.
+/// As in Go, durations, months and weekdays become numbers, and times become RFC 3339 strings.
+/// Bytes become base64, and a time zone becomes an empty object.
 pub fn plain(value: &Value) -> Option<Value> {
     Some(if let Some(time) = as_time(value) {
         Value::string(layout::format(layout::RFC3339_NANO, &time))
@@ -49,122 +56,50 @@ pub fn plain(value: &Value) -> Option<Value> {
 }
 
 struct Writer<'b> {
-    out: String,
-    indent: Option<usize>,
-    level: usize,
-    /// So many bytes of the text are counted.
-    counted: usize,
+    /// Bytes of output already charged to the budget.
+    charged: usize,
     budget: &'b mut Budget,
 }
 
 impl Writer<'_> {
-    fn value(&mut self, value: &Value) -> Result<(), String> {
+    fn value(
+        &mut self,
+        value: &Value,
+        layout: impl Layout,
+        out: &mut String,
+    ) -> Result<(), String> {
         self.budget.step()?;
-        self.budget.text(self.out.len() - self.counted)?;
-        self.counted = self.out.len();
-        if let Some(bytes) = string_bytes(value) {
-            self.string(&String::from_utf8_lossy(bytes));
-            return Ok(());
-        }
+        self.budget.text(out.len() - self.charged)?;
+        self.charged = out.len();
         match value.kind() {
-            Kind::Null => self.out.push_str("null"),
-            Kind::Bool(truth) => self.out.push_str(if truth { "true" } else { "false" }),
-            Kind::Int(n) => self.plain(n),
-            Kind::Float(n) => self.float(n)?,
-            Kind::Big(_) => self.out.push_str(&value.number_text().unwrap_or_default()),
+            Kind::Null => out.push_str("null"),
+            Kind::Bool(truth) => out.push_str(if truth { "true" } else { "false" }),
+            Kind::Int(n) => _ = write!(out, "{n}"),
+            Kind::Float(n) => write_float(n, out).map_err(|error| error.to_string())?,
+            Kind::Big(_) => out.push_str(&value.number_text().unwrap_or_default()),
+            Kind::String(text) => write_string(text, out),
             Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => {
-                self.all('[', seq.iter(), ']', Self::value)?;
+                return layout.write_array(seq.iter(), out, |element, out| {
+                    self.value(element, layout.nested(), out)
+                });
             }
             Kind::Map(map) | Kind::Object(map) => {
-                self.all('{', map.sorted().into_iter(), '}', |writer, entry| {
-                    let Some(key) = entry.key.as_str() else {
-                        return Err("JSON has no keys but text".to_owned());
-                    };
-                    writer.string(key);
-                    writer.out.push_str(if writer.indent.is_some() { ": " } else { ":" });
-                    writer.value(&entry.value)
-                })?;
+                return layout.write_object(map.sorted(), out, |entry, out| {
+                    layout.write_key(entry.key.as_str().ok_or("JSON keys must be strings")?, out);
+                    self.value(&entry.value, layout.nested(), out)
+                });
             }
-            Kind::Capsule(_) => self.value(&plain(value).ok_or("JSON has no such value")?)?,
-            // Text is written already.
-            Kind::String(_) => {}
-            Kind::Unknown(_) => return Err("JSON has no values that are not known yet".to_owned()),
-            Kind::Marked(_) => return Err("a marked value is not written".to_owned()),
+            Kind::Capsule(_) => match string_bytes(value) {
+                Some(bytes) => write_string(&String::from_utf8_lossy(bytes), out),
+                None => self.value(
+                    &plain(value).ok_or("JSON cannot represent this value")?,
+                    layout,
+                    out,
+                )?,
+            },
+            Kind::Unknown(_) => return Err("JSON cannot represent an unknown value".to_owned()),
+            Kind::Marked(_) => return Err("cannot write a marked value as JSON".to_owned()),
         }
         Ok(())
-    }
-
-    fn plain(&mut self, shown: impl std::fmt::Display) {
-        let _never_fails = write!(self.out, "{shown}");
-    }
-
-    fn all<T>(
-        &mut self,
-        open: char,
-        items: impl ExactSizeIterator<Item = T>,
-        close: char,
-        mut write: impl FnMut(&mut Self, T) -> Result<(), String>,
-    ) -> Result<(), String> {
-        self.out.push(open);
-        let empty = items.len() == 0;
-        self.level += 1;
-        for (at, item) in items.enumerate() {
-            if at > 0 {
-                self.out.push(',');
-            }
-            self.line();
-            write(self, item)?;
-        }
-        self.level -= 1;
-        if !empty {
-            self.line();
-        }
-        self.out.push(close);
-        Ok(())
-    }
-
-    fn line(&mut self) {
-        if let Some(indent) = self.indent {
-            self.out.push('\n');
-            self.out.extend(std::iter::repeat_n(' ', indent * self.level));
-        }
-    }
-
-    fn float(&mut self, n: f64) -> Result<(), String> {
-        if !n.is_finite() {
-            return Err(format!("JSON has no number {n}"));
-        }
-        if n == 0.0 || (1e-6..1e21).contains(&n.abs()) {
-            self.plain(n);
-            return Ok(());
-        }
-        let scientific = format!("{n:e}");
-        match scientific.split_once('e') {
-            Some((digits, exponent)) if !exponent.starts_with('-') => {
-                self.plain(format_args!("{digits}e+{exponent}"));
-            }
-            _ => self.out.push_str(&scientific),
-        }
-        Ok(())
-    }
-
-    fn string(&mut self, text: &str) {
-        self.out.push('"');
-        for c in text.chars() {
-            match c {
-                '"' => self.out.push_str("\\\""),
-                '\\' => self.out.push_str("\\\\"),
-                '\n' => self.out.push_str("\\n"),
-                '\r' => self.out.push_str("\\r"),
-                '\t' => self.out.push_str("\\t"),
-                '\x08' => self.out.push_str("\\b"),
-                '\x0c' => self.out.push_str("\\f"),
-                '<' | '>' | '&' | '\u{2028}' | '\u{2029}' | '\0'..'\x20' => {
-                    self.plain(format_args!("\\u{:04x}", u32::from(c)));
-                }
-                _ => self.out.push(c),
-            }
-        }
-        self.out.push('"');
     }
 }

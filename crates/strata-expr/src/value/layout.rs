@@ -1,4 +1,5 @@
-//! Times as text by an example: the layout shows how Monday, 2 January 2006, 15:04:05 looks.
+//! Go's [time layouts](https://pkg.go.dev/time#Layout), which describe a format by showing the time
+//! Monday, January 2, 2006, 15:04:05.
 
 mod format;
 mod parse;
@@ -6,20 +7,18 @@ mod parse;
 pub(crate) use format::format;
 pub(crate) use parse::parse;
 
-/// The layout of the internet.
 pub(crate) const RFC3339: &str = "2006-01-02T15:04:05Z07:00";
-/// The same with the fraction of a second.
 pub(crate) const RFC3339_NANO: &str = "2006-01-02T15:04:05.999999999Z07:00";
-/// How a time is shown.
-pub(crate) const SHOWN: &str = "2006-01-02 15:04:05.999999999 -0700 MST";
+/// The layout of `Time.String`.
+pub(crate) const DEFAULT: &str = "2006-01-02 15:04:05.999999999 -0700 MST";
 
-/// A part of a layout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Item<'l> {
     Text(&'l str),
     LongMonth,
     ShortMonth,
-    /// With so many digits at least; `true` where blanks fill them.
+    /// In this and the following variants, `usize` is the minimum width and `true` pads with
+    /// spaces.
     Month(usize),
     Day(usize, bool),
     DayOfYear(bool),
@@ -31,16 +30,16 @@ enum Item<'l> {
     Hour12(usize),
     Minute(usize),
     Second(usize),
-    /// Half of the day, in capitals or not.
-    Half(bool),
+    /// `true` for upper case.
+    AmPm(bool),
     ZoneName,
-    /// The offset: `Z` for none, with colons, and how many parts.
+    /// The UTC offset. `z` writes zero as `Z`; `parts` counts hours, minutes and seconds.
     Offset {
         z: bool,
         colons: bool,
         parts: usize,
     },
-    /// The fraction of a second: so many digits, trimmed or not, behind this sign.
+    /// Fractional seconds after the separator `sign`. `trimmed` drops trailing zeros.
     Fraction {
         digits: usize,
         trimmed: bool,
@@ -48,7 +47,7 @@ enum Item<'l> {
     },
 }
 
-/// What may stand in a layout, longer ones before those that they begin with.
+/// Layout elements. Each comes before any element that is a prefix of it.
 const ITEMS: &[(&str, Item<'static>)] = &[
     ("January", Item::LongMonth),
     ("Jan", Item::ShortMonth),
@@ -71,8 +70,8 @@ const ITEMS: &[(&str, Item<'static>)] = &[
     ("3", Item::Hour12(1)),
     ("4", Item::Minute(1)),
     ("5", Item::Second(1)),
-    ("PM", Item::Half(true)),
-    ("pm", Item::Half(false)),
+    ("PM", Item::AmPm(true)),
+    ("pm", Item::AmPm(false)),
     ("-07:00:00", Item::Offset { z: false, colons: true, parts: 3 }),
     ("-070000", Item::Offset { z: false, colons: false, parts: 3 }),
     ("-07:00", Item::Offset { z: false, colons: true, parts: 2 }),
@@ -85,7 +84,6 @@ const ITEMS: &[(&str, Item<'static>)] = &[
     ("Z07", Item::Offset { z: true, colons: false, parts: 1 }),
 ];
 
-/// The parts of a layout.
 fn items(layout: &str) -> Vec<Item<'_>> {
     let mut items = Vec::new();
     let mut start = 0;
@@ -110,28 +108,28 @@ fn items(layout: &str) -> Vec<Item<'_>> {
     items
 }
 
-/// The item at the beginning of a text, and how long it is.
+/// Returns the item at the start of `rest` and its length.
 fn item(rest: &str) -> Option<(Item<'_>, usize)> {
     if let Some(fraction) = fraction(rest) {
         return Some(fraction);
     }
-    // `_2006` is a blank sign and a year.
+    // `_2006` is a literal underscore followed by the year.
     if rest.starts_with("_2006") {
         return None;
     }
     let (text, item) = ITEMS.iter().find(|(text, _)| rest.starts_with(text))?;
-    // `Janet` is no month.
+    // `Janet` is not a month.
     let short = matches!(item, Item::ShortMonth | Item::ShortWeekday);
-    let goes_on = rest[text.len()..].starts_with(|c: char| c.is_ascii_lowercase());
-    if short && goes_on { None } else { Some((*item, text.len())) }
+    let continues = rest[text.len()..].starts_with(|c: char| c.is_ascii_lowercase());
+    if short && continues { None } else { Some((*item, text.len())) }
 }
 
-/// A point or comma with zeros or nines behind it, and no other digit.
+/// Matches `.` or `,` followed by only zeros or only nines.
 fn fraction(rest: &str) -> Option<(Item<'_>, usize)> {
     let sign = rest.chars().next().filter(|c| matches!(c, '.' | ','))?;
     let digit = rest[1..].chars().next().filter(|c| matches!(c, '0' | '9'))?;
     let digits = rest[1..].chars().take_while(|c| *c == digit).count();
-    let goes_on = rest[1 + digits..].starts_with(|c: char| c.is_ascii_digit());
+    let continues = rest[1 + digits..].starts_with(|c: char| c.is_ascii_digit());
     let item = Item::Fraction { digits, trimmed: digit == '9', sign };
-    (!goes_on).then_some((item, 1 + digits))
+    (!continues).then_some((item, 1 + digits))
 }

@@ -10,8 +10,7 @@ use super::{
     duration_text, layout, location, named_number, named_number_text, time,
 };
 
-/// The methods of times.
-const OF_TIME: [&str; 27] = [
+const TIME_METHODS: [&str; 27] = [
     "Year",
     "Month",
     "Day",
@@ -41,8 +40,7 @@ const OF_TIME: [&str; 27] = [
     "Round",
 ];
 
-/// The methods of durations.
-const OF_DURATION: [&str; 10] = [
+const DURATION_METHODS: [&str; 10] = [
     "Hours",
     "Minutes",
     "Seconds",
@@ -55,12 +53,11 @@ const OF_DURATION: [&str; 10] = [
     "Abs",
 ];
 
-/// The names of the methods of a value.
 pub(crate) fn names(of: &Value) -> &'static [&'static str] {
     if as_time(of).is_some() {
-        &OF_TIME
+        &TIME_METHODS
     } else if as_duration(of).is_some() {
-        &OF_DURATION
+        &DURATION_METHODS
     } else if as_named_number(of).is_some() || as_location(of).is_some() {
         &["String"]
     } else {
@@ -68,11 +65,11 @@ pub(crate) fn names(of: &Value) -> &'static [&'static str] {
     }
 }
 
-/// The type of what a method of a type gives; `None` if the type does not have it.
+/// Returns a method's result type, or `None` if the type has no such method.
 pub(crate) fn result(of: &Type, name: &str) -> Option<Type> {
     let names: &[&str] = match of {
-        Type::Time => &OF_TIME,
-        Type::Duration => &OF_DURATION,
+        Type::Time => &TIME_METHODS,
+        Type::Duration => &DURATION_METHODS,
         Type::Named(_) | Type::Location => &["String"],
         _ => &[],
     };
@@ -92,26 +89,26 @@ pub(crate) fn result(of: &Type, name: &str) -> Option<Type> {
     })
 }
 
-/// Calls a method; `None` if the value does not have it. An error is one line.
+/// Returns `None` if the value has no such method.
 pub(crate) fn call(of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
     if !names(of).contains(&name) {
         return None;
     }
     let result = if let Some(of) = as_time(of) {
-        of_time(&of, name, arguments)
+        time_method(&of, name, arguments)
     } else if let Some(of) = as_duration(of) {
-        of_duration(of, name, arguments)
+        duration_method(of, name, arguments)
     } else if let Some((kind, number)) = as_named_number(of) {
         arguments.is_empty().then(|| Value::string(named_number_text(kind, number)))
     } else {
         let name = as_location(of).unwrap_or_default();
         arguments.is_empty().then(|| Value::string(name))
     };
-    Some(result.ok_or_else(|| format!("the method `{name}` does not take these arguments")))
+    Some(result.ok_or_else(|| format!("invalid arguments for the method `{name}`")))
 }
 
-/// `None` where the arguments do not fit.
-fn of_time(of: &Time, name: &str, arguments: &[Value]) -> Option<Value> {
+/// Returns `None` if the arguments are invalid.
+fn time_method(of: &Time, name: &str, arguments: &[Value]) -> Option<Value> {
     let int = |n: i64| Some(Value::int(n));
     Some(match (name, arguments) {
         ("Format", [layout]) => Value::string(layout::format(layout.as_str()?, of)),
@@ -124,19 +121,19 @@ fn of_time(of: &Time, name: &str, arguments: &[Value]) -> Option<Value> {
         ("After", [other]) => Value::bool(of.cmp_instant(&as_time(other)?).is_gt()),
         ("Equal", [other]) => Value::bool(of.cmp_instant(&as_time(other)?).is_eq()),
         ("Compare", [other]) => Value::int(of.cmp_instant(&as_time(other)?) as i64),
-        ("In", [zone]) => time(&of.in_zone(Zone::of_name(as_location(zone)?).ok()?)),
+        ("In", [zone]) => time(&of.in_zone(Zone::from_name(as_location(zone)?).ok()?)),
         ("Truncate", [to]) => {
             let to = as_duration(to)?;
             time(&if to <= 0 { of.clone() } else { of.plus(-of.remainder(to)) })
         }
         ("Round", [to]) => {
             let to = as_duration(to)?;
-            let behind = of.remainder(to);
-            let up = behind >= to - behind;
+            let remainder = of.remainder(to);
+            let up = remainder >= to - remainder;
             time(&if to <= 0 {
                 of.clone()
             } else {
-                of.plus(if up { to - behind } else { -behind })
+                of.plus(if up { to - remainder } else { -remainder })
             })
         }
         (_, []) => {
@@ -152,10 +149,10 @@ fn of_time(of: &Time, name: &str, arguments: &[Value]) -> Option<Value> {
                 "Weekday" => Some(named_number(WEEKDAY, civil.weekday())),
                 "YearDay" => int(civil.day_of_year()),
                 "Unix" => int(of.seconds),
-                "UnixMilli" => int(millis(of, 1_000)),
-                "UnixMicro" => int(millis(of, 1_000_000)),
+                "UnixMilli" => int(unix_time(of, 1_000)),
+                "UnixMicro" => int(unix_time(of, 1_000_000)),
                 "UnixNano" => int(of.unix_nanoseconds()),
-                "String" => Some(Value::string(layout::format(layout::SHOWN, of))),
+                "String" => Some(Value::string(layout::format(layout::DEFAULT, of))),
                 "IsZero" => Some(Value::bool(of.is_zero())),
                 "UTC" => Some(time(&of.in_zone(Zone::Utc))),
                 _ => None,
@@ -165,13 +162,13 @@ fn of_time(of: &Time, name: &str, arguments: &[Value]) -> Option<Value> {
     })
 }
 
-/// So many parts of a second since the beginning of 1970.
-fn millis(of: &Time, per_second: i64) -> i64 {
+/// Returns Unix time in units of `1 / per_second` seconds.
+fn unix_time(of: &Time, per_second: i64) -> i64 {
     let part = i64::from(of.nanos) / (1_000_000_000 / per_second);
     of.seconds.wrapping_mul(per_second).wrapping_add(part)
 }
 
-fn of_duration(of: i64, name: &str, arguments: &[Value]) -> Option<Value> {
+fn duration_method(of: i64, name: &str, arguments: &[Value]) -> Option<Value> {
     #[expect(clippy::cast_precision_loss, reason = "the fraction of a unit is a float")]
     let float =
         |unit: i64| Some(Value::float((of / unit) as f64 + (of % unit) as f64 / unit as f64));
@@ -196,7 +193,7 @@ fn of_duration(of: i64, name: &str, arguments: &[Value]) -> Option<Value> {
     }
 }
 
-/// Rounded to a multiple, halves away from zero, as far as it fits.
+/// Rounds to a multiple of `to`, with ties away from zero. Saturates on overflow.
 fn rounded(of: i64, to: i64) -> i64 {
     let rest = of % to;
     let half = rest.unsigned_abs().saturating_mul(2) >= to.unsigned_abs();
@@ -207,15 +204,13 @@ fn rounded(of: i64, to: i64) -> i64 {
     }
 }
 
-/// The time zone of a name as a value; an error is one line.
 pub(crate) fn zone(name: &str) -> Result<Value, String> {
-    Zone::of_name(name).map(|zone| location(zone.name()))
+    Zone::from_name(name).map(|zone| location(zone.name()))
 }
 
-/// The zone that an unmarked value is.
 pub(crate) fn as_zone(value: &Value) -> Option<Zone> {
     match value.kind() {
-        Kind::Capsule(_) => Zone::of_name(as_location(value)?).ok(),
+        Kind::Capsule(_) => Zone::from_name(as_location(value)?).ok(),
         _ => None,
     }
 }

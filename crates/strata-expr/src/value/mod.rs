@@ -1,4 +1,4 @@
-//! Values of the types that only this language has, as capsules.
+//! Expr's own value types, represented as capsules.
 //!
 //! | type | capsule | data |
 //! | --- | --- | --- |
@@ -6,14 +6,12 @@
 //! | duration | `duration` | nanoseconds in decimal |
 //! | time zone | `location` | its name |
 //! | bytes | `bytes` | the bytes |
-//! | text that is not UTF-8 | `text` | the bytes |
+//! | string that is not UTF-8 | `text` | the bytes |
 //! | month, day of the week | `time.Month`, `time.Weekday` | the number in decimal |
 
-mod calendar;
 mod json;
 pub(crate) mod layout;
 pub(crate) mod methods;
-mod span;
 mod text;
 mod time;
 mod zone;
@@ -21,7 +19,6 @@ mod zone;
 pub(crate) use json::json_within;
 pub use json::{json, plain};
 pub(crate) use methods::{as_zone, zone};
-pub(crate) use span::parse as parse_duration;
 pub(crate) use time::{Time, as_time, time};
 pub(crate) use zone::Zone;
 
@@ -39,19 +36,19 @@ pub const DURATION: &str = "duration";
 pub const LOCATION: &str = "location";
 /// The type name of bytes.
 pub const BYTES: &str = "bytes";
-/// The type name of text that is not UTF-8.
+/// The type name of strings that are not valid UTF-8.
 pub const RAW_TEXT: &str = "text";
 /// The type name of months.
 pub const MONTH: &str = "time.Month";
-/// The type name of days of the week, of which 0 is Sunday.
+/// The type name of weekdays. Sunday is 0.
 pub const WEEKDAY: &str = "time.Weekday";
 
-/// A value of bytes.
+/// Creates a byte string.
 pub fn bytes(bytes: impl Into<Box<[u8]>>) -> Value {
     Value::capsule(Capsule { type_name: BYTES, data: CapsuleData::Bytes(bytes.into()) })
 }
 
-/// The bytes of an unmarked value of bytes.
+/// Returns the content of an unmarked byte string.
 pub fn as_bytes(value: &Value) -> Option<&[u8]> {
     data(value, BYTES).and_then(|data| match data {
         CapsuleData::Bytes(bytes) => Some(&**bytes),
@@ -59,7 +56,7 @@ pub fn as_bytes(value: &Value) -> Option<&[u8]> {
     })
 }
 
-/// A string of any bytes: text where they are UTF-8, else a capsule of raw text.
+/// Creates a string, or a [`RAW_TEXT`] capsule if the bytes are not valid UTF-8.
 pub fn string_of_bytes(bytes: Vec<u8>) -> Value {
     match String::from_utf8(bytes) {
         Ok(text) => Value::string(text),
@@ -70,7 +67,7 @@ pub fn string_of_bytes(bytes: Vec<u8>) -> Value {
     }
 }
 
-/// The bytes of an unmarked string, UTF-8 or not.
+/// Returns the bytes of an unmarked string, whether or not it is valid UTF-8.
 pub fn string_bytes(value: &Value) -> Option<&[u8]> {
     match value.kind() {
         Kind::String(text) => Some(text.as_bytes()),
@@ -81,42 +78,42 @@ pub fn string_bytes(value: &Value) -> Option<&[u8]> {
     }
 }
 
-/// A duration of so many nanoseconds.
+/// Creates a duration.
 pub fn duration(nanoseconds: i64) -> Value {
     text_capsule(DURATION, nanoseconds.to_string())
 }
 
-/// The nanoseconds of an unmarked duration.
+/// Returns an unmarked duration in nanoseconds.
 pub fn as_duration(value: &Value) -> Option<i64> {
     text_of(value, DURATION)?.parse().ok()
 }
 
-/// A time zone by its name, which is not looked up.
+/// Creates a time zone without checking that it exists.
 pub fn location(name: &str) -> Value {
     text_capsule(LOCATION, name.to_owned())
 }
 
-/// The name of an unmarked time zone.
+/// Returns the name of an unmarked time zone.
 pub fn as_location(value: &Value) -> Option<&str> {
     text_of(value, LOCATION)
 }
 
-/// A time by its text, as the table of this module has it; the text is taken as it is.
+/// Creates a time from its [capsule data](self), without validating it.
 pub fn time_of_text(text: &str) -> Value {
     text_capsule(TIME, text.to_owned())
 }
 
-/// The text of an unmarked time, as the table of this module has it.
+/// Returns the [capsule data](self) of an unmarked time.
 pub fn as_time_text(value: &Value) -> Option<&str> {
     text_of(value, TIME)
 }
 
-/// A month (1 to 12) or a day of the week (0 is Sunday), by the name of its type.
+/// Creates a [`MONTH`] (1 to 12) or a [`WEEKDAY`] (Sunday is 0).
 pub fn named_number(type_name: &'static str, number: i64) -> Value {
     text_capsule(type_name, number.to_string())
 }
 
-/// The type and the number of an unmarked named number.
+/// Returns the type name and number of an unmarked month or weekday.
 pub fn as_named_number(value: &Value) -> Option<(&'static str, i64)> {
     let Kind::Capsule(capsule) = value.kind() else { return None };
     let name = capsule.type_name;

@@ -3,38 +3,34 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
+use strata_go::calendar::Date;
 use strata_value::Value;
 
-use super::calendar::Civil;
 use super::zone::Zone;
 use super::{as_time_text, layout, time_of_text};
 
-/// A point in time, and the zone in which it is told.
+/// An instant and the time zone used to display it.
 #[derive(Clone, Debug)]
 pub(crate) struct Time {
-    /// Seconds since the beginning of 1970.
+    /// Seconds since the Unix epoch.
     pub(crate) seconds: i64,
-    /// Nanoseconds behind them.
     pub(crate) nanos: u32,
     pub(crate) zone: Zone,
 }
 
-/// The layout of the internet, with the seconds of the offset.
 const RFC3339_WITH_SECONDS: &str = "2006-01-02T15:04:05.999999999Z07:00:00";
 
 const SECOND: i64 = 1_000_000_000;
 
-/// The beginning of the year 1, in seconds since 1970.
+/// January 1 of the year 1, in Unix seconds.
 const YEAR_ONE: i64 = -62_135_596_800;
 
-/// An unmarked value as a time.
 pub(crate) fn as_time(value: &Value) -> Option<Time> {
     as_time_text(value).and_then(Time::of_text)
 }
 
-/// A time as a value.
 pub(crate) fn time(time: &Time) -> Value {
-    // Offsets of long ago have seconds.
+    // Some historical offsets are not whole minutes.
     let seconds = time.zone.at(time.seconds).0 % 60 != 0;
     let layout = if seconds { RFC3339_WITH_SECONDS } else { layout::RFC3339_NANO };
     let mut text = layout::format(layout, time);
@@ -45,7 +41,7 @@ pub(crate) fn time(time: &Time) -> Value {
 }
 
 impl Time {
-    /// The time of its text as the table of [`value`](crate::value) has it.
+    /// Parses the [capsule data](crate::value) of a time.
     pub(crate) fn of_text(text: &str) -> Option<Self> {
         let (text, zone) = match text.strip_suffix(']').and_then(|text| text.split_once('[')) {
             Some((text, zone)) => (text, Some(zone)),
@@ -57,26 +53,25 @@ impl Time {
         if let Some(name) = zone {
             let (offset, _) = time.zone.at(time.seconds);
             time.zone =
-                Zone::of_name(name).unwrap_or_else(|_| Zone::Fixed(offset, name.to_owned()));
+                Zone::from_name(name).unwrap_or_else(|_| Zone::Fixed(offset, name.to_owned()));
         }
         Some(time)
     }
 
-    /// The time so many nanoseconds since the beginning of 1970, in universal time.
-    pub(crate) fn of_nanoseconds(nanoseconds: i128) -> Self {
+    /// Converts nanoseconds since the Unix epoch to a UTC time.
+    pub(crate) fn from_nanoseconds(nanoseconds: i128) -> Self {
         let seconds = nanoseconds.div_euclid(i128::from(SECOND));
         let seconds = i64::try_from(seconds).unwrap_or(i64::MAX / SECOND);
         let nanos = nanoseconds.rem_euclid(i128::from(SECOND)) as u32;
         Self { seconds, nanos, zone: Zone::Utc }
     }
 
-    /// The date and time that clocks of its zone show.
+    /// Returns the local date and time.
     pub(crate) fn civil(&self) -> Civil {
         let (offset, _) = self.zone.at(self.seconds);
-        Civil::of_seconds(self.seconds.saturating_add(i64::from(offset)))
+        Civil::from_seconds(self.seconds.saturating_add(i64::from(offset)))
     }
 
-    /// The same instant told in another zone.
     pub(crate) fn in_zone(&self, zone: Zone) -> Self {
         Self { zone, ..*self }
     }
@@ -85,7 +80,6 @@ impl Time {
         (self.seconds, self.nanos).cmp(&(other.seconds, other.nanos))
     }
 
-    /// So many nanoseconds later.
     pub(crate) fn plus(&self, nanoseconds: i64) -> Self {
         let nanos = i64::from(self.nanos) + nanoseconds.rem_euclid(SECOND);
         let seconds = self.seconds.saturating_add(nanoseconds.div_euclid(SECOND));
@@ -94,7 +88,7 @@ impl Time {
         Self { seconds, nanos, zone: self.zone.clone() }
     }
 
-    /// The nanoseconds since another time, as far as they fit.
+    /// Returns the difference in nanoseconds, saturating on overflow.
     pub(crate) fn since(&self, other: &Self) -> i64 {
         let nanos =
             |time: &Self| i128::from(time.seconds) * i128::from(SECOND) + i128::from(time.nanos);
@@ -102,9 +96,9 @@ impl Time {
         between.clamp(i128::from(i64::MIN), i128::from(i64::MAX)) as i64
     }
 
-    /// So many years, months and days later, at the same time of day.
+    /// Keeps the local time of day.
     pub(crate) fn plus_date(&self, years: i64, months: i64, days: i64) -> Self {
-        // A thousand million years are as good as any number.
+        // Clamp to avoid overflow.
         let near = |n: i64| n.clamp(-1_000_000_000, 1_000_000_000);
         let civil = self.civil();
         let moved = Civil {
@@ -117,20 +111,71 @@ impl Time {
         Self { seconds, nanos: self.nanos, zone: self.zone.clone() }
     }
 
-    /// Whether it is the beginning of the year 1, which stands for no time.
+    /// Whether this is Go's zero time, which means "unset".
     pub(crate) const fn is_zero(&self) -> bool {
         self.seconds == YEAR_ONE && self.nanos == 0
     }
 
-    /// The nanoseconds behind the last multiple of a duration since the year 1.
+    /// Returns the nanoseconds since the zero time, modulo `of`.
     pub(crate) fn remainder(&self, of: i64) -> i64 {
         let since = i128::from(self.seconds.saturating_sub(YEAR_ONE)) * i128::from(SECOND)
             + i128::from(self.nanos);
         since.rem_euclid(i128::from(of.max(1))) as i64
     }
 
-    /// Nanoseconds since the beginning of 1970, as far as they fit.
+    /// Wraps on overflow.
     pub(crate) fn unix_nanoseconds(&self) -> i64 {
         self.seconds.wrapping_mul(SECOND).wrapping_add(i64::from(self.nanos))
+    }
+}
+
+/// A date and time without a time zone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Civil {
+    pub(crate) year: i64,
+    pub(crate) month: i64,
+    pub(crate) day: i64,
+    pub(crate) hour: i64,
+    pub(crate) minute: i64,
+    pub(crate) second: i64,
+}
+
+const DAY: i64 = 86_400;
+
+impl Civil {
+    /// Converts seconds since the Unix epoch.
+    pub(crate) const fn from_seconds(seconds: i64) -> Self {
+        let of_day = seconds.rem_euclid(DAY);
+        let Date { year, month, day } = Date::of_days(seconds.div_euclid(DAY));
+        Self {
+            year,
+            month,
+            day,
+            hour: of_day / 3600,
+            minute: of_day / 60 % 60,
+            second: of_day % 60,
+        }
+    }
+
+    /// Returns seconds since the Unix epoch. Out-of-range months and days carry over.
+    pub(crate) const fn seconds(&self) -> i64 {
+        let months = self.month.saturating_sub(1);
+        let year = self.year.saturating_add(months.div_euclid(12));
+        let days = Date { year, month: months.rem_euclid(12) + 1, day: self.day }.days();
+        days.saturating_mul(DAY).saturating_add(self.hour * 3600 + self.minute * 60 + self.second)
+    }
+
+    /// January 1 is day 1.
+    pub(crate) const fn day_of_year(&self) -> i64 {
+        self.date().days() - Date { month: 1, day: 1, ..self.date() }.days() + 1
+    }
+
+    /// Sunday is 0.
+    pub(crate) const fn weekday(&self) -> i64 {
+        self.date().weekday()
+    }
+
+    const fn date(&self) -> Date {
+        Date { year: self.year, month: self.month, day: self.day }
     }
 }

@@ -5,14 +5,12 @@ use std::sync::OnceLock;
 use jiff::Timestamp;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 
-/// Where a time is told.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Zone {
-    /// Universal time.
     Utc,
-    /// So many seconds east of it, maybe with a name.
+    /// Seconds east of UTC, and a name that may be empty.
     Fixed(i32, String),
-    /// A zone of the table of the world's zones.
+    /// A zone from the IANA database.
     Named(String),
 }
 
@@ -22,21 +20,19 @@ fn table() -> &'static TimeZoneDatabase {
 }
 
 fn entry(name: &str) -> Option<TimeZone> {
-    // The table takes any case, the language does not.
+    // The database ignores case, but Expr does not.
     table().get(name).ok().filter(|zone| zone.iana_name() == Some(name))
 }
 
 impl Zone {
-    /// The zone of a name; an error is one line.
-    pub(crate) fn of_name(name: &str) -> Result<Self, String> {
+    pub(crate) fn from_name(name: &str) -> Result<Self, String> {
         match name {
             "" | "UTC" => Ok(Self::Utc),
             _ if entry(name).is_some() => Ok(Self::Named(name.to_owned())),
-            _ => Err(format!("the time zone \"{name}\" is unknown")),
+            _ => Err(format!("unknown time zone \"{name}\"")),
         }
     }
 
-    /// Its name.
     pub(crate) fn name(&self) -> &str {
         match self {
             Self::Utc => "UTC",
@@ -44,7 +40,7 @@ impl Zone {
         }
     }
 
-    /// The seconds east of universal time at an instant, and what it is called then.
+    /// Returns the offset in seconds east of UTC, and its abbreviation, at a Unix time.
     pub(crate) fn at(&self, seconds: i64) -> (i32, String) {
         match self {
             Self::Utc => (0, "UTC".to_owned()),
@@ -62,7 +58,7 @@ impl Zone {
         }
     }
 
-    /// The instant at which clocks of the zone show so many seconds after the beginning of 1970.
+    /// Converts local seconds since 1970 to Unix time.
     pub(crate) fn instant(&self, shown: i64) -> i64 {
         let first = i64::from(self.at(shown).0);
         let offset = i64::from(self.at(shown.saturating_sub(first)).0);

@@ -1,4 +1,4 @@
-//! Expressions as people write them.
+//! Typical expressions and their errors.
 
 use strata_expr::{Names, Signature, Stage, Type, compile};
 use strata_value::{Map, Value, json};
@@ -10,7 +10,7 @@ fn is(text: &str, expected: &str) {
     assert_eq!(evaluated(text, &facts()), json::parse(expected).expect("JSON"), "{text}");
 }
 
-/// The message and the hint of the error, and what it points at.
+/// Checks the error's stage, its message or hint, and the source it points to.
 #[track_caller]
 fn fails(text: &str, stage: Stage, message: &str, at: &str) {
     let error = evaluate(text, &facts()).expect_err(text);
@@ -39,36 +39,36 @@ fn facts_choose_values() {
 }
 
 #[test]
-fn a_mistake_in_the_text_is_found_where_it_is() {
-    fails("Facts.a +", Stage::Syntax, "the expression ends where a value is expected", "");
-    fails("filter(x, # > 1", Stage::Syntax, "`)` is expected", "");
-    fails("'abc", Stage::Syntax, "no ' ends it", "'abc");
-    fails("a ?? b + 1", Stage::Syntax, "put parentheses", "+");
-    fails("9223372036854775808", Stage::Syntax, "no integer", "9223372036854775808");
+fn syntax_errors_have_locations() {
+    fails("Facts.a +", Stage::Syntax, "expected a value, found the end of the expression", "");
+    fails("filter(x, # > 1", Stage::Syntax, "expected `)`", "");
+    fails("'abc", Stage::Syntax, "missing closing '", "'abc");
+    fails("a ?? b + 1", Stage::Syntax, "write `(a ?? b) + c`", "+");
+    fails("9223372036854775808", Stage::Syntax, "not an integer", "9223372036854775808");
     fails("'\\q'", Stage::Syntax, "escape", "'\\q'");
 }
 
 #[test]
-fn a_mistake_in_types_is_found_before_evaluation() {
-    fails("false and 'a' + 1 == 2", Stage::Type, "`+` does not take string and int", "+");
-    fails("1 == '1'", Stage::Type, "does not take int and string", "==");
+fn type_errors_precede_evaluation() {
+    fails("false and 'a' + 1 == 2", Stage::Type, "cannot apply `+` to string and int", "+");
+    fails("1 == '1'", Stage::Type, "to int and string", "==");
     fails("upper(1)", Stage::Type, "`upper` takes (string), not (int)", "upper");
     fails("'a' in 'abc'", Stage::Type, "contains", "in");
     fails("x matches '('", Stage::Type, "regular expression", "'('");
-    fails("7 % 0", Stage::Type, "remainder by zero", "%");
+    fails("7 % 0", Stage::Type, "modulo by zero", "%");
     fails("let len = 1; len", Stage::Type, "choose another name", "len");
     fails("map([1], #acc)", Stage::Type, "`#index`", "#");
 }
 
 #[test]
-fn a_mistake_in_values_says_what_was_found() {
+fn runtime_errors_describe_the_value() {
     fails("Facts.nope.deeper", Stage::Runtime, "?.deeper", "deeper");
     fails("Facts.roles[9]", Stage::Runtime, "the length is 2", "[");
-    fails("Facts.hostname > 3", Stage::Runtime, "`>` does not take string and int", ">");
+    fails("Facts.hostname > 3", Stage::Runtime, "cannot apply `>` to string and int", ">");
     fails("uper('a')", Stage::Runtime, "did you mean `upper`?", "uper");
     fails("Facts.cpus ? 1 : 2", Stage::Runtime, "true or false, not int", "cpus");
-    fails("duration('1d')", Stage::Runtime, "\"1d\" is no duration", "duration");
-    fails("now()", Stage::Runtime, "the time is not known", "now");
+    fails("duration('1d')", Stage::Runtime, "\"1d\" is not a valid duration", "duration");
+    fails("now()", Stage::Runtime, "the current time is not available", "now");
 }
 
 #[test]
@@ -91,10 +91,10 @@ fn names_are_known_before_evaluation() {
     };
     assert!(error("true ? 1 : facts.a").contains("did you mean `Facts`?"));
     assert!(error("lokup('a')").contains("did you mean `lookup`?"));
-    assert!(error("lookup(1)").contains("argument 1 of `lookup` is string, not int"));
+    assert!(error("lookup(1)").contains("argument 1 of `lookup` must be string, not int"));
     assert!(error("lookup()").contains("1 to 2 arguments"));
     assert!(error("Environ.PORT + 1").contains("string and int"));
-    assert!(error("Facts()").contains("no function"));
+    assert!(error("Facts()").contains("not a function"));
     let program = compile("Environ.NOPE", &names).expect("a program");
     let environ = [("Environ".into(), Value::map(Map::default()))].into_iter().collect::<Map>();
     assert_eq!(program.evaluate(&environ), Ok(Value::string("")));
@@ -102,7 +102,7 @@ fn names_are_known_before_evaluation() {
 }
 
 #[test]
-fn times_are_told_in_their_zones() {
+fn times_use_their_zones() {
     let text = |expression: &str| evaluated(expression, &facts()).as_str().map(str::to_owned);
     let zurich = r"date('2024-07-01 12:00:00', '2006-01-02 15:04:05', 'Europe/Zurich')";
     assert_eq!(

@@ -1,9 +1,9 @@
-//! Laws of all texts and of all values.
+//! Property tests, shared with the `expr` fuzz target.
 
 use strata_expr::{Names, compile};
 use strata_value::{Map, json};
 
-/// Any text compiles and evaluates, or gives an error that points into it; twice the same.
+/// Any input evaluates deterministically or fails with a range inside the input.
 pub(crate) fn any_text_ends(text: &str, variables: &Map) {
     let program = match compile(text, &Names::open()) {
         Ok(program) => program,
@@ -19,7 +19,7 @@ pub(crate) fn any_text_ends(text: &str, variables: &Map) {
         assert!(is_one_line(&error.message), "{error:?}");
     }
     assert_eq!(once, program.evaluate(variables), "{text:?}");
-    // With names that are known fewer texts are right, and none is wrong in another way.
+    // Compiling against a closed set of names must not panic either.
     drop(compile(text, &Names::new()));
 }
 
@@ -27,7 +27,7 @@ fn is_one_line(message: &str) -> bool {
     !message.contains(char::is_control)
 }
 
-/// Variables of all kinds.
+/// Variables of every type.
 pub(crate) fn some_variables() -> Map {
     let text = r#"{"a": 1, "b": [1, 2.5, "x", null, true], "m": {"a": {"b": [{"c": 1}]}}, "s": "héllo",
         "users": [{"name": "Ann", "age": 30}, {"name": "Bob", "age": 25}], "n": null, "t": true}"#;
@@ -41,7 +41,7 @@ mod tests {
 
     use super::*;
 
-    /// Texts of pieces of the language, of which many are expressions.
+    /// Generates random token sequences, many of which are valid expressions.
     fn pieces() -> impl Strategy<Value = String> {
         let piece = prop::sample::select(vec![
             "1",
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_that_the_fuzzer_found() {
+    fn fuzzer_regressions() {
         for text in ["date(\"2023-08-14T0\\r\\0001:00\")", "date(`\n`)", "s[`\n`]", "m?.a[`\0`].b"]
         {
             any_text_ends(text, &some_variables());
@@ -153,12 +153,12 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(2000))]
 
         #[test]
-        fn any_text_of_the_language_ends(text in pieces()) {
+        fn any_token_sequence_terminates(text in pieces()) {
             any_text_ends(&text, &some_variables());
         }
 
         #[test]
-        fn any_text_at_all_ends(text in "\\PC{0,60}") {
+        fn any_string_terminates(text in "\\PC{0,60}") {
             any_text_ends(&text, &some_variables());
         }
 
@@ -177,7 +177,7 @@ mod tests {
         }
 
         #[test]
-        fn text_is_taken_apart_and_put_together(text in "[a-cé, ]{0,20}", by in "[a,]{1,2}") {
+        fn strings_round_trip(text in "[a-cé, ]{0,20}", by in "[a,]{1,2}") {
             let variables: Map = [
                 ("text".into(), Value::string(text.clone())),
                 ("by".into(), Value::string(by)),
@@ -190,7 +190,7 @@ mod tests {
         }
 
         #[test]
-        fn a_list_is_sorted_and_its_parts_are_the_whole(list in prop::collection::vec(-9i64..9, 0..12)) {
+        fn sorting_and_slicing_preserve_elements(list in prop::collection::vec(-9i64..9, 0..12)) {
             let variables: Map =
                 [("x".into(), Value::list(list.iter().map(|n| Value::int(*n)).collect::<Vec<_>>()))]
                     .into_iter().collect();
@@ -203,19 +203,19 @@ mod tests {
         }
 
         #[test]
-        fn a_duration_is_read_as_it_is_written(nanoseconds: i64) {
+        fn durations_round_trip(nanoseconds: i64) {
             let variables: Map = [("d".into(), strata_expr::value::duration(nanoseconds))].into_iter().collect();
             prop_assert_eq!(crate::evaluated("duration(string(d)) == d", &variables).as_bool(), Some(true));
         }
 
         #[test]
-        fn a_time_is_read_as_it_is_written(seconds in -62_000_000_000i64..250_000_000_000, nanos in 0i64..1_000_000_000) {
+        fn times_round_trip(seconds in -62_000_000_000i64..250_000_000_000, nanos in 0i64..1_000_000_000) {
             let variables: Map = [
                 ("s".into(), strata_expr::value::duration(0)),
                 ("seconds".into(), Value::int(seconds)),
                 ("nanos".into(), Value::int(nanos)),
             ].into_iter().collect();
-            // A day at a time: a duration holds 292 years.
+            // Add whole days first, because a duration holds only 292 years.
             let time = "let day = date('1970-01-01').AddDate(0, 0, int(floor(seconds / 86400)));\
                 let t = day + duration(string(seconds - int(floor(seconds / 86400)) * 86400) + 's') + duration(string(nanos) + 'ns');";
             let truth = |text: &str| crate::evaluated(&format!("{time}{text}"), &variables).as_bool();

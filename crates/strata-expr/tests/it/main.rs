@@ -9,7 +9,7 @@ mod marks;
 use strata_expr::{ExprError, Names, compile};
 use strata_value::{Map, Value, json};
 
-/// The value of an expression, whose names may be any.
+/// Evaluates an expression without declaring its names.
 fn evaluate(text: &str, variables: &Map) -> Result<Value, ExprError> {
     compile(text, &Names::open())?.evaluate(variables)
 }
@@ -19,7 +19,6 @@ fn evaluated(text: &str, variables: &Map) -> Value {
     evaluate(text, variables).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
-/// The facts of a host.
 fn facts() -> Map {
     let text = r#"{"Facts": {"os": {"family": "debian"}, "hostname": "web01", "cpus": 8,
         "roles": ["web", "cache"], "disks": [{"name": "sda", "size": 100}, {"name": "sdb", "size": 600}]}}"#;

@@ -1,4 +1,4 @@
-//! What is made of a secret is one, and no error shows it.
+//! Values derived from a secret are secret, and errors never show them.
 
 use strata_expr::{Names, compile};
 use strata_value::{Map, Marks, Value};
@@ -21,7 +21,7 @@ fn secrets() -> Map {
 }
 
 #[test]
-fn what_is_made_of_a_secret_is_marked() {
+fn values_derived_from_secrets_are_marked() {
     for text in [
         "password",
         "upper(password)",
@@ -49,7 +49,7 @@ fn what_is_made_of_a_secret_is_marked() {
 }
 
 #[test]
-fn what_stands_beside_a_secret_is_not_marked() {
+fn siblings_of_secrets_are_not_marked() {
     let value = evaluated("{secret: upper(password), open: upper(open)}", &secrets());
     assert!(value.marks().is_empty());
     let map = value.as_map().expect("a map");

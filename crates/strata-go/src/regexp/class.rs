@@ -1,4 +1,4 @@
-//! Classes of characters in patterns, and escapes.
+//! Character classes and escapes.
 
 use std::fmt::Write;
 
@@ -8,7 +8,6 @@ use crate::regexp::PatternError;
 use crate::regexp::translate::Translator;
 
 impl Translator<'_> {
-    /// Translates a class in brackets.
     pub(crate) fn bracket_class(&mut self) -> Result<(), PatternError> {
         self.take(1);
         self.out.push('[');
@@ -46,7 +45,7 @@ impl Translator<'_> {
             self.take(1);
             high = self.class_char()?;
             if high < low {
-                return Err(PatternError::new("a range of characters ends before it begins"));
+                return Err(PatternError::new("a character range ends before it starts"));
             }
         }
         self.literal(low);
@@ -59,7 +58,7 @@ impl Translator<'_> {
 
     fn class_char(&mut self) -> Result<char, PatternError> {
         match self.rest.chars().next() {
-            None => Err(PatternError::new("a `]` is missing")),
+            None => Err(PatternError::new("missing closing `]`")),
             Some('\\') => self.escaped_char(),
             Some(c) => {
                 self.take(c.len_utf8());
@@ -68,7 +67,7 @@ impl Translator<'_> {
         }
     }
 
-    /// Translates a class by its POSIX name of this length: `[:alpha:]`.
+    /// Translates a POSIX class such as `[:alpha:]`, whose name is `len` bytes long.
     fn posix_class(&mut self, len: usize) -> Result<(), PatternError> {
         const NAMES: [&str; 14] = [
             "alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print",
@@ -78,7 +77,7 @@ impl Translator<'_> {
         let name = &class[2..2 + len];
         if !NAMES.contains(&name.strip_prefix('^').unwrap_or(name)) {
             return Err(PatternError::new(format!(
-                "classes in `[:…:]` are {}",
+                "unknown class in `[:…:]`; expected one of {}",
                 NAMES.map(|name| format!("`{name}`")).join(", ")
             )));
         }
@@ -86,7 +85,7 @@ impl Translator<'_> {
         Ok(())
     }
 
-    /// Translates `\d`, `\s`, `\w` or its negation: ASCII only.
+    /// Translates `\d`, `\s`, `\w` and their negations, which are ASCII-only in Go.
     pub(crate) fn perl_class(&mut self) {
         let name = self.take(2).as_bytes()[1];
         self.out.push_str(if name.is_ascii_uppercase() { "[^" } else { "[" });
@@ -98,7 +97,7 @@ impl Translator<'_> {
         self.out.push(']');
     }
 
-    /// Translates a class by the name of a general category or a script: `\pL`, `\p{Greek}`.
+    /// Translates a general category or script, such as `\pL` or `\p{Greek}`.
     pub(crate) fn unicode_class(&mut self) -> Result<(), PatternError> {
         let unknown = || {
             PatternError::new(
@@ -132,29 +131,29 @@ impl Translator<'_> {
         let _never_fails = self.out.write_fmt(text);
     }
 
-    /// Takes an escape that stands for one character.
+    /// Consumes an escape that denotes a single character.
     pub(crate) fn escaped_char(&mut self) -> Result<char, PatternError> {
         self.take(1);
         let Some(c) = self.rest.chars().next() else {
-            return Err(PatternError::new("a `\\` stands at the end"));
+            return Err(PatternError::new("trailing backslash"));
         };
         let digit = |c: Option<char>| c.is_some_and(|c| c.is_digit(8));
         match c {
             '1'..='7' if !digit(self.rest.chars().nth(1)) => {
-                Err(PatternError::new("there are no references to groups, such as `\\1`"))
+                Err(PatternError::new("backreferences such as `\\1` are not supported"))
             }
             '0'..='7' => {
                 let octal =
                     self.rest.bytes().take(3).take_while(|b| matches!(b, b'0'..=b'7')).count();
                 let code = u32::from_str_radix(self.take(octal), 8).unwrap_or(0);
-                char::from_u32(code).ok_or_else(no_character)
+                char::from_u32(code).ok_or_else(invalid_hex_escape)
             }
             'x' => {
                 self.take(1);
                 self.hexadecimal()
             }
             _ => {
-                let meant = match c {
+                let decoded = match c {
                     'a' => '\x07',
                     'f' => '\x0c',
                     'n' => '\n',
@@ -162,30 +161,30 @@ impl Translator<'_> {
                     't' => '\t',
                     'v' => '\x0b',
                     _ if c.is_ascii() && !c.is_ascii_alphanumeric() => c,
-                    _ => return Err(PatternError::new("there is no such escape")),
+                    _ => return Err(PatternError::new("unknown escape sequence")),
                 };
                 self.take(c.len_utf8());
-                Ok(meant)
+                Ok(decoded)
             }
         }
     }
 
-    /// Takes the digits behind `\x`: two, or any number in braces.
+    /// Consumes the digits after `\x`: exactly two, or any number in braces.
     fn hexadecimal(&mut self) -> Result<char, PatternError> {
         let digits = if self.rest.starts_with('{') {
-            let end = self.rest.find('}').ok_or_else(no_character)?;
+            let end = self.rest.find('}').ok_or_else(invalid_hex_escape)?;
             let braces = self.take(end + 1);
             &braces[1..end]
         } else {
-            let digits = self.rest.get(..2).ok_or_else(no_character)?;
+            let digits = self.rest.get(..2).ok_or_else(invalid_hex_escape)?;
             self.take(digits.len())
         };
         let only_digits = !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_hexdigit());
         let code = only_digits.then(|| u32::from_str_radix(digits, 16).ok()).flatten();
-        code.and_then(char::from_u32).ok_or_else(no_character)
+        code.and_then(char::from_u32).ok_or_else(invalid_hex_escape)
     }
 }
 
-fn no_character() -> PatternError {
-    PatternError::new("`\\x` takes the number of a character, as in `\\x41` or `\\x{1f600}`")
+fn invalid_hex_escape() -> PatternError {
+    PatternError::new("`\\x` takes a character code, as in `\\x41` or `\\x{1f600}`")
 }

@@ -1,7 +1,7 @@
-//! Groups in patterns, their names and flags.
+//! Groups, group names and flags.
 
 use crate::regexp::PatternError;
-use crate::regexp::repeat::Repeated;
+use crate::regexp::repeat::RepeatState;
 use crate::regexp::translate::Translator;
 
 impl Translator<'_> {
@@ -10,7 +10,7 @@ impl Translator<'_> {
         if self.rest.starts_with("?P<") || self.rest.starts_with("?<") {
             let name = self.group_name()?;
             self.groups.push(Some(name));
-            self.write_waiting();
+            self.flush_flags();
             self.out.push('(');
         } else if self.rest.starts_with('?') {
             self.take(1);
@@ -19,10 +19,10 @@ impl Translator<'_> {
             }
         } else {
             self.groups.push(None);
-            self.write_waiting();
+            self.flush_flags();
             self.out.push('(');
         }
-        self.open.push(Repeated::nothing());
+        self.open.push(RepeatState::nothing());
         Ok(())
     }
 
@@ -32,21 +32,22 @@ impl Translator<'_> {
         let name = self.rest.get(start..end).unwrap_or_default();
         if name.is_empty() || !name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_') {
             return Err(PatternError::new(
-                "the name of a group is letters, digits and `_`, as in `(?P<name>…)`",
+                "a group name must consist of letters, digits and `_`, as in `(?P<name>…)`",
             ));
         }
         if self.groups.iter().flatten().any(|known| known == name) {
-            return Err(PatternError::new("two groups have one name"));
+            return Err(PatternError::new("duplicate group name"));
         }
         self.take(end + 1);
         Ok(name.to_owned())
     }
 
-    /// Translates flags up to `:`, which opens a group, or `)`, which does not.
+    /// Translates flags up to `:` or `)`. Returns `true` for `:`, which opens a group.
     fn flags(&mut self) -> Result<bool, PatternError> {
         const FLAGS: [char; 4] = ['i', 'm', 's', 'U'];
-        let unknown =
-            || PatternError::new("flags are `i`, `m`, `s` and `U`, as in `(?i)` or `(?i-s:…)`");
+        let unknown = || {
+            PatternError::new("expected the flags `i`, `m`, `s` or `U`, as in `(?i)` or `(?i-s:…)`")
+        };
         let mut set = [None; FLAGS.len()];
         let (mut on, mut any) = (true, false);
         loop {
@@ -81,7 +82,7 @@ impl Translator<'_> {
         written.push(end);
         self.flags.push_str(&written);
         if end == ':' {
-            self.write_waiting();
+            self.flush_flags();
         }
     }
 
@@ -91,10 +92,10 @@ impl Translator<'_> {
         let closed = self.open.pop();
         match (closed, self.open.last_mut()) {
             (Some(closed), Some(around)) => {
-                around.atom(closed.most());
+                around.atom(closed.max());
                 Ok(())
             }
-            _ => Err(PatternError::new("a `)` closes nothing")),
+            _ => Err(PatternError::new("unmatched `)`")),
         }
     }
 }

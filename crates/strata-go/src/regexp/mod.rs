@@ -1,12 +1,31 @@
-//! Regular expressions in the syntax RE2 of Go, for the crate `regex`.
+//! Translates Go's [RE2 syntax](https://pkg.go.dev/regexp/syntax) for the `regex` crate.
 //!
-//! Two languages have them, HCL and Expr; the translation is the same.
+//! HCL and Expr both use this syntax. The module requires the `regexp` feature.
 
 mod class;
-mod error;
 mod group;
 mod repeat;
 mod translate;
 
-pub use error::PatternError;
+use std::fmt;
+
 pub use translate::{Translated, translate};
+
+/// Why a pattern is invalid.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PatternError(String);
+
+impl PatternError {
+    /// Creates an error from a one-line message without a full stop.
+    pub fn new(message: impl Into<String>) -> Self {
+        Self(message.into())
+    }
+}
+
+impl fmt::Display for PatternError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for PatternError {}

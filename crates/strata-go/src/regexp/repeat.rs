@@ -1,119 +1,116 @@
-//! Repetitions in patterns, and which of them RE2 refuses.
+//! Repetition operators and RE2's limits on them.
 
 use crate::regexp::PatternError;
 
-/// The greatest number of times that something is repeated, nested repetitions multiplied.
-const MAX_TIMES: u32 = 1000;
+/// The maximum repeat count. Nested counts are multiplied.
+const MAX_REPEAT: u32 = 1000;
 
-/// What a repetition would repeat, in one group.
-pub(crate) struct Repeated {
+/// Tracks what a repetition operator would apply to, within one group.
+pub(crate) struct RepeatState {
     before: Before,
-    /// How often the innermost part of the whole group is repeated at most.
-    most: u32,
+    /// The largest product of nested repeat counts in the group.
+    max: u32,
 }
 
-/// What stands before the place.
+/// The preceding item.
 #[derive(Clone, Copy)]
 enum Before {
-    /// Nothing that can be repeated.
     Nothing,
-    /// Something, whose innermost part is repeated so often.
+    /// A repeatable item, with the product of the repeat counts inside it.
     Atom(u32),
-    /// A repetition.
     Repetition,
 }
 
-impl Repeated {
-    /// At the beginning of a group.
+impl RepeatState {
     pub(crate) const fn nothing() -> Self {
-        Self { before: Before::Nothing, most: 1 }
+        Self { before: Before::Nothing, max: 1 }
     }
 
-    /// Behind something whose innermost part is repeated so often.
+    /// Records an item whose nested repeat counts multiply to `times`.
     pub(crate) fn atom(&mut self, times: u32) {
         self.before = Before::Atom(times);
-        self.most = self.most.max(times);
+        self.max = self.max.max(times);
     }
 
-    /// Behind `|`.
+    /// Records a `|`.
     pub(crate) const fn clear(&mut self) {
         self.before = Before::Nothing;
     }
 
-    /// Behind a repetition of so many times at most; 0 if they are not counted.
+    /// Records a repetition. `times` is 0 for `*`, `+` and `?`.
     pub(crate) fn repeat(&mut self, times: u32) -> Result<(), PatternError> {
         match self.before {
-            Before::Nothing => Err(PatternError::new("nothing stands before a repetition")),
+            Before::Nothing => {
+                Err(PatternError::new("a repetition operator has nothing to repeat"))
+            }
             Before::Repetition => Err(PatternError::new(
                 "a repetition cannot be repeated; put it in a group, as in `(?:a*)*`",
             )),
             Before::Atom(inner) => {
                 let product = inner * times.max(1);
-                if product > MAX_TIMES {
-                    return Err(too_often());
+                if product > MAX_REPEAT {
+                    return Err(too_many_repeats());
                 }
                 self.before = Before::Repetition;
-                self.most = self.most.max(product);
+                self.max = self.max.max(product);
                 Ok(())
             }
         }
     }
 
-    /// How often the innermost part of the group is repeated at most.
-    pub(crate) const fn most(&self) -> u32 {
-        self.most
+    pub(crate) const fn max(&self) -> u32 {
+        self.max
     }
 }
 
-fn too_often() -> PatternError {
-    PatternError::new(format!("something is repeated more than {MAX_TIMES} times"))
+fn too_many_repeats() -> PatternError {
+    PatternError::new(format!("the repeat count exceeds {MAX_REPEAT}"))
 }
 
 /// A counted repetition: `{2}`, `{2,}`, `{2,5}`.
 pub(crate) struct Braces<'t> {
     pub(crate) text: &'t str,
-    least: &'t str,
+    min: &'t str,
     /// Empty if there is no bound.
-    most: &'t str,
+    max: &'t str,
 }
 
-/// The counted repetition at the beginning of a text; anything else in braces means itself.
+/// Parses a leading counted repetition. Any other use of braces is literal.
 pub(crate) fn braces(text: &str) -> Option<Braces<'_>> {
     let inner = text.strip_prefix('{')?;
     let end = inner.find('}')?;
     let inner = &inner[..end];
-    let (least, most) = match inner.split_once(',') {
-        Some((least, most)) => (least, most),
+    let (min, max) = match inner.split_once(',') {
+        Some((min, max)) => (min, max),
         None => (inner, inner),
     };
-    (is_count(least) && (most.is_empty() || is_count(most))).then_some(Braces {
+    (is_count(min) && (max.is_empty() || is_count(max))).then_some(Braces {
         text: &text[..end + "{}".len()],
-        least,
-        most,
+        min,
+        max,
     })
 }
 
-/// Whether a text is a number without zeros before.
+/// A count must not have leading zeros.
 fn is_count(text: &str) -> bool {
     let digits = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     digits && (text.len() == 1 || !text.starts_with('0'))
 }
 
 impl Braces<'_> {
-    /// How often at most; the least number if there is no bound.
+    /// Returns the upper bound, or the lower bound if there is none.
     pub(crate) fn times(&self) -> Result<u32, PatternError> {
-        let count =
-            |text: &str| text.parse().ok().filter(|n| *n <= MAX_TIMES).ok_or_else(too_often);
-        let least = count(self.least)?;
-        if self.most.is_empty() {
-            return Ok(least);
+        let count = |text: &str| {
+            text.parse().ok().filter(|n| *n <= MAX_REPEAT).ok_or_else(too_many_repeats)
+        };
+        let min = count(self.min)?;
+        if self.max.is_empty() {
+            return Ok(min);
         }
-        let most = count(self.most)?;
-        if least > most {
-            return Err(PatternError::new(
-                "a repetition has a greater number before a smaller one",
-            ));
+        let max = count(self.max)?;
+        if min > max {
+            return Err(PatternError::new("the minimum repeat count exceeds the maximum"));
         }
-        Ok(most)
+        Ok(max)
     }
 }

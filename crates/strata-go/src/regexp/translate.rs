@@ -1,50 +1,50 @@
-//! The syntax RE2 of Go translated to that of the crate `regex`.
+//! The translator's main loop.
 //!
-//! Both are nearly the same. The translation writes literal characters by their numbers where they
-//! could mean something, makes `\d`, `\s`, `\w` and `\b` speak of ASCII only, takes the names off
-//! groups, and refuses what only one of the two takes.
+//! The two syntaxes are nearly identical. The translator hex-escapes literal punctuation, restricts
+//! `\d`, `\s`, `\w` and `\b` to ASCII, and strips group names. It rejects syntax that only one side
+//! supports.
 
 use std::fmt::Write;
 
 use crate::regexp::PatternError;
-use crate::regexp::repeat::{self, Repeated};
+use crate::regexp::repeat::{self, RepeatState};
 
-/// A pattern in the other syntax.
+/// The result of [`translate`].
 #[derive(Debug)]
 pub struct Translated {
-    /// The pattern.
+    /// The pattern in the syntax of the `regex` crate.
     pub pattern: String,
-    /// The names of the groups from 1.
+    /// The names of the capture groups, starting with group 1.
     pub groups: Vec<Option<String>>,
 }
 
-/// Translates a pattern; takes linear time.
+/// Translates a Go pattern in linear time.
 pub fn translate(text: &str) -> Result<Translated, PatternError> {
     let mut translator = Translator {
         rest: text,
         out: String::with_capacity(text.len() + 16),
         groups: Vec::new(),
         flags: String::new(),
-        open: vec![Repeated::nothing()],
+        open: vec![RepeatState::nothing()],
     };
     while !translator.rest.is_empty() {
         translator.item()?;
     }
     if translator.open.len() > 1 {
-        return Err(PatternError::new("a `)` is missing"));
+        return Err(PatternError::new("missing closing `)`"));
     }
     Ok(Translated { pattern: translator.out, groups: translator.groups })
 }
 
-/// A place in a pattern, and what is translated before it.
 pub(crate) struct Translator<'t> {
     pub(crate) rest: &'t str,
     pub(crate) out: String,
     pub(crate) groups: Vec<Option<String>>,
-    /// Flags that are still to be written: a repetition behind them repeats what stands before.
+    /// Pending flags. They are delayed because a repetition after them applies to the item before
+    /// them.
     pub(crate) flags: String,
-    /// What a repetition would repeat, in each open group.
-    pub(crate) open: Vec<Repeated>,
+    /// One entry per open group.
+    pub(crate) open: Vec<RepeatState>,
 }
 
 impl<'t> Translator<'t> {
@@ -53,10 +53,10 @@ impl<'t> Translator<'t> {
         let Some(c) = self.rest.chars().next() else { return Ok(()) };
         let repeats = matches!(c, '*' | '+' | '?') || repeat::braces(self.rest).is_some();
         if repeats && self.flags.contains('U') {
-            return Err(PatternError::new("the flag `U` stands before a repetition"));
+            return Err(PatternError::new("the `U` flag cannot directly precede a repetition"));
         }
         if !repeats && c != '(' {
-            self.write_waiting();
+            self.flush_flags();
         }
         match c {
             '(' => self.open_group(),
@@ -94,40 +94,37 @@ impl<'t> Translator<'t> {
         }
     }
 
-    /// Takes so many bytes, which are characters.
+    /// `bytes` must be a character boundary.
     pub(crate) fn take(&mut self, bytes: usize) -> &'t str {
         let (taken, rest) = self.rest.split_at(bytes);
         self.rest = rest;
         taken
     }
 
-    /// Something that can be repeated was written.
+    /// Records that a repeatable item was written.
     fn atom(&mut self) {
         if let Some(innermost) = self.open.last_mut() {
             innermost.atom(1);
         }
     }
 
-    /// Writes the flags that wait.
-    pub(crate) fn write_waiting(&mut self) {
+    pub(crate) fn flush_flags(&mut self) {
         self.out.push_str(&std::mem::take(&mut self.flags));
     }
 
-    /// Nothing that could be repeated stands before the place.
     pub(crate) fn nothing(&mut self) {
         if let Some(innermost) = self.open.last_mut() {
             innermost.clear();
         }
     }
 
-    /// A character that means itself.
     fn plain(&mut self, c: char) {
         self.take(c.len_utf8());
         self.literal(c);
         self.atom();
     }
 
-    /// Writes a character that means itself, in a class or outside.
+    /// Writes a literal character in a form that is valid inside and outside a class.
     pub(crate) fn literal(&mut self, c: char) {
         if c.is_ascii_alphanumeric() || !c.is_ascii() {
             self.out.push(c);
@@ -157,7 +154,7 @@ impl<'t> Translator<'t> {
         self.open.last_mut().map_or(Ok(()), |innermost| innermost.repeat(times))
     }
 
-    /// The sign behind a repetition that makes it take as little as it can.
+    /// Copies the `?` that makes a repetition non-greedy.
     fn lazy(&mut self) {
         if self.rest.starts_with('?') {
             self.take(1);
@@ -165,7 +162,7 @@ impl<'t> Translator<'t> {
         }
     }
 
-    /// Translates what begins with a backslash, outside of classes.
+    /// Translates an escape outside a class.
     fn escape(&mut self) -> Result<(), PatternError> {
         let mut chars = self.rest.chars().skip(1);
         match chars.next() {
@@ -193,14 +190,14 @@ impl<'t> Translator<'t> {
         Ok(())
     }
 
-    /// Translates literal text between `\Q` and `\E`, or the end.
+    /// Translates literal text from `\Q` to `\E` or the end of the pattern.
     fn quoted(&mut self) {
         self.take(2);
-        let (text, behind) = self.rest.split_once(r"\E").unwrap_or((self.rest, ""));
+        let (text, after) = self.rest.split_once(r"\E").unwrap_or((self.rest, ""));
         for c in text.chars() {
             self.literal(c);
             self.atom();
         }
-        self.rest = behind;
+        self.rest = after;
     }
 }

@@ -19,6 +19,8 @@ fn agrees_with_go() {
         group(&mut go, &mut random);
     }
     characters(&mut go);
+    #[cfg(feature = "regexp")]
+    patterns(&mut go, &mut random);
     go.verify();
 }
 
@@ -129,6 +131,20 @@ fn characters(go: &mut Oracle) {
         let cases =
             String::from_iter([unicode::to_upper(c), unicode::to_lower(c), unicode::to_title(c)]);
         go.check("unicode", &[&c.to_string(), &cases], format!("{cases}{}", unicode::is_print(c)));
+    }
+}
+
+#[cfg(feature = "regexp")]
+fn patterns(go: &mut Oracle, random: &mut Random) {
+    let pieces = r"a b é . ^ $ | * + ? {2} {1,} {,2} {2,1} ( ) (a|B) (?:b) (?i) [ ] [^ - && [a-c] [[:digit:]] \d \w \S \b \1 \x41 \Q*\E \p{Greek} \z \y";
+    let subjects = random.strings("a aa b A B é λ 1 ٣ * - & \n", 8);
+    for (pattern, subject) in random.strings(pieces, 5).iter().zip(&subjects) {
+        let ours = strata_go::regexp::translate(pattern).ok().and_then(|translated| {
+            let found = regex::Regex::new(&translated.pattern).ok()?.find(subject);
+            let range = found.map(|found| format!("{} {}", found.start(), found.end()));
+            Some(format!("{} [{}]", translated.groups.len(), range.unwrap_or_default()))
+        });
+        go.check_fallible("regexp.Find", &[pattern, subject], ours);
     }
 }
 

@@ -1,20 +1,17 @@
-//! A time as text.
+//! Formats a time using a layout.
 
 use std::fmt::Write as _;
 
-use super::{Item, items};
-use crate::value::Time;
 use strata_go::calendar::{MONTHS, WEEKDAYS};
 
-use crate::value::calendar::Civil;
+use super::{Item, items};
+use crate::value::time::{Civil, Time};
 
-/// Writes a time by a layout.
 pub(crate) fn format(layout: &str, time: &Time) -> String {
     let civil = time.civil();
     let (offset, zone) = time.zone.at(time.seconds);
     let mut out = String::with_capacity(layout.len() + 10);
     for item in items(layout) {
-        // Writing to a string never fails.
         let _ = match item {
             Item::ZoneName if !zone.is_empty() => out.write_str(&zone),
             Item::ZoneName => {
@@ -59,13 +56,13 @@ fn write_civil(out: &mut String, item: Item<'_>, civil: &Civil) -> std::fmt::Res
         Item::Hour12(width) => write!(out, "{hour12:0width$}"),
         Item::Minute(width) => write!(out, "{:0width$}", civil.minute),
         Item::Second(width) => write!(out, "{:0width$}", civil.second),
-        Item::Half(capitals) => out.write_str(match (civil.hour >= 12, capitals) {
+        Item::AmPm(capitals) => out.write_str(match (civil.hour >= 12, capitals) {
             (true, true) => "PM",
             (true, false) => "pm",
             (false, true) => "AM",
             (false, false) => "am",
         }),
-        // These do not come here.
+        // Handled by the caller.
         Item::ZoneName | Item::Offset { .. } | Item::Fraction { .. } => Ok(()),
     }
 }

@@ -1,13 +1,12 @@
-//! Text as a time.
+//! Parses a time using a layout.
 
-use super::{Item, items};
-use crate::value::Time;
 use strata_go::calendar::{MONTHS, WEEKDAYS, days_of_month};
 
-use crate::value::calendar::Civil;
+use super::{Item, items};
+use crate::value::time::{Civil, Time};
 use crate::value::zone::Zone;
 
-/// Reads a time by a layout; what has no zone is in the given one.
+/// Uses `zone` if the string does not specify one.
 pub(crate) fn parse(layout: &str, text: &str, zone: &Zone) -> Result<Time, String> {
     let mut reader = Reader { rest: text, read: Read::default() };
     let items = items(layout);
@@ -18,17 +17,13 @@ pub(crate) fn parse(layout: &str, text: &str, zone: &Zone) -> Result<Time, Strin
     if !reader.rest.is_empty() {
         return Err(mismatch(layout));
     }
-    reader
-        .read
-        .time(zone)
-        .ok_or_else(|| "the text names a date or time that does not exist".to_owned())
+    reader.read.time(zone).ok_or_else(|| "the date or time does not exist".to_owned())
 }
 
 fn mismatch(layout: &str) -> String {
-    format!("the text does not look like \"{layout}\"")
+    format!("the string does not match the layout \"{layout}\"")
 }
 
-/// What is read so far.
 #[derive(Default)]
 struct Read {
     year: i64,
@@ -50,7 +45,7 @@ struct Reader<'t> {
 }
 
 impl Reader<'_> {
-    /// Reads one part; `None` if the text has another.
+    /// Consumes one item. Returns `None` on a mismatch.
     fn item(&mut self, item: Item<'_>, fraction_follows: bool) -> Option<()> {
         match item {
             Item::Text(text) => self.rest = self.rest.strip_prefix(text)?,
@@ -59,17 +54,17 @@ impl Reader<'_> {
             Item::LongWeekday => drop(self.name(&WEEKDAYS, usize::MAX)?),
             Item::ShortWeekday => drop(self.name(&WEEKDAYS, 3)?),
             Item::Month(width) => self.read.month = Some(self.number(width, 2)?),
-            Item::Day(width, blanks) => {
-                if blanks {
+            Item::Day(width, spaces) => {
+                if spaces {
                     self.rest = self.rest.strip_prefix(' ').unwrap_or(self.rest);
                 }
-                self.read.day = Some(self.number(if blanks { 1 } else { width }, 2)?);
+                self.read.day = Some(self.number(if spaces { 1 } else { width }, 2)?);
             }
-            Item::DayOfYear(blanks) => {
-                if blanks {
+            Item::DayOfYear(spaces) => {
+                if spaces {
                     self.rest = self.rest.trim_start_matches(' ');
                 }
-                self.read.day_of_year = Some(self.number(if blanks { 1 } else { 3 }, 3)?);
+                self.read.day_of_year = Some(self.number(if spaces { 1 } else { 3 }, 3)?);
             }
             Item::LongYear => self.read.year = self.number(4, 4)?,
             Item::ShortYear => {
@@ -83,12 +78,12 @@ impl Reader<'_> {
             Item::Minute(width) => self.read.minute = self.number(width, 2).filter(|n| *n < 60)?,
             Item::Second(width) => {
                 self.read.second = self.number(width, 2).filter(|n| *n < 60)?;
-                // A fraction may stand behind the seconds, whether the layout has one or not.
+                // Fractional seconds are accepted even if the layout has none.
                 if !fraction_follows {
                     self.fraction(1..=usize::MAX);
                 }
             }
-            Item::Half(_) => self.half()?,
+            Item::AmPm(_) => self.half()?,
             Item::ZoneName => self.zone_name()?,
             Item::Offset { z, colons, parts } => self.offset(z, colons, parts)?,
             Item::Fraction { trimmed: true, .. } => {
@@ -99,9 +94,9 @@ impl Reader<'_> {
         Some(())
     }
 
-    fn number(&mut self, least: usize, most: usize) -> Option<i64> {
-        let digits = self.rest.bytes().take(most).take_while(u8::is_ascii_digit).count();
-        if digits < least {
+    fn number(&mut self, min: usize, max: usize) -> Option<i64> {
+        let digits = self.rest.bytes().take(max).take_while(u8::is_ascii_digit).count();
+        if digits < min {
             return None;
         }
         let (number, rest) = self.rest.split_at(digits);
@@ -109,7 +104,7 @@ impl Reader<'_> {
         number.parse().ok()
     }
 
-    /// Takes one of some names, so many letters of it, whatever their case.
+    /// Consumes the first `letters` letters of one of `names`, ignoring case.
     fn name(&mut self, names: &[&str], letters: usize) -> Option<i64> {
         for (at, name) in names.iter().enumerate() {
             let name = &name[..letters.min(name.len())];
@@ -133,7 +128,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// Takes a fraction of a second of so many digits, of which nine count.
+    /// Consumes fractional seconds. Digits after the ninth are ignored.
     fn fraction(&mut self, allowed: std::ops::RangeInclusive<usize>) -> Option<()> {
         let digits = self.rest.strip_prefix(['.', ','])?;
         let count = digits.bytes().take_while(u8::is_ascii_digit).count();
@@ -147,7 +142,7 @@ impl Reader<'_> {
         Some(())
     }
 
-    /// Takes the short name of a zone: three to five capitals, or `UTC`.
+    /// Consumes a zone abbreviation of three to five capital letters.
     fn zone_name(&mut self) -> Option<()> {
         let letters = self.rest.bytes().take_while(u8::is_ascii_uppercase).count();
         if !(3..=5).contains(&letters) {
@@ -168,13 +163,13 @@ impl Reader<'_> {
         let west = self.rest.starts_with('-');
         self.rest = self.rest.strip_prefix(['+', '-'])?;
         let mut seconds = 0;
-        for (part, (worth, limit)) in [(3600, 24), (60, 59), (1, 59)].iter().enumerate().take(parts)
+        for (part, (unit, limit)) in [(3600, 24), (60, 59), (1, 59)].iter().enumerate().take(parts)
         {
             if colons && part > 0 {
                 self.rest = self.rest.strip_prefix(':')?;
             }
             let number = self.number(2, 2).filter(|n| n <= limit)?;
-            seconds += number * worth;
+            seconds += number * unit;
         }
         let seconds = i32::try_from(seconds).ok()?;
         self.read.offset = Some(if west { -seconds } else { seconds });
@@ -183,7 +178,7 @@ impl Reader<'_> {
 }
 
 impl Read {
-    /// The time, if it exists.
+    /// Returns `None` if the date does not exist.
     fn time(self, default: &Zone) -> Option<Time> {
         let hour = match self.afternoon {
             Some(true) if self.hour < 12 => self.hour + 12,
@@ -194,8 +189,8 @@ impl Read {
             None => (self.month.unwrap_or(1), self.day.unwrap_or(1)),
             Some(of_year) => {
                 let days = 337 + days_of_month(self.year, 2);
-                let first = Civil { month: 1, day: of_year, ..Civil::of_seconds(0) };
-                let date = Civil::of_seconds(Civil { year: self.year, ..first }.seconds());
+                let first = Civil { month: 1, day: of_year, ..Civil::from_seconds(0) };
+                let date = Civil::from_seconds(Civil { year: self.year, ..first }.seconds());
                 let agrees = self.month.is_none_or(|month| month == date.month)
                     && self.day.is_none_or(|day| day == date.day);
                 if !(1..=days).contains(&of_year) || !agrees {
@@ -211,9 +206,8 @@ impl Read {
             Civil { year: self.year, month, day, hour, minute: self.minute, second: self.second };
         let shown = civil.seconds();
         let zone = match (self.offset, self.zone) {
-            // No offset is universal time.
             (Some(0), None) => Zone::Utc,
-            // The name of an offset is kept, and no zone is guessed from an offset.
+            // Keep the abbreviation, but never guess a zone from an offset.
             (Some(offset), name) => Zone::Fixed(offset, name.unwrap_or_default()),
             (None, Some(name)) if name == "UTC" => Zone::Utc,
             (None, Some(name)) => Zone::Fixed(0, name),

@@ -1,10 +1,10 @@
-//! Laws of paths; the fuzz target `gjson` holds them too.
+//! Properties of paths, shared with the `gjson` fuzz target.
 
 use strata_expr::gjson::Path;
 use strata_value::Value;
 use strata_value::json::{self, Options, Order};
 
-/// Both forms find the same: a value, and its JSON text.
+/// Searching a value and searching its JSON text give the same result.
 pub(crate) fn both_forms_agree(root: &Value, path: &str) {
     let Ok(path) = Path::parse(path) else { return };
     let text = Path::parse("@tostr").expect("short").lookup(root).expect("small").expect("text");
@@ -15,16 +15,16 @@ pub(crate) fn both_forms_agree(root: &Value, path: &str) {
     assert_eq!(looked_up, found, "{path} of {text}");
 }
 
-/// Any path over any text comes to an end.
+/// Every search terminates without a panic.
 pub(crate) fn any_text_is_a_path(json: &str, path: &str) {
     if let Ok(path) = Path::parse(path) {
-        let _ = path.remarks();
+        let _ = path.warnings();
         let _ = path.find(json);
         let _ = path.lookup(&Value::text(json));
     }
 }
 
-/// The value as JSON that tells integers from floats.
+/// Serializes a value so that integers and floats differ.
 pub(crate) fn shown(value: &Value) -> String {
     let options = Options { order: Order::Sorted, non_finite_as_text: true, ..Options::default() };
     json::write(value, &options).expect("data")

@@ -1,4 +1,4 @@
-//! Paths and data that ask for too much.
+//! Paths and data that exceed the limits.
 
 use strata_expr::gjson::{Limit, MAX_DEPTH, MAX_PATH, Path};
 
@@ -13,17 +13,17 @@ fn long_paths_are_refused() {
 }
 
 #[test]
-fn deep_paths_end() {
+fn deep_paths_terminate() {
     for part in ["a.", "0.", "#.", "@this|", "#(", "[", "{a.", r"\", "*.", "a|"] {
         let path = part.repeat(MAX_PATH / part.len());
-        // Whatever comes, it comes soon and without a crash.
+        // Any result is fine, as long as the search terminates without a crash.
         let _ = find(r#"{"a":[[1]]}"#, &path);
     }
     assert_eq!(find("1", &"@this|".repeat(MAX_DEPTH + 1)), Err(Limit::Depth));
 }
 
 #[test]
-fn deep_data_ends() {
+fn deep_data_terminates() {
     let json = "[".repeat(100_000);
     assert_eq!(find(&json, "@flatten:{\"deep\":true}"), Err(Limit::Depth));
     assert_eq!(find(&json, "@dig:0"), Err(Limit::Depth));
@@ -31,17 +31,16 @@ fn deep_data_ends() {
     assert_eq!(find(&json, "#"), Ok(Some("1".to_owned())));
 }
 
-/// Dots in the text of a query do not count as levels.
 #[test]
-fn long_operands_are_no_levels() {
+fn dots_in_operands_do_not_add_depth() {
     let dots = ".".repeat(3 * MAX_DEPTH);
     let json = format!(r#"[{{"t":"{dots}","a":{{"b":{{"c":1}}}}}}]"#);
     assert_eq!(find(&json, &format!(r#"#(t=="{dots}").a.b.c"#)), Ok(Some("1".to_owned())));
 }
 
-/// Each step doubles what the one before has made.
+/// Each step doubles the previous result.
 #[test]
-fn doubling_ends() {
+fn exponential_growth_is_limited() {
     let path = ["[@this,@this]"; 60].join("|");
     assert_eq!(find("[1]", &path), Err(Limit::Work));
 }

@@ -1,4 +1,4 @@
-//! Paths over values, as `lookup()` asks them.
+//! Searching values, as `lookup()` does.
 
 use strata_expr::gjson::Path;
 use strata_value::{BigNumber, Key, Kind, Map, Marks, Value};
@@ -24,7 +24,7 @@ fn facts() -> Value {
 }
 
 #[test]
-fn numbers_alone_are_integers_if_whole() {
+fn whole_top_level_numbers_are_integers() {
     let facts = facts();
     assert!(matches!(lookup(&facts, "host.cpus").expect("found").kind(), Kind::Int(4)));
     assert!(matches!(lookup(&facts, "host.mem").expect("found").kind(), Kind::Int(16)));
@@ -44,7 +44,6 @@ fn numbers_in_collections_are_floats() {
     assert!(list.iter().all(|n| matches!(n.kind(), Kind::Float(_))));
 }
 
-/// Nothing is copied where nothing changes.
 #[test]
 fn collections_are_shared() {
     let facts = facts();
@@ -55,21 +54,21 @@ fn collections_are_shared() {
 }
 
 #[test]
-fn patterns_meet_keys_in_order() {
+fn wildcards_match_keys_in_sorted_order() {
     assert_eq!(lookup(&facts(), "*.name"), Some(Value::text("n")));
     let keys = ["area", "host", "zone"].map(Value::text).to_vec();
     assert_eq!(lookup(&facts(), "@keys"), Some(Value::list(keys)));
 }
 
 #[test]
-fn null_is_found_and_nothing_is_not() {
+fn null_differs_from_missing() {
     assert_eq!(lookup(&facts(), "zone"), Some(Value::NULL));
     assert_eq!(lookup(&facts(), "nope"), None);
     assert_eq!(lookup(&facts(), "host.nets.#(==\"x\")#"), Some(Value::list(Vec::new())));
 }
 
 #[test]
-fn text_is_read_and_made() {
+fn parses_and_produces_json_strings() {
     let data = map(&[("json", Value::text(r#"{"a":[1,{"b":2.5}]}"#))]);
     assert_eq!(lookup(&data, "json.@fromstr.a.1.b"), Some(Value::float(2.5)));
     let made = lookup(&facts(), "host.@tostr").expect("found");
@@ -77,9 +76,9 @@ fn text_is_read_and_made() {
     assert_eq!(made, Value::text(text));
 }
 
-/// A secret that was looked into marks the result, whether it is in it or led to it.
+/// Inspecting a secret marks the result, even if the secret is not part of it.
 #[test]
-fn marks_stay() {
+fn marks_propagate() {
     let secret = Value::text("s3cret").marked(Marks::SENSITIVE);
     let user = |name: &str, key: &Value| map(&[("name", Value::text(name)), ("key", key.clone())]);
     let users = Value::list(vec![user("ann", &Value::text("x")), user("bob", &secret)]);

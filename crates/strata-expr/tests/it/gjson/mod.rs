@@ -4,5 +4,4 @@ mod laws;
 mod limits;
 mod lookup;
 mod properties;
-mod remarks;
 mod text;

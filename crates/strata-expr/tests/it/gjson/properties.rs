@@ -1,4 +1,4 @@
-//! The laws of paths on random input.
+//! Property tests on random paths and data.
 
 use proptest::prelude::*;
 use strata_value::{Key, Map, Value};
@@ -15,7 +15,7 @@ fn arb_word() -> impl Strategy<Value = String> {
     ]
 }
 
-/// Numbers that the reference keeps as they are.
+/// Generates only numbers that the reference preserves exactly.
 fn arb_data() -> impl Strategy<Value = Value> {
     let scalar = prop_oneof![
         Just(Value::NULL),
@@ -60,12 +60,12 @@ proptest! {
     }
 
     #[test]
-    fn any_path_ends(json in any::<String>(), path in prop_oneof![arb_path(), any::<String>()]) {
+    fn any_path_terminates(json in any::<String>(), path in prop_oneof![arb_path(), any::<String>()]) {
         any_text_is_a_path(&json, &path);
     }
 
     #[test]
-    fn broken_json_ends(root in arb_data(), cut in any::<prop::sample::Index>(), path in arb_path()) {
+    fn malformed_json_terminates(root in arb_data(), cut in any::<prop::sample::Index>(), path in arb_path()) {
         let text = shown(&root);
         let mut end = cut.index(text.len());
         while !text.is_char_boundary(end) {

@@ -1,6 +1,6 @@
 //! Paths over JSON text.
 
-use strata_expr::gjson::{Path, Type};
+use strata_expr::gjson::{Path, Type, Warning};
 
 const FLEET: &str = r#"{
   "site": {"name": "north", "ratio": 1.50, "tags": ["a", "b"]},
@@ -12,7 +12,6 @@ const FLEET: &str = r#"{
   "a.b": 1, "": 2
 }"#;
 
-/// The text that a path finds; `None` if nothing.
 fn raw(json: &str, path: &str) -> Option<String> {
     let path = Path::parse(path).expect("short");
     path.find(json).expect("no limit").map(|found| found.raw)
@@ -68,7 +67,6 @@ fn modifiers() {
     check("site.@nope", None);
 }
 
-/// What is no object gives nothing to join.
 #[test]
 fn only_objects_are_joined() {
     assert_eq!(raw(r#"[["a","b"],{"c":1}]"#, "@join").as_deref(), Some(r#"{"c":1}"#));
@@ -83,18 +81,18 @@ fn selections_and_literals() {
     check("[site.name", "2");
 }
 
-/// A pipe asks its question also of what was not found.
+/// A pipe runs even if nothing was found.
 #[test]
-fn modifiers_of_nothing() {
+fn modifiers_on_missing_values() {
     check("nope|@keys", "[]");
     check("nope|@reverse", None);
     check("nope.x|@keys", None);
     assert_eq!(raw("", "@keys").as_deref(), Some("[]"));
 }
 
-/// A key that leads nowhere does not hide a later one.
+/// A matching key that lacks the rest of the path does not hide a later match.
 #[test]
-fn the_search_goes_on() {
+fn search_backtracks() {
     assert_eq!(raw(r#"{"a":{"x":1},"a":{"y":2}}"#, "a.y").as_deref(), Some("2"));
     assert_eq!(raw(r#"{"b1":{"x":1},"b2":{"y":2}}"#, "b*.y").as_deref(), Some("2"));
 }
@@ -109,7 +107,7 @@ fn layout() {
 }
 
 #[test]
-fn broken_text() {
+fn malformed_json() {
     assert_eq!(raw(r#"{"a":1,"b":"#, "a").as_deref(), Some("1"));
     assert_eq!(raw(r#"{"a":1,"b":"#, "@valid"), None);
     assert_eq!(raw(r#"{"a":"open"#, "a"), None);
@@ -139,5 +137,24 @@ fn text_forms() {
         let found = Path::parse("@this").expect("short").find(json).expect("no limit");
         let found = found.expect("found");
         assert_eq!((found.kind, found.string.as_str()), (kind, string), "{json}");
+    }
+}
+
+#[test]
+fn likely_typos_produce_warnings() {
+    let unclosed = |at, open| vec![Warning::Unclosed { at, open }];
+    let unknown = |at, name: &str| vec![Warning::UnknownModifier { at, name: name.to_owned() }];
+    for (path, warnings) in [
+        ("hosts.#(name==\"web1\"", unclosed(7, '(')),
+        ("[site.name", unclosed(0, '[')),
+        ("site.@revers", unknown(5, "revers")),
+        ("@sort|0", unknown(0, "sort")),
+        ("hosts.#(name==\"web1\")#.name|@reverse", Vec::new()),
+        ("{a,\"b\":c.@keys}", Vec::new()),
+        (r"\@user.name", Vec::new()),
+        ("a(b", Vec::new()),
+        ("@flatten:{\"deep\":true}", Vec::new()),
+    ] {
+        assert_eq!(Path::parse(path).expect("short").warnings(), warnings, "{path}");
     }
 }

@@ -1,19 +1,20 @@
-//! JSON strings, out and in.
+//! JSON strings and numbers, as GJSON reads and prints them.
 
 use std::borrow::Cow;
-use std::fmt::Write as _;
 
-/// The text of a JSON string, which is given with its quotes.
+use strata_go::json::write_string;
+use strata_go::strconv::{FloatFormat, format_float};
+
+/// Decodes a quoted JSON string.
 ///
-/// As in the reference: what is wrong ends the text, a surrogate alone is U+FFFD.
+/// As in the reference, decoding stops at the first error, and a lone surrogate becomes U+FFFD.
 pub(super) fn unquoted(raw: &str) -> Cow<'_, str> {
     let inner = raw.strip_prefix('"').unwrap_or(raw);
-    // Only a string without end lacks the closing quote.
+    // An unterminated string has no closing quote.
     let inner = inner.strip_suffix('"').unwrap_or(inner);
     if inner.contains('\\') { unescaped(inner).into() } else { inner.into() }
 }
 
-/// The text without the escapes of JSON.
 pub(super) fn unescaped(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::with_capacity(bytes.len());
@@ -45,11 +46,11 @@ pub(super) fn unescaped(text: &str) -> String {
             _ => break,
         });
     }
-    // The four bytes behind `\u` may have cut a character in two.
+    // Skipping four bytes after `\u` may have split a character.
     String::from_utf8(out).unwrap_or_else(|e| String::from_utf8_lossy(e.as_bytes()).into_owned())
 }
 
-/// The character whose digits stand at `at`, behind `\u`, and where the next one begins.
+/// Decodes the digits of a `\u` escape at `at`. Returns the character and the offset after it.
 fn code_point(bytes: &[u8], at: usize) -> Option<(char, usize)> {
     let unit = |at: usize| {
         let digits = std::str::from_utf8(bytes.get(at..at + 4)?).ok();
@@ -67,7 +68,7 @@ fn code_point(bytes: &[u8], at: usize) -> Option<(char, usize)> {
     match unit(end + 2) {
         Some(second) => {
             let pair = char::decode_utf16([first, second]).next().and_then(Result::ok);
-            // Only a high and a low surrogate together are a character.
+            // A valid pair is a high surrogate followed by a low one.
             let pair = pair.filter(|_| (0xDC00..0xE000).contains(&second));
             Some((pair.unwrap_or(char::REPLACEMENT_CHARACTER), end + 6))
         }
@@ -75,33 +76,45 @@ fn code_point(bytes: &[u8], at: usize) -> Option<(char, usize)> {
     }
 }
 
-/// Writes a text as a JSON string, as Go does: `<`, `>`, `&`, U+2028 and U+2029 are escaped.
-pub(super) fn write_quoted(text: &str, out: &mut String) {
-    out.push('"');
-    for c in text.chars() {
-        match c {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str(r"\\"),
-            '\u{8}' => out.push_str(r"\b"),
-            '\u{c}' => out.push_str(r"\f"),
-            '\n' => out.push_str(r"\n"),
-            '\r' => out.push_str(r"\r"),
-            '\t' => out.push_str(r"\t"),
-            '\0'..='\u{1f}' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
-                // Writing to a `String` cannot fail.
-                let _ = write!(out, "\\u{:04x}", u32::from(c));
-            }
-            c => out.push(c),
-        }
-    }
-    out.push('"');
-}
-
-/// A text as a JSON string.
 pub(super) fn quoted(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
-    write_quoted(text, &mut out);
+    write_string(text, &mut out);
     out
+}
+
+/// Returns zero for malformed input and infinity on overflow.
+pub(super) fn parse_number(text: &str) -> f64 {
+    text.parse().unwrap_or(0.0)
+}
+
+/// Keeps integers as written and prints other numbers in plain decimal.
+pub(super) fn number_text(raw: &str) -> String {
+    if raw.strip_prefix('-').unwrap_or(raw).bytes().all(|c| c.is_ascii_digit()) {
+        return raw.to_owned();
+    }
+    format_float(parse_number(raw), FloatFormat::Fixed)
+}
+
+/// Converts a JSON number without a decimal point to an integer.
+///
+/// It wraps to 64 bits, as in the reference. A number with an exponent is truncated.
+pub(super) fn wrapping_int(raw: &str) -> i64 {
+    const EXACT: f64 = 9_007_199_254_740_991.0;
+    let number = parse_number(raw);
+    if number.abs() <= EXACT {
+        return number as i64;
+    }
+    let (negative, digits) = match raw.strip_prefix('-') {
+        Some(digits) => (true, digits),
+        None => (false, raw),
+    };
+    if digits.is_empty() || !digits.bytes().all(|c| c.is_ascii_digit()) {
+        // The result of an out-of-range conversion in Go on amd64.
+        return i64::MIN;
+    }
+    let size =
+        digits.bytes().fold(0_i64, |n, c| n.wrapping_mul(10).wrapping_add(i64::from(c - b'0')));
+    if negative { size.wrapping_neg() } else { size }
 }
 
 #[cfg(test)]
@@ -109,7 +122,7 @@ mod tests {
     use super::{quoted, unescaped, unquoted};
 
     #[test]
-    fn escapes_become_text() {
+    fn decodes_escapes() {
         for (escaped, text) in [
             (r#"a\"b\n\u00e9\/"#, "a\"b\né/"),
             (r"\u0041\ud83d\ude00", "A😀"),
@@ -126,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn text_is_written_as_go_writes_it() {
+    fn quotes_strings_like_go() {
         assert_eq!(
             quoted("<a & b>\u{1}\u{2028}\t"),
             "\"\\u003ca \\u0026 b\\u003e\\u0001\\u2028\\t\""
