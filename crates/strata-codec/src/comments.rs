@@ -1,16 +1,16 @@
-//! Comments, reachable by the origin of what they belong to.
+//! Finds the comments attached to a key or value.
 
 use std::sync::Arc;
 
 use strata_diagnostics::Span;
 use strata_value::Origin;
 
-use crate::place::Place;
+use crate::source::Source;
 
-/// The comments of a text, in order.
+/// The comments of a file, in source order.
 ///
-/// Nothing but their ranges is kept: what a comment belongs to is found by looking at the text around
-/// the origin that is asked for. A text without comments costs nothing.
+/// Only their ranges are stored. Attachment is worked out on demand from the source around an
+/// origin, so a file without comments costs nothing.
 #[derive(Clone, Debug, Default)]
 pub struct Comments {
     text: Option<Arc<str>>,
@@ -21,39 +21,39 @@ pub struct Comments {
 /// One comment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Comment {
-    /// From its sign (`#`, `//`, `/*`) to its end, without the line end.
+    /// The range from the marker (`#`, `//`, `/*`) to the end, excluding the line break.
     pub span: Span,
 }
 
 impl Comments {
-    /// The comments at these byte ranges, in order.
-    pub(crate) fn new(ranges: &[(u32, u32)], place: Place<'_>) -> Self {
-        let base = place.file().base();
+    /// `ranges` must be sorted byte ranges.
+    pub(crate) fn new(ranges: &[(u32, u32)], source: Source<'_>) -> Self {
+        let base = source.file().base();
         if ranges.is_empty() || base == 0 {
             return Self::default();
         }
         let comment =
             |(start, end): &(u32, u32)| Comment { span: Span::new(base + start, base + end) };
         Self {
-            text: Some(Arc::clone(place.file().text())),
+            text: Some(Arc::clone(source.file().text())),
             base,
             list: ranges.iter().map(comment).collect(),
         }
     }
 
-    /// All comments in the order of the text.
+    /// Returns all comments in source order.
     pub fn all(&self) -> &[Comment] {
         &self.list
     }
 
-    /// The text of a comment, with its sign.
+    /// Returns the text of a comment, including its marker.
     pub fn text(&self, comment: &Comment) -> &str {
         self.slice(comment.span.start, comment.span.end)
     }
 
-    /// The comments on lines of their own directly above the key or value of an origin.
+    /// Returns the whole-line comments directly above the key or value at `origin`.
     ///
-    /// A blank line ends them. Of a list element, what stands before its `-` counts.
+    /// A blank line ends the block. For a list element, these are the comments above its `-`.
     pub fn leading(&self, origin: Origin) -> &[Comment] {
         let Some(at) = origin.address() else { return &[] };
         let end = self.list.partition_point(|c| c.span.start < at);
@@ -71,7 +71,7 @@ impl Comments {
         &self.list[start..end]
     }
 
-    /// The comment behind the key or value of an origin, on its line.
+    /// Returns the comment after the key or value at `origin`, on the same line.
     pub fn trailing(&self, origin: Origin) -> &[Comment] {
         let Some(at) = origin.address() else { return &[] };
         let first = self.list.partition_point(|c| c.span.start < at);
@@ -95,13 +95,13 @@ impl Comments {
     }
 }
 
-/// One line end and white space.
+/// Whether this is whitespace with exactly one line break.
 fn is_line_end(between: &str) -> bool {
     between.bytes().all(|b| b.is_ascii_whitespace())
         && between.bytes().filter(|b| *b == b'\n').count() == 1
 }
 
-/// One line end, then nothing but signs that begin an entry (`-`, `?`, an anchor, a tag).
+/// Whether this is one line break followed only by an entry's prefix: `-`, `?`, an anchor or a tag.
 fn is_entry_start(between: &str) -> bool {
     let Some((end, line)) = between.split_once('\n') else { return false };
     end.bytes().all(|b| b.is_ascii_whitespace())

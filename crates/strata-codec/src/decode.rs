@@ -1,22 +1,22 @@
-//! Bytes to text.
+//! UTF-8 decoding with helpful errors.
 
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
 
-const UTF8_MARK: &[u8] = &[0xEF, 0xBB, 0xBF];
+const UTF8_BOM: &[u8] = &[0xEF, 0xBB, 0xBF];
 
-/// The bytes of a file as text; a byte order mark at the beginning is dropped.
+/// Decodes a file as UTF-8, dropping a leading byte order mark.
 ///
-/// `name` is what messages call the file. Anything but UTF-8 is an error of code `encoding` that
-/// names the encoding, if it can be told, or else the line and the byte offset.
-#[expect(clippy::result_large_err, reason = "one error a file, and the caller collects them")]
+/// Other encodings fail with the code `encoding`. The message gives `name` and either the detected
+/// encoding or the line and byte offset.
+#[expect(clippy::result_large_err, reason = "there is at most one error per file")]
 pub fn decode(name: &str, mut bytes: Vec<u8>) -> Result<Arc<str>, Diagnostic> {
     if is_utf16(&bytes) {
         return Err(utf16(name));
     }
-    if bytes.starts_with(UTF8_MARK) {
-        bytes.drain(..UTF8_MARK.len());
+    if bytes.starts_with(UTF8_BOM) {
+        bytes.drain(..UTF8_BOM.len());
     }
     match String::from_utf8(bytes) {
         Ok(text) => Ok(text.into()),
@@ -24,10 +24,8 @@ pub fn decode(name: &str, mut bytes: Vec<u8>) -> Result<Arc<str>, Diagnostic> {
     }
 }
 
-/// The bytes of a file as text with its byte order mark, for a program that writes the file again.
-///
-/// The errors are those of [`decode`].
-#[expect(clippy::result_large_err, reason = "one error a file, and the caller collects them")]
+/// Like [`decode`], but keeps the byte order mark for callers that write the file back.
+#[expect(clippy::result_large_err, reason = "there is at most one error per file")]
 pub fn as_text<'b>(name: &str, bytes: &'b [u8]) -> Result<&'b str, Diagnostic> {
     if is_utf16(bytes) {
         return Err(utf16(name));
@@ -35,15 +33,15 @@ pub fn as_text<'b>(name: &str, bytes: &'b [u8]) -> Result<&'b str, Diagnostic> {
     std::str::from_utf8(bytes).map_err(|error| not_utf8(name, bytes, error.valid_up_to()))
 }
 
-/// Whether a file begins with a byte order mark of UTF-16, or as ASCII text does in UTF-16.
+/// Detects UTF-16 by its byte order mark or by zero bytes.
 ///
-/// No text in UTF-8 holds zero bytes; in UTF-16 every other byte of ASCII text is one.
+/// UTF-8 text has no zero bytes, while every other byte of ASCII in UTF-16 is zero.
 fn is_utf16(bytes: &[u8]) -> bool {
-    const LOOKED_AT: usize = 64;
+    const SAMPLE_LEN: usize = 64;
     if bytes.starts_with(&[0xFE, 0xFF]) || bytes.starts_with(&[0xFF, 0xFE]) {
         return true;
     }
-    let (units, _) = bytes[..bytes.len().min(LOOKED_AT)].as_chunks::<2>();
+    let (units, _) = bytes[..bytes.len().min(SAMPLE_LEN)].as_chunks::<2>();
     let zeros = |byte: usize| units.iter().filter(|unit| unit[byte] == 0).count();
     let (first, second) = (zeros(0), zeros(1));
     first.min(second) == 0 && first.max(second) * 2 > units.len()
@@ -60,17 +58,17 @@ fn utf16(name: &str) -> Diagnostic {
 fn not_utf8(name: &str, bytes: &[u8], at: usize) -> Diagnostic {
     let line = 1 + memchr::memchr_iter(b'\n', &bytes[..at]).count();
     let byte = bytes[at];
-    // From 0xA0 on, the bytes of Latin-1 and Windows-1252 are the numbers of their characters.
+    // From 0xA0 up, Latin-1 and Windows-1252 bytes equal their code points.
     let letter = char::from(byte);
     let note = match byte {
-        0xA0.. => format!(
-            "the byte there is 0x{byte:02X}, which is `{letter}` in Windows-1252 and Latin-1"
-        ),
-        _ => format!("the byte there is 0x{byte:02X}"),
+        0xA0.. => {
+            format!("found byte 0x{byte:02X}, which is `{letter}` in Windows-1252 and Latin-1")
+        }
+        _ => format!("found byte 0x{byte:02X}"),
     };
     Diagnostic::error("encoding", format!("{name} is not UTF-8: line {line}, byte offset {at}"))
         .note(note)
-        .hint("save the file as UTF-8, or give binary data in Base64")
+        .hint("save the file as UTF-8, or encode binary data as Base64")
 }
 
 #[cfg(test)]
@@ -102,17 +100,14 @@ mod tests {
     }
 
     #[test]
-    fn other_encodings_name_the_place_and_the_way_out() {
+    fn other_encodings_report_location_and_help() {
         let error = decode("a.yaml", b"a: 1\nb: \xFF\n".to_vec()).expect_err("no UTF-8");
         assert_eq!(error.message, "a.yaml is not UTF-8: line 2, byte offset 8");
         assert_eq!(
             error.hint.as_deref(),
-            Some("save the file as UTF-8, or give binary data in Base64")
+            Some("save the file as UTF-8, or encode binary data as Base64")
         );
         let error = decode("a.yaml", b"a: Z\xFCrich\n".to_vec()).expect_err("Latin-1");
-        assert_eq!(
-            error.notes,
-            ["the byte there is 0xFC, which is `ü` in Windows-1252 and Latin-1"]
-        );
+        assert_eq!(error.notes, ["found byte 0xFC, which is `ü` in Windows-1252 and Latin-1"]);
     }
 }

@@ -1,28 +1,28 @@
-//! What was read.
+//! The result of reading a file.
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
 use crate::duplicates::is_duplicate;
-use crate::place::Place;
+use crate::source::Source;
 use crate::{Comments, yaml};
 
-/// What was read from a text.
+/// A parsed data file.
 #[derive(Debug)]
 pub struct Document {
     /// The value of the first document.
     pub value: Value,
-    /// How many documents the text holds, of which only the first is read: 1 except in YAML, where
-    /// it is 0 for a text without content.
+    /// The number of documents in the file; only the first is read. It is always 1 for JSON and
+    /// HOCON, and 0 for an empty YAML file.
     pub documents: usize,
-    /// What is likely not meant although it can be read: keys that are given twice, text that is ignored.
+    /// Warnings about valid but suspicious input, such as duplicate keys or ignored lines.
     pub warnings: Diagnostics,
-    /// The comments.
+    /// The comments in the file.
     pub comments: Comments,
 }
 
 impl Document {
-    /// Adds a warning with this code if the file has further documents, which are not read.
+    /// Adds a warning with this code if the file has more than one document.
     pub fn warn_of_later_documents(&mut self, code: Code, file: &SourceFile) {
         if self.documents > 1 {
             let at = yaml::second_document(file.text());
@@ -33,45 +33,46 @@ impl Document {
             );
             self.warnings.push(
                 Diagnostic::warning(code, message)
-                    .at(file.span(at..at), "the second starts here")
-                    .hint("put all keys into the first one, and remove the `---` between them"),
+                    .at(file.span(at..at), "the second document starts here")
+                    .hint("remove the `---` to combine the documents"),
             );
         }
     }
 
-    /// What to change in a file that should hold a mapping and is one string, if the cause is clear.
+    /// Suggests a fix for a file that should be a map but parsed as one string, if the cause is
+    /// clear.
     ///
     /// `port:80` alone is valid YAML, and so is a title above `---`.
     pub fn mapping_hint(&self, file: &SourceFile) -> Option<String> {
         self.value.as_str()?;
         let at = self.value.origin().address()?.checked_sub(file.base())? as usize;
         file.text().get(at..)?;
-        yaml::meant_as_pair(at, Place::new(file)).or_else(|| {
+        yaml::key_value_hint(at, Source::new(file)).or_else(|| {
             (self.documents > 1).then(|| "if it is a title, make it a comment with `#`".to_owned())
         })
     }
 
-    /// The document, unless there are warnings: each is an error then.
+    /// Turns all warnings into errors.
     pub fn without_warnings(self) -> Result<Self, Diagnostics> {
         self.without(|_| true)
     }
 
-    /// The document, unless keys are given twice: these are errors then.
+    /// Turns duplicate-key warnings into errors.
     pub fn without_duplicates(self) -> Result<Self, Diagnostics> {
         self.without(is_duplicate)
     }
 
-    fn without(self, is_refused: fn(&Diagnostic) -> bool) -> Result<Self, Diagnostics> {
-        if !self.warnings.iter().any(is_refused) {
+    fn without(self, is_rejected: fn(&Diagnostic) -> bool) -> Result<Self, Diagnostics> {
+        if !self.warnings.iter().any(is_rejected) {
             return Ok(self);
         }
         let mut errors = Diagnostics::new();
-        errors.extend(self.warnings.into_iter().filter(is_refused).map(|mut finding| {
-            if is_duplicate(&finding) {
-                // They say which value is used, and none is.
-                finding.notes.clear();
+        errors.extend(self.warnings.into_iter().filter(is_rejected).map(|mut diagnostic| {
+            if is_duplicate(&diagnostic) {
+                // The note says which value wins, which does not apply to an error.
+                diagnostic.notes.clear();
             }
-            finding
+            diagnostic
         }));
         errors.deny_warnings();
         Err(errors)

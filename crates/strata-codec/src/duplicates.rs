@@ -1,39 +1,37 @@
-//! Maps of what was read, with a warning for every key that was given twice.
+//! Map construction with warnings for duplicate keys.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::{Entry, Key, Map, Origin};
 
-use crate::place::Place;
+use crate::source::Source;
 use crate::{json, yaml};
 
-/// The note of a key that is given twice, unless that is an error.
 const LAST_WINS: &str = "the last one wins";
 
-/// Whether a finding is a key that is given twice.
-pub(crate) fn is_duplicate(finding: &Diagnostic) -> bool {
-    [yaml::DUPLICATE_KEY, json::DUPLICATE_KEY].contains(&finding.code)
+pub(crate) fn is_duplicate(diagnostic: &Diagnostic) -> bool {
+    [yaml::DUPLICATE_KEY, json::DUPLICATE_KEY].contains(&diagnostic.code)
 }
 
-/// Makes maps, and collects the keys that were given twice.
+/// Builds maps and collects duplicate-key warnings.
 #[derive(Debug)]
-pub(crate) struct Maps {
+pub(crate) struct MapBuilder {
     code: &'static str,
-    /// Whether keys must not be named.
+    /// Whether key names must be kept out of messages.
     is_private: bool,
-    /// The keys of the map that is being made: kept to reuse its memory.
+    /// A reusable buffer for the keys of the current map.
     given: Vec<(Key, Origin)>,
     pub(crate) warnings: Diagnostics,
 }
 
-impl Maps {
+impl MapBuilder {
     /// `code` is the code of the warnings.
-    pub(crate) fn new(code: &'static str, place: Place<'_>) -> Self {
-        let is_private = place.file().is_private();
+    pub(crate) fn new(code: &'static str, source: Source<'_>) -> Self {
+        let is_private = source.file().is_private();
         Self { code, is_private, given: Vec::new(), warnings: Diagnostics::new() }
     }
 
-    /// A map of these entries: of equal keys the last counts, at the place of the first. `merged`
-    /// tells which positions no warning is due for, as they came in through a merge key.
+    /// A duplicate key keeps its first position and its last value. `merged` identifies entries
+    /// from a merge key, which cause no warning.
     pub(crate) fn make(&mut self, entries: Vec<Entry>, merged: impl Fn(usize) -> bool) -> Map {
         self.given.clear();
         self.given.extend(entries.iter().map(|e| (e.key, e.key_origin)));
@@ -47,7 +45,7 @@ impl Maps {
         map
     }
 
-    /// As [`Maps::make`], of the entries from a position on, which are taken away from the others.
+    /// Like [`MapBuilder::make`], draining `entries[from..]`.
     pub(crate) fn take(&mut self, entries: &mut Vec<Entry>, from: usize) -> Map {
         match Map::take_distinct(entries, from) {
             Some(map) => map,
@@ -59,14 +57,14 @@ impl Maps {
     fn warn(&mut self, key: Key, earlier: Origin, later: Origin) {
         let at = |origin: Origin| origin.address().map_or(Span::NONE, Span::at);
         let message = if self.is_private {
-            "a key is given twice".to_owned()
+            "duplicate key".to_owned()
         } else {
-            format!("the key `{key}` is given twice")
+            format!("duplicate key `{key}`")
         };
         self.warnings.push(
             Diagnostic::warning(self.code, message)
-                .at(at(later), "given again")
-                .label(at(earlier), "first given here")
+                .at(at(later), "defined again here")
+                .label(at(earlier), "first defined here")
                 .note(LAST_WINS)
                 .hint("remove one of them"),
         );

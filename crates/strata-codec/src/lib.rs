@@ -1,8 +1,11 @@
-//! Texts to values with origins: YAML in three profiles, JSON, HOCON.
+//! Reads YAML, JSON and HOCON into values with origins.
 //!
-//! Every key and value knows where it was written; keys that were given twice are reported with
-//! both places; what a text may cost is bounded by [`Limits`]. Nothing here reads a file, follows an
-//! `include` or looks at the environment.
+//! Every key and value records where it was written. Duplicate keys are reported with both
+//! locations, and [`Limits`] bounds the cost of a file. This crate never opens a file, follows an
+//! `include` or reads the environment.
+//!
+//! Data may contain secrets, so every reader marks its file as data. Diagnostics then quote its
+//! structure but show `…` for its values.
 
 mod comments;
 mod decode;
@@ -12,9 +15,7 @@ pub mod hocon;
 pub mod json;
 mod limits;
 mod number;
-#[cfg(test)]
-mod pages;
-mod place;
+mod source;
 pub mod yaml;
 
 pub use comments::{Comment, Comments};

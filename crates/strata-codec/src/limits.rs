@@ -1,23 +1,23 @@
-//! What reading one text may cost.
+//! Resource limits for reading a file.
 
 use strata_diagnostics::Diagnostic;
 
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
-/// What reading one text may cost; beyond it an error of code `limit-…`.
+/// Resource limits for one file. Exceeding one is an error with the code `limit-…`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// How deep collections may be nested.
+    /// The maximum nesting depth.
     pub depth: u32,
-    /// How many values the text may hold. What an alias, a merge key or a substitution stands for
-    /// counts each time, although it is shared.
+    /// The maximum number of values. Each use of an alias, merge key or substitution counts in
+    /// full, even though the values are shared.
     pub nodes: u32,
-    /// The size of the text in bytes.
+    /// The maximum file size in bytes.
     pub bytes: usize,
 }
 
 impl Limits {
-    /// The default depth; data written by people stays below 20.
+    /// The default depth. Hand-written data stays below 20.
     pub const DEPTH: u32 = 200;
     /// The default number of values.
     pub const NODES: u32 = 10_000_000;
@@ -31,7 +31,7 @@ impl Default for Limits {
     }
 }
 
-/// How much of the limits is used.
+/// Tracks usage against [`Limits`].
 #[derive(Debug)]
 pub(crate) struct Budget {
     limits: Limits,
@@ -39,63 +39,73 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    /// A fresh budget for a text, if the text is not too large.
-    pub(crate) fn of(limits: &Limits, place: Place<'_>) -> Result<Self, Fail> {
-        let size = place.text().len();
+    /// Fails if the file is too large.
+    pub(crate) fn of(limits: &Limits, source: Source<'_>) -> Result<Self, ReadError> {
+        let size = source.text().len();
         if size > limits.bytes {
             return Err(Diagnostic::error(
                 "limit-bytes",
-                format!("the file has {size} bytes; at most {} are read", limits.bytes),
+                format!("the file has {size} bytes, but the limit is {}", limits.bytes),
             )
-            .at(place.span(0..0), "")
+            .at(source.span(0..0), "")
             .hint("split the file, or raise the limit")
             .into());
         }
         Ok(Self { limits: *limits, nodes: 0 })
     }
 
-    /// How many values were counted so far.
+    /// Returns the number of values counted so far.
     pub(crate) fn used(&self) -> u64 {
         self.nodes
     }
 
-    /// Counts values that stand, or are repeated, at an offset.
     #[inline]
-    pub(crate) fn count(&mut self, nodes: u64, at: usize, place: Place<'_>) -> Result<(), Fail> {
+    pub(crate) fn count(
+        &mut self,
+        nodes: u64,
+        at: usize,
+        source: Source<'_>,
+    ) -> Result<(), ReadError> {
         self.nodes = self.nodes.saturating_add(nodes);
         if self.nodes > u64::from(self.limits.nodes) {
-            return Err(self.too_many(at, place));
+            return Err(self.too_many(at, source));
         }
         Ok(())
     }
 
     #[cold]
-    fn too_many(&self, at: usize, place: Place<'_>) -> Fail {
+    fn too_many(&self, at: usize, source: Source<'_>) -> ReadError {
         Diagnostic::error(
             "limit-nodes",
-            format!("the file stands for more than {} values", self.limits.nodes),
+            format!("the file expands to more than {} values", self.limits.nodes),
         )
-        .at(place.span(at..at), "the limit is reached here")
-        .note("what an alias, a merge key or a substitution stands for counts each time")
-        .hint("repeat less by alias, split the file, or raise the limit")
+        .at(source.span(at..at), "the limit is reached here")
+        .note("each use of an alias, merge key or substitution counts in full")
+        .hint("use fewer aliases, split the file, or raise the limit")
         .into()
     }
 
-    /// Checks the depth of a collection that begins at an offset.
     #[inline]
-    pub(crate) fn depth(&self, depth: usize, at: usize, place: Place<'_>) -> Result<(), Fail> {
+    pub(crate) fn depth(
+        &self,
+        depth: usize,
+        at: usize,
+        source: Source<'_>,
+    ) -> Result<(), ReadError> {
         if depth > self.limits.depth as usize {
-            return Err(too_deep(self.limits.depth, at, place));
+            return Err(too_deep(self.limits.depth, at, source));
         }
         Ok(())
     }
 }
 
-/// The error of a text that is nested too deep.
 #[cold]
-pub(crate) fn too_deep(limit: u32, at: usize, place: Place<'_>) -> Fail {
-    Diagnostic::error("limit-depth", format!("collections are nested more than {limit} deep"))
-        .at(place.span(at..at), "one level too many")
-        .hint("make the data flatter, or raise the limit")
-        .into()
+pub(crate) fn too_deep(limit: u32, at: usize, source: Source<'_>) -> ReadError {
+    Diagnostic::error(
+        "limit-depth",
+        format!("collections are nested more than {limit} levels deep"),
+    )
+    .at(source.span(at..at), "one level too many")
+    .hint("flatten the data, or raise the limit")
+    .into()
 }

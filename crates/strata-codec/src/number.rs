@@ -1,37 +1,37 @@
-//! Numbers of any size from digits.
+//! Parsing of arbitrarily large numbers.
 
 use dashu_int::IBig;
 use strata_value::{BigNumber, Value};
 
-/// More digits than this are refused: the work of reading a number grows faster than its length.
+/// The digit limit exists because parsing time grows faster than the length.
 pub(crate) const MAX_DIGITS: usize = 100_000;
 
-/// Why a number is not read.
+/// The limit that a number exceeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Beyond {
-    /// It has more than [`MAX_DIGITS`].
+pub(crate) enum NumberLimit {
+    /// See [`MAX_DIGITS`].
     Digits,
-    /// Its exponent is beyond [`BigNumber::MAX_EXPONENT`].
+    /// See [`BigNumber::MAX_EXPONENT`].
     Exponent,
 }
 
-impl Beyond {
+impl NumberLimit {
     pub(crate) fn message(self) -> String {
         match self {
-            Self::Digits => format!("a number of more than {MAX_DIGITS} digits"),
+            Self::Digits => format!("the number has more than {MAX_DIGITS} digits"),
             Self::Exponent => {
-                format!("a number with an exponent beyond {}", BigNumber::MAX_EXPONENT)
+                format!("the exponent exceeds the limit of {}", BigNumber::MAX_EXPONENT)
             }
         }
     }
 }
 
-/// The number that a text with a point or an exponent is, in 64 bits if these hold it exactly.
-pub(crate) fn decimal(text: &str) -> Result<Value, Beyond> {
+/// Parses a number with a point or an exponent, using an `f64` if that is exact.
+pub(crate) fn decimal(text: &str) -> Result<Value, NumberLimit> {
     if text.len() > MAX_DIGITS {
-        return Err(Beyond::Digits);
+        return Err(NumberLimit::Digits);
     }
-    let exact = BigNumber::from_decimal(text).ok_or(Beyond::Exponent)?;
+    let exact = BigNumber::from_decimal(text).ok_or(NumberLimit::Exponent)?;
     let near = exact.to_f64();
     if BigNumber::from_f64(near).as_ref() == Some(&exact) {
         let is_negative = text.starts_with('-');
@@ -40,7 +40,7 @@ pub(crate) fn decimal(text: &str) -> Result<Value, Beyond> {
     Ok(Value::big(exact))
 }
 
-/// The integer of these digits, with a sign or not. None if a digit is wrong or there are more than
+/// Parses an optionally signed integer. Returns `None` for an invalid digit or more than
 /// [`MAX_DIGITS`].
 pub(crate) fn integer(digits: &str, radix: u32) -> Option<Value> {
     if let Ok(small) = i64::from_str_radix(digits, radix) {

@@ -1,4 +1,4 @@
-//! Elements without duplicates.
+//! Order-preserving deduplication.
 
 use std::borrow::Borrow;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -6,13 +6,13 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use hashbrown::{DefaultHashBuilder, HashTable};
 use strata_value::{Kind, Value};
 
-/// Up to this many elements a walk is faster than a table.
+/// Up to this many elements, linear search beats a hash table.
 const SMALL: usize = 16;
 
-/// How deep the hash of an element looks. What is below counts as equal to the hash alone.
+/// Only this many levels contribute to an element's hash.
 const HASH_DEPTH: u32 = 8;
 
-/// Distinct elements in the order in which they came; the first of equal ones stays.
+/// Distinct elements in insertion order. The first of equal elements is kept.
 pub(crate) struct Distinct<T> {
     elements: Vec<T>,
     /// Positions by hash, once there are more than [`SMALL`].
@@ -29,7 +29,7 @@ impl<T: Borrow<Value>> Distinct<T> {
         }
     }
 
-    /// Adds an element, or gives the equal one that is there.
+    /// Adds an element, or returns the existing equal one.
     pub(crate) fn insert(&mut self, element: T) -> Option<&T> {
         let value = element.borrow();
         if self.elements.len() <= SMALL {
@@ -65,7 +65,6 @@ impl<T: Borrow<Value>> Distinct<T> {
     }
 }
 
-/// Whether no two elements are equal.
 pub(crate) fn all_distinct(elements: &[Value]) -> bool {
     if elements.len() <= SMALL {
         return elements.iter().enumerate().all(|(at, e)| !elements[..at].contains(e));
@@ -74,8 +73,7 @@ pub(crate) fn all_distinct(elements: &[Value]) -> bool {
     elements.iter().all(|e| distinct.insert(e).is_none())
 }
 
-/// A hash that equal values share and that sees the values of mappings, unlike [`Value`]'s own: a
-/// list of mappings with the same keys is common.
+/// Hashes map values as well as keys, because lists of maps with the same keys are common.
 fn hash(hasher: &DefaultHashBuilder, value: &Value) -> u64 {
     let mut state = hasher.build_hasher();
     feed(&mut state, hasher, value, 0);
@@ -91,7 +89,7 @@ fn feed(state: &mut impl Hasher, hasher: &DefaultHashBuilder, value: &Value, dep
             }
         }
         Kind::Map(m) | Kind::Object(m) => {
-            // A sum, since equal mappings may differ in order.
+            // Add the hashes, since equal maps may differ in order.
             let sum = m.iter().fold(0u64, |sum, entry| {
                 let mut of_entry = hasher.build_hasher();
                 entry.key.hash(&mut of_entry);

@@ -1,4 +1,4 @@
-//! Why a merge failed.
+//! Merge errors.
 
 use std::fmt;
 
@@ -7,32 +7,32 @@ use strata_value::{Origin, Path, Step, Value};
 
 use crate::{MAX_DEPTH, Strategy};
 
-/// A merge that is not possible: the cause, and where.
+/// A failed merge, with its cause and location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MergeError {
-    /// What is wrong.
+    /// The reason for the failure.
     pub cause: Cause,
     /// Where the offending value was written.
     pub origin: Origin,
-    /// The strategy.
+    /// The name of the strategy.
     pub strategy: &'static str,
-    /// The path to the merge that failed, innermost step first while it is on its way out.
+    /// Innermost step first, because steps are added as the error propagates.
     path: Vec<Step>,
 }
 
-/// What is wrong with a merge.
+/// The reason a merge failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// A value is of a kind the strategy cannot merge.
+    /// The strategy cannot merge this kind of value.
     Kind {
         /// Whether it is the higher or the lower of the two.
         role: Role,
         /// The name of its kind.
         found: &'static str,
-        /// What the strategy takes.
+        /// A description of the values that the strategy accepts.
         expected: &'static str,
     },
-    /// A list has elements that have no order, and was to be sorted.
+    /// A list cannot be sorted because its elements are not comparable.
     Order {
         /// The kinds of two such elements.
         kinds: (&'static str, &'static str),
@@ -41,27 +41,27 @@ pub enum Cause {
     },
     /// The knockout prefix is empty, which would knock out everything.
     EmptyPrefix,
-    /// The knockout prefix is not a regular expression, or one that does not come to an end.
+    /// The knockout prefix is not a valid regular expression, or exceeds the backtracking limit.
     Prefix {
         /// The prefix.
         prefix: String,
-        /// What the expression library says.
+        /// The error from the regular expression library.
         message: String,
     },
     /// Collections are nested deeper than [`MAX_DEPTH`].
     TooDeep,
-    /// A list with so many knockout markers that they would take too long.
+    /// A list has too many knockout markers to apply in reasonable time.
     TooManyMarkers,
-    /// A removal path leads to nothing.
+    /// A removal path does not exist.
     NothingToRemove,
 }
 
-/// The part a value has in the merge of two.
+/// The side of a merge that a value is on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// It is the higher one, which wins.
+    /// The value with higher priority.
     Higher,
-    /// It is the lower one.
+    /// The value with lower priority.
     Lower,
 }
 
@@ -74,7 +74,7 @@ impl MergeError {
         Self::new(Cause::Kind { role, found: found.kind_name(), expected }, found.origin())
     }
 
-    /// The error, seen from one step further up.
+    /// Prepends a step to the path.
     pub(crate) fn below(mut self, step: Step) -> Self {
         self.path.push(step);
         self
@@ -85,12 +85,12 @@ impl MergeError {
         self
     }
 
-    /// The path to the values that could not be merged, relative to the merged value.
+    /// Returns the path to the conflict, relative to the merged value.
     pub fn path(&self) -> Path {
         self.path.iter().rev().copied().collect()
     }
 
-    /// The name of the kind of finding.
+    /// Returns the diagnostic code.
     pub const fn code(&self) -> &'static str {
         match self.cause {
             Cause::Kind { .. } => "merge-kind",
@@ -101,13 +101,15 @@ impl MergeError {
         }
     }
 
-    /// The error as a diagnostic: the place, the path below the merged value, and what to do.
+    /// Converts the error to a diagnostic with location, path and help.
     pub fn diagnostic(&self) -> Diagnostic {
         let diagnostic = Diagnostic::error(self.code(), self.to_string())
             .at(span(self.origin), "")
             .hint(self.hint());
         let diagnostic = match self.cause {
-            Cause::Order { other, .. } => diagnostic.label(span(other), "and this one"),
+            Cause::Order { other, .. } => {
+                diagnostic.label(span(other), "compared with this element")
+            }
             _ => diagnostic,
         };
         if self.path.is_empty() { diagnostic } else { diagnostic.path(self.path().to_string()) }
@@ -115,17 +117,17 @@ impl MergeError {
 
     fn hint(&self) -> &'static str {
         match self.cause {
-            Cause::Kind { .. } => "give the layers values of one kind, or choose another strategy",
+            Cause::Kind { .. } => "use the same type in every layer, or choose another strategy",
             Cause::Order { .. } => {
-                "turn `sort_merged_arrays` off, or keep elements of one kind in the list"
+                "turn off `sort_merged_arrays`, or give all elements the same type"
             }
-            Cause::EmptyPrefix => "leave `knockout_prefix` out, or give it text such as `--`",
+            Cause::EmptyPrefix => "remove `knockout_prefix`, or set it to a string such as `--`",
             Cause::Prefix { .. } => {
-                "the prefix is read as a regular expression: put `\\` before special characters"
+                "escape special characters with `\\`: the prefix is a regular expression"
             }
-            Cause::TooDeep => "make the data flatter",
+            Cause::TooDeep => "flatten the data",
             Cause::TooManyMarkers => "split the list",
-            Cause::NothingToRemove => "correct the path, or take it out of the list of removals",
+            Cause::NothingToRemove => "correct the path, or delete it from the list of removals",
         }
     }
 }
@@ -140,18 +142,18 @@ impl fmt::Display for MergeError {
                     Role::Lower => "lower",
                 };
                 write!(f, "`{strategy}` cannot merge the {role} value: ")?;
-                write!(f, "it takes {expected}, this is of kind `{found}`")
+                write!(f, "expected {expected}, found `{found}`")
             }
             Cause::Order { kinds: (a, b), .. } => {
-                write!(f, "the merged list cannot be sorted: `{a}` and `{b}` have no order")
+                write!(f, "the merged list cannot be sorted: `{a}` and `{b}` are not comparable")
             }
             Cause::EmptyPrefix => f.write_str("the knockout prefix is empty"),
             Cause::Prefix { prefix, message } => {
-                write!(f, "the knockout prefix `{prefix}` is not usable: {message}")
+                write!(f, "the knockout prefix `{prefix}` is not valid: {message}")
             }
             Cause::TooDeep => write!(f, "the values are nested deeper than {MAX_DEPTH} levels"),
             Cause::TooManyMarkers => f.write_str("the list has too many knockout markers"),
-            Cause::NothingToRemove => f.write_str("there is nothing at the path to remove"),
+            Cause::NothingToRemove => f.write_str("the path to remove does not exist"),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! One merge step.
+//! The entry points: merge all layers at once, or one at a time.
 
 use strata_value::{Key, Origin, Value};
 
@@ -9,9 +9,9 @@ use crate::overlay::Stack;
 use crate::strategy::Strategy;
 use crate::{hash, overlay, unique};
 
-/// Merges the values of all layers, the highest first; `None` if there is none.
+/// Merges the values of all layers, highest first. Returns `None` if there are none.
 ///
-/// With one layer this is the merge of a single source (see [`Fold::new`]).
+/// A single layer counts as a single source; see [`Fold::new`].
 pub fn merge(
     strategy: &Strategy,
     layers: &[Value],
@@ -26,9 +26,9 @@ pub fn merge(
     fold.finish()
 }
 
-/// One merge step over sources that are asked one after the other, the highest first.
+/// An incremental merge of sources, highest first.
 ///
-/// Values are merged pair by pair from the top: the result of two meets the third.
+/// Values merge pairwise: the result of the first two is merged with the third, and so on.
 pub struct Fold<'s, L> {
     strategy: &'s Strategy,
     variants: usize,
@@ -41,33 +41,33 @@ enum State {
     One(Value),
     Merged(Value),
     Unique(unique::Elements),
-    /// Layers that are merged together later, the highest first.
+    /// Layers buffered for a deep merge, highest first.
     Pending(Vec<Value>),
-    /// Layers that are put over each other later, from the lowest up.
+    /// Layers buffered for an overlay, lowest first.
     Stack(Vec<Value>),
 }
 
-/// Whether a fold needs more.
+/// Whether a fold needs more sources.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The next source counts.
+    /// The next source can still change the result.
     Continue,
-    /// The value is found. Further sources change nothing and are only logged as shadowed.
+    /// The result is final. Further sources are only logged as shadowed.
     Done,
 }
 
 impl<'s, L: Log> Fold<'s, L> {
-    /// A step over this many sources, whether they have a value or not.
+    /// Starts a merge of `variants` sources, including those without a value.
     ///
-    /// The number matters to [`Strategy::Unique`]: a single source's list is made unique, of several
-    /// sources a lone value is made a flat list.
+    /// The count matters to [`Strategy::Unique`]. With one source, a list is only deduplicated.
+    /// With several, even a lone value becomes a flat list.
     pub const fn new(strategy: &'s Strategy, variants: usize, log: L) -> Self {
         Self { strategy, variants, state: State::Nothing, log }
     }
 
-    /// The value of the next lower source that has one.
+    /// Adds the value of the next lower source.
     ///
-    /// Values of a deep merge are only kept, and merged together later.
+    /// A deep merge buffers its values and merges them later.
     pub fn add(&mut self, value: &Value) -> Result<Progress, MergeError> {
         self.state = self.lower(value).map_err(|e| e.of(self.strategy))?;
         Ok(match self.strategy {
@@ -76,11 +76,11 @@ impl<'s, L: Log> Fold<'s, L> {
         })
     }
 
-    /// The value of a source above all those that were added.
+    /// Adds a value above all previous ones.
     ///
-    /// For front-ends that go from the lowest layer up, since removals between layers need it.
-    /// Where the strategy is not associative the result may differ from the one going down.
-    /// Values of an overlay without a log are only kept, and merged together later.
+    /// Use this to work from the lowest layer up, which removals between layers require. For a
+    /// strategy that is not associative, the result may differ from working downwards. An overlay
+    /// without a log buffers its values and merges them later.
     pub fn add_above(&mut self, value: &Value) -> Result<(), MergeError> {
         if matches!(self.strategy, Strategy::Overlay(_)) && !L::ON {
             let mut layers = self.take_stack()?;
@@ -96,7 +96,7 @@ impl<'s, L: Log> Fold<'s, L> {
         Ok(())
     }
 
-    /// Removes a member from what was added so far; see [`crate::remove`].
+    /// Removes a key from the result so far; see [`crate::remove`].
     pub fn remove(&mut self, path: &[Key], by: Origin) -> Result<(), MergeError> {
         let value = self.merged()?.unwrap_or(Value::NULL);
         let value = crate::remove(&value, path, by, &mut self.log);
@@ -104,7 +104,7 @@ impl<'s, L: Log> Fold<'s, L> {
         Ok(())
     }
 
-    /// The merged value; `None` if no source had one.
+    /// Returns the merged value, or `None` if no source had one.
     pub fn finish(mut self) -> Result<Option<Value>, MergeError> {
         self.merged()
     }
@@ -120,7 +120,7 @@ impl<'s, L: Log> Fold<'s, L> {
         }
     }
 
-    /// The layers that were put over each other; what was merged otherwise is the lowest.
+    /// Takes the buffered overlay layers. Anything already merged becomes the lowest one.
     fn take_stack(&mut self) -> Result<Vec<Value>, MergeError> {
         if let State::Stack(layers) = &mut self.state {
             return Ok(std::mem::take(layers));
@@ -128,19 +128,19 @@ impl<'s, L: Log> Fold<'s, L> {
         Ok(self.merged()?.into_iter().collect())
     }
 
-    /// The merge of values that were kept for it.
+    /// Merges buffered values.
     fn join(&mut self, values: &[Value]) -> Result<Option<Value>, MergeError> {
         match self.strategy {
             Strategy::Overlay(lists) => Stack::new(*lists).join(values),
             Strategy::Deep(options) => {
                 Deep::new(options, Journal::new(&mut self.log)).join_all(values)
             }
-            // Only deep merges keep values.
+            // Only deep merges buffer values.
             _ => Ok(values.first().cloned()),
         }
     }
 
-    /// The state after one more value; what is lost on an error is of no use any more.
+    /// Returns the state after adding a lower value. An error discards the old state.
     fn lower(&mut self, value: &Value) -> Result<State, MergeError> {
         let state = std::mem::replace(&mut self.state, State::Nothing);
         if let State::Pending(mut values) = state {
@@ -166,7 +166,7 @@ impl<'s, L: Log> Fold<'s, L> {
         };
         let pick = match self.strategy {
             Strategy::First | Strategy::Replace => {
-                journal.tell(|| Decision::Shadowed { kept: high.origin(), lost: value.origin() });
+                journal.record(|| Decision::Shadowed { kept: high.origin(), lost: value.origin() });
                 return Ok(State::One(high));
             }
             Strategy::Unique => {

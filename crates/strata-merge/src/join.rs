@@ -1,14 +1,13 @@
-//! Two maps to one.
+//! Merges two maps, copying only when needed.
 
 use strata_value::{Entry, Kind, Map, Value};
 
-/// What stands where two values met.
+/// The result of merging two values.
 pub(crate) enum Pick {
-    /// The higher value, as it is.
+    /// The higher value, unchanged.
     High,
-    /// The lower value, as it is.
+    /// The lower value, unchanged.
     Low,
-    /// A new value.
     New(Value),
 }
 
@@ -21,39 +20,39 @@ impl Pick {
         }
     }
 
-    /// As taken: nothing changed, or a new value.
     pub(crate) fn or_high(changed: Option<Value>) -> Self {
         changed.map_or(Self::High, Self::New)
     }
 }
 
-/// The join of two maps in the making: the lower one's keys first, then the new ones of the higher.
+/// A merge of two maps in progress. The lower map's keys come first, then the higher map's new
+/// keys.
 ///
-/// The entries of the higher map are given in order. As long as the result is one of the two maps,
-/// nothing is copied.
+/// The caller processes the higher map's entries in order. Nothing is copied while the result
+/// equals one of the inputs.
 pub(crate) struct Join<'m> {
     high: &'m [Entry],
     low: &'m Map,
-    /// How many entries of the higher map were given.
+    /// The number of higher entries processed.
     given: usize,
-    so_far: SoFar,
+    so_far: JoinState,
 }
 
-enum SoFar {
+enum JoinState {
     Nothing,
-    /// The entries given are the first of the result, in place.
+    /// The result so far is a prefix of the higher map.
     High,
-    /// No entry given changed the lower map.
+    /// The lower map is unchanged so far.
     Low,
     Built(Vec<Entry>),
 }
 
 impl<'m> Join<'m> {
     pub(crate) fn new(high: &'m Map, low: &'m Map) -> Self {
-        Self { high: high.entries(), low, given: 0, so_far: SoFar::Nothing }
+        Self { high: high.entries(), low, given: 0, so_far: JoinState::Nothing }
     }
 
-    /// The position in the lower map of the next entry's key.
+    /// Finds the next entry's key in the lower map.
     pub(crate) fn position(&self) -> Option<usize> {
         let key = self.high[self.given].key;
         // Layers tend to have their keys in the same order.
@@ -64,16 +63,16 @@ impl<'m> Join<'m> {
         self.low.position(key)
     }
 
-    /// What stands where the next entry met the lower one at a position.
+    /// Records the result of merging the next entry with the lower entry at `at`.
     pub(crate) fn meet(&mut self, at: usize, pick: Pick) {
         let given = self.given;
         self.given += 1;
         match (&mut self.so_far, pick) {
-            (SoFar::Nothing | SoFar::High, Pick::High) if at == given => {
-                self.so_far = SoFar::High;
+            (JoinState::Nothing | JoinState::High, Pick::High) if at == given => {
+                self.so_far = JoinState::High;
             }
-            (SoFar::Nothing | SoFar::Low, Pick::Low) => self.so_far = SoFar::Low,
-            (SoFar::Built(_), Pick::Low) => {}
+            (JoinState::Nothing | JoinState::Low, Pick::Low) => self.so_far = JoinState::Low,
+            (JoinState::Built(_), Pick::Low) => {}
             (_, pick) => {
                 let high = &self.high[given];
                 let value = match pick {
@@ -90,13 +89,13 @@ impl<'m> Join<'m> {
         }
     }
 
-    /// The next entry is not in the lower map; its value is new if it changed on its own.
+    /// Appends the next entry, whose key is new. `changed` overrides its value.
     pub(crate) fn add(&mut self, changed: Option<Value>) {
         let given = self.given;
         self.given += 1;
-        let in_place = matches!(self.so_far, SoFar::Nothing | SoFar::High);
+        let in_place = matches!(self.so_far, JoinState::Nothing | JoinState::High);
         if in_place && changed.is_none() && given >= self.low.len() {
-            self.so_far = SoFar::High;
+            self.so_far = JoinState::High;
             return;
         }
         let high = &self.high[given];
@@ -105,37 +104,35 @@ impl<'m> Join<'m> {
         self.build(given).push(entry);
     }
 
-    /// The entries of the result, with what the first entries of the higher map made of them.
+    /// Materializes the result of the first `given` higher entries.
     fn build(&mut self, given: usize) -> &mut Vec<Entry> {
         let low = self.low.entries();
         let from_high = match self.so_far {
-            SoFar::High => given,
+            JoinState::High => given,
             _ => 0,
         };
-        if !matches!(self.so_far, SoFar::Built(_)) {
+        if !matches!(self.so_far, JoinState::Built(_)) {
             let mut entries = Vec::with_capacity(low.len() + self.high.len() - given);
             entries.extend_from_slice(&self.high[..from_high]);
             entries.extend_from_slice(low.get(from_high..).unwrap_or_default());
-            self.so_far = SoFar::Built(entries);
+            self.so_far = JoinState::Built(entries);
         }
-        let SoFar::Built(entries) = &mut self.so_far else { unreachable!("it was just made") };
+        let JoinState::Built(entries) = &mut self.so_far else { unreachable!("it was just built") };
         entries
     }
 
-    /// The result: one of the two maps, or the entries of a new one.
     pub(crate) fn finish(mut self) -> Joined {
-        if matches!(self.so_far, SoFar::High) && self.given < self.low.len() {
+        if matches!(self.so_far, JoinState::High) && self.given < self.low.len() {
             self.build(self.given);
         }
         match self.so_far {
-            SoFar::High => Joined::High,
-            SoFar::Nothing | SoFar::Low => Joined::Low,
-            SoFar::Built(entries) => Joined::New(Map::new(entries)),
+            JoinState::High => Joined::High,
+            JoinState::Nothing | JoinState::Low => Joined::Low,
+            JoinState::Built(entries) => Joined::New(Map::new(entries)),
         }
     }
 }
 
-/// The join of two maps.
 pub(crate) enum Joined {
     High,
     Low,
@@ -143,7 +140,7 @@ pub(crate) enum Joined {
 }
 
 impl Joined {
-    /// The map as a value, of the kind and origin of the higher one.
+    /// A new map takes the kind and origin of `high`.
     pub(crate) fn into_pick(self, high: &Value) -> Pick {
         match self {
             Self::High => Pick::High,
@@ -153,7 +150,7 @@ impl Joined {
     }
 }
 
-/// A value of this map, of the kind and origin of another value.
+/// Wraps a map with the kind and origin of `like`.
 pub(crate) fn same_kind_of_map(like: &Value, map: Map) -> Value {
     let value = match like.kind() {
         Kind::Object(_) => Value::object(map),

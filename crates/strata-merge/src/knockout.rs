@@ -1,4 +1,4 @@
-//! Markers that take values away.
+//! Matching of knockout prefixes.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,11 +7,12 @@ use fancy_regex::{Regex, RegexBuilder};
 
 use crate::error::{Cause, MergeError};
 
-/// A knockout prefix.
+/// The prefix that marks a value for removal in a deep merge.
 ///
-/// The reference puts the prefix into a regular expression behind `^`, which matches at the start of
-/// every line, and so it is here: `.` is any character, `a|b` is `b` anywhere. A prefix that is no
-/// regular expression is an error only when a text meets it, an empty one whenever two values do.
+/// As in the `deep_merge` gem, the prefix is a regular expression after `^`, which matches at the
+/// start of every line. So `.` matches any character, and `a|b` matches `b` anywhere. An invalid
+/// expression fails only when it is matched against a string. An empty prefix fails whenever two
+/// values are merged.
 #[derive(Clone)]
 pub struct Knockout(Arc<Inner>);
 
@@ -21,35 +22,35 @@ struct Inner {
 }
 
 enum Matcher {
-    /// No character of the prefix is special.
+    /// The prefix has no special characters.
     Literal,
     Pattern(Box<Regex>),
-    /// What is wrong with the expression.
+    /// The error from compiling the expression.
     Broken(String),
 }
 
-/// Steps an expression may go back for one text, as the expression library counts.
+/// The backtracking steps allowed per string.
 const BACKTRACK_LIMIT: usize = 100_000;
 
 impl Knockout {
-    /// The prefix of this text.
+    /// Compiles a prefix. Errors are reported when it is used.
     pub fn new(prefix: impl Into<String>) -> Self {
         let prefix = prefix.into();
         let matcher = if prefix.contains(is_special) { pattern(&prefix) } else { Matcher::Literal };
         Self(Arc::new(Inner { prefix, matcher }))
     }
 
-    /// The prefix as it was given.
+    /// Returns the prefix as it was given.
     pub fn prefix(&self) -> &str {
         &self.0.prefix
     }
 
-    /// An error if the prefix is empty.
+    /// Fails if the prefix is empty.
     pub(crate) fn check(&self) -> Result<(), Cause> {
         if self.0.prefix.is_empty() { Err(Cause::EmptyPrefix) } else { Ok(()) }
     }
 
-    /// Whether the text has the prefix; a match of no characters counts.
+    /// An empty match counts.
     pub(crate) fn matches(&self, text: &str) -> Result<bool, Cause> {
         match &self.0.matcher {
             Matcher::Literal => Ok(self.next_literal(text, 0).is_some()),
@@ -58,7 +59,7 @@ impl Knockout {
         }
     }
 
-    /// The text without every occurrence of the prefix; `None` if that is the same text.
+    /// Removes every match of the prefix. Returns `None` if that changes nothing.
     pub(crate) fn strip(&self, text: &str) -> Result<Option<String>, Cause> {
         let mut rest = String::new();
         let mut copied = 0;
@@ -88,7 +89,7 @@ impl Knockout {
         }
     }
 
-    /// The next line that starts with the prefix, at or after an offset.
+    /// Finds the next line at or after `from` that starts with the prefix.
     fn next_literal(&self, text: &str, from: usize) -> Option<(usize, usize)> {
         let prefix = self.0.prefix.as_bytes();
         let bytes = text.as_bytes();
@@ -138,21 +139,22 @@ fn pattern(prefix: &str) -> Matcher {
     }
 }
 
-/// The `^` in front of a prefix, and the prefix without the repetitions that apply to the `^`.
+/// Splits off quantifiers that would apply to the leading `^`. Returns the anchor and the remaining
+/// prefix.
 ///
-/// Ruby lets them stand: `^*a` is `a` anywhere, `^+a` is `^a`. The expression library refuses them.
+/// Ruby allows them: `^*a` matches `a` anywhere, and `^+a` is `^a`. `fancy-regex` rejects them.
 fn anchor(prefix: &str) -> (&'static str, &str) {
     let (mut anchor, mut rest) = ("^", prefix);
-    while let Some((least, behind)) = repetition(rest) {
+    while let Some((least, after)) = repetition(rest) {
         if least == 0 {
             anchor = "";
         }
-        rest = behind;
+        rest = after;
     }
     (anchor, rest)
 }
 
-/// The expression with the classes that mean ASCII to Ruby, and more to the expression library.
+/// Rewrites the character classes that are ASCII-only in Ruby but Unicode-aware in `fancy-regex`.
 fn with_ascii_classes(expression: &str) -> String {
     let mut out = String::with_capacity(expression.len());
     let mut chars = expression.chars();
@@ -174,23 +176,22 @@ fn with_ascii_classes(expression: &str) -> String {
     out
 }
 
-/// How often the repetition at the start of an expression wants its subject at least, and what is
-/// behind it.
+/// Parses a leading quantifier. Returns its minimum count and the rest of the expression.
 fn repetition(text: &str) -> Option<(usize, &str)> {
-    let (least, behind) = match text.as_bytes().first()? {
+    let (least, after) = match text.as_bytes().first()? {
         b'*' | b'?' => (0, &text[1..]),
         b'+' => (1, &text[1..]),
         b'{' => {
-            let (range, behind) = text[1..].split_once('}')?;
+            let (range, after) = text[1..].split_once('}')?;
             let (least, most) = range.split_once(',').unwrap_or((range, range));
             let is_number = |digits: &str| digits.bytes().all(|b| b.is_ascii_digit());
             if !is_number(least) || !is_number(most) || least.is_empty() && most.is_empty() {
                 return None;
             }
-            (usize::from(!least.bytes().all(|b| b == b'0')), behind)
+            (usize::from(!least.bytes().all(|b| b == b'0')), after)
         }
         _ => return None,
     };
-    // A mark behind it says how greedy it is.
-    Some((least, behind.strip_prefix(['?', '+']).unwrap_or(behind)))
+    // Skip a lazy or possessive suffix.
+    Some((least, after.strip_prefix(['?', '+']).unwrap_or(after)))
 }

@@ -1,18 +1,15 @@
-//! Layers of values to one value, and a log of the decisions.
+//! Merges layers of values, and optionally logs each decision.
 //!
-//! A [`Strategy`] says how two values become one; [`merge`] takes all values of a key, [`Fold`] one
-//! after the other, so that a caller can nest steps (files within a level, levels within a layer).
-//! The first value is the highest: it wins. The crate knows no file format and no dialect; the
-//! strategies are options named for what they do.
+//! A [`Strategy`] defines how two values combine. [`merge`] takes all values at once. [`Fold`]
+//! takes them one by one, so callers can nest merges: files within a level, levels within a layer.
+//! The first value is the highest and wins. This crate knows no file format or dialect.
 //!
-//! Values are shared, not copied: what only one layer has is the layer's own value, and a merge that
-//! changes nothing gives back the value it was given. A **marked** value is opaque: it is kept or
-//! lost as a whole, is never looked into and never matches a knockout prefix.
+//! Values are shared, not copied: a merge that changes nothing returns its input. A **marked**
+//! value is opaque. It wins or loses as a whole and never matches a knockout prefix.
 //!
-//! A collection that had to be made has the origin of the highest one that took part in it, and so
-//! have its keys; everything else keeps the origin it had in its layer.
+//! A newly built collection and its keys take their origins from the highest collection involved.
+//! Everything else keeps its origin.
 
-mod data;
 mod deep;
 mod distinct;
 mod error;

@@ -1,82 +1,81 @@
-//! What a merge decided.
+//! The log of merge decisions.
 
 use strata_value::{Origin, Path, Step};
 
-/// One decision of a merge, told by the origins of the values it was about. No value is in it.
+/// One merge decision. It holds origins, never values.
 ///
-/// What is not told needs no decision: a value that only one layer has stands for itself.
+/// A value that only one layer has needs no decision and is not logged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// A higher value won over a lower one that could not be joined with it.
+    /// A higher value overrode a lower one.
     Shadowed {
-        /// The origin of the value that stands.
+        /// The origin of the winning value.
         kept: Origin,
-        /// The origin of the value that is gone.
+        /// The origin of the discarded value.
         lost: Origin,
     },
-    /// As `Shadowed`, and the two were of different kinds (a list over a mapping …).
+    /// Like `Shadowed`, for values of different kinds, such as a list over a map.
     Replaced {
-        /// The origin of the value that stands.
+        /// The origin of the winning value.
         kept: Origin,
-        /// The origin of the value that is gone.
+        /// The origin of the discarded value.
         lost: Origin,
     },
-    /// A higher value let the lower one stand: a null or an empty mapping in a deep merge.
+    /// A higher null or empty map had no effect in a deep merge.
     Ignored {
-        /// The origin of the lower value, which stands.
+        /// The origin of the lower value, which is kept.
         kept: Origin,
         /// The origin of the higher value, which changed nothing.
         lost: Origin,
     },
-    /// Two collections were joined; what happened within is told below or for the same path.
+    /// Two collections were merged. Decisions about their contents have this path or a longer one.
     Merged {
         /// The origin of the higher collection.
         high: Origin,
         /// The origin of the lower collection.
         low: Origin,
     },
-    /// An element is there already, in the same list or a lower one.
+    /// An element was already present in the same list or a lower one.
     Duplicate {
-        /// The origin of the element that stands.
+        /// The origin of the element that was kept.
         kept: Origin,
         /// The origin of the element that was dropped.
         lost: Origin,
     },
-    /// A knockout marker took a value away: an element of the list at the path, or, if the marker is
-    /// the value at the path, what was below (the value is now empty text).
+    /// A knockout marker removed an element of the list at this path. If the marker is itself the
+    /// value at this path, it replaced the lower value with an empty string.
     KnockedOut {
         /// The origin of the marker.
         by: Origin,
-        /// The origin of the value that is gone; that of the marker if it met nothing.
+        /// The origin of the removed value, or of the marker if there was none.
         lost: Origin,
     },
-    /// A knockout marker in a list found nothing to take away.
+    /// A knockout marker in a list matched nothing.
     Idle {
         /// The origin of the marker.
         by: Origin,
     },
-    /// A removal path took the value at this path away. One is told for every leaf below it.
+    /// A removal deleted the value at this path. Each removed leaf is logged separately.
     Removed {
-        /// Who removed it.
+        /// The origin of the removal.
         by: Origin,
-        /// The origin of the value that is gone.
+        /// The origin of the removed value.
         lost: Origin,
     },
 }
 
-/// Where decisions go.
+/// A receiver of merge decisions.
 ///
-/// Paths are relative to the merged value. Decisions come in the order in which they are made; of
-/// one path those of the higher layers come first. A path may be told several times: once for each
-/// pair of values that met there.
+/// Paths are relative to the merged value. Decisions arrive as they are made, higher layers first
+/// for any one path. A path is reported once for each pair of values merged there.
 pub trait Log {
-    /// Whether anybody listens. If not, the merge makes no paths and no decisions.
+    /// Whether logging is enabled. If not, the merge builds no paths or decisions.
     const ON: bool;
-    /// Takes one decision about the value at a path.
+    /// Records a decision about the value at a path.
     fn decide(&mut self, path: &[Step], decision: Decision);
 }
 
-/// No log: free of cost.
+/// A log that discards everything at no cost.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NoLog;
 
@@ -92,17 +91,17 @@ impl<L: Log> Log for &mut L {
     }
 }
 
-/// All decisions, in the order they were made.
+/// A log that keeps all decisions in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DecisionLog(Vec<(Path, Decision)>);
 
 impl DecisionLog {
-    /// No decision yet.
+    /// Creates an empty log.
     pub const fn new() -> Self {
         Self(Vec::new())
     }
 
-    /// The decisions with their paths.
+    /// Iterates over the decisions and their paths.
     pub fn iter(&self) -> std::slice::Iter<'_, (Path, Decision)> {
         self.0.iter()
     }
@@ -123,7 +122,7 @@ impl<'a> IntoIterator for &'a DecisionLog {
     }
 }
 
-/// A log with the path of the value that is being merged.
+/// A log that tracks the current path.
 pub(crate) struct Journal<'l, L> {
     log: &'l mut L,
     path: Vec<Step>,
@@ -146,7 +145,7 @@ impl<'l, L: Log> Journal<'l, L> {
         }
     }
 
-    pub(crate) fn tell(&mut self, decision: impl FnOnce() -> Decision) {
+    pub(crate) fn record(&mut self, decision: impl FnOnce() -> Decision) {
         if L::ON {
             self.log.decide(&self.path, decision());
         }

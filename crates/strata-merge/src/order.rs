@@ -1,4 +1,4 @@
-//! The order of the elements of a sorted list.
+//! Sorting for `sort_merged_arrays`.
 
 use std::cmp::Ordering;
 
@@ -7,11 +7,10 @@ use strata_value::{BigNumber, Kind, Value};
 use crate::error::{Cause, MergeError};
 use crate::strategy::MAX_DEPTH;
 
-/// Sorts, equal elements staying in their order: numbers by value, text by code points, lists
-/// element by element. Two elements of different kinds, or of a kind without order, are an error
-/// unless they are equal.
+/// Sorts stably: numbers by value, strings by code point, lists lexicographically. Fails on unequal
+/// elements that are not comparable.
 pub(crate) fn sort(elements: Vec<&Value>) -> Result<Vec<&Value>, MergeError> {
-    // The standard sort may panic where the order is not total.
+    // The standard library's sort may panic if the order is not total.
     let mut runs: Vec<Vec<&Value>> = elements.into_iter().map(|element| vec![element]).collect();
     while runs.len() > 1 {
         let mut merged = Vec::with_capacity(runs.len().div_ceil(2));
@@ -79,7 +78,7 @@ fn is_number(value: &Value) -> bool {
     matches!(value.kind(), Kind::Int(_) | Kind::Float(_) | Kind::Big(_))
 }
 
-/// Exact, though not every integer is a float.
+/// Compares exactly, even if the integer has no exact `f64`.
 fn int_to_float(int: i64, float: f64) -> Option<Ordering> {
     const LIMIT: f64 = 9_223_372_036_854_775_808.0;
     if float.is_nan() {
@@ -94,7 +93,7 @@ fn int_to_float(int: i64, float: f64) -> Option<Ordering> {
     }
 }
 
-/// A big number against any number.
+/// Compares a big number with any number.
 fn big(number: &BigNumber, itself: &Value, other: &Value) -> Option<Ordering> {
     match (number, other.kind()) {
         (_, Kind::Float(n)) if n.is_nan() => None,

@@ -1,4 +1,4 @@
-//! Taking a member out of what lies below.
+//! Removal of a key from lower layers.
 
 use strata_value::{Entry, Key, Map, Origin, Step, Value};
 
@@ -7,12 +7,11 @@ use crate::join::same_kind_of_map;
 use crate::log::{Decision, Journal, Log};
 use crate::strategy::MAX_DEPTH;
 
-/// The value without the member at a path of keys.
+/// Returns `value` without the entry at `path`.
 ///
-/// The path leads through mappings only and must name a member that is there; marked values are not
-/// looked into. `by` is where the removal is asked for. Every leaf that goes is told as
-/// [`Decision::Removed`]; a list is one leaf, and so is an empty mapping. An empty path is an error,
-/// as is one longer than [`MAX_DEPTH`].
+/// The path must exist and lead only through unmarked maps. It must not be empty or longer than
+/// [`MAX_DEPTH`]. `by` is the origin of the removal. Each removed leaf is logged as
+/// [`Decision::Removed`]; lists and empty maps count as leaves.
 pub fn remove(
     value: &Value,
     path: &[Key],
@@ -38,7 +37,7 @@ fn without(
     let at = map.position(key).ok_or_else(|| nothing().below(step))?;
     journal.enter(step);
     let changed = if rest.is_empty() {
-        tell_leaves(&map.entries()[at].value, by, journal, 0);
+        record_leaves(&map.entries()[at].value, by, journal, 0);
         Map::new(map.iter().enumerate().filter(|(n, _)| *n != at).map(|(_, e)| e.clone()).collect())
     } else {
         let inner = without(&map.entries()[at].value, rest, by, journal);
@@ -49,15 +48,15 @@ fn without(
     Ok(same_kind_of_map(value, changed))
 }
 
-fn tell_leaves(value: &Value, by: Origin, journal: &mut Journal<'_, impl Log>, depth: u32) {
+fn record_leaves(value: &Value, by: Origin, journal: &mut Journal<'_, impl Log>, depth: u32) {
     match value.as_map() {
         Some(map) if !map.is_empty() && depth < MAX_DEPTH => {
             for entry in map {
                 journal.enter(Step::Key(entry.key));
-                tell_leaves(&entry.value, by, journal, depth + 1);
+                record_leaves(&entry.value, by, journal, depth + 1);
                 journal.leave();
             }
         }
-        _ => journal.tell(|| Decision::Removed { by, lost: value.origin() }),
+        _ => journal.record(|| Decision::Removed { by, lost: value.origin() }),
     }
 }

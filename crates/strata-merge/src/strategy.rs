@@ -1,37 +1,39 @@
-//! How values are merged.
+//! Merge strategies and their options.
 
 use crate::Knockout;
 
-/// Collections nested deeper than this are not merged: an error, never a crash.
+/// The nesting limit of a merge. Exceeding it is an error rather than a stack overflow.
 pub const MAX_DEPTH: u32 = 256;
 
-/// How the values of several layers become one.
+/// How to combine the values of several layers.
 ///
-/// The rules of [`Strategy::First`], `Unique`, `Hash`, `Deep` and `ReverseDeep` are those of Puppet
-/// 7.23 and the `deep_merge` gem 1.1.1, to the letter.
+/// [`Strategy::First`], `Unique`, `Hash`, `Deep` and `ReverseDeep` exactly match Puppet 7.23 and
+/// the `deep_merge` gem 1.1.1.
 #[derive(Clone, Debug)]
 pub enum Strategy {
-    /// The highest value that is found; a found null counts.
+    /// Takes the highest value, even if it is null.
     First,
-    /// The elements of all layers in one list without duplicates, lists within lists dissolved.
+    /// Flattens all layers into one list without duplicates.
     ///
     /// Every value after the first must be a scalar or a list of plain data.
     Unique,
-    /// Mappings joined by their top keys, the higher value of a key wins; the lowest layer gives the
-    /// order. Unless it is alone, every value must be a mapping with text keys and plain data.
+    /// Merges maps by their top-level keys. The higher value wins, and the lowest layer sets the
+    /// order.
+    ///
+    /// If there are several values, each must be a map with string keys and plain data.
     Hash,
-    /// Mappings are joined at every level, lists are united with the lower elements first.
+    /// Merges maps at every level, and takes the union of lists with the lower elements first.
     Deep(DeepOptions),
-    /// As [`Strategy::Deep`], but the lower layer takes the part of the higher one.
+    /// Like [`Strategy::Deep`], with the roles of the higher and lower layer swapped.
     ReverseDeep(DeepOptions),
-    /// Mappings are joined at every level; anything else, null too, replaces what is below.
+    /// Merges maps at every level. Any other value, including null, replaces the lower one.
     Overlay(Lists),
-    /// The highest value replaces the others as a whole, which are looked at and logged.
+    /// Takes the highest value, but still visits and logs the others.
     Replace,
 }
 
 impl Strategy {
-    /// The name for messages.
+    /// Returns the name used in messages.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::First => "first",
@@ -44,7 +46,7 @@ impl Strategy {
         }
     }
 
-    /// `Deep` without options.
+    /// Returns [`Strategy::Deep`] with default options.
     pub const fn deep() -> Self {
         Self::Deep(DeepOptions {
             knockout_prefix: None,
@@ -57,20 +59,20 @@ impl Strategy {
 /// The options of a deep merge, all off by default.
 #[derive(Clone, Debug, Default)]
 pub struct DeepOptions {
-    /// Text that begins with this takes away what is below; see [`Knockout`].
+    /// A string with this prefix removes a value from lower layers; see [`Knockout`].
     pub knockout_prefix: Option<Knockout>,
-    /// Lists that are merged are sorted; elements that have no order are an error.
+    /// Sort merged lists. Elements that are not comparable are an error.
     pub sort_merged_arrays: bool,
-    /// Two lists of nothing but mappings are joined position by position, not united.
+    /// Merge two lists by position if both contain only maps.
     pub merge_hash_arrays: bool,
 }
 
-/// What [`Strategy::Overlay`] does with a list over a list.
+/// How [`Strategy::Overlay`] combines two lists.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Lists {
     /// The higher list replaces the lower one.
     #[default]
     Replace,
-    /// The elements of the higher list follow those of the lower one, duplicates and all.
+    /// The higher list is appended to the lower one, keeping duplicates.
     Append,
 }

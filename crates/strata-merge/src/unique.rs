@@ -1,15 +1,15 @@
-//! The elements of all layers in one list.
+//! The `unique` strategy.
 
 use strata_value::{Kind, Value};
 
-use crate::data::not_plain;
 use crate::distinct::{Distinct, all_distinct};
 use crate::error::{MergeError, Role};
+use crate::hash::not_plain;
 use crate::log::{Decision, Journal, Log};
 
 const EXPECTED: &str = "scalars and lists of plain data";
 
-/// A value that is the only one there could be: a list loses its duplicates, lists in it stay.
+/// Handles a single source: a list is deduplicated but not flattened.
 pub(crate) fn alone(value: &Value, journal: &mut Journal<'_, impl Log>) -> Value {
     match value.as_seq() {
         Some(elements) if !all_distinct(elements) => {
@@ -24,7 +24,7 @@ pub(crate) fn alone(value: &Value, journal: &mut Journal<'_, impl Log>) -> Value
 /// The elements found so far.
 pub(crate) struct Elements {
     first: Value,
-    /// Nothing as long as there is only the first value, which keeps its duplicates until then.
+    /// `None` until a second value arrives. Until then, the first keeps its duplicates.
     distinct: Option<Distinct<Value>>,
 }
 
@@ -39,7 +39,7 @@ impl Elements {
         value: &Value,
         journal: &mut Journal<'_, impl Log>,
     ) -> Result<(), MergeError> {
-        // The first value may be anything as long as it is alone, a mapping or null even after that.
+        // The first value is only checked once there is a second, and may still be a map or null.
         if let (None, Some(offending)) = (&self.distinct, not_plain(&self.first)) {
             return Err(MergeError::kind(Role::Higher, offending, EXPECTED));
         }
@@ -49,12 +49,12 @@ impl Elements {
             flatten(&self.first, |element| insert(&mut distinct, element, journal));
             distinct
         });
-        journal.tell(|| Decision::Merged { high: self.first.origin(), low: value.origin() });
+        journal.record(|| Decision::Merged { high: self.first.origin(), low: value.origin() });
         flatten(value, |element| insert(distinct, element, journal));
         Ok(())
     }
 
-    /// The list of the elements; the first value itself if it is that list.
+    /// Returns the merged list, sharing the first value if nothing changed.
     pub(crate) fn finish(self) -> Value {
         let elements = self.distinct.map_or_else(
             || {
@@ -83,11 +83,11 @@ fn check_lower(value: &Value) -> Result<(), MergeError> {
 fn insert(distinct: &mut Distinct<Value>, element: &Value, journal: &mut Journal<'_, impl Log>) {
     if let Some(kept) = distinct.insert(element.clone()) {
         let kept = kept.origin();
-        journal.tell(|| Decision::Duplicate { kept, lost: element.origin() });
+        journal.record(|| Decision::Duplicate { kept, lost: element.origin() });
     }
 }
 
-/// Every element of a list and of the lists in it, in order; anything else is its own element.
+/// Visits the elements of nested lists in order. Any other value counts as one element.
 fn flatten<'v>(value: &'v Value, mut each: impl FnMut(&'v Value)) {
     let Some(elements) = value.as_seq() else { return each(value) };
     let mut open = vec![elements.iter()];

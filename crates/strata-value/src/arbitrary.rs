@@ -1,7 +1,7 @@
-//! Generators of values for property tests (feature `arbitrary`).
+//! Value generators for property tests (feature `arbitrary`).
 //!
-//! Text and keys come from small pools as well as from all of Unicode, so that equal keys and values
-//! are frequent; sizes are small, so that failures are short.
+//! Strings and keys often come from small pools, so that equal ones are common. Sizes are small to
+//! keep failures short.
 
 mod hcl;
 
@@ -14,7 +14,7 @@ use crate::{
     Value,
 };
 
-/// Any value: all kinds, with and without marks and origins, keys that are no text.
+/// Generates any value, including marks, origins and non-string keys.
 pub fn arb_value() -> impl Strategy<Value = Value> {
     let leaf = prop_oneof![6 => arb_scalar(), 1 => arb_big_float(), 1 => arb_unknown(), 1 => arb_capsule()];
     decorated(leaf.boxed()).prop_recursive(4, 24, 5, |inner| {
@@ -31,8 +31,8 @@ pub fn arb_value() -> impl Strategy<Value = Value> {
     })
 }
 
-/// A value as data files hold them: scalars, lists and maps with text keys, without marks and
-/// origins. JSON can hold all of it.
+/// Generates data that JSON can hold: scalars, lists and maps with string keys, without marks or
+/// origins.
 pub fn arb_data() -> impl Strategy<Value = Value> {
     arb_scalar().prop_recursive(4, 24, 5, |inner| {
         prop_oneof![
@@ -43,7 +43,7 @@ pub fn arb_data() -> impl Strategy<Value = Value> {
     })
 }
 
-/// Null, a boolean, an integer of any size, a finite float or text.
+/// Generates null, a boolean, an integer of any size, a finite float or a string.
 pub fn arb_scalar() -> impl Strategy<Value = Value> {
     prop_oneof![
         Just(Value::NULL),
@@ -59,17 +59,17 @@ pub fn arb_scalar() -> impl Strategy<Value = Value> {
     ]
 }
 
-/// Text: often one of a few words, sometimes anything.
+/// Generates a string, usually from a small pool of words.
 pub fn arb_text() -> impl Strategy<Value = String> {
     prop_oneof!["[ab]{0,2}", "[a-z:._-]{0,12}", any::<String>()]
 }
 
-/// A key of text.
+/// Generates a string key.
 pub fn arb_text_key() -> impl Strategy<Value = Key> {
     prop_oneof!["[a-h]", arb_text()].prop_map(|text| Key::new(&text))
 }
 
-/// A key: mostly text, sometimes a number, a boolean or null.
+/// Generates a key: usually a string, sometimes a number, a boolean or null.
 pub fn arb_key() -> impl Strategy<Value = Key> {
     prop_oneof![
         6 => arb_text_key().boxed(),
@@ -77,7 +77,7 @@ pub fn arb_key() -> impl Strategy<Value = Key> {
     ]
 }
 
-/// Marks, mostly none.
+/// Generates a set of marks, usually empty.
 pub fn arb_marks() -> impl Strategy<Value = Marks> {
     let other = Marks::custom(0).unwrap_or_default();
     prop_oneof![
@@ -87,12 +87,12 @@ pub fn arb_marks() -> impl Strategy<Value = Marks> {
     ]
 }
 
-/// A map of these entries, by the rule for keys given twice ([`Map::new`]).
+/// Builds a map from pairs, resolving duplicate keys like [`Map::new`].
 pub fn map_of(entries: Vec<(Key, Value)>) -> Map {
     entries.into_iter().collect()
 }
 
-/// Entries as a reader makes them, keys given twice and origins included.
+/// Generates entries as a reader would, with origins and duplicate keys.
 pub fn arb_entries(len: std::ops::Range<usize>) -> impl Strategy<Value = Vec<Entry>> {
     let entry = (arb_key(), arb_origin(), arb_scalar());
     prop::collection::vec(
@@ -101,7 +101,7 @@ pub fn arb_entries(len: std::ops::Range<usize>) -> impl Strategy<Value = Vec<Ent
     )
 }
 
-/// An origin, or none.
+/// Generates an origin, which may be [`Origin::NONE`].
 pub fn arb_origin() -> impl Strategy<Value = Origin> {
     (0u32..1_000).prop_map(Origin::at)
 }

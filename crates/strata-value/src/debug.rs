@@ -1,21 +1,19 @@
-//! How values show themselves in tests and panics: JSON-like, secrets by their marks only.
+//! JSON-like `Debug` output. Marked values show only their marks.
 
 use std::fmt;
 
 use crate::{Capsule, CapsuleData, Kind, Map, Marked, Seq, Value};
 
-/// A value that nests deeper is shown by its depth alone.
+/// Deeper values are shown as just their depth.
 const SHOWN_LEVELS: u32 = 64;
 
 impl fmt::Debug for Value {
-    /// JSON-like, for tests and panics; marked values show their marks only.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(&self.kind(), f)
     }
 }
 
 impl fmt::Debug for Kind<'_> {
-    /// As the value.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Kind::Null => f.write_str("null"),
@@ -34,7 +32,6 @@ impl fmt::Debug for Kind<'_> {
 }
 
 impl fmt::Debug for Marked<'_> {
-    /// The marks, never the content.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "({:?})", self.marks())
     }

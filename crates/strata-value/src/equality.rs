@@ -1,4 +1,4 @@
-//! Equality and hashes of values, without recursion.
+//! Equality and hashing that cannot overflow the stack.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
@@ -7,7 +7,7 @@ use crate::{Kind, Map, Seq, Value};
 impl PartialEq for Value {
     fn eq(&self, other: &Self) -> bool {
         let mut pending = Vec::new();
-        alike(self, other, &mut pending) && all_alike(pending)
+        shallow_eq(self, other, &mut pending) && all_equal(pending)
     }
 }
 
@@ -15,26 +15,26 @@ impl Eq for Value {}
 
 pub(crate) fn same_seq(a: &Seq, b: &Seq) -> bool {
     let mut pending = Vec::new();
-    alike_seqs(a, b, &mut pending) && all_alike(pending)
+    shallow_eq_seqs(a, b, &mut pending) && all_equal(pending)
 }
 
 pub(crate) fn same_map(a: &Map, b: &Map) -> bool {
     let mut pending = Vec::new();
-    alike_maps(a, b, &mut pending) && all_alike(pending)
+    shallow_eq_maps(a, b, &mut pending) && all_equal(pending)
 }
 
 /// Pairs of collections that are still to be compared.
 type Pending<'a> = Vec<(&'a Value, &'a Value)>;
 
-fn all_alike(mut pending: Pending<'_>) -> bool {
+fn all_equal(mut pending: Pending<'_>) -> bool {
     while let Some((a, b)) = pending.pop() {
         let same = match (a.content(), b.content()) {
             (
                 Kind::List(a) | Kind::Tuple(a) | Kind::Set(a),
                 Kind::List(b) | Kind::Tuple(b) | Kind::Set(b),
-            ) => alike_seqs(a, b, &mut pending),
+            ) => shallow_eq_seqs(a, b, &mut pending),
             (Kind::Map(a) | Kind::Object(a), Kind::Map(b) | Kind::Object(b)) => {
-                alike_maps(a, b, &mut pending)
+                shallow_eq_maps(a, b, &mut pending)
             }
             _ => false,
         };
@@ -45,8 +45,8 @@ fn all_alike(mut pending: Pending<'_>) -> bool {
     true
 }
 
-/// Compares all but the content of collections, which it leaves in `pending`.
-fn alike<'a>(a: &'a Value, b: &'a Value, pending: &mut Pending<'a>) -> bool {
+/// Compares shallowly, and queues the contents of collections in `pending`.
+fn shallow_eq<'a>(a: &'a Value, b: &'a Value, pending: &mut Pending<'a>) -> bool {
     a.marks() == b.marks()
         && match (a.content(), b.content()) {
             (Kind::Null, Kind::Null) => true,
@@ -69,21 +69,21 @@ fn alike<'a>(a: &'a Value, b: &'a Value, pending: &mut Pending<'a>) -> bool {
         }
 }
 
-fn alike_seqs<'a>(a: &'a Seq, b: &'a Seq, pending: &mut Pending<'a>) -> bool {
+fn shallow_eq_seqs<'a>(a: &'a Seq, b: &'a Seq, pending: &mut Pending<'a>) -> bool {
     a.ptr_eq(b)
         || a.len() == b.len()
             && a.summary().depth() == b.summary().depth()
-            && a.iter().zip(b).all(|(a, b)| alike(a, b, pending))
+            && a.iter().zip(b).all(|(a, b)| shallow_eq(a, b, pending))
 }
 
-fn alike_maps<'a>(a: &'a Map, b: &'a Map, pending: &mut Pending<'a>) -> bool {
+fn shallow_eq_maps<'a>(a: &'a Map, b: &'a Map, pending: &mut Pending<'a>) -> bool {
     a.ptr_eq(b)
         || a.len() == b.len()
             && a.summary().depth() == b.summary().depth()
-            && a.iter().all(|e| b.get(e.key).is_some_and(|v| alike(&e.value, v, pending)))
+            && a.iter().all(|e| b.get(e.key).is_some_and(|v| shallow_eq(&e.value, v, pending)))
 }
 
-/// So many levels of a value count for its hash; values that differ only below share one.
+/// Only this many levels contribute to a hash.
 const HASHED_LEVELS: u32 = 16;
 
 impl Hash for Value {
@@ -130,7 +130,7 @@ fn hash_elements(seq: &Seq, levels: u32, state: &mut impl Hasher) {
 fn hash_entries(map: &Map, levels: u32, state: &mut impl Hasher) {
     map.len().hash(state);
     let Some(levels) = levels.checked_sub(1) else { return };
-    // Equal maps may differ in order: each entry has a hash of its own, and these are added.
+    // Equal maps may differ in order, so hash each entry separately and add the hashes.
     let sum = map.iter().fold(0u64, |sum, entry| {
         let mut own = BuildHasherDefault::<DefaultHasher>::default().build_hasher();
         entry.key.hash(&mut own);
@@ -140,7 +140,7 @@ fn hash_entries(map: &Map, levels: u32, state: &mut impl Hasher) {
     sum.hash(state);
 }
 
-/// The bits of a float, one pattern for both zeros and one for all that are not numbers.
+/// Maps both zeros to one bit pattern, and all NaNs to another.
 fn canonical_bits(n: f64) -> u64 {
     if n.is_nan() {
         f64::NAN.to_bits()

@@ -1,4 +1,8 @@
 //! Interned keys.
+//!
+//! Comparing keys by a four-byte id is what makes lookups and merges fast. The price is that keys
+//! are never freed: a long-running program keeps every distinct key it has read or been asked for.
+//! String values are shared but not interned.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -9,26 +13,25 @@ use hashbrown::{DefaultHashBuilder, HashTable};
 
 use crate::Value;
 
-/// A key of a map, interned: four bytes, compared by number.
+/// An interned map key: four bytes, compared by id.
 ///
-/// Nearly all keys are text; YAML and Ruby also allow numbers and any other value ([`KeyName`]).
-/// The text of a key lives as long as the process, so what a long-lived program may read in keys
-/// is bounded by what it reads at all. At most 2³¹ keys exist; the numbers depend on the order of
-/// reading and are never shown. A key of a marked value keeps its marks, and shows nothing else.
+/// Almost all keys are strings, but YAML and Ruby allow any value ([`KeyName`]). Keys live until
+/// the process exits, and there can be at most 2³¹ of them. Ids depend on reading order and are
+/// never shown. A key made from a marked value keeps its marks and hides its content.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Key(u32);
 
-/// What a [`Key`] stands for.
+/// The content of a [`Key`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyName {
-    /// Text, as nearly always.
+    /// A string.
     Text(&'static str),
-    /// A value that is no text (a number, a boolean, null, a collection).
+    /// Any other value: a number, a boolean, null or a collection.
     Other(&'static Value),
 }
 
 impl Key {
-    /// The key of this text.
+    /// Interns a string.
     pub fn new(text: &str) -> Self {
         intern(
             0,
@@ -38,7 +41,7 @@ impl Key {
         )
     }
 
-    /// The key of this text if there is one already; a map without it need not be asked.
+    /// Returns the key if it is already interned. Otherwise no map can contain it.
     pub fn known(text: &str) -> Option<Self> {
         let table = table();
         let ids = table.ids.read().unwrap_or_else(PoisonError::into_inner);
@@ -46,30 +49,30 @@ impl Key {
         ids.find(table.hasher.hash_one(text), same).map(|id| Self(*id))
     }
 
-    /// The key of a value: a string is its text, anything else stays what it is.
+    /// Interns a value. An unmarked string gives the same key as [`Key::new`].
     pub fn of(value: &Value) -> Self {
         if let Some(text) = value.as_str() {
             return Self::new(text);
         }
         intern(
-            NO_TEXT,
+            NON_STRING,
             table().hasher.hash_one(value),
             |name| matches!(name, KeyName::Other(v) if v == value),
             || KeyName::Other(Box::leak(Box::new(value.clone()))),
         )
     }
 
-    /// What the key stands for.
+    /// Returns the content of the key.
     pub fn name(self) -> KeyName {
         name_of(self.0)
     }
 
-    /// Whether the key is text. Needs no look at the key.
+    /// Whether the key is a string. This needs no table lookup.
     pub const fn is_text(self) -> bool {
-        self.0 & NO_TEXT == 0
+        self.0 & NON_STRING == 0
     }
 
-    /// The text of a text key.
+    /// Returns the content of a string key.
     pub fn as_str(self) -> Option<&'static str> {
         match self.name() {
             KeyName::Text(text) => Some(text),
@@ -77,7 +80,7 @@ impl Key {
         }
     }
 
-    /// The key as a value.
+    /// Converts the key to a value.
     pub fn to_value(self) -> Value {
         match self.name() {
             KeyName::Text(text) => Value::string(text),
@@ -85,9 +88,8 @@ impl Key {
         }
     }
 
-    /// The order of keys by what they stand for: text by code points, before all other keys.
-    ///
-    /// Keys that are no text compare as values ([`Value::total_cmp`]).
+    /// Compares keys by content. Strings come first, by code point; other keys follow in the order
+    /// of [`Value::total_cmp`].
     pub fn cmp_text(self, other: Self) -> Ordering {
         if self == other {
             return Ordering::Equal;
@@ -100,7 +102,7 @@ impl Key {
         }
     }
 
-    /// The key that was interned first, if any was.
+    /// The first key to be interned, which may not exist yet.
     pub(crate) const FIRST: Self = Self(0);
 
     pub(crate) const fn id(self) -> u32 {
@@ -132,10 +134,10 @@ impl fmt::Display for Key {
     }
 }
 
-/// All keys of the process.
+/// The process-wide key table.
 ///
-/// Names are read without a lock: they stand in chunks that never move, chunk `k` of
-/// `FIRST_CHUNK << k` names. Only a new key takes the write lock.
+/// Reading a name needs no lock, because names are stored in chunks that never move. Each chunk is
+/// twice as large as the previous one. Only a new key takes the write lock.
 struct Table {
     hasher: DefaultHashBuilder,
     ids: RwLock<HashTable<u32>>,
@@ -144,8 +146,8 @@ struct Table {
 
 const FIRST_CHUNK_BITS: usize = 10;
 
-/// The bit of a key's number that says it is no text.
-const NO_TEXT: u32 = 1 << 31;
+/// Set in the id of a non-string key.
+const NON_STRING: u32 = 1 << 31;
 
 fn table() -> &'static Table {
     static TABLE: OnceLock<Table> = OnceLock::new();
@@ -156,15 +158,15 @@ fn table() -> &'static Table {
     })
 }
 
-/// The chunk of a key and the place in it.
-fn place_of(id: u32) -> (usize, usize) {
-    let shifted = (id & !NO_TEXT) as usize + (1 << FIRST_CHUNK_BITS);
+/// Returns the chunk and the index within it.
+fn slot_of(id: u32) -> (usize, usize) {
+    let shifted = (id & !NON_STRING) as usize + (1 << FIRST_CHUNK_BITS);
     let chunk = shifted.ilog2() as usize - FIRST_CHUNK_BITS;
     (chunk, shifted - (1 << (FIRST_CHUNK_BITS + chunk)))
 }
 
 fn name_of(id: u32) -> KeyName {
-    let (chunk, at) = place_of(id);
+    let (chunk, at) = slot_of(id);
     *table().chunks[chunk]
         .get()
         .and_then(|names| names[at].get())
@@ -186,9 +188,9 @@ fn intern(
     if let Some(id) = find(&ids) {
         return Key(id);
     }
-    let number = u32::try_from(ids.len()).ok().filter(|n| n & NO_TEXT == 0);
-    let id = number.expect("memory ends long before 2^31 keys") | kind;
-    let (chunk, at) = place_of(id);
+    let number = u32::try_from(ids.len()).ok().filter(|n| n & NON_STRING == 0);
+    let id = number.expect("memory runs out long before 2^31 keys") | kind;
+    let (chunk, at) = slot_of(id);
     let names = table.chunks[chunk]
         .get_or_init(|| (0..1 << (FIRST_CHUNK_BITS + chunk)).map(|_| OnceLock::new()).collect());
     names[at].get_or_init(make);

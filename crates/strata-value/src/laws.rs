@@ -1,4 +1,4 @@
-//! Laws of values that no single example shows.
+//! Property tests for values.
 
 use std::cmp::Ordering;
 use std::collections::HashSet;
@@ -10,8 +10,8 @@ use crate::arbitrary::{arb_data, arb_entries, arb_scalar, arb_text, arb_value};
 use crate::json::{self, Options, Order};
 use crate::{Entry, Key, Map, Marks, Origin, Value};
 
-/// What a map is by its rule: of each key the last value, at the place of the first.
-fn by_the_rule(entries: &[Entry]) -> Vec<(Key, Origin, Value)> {
+/// A naive model of a map: each key keeps its first position and its last value.
+fn model_map(entries: &[Entry]) -> Vec<(Key, Origin, Value)> {
     let mut kept: Vec<(Key, Origin, Value)> = Vec::new();
     for entry in entries {
         let new = (entry.key, entry.key_origin, entry.value.clone());
@@ -31,7 +31,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(512))]
 
     #[test]
-    fn order_is_equal_where_equality_is(a in arb_value(), b in arb_value()) {
+    fn order_is_consistent_with_equality(a in arb_value(), b in arb_value()) {
         prop_assert_eq!(a.total_cmp(&b) == Ordering::Equal, a == b);
         prop_assert_eq!(a.total_cmp(&b), b.total_cmp(&a).reverse());
         prop_assert_eq!(a.total_cmp(&a.clone()), Ordering::Equal);
@@ -95,7 +95,7 @@ proptest! {
     }
 
     #[test]
-    fn no_text_makes_the_reader_panic(text in any::<String>(), json in "[\\[\\]{}\",:0-9eE.+tfn\\\\u/* -]{0,24}") {
+    fn the_reader_never_panics(text in any::<String>(), json in "[\\[\\]{}\",:0-9eE.+tfn\\\\u/* -]{0,24}") {
         for reader in [json::Reader::default(), json::Reader::default().lenient().with_base(7)] {
             for text in [&text, &json] {
                 if let Err(error) = reader.read(text) {
@@ -148,9 +148,9 @@ proptest! {
     }
 
     #[test]
-    fn a_map_keeps_the_last_value_at_the_first_place(entries in arb_entries(0..40)) {
+    fn duplicates_keep_first_position_and_last_value(entries in arb_entries(0..40)) {
         let (map, duplicates) = Map::with_duplicates(entries.clone());
-        prop_assert_eq!(entries_of(&map), by_the_rule(&entries));
+        prop_assert_eq!(entries_of(&map), model_map(&entries));
         prop_assert_eq!(map.len() + duplicates.len(), entries.len());
         for d in duplicates {
             prop_assert!(d.earlier < d.later);
@@ -159,7 +159,7 @@ proptest! {
     }
 
     #[test]
-    fn a_lookup_is_a_linear_search(entries in arb_entries(0..40), other in arb_text()) {
+    fn lookup_matches_linear_search(entries in arb_entries(0..40), other in arb_text()) {
         let map = Map::new(entries.clone());
         let keys = entries.iter().map(|e| e.key).chain([Key::new(&other)]);
         for key in keys {
@@ -170,7 +170,7 @@ proptest! {
     }
 
     #[test]
-    fn changed_maps_are_as_built_anew(
+    fn changed_maps_match_rebuilt_ones(
         old in arb_entries(0..24),
         new in arb_entries(0..24),
         changes in prop::collection::vec((0usize..30, arb_scalar()), 0..4),
@@ -184,7 +184,7 @@ proptest! {
             }
         }
         all.extend(new);
-        prop_assert_eq!(entries_of(&changed), by_the_rule(&all));
+        prop_assert_eq!(entries_of(&changed), model_map(&all));
         for entry in &changed {
             prop_assert_eq!(changed.get(entry.key), Some(&entry.value));
         }
@@ -211,7 +211,7 @@ proptest! {
     }
 
     #[test]
-    fn keys_are_their_text(text in arb_text()) {
+    fn keys_match_their_strings(text in arb_text()) {
         let key = Key::new(&text);
         prop_assert_eq!(key.as_str(), Some(text.as_str()));
         prop_assert_eq!(Key::of(&Value::string(text.as_str())), key);
@@ -219,7 +219,7 @@ proptest! {
     }
 }
 
-/// The same value, built with the entries of its maps in another order.
+/// Rebuilds a value with its map entries reordered.
 fn shuffled(value: &Value, seed: u64) -> Value {
     let rebuilt = match value.content() {
         crate::Kind::Map(map) => Value::map(rotated(map, seed)),
@@ -246,8 +246,8 @@ fn rotated(map: &Map, seed: u64) -> Vec<Entry> {
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "what is tested is sharing by threads")]
-fn one_text_is_one_key_in_all_threads() {
+#[expect(clippy::disallowed_methods, reason = "the test shares keys between threads")]
+fn interning_is_consistent_across_threads() {
     let texts: Vec<String> = (0..3_000).map(|n| format!("thread-key-{}", n % 1_500)).collect();
     let threads: Vec<_> = (0..4)
         .map(|first| {
@@ -282,7 +282,7 @@ fn kinds_of_keys_are_kept_apart() {
 
 #[test]
 fn maps_that_differ_in_values_only_have_different_hashes() {
-    // Lists of such maps are what deep merges make distinct.
+    // Deep merges deduplicate lists of such maps.
     let state = RandomState::new();
     let hashes: HashSet<u64> = (0..100)
         .map(|n| state.hash_one(Map::from_iter([(Key::new("id"), Value::int(n))])))

@@ -1,13 +1,11 @@
-//! The values of Strata: data with marks and origins.
+//! Strata's value model: data with marks and origins.
 //!
-//! A [`Value`] is 24 bytes, cloned in constant time and shared freely. It carries its [`Marks`]
-//! (sensitive, …) and its [`Origin`] (where in the sources it was written); equality ignores the
-//! origin. Read a value through [`Value::kind`]: a marked value shows itself only as
-//! [`Kind::Marked`] until its marks are named.
+//! A [`Value`] is 24 bytes and clones in constant time. It carries [`Marks`], such as "sensitive",
+//! and the [`Origin`] where it was written. Equality ignores the origin. Inspect a value with
+//! [`Value::kind`]; a marked value appears as [`Kind::Marked`] until you name its marks.
 
 #[cfg(any(test, feature = "arbitrary"))]
 pub mod arbitrary;
-mod capsule;
 mod convert;
 mod debug;
 mod equality;
@@ -33,10 +31,9 @@ mod unmark;
 mod value;
 mod walk;
 
-pub use capsule::{Capsule, CapsuleData};
 pub use convert::{ConvertError, ConvertProblem, Safety, conversion, convert};
 pub use key::{Key, KeyName};
-pub use kind::{Kind, Marked};
+pub use kind::{Capsule, CapsuleData, Kind, Marked};
 pub use map::{Duplicate, Entry, Map};
 pub use marks::Marks;
 pub use number::{

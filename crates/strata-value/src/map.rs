@@ -1,4 +1,8 @@
 //! Shared maps in source order.
+//!
+//! Hiera shows source order everywhere, so maps are iterated far more often than they are searched.
+//! The entries therefore stay in source order. From nine entries on, a map also has an index sorted
+//! by key id, which derived maps with the same keys share.
 
 mod build;
 
@@ -13,10 +17,9 @@ use crate::types::Type;
 use crate::value::Value;
 use crate::{Key, Origin};
 
-/// The entries of a map or object: immutable, shared, eight bytes, in source order.
+/// The entries of a map or object, in source order. Immutable, shared and eight bytes wide.
 ///
-/// A lookup compares key numbers: along the entries of a small map, by binary search in an index
-/// of a larger one.
+/// Lookup compares key ids, by linear search in a small map and by binary search in a large one.
 #[derive(Clone)]
 pub struct Map(ThinArc<Header, Entry>);
 
@@ -31,12 +34,12 @@ pub struct Entry {
     pub value: Value,
 }
 
-/// A key that was given twice to one map.
+/// A key that occurs twice in the entries passed to a constructor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Duplicate {
-    /// The position, among the given entries, of the entry that came before.
+    /// The position of the earlier entry in the input.
     pub earlier: usize,
-    /// The position of the later entry, which counts.
+    /// The position of the later entry, whose value wins.
     pub later: usize,
 }
 
@@ -47,54 +50,53 @@ struct Header {
 }
 
 impl Map {
-    /// The declared type of the values, if one was given.
+    /// Returns the declared value type, if any.
     pub fn element_type(&self) -> Option<&Type> {
         self.0.header.header.element.as_deref()
     }
 
-    /// The declared type of the values, shared.
     pub(crate) fn shared_element_type(&self) -> Option<&std::sync::Arc<Type>> {
         self.0.header.header.element.as_ref()
     }
 
-    /// The number of entries.
+    /// Returns the number of entries.
     pub fn len(&self) -> usize {
         self.0.slice.len()
     }
 
-    /// Whether there is no entry.
+    /// Whether the map has no entries.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The entries in source order.
+    /// Returns the entries in source order.
     pub fn entries(&self) -> &[Entry] {
         &self.0.slice
     }
 
-    /// The entries in source order.
+    /// Iterates over the entries in source order.
     pub fn iter(&self) -> std::slice::Iter<'_, Entry> {
         self.entries().iter()
     }
 
-    /// The entries ordered by key text ([`Key::cmp_text`]), as HCL shows them.
+    /// Returns the entries sorted by [`Key::cmp_text`], which is HCL's order.
     pub fn sorted(&self) -> Vec<&Entry> {
         let mut entries: Vec<&Entry> = self.iter().collect();
         entries.sort_by(|a, b| a.key.cmp_text(b.key));
         entries
     }
 
-    /// The value of a key.
+    /// Looks up the value for a key.
     pub fn get(&self, key: Key) -> Option<&Value> {
         self.position(key).map(|at| &self.entries()[at].value)
     }
 
-    /// The entry of a key.
+    /// Looks up the entry for a key.
     pub fn entry(&self, key: Key) -> Option<&Entry> {
         self.position(key).map(|at| &self.entries()[at])
     }
 
-    /// The position of a key among [`Map::entries`].
+    /// Returns the index of a key in [`Map::entries`].
     pub fn position(&self, key: Key) -> Option<usize> {
         let Some(index) = &self.0.header.header.index else {
             return self.iter().position(|e| e.key == key);
@@ -103,7 +105,7 @@ impl Map {
         Some(index.slice[at].1 as usize)
     }
 
-    /// Whether two maps are the same shared one.
+    /// Whether both maps share one allocation.
     pub fn ptr_eq(&self, other: &Self) -> bool {
         self.0.ptr() == other.0.ptr()
     }
@@ -112,7 +114,7 @@ impl Map {
         self.0.header.header.summary
     }
 
-    /// Moves the values that nest deep out, if nobody else shares them.
+    /// Moves deeply nested values out, unless the map is shared.
     pub(crate) fn take_deep(&mut self, into: &mut Vec<Value>) {
         if !is_deep(self.summary()) {
             return;

@@ -1,21 +1,21 @@
-//! Finding keys in a map, and keys that are given twice.
+//! The key index of a map, and duplicate detection.
 
 use triomphe::ThinArc;
 
 use crate::map::{Duplicate, Entry};
 
-/// `(key, position)` sorted by key number, shared by maps with the same keys; none in a small map.
+/// `(key, position)` pairs sorted by key id and shared by maps with the same keys. Small maps have
+/// none.
 pub(crate) type Index = Option<ThinArc<(), (u32, u32)>>;
 
-/// Up to this many entries a walk is faster than an index.
+/// Up to this many entries, linear search beats an index.
 const SMALL: usize = 8;
 
-/// The index of a large map.
 pub(crate) fn index_of(entries: &[Entry]) -> Index {
     (entries.len() > SMALL).then(|| ThinArc::from_header_and_slice((), &sorted(entries, 0)))
 }
 
-/// The keys of entries that stand from position `base` on, sorted.
+/// Positions start at `base`.
 fn sorted(entries: &[Entry], base: usize) -> Vec<(u32, u32)> {
     let mut index: Vec<(u32, u32)> =
         (base as u32..).zip(entries).map(|(at, entry)| (entry.key.id(), at)).collect();
@@ -23,7 +23,7 @@ fn sorted(entries: &[Entry], base: usize) -> Vec<(u32, u32)> {
     index
 }
 
-/// The index of a map with more entries than the one of `old`, of which the first are the same.
+/// Extends `old`, which covers the first `len` entries, to all entries.
 pub(crate) fn extended(old: &Index, len: usize, entries: &[Entry]) -> Index {
     let Some(old) = old else { return index_of(entries) };
     let new = sorted(&entries[len..], len);
@@ -39,7 +39,7 @@ pub(crate) fn extended(old: &Index, len: usize, entries: &[Entry]) -> Index {
     Some(ThinArc::from_header_and_slice((), &merged))
 }
 
-/// Whether a key stands more than once among the entries; the index is theirs.
+/// `index` must belong to `entries`.
 pub(crate) fn has_duplicates(index: &Index, entries: &[Entry]) -> bool {
     match index {
         None => (1..entries.len())
@@ -48,7 +48,7 @@ pub(crate) fn has_duplicates(index: &Index, entries: &[Entry]) -> bool {
     }
 }
 
-/// Neighbouring uses of one key, in the order of the later one.
+/// Returns pairs of consecutive occurrences of a key, ordered by the later one.
 pub(crate) fn duplicates(entries: &[Entry]) -> Vec<Duplicate> {
     let mut found: Vec<Duplicate> = sorted(entries, 0)
         .windows(2)
@@ -59,9 +59,9 @@ pub(crate) fn duplicates(entries: &[Entry]) -> Vec<Duplicate> {
     found
 }
 
-/// Leaves of each key the last value at the first place.
+/// Each key keeps its first position and its last value.
 pub(crate) fn remove_duplicates(entries: &mut Vec<Entry>, duplicates: &[Duplicate]) {
-    // The later value moves to the earlier place; going backwards, the last one wins.
+    // Iterate backwards, so that the last value moves all the way to the first position.
     let mut keep = vec![true; entries.len()];
     for d in duplicates.iter().rev() {
         keep[d.later] = false;

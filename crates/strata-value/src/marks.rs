@@ -3,35 +3,34 @@
 use std::fmt;
 use std::ops::{BitOr, BitOrAssign};
 
-/// A set of marks of a value.
+/// A set of up to 32 marks, combined with `|`.
 ///
-/// A bit set of at most 32 marks: union is `|`. Bit 0 is [`Marks::SENSITIVE`]; the others are for
-/// the programs above ([`Marks::custom`]).
+/// Bit 0 is [`Marks::SENSITIVE`]. The others are free for applications ([`Marks::custom`]).
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Marks(u32);
 
 impl Marks {
-    /// No mark.
+    /// The empty set.
     pub const NONE: Self = Self(0);
-    /// The value is secret: it is neither printed nor serialised unless this mark is named.
+    /// The value is secret: it is neither printed nor serialized unless this mark is named.
     pub const SENSITIVE: Self = Self(1);
 
-    /// The mark number `n` of the embedding program, `None` above 30.
+    /// Returns the application-defined mark `n`, or `None` if `n` is above 30.
     pub const fn custom(n: u32) -> Option<Self> {
         if n <= 30 { Some(Self(2 << n)) } else { None }
     }
 
-    /// Whether there is no mark.
+    /// Whether the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Whether every mark of `other` is here too.
+    /// Whether this set includes every mark in `other`.
     pub const fn contains(self, other: Self) -> bool {
         self.0 & other.0 == other.0
     }
 
-    /// These marks without those of `other`.
+    /// Removes the marks in `other`.
     #[must_use]
     pub const fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)

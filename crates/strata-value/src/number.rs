@@ -1,4 +1,4 @@
-//! Numbers that do not fit the small forms.
+//! Big numbers and precision.
 
 mod arithmetic;
 mod canonical;
@@ -9,7 +9,6 @@ mod parse;
 mod shortest;
 mod text;
 mod to_f64;
-mod whole;
 
 use std::hash::{Hash, Hasher};
 
@@ -19,59 +18,60 @@ use dashu_int::IBig;
 
 use crate::{Kind, Value};
 
-pub(crate) use arithmetic::{Operand, absolute, add, divide, modulo, multiply, negate};
+pub(crate) use arithmetic::{
+    Operand, absolute, add, ceil, divide, floor, modulo, multiply, negate, truncate,
+};
 pub(crate) use canonical::Small;
 pub use compare::cmp_numbers;
-pub(crate) use whole::{ceil, floor, truncate};
 
-/// The precision of numbers of texts and of data: bits of the mantissa.
+/// The mantissa bits of numbers parsed from source code or data.
 pub const NUMBER_PRECISION: u32 = 512;
 
-/// The precision of the numbers that functions count.
+/// The mantissa bits of counts returned by functions.
 pub const COUNT_PRECISION: u32 = 64;
 
-/// The precision of the numbers that functions compute in floats of 64 bits.
+/// The mantissa bits of results that functions compute as `f64`.
 pub const FLOAT_PRECISION: u32 = 53;
 
-/// A number beyond 64 bits: an exact integer, or a binary float of 512 bits.
+/// A number that needs more than 64 bits: an exact integer or a 512-bit binary float.
 ///
-/// Floats round to nearest, ties to even, as the HCL reference does. There is one zero: a negative
-/// one becomes positive in [`Value::big`].
+/// Floats round to nearest, ties to even, as in go-cty. [`Value::big`] turns negative zero into
+/// zero.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BigNumber {
     /// An integer, exact at any size.
     Integer(IBig),
-    /// A number with a fraction, or beyond the exact integers of the dialect.
+    /// A fractional number, or one too large for the dialect's exact integers.
     Float(FBig<HalfEven, 2>),
 }
 
-/// A number of any form, as [`Value::as_number`] gives it.
+/// A borrowed number in any representation; see [`Value::as_number`].
 #[derive(Clone, Copy, Debug)]
 pub enum Number<'a> {
-    /// An integer of 64 bits.
+    /// A 64-bit integer.
     Int(i64),
-    /// A binary float of 64 bits.
+    /// A 64-bit float.
     Float(f64),
-    /// A number beyond these.
+    /// A number that needs more than 64 bits.
     Big(&'a BigNumber),
 }
 
 impl BigNumber {
-    /// Bits of the mantissa of a big float.
+    /// The mantissa bits of a big float.
     pub const PRECISION: usize = 512;
 
-    /// The greatest decimal exponent that is read and printed in full, either sign.
+    /// The largest decimal exponent, positive or negative, that is parsed and printed in full.
     ///
-    /// A text of ten bytes can name a number of a thousand million digits; beyond this bound
-    /// [`BigNumber::from_decimal`] says no.
+    /// Ten bytes of input can describe a billion digits, so [`BigNumber::from_decimal`] rejects
+    /// larger ones.
     pub const MAX_EXPONENT: u32 = 10_000;
 
-    /// The number an `f64` is, exactly; `None` for infinities and not-a-number.
+    /// Converts an `f64` exactly. Returns `None` for infinities and NaN.
     pub fn from_f64(n: f64) -> Option<Self> {
         n.is_finite().then(|| Self::Float(float_of(exact(n))))
     }
 
-    /// The nearest `f64`, ties to even; an infinity beyond its range.
+    /// Rounds to the nearest `f64`, ties to even. Overflows to infinity.
     pub fn to_f64(&self) -> f64 {
         match self {
             Self::Integer(n) => to_f64::nearest(&Repr::new(n.clone(), 0)),
@@ -79,11 +79,11 @@ impl BigNumber {
         }
     }
 
-    /// The number as an integer of 64 bits, if it is one.
+    /// Converts to an `i64` if that is lossless.
     pub fn to_i64(&self) -> Option<i64> {
         match self {
             Self::Integer(n) => i64::try_from(n).ok(),
-            // Below 2⁶⁴ an integer is cheap to build; above, there is no need to.
+            // Check the magnitude first to avoid building a huge integer.
             Self::Float(n) if self.is_integer() && magnitude(n.repr()) <= 64 => {
                 i64::try_from(&n.to_int().value()).ok()
             }
@@ -91,7 +91,7 @@ impl BigNumber {
         }
     }
 
-    /// Whether the number has no fraction. Infinities have one.
+    /// Whether the number is finite and has no fractional part.
     pub fn is_integer(&self) -> bool {
         match self {
             Self::Integer(_) => true,
@@ -99,7 +99,7 @@ impl BigNumber {
         }
     }
 
-    /// The number rounded to a float of [`BigNumber::PRECISION`] bits.
+    /// Rounds to a float of [`BigNumber::PRECISION`] bits.
     pub fn to_float(&self) -> FBig<HalfEven, 2> {
         match self {
             Self::Integer(n) => float_of(Repr::new(n.clone(), 0)),
@@ -107,7 +107,7 @@ impl BigNumber {
         }
     }
 
-    /// The bits of the mantissa; an exact integer has those of all numbers.
+    /// Returns the mantissa bits. Exact integers report the default precision.
     pub(crate) fn precision(&self) -> u32 {
         match self {
             Self::Float(n) if n.precision() > 0 => u32::try_from(n.precision()).unwrap_or(u32::MAX),
@@ -115,7 +115,7 @@ impl BigNumber {
         }
     }
 
-    /// The same number with its one zero.
+    /// Turns negative zero into zero.
     pub(crate) fn normal(self) -> Self {
         match self {
             Self::Float(n) if n.repr().is_neg_zero() => Self::Float(float_of(Repr::zero())),
@@ -124,29 +124,29 @@ impl BigNumber {
     }
 }
 
-/// The number an `f64` is; not-a-number, which callers exclude, would be zero.
+/// Callers must exclude NaN, which would become zero.
 fn exact(n: f64) -> Repr<2> {
     Repr::try_from(n).ok().filter(|r| !r.is_neg_zero()).unwrap_or_else(Repr::zero)
 }
 
-/// A float of the standard precision.
 fn float_of(repr: Repr<2>) -> FBig<HalfEven, 2> {
     let (significand, exponent) = repr.into_parts();
     FBig::from_parts(significand, exponent).with_precision(BigNumber::PRECISION).value()
 }
 
-/// The number of bits before the binary point; zero or less below one half.
+/// Returns the number of bits before the binary point, which is zero or negative for a pure
+/// fraction.
 fn magnitude(repr: &Repr<2>) -> isize {
     repr.exponent().saturating_add(isize::try_from(repr.digits()).unwrap_or(isize::MAX))
 }
 
 impl Value {
-    /// The number of an unmarked integer, float or big number.
+    /// Returns the content of an unmarked number.
     pub fn as_number(&self) -> Option<Number<'_>> {
         if self.marks().is_empty() { self.content_number() } else { None }
     }
 
-    /// The number of a value whatever its marks.
+    /// Like [`Value::as_number`], ignoring marks.
     pub(crate) fn content_number(&self) -> Option<Number<'_>> {
         match self.content() {
             Kind::Int(n) => Some(Number::Int(n)),
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn small_integers_come_out_and_others_do_not() {
+    fn to_i64_accepts_only_small_integers() {
         assert_eq!(big("1.5e1").to_i64(), Some(15));
         assert_eq!(big("-9223372036854775808").to_i64(), Some(i64::MIN));
         assert_eq!(big("-9223372036854775808.0").to_i64(), Some(i64::MIN));
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn every_f64_survives_the_way_there_and_back() {
+    fn every_f64_round_trips() {
         for n in [0.1, 1e300, 5e-324, -2.5, f64::MAX, f64::MIN_POSITIVE, 0.0] {
             let there = BigNumber::from_f64(n).expect("finite");
             assert_eq!(there.to_f64().to_bits(), n.to_bits());

@@ -8,14 +8,14 @@ use crate::types::Type;
 use crate::{BigNumber, CapsuleData, Entry, Kind, Map, Seq, Unknown, Value};
 
 impl Value {
-    /// A total order over all values, for sets and for stable output; equal where `==` is.
+    /// A total order for sets and stable output, consistent with `==`.
     ///
-    /// By kind first (null, booleans, numbers, text, lists, tuples, sets, maps, objects, unknown,
-    /// capsules, marked), then by content: numbers by exact value, and of one value the integer
-    /// before the float before the big number, not-a-number last; text by code points; sequences
-    /// element by element, a beginning before the whole; maps by their entries, sorted by key;
-    /// marked values by their marks, then as others. Sequences and maps in each other take no
-    /// recursion; maps as keys of maps do.
+    /// Values sort by kind first: null, booleans, numbers, strings, lists, tuples, sets, maps,
+    /// objects, unknowns, capsules, marked values. Numbers sort by exact value with NaN last; ties
+    /// go integer, float, big number. Strings sort by code point, sequences lexicographically, and
+    /// maps by their entries in key order. Marked values sort by marks, then by content.
+    ///
+    /// Only maps used as keys cause recursion.
     pub fn total_cmp(&self, other: &Self) -> Ordering {
         let mut open = Vec::new();
         let mut order = enter(self, other, &mut open);
@@ -33,16 +33,14 @@ impl Value {
     }
 }
 
-/// Two collections of one kind that are being compared.
 enum Pairs<'a> {
     Seq(slice::Iter<'a, Value>, slice::Iter<'a, Value>),
     Map(vec::IntoIter<&'a Entry>, vec::IntoIter<&'a Entry>),
 }
 
 enum Next<'a> {
-    /// Two elements to compare.
     Pair(&'a Value, &'a Value),
-    /// The order of the collections, if all pairs before were equal.
+    /// The result if all previous pairs were equal.
     End(Ordering),
 }
 
@@ -70,7 +68,7 @@ impl<'a> Pairs<'a> {
     }
 }
 
-/// Compares all but the content of collections, which it opens.
+/// Compares shallowly, and pushes the contents of collections on `open`.
 fn enter<'a>(a: &'a Value, b: &'a Value, open: &mut Vec<Pairs<'a>>) -> Ordering {
     let by_marks = a.marks().cmp(&b.marks());
     if by_marks != Ordering::Equal {
@@ -154,7 +152,7 @@ fn cmp_unknowns(a: &Unknown, b: &Unknown) -> Ordering {
         .then_with(|| x.length_max.cmp(&y.length_max))
 }
 
-/// An order of types; they nest as deep as they are written.
+/// Recurses as deep as the types are nested.
 fn cmp_types(a: &Type, b: &Type) -> Ordering {
     match (a, b) {
         (Type::List(a), Type::List(b))

@@ -4,9 +4,9 @@ use std::fmt;
 
 use crate::{Key, KeyName, Kind, Value};
 
-/// The way from a value to something in it.
+/// The path from a value to a nested value.
 ///
-/// It is shown as people write it: `profile::users.alice.uid`, `tags.0`, `'a.b'.c`.
+/// It displays in dotted notation: `profile::users.alice.uid`, `tags.0`, `'a.b'.c`.
 #[derive(Clone, PartialEq, Eq, Hash, Default)]
 pub struct Path {
     steps: Vec<Step>,
@@ -15,9 +15,9 @@ pub struct Path {
 /// One step of a [`Path`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Step {
-    /// To the value under a key of a map or object.
+    /// A key of a map or object.
     Key(Key),
-    /// To an element of a list, tuple or set, from 0.
+    /// A zero-based index into a list, tuple or set.
     Index(usize),
 }
 
@@ -25,33 +25,33 @@ impl Path {
     /// The path to the value itself.
     pub const ROOT: Self = Self { steps: Vec::new() };
 
-    /// Goes one step further.
+    /// Appends a step.
     pub fn push(&mut self, step: impl Into<Step>) {
         self.steps.push(step.into());
     }
 
-    /// Goes one step back and tells which.
+    /// Removes and returns the last step.
     pub fn pop(&mut self) -> Option<Step> {
         self.steps.pop()
     }
 
-    /// Goes back to the first `len` steps.
+    /// Keeps only the first `len` steps.
     pub fn truncate(&mut self, len: usize) {
         self.steps.truncate(len);
     }
 
-    /// This path and one step more.
+    /// Returns a copy with one more step.
     #[must_use]
     pub fn join(&self, step: impl Into<Step>) -> Self {
         self.steps.iter().copied().chain([step.into()]).collect()
     }
 
-    /// The steps from the value on.
+    /// Returns the steps, outermost first.
     pub fn steps(&self) -> &[Step] {
         &self.steps
     }
 
-    /// The number of steps.
+    /// Returns the number of steps.
     pub fn len(&self) -> usize {
         self.steps.len()
     }
@@ -61,14 +61,14 @@ impl Path {
         self.steps.is_empty()
     }
 
-    /// What the path leads to in a value; `None` if it leads nowhere, or through a marked value.
+    /// Follows the path. Returns `None` if it does not exist or passes through a marked value.
     pub fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         self.steps.iter().try_fold(value, |value, step| value.step(*step))
     }
 }
 
 impl Value {
-    /// What one step leads to; `None` from a marked value.
+    /// Follows one step. Returns `None` if it does not exist or this value is marked.
     pub fn step(&self, step: Step) -> Option<&Self> {
         match (step, self.kind()) {
             (Step::Key(key), Kind::Map(map) | Kind::Object(map)) => map.get(key),
@@ -121,8 +121,8 @@ impl fmt::Display for Path {
 }
 
 impl fmt::Display for Step {
-    /// Quotes where a plain key would read otherwise, as Hiera has them; a key with both kinds of
-    /// quotes or with control characters has escapes in double quotes.
+    /// Quotes ambiguous keys as Hiera does. A key with control characters or both kinds of quotes
+    /// is double-quoted and escaped.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = match self {
             Self::Index(at) => return write!(f, "{at}"),
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_read_as_people_write_them() {
+    fn paths_display_in_dotted_notation() {
         let mut shown = path(&["profile::users", "alice", "tags"]);
         shown.push(0);
         assert_eq!(shown.to_string(), "profile::users.alice.tags.0");
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_leads_to_what_it_names_and_not_through_marks() {
+    fn path_lookup_stops_at_marks() {
         let map: Map = [(Key::new("tags"), Value::list(vec![Value::int(7)]))].into_iter().collect();
         let value = Value::map(map);
         let seven = path(&["tags"]).join(0);

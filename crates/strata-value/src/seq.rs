@@ -10,7 +10,7 @@ use crate::summary::{Summary, drop_deep, is_deep};
 use crate::types::Type;
 use crate::value::Value;
 
-/// The elements of a list, tuple or set: immutable, shared, eight bytes.
+/// The elements of a list, tuple or set. Immutable, shared and eight bytes wide.
 #[derive(Clone)]
 pub struct Seq(ThinArc<Header, Value>);
 
@@ -20,36 +20,36 @@ struct Header {
 }
 
 impl Seq {
-    /// A sequence of these elements.
+    /// Builds a sequence without a declared element type.
     pub fn new(elements: Vec<Value>) -> Self {
         Self::typed(elements, None)
     }
 
-    /// A sequence whose elements have a declared type (it matters when there are none).
+    /// Builds a sequence with a declared element type, which matters when it is empty.
     pub fn typed(elements: Vec<Value>, element: Option<Type>) -> Self {
         Self::of_type(elements, element.map(std::sync::Arc::new))
     }
 
-    /// As [`Seq::typed`], with a shared type.
+    /// Like [`Seq::typed`], with a shared type.
     pub fn of_type(elements: Vec<Value>, element: Option<std::sync::Arc<Type>>) -> Self {
         let summary = Summary::of_collection(elements.iter().map(Value::summary));
         Self(ThinArc::from_header_and_iter(Header { summary, element }, elements.into_iter()))
     }
 
-    /// A sequence of elements whose number is known beforehand, which go straight to their places.
+    /// Builds a sequence in place from an iterator of known length.
     pub fn of_exact(elements: impl ExactSizeIterator<Item = Value>) -> Self {
         let header = Header { summary: Summary::NONE, element: None };
         let mut seq = Self(ThinArc::from_header_and_iter(header, elements));
         seq.0.with_arc_mut(|arc| {
-            let own = Arc::get_mut(arc).expect("nobody else has the sequence yet");
+            let own = Arc::get_mut(arc).expect("the sequence is not shared yet");
             let summary = Summary::of_collection(own.slice().iter().map(Value::summary));
             own.header_mut().summary = summary;
         });
         seq
     }
 
-    /// The same sequence with other elements at some positions; of two for one position the later
-    /// counts, and a position that the sequence does not have changes nothing.
+    /// Returns a copy with some elements replaced. The last change to a position wins, and
+    /// positions out of range are ignored.
     #[must_use]
     pub fn with_changes(&self, changes: impl IntoIterator<Item = (usize, Value)>) -> Self {
         let mut elements = self.to_vec();
@@ -61,17 +61,16 @@ impl Seq {
         Self::typed(elements, self.element_type().cloned())
     }
 
-    /// The declared type of the elements, if one was given.
+    /// Returns the declared element type, if any.
     pub fn element_type(&self) -> Option<&Type> {
         self.0.header.header.element.as_deref()
     }
 
-    /// The declared type of the elements, shared.
     pub(crate) fn shared_element_type(&self) -> Option<&std::sync::Arc<Type>> {
         self.0.header.header.element.as_ref()
     }
 
-    /// Whether two sequences are the same shared one.
+    /// Whether both sequences share one allocation.
     pub fn ptr_eq(&self, other: &Self) -> bool {
         self.0.ptr() == other.0.ptr()
     }
@@ -80,7 +79,7 @@ impl Seq {
         self.0.header.header.summary
     }
 
-    /// Moves the elements that nest deep out, if nobody else shares them.
+    /// Moves deeply nested elements out, unless the sequence is shared.
     pub(crate) fn take_deep(&mut self, into: &mut Vec<Value>) {
         if !is_deep(self.summary()) {
             return;
@@ -139,7 +138,6 @@ impl Hash for Seq {
 }
 
 impl Default for Seq {
-    /// A sequence without elements.
     fn default() -> Self {
         Self::new(Vec::new())
     }

@@ -1,10 +1,10 @@
-//! What every collection knows of all that is in it.
+//! Cached flags of a collection's contents.
 
 use std::ops::BitOr;
 
 use crate::{Key, KeyName, Value};
 
-/// What a value or anything in it has, how deep it nests, how many values are in it; joined with `|`.
+/// The flags, depth and size of a value and its contents. Combine summaries with `|`.
 #[derive(Clone, Copy)]
 pub(crate) struct Summary {
     flags: u8,
@@ -18,20 +18,19 @@ impl Summary {
     pub(crate) const UNKNOWN: Self = Self { flags: 2, ..Self::NONE };
     pub(crate) const CAPSULE: Self = Self { flags: 4, ..Self::NONE };
 
-    /// Of a collection with these elements.
     pub(crate) fn of_collection(parts: impl ExactSizeIterator<Item = Self>) -> Self {
         let len = parts.len();
         parts.fold(Self::NONE, Self::bitor).around(len)
     }
 
-    /// Of the collection of so many elements that sum up to this.
+    /// Turns the combined summary of `len` elements into the summary of their collection.
     pub(crate) fn around(self, len: usize) -> Self {
         let len = u32::try_from(len).unwrap_or(u32::MAX);
         let depth = self.depth.saturating_add(1);
         Self { depth, values: self.values.saturating_add(len), ..self }
     }
 
-    /// Of a key; text, as nearly all are, has nothing.
+    /// String keys contribute nothing.
     pub(crate) fn of_key(key: Key) -> Self {
         if key.is_text() {
             return Self::NONE;
@@ -66,15 +65,15 @@ impl BitOr for Summary {
     }
 }
 
-/// Nesting up to this many levels is dropped by plain recursion.
-const DIRECT: u32 = 64;
+/// Values up to this depth are dropped recursively.
+const MAX_RECURSIVE_DROP: u32 = 64;
 
-/// Whether a value nests so deep that dropping it by recursion might exhaust the stack.
+/// Whether a recursive drop might overflow the stack.
 pub(crate) const fn is_deep(summary: Summary) -> bool {
-    summary.depth > DIRECT
+    summary.depth > MAX_RECURSIVE_DROP
 }
 
-/// Drops values that nest deep: each gives its deep elements to the heap before it goes.
+/// Drops iteratively: each value moves its deep children to `pending` first.
 pub(crate) fn drop_deep(mut pending: Vec<Value>) {
     while let Some(mut value) = pending.pop() {
         value.take_deep(&mut pending);
@@ -110,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    #[expect(clippy::disallowed_methods, reason = "what is tested is sharing by threads")]
+    #[expect(clippy::disallowed_methods, reason = "the test shares a value between threads")]
     fn a_very_deep_value_shared_by_threads_is_dropped_without_recursion() {
         let deep = nested(LEVELS, Value::NULL);
         let threads: Vec<_> = (0..4)
@@ -126,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shared_value_counts_as_often_as_it_stands() {
+    fn shared_values_count_per_occurrence() {
         let pair = |value: Value| Value::tuple(vec![value.clone(), value]);
         assert_eq!(pair(pair(Value::int(1))).content_len(), 6);
         let many = (0..40).fold(Value::int(1), |value, _| pair(value));
@@ -134,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_are_no_text_count() {
+    fn non_string_keys_are_summarized() {
         let key = Key::of(&Value::list(vec![Value::int(1).marked(crate::Marks::SENSITIVE)]));
         let map = Value::map(vec![Entry { key, key_origin: Origin::NONE, value: Value::NULL }]);
         assert!(map.contains_marks());

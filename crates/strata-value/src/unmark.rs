@@ -1,17 +1,17 @@
-//! Taking the marks off a value.
+//! Mark removal.
 
 use crate::{Entry, Kind, Map, Marks, Seq, Value};
 
 impl Value {
-    /// The value without its own marks, and these marks; what is in it keeps its own.
+    /// Splits off the value's own marks. Nested values keep theirs.
     pub fn unmark(&self) -> (Self, Marks) {
         (self.reveal(self.marks()), self.marks())
     }
 
-    /// The value without any marks, its own and those in it, and all these marks.
+    /// Splits off all marks at every depth.
     ///
-    /// Constant time where nothing is marked. The marks of keys of maps stay, as nothing in HCL has
-    /// such keys.
+    /// Takes constant time if nothing is marked. Map keys keep their marks, since HCL has no marked
+    /// keys.
     pub fn unmark_deep(&self) -> (Self, Marks) {
         if !self.contains_marks() {
             return (self.clone(), Marks::NONE);
@@ -20,7 +20,7 @@ impl Value {
     }
 }
 
-/// A collection that is being built anew, without recursion.
+/// A collection being rebuilt.
 struct Open<'a> {
     of: &'a Value,
     done: Vec<Value>,
@@ -62,7 +62,7 @@ fn element(of: &Value, at: usize) -> Option<&Value> {
     }
 }
 
-/// The value with other elements, without marks.
+/// Returns an unmarked copy of the collection with new elements.
 fn rebuilt(of: &Value, elements: Vec<Value>) -> Value {
     let seq = |old: &Seq, new| Seq::of_type(new, old.shared_element_type().cloned());
     let map = |old: &Map, new: Vec<Value>| {

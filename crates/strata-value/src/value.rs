@@ -1,4 +1,4 @@
-//! The value itself.
+//! [`Value`], its constructors and its accessors.
 
 use std::sync::Arc;
 
@@ -12,11 +12,10 @@ use crate::{
     Type, Unknown,
 };
 
-/// A value: data, marks and origin in 24 bytes, cloned in constant time.
+/// Data, marks and origin in 24 bytes. Cloning takes constant time.
 ///
-/// Equality compares kind, data and marks, never the origin: integers and floats are different
-/// (`1` is not `1.0`), as are a list and a tuple of the same elements; not-a-number equals itself,
-/// `0.0` equals `-0.0`, the order of map entries does not count.
+/// Equality compares kind, data and marks, and ignores the origin and the order of map entries. `1`
+/// differs from `1.0`, and a list differs from a tuple. NaN equals itself, and `0.0` equals `-0.0`.
 #[derive(Clone)]
 pub struct Value {
     repr: Repr,
@@ -24,17 +23,17 @@ pub struct Value {
     origin: Origin,
 }
 
-// The tag is as wide as what follows: a value that is moved in two words of the width in which it
-// was just written does not wait for the store.
+// The tag is as wide as the payload. This avoids a store-forwarding stall when a value is moved
+// right after it was written.
 #[repr(u64)]
 enum Repr {
     Null(Option<Arc<Type>>),
     Bool(bool),
     Int(i64),
-    /// An integer of [`COUNT_PRECISION`].
+    /// An integer with [`COUNT_PRECISION`].
     Count(i64),
     Float(f64),
-    /// An integer or float of another precision.
+    /// An integer or float with an uncommon precision.
     Precise(Arc<Precise>),
     Big(Arc<BigNumber>),
     String(ArcStr),
@@ -47,15 +46,14 @@ enum Repr {
     Capsule(Arc<Capsule>),
 }
 
-/// A small number of a precision that few have.
 struct Precise {
     small: Small,
     precision: u32,
 }
 
 impl Clone for Repr {
-    // A clone that is put together in memory and moved from there costs three times as much.
-    #[expect(clippy::inline_always, reason = "measured: copying the entries of maps depends on it")]
+    // Assembling the clone in memory and then moving it costs three times as much.
+    #[expect(clippy::inline_always, reason = "measurably speeds up copying map entries")]
     #[inline(always)]
     fn clone(&self) -> Self {
         match self {
@@ -79,34 +77,33 @@ impl Clone for Repr {
 }
 
 impl Value {
-    /// Null of no particular type.
+    /// The untyped null.
     pub const NULL: Self = Self::plain(Repr::Null(None));
 
     const fn plain(repr: Repr) -> Self {
         Self { repr, marks: Marks::NONE, origin: Origin::NONE }
     }
 
-    /// Null of a type.
+    /// Creates a typed null.
     pub fn null_of(ty: Type) -> Self {
         Self::plain(Repr::Null(Some(Arc::new(ty))))
     }
 
-    /// A truth value.
+    /// Creates a boolean.
     pub const fn bool(value: bool) -> Self {
         Self::plain(Repr::Bool(value))
     }
 
-    /// An integer.
+    /// Creates an integer.
     pub const fn int(value: i64) -> Self {
         Self::plain(Repr::Int(value))
     }
 
-    /// A float of 64 bits, of full precision. For a number of HCL see [`Value::from_f64`].
+    /// Creates a float with full precision. For an HCL number, use [`Value::from_f64`].
     pub const fn float(value: f64) -> Self {
         Self::plain(Repr::Float(value))
     }
 
-    /// A small number of a precision (see [`Value::precision`]).
     pub(crate) fn small(small: Small, precision: u32) -> Self {
         match small {
             Small::Int(n) if precision == NUMBER_PRECISION => Self::plain(Repr::Int(n)),
@@ -116,12 +113,12 @@ impl Value {
         }
     }
 
-    /// An integer that a function has counted: of 64 bits precision.
+    /// Creates an integer with [`COUNT_PRECISION`], as HCL functions return for counts.
     pub const fn count(n: i64) -> Self {
         Self::plain(Repr::Count(n))
     }
 
-    /// The two integers of full precision that unmarked values are, as nearly all numbers are.
+    /// Matches the common case of two unmarked integers with full precision.
     pub(crate) fn both_ints(&self, other: &Self) -> Option<(i64, i64)> {
         match (&self.repr, &other.repr) {
             (Repr::Int(a), Repr::Int(b)) if (self.marks | other.marks).is_empty() => Some((*a, *b)),
@@ -129,12 +126,11 @@ impl Value {
         }
     }
 
-    /// The precision of a number, whatever its marks: the bits of the mantissa that the reference
-    /// keeps for it. `None` for what is no number.
+    /// Returns the mantissa bits that go-cty would keep for this number, ignoring marks. Returns
+    /// `None` for other values.
     ///
-    /// Numbers of texts have [`NUMBER_PRECISION`], those that functions count [`COUNT_PRECISION`];
-    /// results of arithmetic are rounded to the greater precision of their operands. Equality
-    /// ignores it.
+    /// Parsed numbers have [`NUMBER_PRECISION`] and counts have [`COUNT_PRECISION`]. Arithmetic
+    /// rounds to the higher precision of its operands. Equality ignores precision.
     pub fn precision(&self) -> Option<u32> {
         match &self.repr {
             Repr::Int(_) | Repr::Float(_) => Some(NUMBER_PRECISION),
@@ -145,7 +141,7 @@ impl Value {
         }
     }
 
-    /// A number beyond 64 bits. Integers that fit the small form take it.
+    /// Creates a big number. An integer that fits is stored as an `i64`.
     pub fn big(number: BigNumber) -> Self {
         let number = number.normal();
         match &number {
@@ -157,12 +153,12 @@ impl Value {
         }
     }
 
-    /// Text.
+    /// Creates a string without normalizing it.
     pub fn string(text: impl Into<ArcStr>) -> Self {
         Self::plain(Repr::String(text.into()))
     }
 
-    /// Text in the normal form that HCL gives every text (NFC).
+    /// Creates a string normalized to NFC, as HCL requires.
     pub fn text(text: &str) -> Self {
         if text.is_ascii() || is_nfc_quick(text.chars()) == IsNormalized::Yes {
             Self::string(text)
@@ -171,40 +167,40 @@ impl Value {
         }
     }
 
-    /// A list of these elements.
+    /// Creates a list.
     pub fn list(elements: impl Into<Seq>) -> Self {
         Self::plain(Repr::List(elements.into()))
     }
 
-    /// A tuple of these elements.
+    /// Creates a tuple.
     pub fn tuple(elements: impl Into<Seq>) -> Self {
         Self::plain(Repr::Tuple(elements.into()))
     }
 
-    /// A set of these elements as data files have it: in the order of [`Value::total_cmp`], made
-    /// distinct by `==`. For a set of HCL see [`Value::set_of`].
+    /// Creates a data set, sorted by [`Value::total_cmp`] and deduplicated by `==`. For an HCL set,
+    /// use [`Value::set_of`].
     pub fn set(mut elements: Vec<Self>, element: Option<Type>) -> Self {
         elements.sort_by(Self::total_cmp);
         elements.dedup();
         Self::plain(Repr::Set(Seq::typed(elements, element)))
     }
 
-    /// A set of elements that are distinct and in order.
+    /// Creates a set from elements that are already distinct and ordered.
     pub(crate) fn of_distinct(elements: Seq) -> Self {
         Self::plain(Repr::Set(elements))
     }
 
-    /// A map of these entries.
+    /// Creates a map.
     pub fn map(entries: impl Into<Map>) -> Self {
         Self::plain(Repr::Map(entries.into()))
     }
 
-    /// An object of these attributes.
+    /// Creates an object.
     pub fn object(attributes: impl Into<Map>) -> Self {
         Self::plain(Repr::Object(attributes.into()))
     }
 
-    /// A value that is not known yet.
+    /// Creates a value that is not known yet.
     pub fn unknown(unknown: Unknown) -> Self {
         Self::plain(Repr::Unknown(Arc::new(unknown)))
     }
@@ -213,41 +209,41 @@ impl Value {
         Self::plain(Repr::Unknown(unknown))
     }
 
-    /// A value of a dialect's own type.
+    /// Creates a value of a dialect-specific type.
     pub fn capsule(capsule: Capsule) -> Self {
         Self::plain(Repr::Capsule(Arc::new(capsule)))
     }
 
-    /// The same value with these marks added.
+    /// Adds marks.
     #[must_use]
     pub fn marked(mut self, marks: Marks) -> Self {
         self.marks |= marks;
         self
     }
 
-    /// The same value with another origin.
+    /// Replaces the origin.
     #[must_use]
     pub const fn at(mut self, origin: Origin) -> Self {
         self.origin = origin;
         self
     }
 
-    /// The marks of the value itself, not of what is in it.
+    /// Returns the value's own marks, excluding those of nested values.
     pub const fn marks(&self) -> Marks {
         self.marks
     }
 
-    /// Where the value was written.
+    /// Returns where the value was written.
     pub const fn origin(&self) -> Origin {
         self.origin
     }
 
-    /// What the value is. A marked value is [`Kind::Marked`].
+    /// Returns a view to match on. A marked value gives [`Kind::Marked`].
     pub fn kind(&self) -> Kind<'_> {
         if self.marks.is_empty() { self.content() } else { Kind::Marked(Marked(self)) }
     }
 
-    /// What the value is, whatever its marks: for the operations that never show it.
+    /// Like [`Value::kind`], ignoring marks. Only for operations that never expose the content.
     pub(crate) fn content(&self) -> Kind<'_> {
         match &self.repr {
             Repr::Null(_) => Kind::Null,
@@ -270,13 +266,13 @@ impl Value {
         }
     }
 
-    /// The value without the marks that are named; other marks stay.
+    /// Removes the given marks and keeps any others.
     #[must_use]
     pub fn reveal(&self, marks: Marks) -> Self {
         Self { marks: self.marks.without(marks), ..self.clone() }
     }
 
-    /// The declared type of a null, if one was given.
+    /// Returns the declared type of a null, if any.
     pub fn null_type(&self) -> Option<&Type> {
         match &self.repr {
             Repr::Null(Some(ty)) => Some(ty),
@@ -289,22 +285,22 @@ impl Value {
         matches!(self.kind(), Kind::Null)
     }
 
-    /// The truth value of an unmarked boolean.
+    /// Returns the content of an unmarked boolean.
     pub fn as_bool(&self) -> Option<bool> {
         if let Kind::Bool(b) = self.kind() { Some(b) } else { None }
     }
 
-    /// The number of an unmarked integer of 64 bits.
+    /// Returns the content of an unmarked 64-bit integer.
     pub fn as_int(&self) -> Option<i64> {
         if let Kind::Int(n) = self.kind() { Some(n) } else { None }
     }
 
-    /// The text of an unmarked string.
+    /// Returns the content of an unmarked string.
     pub fn as_str(&self) -> Option<&str> {
         if let Kind::String(s) = self.kind() { Some(s) } else { None }
     }
 
-    /// The elements of an unmarked list, tuple or set.
+    /// Returns the elements of an unmarked list, tuple or set.
     pub fn as_seq(&self) -> Option<&Seq> {
         match self.kind() {
             Kind::List(s) | Kind::Tuple(s) | Kind::Set(s) => Some(s),
@@ -312,7 +308,7 @@ impl Value {
         }
     }
 
-    /// The entries of an unmarked map or object.
+    /// Returns the entries of an unmarked map or object.
     pub fn as_map(&self) -> Option<&Map> {
         match self.kind() {
             Kind::Map(m) | Kind::Object(m) => Some(m),
@@ -320,41 +316,43 @@ impl Value {
         }
     }
 
-    /// Whether the value or anything in it is marked, keys too. Constant time.
+    /// Whether the value or anything in it is marked, including keys. Takes constant time.
     pub fn contains_marks(&self) -> bool {
         self.summary().has(Summary::MARKS)
     }
 
-    /// Whether the value or anything in it is unknown. Constant time.
+    /// Whether the value or anything in it is unknown. Takes constant time.
     pub fn contains_unknown(&self) -> bool {
         self.summary().has(Summary::UNKNOWN)
     }
 
-    /// Whether the value or anything in it is of a dialect's own type. Constant time.
+    /// Whether the value or anything in it is a capsule. Takes constant time.
     pub fn contains_capsule(&self) -> bool {
         self.summary().has(Summary::CAPSULE)
     }
 
-    /// How many collections are in each other, keys counted too: 0 for a scalar, 1 for `[]`, 2 for
-    /// `[[]]`. Constant time.
+    /// Returns the nesting depth, including keys: 0 for a scalar, 1 for `[]`, 2 for `[[]]`. Takes
+    /// constant time.
     ///
-    /// Any depth is sound in this crate: values are dropped, compared, hashed, walked and written
-    /// without recursion. Who recurses over a value asks this first; readers of text hold it below
-    /// [`Value::MAX_DEPTH`], also where aliases put read values into each other.
+    /// This crate drops, compares, hashes, walks and writes values of any depth without overflowing
+    /// the stack. Check the depth before you recurse over a value. Readers limit it to
+    /// [`Value::MAX_DEPTH`], even across aliases.
     pub fn depth(&self) -> u32 {
         self.summary().depth()
     }
 
-    /// How many values are in it at any depth, 0 for a scalar: the work of whoever goes through all of it. A
-    /// shared value counts as often as it stands. Constant time; `u32::MAX` stands for all that is more.
+    /// Returns the number of nested values at all depths, which is the cost of a full traversal.
+    ///
+    /// A scalar has 0, and a shared value counts once per occurrence. Takes constant time and
+    /// saturates at `u32::MAX`.
     pub fn content_len(&self) -> u32 {
         self.summary().values()
     }
 
-    /// The greatest depth that readers of text let pass.
+    /// The maximum depth that readers accept.
     pub const MAX_DEPTH: u32 = 200;
 
-    /// Whether the summary is that of nothing.
+    /// Whether the value's summary is empty.
     pub(crate) const fn is_plain(&self) -> bool {
         let is_plain = matches!(
             self.repr,
@@ -381,7 +379,7 @@ impl Value {
         }
     }
 
-    /// Moves those elements out that nest deep, if nobody else shares them.
+    /// Moves deeply nested elements out, unless the collection is shared.
     pub(crate) fn take_deep(&mut self, into: &mut Vec<Self>) {
         match &mut self.repr {
             Repr::List(s) | Repr::Tuple(s) | Repr::Set(s) => s.take_deep(into),
@@ -390,7 +388,7 @@ impl Value {
         }
     }
 
-    /// The name of the kind, for messages: `string`, `integer`, `list` …
+    /// Returns the name of the kind for messages, for example `string`, `integer` or `list`.
     pub fn kind_name(&self) -> &'static str {
         match self.content() {
             Kind::Null => "null",
@@ -409,7 +407,7 @@ impl Value {
         }
     }
 
-    /// What the value is, for a message: `an integer`, `a list`, `null`.
+    /// Returns the kind with its article, for example `an integer`, `a list` or `null`.
     pub fn kind_phrase(&self) -> String {
         match self.kind_name() {
             kind @ ("null" | "unknown" | "marked") => kind.to_owned(),

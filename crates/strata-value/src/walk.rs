@@ -1,13 +1,13 @@
-//! Walks over all that is in a value, without recursion.
+//! Non-recursive traversal of values.
 
 use std::{iter, slice};
 
 use crate::{Entry, Kind, Marks, Path, Step, Value};
 
 impl Value {
-    /// Calls `visit` with the value and everything in it, each with its path, parents first.
+    /// Calls `visit` with the value and every nested value, parents first.
     ///
-    /// What is in a marked collection is not visited: its content is for those who name the marks.
+    /// The contents of marked collections are skipped.
     pub fn visit(&self, visit: &mut impl FnMut(&Path, &Self)) {
         let mut walk = Walk::new(self);
         while let Some(value) = walk.advance() {
@@ -15,13 +15,12 @@ impl Value {
         }
     }
 
-    /// The values that hold no others, with their paths: scalars, empty collections, and whatever
-    /// is marked.
+    /// Iterates over scalars, empty collections and marked values, with their paths.
     pub fn leaves(&self) -> Leaves<'_> {
         Leaves(Walk::new(self))
     }
 
-    /// All marks of the value and of what is in it, keys too; also inside marked values.
+    /// Returns the marks at every depth, including on keys and inside marked values.
     pub fn all_marks(&self) -> Marks {
         let mut marks = Marks::NONE;
         let mut pending = vec![self];
@@ -45,11 +44,11 @@ impl Value {
         marks
     }
 
-    /// The same value with other leaves: `replace` is asked for each (as [`Value::leaves`] gives
-    /// them) and answers the new value, or `None` to keep the old one.
+    /// Calls `replace` for each of [`Value::leaves`]. It returns a new value, or `None` to keep the
+    /// leaf.
     ///
-    /// Collections keep their marks and origins; those without a change are shared. The first error
-    /// ends the walk.
+    /// Collections keep their marks and origins, and unchanged ones are shared. Stops at the first
+    /// error.
     pub fn replace_leaves<E>(
         &self,
         replace: &mut impl FnMut(&Path, &Self) -> Result<Option<Self>, E>,
@@ -59,7 +58,7 @@ impl Value {
         let mut open: Vec<Changes<'_>> = Vec::new();
         loop {
             let next = walk.advance();
-            // Collections that the walk has left by now, the innermost first.
+            // Close the collections that the walk has left, innermost first.
             let still_open = if next.is_some() { walk.path.len() } else { 0 };
             while open.len() > still_open {
                 let Some(done) = open.pop() else { break };
@@ -111,7 +110,7 @@ impl Changes<'_> {
     }
 }
 
-/// The leaves of a value with their paths; see [`Value::leaves`].
+/// The iterator returned by [`Value::leaves`].
 pub struct Leaves<'a>(Walk<'a>);
 
 impl<'a> Iterator for Leaves<'a> {
@@ -135,7 +134,7 @@ fn is_leaf(value: &Value) -> bool {
     }
 }
 
-/// A walk in preorder.
+/// A preorder traversal.
 struct Walk<'a> {
     root: Option<&'a Value>,
     open: Vec<Elements<'a>>,
@@ -144,7 +143,7 @@ struct Walk<'a> {
     positions: Vec<usize>,
 }
 
-/// What is still to come of an open collection, with the positions.
+/// The remaining elements of an open collection, with their positions.
 enum Elements<'a> {
     Seq(iter::Enumerate<slice::Iter<'a, Value>>),
     Map(iter::Enumerate<slice::Iter<'a, Entry>>),
@@ -155,14 +154,14 @@ impl<'a> Walk<'a> {
         Self { root: Some(root), open: Vec::new(), path: Path::ROOT, positions: Vec::new() }
     }
 
-    /// The next value; `path` leads to it.
+    /// Returns the next value and updates `path` to point to it.
     fn advance(&mut self) -> Option<&'a Value> {
         if let Some(root) = self.root.take() {
             self.enter(root);
             return Some(root);
         }
         loop {
-            // One step for each open collection; the last is that of the element before.
+            // The path has one step per open collection; the last belongs to the previous element.
             let outer = self.open.len().saturating_sub(1);
             self.path.truncate(outer);
             self.positions.truncate(outer);

@@ -1,38 +1,80 @@
-//! Text to tokens.
+//! The HOCON lexer.
 
 use std::borrow::Cow;
 
+use strata_value::json::grammar::{Extensions, parse_string};
 use strata_value::{self as value, Value};
 
-use super::token::{Kind, Token};
 use super::{SYNTAX, error, number};
-use crate::json::string;
-use crate::place::{Fail, Place};
+use crate::json;
+use crate::source::{ReadError, Source};
 
-/// The tokens of a text, with an end, and the ranges of its comments.
+#[derive(Clone, Debug)]
+pub(super) struct Token<'t> {
+    pub(super) kind: Kind<'t>,
+    pub(super) start: usize,
+    pub(super) end: usize,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Kind<'t> {
+    Quoted(Cow<'t, str>),
+    /// A number, boolean or null, with its spelling for concatenation.
+    Literal(Value, &'t str),
+    Unquoted(&'t str),
+    /// Whitespace between two values on one line, which is part of their concatenation.
+    Space(&'t str),
+    /// `${path}` or `${?path}`.
+    Substitution {
+        optional: bool,
+        path: Vec<Token<'t>>,
+    },
+    Newline,
+    Comma,
+    Colon,
+    Equals,
+    PlusEquals,
+    OpenBrace,
+    CloseBrace,
+    OpenBracket,
+    CloseBracket,
+    End,
+}
+
+impl Kind<'_> {
+    /// Whether adjacent whitespace is significant.
+    pub(super) fn is_simple(&self) -> bool {
+        matches!(
+            self,
+            Self::Quoted(_) | Self::Literal(..) | Self::Unquoted(_) | Self::Substitution { .. }
+        )
+    }
+}
+
+/// The tokens of a file, including an end token, and the ranges of its comments.
 pub(super) struct Tokens<'t> {
     pub(super) list: Vec<Token<'t>>,
     pub(super) comments: Vec<(u32, u32)>,
 }
 
-/// Characters that cannot stand in text without quotes.
+/// Characters that are not allowed in unquoted strings.
 const RESERVED: &str = "$\"{}[]:=,+#`^?!@*&\\";
 
-pub(super) fn tokens(place: Place<'_>) -> Result<Tokens<'_>, Fail> {
-    let mut lexer = Lexer { place, text: place.text(), at: 0, comments: Vec::new() };
+pub(super) fn tokens(source: Source<'_>) -> Result<Tokens<'_>, ReadError> {
+    let mut lexer = Lexer { source, text: source.text(), at: 0, comments: Vec::new() };
     let list = lexer.until_end()?;
     Ok(Tokens { list, comments: lexer.comments })
 }
 
 struct Lexer<'t> {
-    place: Place<'t>,
+    source: Source<'t>,
     text: &'t str,
     at: usize,
     comments: Vec<(u32, u32)>,
 }
 
 impl<'t> Lexer<'t> {
-    fn until_end(&mut self) -> Result<Vec<Token<'t>>, Fail> {
+    fn until_end(&mut self) -> Result<Vec<Token<'t>>, ReadError> {
         let mut list: Vec<Token<'t>> = Vec::new();
         loop {
             self.push_next(&mut list)?;
@@ -50,8 +92,8 @@ impl<'t> Lexer<'t> {
         &self.text[self.at..]
     }
 
-    /// Adds the next token; before it the white space, if that counts.
-    fn push_next(&mut self, list: &mut Vec<Token<'t>>) -> Result<(), Fail> {
+    /// Adds the next token, preceded by any significant whitespace.
+    fn push_next(&mut self, list: &mut Vec<Token<'t>>) -> Result<(), ReadError> {
         let space = self.at;
         loop {
             let rest = self.rest();
@@ -80,7 +122,7 @@ impl<'t> Lexer<'t> {
         self.rest().starts_with('#') || self.rest().starts_with("//")
     }
 
-    fn token(&mut self) -> Result<Kind<'t>, Fail> {
+    fn token(&mut self) -> Result<Kind<'t>, ReadError> {
         let Some(c) = self.char() else { return Ok(Kind::End) };
         let sign = match c {
             '\n' => Kind::Newline,
@@ -106,18 +148,18 @@ impl<'t> Lexer<'t> {
     }
 
     #[cold]
-    fn reserved(&self, c: char) -> Fail {
+    fn reserved(&self, c: char) -> ReadError {
         let at = self.at..self.at + c.len_utf8();
         error(
             SYNTAX,
             at,
-            format!("`{c}` outside of quotes"),
-            "put the whole text in double quotes",
-            self.place,
+            format!("`{c}` is only allowed in quotes"),
+            "put the whole string in double quotes",
+            self.source,
         )
     }
 
-    fn number(&mut self) -> Result<Kind<'t>, Fail> {
+    fn number(&mut self) -> Result<Kind<'t>, ReadError> {
         let is_part = |c: &u8| matches!(c, b'0'..=b'9' | b'e' | b'E' | b'+' | b'-' | b'.');
         let length = self.rest().bytes().take_while(is_part).count();
         let (start, text) = (self.at, &self.rest()[..length]);
@@ -125,21 +167,21 @@ impl<'t> Lexer<'t> {
         match number::read(text) {
             None => Ok(Kind::Unquoted(text)),
             Some(value) if matches!(value.kind(), value::Kind::Float(n) if n.is_infinite()) => {
-                let hint = "put it in double quotes if it is meant as text";
+                let hint = "put it in double quotes if it is a string";
                 Err(error(
                     SYNTAX,
                     start..self.at,
-                    "a number beyond the greatest float",
+                    "the number is too large for a float",
                     hint,
-                    self.place,
+                    self.source,
                 ))
             }
             Some(value) => Ok(Kind::Literal(value, text)),
         }
     }
 
-    /// Text up to a sign, white space or comment. The words `true`, `false` and `null` at its beginning
-    /// are tokens of their own whatever follows.
+    /// Reads up to a reserved character, whitespace or a comment. A leading `true`, `false` or
+    /// `null` is always a separate token.
     fn unquoted(&mut self) -> Kind<'t> {
         let rest = self.rest();
         for (word, value) in
@@ -158,28 +200,28 @@ impl<'t> Lexer<'t> {
         Kind::Unquoted(&rest[..length])
     }
 
-    fn quoted(&mut self) -> Result<Kind<'t>, Fail> {
+    fn quoted(&mut self) -> Result<Kind<'t>, ReadError> {
         let start = self.at;
         if self.rest().starts_with("\"\"\"") {
             return self.triple_quoted();
         }
-        let (text, end) = string::read(self.text, start, false)
-            .map_err(|bad| bad.into_fail(SYNTAX, start, self.place))?;
+        let (text, end) = parse_string(self.text, start, Extensions::default())
+            .map_err(|error| json::string_error(SYNTAX, error, self.source))?;
         self.at = end;
         Ok(Kind::Quoted(text))
     }
 
-    /// `"""…"""`: no escapes; of more than three quotes at the end the first belong to the text.
-    fn triple_quoted(&mut self) -> Result<Kind<'t>, Fail> {
+    /// `"""…"""` has no escapes. Extra quotes before the closing three are part of the string.
+    fn triple_quoted(&mut self) -> Result<Kind<'t>, ReadError> {
         let (start, from) = (self.at, self.at + 3);
         let Some(found) = self.text[from..].find("\"\"\"") else {
             let hint = "close it with three double quotes";
             return Err(error(
                 SYNTAX,
                 start..from,
-                "a text in three quotes is never closed",
+                "the triple-quoted string is never closed",
                 hint,
-                self.place,
+                self.source,
             ));
         };
         let quotes = from + found;
@@ -188,7 +230,7 @@ impl<'t> Lexer<'t> {
         Ok(Kind::Quoted(Cow::Borrowed(&self.text[from..quotes + more])))
     }
 
-    fn substitution(&mut self) -> Result<Kind<'t>, Fail> {
+    fn substitution(&mut self) -> Result<Kind<'t>, ReadError> {
         let start = self.at;
         if !self.rest().starts_with("${") {
             return Err(self.reserved('$'));
@@ -216,12 +258,18 @@ impl<'t> Lexer<'t> {
                         start..start + 2,
                         "a substitution is never closed",
                         hint,
-                        self.place,
+                        self.source,
                     ));
                 }
                 Some(_) => {
-                    let hint = "a substitution holds the path of a key, as in ${a.b}; quote parts with signs in them";
-                    return Err(error(SYNTAX, at..self.at, "no path of a key", hint, self.place));
+                    let hint = "write a key path such as `${a.b}`, and quote parts that contain special characters";
+                    return Err(error(
+                        SYNTAX,
+                        at..self.at,
+                        "expected a key path",
+                        hint,
+                        self.source,
+                    ));
                 }
             }
         }

@@ -1,56 +1,66 @@
-//! HOCON, as Ruby's `hocon` 1.3 takes it for Puppet.
+//! HOCON, as Puppet reads it with Ruby's `hocon` 1.3.
 //!
-//! The text becomes tokens (`lexer`), the tokens a tree whose fields hold every value they were
-//! given (`parser`, `tree`), and the tree a value (`resolve`): later values win, maps merge,
-//! substitutions are looked up from the root, and one that refers to its own field means the values
-//! that field had before. An `include` brings in nothing, and no environment variable is looked at.
+//! `lexer` and `parser` build a `tree` in which each field keeps every value assigned to it.
+//! `resolve` then turns the tree into a value: later values win, maps merge, and substitutions are
+//! looked up from the root. A self-reference sees the field's earlier values. Includes and
+//! environment variables are ignored.
 
 mod lexer;
 mod number;
 mod parser;
 mod path;
 mod resolve;
-mod token;
 mod tree;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 
 use crate::limits::Budget;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 use crate::{Comments, Document, Limits};
 
 const SYNTAX: &str = "hocon-syntax";
 const SUBSTITUTION: &str = "hocon-substitution";
 
-/// The map of a HOCON text; an empty one for a text without content.
+/// Reads a HOCON file into a map. An empty file gives an empty map.
 ///
-/// Errors have the code `hocon-syntax`, `hocon-substitution` or `limit-…`. That a key is given again is
-/// no fault: later values override.
+/// Errors have the code `hocon-syntax`, `hocon-substitution` or `limit-…`. Duplicate keys are
+/// allowed: later values override earlier ones.
 pub fn read(file: &SourceFile, limits: &Limits) -> Result<Document, Diagnostics> {
-    document(Place::new(file), limits).map_err(|fail| (*fail).into())
+    document(Source::new(file), limits).map_err(|error| explain_line_endings(*error, file).into())
 }
 
-fn document(place: Place<'_>, limits: &Limits) -> Result<Document, Fail> {
-    let mut budget = Budget::of(limits, place)?;
-    let tokens = lexer::tokens(place)?;
-    let parsed = parser::parse(&tokens.list, place, &mut budget)?;
-    let value = resolve::resolve(&parsed.root, place, &mut budget, limits)?;
+/// HOCON treats CR as a space. A file with CR line endings is therefore one long line, and the parser
+/// fails at a token that looks correct in an editor.
+fn explain_line_endings(error: Diagnostic, file: &SourceFile) -> Diagnostic {
+    let text = file.text().trim_ascii();
+    if error.code != SYNTAX || !text.contains('\r') || text.contains('\n') {
+        return error;
+    }
+    let note = format!("reading the file as one line fails: {}", error.message);
+    let message = "the file has CR line endings, which HOCON does not recognize".to_owned();
+    Diagnostic { message, ..error }.note(note).hint("convert the line endings to LF or CRLF")
+}
+
+fn document(source: Source<'_>, limits: &Limits) -> Result<Document, ReadError> {
+    let mut budget = Budget::of(limits, source)?;
+    let tokens = lexer::tokens(source)?;
+    let parsed = parser::parse(&tokens.list, source, &mut budget)?;
+    let value = resolve::resolve(&parsed.root, source, &mut budget, limits)?;
     Ok(Document {
         value,
         documents: 1,
         warnings: parsed.warnings,
-        comments: Comments::new(&tokens.comments, place),
+        comments: Comments::new(&tokens.comments, source),
     })
 }
 
-/// An error at a place.
 #[cold]
 fn error(
     code: &'static str,
     at: std::ops::Range<usize>,
     message: impl Into<String>,
     hint: impl Into<String>,
-    place: Place<'_>,
-) -> Fail {
-    Diagnostic::error(code, message).at(place.span(at), "").hint(hint).into()
+    source: Source<'_>,
+) -> ReadError {
+    Diagnostic::error(code, message).at(source.span(at), "").hint(hint).into()
 }

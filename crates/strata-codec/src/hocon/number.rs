@@ -1,15 +1,15 @@
-//! The numbers of HOCON, in Ruby's reading of them.
+//! HOCON numbers, as Ruby parses them.
 
 use dashu_int::IBig;
 use strata_value::{BigNumber, Value};
 
 use crate::number;
 
-/// The number of this text of digits, signs, points and exponents; none if it is text: `1-2`,
-/// `1.2.3`, `08`.
+/// Parses a run of digits, signs, points and exponents. Returns `None` for strings such as `1-2`,
+/// `1.2.3` and `08`.
 ///
-/// Leading zeros make an octal number, as Ruby's `Integer()` has it; a float without a fraction is
-/// an integer. A float beyond the greatest is infinite.
+/// A leading zero means octal, as in Ruby's `Integer()`. A whole float becomes an integer, and an
+/// overflowing one becomes infinity.
 pub(super) fn read(text: &str) -> Option<Value> {
     let unsigned = text.strip_prefix('-').unwrap_or(text);
     let sign = &text[..text.len() - unsigned.len()];
@@ -40,7 +40,7 @@ fn is_float(unsigned: &str) -> bool {
     mantissa_fits && exponent.is_none_or(|e| digits(e.strip_prefix(['+', '-']).unwrap_or(e)))
 }
 
-#[expect(clippy::float_cmp, reason = "whether a float is whole is an exact question")]
+#[expect(clippy::float_cmp, reason = "testing for a whole number needs an exact comparison")]
 fn whole_or_float(float: f64) -> Option<Value> {
     if float != float.trunc() || float.is_infinite() {
         return Some(Value::float(float));

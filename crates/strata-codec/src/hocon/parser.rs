@@ -1,30 +1,29 @@
-//! Tokens to a tree.
+//! The HOCON parser.
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::Value;
 
+use super::lexer::{Kind as T, Token};
 use super::path;
-use super::token::{Kind as T, Token};
-use super::tree::{Kind, Node, Object, Text};
+use super::tree::{Kind, Object, Text, Unresolved};
 use super::{SYNTAX, error};
 use crate::limits::Budget;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
 mod fields;
 
-/// The root object, and what is to be said about the text.
 pub(super) struct Parsed {
-    pub(super) root: Node,
+    pub(super) root: Unresolved,
     pub(super) warnings: Diagnostics,
 }
 
 pub(super) fn parse(
     tokens: &[Token<'_>],
-    place: Place<'_>,
+    source: Source<'_>,
     budget: &mut Budget,
-) -> Result<Parsed, Fail> {
+) -> Result<Parsed, ReadError> {
     let mut parser =
-        Parser { tokens, at: 0, place, budget, depth: 0, lists: 0, warnings: Diagnostics::new() };
+        Parser { tokens, at: 0, source, budget, depth: 0, lists: 0, warnings: Diagnostics::new() };
     let root = parser.root()?;
     Ok(Parsed { root, warnings: parser.warnings })
 }
@@ -32,7 +31,7 @@ pub(super) fn parse(
 struct Parser<'p, 't> {
     tokens: &'p [Token<'t>],
     at: usize,
-    place: Place<'t>,
+    source: Source<'t>,
     budget: &'p mut Budget,
     depth: usize,
     /// How many lists are open.
@@ -56,26 +55,25 @@ impl<'p, 't> Parser<'p, 't> {
     }
 
     #[cold]
-    fn unexpected(&self, expected: &str, hint: &str) -> Fail {
+    fn unexpected(&self, expected: &str, hint: &str) -> ReadError {
         let token = self.token();
         let found = match token.kind {
             T::End => "the end of the file".to_owned(),
             T::Newline => "the end of the line".to_owned(),
-            _ => format!("`{}`", &self.place.text()[token.start..token.end]),
+            _ => format!("`{}`", &self.source.text()[token.start..token.end]),
         };
         let message = format!("expected {expected}, found {found}");
-        error(SYNTAX, token.start..token.end, message, hint, self.place)
+        error(SYNTAX, token.start..token.end, message, hint, self.source)
     }
 
-    /// An object whose braces may be missing.
-    fn root(&mut self) -> Result<Node, Fail> {
+    /// The root object's braces are optional.
+    fn root(&mut self) -> Result<Unresolved, ReadError> {
         self.skip_newlines();
         let at = self.token().start;
         let object = match self.kind() {
             T::OpenBracket => {
-                return Err(
-                    self.unexpected("a key", "the file has to be a map; give the list a key")
-                );
+                return Err(self
+                    .unexpected("a key", "the top level must be a map: put the list under a key"));
             }
             T::OpenBrace => {
                 self.at += 1;
@@ -87,15 +85,15 @@ impl<'p, 't> Parser<'p, 't> {
         };
         if !matches!(self.kind(), T::End) {
             return Err(
-                self.unexpected("the end of the file", "remove what follows the last brace")
+                self.unexpected("the end of the file", "remove everything after the closing brace")
             );
         }
         let is_open = object.fields.iter().any(|f| f.layers.iter().any(|l| l.is_open));
-        Ok(Node { kind: Kind::Object(object), at, is_open })
+        Ok(Unresolved { kind: Kind::Object(object), at, is_open })
     }
 
-    /// Fields up to the closing brace, or to the end of the file.
-    fn object(&mut self, open: Option<usize>) -> Result<Object, Fail> {
+    /// Parses fields up to the closing brace or the end of the file.
+    fn object(&mut self, open: Option<usize>) -> Result<Object, ReadError> {
         let mut object = Object::default();
         loop {
             self.skip_newlines();
@@ -115,7 +113,7 @@ impl<'p, 't> Parser<'p, 't> {
                 (T::CloseBrace, Some(_)) | (T::End, None) => {}
                 (T::End, Some(open)) => return Err(self.unclosed("map", '}', open)),
                 _ => {
-                    let hint = "begin a new line or write `,`; a value with signs in it needs double quotes";
+                    let hint = "start a new line or add `,`; put values with special characters in double quotes";
                     return Err(self.unexpected("`,`, a new line or `}`", hint));
                 }
             }
@@ -123,17 +121,17 @@ impl<'p, 't> Parser<'p, 't> {
     }
 
     #[cold]
-    fn unclosed(&self, what: &str, close: char, open: usize) -> Fail {
+    fn unclosed(&self, what: &str, close: char, open: usize) -> ReadError {
         Diagnostic::error(SYNTAX, format!("the {what} is never closed"))
-            .at(self.place.span(open..open + 1), "opened here")
+            .at(self.source.span(open..open + 1), "opened here")
             .hint(format!(
-                "add `{close}` where the {what} ends; it was opened in line {}",
-                self.place.line(open)
+                "add `{close}` where the {what} ends; it was opened on line {}",
+                self.source.line(open)
             ))
             .into()
     }
 
-    /// Skips line ends and one comma; tells whether there was any.
+    /// Skips line breaks and at most one comma. Returns whether it skipped anything.
     fn separator(&mut self) -> bool {
         let before = self.at;
         self.skip_newlines();
@@ -144,8 +142,8 @@ impl<'p, 't> Parser<'p, 't> {
         self.at > before
     }
 
-    /// One value or several side by side, on one line after line ends.
-    fn value(&mut self) -> Result<Node, Fail> {
+    /// Skips line breaks, then parses a value or a concatenation on one line.
+    fn value(&mut self) -> Result<Unresolved, ReadError> {
         self.skip_newlines();
         let first = self.single()?;
         let mut nodes = vec![first];
@@ -165,13 +163,13 @@ impl<'p, 't> Parser<'p, 't> {
             return Ok(nodes.swap_remove(0));
         }
         let (at, is_open) = (nodes[0].at, nodes.iter().any(|n| n.is_open));
-        Ok(Node { kind: Kind::Concat(nodes), at, is_open })
+        Ok(Unresolved { kind: Kind::Concat(nodes), at, is_open })
     }
 
-    fn single(&mut self) -> Result<Node, Fail> {
+    fn single(&mut self) -> Result<Unresolved, ReadError> {
         let token = self.token();
         let at = token.start;
-        self.budget.count(1, at, self.place)?;
+        self.budget.count(1, at, self.source)?;
         let text = |text: &str, own| Kind::Scalar(Value::string(text), own);
         let kind = match &token.kind {
             T::Quoted(quoted) => text(quoted, Text::Own),
@@ -181,26 +179,26 @@ impl<'p, 't> Parser<'p, 't> {
                 Kind::Scalar(value.clone(), Text::Written((*written).into()))
             }
             T::Substitution { optional, path } => {
-                let parts = path::of(path, token.start..token.end, self.place)?;
+                let parts = path::of(path, token.start..token.end, self.source)?;
                 let path = parts.into_iter().map(|part| part.key).collect();
                 Kind::Reference { path, optional: *optional }
             }
             T::OpenBrace | T::OpenBracket => return self.collection(),
             _ => {
-                let hint = "write a value; text with signs in it needs double quotes";
+                let hint = "add a value; put strings with special characters in double quotes";
                 return Err(self.unexpected("a value", hint));
             }
         };
         self.at += 1;
         let is_open = matches!(kind, Kind::Reference { .. });
-        Ok(Node { kind, at, is_open })
+        Ok(Unresolved { kind, at, is_open })
     }
 
-    fn collection(&mut self) -> Result<Node, Fail> {
+    fn collection(&mut self) -> Result<Unresolved, ReadError> {
         let at = self.token().start;
         let is_list = matches!(self.kind(), T::OpenBracket);
         self.depth += 1;
-        self.budget.depth(self.depth, at, self.place)?;
+        self.budget.depth(self.depth, at, self.source)?;
         self.at += 1;
         let (kind, is_open) = if is_list {
             let elements = self.list(at)?;
@@ -212,10 +210,10 @@ impl<'p, 't> Parser<'p, 't> {
             (Kind::Object(object), is_open)
         };
         self.depth -= 1;
-        Ok(Node { kind, at, is_open })
+        Ok(Unresolved { kind, at, is_open })
     }
 
-    fn list(&mut self, open: usize) -> Result<Vec<Node>, Fail> {
+    fn list(&mut self, open: usize) -> Result<Vec<Unresolved>, ReadError> {
         let mut elements = Vec::new();
         self.lists += 1;
         loop {
@@ -226,8 +224,7 @@ impl<'p, 't> Parser<'p, 't> {
                 _ => elements.push(self.value()?),
             }
             if !self.separator() && !matches!(self.kind(), T::CloseBracket | T::End) {
-                let hint =
-                    "write `,` between the elements; text with signs in it needs double quotes";
+                let hint = "add `,` between the elements; put strings with special characters in double quotes";
                 return Err(self.unexpected("`,`, a new line or `]`", hint));
             }
         }

@@ -1,24 +1,24 @@
-//! Paths of keys: `a.b."c.d"`.
+//! Key paths such as `a.b."c.d"`.
 
 use strata_value::Key;
 
-use super::token::{Kind, Token};
+use super::lexer::{Kind, Token};
 use super::{SYNTAX, error};
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
-/// One part of a path, with the offset at which it begins.
+/// A path segment and its offset.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Part {
     pub(super) key: Key,
     pub(super) at: usize,
 }
 
-/// The path that these tokens write. A point outside of quotes separates; an empty part needs quotes.
+/// Splits the tokens at unquoted dots. An empty segment must be quoted.
 pub(super) fn of(
     tokens: &[Token<'_>],
     at: std::ops::Range<usize>,
-    place: Place<'_>,
-) -> Result<Vec<Part>, Fail> {
+    source: Source<'_>,
+) -> Result<Vec<Part>, ReadError> {
     let mut parts = Vec::new();
     let mut part = String::new();
     let (mut part_at, mut may_be_empty) = (at.start, false);
@@ -29,14 +29,8 @@ pub(super) fn of(
         key
     };
     let empty = || {
-        let hint = "write an empty part as \"\", or put the whole key in quotes";
-        error(
-            SYNTAX,
-            at.clone(),
-            "a point at the beginning or end of a key, or two of them",
-            hint,
-            place,
-        )
+        let hint = "write an empty segment as `\"\"`, or put the whole key in quotes";
+        error(SYNTAX, at.clone(), "the key has a leading, trailing or doubled dot", hint, source)
     };
     for token in tokens {
         let text = match &token.kind {

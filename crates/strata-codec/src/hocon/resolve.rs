@@ -1,73 +1,71 @@
-//! The tree to a value: substitutions, concatenations, merges.
+//! Resolves substitutions, concatenations and merges.
 
 use strata_value::{Entry, Key, Value};
 
-use super::tree::{Kind, Node, Object, Text};
+use super::tree::{Kind, Object, Text, Unresolved};
 use super::{SYNTAX, error};
 use crate::Limits;
 use crate::limits::{Budget, too_deep};
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
 mod join;
 mod lookup;
 
-/// Bytes of text that count as one value.
-const BYTES_A_NODE: usize = 64;
+/// This many bytes of a string count as one value in the budget.
+const BYTES_PER_NODE: usize = 64;
 
-/// The value of the root.
 pub(super) fn resolve(
-    root: &Node,
-    place: Place<'_>,
+    root: &Unresolved,
+    source: Source<'_>,
     budget: &mut Budget,
     limits: &Limits,
-) -> Result<Value, Fail> {
+) -> Result<Value, ReadError> {
     let mut resolver =
-        Resolver { root, place, budget, limit: limits.depth, depth: 0, active: Vec::new() };
+        Resolver { root, source, budget, limit: limits.depth, depth: 0, active: Vec::new() };
     let value = resolver.node(root, Some(&[]))?;
     Ok(value.map_or(Value::map(Vec::new()), |resolved| resolved.value))
 }
 
-/// What a node came to. None where an optional substitution found nothing.
+/// `None` means that an optional substitution found nothing.
 type Found = Option<Resolved>;
 
 struct Resolved {
     value: Value,
-    /// The text in a concatenation; none for lists and maps.
+    /// The spelling to use in a concatenation. Lists and maps have none.
     text: Option<Box<str>>,
     is_space: bool,
 }
 
 struct Resolver<'r, 't> {
-    root: &'r Node,
-    place: Place<'t>,
+    root: &'r Unresolved,
+    source: Source<'t>,
     budget: &'r mut Budget,
     limit: u32,
     depth: u32,
-    /// The layers that are being worked out.
     active: Vec<Active>,
 }
 
-/// A layer that is being worked out: a reference to its path means the layers before it.
+/// A layer being resolved. A reference to its path sees only the earlier layers.
 struct Active {
     path: Vec<Key>,
     /// The offset of the layer.
     at: usize,
-    /// Whether a look-up goes through it on the way to something below.
-    is_passage: bool,
+    /// Whether a lookup is only passing through to a nested key.
+    is_intermediate: bool,
 }
 
 impl<'r> Resolver<'r, '_> {
-    fn deeper(&mut self, at: usize) -> Result<(), Fail> {
+    fn deeper(&mut self, at: usize) -> Result<(), ReadError> {
         self.depth += 1;
-        // Each level of a collection may hold a reference of its own.
+        // Each nesting level may add one reference.
         if self.depth > self.limit.saturating_mul(2) {
-            return Err(too_deep(self.limit, at, self.place));
+            return Err(too_deep(self.limit, at, self.source));
         }
-        self.budget.count(1, at, self.place)
+        self.budget.count(1, at, self.source)
     }
 
-    /// The value of a node; `path` is its place, which nothing inside of a list has.
-    fn node(&mut self, node: &'r Node, path: Option<&[Key]>) -> Result<Found, Fail> {
+    /// `path` is `None` inside a list.
+    fn node(&mut self, node: &'r Unresolved, path: Option<&[Key]>) -> Result<Found, ReadError> {
         self.deeper(node.at)?;
         let found = match &node.kind {
             Kind::Scalar(value, text) => {
@@ -75,10 +73,10 @@ impl<'r> Resolver<'r, '_> {
                     Text::Written(written) => written,
                     Text::Own | Text::Space => value.as_str().unwrap_or_default(),
                 };
-                self.budget.count((shown.len() / BYTES_A_NODE) as u64, node.at, self.place)?;
+                self.budget.count((shown.len() / BYTES_PER_NODE) as u64, node.at, self.source)?;
                 Some(Resolved {
                     text: Some(shown.into()),
-                    value: value.clone().at(self.place.origin(node.at)),
+                    value: value.clone().at(self.source.origin(node.at)),
                     is_space: matches!(text, Text::Space),
                 })
             }
@@ -101,10 +99,10 @@ impl<'r> Resolver<'r, '_> {
     }
 
     fn collection(&self, value: Value, at: usize) -> Resolved {
-        Resolved { value: value.at(self.place.origin(at)), text: None, is_space: false }
+        Resolved { value: value.at(self.source.origin(at)), text: None, is_space: false }
     }
 
-    fn elements(&mut self, nodes: &'r [Node]) -> Result<Vec<Value>, Fail> {
+    fn elements(&mut self, nodes: &'r [Unresolved]) -> Result<Vec<Value>, ReadError> {
         let mut elements = Vec::with_capacity(nodes.len());
         for node in nodes {
             elements.extend(self.node(node, None)?.map(|resolved| resolved.value));
@@ -117,14 +115,14 @@ impl<'r> Resolver<'r, '_> {
         object: &'r Object,
         at: usize,
         path: Option<&[Key]>,
-    ) -> Result<Resolved, Fail> {
+    ) -> Result<Resolved, ReadError> {
         let mut entries = Vec::with_capacity(object.fields.len());
         let mut inner: Option<Vec<Key>> = path.map(<[Key]>::to_vec);
         for field in &object.fields {
             if let Some(inner) = &mut inner {
                 inner.push(field.key);
             }
-            let layers: Vec<&Node> = field.layers.iter().collect();
+            let layers: Vec<&Unresolved> = field.layers.iter().collect();
             let found = self.layers(&layers, inner.as_deref())?;
             if let Some(inner) = &mut inner {
                 inner.pop();
@@ -132,7 +130,7 @@ impl<'r> Resolver<'r, '_> {
             if let Some(Resolved { value, .. }) = found {
                 entries.push(Entry {
                     key: field.key,
-                    key_origin: self.place.origin(field.at),
+                    key_origin: self.source.origin(field.at),
                     value,
                 });
             }
@@ -140,9 +138,12 @@ impl<'r> Resolver<'r, '_> {
         Ok(self.collection(Value::map(entries), at))
     }
 
-    /// The value of a field of these layers: the last one, and if it is a map, merged with the maps
-    /// before it.
-    fn layers(&mut self, layers: &[&'r Node], path: Option<&[Key]>) -> Result<Found, Fail> {
+    /// Resolves a field: the last layer wins, and a map merges with the maps before it.
+    fn layers(
+        &mut self,
+        layers: &[&'r Unresolved],
+        path: Option<&[Key]>,
+    ) -> Result<Found, ReadError> {
         let mut top: Found = None;
         let mut appended: Vec<Vec<Value>> = Vec::new();
         let mut append_at = None;
@@ -173,24 +174,24 @@ impl<'r> Resolver<'r, '_> {
         let Some(at) = append_at else { return Ok(top) };
         let below = top.map_or(Value::list(Vec::new()), |below| below.value);
         let Some(below) = below.as_seq() else {
-            let hint = "`+=` adds to a list; write `=` to replace the value";
-            return Err(error(SYNTAX, at..at, "`+=` to what is no list", hint, self.place));
+            let hint = "use `=` to replace the value";
+            return Err(error(SYNTAX, at..at, "`+=` can only append to a list", hint, self.source));
         };
         let mut elements = below.to_vec();
         elements.extend(appended.into_iter().rev().flatten());
-        self.budget.count(elements.len() as u64, at, self.place)?;
+        self.budget.count(elements.len() as u64, at, self.source)?;
         Ok(Some(self.collection(Value::list(elements), at)))
     }
 
-    /// Works something out while a layer of a path is known to be in work.
+    /// Runs a closure with the layer marked as active.
     fn within<T>(
         &mut self,
-        layer: &Node,
+        layer: &Unresolved,
         path: Option<&[Key]>,
-        work: impl FnOnce(&mut Self) -> Result<T, Fail>,
-    ) -> Result<T, Fail> {
+        work: impl FnOnce(&mut Self) -> Result<T, ReadError>,
+    ) -> Result<T, ReadError> {
         let Some(path) = path.filter(|_| layer.is_open) else { return work(self) };
-        self.active.push(Active { path: path.to_vec(), at: layer.at, is_passage: false });
+        self.active.push(Active { path: path.to_vec(), at: layer.at, is_intermediate: false });
         let result = work(self);
         self.active.pop();
         result

@@ -1,46 +1,44 @@
-//! What was written, before substitutions are looked up.
+//! The syntax tree, before substitutions are resolved.
 
 use hashbrown::HashMap;
 use strata_value::{Key, Value};
 
 /// A value as it was written.
 #[derive(Debug)]
-pub(super) struct Node {
+pub(super) struct Unresolved {
     pub(super) kind: Kind,
-    /// The offset at which it begins; unique among the values of one field.
+    /// The start offset, which is unique among the values of one field.
     pub(super) at: usize,
-    /// Whether a substitution is in it.
+    /// Whether it contains a substitution.
     pub(super) is_open: bool,
 }
 
 #[derive(Debug)]
 pub(super) enum Kind {
-    /// A scalar, with its text in a concatenation.
     Scalar(Value, Text),
-    List(Vec<Node>),
+    List(Vec<Unresolved>),
     Object(Object),
-    /// Values side by side.
-    Concat(Vec<Node>),
-    /// Elements behind those that the field had before.
-    Append(Vec<Node>),
+    Concat(Vec<Unresolved>),
+    /// Elements that `+=` appends to the field's earlier value.
+    Append(Vec<Unresolved>),
     Reference {
         path: Vec<Key>,
         optional: bool,
     },
 }
 
-/// The text of a scalar.
+/// The spelling of a scalar in a concatenation.
 #[derive(Debug)]
 pub(super) enum Text {
-    /// The value is the text.
+    /// The value is its own spelling.
     Own,
-    /// The text is not that of the value, as in `1.50`.
+    /// A spelling that differs from the value, such as `1.50`.
     Written(Box<str>),
-    /// White space between values: counts between scalars only.
+    /// Whitespace, which is significant only between scalars.
     Space,
 }
 
-/// The fields of an object, each with all values it was given, the first one first.
+/// The fields of an object, each with all its assigned values in source order.
 #[derive(Debug, Default)]
 pub(super) struct Object {
     pub(super) fields: Vec<Field>,
@@ -52,7 +50,7 @@ pub(super) struct Object {
 pub(super) struct Field {
     pub(super) key: Key,
     pub(super) at: usize,
-    pub(super) layers: Vec<Node>,
+    pub(super) layers: Vec<Unresolved>,
 }
 
 impl Object {
@@ -60,8 +58,7 @@ impl Object {
         self.index.get(&key).map(|at| &self.fields[*at])
     }
 
-    /// Gives a field one more value.
-    pub(super) fn add(&mut self, key: Key, at: usize, node: Node) {
+    pub(super) fn add(&mut self, key: Key, at: usize, node: Unresolved) {
         let position = *self.index.entry(key).or_insert(self.fields.len());
         match self.fields.get_mut(position) {
             Some(field) => field.add(node),
@@ -71,9 +68,9 @@ impl Object {
 }
 
 impl Field {
-    /// Adds a value, and at once does what no substitution can change: objects merge, elements are
-    /// appended, a scalar hides what was there.
-    fn add(&mut self, node: Node) {
+    /// Adds a value, eagerly doing the work that no substitution can affect: merging objects,
+    /// appending elements and overriding with scalars.
+    fn add(&mut self, node: Unresolved) {
         let Some(last) = self.layers.last_mut() else {
             self.layers.push(node);
             return;
@@ -94,9 +91,9 @@ impl Field {
             }
             (_, kind @ Kind::Scalar(..)) => {
                 self.layers.clear();
-                self.layers.push(Node { kind, ..node });
+                self.layers.push(Unresolved { kind, ..node });
             }
-            (_, kind) => self.layers.push(Node { kind, ..node }),
+            (_, kind) => self.layers.push(Unresolved { kind, ..node }),
         }
     }
 }

@@ -1,32 +1,31 @@
-//! Events to a value.
+//! Builds a value from parser events.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Entry, Key, Value};
 
-use super::merge::{self, Node};
+use self::maps::{NodeKind, merged_entries};
 use super::psych::SYMBOL;
 use super::scalar::Scalar;
 use super::tags::{self, Shape, Tag};
 use super::{Flavor, goccy};
-use crate::duplicates::Maps;
+use crate::duplicates::MapBuilder;
 use crate::limits::Budget;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
-mod anchors;
 mod maps;
 
-/// Collections as keys are kept for good and compared one by one: more than these are refused.
+/// Collection keys are limited because they are interned permanently and compared one by one.
 const MAX_COLLECTION_KEYS: usize = 10_000;
 
 /// Builds the value of one document.
 pub(super) struct Builder<'f> {
-    pub(super) place: Place<'f>,
+    pub(super) source: Source<'f>,
     flavor: Flavor,
     budget: Budget,
-    pub(super) maps: Maps,
+    pub(super) maps: MapBuilder,
     open: Vec<Open>,
     root: Option<Value>,
-    /// What was anchored, by the number of the anchor; none while it is being built.
+    /// Values by anchor id. An entry is `None` while its value is still open.
     anchors: Vec<Option<Anchored>>,
     merge_key: Key,
     collection_keys: usize,
@@ -34,11 +33,11 @@ pub(super) struct Builder<'f> {
 
 struct Anchored {
     value: Value,
-    /// How many values it stands for.
+    /// The number of values it expands to.
     nodes: u64,
 }
 
-/// A collection that is not at its end yet.
+/// A collection that has not ended yet.
 struct Open {
     content: Content,
     at: usize,
@@ -52,7 +51,7 @@ enum Content {
     Map {
         entries: Vec<Entry>,
         key: Option<PendingKey>,
-        /// The ranges of entries that came in through merge keys.
+        /// The ranges of entries that came from merge keys.
         merged: Vec<std::ops::Range<usize>>,
     },
 }
@@ -64,25 +63,25 @@ struct PendingKey {
     can_merge: bool,
 }
 
-/// A scalar as it stands in the text.
+/// A scalar as written in the source.
 pub(super) struct ScalarNode<'t> {
     pub(super) text: &'t str,
     pub(super) is_plain: bool,
-    /// Its place; empty if there is nothing.
+    /// Empty for an omitted value.
     pub(super) at: std::ops::Range<usize>,
-    /// The origin of one that is not there and has no key: the `-` of its element.
+    /// The origin of an omitted value that has no key: the `-` of its list entry.
     pub(super) missing_at: usize,
     pub(super) anchor: usize,
     pub(super) tag: Option<Tag>,
 }
 
 impl<'f> Builder<'f> {
-    pub(super) fn new(place: Place<'f>, flavor: Flavor, budget: Budget) -> Self {
+    pub(super) fn new(source: Source<'f>, flavor: Flavor, budget: Budget) -> Self {
         Self {
-            place,
+            source,
             flavor,
             budget,
-            maps: Maps::new(super::DUPLICATE_KEY, place),
+            maps: MapBuilder::new(super::DUPLICATE_KEY, source),
             open: Vec::new(),
             root: None,
             anchors: Vec::new(),
@@ -91,12 +90,11 @@ impl<'f> Builder<'f> {
         }
     }
 
-    /// The value of the document.
     pub(super) fn finish(&mut self) -> Value {
         self.root.take().unwrap_or(Value::NULL)
     }
 
-    /// The offset at which the key stands whose value is next.
+    /// Returns the offset of the key whose value comes next.
     pub(super) fn pending_key(&self) -> Option<usize> {
         match &self.open.last()?.content {
             Content::Map { key, .. } => key.map(|key| key.at),
@@ -104,13 +102,13 @@ impl<'f> Builder<'f> {
         }
     }
 
-    /// The offset at which the innermost open collection begins.
+    /// Returns the start of the innermost open collection.
     pub(super) fn open_at(&self) -> Option<usize> {
         self.open.last().map(|open| open.at)
     }
 
     pub(super) fn is_in_braces(&self) -> bool {
-        self.open_at().is_some_and(|at| self.place.text()[at..].starts_with('{'))
+        self.open_at().is_some_and(|at| self.source.text()[at..].starts_with('{'))
     }
 
     /// Whether the next node is a key.
@@ -118,18 +116,18 @@ impl<'f> Builder<'f> {
         matches!(self.open.last(), Some(Open { content: Content::Map { key: None, .. }, .. }))
     }
 
-    pub(super) fn scalar(&mut self, node: ScalarNode<'_>) -> Result<(), Fail> {
+    pub(super) fn scalar(&mut self, node: ScalarNode<'_>) -> Result<(), ReadError> {
         let ScalarNode { text, is_plain, at, missing_at, anchor, tag } = node;
-        self.budget.count(1, at.start, self.place)?;
+        self.budget.count(1, at.start, self.source)?;
         let start = if at.is_empty() { self.pending_key().unwrap_or(missing_at) } else { at.start };
         if let Some(tag) = tag {
             let is_str = tag.is_str();
-            let value = tags::scalar(&tag, text, is_plain, at, self.flavor, self.place)?;
-            return self.complete(value, start, anchor, Node::Scalar, !is_str);
+            let value = tags::scalar(&tag, text, is_plain, at, self.flavor, self.source)?;
+            return self.complete(value, start, anchor, NodeKind::Scalar, !is_str);
         }
         let scalar = if is_plain {
             Scalar::plain(text, self.flavor)
-                .map_err(|refusal| refusal.into_fail(text, at, self.place))?
+                .map_err(|error| error.into_error(text, at, self.source))?
         } else {
             Scalar::Text(text)
         };
@@ -139,10 +137,11 @@ impl<'f> Builder<'f> {
             self.key(scalar.into_key(self.flavor), start, can_merge);
             return Ok(());
         }
-        self.complete(scalar.into_value(), start, anchor, Node::Scalar, can_merge)
+        self.complete(scalar.into_value(), start, anchor, NodeKind::Scalar, can_merge)
     }
 
-    /// Whether a scalar can be made a key without a look at it: what is no text may be an error.
+    /// Whether the scalar can become a key without further checks. Some flavors reject non-string
+    /// keys.
     fn takes_key(&self, scalar: &Scalar<'_>) -> bool {
         self.flavor != Flavor::Strict || matches!(scalar, Scalar::Text(_))
     }
@@ -158,8 +157,9 @@ impl<'f> Builder<'f> {
         at: usize,
         anchor: usize,
         tag: Option<&Tag>,
-    ) -> Result<(), Fail> {
-        let shape = tag.map_or(Ok(Shape::Plain), |t| tags::sequence(t, self.flavor, self.place))?;
+    ) -> Result<(), ReadError> {
+        let shape =
+            tag.map_or(Ok(Shape::Plain), |t| tags::sequence(t, self.flavor, self.source))?;
         self.begin(Content::List(Vec::new()), at, anchor, shape)
     }
 
@@ -168,8 +168,8 @@ impl<'f> Builder<'f> {
         at: usize,
         anchor: usize,
         tag: Option<&Tag>,
-    ) -> Result<(), Fail> {
-        let shape = tag.map_or(Ok(Shape::Plain), |t| tags::mapping(t, self.flavor, self.place))?;
+    ) -> Result<(), ReadError> {
+        let shape = tag.map_or(Ok(Shape::Plain), |t| tags::mapping(t, self.flavor, self.source))?;
         let content = Content::Map { entries: Vec::new(), key: None, merged: Vec::new() };
         self.begin(content, at, anchor, shape)
     }
@@ -180,60 +180,60 @@ impl<'f> Builder<'f> {
         at: usize,
         anchor: usize,
         shape: Shape,
-    ) -> Result<(), Fail> {
+    ) -> Result<(), ReadError> {
         let nodes_before = self.budget.used();
-        self.budget.count(1, at, self.place)?;
-        self.budget.depth(self.open.len() + 1, at, self.place)?;
+        self.budget.count(1, at, self.source)?;
+        self.budget.depth(self.open.len() + 1, at, self.source)?;
         self.define(anchor, None);
         self.open.push(Open { content, at, anchor, shape, nodes_before });
         Ok(())
     }
 
     /// Ends the innermost collection.
-    pub(super) fn end(&mut self) -> Result<(), Fail> {
+    pub(super) fn end(&mut self) -> Result<(), ReadError> {
         let Some(Open { content, at, anchor, shape, nodes_before }) = self.open.pop() else {
             return Ok(());
         };
         let (value, node) = match content {
             Content::List(elements) if shape == Shape::OrderedMap => {
-                (self.ordered_map(&elements, at)?, Node::Sequence)
+                (self.ordered_map(&elements, at)?, NodeKind::Sequence)
             }
-            Content::List(elements) => (Value::list(elements), Node::Sequence),
+            Content::List(elements) => (Value::list(elements), NodeKind::Sequence),
             Content::Map { entries, merged, .. } => {
-                (self.map(entries, &merged, shape, at)?, Node::Mapping)
+                (self.map(entries, &merged, shape, at)?, NodeKind::Mapping)
             }
         };
         if anchor != 0 {
-            let value = value.clone().at(self.place.origin(at));
+            let value = value.clone().at(self.source.origin(at));
             let nodes = self.budget.used() - nodes_before;
             self.define(anchor, Some(Anchored { value, nodes }));
         }
         self.complete(value, at, 0, node, false)
     }
 
-    /// Puts a finished value at its place.
+    /// Adds a finished value to its parent.
     fn complete(
         &mut self,
         value: Value,
         at: usize,
         anchor: usize,
-        node: Node,
+        node: NodeKind,
         can_merge: bool,
-    ) -> Result<(), Fail> {
-        let value = value.at(self.place.origin(at));
+    ) -> Result<(), ReadError> {
+        let value = value.at(self.source.origin(at));
         if anchor != 0 {
             self.define(anchor, Some(Anchored { value: value.clone(), nodes: 1 }));
         }
-        self.place_value(value, at, node, can_merge)
+        self.insert_value(value, at, node, can_merge)
     }
 
-    fn place_value(
+    fn insert_value(
         &mut self,
         value: Value,
         at: usize,
-        node: Node,
+        node: NodeKind,
         can_merge: bool,
-    ) -> Result<(), Fail> {
+    ) -> Result<(), ReadError> {
         let Some(open) = self.open.last_mut() else {
             self.root = Some(value);
             return Ok(());
@@ -243,7 +243,7 @@ impl<'f> Builder<'f> {
             Content::Map { key: None, .. }
                 if self.flavor == Flavor::Strict && value.as_str().is_none() =>
             {
-                return Err(no_text_key(&value, at, self.place));
+                return Err(non_string_key(&value, at, self.source));
             }
             Content::Map { key: key @ None, .. } => {
                 let can_merge = can_merge && value.as_str() == Some("<<");
@@ -259,20 +259,20 @@ impl<'f> Builder<'f> {
                 if can_merge
                     && self.flavor != Flavor::Strict
                     && key == self.merge_key
-                    && let Some(more) = merge::entries(&value, node, self.flavor)
+                    && let Some(more) = merged_entries(&value, node, self.flavor)
                 {
-                    self.budget.count(more.len() as u64, at, self.place)?;
+                    self.budget.count(more.len() as u64, at, self.source)?;
                     merged.push(entries.len()..entries.len() + more.len());
                     entries.extend(more);
                     return Ok(());
                 }
-                entries.push(Entry { key, key_origin: self.place.origin(key_at), value });
+                entries.push(Entry { key, key_origin: self.source.origin(key_at), value });
             }
         }
         Ok(())
     }
 
-    fn count_collection_key(&mut self, at: usize) -> Result<(), Fail> {
+    fn count_collection_key(&mut self, at: usize) -> Result<(), ReadError> {
         self.collection_keys += 1;
         if self.collection_keys <= MAX_COLLECTION_KEYS {
             return Ok(());
@@ -281,22 +281,60 @@ impl<'f> Builder<'f> {
             "limit-keys",
             format!("more than {MAX_COLLECTION_KEYS} keys are lists or maps"),
         )
-        .at(self.place.span(at..at), "")
+        .at(self.source.span(at..at), "")
         .hint("use strings as keys")
         .into())
+    }
+
+    fn define(&mut self, anchor: usize, value: Option<Anchored>) {
+        if anchor == 0 {
+            return;
+        }
+        if self.anchors.len() <= anchor {
+            self.anchors.resize_with(anchor + 1, || None);
+        }
+        self.anchors[anchor] = value;
+    }
+
+    /// Inserts the anchored value. `anchor` is `None` if the alias is undefined.
+    pub(super) fn alias(
+        &mut self,
+        anchor: Option<usize>,
+        at: std::ops::Range<usize>,
+    ) -> Result<(), ReadError> {
+        let error = |message: &str| {
+            Diagnostic::error("yaml-alias", message).at(self.source.span(at.clone()), "")
+        };
+        let Some(anchor) = anchor else {
+            let hint = "if it is a string, put it in quotes; otherwise define the anchor above it";
+            return Err(error("the alias refers to an undefined anchor").hint(hint).into());
+        };
+        let Some(Some(Anchored { value, nodes })) = self.anchors.get(anchor) else {
+            return Err(error("the alias is inside the value it refers to")
+                .hint("replace the alias with a value: a value cannot contain itself")
+                .into());
+        };
+        // Keep the anchored value's origin, since that is where it was written.
+        let (value, nodes) = (value.clone(), *nodes);
+        self.budget.count(nodes, at.start, self.source)?;
+        // An alias counts as if its value were written out.
+        self.budget.depth(self.open.len() + value.depth() as usize, at.start, self.source)?;
+        let origin = value.origin();
+        let can_merge = value.as_str() == Some("<<");
+        self.insert_value(value.at(origin), at.start, NodeKind::Alias, can_merge)
     }
 }
 
 #[cold]
-fn no_text_key(value: &Value, at: usize, place: Place<'_>) -> Fail {
+fn non_string_key(value: &Value, at: usize, source: Source<'_>) -> ReadError {
     let message = format!("a key must be a string, not {}", value.kind_phrase());
     Diagnostic::error("yaml-key", message)
-        .at(place.span(at..at), "")
+        .at(source.span(at..at), "")
         .hint("put the key in quotes")
         .into()
 }
 
-/// The key of a value: of a symbol its text, as Puppet takes it.
+/// A symbol becomes a string key, as in Puppet.
 fn key_of(value: &Value, flavor: Flavor) -> Key {
     match value.kind() {
         _ if flavor == Flavor::Goccy => goccy::key_of(value),

@@ -2,10 +2,10 @@
 
 use strata_value::Kind;
 
-use super::scalar::{Refusal, Scalar};
-use crate::number::{self, Beyond};
+use super::scalar::{Scalar, ScalarError};
+use crate::number::{self, NumberLimit};
 
-pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
+pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
     let Some(first) = text.bytes().next() else { return Ok(Scalar::Null) };
     Ok(match first {
         b'0'..=b'9' | b'+' | b'-' | b'.' => return number(text),
@@ -16,7 +16,7 @@ pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
     })
 }
 
-fn number(text: &str) -> Result<Scalar<'_>, Refusal> {
+fn number(text: &str) -> Result<Scalar<'_>, ScalarError> {
     if let Some(octal) = text.strip_prefix("0o") {
         return integer(text, octal, 8);
     }
@@ -37,27 +37,28 @@ fn number(text: &str) -> Result<Scalar<'_>, Refusal> {
     if is_float(unsigned) { float(text) } else { Ok(Scalar::Text(text)) }
 }
 
-/// The float that a text is: exact, for the specification sets no limit of precision, and HCL and JSON
-/// have none as low as that of 64 bits.
-fn float(text: &str) -> Result<Scalar<'_>, Refusal> {
-    let value = number::decimal(text).map_err(Refusal::Beyond)?;
+/// Parses without rounding to 64 bits. The specification sets no precision limit, and HCL and JSON
+/// keep more bits too.
+fn float(text: &str) -> Result<Scalar<'_>, ScalarError> {
+    let value = number::decimal(text).map_err(ScalarError::NumberLimit)?;
     Ok(match value.kind() {
         Kind::Float(n) => Scalar::Float(n),
         _ => Scalar::Big(value),
     })
 }
 
-/// The integer of unsigned digits after a prefix; text if a digit does not fit.
-fn integer<'t>(text: &'t str, digits: &str, radix: u32) -> Result<Scalar<'t>, Refusal> {
+/// Parses unsigned digits after a radix prefix. An invalid digit makes the scalar a string.
+fn integer<'t>(text: &'t str, digits: &str, radix: u32) -> Result<Scalar<'t>, ScalarError> {
     if digits.is_empty() || !digits.chars().all(|c| c.is_digit(radix)) {
         return Ok(Scalar::Text(text));
     }
     to_integer(digits, radix)
 }
 
-/// The integer of digits that are known to be right.
-pub(super) fn to_integer<'t>(digits: &str, radix: u32) -> Result<Scalar<'t>, Refusal> {
-    let value = number::integer(digits, radix).ok_or(Refusal::Beyond(Beyond::Digits))?;
+/// The digits must be valid.
+pub(super) fn to_integer<'t>(digits: &str, radix: u32) -> Result<Scalar<'t>, ScalarError> {
+    let value =
+        number::integer(digits, radix).ok_or(ScalarError::NumberLimit(NumberLimit::Digits))?;
     Ok(match value.kind() {
         Kind::Int(n) => Scalar::Int(n),
         _ => Scalar::Big(value),
@@ -89,7 +90,7 @@ mod tests {
     use crate::number::MAX_DIGITS;
 
     #[test]
-    fn the_examples_of_the_specification() {
+    fn specification_examples() {
         for (text, expected) in [
             ("", Scalar::Null),
             ("~", Scalar::Null),
@@ -134,11 +135,11 @@ mod tests {
     }
 
     #[test]
-    fn a_number_that_no_one_could_write_out_is_refused() {
-        assert_eq!(scalar("1e10001"), Err(Refusal::Beyond(Beyond::Exponent)));
+    fn huge_numbers_are_rejected() {
+        assert_eq!(scalar("1e10001"), Err(ScalarError::NumberLimit(NumberLimit::Exponent)));
         assert_eq!(
             scalar(&format!("0.{}", "1".repeat(MAX_DIGITS))),
-            Err(Refusal::Beyond(Beyond::Digits))
+            Err(ScalarError::NumberLimit(NumberLimit::Digits))
         );
     }
 }

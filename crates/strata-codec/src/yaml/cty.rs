@@ -1,16 +1,17 @@
-//! Plain scalars as zclconf/go-cty-yaml 1.2 reads them, which is `yamldecode` of Terraform and others.
+//! Plain scalars as read by zclconf/go-cty-yaml 1.2, which implements Terraform's `yamldecode`.
 //!
-//! Numbers are those of the core schema, truth values those of YAML 1.1 (type repository, `bool`), times are
-//! strings as RFC 3339 has them. Source: `resolve.go` there, and `terraform console` 1.11.
+//! Numbers follow the core schema and booleans follow YAML 1.1 (type repository, `bool`).
+//! Timestamps become RFC 3339 strings. Sources: that library's `resolve.go`, and
+//! `terraform console` 1.11.
 
 use strata_go::calendar::days_of_month;
 use strata_value::Value;
 
 use super::core;
-use super::scalar::{Refusal, Scalar};
+use super::scalar::{Scalar, ScalarError};
 use super::tags::Tag;
 
-pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
+pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
     Ok(match text {
         "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => Scalar::Bool(true),
         "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => Scalar::Bool(false),
@@ -24,13 +25,13 @@ pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
     })
 }
 
-/// Whether a tag can stand before a scalar.
+/// Whether the tag is allowed on a scalar.
 pub(super) fn has(tag: &Tag) -> bool {
     let name = tag.yaml_name();
     matches!(name, Some("str" | "binary" | "null" | "timestamp" | "bool" | "int" | "float"))
 }
 
-/// The value of a tagged scalar; none if the tag asks for what the text is not.
+/// Returns `None` if the scalar does not match its tag.
 pub(super) fn tagged(tag: &Tag, text: &str, is_plain: bool) -> Option<Value> {
     let name = tag.yaml_name().unwrap_or_default();
     // Bytes stay Base64, since there is no type for them.
@@ -41,7 +42,7 @@ pub(super) fn tagged(tag: &Tag, text: &str, is_plain: bool) -> Option<Value> {
         "null" => Some(Value::NULL),
         "timestamp" => timestamp(text).map(Value::string),
         "bool" => resolved(text).filter(|value| value.as_bool().is_some()),
-        // Only here may underscores stand between digits.
+        // Underscores between digits are only allowed with a tag.
         _ => resolved(&text.replace('_', "")).filter(|value| value.as_number().is_some()),
     }
 }
@@ -50,8 +51,8 @@ fn resolved(text: &str) -> Option<Value> {
     scalar(text).ok().map(Scalar::into_value)
 }
 
-/// A date or a time of the type repository (<https://yaml.org/type/timestamp.html>) in RFC 3339, without
-/// its fraction of a second. As in the reference, a space before the time excludes a zone.
+/// Converts a timestamp (<https://yaml.org/type/timestamp.html>) to RFC 3339, dropping fractional
+/// seconds. As in the reference, a time after a space cannot have a zone.
 fn timestamp(text: &str) -> Option<String> {
     let (year, rest) = text.split_once('-')?;
     let (month, rest) = rest.split_once('-')?;
@@ -82,19 +83,19 @@ fn timestamp(text: &str) -> Option<String> {
     Some(format!("{date}T{hour:02}:{minute:02}:{second:02}{zone}"))
 }
 
-/// `Z`, or hours and minutes of two digits with a sign.
+/// Parses `Z` or `±HH:MM`.
 fn zone(offset: &str) -> Option<String> {
     if offset == "Z" {
         return Some(offset.to_owned());
     }
     let (hours, minutes) = offset.get(1..)?.split_once(':')?;
-    let is_sound = hours.len() == 2 && minutes.len() == 2;
+    let is_valid = hours.len() == 2 && minutes.len() == 2;
     let offset_minutes = field(hours, 0..=24)? * 60 + field(minutes, 0..=59)?;
     let zone = if offset_minutes == 0 { "Z" } else { offset };
-    is_sound.then(|| zone.to_owned())
+    is_valid.then(|| zone.to_owned())
 }
 
-/// A number of one or two digits.
+/// Parses one or two digits.
 fn field(digits: &str, range: std::ops::RangeInclusive<i64>) -> Option<i64> {
     let is_number = matches!(digits.len(), 1 | 2) && digits.bytes().all(|b| b.is_ascii_digit());
     let number = digits.parse().ok().filter(|_| is_number)?;
@@ -105,9 +106,9 @@ fn field(digits: &str, range: std::ops::RangeInclusive<i64>) -> Option<i64> {
 mod tests {
     use super::*;
 
-    /// Each result is that of `terraform console` 1.11.
+    /// The expected values come from `terraform console` 1.11.
     #[test]
-    fn scalars_are_those_of_terraform() {
+    fn scalars_match_terraform() {
         for (text, expected) in [
             ("", Value::NULL),
             ("Null", Value::NULL),

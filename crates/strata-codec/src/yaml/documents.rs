@@ -1,45 +1,44 @@
-//! Where a document ends, and what comes after it.
+//! Document boundaries and trailing content.
 
 use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use super::Flavor;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
-/// The number of documents, the first of which ends at `end`, with the range of its last event.
+/// Counts the documents, given where the first one ends and the range of its last event.
 ///
-/// Text that belongs to no document is an error, or a warning where Psych ignores it.
+/// Content outside any document is an error, or a warning where Psych ignores it.
 pub(super) fn end(
     end: usize,
     last: Range<usize>,
     flavor: Flavor,
-    place: Place<'_>,
+    source: Source<'_>,
     warnings: &mut Diagnostics,
-) -> Result<usize, Fail> {
-    if let Some(rest) = rest(place.text(), end) {
-        let found = rest_is_lost(rest, last, flavor, place);
+) -> Result<usize, ReadError> {
+    if let Some(rest) = rest(source.text(), end) {
+        let found = trailing_content(rest, last, flavor, source);
         if flavor != Flavor::Psych {
             return Err(found.into());
         }
         warnings.push(found);
     }
-    let count = count(place.text(), end);
+    let count = count(source.text(), end);
     if flavor == Flavor::Strict && count > 1 {
-        return Err(more_than_one(place));
+        return Err(more_than_one(source));
     }
     Ok(count)
 }
 
-/// The number of documents, the first of which ends at `end`.
+/// Counts the documents, given that the first one ends at `end`.
 ///
-/// Later documents are not read: a line that begins with `---` begins one, and so does content
-/// after a line `...`.
+/// Later documents are not parsed. Each starts at a `---` line or at content after a `...` line.
 pub(super) fn count(text: &str, end: usize) -> usize {
     1 + later(text, end).count()
 }
 
-/// The offset of the line that starts the second document.
+/// Returns the offset of the line that starts the second document.
 pub(crate) fn second_document(text: &str) -> usize {
     let offset = |line: &str| line.as_ptr().addr() - text.as_ptr().addr();
     let is_content = |line: &&str| line.trim_start().starts_with(|c| !matches!(c, '#' | '%'));
@@ -48,18 +47,18 @@ pub(crate) fn second_document(text: &str) -> usize {
 }
 
 #[cold]
-fn more_than_one(place: Place<'_>) -> Fail {
-    let at = second_document(place.text());
+fn more_than_one(source: Source<'_>) -> ReadError {
+    let at = second_document(source.text());
     Diagnostic::error("yaml-documents", "a second document starts here")
-        .at(place.span(at..at), "")
-        .hint("put it into a file of its own; if the line is part of a string, indent it")
+        .at(source.span(at..at), "")
+        .hint("move it to a separate file; if the line is part of a string, indent it")
         .into()
 }
 
-/// Text after the content of a document, which ends at `end`, that belongs to no document.
+/// Finds content after `end` that belongs to no document.
 ///
-/// Only comments and the markers of documents may follow (YAML 1.2.2, section 9.1). The parser of events
-/// stops at the end of the content and does not look.
+/// Only comments and document markers may follow (YAML 1.2.2, section 9.1), but the event parser
+/// stops without checking.
 fn rest(text: &str, end: usize) -> Option<usize> {
     let bytes = text.as_bytes();
     let mut at = end;
@@ -77,27 +76,33 @@ fn rest(text: &str, end: usize) -> Option<usize> {
     }
 }
 
-/// What is said of text that belongs to no document: Psych ignores it, anywhere else it is an error.
+/// Reports content outside any document: a warning for Psych, which ignores it, and otherwise an
+/// error.
 ///
-/// `last` is what ends the content: a bracket or a scalar; it is empty after a block.
+/// `last` is the bracket or scalar that ends the data. It is empty after a block collection.
 #[cold]
-fn rest_is_lost(at: usize, last: Range<usize>, flavor: Flavor, place: Place<'_>) -> Diagnostic {
+fn trailing_content(
+    at: usize,
+    last: Range<usize>,
+    flavor: Flavor,
+    source: Source<'_>,
+) -> Diagnostic {
     let found = if flavor == Flavor::Psych {
         Diagnostic::warning("yaml-documents", "this line and all lines below it are ignored")
             .note("Puppet stops reading where the first value of the file ends")
     } else {
         Diagnostic::error("yaml-syntax", "unexpected text after the end of the data")
     };
-    let found = found.at(place.span(at..at), "");
+    let found = found.at(source.span(at..at), "");
     if last.is_empty() {
         return found.hint("start all keys, or all entries of the list, in the same column");
     }
     found
-        .label(place.span(last.end - 1..last.end), "the data ends here")
+        .label(source.span(last.end - 1..last.end), "the data ends here")
         .hint("write everything as `key: value` lines, or put everything in one pair of brackets")
 }
 
-/// The lines that begin a document after the first.
+/// Iterates over the lines that start further documents.
 fn later(text: &str, end: usize) -> impl Iterator<Item = &str> {
     let mut open = true;
     lines_from(text, end).filter(move |line| {
@@ -111,7 +116,7 @@ fn later(text: &str, end: usize) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether a line is this marker, alone or before a space.
+/// Whether the line starts with `marker`, followed by a space or nothing.
 pub(super) fn is_marker(line: &str, marker: &str) -> bool {
     line.strip_prefix(marker)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', '\t', '\r', '\n']))

@@ -1,4 +1,4 @@
-//! The seam to `granit-parser`: its events to the builder, its errors to diagnostics.
+//! The adapter for `granit-parser`: feeds its events to the builder and converts its errors.
 
 use granit_parser::{BorrowedInput, Event, Options, Parser, ScalarStyle, StructureStyle};
 use strata_value::Value;
@@ -6,9 +6,9 @@ use strata_value::Value;
 use super::builder::{Builder, ScalarNode};
 use super::loose::{LooseComments, has_glued_comment};
 use super::tags::Tag;
-use super::{Flavor, documents, errors, libyaml, slips};
+use super::{Flavor, documents, errors, libyaml, unintended};
 use crate::limits::Budget;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 use crate::{Comments, Document, Limits};
 
 fn options(flavor: Flavor, limits: &Limits) -> Options {
@@ -24,37 +24,37 @@ fn options(flavor: Flavor, limits: &Limits) -> Options {
 
 /// Reads the first document.
 pub(super) fn read(
-    place: Place<'_>,
+    source: Source<'_>,
     flavor: Flavor,
     limits: &Limits,
     budget: Budget,
-) -> Result<Document, Fail> {
-    let (text, options) = (place.text(), options(flavor, limits));
+) -> Result<Document, ReadError> {
+    let (text, options) = (source.text(), options(flavor, limits));
     if flavor.is_libyaml() && has_glued_comment(text) {
         let parser = Parser::with_options(LooseComments::new(text), options);
-        return document(parser, place, flavor, limits, budget);
+        return document(parser, source, flavor, limits, budget);
     }
     let parser = Parser::new_from_str_with_options(text, options);
-    document(parser, place, flavor, limits, budget)
+    document(parser, source, flavor, limits, budget)
 }
 
 fn document<'f>(
     mut parser: Parser<'f, impl BorrowedInput<'f>>,
-    place: Place<'f>,
+    source: Source<'f>,
     flavor: Flavor,
     limits: &Limits,
     budget: Budget,
-) -> Result<Document, Fail> {
-    let mut builder = Builder::new(place, flavor, budget);
-    let mut rules = libyaml::Rules::new(place, flavor);
+) -> Result<Document, ReadError> {
+    let mut builder = Builder::new(source, flavor, budget);
+    let mut rules = libyaml::Rules::new(source, flavor);
     let mut comments: Vec<(u32, u32)> = Vec::new();
     let mut count = 0;
     let mut previous = 0..0;
     let mut is_after_plain = false;
     while let Some(next) = parser.next_event() {
         let (event, span) = next.map_err(|error| {
-            let before = errors::Before { last: previous.clone(), open: builder.open_at() };
-            errors::of(&error, before, place, limits)
+            let before = errors::ParserState { last: previous.clone(), open: builder.open_at() };
+            errors::of(&error, before, source, limits)
         })?;
         let at = span.byte_range().unwrap_or_default();
         match event {
@@ -73,7 +73,7 @@ fn document<'f>(
             Event::DocumentEnd => {
                 rules.gap(previous.end..at.start, is_after_plain)?;
                 count =
-                    documents::end(at.start, previous, flavor, place, &mut builder.maps.warnings)?;
+                    documents::end(at.start, previous, flavor, source, &mut builder.maps.warnings)?;
                 break;
             }
             _ => rules.gap(previous.end..at.start, is_after_plain)?,
@@ -83,7 +83,7 @@ fn document<'f>(
             Event::Scalar(text, style, anchor, tag) => {
                 let is_plain = style == ScalarStyle::Plain;
                 let is_missing = is_plain && at.is_empty();
-                // The parser gives `~` for a scalar that is not there.
+                // The parser reports an omitted scalar as `~`.
                 let text = if is_missing { "" } else { &*text };
                 let has_properties = anchor != 0 || tag.is_some();
                 if !has_properties && builder.wants_key() {
@@ -94,14 +94,14 @@ fn document<'f>(
                     _ if is_missing && !has_properties && builder.pending_key().is_none() => b"-",
                     _ => b"",
                 };
-                let start = sign_after(place.text(), previous.end..at.start, sign);
+                let start = indicator_after(source.text(), previous.end..at.start, sign);
                 let tag = tag.and_then(|tag| tag_of(&tag, &span, flavor));
                 tag.iter().try_for_each(|tag| rules.tag(&tag.at))?;
                 rules.scalar(&at, style)?;
                 is_after_plain = is_plain;
                 let key = builder.pending_key().filter(|_| is_missing && builder.is_in_braces());
-                let slip = slips::of_scalar(&at, is_plain, key, place);
-                builder.maps.warnings.extend(slip);
+                let typo = unintended::of_scalar(&at, is_plain, key, source);
+                builder.maps.warnings.extend(typo);
                 let at = if is_missing { at.clone() } else { start.unwrap_or(at.start)..at.end };
                 let missing_at = start.unwrap_or(at.start);
                 builder.scalar(ScalarNode { text, is_plain, at, missing_at, anchor, tag })?;
@@ -110,11 +110,11 @@ fn document<'f>(
                 let tag = tag.and_then(|tag| tag_of(&tag, &span, flavor));
                 tag.iter().try_for_each(|tag| rules.tag(&tag.at))?;
                 let is_block = style == StructureStyle::Block;
-                // Of a list that is not indented the parser gives the place of the first element.
+                // For an unindented list, the parser reports the location of the first element.
                 let sign: &[u8] =
                     if is_block && builder.pending_key().is_some() { b"-" } else { b"" };
-                let start =
-                    sign_after(place.text(), previous.end..at.start, sign).unwrap_or(at.start);
+                let start = indicator_after(source.text(), previous.end..at.start, sign)
+                    .unwrap_or(at.start);
                 rules.begin(style);
                 builder.begin_list(start, anchor, tag.as_ref())?;
                 previous = start..start;
@@ -139,18 +139,18 @@ fn document<'f>(
         }
         previous = at;
     }
-    // An anchor or a look-ahead can bring a comment out of order.
+    // Anchors and lookahead can deliver comments out of order.
     comments.sort_unstable();
     let value = if count == 0 { Value::NULL } else { builder.finish() };
     Ok(Document {
         value,
         documents: count,
         warnings: builder.maps.warnings,
-        comments: Comments::new(&comments, place),
+        comments: Comments::new(&comments, source),
     })
 }
 
-/// A tag; none for the class of an object if only its data counts.
+/// Returns `None` for a Ruby class tag if the flavor reads objects as plain data.
 fn tag_of(tag: &granit_parser::Tag, span: &granit_parser::Span, flavor: Flavor) -> Option<Tag> {
     let name = format!("{}{}", tag.handle(), tag.suffix());
     let is_class = flavor == Flavor::PsychObjects && name.starts_with("!ruby/");
@@ -158,10 +158,10 @@ fn tag_of(tag: &granit_parser::Tag, span: &granit_parser::Span, flavor: Flavor) 
     (!is_class).then_some(Tag { name, at })
 }
 
-/// The first of some signs in the space between two nodes, if the parser does not tell its place.
+/// Finds the first of the given indicators between two nodes, where the parser reports no location.
 ///
-/// It looks past white space, other signs, comments, anchors and tags.
-fn sign_after(text: &str, range: std::ops::Range<usize>, signs: &[u8]) -> Option<usize> {
+/// Skips whitespace, other indicators, comments, anchors and tags.
+fn indicator_after(text: &str, range: std::ops::Range<usize>, signs: &[u8]) -> Option<usize> {
     if signs.is_empty() {
         return None;
     }

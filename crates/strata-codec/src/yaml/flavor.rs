@@ -1,28 +1,27 @@
-//! The YAML implementations that the reader can agree with.
+//! The YAML implementations that the reader can match.
 
-/// Whose rules of scalars, tags and merge keys hold.
+/// The rules to use for scalars, tags and merge keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Flavor {
-    /// The core schema of YAML 1.2, and merge keys. Dates are text; numbers are exact, beyond 64 bits
-    /// with 512 bits of mantissa.
+    /// The YAML 1.2 core schema, plus merge keys. Dates are strings. Numbers that do not fit in 64
+    /// bits are exact integers or 512-bit floats.
     Core,
-    /// As [`Flavor::Core`], of data whose every mistake counts: `<<` is an ordinary key, keys are text,
-    /// and each of these is an error: a key that is given twice, another document, a tag that is not of
-    /// the core schema or does not fit, an infinity, not-a-number.
+    /// Like [`Flavor::Core`], but `<<` is an ordinary key and keys must be strings. Duplicate keys,
+    /// further documents, non-core or mismatched tags, infinity and NaN are errors.
     Strict,
-    /// What Ruby's Psych 4.0 gives Puppet: YAML 1.1, symbols, no dates, keys that are symbols as
-    /// text, and the syntax as libyaml takes it.
+    /// Ruby's Psych 4.0 as used by Puppet: YAML 1.1 with libyaml's syntax. Symbols are allowed,
+    /// symbol keys become strings, and dates are rejected.
     Psych,
-    /// As [`Flavor::Psych`], of a text that Ruby wrote from its objects: an object (`!ruby/object:…`) is the
-    /// map of its fields, a date or time is text.
+    /// Like [`Flavor::Psych`], for serialized Ruby objects. A `!ruby/object:…` becomes a map of its
+    /// fields, and dates and times become strings.
     PsychObjects,
-    /// What goccy/go-yaml 1.19 gives Choria CCM: numbers of 64 bits, octal `0644`, underscores, `1e3`
-    /// as text, keys as text; of a list of merged maps the later one counts.
+    /// goccy/go-yaml 1.19 as used by Choria CCM. Numbers have 64 bits and allow underscores and
+    /// octal `0644`. Keys and `1e3` are strings. In a list of merged maps, the last one wins.
     Goccy,
-    /// What zclconf/go-cty-yaml 1.2 gives the function `yamldecode` of Terraform: the numbers of
-    /// [`Flavor::Core`], the booleans of YAML 1.1, dates and times as strings in the form of RFC 3339; of
-    /// equal keys the last one wins, merged or not.
+    /// zclconf/go-cty-yaml 1.2 as used by Terraform's `yamldecode`. Numbers follow
+    /// [`Flavor::Core`], booleans follow YAML 1.1, and timestamps become RFC 3339 strings. The last
+    /// duplicate key wins, merged or not.
     Cty,
 }
 
@@ -32,7 +31,6 @@ impl Flavor {
         self.is_psych() || matches!(self, Self::Cty)
     }
 
-    /// Whether the rules are those of Psych.
     pub(super) const fn is_psych(self) -> bool {
         matches!(self, Self::Psych | Self::PsychObjects)
     }

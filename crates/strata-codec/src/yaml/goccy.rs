@@ -1,8 +1,9 @@
-//! Plain scalars and keys as goccy/go-yaml 1.19 reads them, which Choria CCM uses.
+//! Plain scalars and keys as read by goccy/go-yaml 1.19, which Choria CCM uses.
 //!
-//! Source: `conformance/ccm/behaviour.md` section 3 and the vectors `ccm/resolve`.
+//! Sources: `conformance/ccm/behaviour.md` section 3 and the `ccm/resolve` vectors.
 
 use dashu_int::UBig;
+use strata_go::strconv::{self, FloatFormat};
 use strata_value::{BigNumber, Key, Kind, Value};
 
 use super::scalar::Scalar;
@@ -21,7 +22,7 @@ pub(super) fn scalar(text: &str) -> Scalar<'_> {
     }
 }
 
-/// Infinities take no plus sign.
+/// `+.inf` is not recognized.
 fn special_float(text: &str) -> Option<Scalar<'static>> {
     Some(Scalar::Float(match text {
         ".inf" | ".Inf" | ".INF" => f64::INFINITY,
@@ -31,7 +32,8 @@ fn special_float(text: &str) -> Option<Scalar<'static>> {
     }))
 }
 
-/// A number; underscores may stand anywhere behind the sign. None of what 64 bits do not hold.
+/// Allows underscores anywhere after the sign. Returns `None` if the number does not fit in 64
+/// bits.
 fn number(text: &str) -> Option<Scalar<'static>> {
     let is_negative = text.starts_with('-');
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
@@ -78,12 +80,11 @@ fn float(digits: &str, is_negative: bool) -> Option<Scalar<'static>> {
     {
         return None;
     }
-    let number: f64 = digits.parse().ok()?;
-    let number = if is_negative { -number } else { number };
-    number.is_finite().then_some(Scalar::Float(number))
+    let number = strconv::parse_float(digits)?;
+    Some(Scalar::Float(if is_negative { -number } else { number }))
 }
 
-/// A key, which is text whatever it looks like: `0x10` is `16`.
+/// Scalar keys are converted to strings, so `0x10` becomes `"16"`.
 pub(super) fn key(scalar: Scalar<'_>) -> Key {
     match scalar {
         Scalar::Text(text) => Key::new(text),
@@ -91,22 +92,20 @@ pub(super) fn key(scalar: Scalar<'_>) -> Key {
     }
 }
 
-/// The key that a value is; that of a collection is no text.
+/// Like [`key`]. Collections are not converted.
 pub(super) fn key_of(value: &Value) -> Key {
     let text = match value.kind() {
         Kind::Null => "null".to_owned(),
         Kind::Bool(b) => b.to_string(),
         Kind::Int(n) => n.to_string(),
-        Kind::Float(n) if n.is_nan() => "NaN".to_owned(),
-        Kind::Float(n) if n.is_infinite() => if n > 0.0 { "+Inf" } else { "-Inf" }.to_owned(),
-        Kind::Float(n) => n.to_string(),
+        Kind::Float(n) => strconv::format_float(n, FloatFormat::Fixed),
         Kind::Big(BigNumber::Integer(n)) => n.to_string(),
         _ => return Key::of(value),
     };
     Key::new(&text)
 }
 
-/// The value of a tagged scalar; none if the tag does not fit the text.
+/// Returns `None` if the scalar does not match its tag.
 pub(super) fn tagged(tag: &Tag, text: &str, is_plain: bool) -> Option<Value> {
     let resolved = || scalar(text);
     Some(match tag.yaml_name() {
@@ -122,7 +121,7 @@ pub(super) fn tagged(tag: &Tag, text: &str, is_plain: bool) -> Option<Value> {
             _ => return None,
         },
         Some("float") => match resolved() {
-            #[expect(clippy::cast_precision_loss, reason = "a float is asked for")]
+            #[expect(clippy::cast_precision_loss, reason = "the tag asks for a float")]
             Scalar::Int(n) => Value::float(n as f64),
             number @ (Scalar::Float(_) | Scalar::Big(_)) => number.into_value(),
             _ => return None,
@@ -137,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn scalars_of_the_vectors() {
+    fn scalars_match_the_vectors() {
         for (text, expected) in [
             ("", Scalar::Null),
             ("NULL", Scalar::Null),
@@ -170,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_text() {
+    fn keys_become_strings() {
         for (text, expected) in [("0x10", "16"), ("~", "null"), ("1.0", "1"), ("True", "true")] {
             assert_eq!(key(scalar(text)), Key::new(expected), "{text}");
         }

@@ -1,32 +1,32 @@
-//! What libyaml refuses although YAML 1.2, and the parser of events, take it.
+//! Input that libyaml rejects although YAML 1.2 and the event parser accept it.
 //!
-//! Found by comparing the two over generated documents; see `tests/it/psych.rs`.
+//! These rules come from comparing the two on generated documents; see `tests/it/psych.rs`.
 
 use granit_parser::{ScalarStyle, StructureStyle};
 use strata_diagnostics::Diagnostic;
 
 use super::Flavor;
 use super::documents::is_marker;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
 type Range = std::ops::Range<usize>;
 
-/// Follows the events and refuses what libyaml refuses; in the core flavor it refuses nothing.
+/// Checks events against libyaml's rules. Does nothing in the core flavor.
 pub(super) struct Rules<'f> {
-    place: Place<'f>,
+    source: Source<'f>,
     is_active: bool,
     has_tabs: bool,
     /// How many flow collections are open.
     flow: usize,
-    /// Whether each open collection is one of them.
+    /// Whether each open collection is a flow collection.
     open: Vec<bool>,
 }
 
 impl<'f> Rules<'f> {
-    pub(super) fn new(place: Place<'f>, flavor: Flavor) -> Self {
+    pub(super) fn new(source: Source<'f>, flavor: Flavor) -> Self {
         let is_active = flavor.is_psych();
-        let has_tabs = is_active && memchr::memchr(b'\t', place.text().as_bytes()).is_some();
-        Self { place, is_active, has_tabs, flow: 0, open: Vec::new() }
+        let has_tabs = is_active && memchr::memchr(b'\t', source.text().as_bytes()).is_some();
+        Self { source, is_active, has_tabs, flow: 0, open: Vec::new() }
     }
 
     pub(super) fn begin(&mut self, style: StructureStyle) {
@@ -40,31 +40,31 @@ impl<'f> Rules<'f> {
     }
 
     #[cold]
-    fn refuse(&self, at: Range, message: String, hint: impl Into<String>) -> Fail {
+    fn reject(&self, at: Range, message: String, hint: impl Into<String>) -> ReadError {
         Diagnostic::error("yaml-syntax", message)
-            .at(self.place.span(at), "")
-            .note("libyaml, the YAML parser of Puppet, refuses it")
+            .at(self.source.span(at), "")
+            .note("Puppet's YAML parser, libyaml, rejects this")
             .hint(hint)
             .into()
     }
 
-    /// What stands before the first document: directives that are not known, or its end.
-    pub(super) fn prologue(&self, end: usize) -> Result<(), Fail> {
+    /// Rejects unknown directives and `...` before the first document.
+    pub(super) fn prologue(&self, end: usize) -> Result<(), ReadError> {
         if !self.is_active {
             return Ok(());
         }
         let mut at = 0;
-        for line in self.place.text().split_inclusive('\n') {
+        for line in self.source.text().split_inclusive('\n') {
             let range = at..at + line.trim_end().len();
             let is_known =
                 |name| line.strip_prefix(name).is_some_and(|r| r.starts_with([' ', '\t']));
             if line.starts_with('%') && at < end && !is_known("%YAML") && !is_known("%TAG") {
                 let hint = "remove the line; the only directives are `%YAML` and `%TAG`";
-                return Err(self.refuse(range, "unknown directive".to_owned(), hint));
+                return Err(self.reject(range, "unknown directive".to_owned(), hint));
             }
             if is_marker(line.trim_end_matches('\n'), "...") {
                 let message = "the file starts with `...`, which ends a document".to_owned();
-                return Err(self.refuse(range, message, "remove the line"));
+                return Err(self.reject(range, message, "remove the line"));
             }
             if !line.starts_with(['%', '#']) && !line.trim().is_empty() {
                 break;
@@ -74,12 +74,12 @@ impl<'f> Rules<'f> {
         Ok(())
     }
 
-    /// The space between two nodes: no tab where a line or an entry begins.
-    pub(super) fn gap(&self, gap: Range, is_after_plain: bool) -> Result<(), Fail> {
+    /// Rejects tabs at the start of a line or entry between two nodes.
+    pub(super) fn gap(&self, gap: Range, is_after_plain: bool) -> Result<(), ReadError> {
         if !self.has_tabs || self.flow > 0 {
             return Ok(());
         }
-        let text = self.place.text().as_bytes();
+        let text = self.source.text().as_bytes();
         let (mut at, mut is_begin, mut is_after_plain) = (gap.start, false, is_after_plain);
         while at < gap.end {
             match text[at] {
@@ -104,56 +104,58 @@ impl<'f> Rules<'f> {
     }
 
     #[cold]
-    fn tab(&self, at: usize) -> Fail {
-        Diagnostic::error("yaml-tab", "a tab indents the line")
-            .at(self.place.span(at..at + 1), "a tab")
+    fn tab(&self, at: usize) -> ReadError {
+        Diagnostic::error("yaml-tab", "the line is indented with a tab")
+            .at(self.source.span(at..at + 1), "a tab")
             .note("YAML allows only spaces for indentation")
             .hint("replace the tab with spaces")
             .into()
     }
 
-    /// A key that is not there, or of several lines in brackets or braces, has to be written with `?`,
-    /// which then stands in the gap before it.
-    pub(super) fn key(&self, gap: Range, at: &Range, is_missing: bool) -> Result<(), Fail> {
-        let bytes = self.place.text().as_bytes();
+    /// An omitted key, or a multi-line key in a flow collection, needs a `?` in the gap before it.
+    pub(super) fn key(&self, gap: Range, at: &Range, is_missing: bool) -> Result<(), ReadError> {
+        let bytes = self.source.text().as_bytes();
         let has_line_end = |range: &Range| memchr::memchr(b'\n', &bytes[range.clone()]).is_some();
-        let needs_sign = is_missing || self.flow > 0 && has_line_end(at);
-        if !self.is_active || !needs_sign || bytes.get(gap).is_some_and(|gap| gap.contains(&b'?')) {
+        let needs_indicator = is_missing || self.flow > 0 && has_line_end(at);
+        if !self.is_active
+            || !needs_indicator
+            || bytes.get(gap).is_some_and(|gap| gap.contains(&b'?'))
+        {
             return Ok(());
         }
         if is_missing {
             let hint = "add the key; an empty key is written `\"\"`";
-            return Err(self.refuse(at.clone(), "no key before the colon".to_owned(), hint));
+            return Err(self.reject(at.clone(), "missing key before the colon".to_owned(), hint));
         }
-        Err(self.refuse(
+        Err(self.reject(
             at.clone(),
             "a key spans several lines".to_owned(),
             "write the key on one line",
         ))
     }
 
-    pub(super) fn anchor_name(&self, at: &Range) -> Result<(), Fail> {
-        let name = self.place.text().get(at.start + 1..at.end).unwrap_or_default();
-        let is_taken = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
-        if !self.is_active || name.bytes().all(is_taken) {
+    pub(super) fn anchor_name(&self, at: &Range) -> Result<(), ReadError> {
+        let name = self.source.text().get(at.start + 1..at.end).unwrap_or_default();
+        let is_allowed = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'_';
+        if !self.is_active || name.bytes().all(is_allowed) {
             return Ok(());
         }
         let hint = "use only ASCII letters, digits, `-` and `_`";
-        Err(self.refuse(at.clone(), "the name of the anchor is not valid".to_owned(), hint))
+        Err(self.reject(at.clone(), "the anchor name is not valid".to_owned(), hint))
     }
 
-    /// A tag ends before white space, or a comma in brackets.
-    pub(super) fn tag(&self, at: &Range) -> Result<(), Fail> {
-        match self.place.text().as_bytes().get(at.end) {
+    /// A tag must be followed by whitespace, or by a comma in a flow collection.
+    pub(super) fn tag(&self, at: &Range) -> Result<(), ReadError> {
+        match self.source.text().as_bytes().get(at.end) {
             Some(b']' | b'}' | b'[' | b'{' | b'"' | b'\'') if self.is_active => {
-                let message = "no space after the tag".to_owned();
-                Err(self.refuse(at.clone(), message, "add a space between the tag and its value"))
+                let message = "missing space after the tag".to_owned();
+                Err(self.reject(at.clone(), message, "add a space between the tag and its value"))
             }
             _ => Ok(()),
         }
     }
 
-    pub(super) fn scalar(&self, at: &Range, style: ScalarStyle) -> Result<(), Fail> {
+    pub(super) fn scalar(&self, at: &Range, style: ScalarStyle) -> Result<(), ReadError> {
         match style {
             ScalarStyle::Plain if self.is_active && self.flow > 0 => self.plain_in_flow(at),
             ScalarStyle::DoubleQuoted if self.is_active => self.double_quoted(at),
@@ -161,29 +163,29 @@ impl<'f> Rules<'f> {
         }
     }
 
-    fn plain_in_flow(&self, at: &Range) -> Result<(), Fail> {
-        let text = self.place.text().get(at.clone()).unwrap_or_default();
-        let hint = || self.place.advise("put it in quotes", format_args!("\"{text}\""));
+    fn plain_in_flow(&self, at: &Range) -> Result<(), ReadError> {
+        let text = self.source.text().get(at.clone()).unwrap_or_default();
+        let hint = || self.source.advise("put it in quotes", format_args!("\"{text}\""));
         if let Some(sign) = text.chars().next().filter(|c| matches!(c, ':' | '?')) {
             let message = format!("an unquoted string in brackets cannot start with `{sign}`");
-            return Err(self.refuse(at.clone(), message, hint()));
+            return Err(self.reject(at.clone(), message, hint()));
         }
-        let bytes = self.place.text().as_bytes();
+        let bytes = self.source.text().as_bytes();
         let is_bad = |colon: usize| {
             matches!(bytes.get(colon + 1), Some(b',' | b'?' | b'[' | b']' | b'{' | b'}'))
         };
-        // The colon after the scalar counts too, also after white space.
+        // Include a colon that follows the scalar, even after whitespace.
         let space = |b: &&u8| matches!(b, b' ' | b'\t' | b'\n' | b'\r');
-        let behind = at.end + bytes[at.end..].iter().take_while(space).count();
-        let end = if at.is_empty() { at.end } else { (behind + 1).min(bytes.len()) };
+        let after = at.end + bytes[at.end..].iter().take_while(space).count();
+        let end = if at.is_empty() { at.end } else { (after + 1).min(bytes.len()) };
         match memchr::memchr_iter(b':', &bytes[at.start..end])
             .map(|i| at.start + i)
             .find(|c| is_bad(*c))
         {
             Some(colon) => {
                 let message =
-                    format!("no space between `:` and `{}`", char::from(bytes[colon + 1]));
-                Err(self.refuse(
+                    format!("missing space between `:` and `{}`", char::from(bytes[colon + 1]));
+                Err(self.reject(
                     colon..colon + 1,
                     message,
                     "add a space after the colon, or put the string in quotes",
@@ -193,9 +195,9 @@ impl<'f> Rules<'f> {
         }
     }
 
-    /// No surrogates: libyaml takes no pairs of them for one character, as JSON does.
-    fn double_quoted(&self, at: &Range) -> Result<(), Fail> {
-        let raw = self.place.text().as_bytes().get(at.clone()).unwrap_or_default();
+    /// Rejects surrogates. Unlike JSON, libyaml does not combine pairs of them.
+    fn double_quoted(&self, at: &Range) -> Result<(), ReadError> {
+        let raw = self.source.text().as_bytes().get(at.clone()).unwrap_or_default();
         let mut from = 0;
         while let Some(found) = memchr::memchr(b'\\', &raw[from..]) {
             let escape = from + found;
@@ -206,9 +208,9 @@ impl<'f> Rules<'f> {
                 let range = at.start + escape..at.start + escape + 6;
                 let hint =
                     "write the character itself, or one escape `\\UXXXXXXXX` with eight digits";
-                return Err(self.refuse(
+                return Err(self.reject(
                     range,
-                    "an escape stands for half a character".to_owned(),
+                    "surrogate escapes are not allowed".to_owned(),
                     hint,
                 ));
             }

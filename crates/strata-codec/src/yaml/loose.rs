@@ -1,18 +1,18 @@
-//! Comments without a space before them, as libyaml takes them.
+//! Comments without a preceding space, which libyaml accepts.
 
 use granit_parser::input::{SkipTabs, WhitespaceResult};
 use granit_parser::{BorrowedInput, Input, StrInput};
 
-/// Whether a `#` may begin a comment that only libyaml takes for one.
+/// Whether a `#` may start a comment that only libyaml recognizes.
 ///
-/// YAML 1.2.2 (section 6.6) wants white space before `#`. libyaml does not look for it after a closing quote or
-/// bracket, so files with `'x'#old` are in use.
+/// YAML 1.2.2 (section 6.6) requires whitespace before `#`. libyaml skips that check after a
+/// closing quote or bracket, so real files contain `'x'#old`.
 pub(super) fn has_glued_comment(text: &str) -> bool {
     let bytes = text.as_bytes();
     memchr::memchr_iter(b'#', bytes).any(|at| at > 0 && !bytes[at - 1].is_ascii_whitespace())
 }
 
-/// A text in which a comment needs no space before it.
+/// Parser input in which a comment needs no preceding space.
 pub(super) struct LooseComments<'t>(StrInput<'t>);
 
 impl<'t> LooseComments<'t> {
@@ -22,7 +22,7 @@ impl<'t> LooseComments<'t> {
 }
 
 impl Input for LooseComments<'_> {
-    /// The scanner asks here whether it met a space before a comment.
+    /// The scanner uses this result to check for a space before a comment.
     fn skip_ws_to_eol_blanks(&mut self, tabs: SkipTabs) -> (usize, WhitespaceResult) {
         let (count, found) = self.0.skip_ws_to_eol_blanks(tabs);
         let has_space = found.has_valid_yaml_ws() || self.0.look_ch() == '#';

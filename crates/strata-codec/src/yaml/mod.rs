@@ -1,10 +1,10 @@
-//! YAML.
+//! Reading and writing YAML.
 //!
-//! [`read`] first tries the reader of the everyday subset (`plain`); what that declines goes through
-//! the events of `granit-parser`. Both share the resolvers of scalars and the making of maps, and
-//! give the same values, origins, comments and warnings.
+//! Most data files are block maps of plain scalars, so [`read`] first tries a fast path (`plain`)
+//! that works directly on the bytes. Anything else goes through `granit-parser`. Both paths share
+//! scalar resolution and map construction. A property test and a fuzz target check that they give
+//! the same values, origins, comments and warnings.
 
-mod base64;
 mod builder;
 mod characters;
 mod core;
@@ -16,13 +16,12 @@ mod flavor;
 mod goccy;
 mod libyaml;
 mod loose;
-mod merge;
 mod plain;
 mod psych;
 mod ruby_number;
 mod scalar;
-mod slips;
 mod tags;
+mod unintended;
 mod write;
 
 use std::sync::Arc;
@@ -30,66 +29,66 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
 pub(crate) use documents::second_document;
-pub(crate) use errors::meant_as_pair;
+pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
 pub use write::write;
 
 use crate::limits::Budget;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 use crate::{Document, Limits};
 
 pub(crate) const DUPLICATE_KEY: &str = "yaml-duplicate-key";
 
-/// The first document of a YAML text.
+/// Reads the first document of a YAML file.
 ///
-/// A text or document without content is null. Every error has the code `yaml-…` or `limit-…`.
+/// An empty file or document is null. Errors have the code `yaml-…` or `limit-…`.
 pub fn read(
     file: &SourceFile,
     flavor: impl Into<Flavor>,
     limits: &Limits,
 ) -> Result<Document, Diagnostics> {
-    let (place, flavor) = (Place::new(file), flavor.into());
+    let (source, flavor) = (Source::new(file), flavor.into());
     if file.base() == 0 && flavor == Flavor::Strict && characters::has_look_alikes(file.text()) {
-        // They are found by the origins of values, and a file without addresses gives none.
+        // Look-alikes are located through origins, which a file without addresses lacks.
         let located = SourceMap::default().add_private(file.name(), Arc::clone(file.text()));
         if located.base() != 0 {
             read(&located, flavor, limits).map_err(without_locations)?;
         }
     }
-    let mut document = match plain::read(place, flavor, limits) {
+    let mut document = match plain::read(source, flavor, limits) {
         Some(document) => document,
-        None => general(place, flavor, limits).map_err(|fail| Diagnostics::from(*fail))?,
+        None => general(source, flavor, limits).map_err(|error| Diagnostics::from(*error))?,
     };
-    characters::warn_of_look_alikes(&mut document, place);
+    characters::warn_of_look_alikes(&mut document, source);
     if flavor == Flavor::Strict { document.without_warnings() } else { Ok(document) }
 }
 
-/// As [`read`], of the everyday subset only; none for any other text. For tests.
+/// Like [`read`], using only the fast path. Returns `None` if it does not apply. For tests.
 #[doc(hidden)]
 pub fn read_plain(
     file: &SourceFile,
     flavor: impl Into<Flavor>,
     limits: &Limits,
 ) -> Option<Document> {
-    plain::read(Place::new(file), flavor.into(), limits)
+    plain::read(Source::new(file), flavor.into(), limits)
 }
 
-/// As [`read`], always by way of the events of `granit-parser`: for tests that compare the two.
+/// Like [`read`], using only `granit-parser`. For tests.
 #[doc(hidden)]
 pub fn read_general(
     file: &SourceFile,
     flavor: impl Into<Flavor>,
     limits: &Limits,
 ) -> Result<Document, Diagnostics> {
-    general(Place::new(file), flavor.into(), limits).map_err(|fail| (*fail).into())
+    general(Source::new(file), flavor.into(), limits).map_err(|error| (*error).into())
 }
 
-fn general(place: Place<'_>, flavor: Flavor, limits: &Limits) -> Result<Document, Fail> {
-    let budget = Budget::of(limits, place)?;
+fn general(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Result<Document, ReadError> {
+    let budget = Budget::of(limits, source)?;
     if flavor.is_psych() {
-        characters::check(place)?;
+        characters::check(source)?;
     }
-    events::read(place, flavor, limits, budget)
+    events::read(source, flavor, limits, budget)
 }
 
 fn without_locations(errors: Diagnostics) -> Diagnostics {

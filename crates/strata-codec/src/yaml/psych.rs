@@ -1,17 +1,18 @@
-//! Plain scalars as Psych 4.0 takes them (`Psych::ScalarScanner`).
+//! Plain scalars as read by Psych 4.0 (`Psych::ScalarScanner`).
 //!
-//! Its patterns decide in a fixed order; here the first byte decides which of them can match at all.
+//! Psych tries its patterns in a fixed order. This module uses the first byte to skip those that
+//! cannot match.
 
 use super::ruby_number;
-use super::scalar::{Refusal, Scalar};
+use super::scalar::{Scalar, ScalarError};
 
 /// The type name of a Ruby symbol.
 pub(super) const SYMBOL: &str = "symbol";
 
-/// Longer texts are never a word like `yes` or `null`.
+/// The length of the longest keyword, `false`.
 const LONGEST_WORD: usize = 5;
 
-pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
+pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
     let bytes = text.as_bytes();
     let Some(&first) = bytes.first() else { return Ok(Scalar::Null) };
     match first {
@@ -22,8 +23,8 @@ pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
     }
 }
 
-/// Whether the text begins like words do: a letter or one of some signs, perhaps after one character
-/// that begins no number.
+/// Whether the scalar starts like a word: a letter or certain punctuation, optionally after one
+/// character that cannot start a number.
 fn is_word_start(text: &str) -> bool {
     let is_word = |c: char| {
         c.is_alphabetic()
@@ -36,14 +37,14 @@ fn is_word_start(text: &str) -> bool {
     first.is_some_and(is_word) || chars.next().is_some_and(is_word)
 }
 
-/// Null, a truth value, or text.
+/// Resolves null, a boolean or a string.
 fn word(text: &str) -> Scalar<'_> {
     if !text.starts_with(['y', 't', 'o', 'n', 'f', 'Y', 'T', 'O', 'N', 'F', '~'])
         || text.len() > LONGEST_WORD && text.chars().count() > LONGEST_WORD
     {
         return Scalar::Text(text);
     }
-    // Psych's patterns look at every line: of `no` over an empty line over `no` it makes false.
+    // Psych's patterns match per line, so a multi-line scalar containing a `no` line can be false.
     let mut lines = text.split('\n');
     if lines.clone().any(|line| !line.is_empty() && !starts_like_word(line))
         || text.contains("\n\n")
@@ -68,8 +69,8 @@ fn starts_like_word(line: &str) -> bool {
     line.starts_with(['y', 't', 'o', 'n', 'f', 'Y', 'T', 'O', 'N', 'F', '~'])
 }
 
-/// A date, a number, a symbol, or text.
-fn other(text: &str) -> Result<Scalar<'_>, Refusal> {
+/// Resolves a date, number, symbol or string.
+fn other(text: &str) -> Result<Scalar<'_>, ScalarError> {
     if memchr::memchr(b'\n', text.as_bytes()).is_some() {
         return Ok(word(text));
     }
@@ -77,7 +78,7 @@ fn other(text: &str) -> Result<Scalar<'_>, Refusal> {
         return Ok(if name.is_empty() { Scalar::Text(text) } else { Scalar::Symbol(symbol(name)) });
     }
     if is_time(text) || is_date(text) {
-        return Err(Refusal::Date);
+        return Err(ScalarError::Date);
     }
     if let Some(special) = special_float(text) {
         return Ok(Scalar::Float(special));
@@ -85,7 +86,7 @@ fn other(text: &str) -> Result<Scalar<'_>, Refusal> {
     ruby_number::scalar(text)
 }
 
-/// The name of a symbol: in quotes what stands between them, and without one more colon.
+/// Extracts a symbol's name, stripping quotes and an extra colon.
 fn symbol(name: &str) -> &str {
     if let Some(quote) = name.chars().next().filter(|c| matches!(c, '"' | '\''))
         && let Some((inner, _)) = name[1..].rsplit_once(quote)
@@ -111,7 +112,7 @@ fn special_float(text: &str) -> Option<f64> {
     }
 }
 
-/// `YYYY-MM-DD` of digits that could be a month and a day.
+/// Matches `YYYY-MM-DD` with a plausible month and day.
 fn is_date(text: &str) -> bool {
     let Some((year, rest)) = text.split_once('-') else { return false };
     let Some((month, day)) = rest.split_once('-') else { return false };
@@ -128,7 +129,7 @@ fn is_date(text: &str) -> bool {
     year.len() == 4 && year.bytes().all(|b| b.is_ascii_digit()) && month_fits && day_fits
 }
 
-/// A date, then a time of day, perhaps with a fraction of a second and a zone.
+/// Matches a date and time, with optional fractional seconds and zone.
 fn is_time(text: &str) -> bool {
     // The shortest is `2001-1-1T1:00:00`.
     if text.len() < 16 {
@@ -154,7 +155,7 @@ fn is_time(text: &str) -> bool {
         }
 }
 
-/// What is left of a text that is matched from the left.
+/// The input that is still to be matched.
 struct Cursor<'t>(&'t [u8]);
 
 impl Cursor<'_> {
@@ -179,7 +180,7 @@ impl Cursor<'_> {
         count
     }
 
-    /// Space, then `Z`, or a sign with one to four digits, or with two and two around a colon.
+    /// Matches spaces, then `Z`, a sign with one to four digits, or `±HH:MM`.
     fn zone(&mut self) -> bool {
         self.spaces();
         if self.byte(b'Z') {

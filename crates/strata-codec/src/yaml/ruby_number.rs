@@ -1,19 +1,19 @@
-//! The numbers of Psych 4.0: those of YAML 1.1, in Ruby's reading of them.
+//! YAML 1.1 numbers as read by Psych 4.0.
 
 use strata_value::Value;
 
 use super::core::to_integer;
-use super::scalar::{Refusal, Scalar};
-use crate::number::{self, Beyond};
+use super::scalar::{Scalar, ScalarError};
+use crate::number::{self, NumberLimit};
 
-/// A number if it looks like one, else text.
-pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
+/// Resolves a number, or falls back to a string.
+pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     match unsigned.bytes().next() {
         Some(b'0'..=b'9' | b'.') => {}
         _ => return Ok(Scalar::Text(text)),
     }
-    // Most integers and most texts that begin with a digit are decided by their bytes alone.
+    // One scan of the bytes decides most integers and most strings that start with a digit.
     let mut has_point = false;
     let mut has_colon = false;
     for b in unsigned.bytes() {
@@ -30,8 +30,8 @@ pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, Refusal> {
     if has_point { float(text, unsigned) } else { integer(text, unsigned) }
 }
 
-/// `0b…`, `0…`, decimal, `0x…`; underscores and commas do not count.
-fn integer<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
+/// Parses `0b…`, `0…`, decimal and `0x…`, ignoring underscores and commas.
+fn integer<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, ScalarError> {
     let bytes = unsigned.as_bytes();
     let all = |digits: &[u8], is_digit: fn(&u8) -> bool| {
         !digits.is_empty() && digits.iter().all(|b| is_digit(b) || matches!(b, b'_' | b','))
@@ -45,7 +45,10 @@ fn integer<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
         _ => return Ok(Scalar::Text(text)),
     };
     if skip == 0 && text.len() <= 18 && bytes.iter().all(u8::is_ascii_digit) {
-        return text.parse().map(Scalar::Int).map_err(|_| Refusal::Beyond(Beyond::Digits));
+        return text
+            .parse()
+            .map(Scalar::Int)
+            .map_err(|_| ScalarError::NumberLimit(NumberLimit::Digits));
     }
     let sign = if text.starts_with('-') { "-" } else { "" };
     let digits: String =
@@ -53,20 +56,20 @@ fn integer<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
     match &digits[sign.len()..] {
         // `0_` is octal without digits, which is zero; `0x_` fails in Ruby.
         "" if radix == 8 => Ok(Scalar::Int(0)),
-        "" => Err(Refusal::Number),
+        "" => Err(ScalarError::Number),
         _ => to_integer(&digits, radix),
     }
 }
 
-/// Digits with single commas or underscores between them.
+/// Matches digits separated by single commas or underscores.
 fn is_grouped(bytes: &[u8]) -> bool {
     bytes.last().is_some_and(u8::is_ascii_digit)
         && bytes.iter().all(|b| b.is_ascii_digit() || matches!(b, b'_' | b','))
         && bytes.windows(2).all(|pair| pair.iter().any(u8::is_ascii_digit))
 }
 
-/// A point, and an exponent only with a sign.
-fn float<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
+/// A float needs a point, and its exponent needs a sign.
+fn float<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, ScalarError> {
     let Some((whole, rest)) = unsigned.split_once('.') else { return Ok(Scalar::Text(text)) };
     let whole_fits = whole.is_empty()
         || whole.as_bytes()[0].is_ascii_digit()
@@ -84,19 +87,19 @@ fn float<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
         return Ok(Scalar::Text(text));
     }
     if whole.is_empty() && digits == 0 {
-        return Err(Refusal::Number);
+        return Err(ScalarError::Number);
     }
     let parsed: Result<f64, _> = if whole.bytes().all(|b| b.is_ascii_digit()) {
         text.parse()
     } else {
         text.replace(['_', ','], "").parse()
     };
-    parsed.map(Scalar::Float).map_err(|_| Refusal::Number)
+    parsed.map(Scalar::Float).map_err(|_| ScalarError::Number)
 }
 
-/// Two or three parts with colons between them. The first counts 3600, the second 60, the third 1:
-/// Ruby's own arithmetic, for two parts not that of YAML 1.1.
-fn sexagesimal<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal> {
+/// Parses two or three colon-separated parts with the weights 3600, 60 and 1. For two parts, Psych
+/// differs from YAML 1.1 here.
+fn sexagesimal<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, ScalarError> {
     let (whole, fraction) = match unsigned.split_once('.') {
         Some((whole, fraction)) => (whole, Some(fraction)),
         None => (unsigned, None),
@@ -124,25 +127,25 @@ fn sexagesimal<'t>(text: &'t str, unsigned: &str) -> Result<Scalar<'t>, Refusal>
     }
 }
 
-fn whole_sum<'t>(first: &str, rest: &[&str]) -> Result<Scalar<'t>, Refusal> {
+fn whole_sum<'t>(first: &str, rest: &[&str]) -> Result<Scalar<'t>, ScalarError> {
     if first.len() > number::MAX_DIGITS {
-        return Err(Refusal::Beyond(Beyond::Digits));
+        return Err(ScalarError::NumberLimit(NumberLimit::Digits));
     }
-    let first: dashu_int::IBig = first.parse().map_err(|_| Refusal::Number)?;
+    let first: dashu_int::IBig = first.parse().map_err(|_| ScalarError::Number)?;
     let rest = seconds(rest, 60);
     let sum = first * dashu_int::IBig::from(3600) + dashu_int::IBig::from(rest);
     let value = Value::big(strata_value::BigNumber::Integer(sum));
     Ok(value.as_int().map_or_else(|| Scalar::Big(value.clone()), Scalar::Int))
 }
 
-/// The sum of parts of two digits at most: the first of them counts `weight`, the next 1.
+/// Sums parts of up to two digits. The first is multiplied by `weight`.
 fn seconds(parts: &[&str], weight: i64) -> i64 {
     let weights = [weight, 1];
     parts.iter().zip(weights).map(|(part, w)| part.parse::<i64>().unwrap_or(0) * w).sum()
 }
 
-fn float_sum<'t>(first: &str, rest: &[&str], fraction: &str) -> Result<Scalar<'t>, Refusal> {
-    let number = |text: &str| text.parse::<f64>().map_err(|_| Refusal::Number);
+fn float_sum<'t>(first: &str, rest: &[&str], fraction: &str) -> Result<Scalar<'t>, ScalarError> {
+    let number = |text: &str| text.parse::<f64>().map_err(|_| ScalarError::Number);
     let mut sum = number(first)? * 3600.0;
     for (at, part) in rest.iter().enumerate() {
         let weight = if at == 0 { 60.0 } else { 1.0 };
@@ -153,7 +156,7 @@ fn float_sum<'t>(first: &str, rest: &[&str], fraction: &str) -> Result<Scalar<'t
     Ok(Scalar::Float(sum))
 }
 
-/// What Ruby's `to_i` takes: digits with single underscores between them.
+/// Returns the prefix that Ruby's `to_i` reads: digits separated by single underscores.
 fn leading_digits(text: &str) -> String {
     let mut digits = String::new();
     let mut after_underscore = false;

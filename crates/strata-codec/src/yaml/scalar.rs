@@ -1,54 +1,51 @@
-//! What a scalar stands for.
+//! Scalar resolution.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Capsule, CapsuleData, Key, Value};
 
 use super::{Flavor, core, cty, goccy, psych};
-use crate::number::Beyond;
-use crate::place::{Fail, Place};
+use crate::number::NumberLimit;
+use crate::source::{ReadError, Source};
 
-/// What the text of a scalar stands for.
+/// A resolved scalar.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Scalar<'t> {
     Null,
     Bool(bool),
     Int(i64),
     Float(f64),
-    /// A number that 64 bits do not hold.
+    /// A number that does not fit in 64 bits.
     Big(Value),
     /// A Ruby symbol.
     Symbol(&'t str),
-    /// A date or time in another form than it has in the text.
+    /// A normalized date or time.
     Time(String),
     Text(&'t str),
 }
 
-/// Why a plain scalar cannot be taken.
+/// The reason a plain scalar is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Refusal {
-    /// A date or a time, which the flavor does not take.
+pub(super) enum ScalarError {
+    /// The flavor does not allow dates or times.
     Date,
-    /// Looks like a number to Ruby, which then fails to read it.
+    /// Ruby recognizes it as a number but fails to parse it.
     Number,
-    /// A number that is beyond what is read.
-    Beyond(Beyond),
-    /// An infinity or not-a-number.
+    NumberLimit(NumberLimit),
     NotFinite,
 }
 
 impl<'t> Scalar<'t> {
-    /// What a plain scalar stands for.
     #[inline]
-    pub(super) fn plain(text: &'t str, flavor: Flavor) -> Result<Self, Refusal> {
+    pub(super) fn plain(text: &'t str, flavor: Flavor) -> Result<Self, ScalarError> {
         match flavor {
             Flavor::Core => core::scalar(text),
             Flavor::Strict => match core::scalar(text)? {
-                Self::Float(n) if !n.is_finite() => Err(Refusal::NotFinite),
+                Self::Float(n) if !n.is_finite() => Err(ScalarError::NotFinite),
                 scalar => Ok(scalar),
             },
             Flavor::Psych => psych::scalar(text),
             Flavor::PsychObjects => match psych::scalar(text) {
-                Err(Refusal::Date) => Ok(Self::Text(text)),
+                Err(ScalarError::Date) => Ok(Self::Text(text)),
                 scalar => scalar,
             },
             Flavor::Goccy => Ok(goccy::scalar(text)),
@@ -56,7 +53,6 @@ impl<'t> Scalar<'t> {
         }
     }
 
-    /// The value.
     #[inline]
     pub(super) fn into_value(self) -> Value {
         match self {
@@ -74,7 +70,7 @@ impl<'t> Scalar<'t> {
         }
     }
 
-    /// The key: of a symbol its text, as Puppet takes it.
+    /// A symbol becomes a string key, as in Puppet.
     #[inline]
     pub(super) fn into_key(self, flavor: Flavor) -> Key {
         match self {
@@ -85,34 +81,31 @@ impl<'t> Scalar<'t> {
     }
 }
 
-impl Refusal {
-    /// The error at the scalar.
+impl ScalarError {
     #[cold]
-    pub(super) fn into_fail(
+    pub(super) fn into_error(
         self,
         text: &str,
         at: std::ops::Range<usize>,
-        place: Place<'_>,
-    ) -> Fail {
-        let quote = place.advise("put it in quotes", format_args!("\"{text}\""));
+        source: Source<'_>,
+    ) -> ReadError {
+        let quote = source.advise("put it in quotes", format_args!("\"{text}\""));
         match self {
-            Self::Date => {
-                Diagnostic::error("yaml-date", "an unquoted date makes the file unreadable")
-                    .at(place.span(at), "")
-                    .note("Puppet refuses a file with an unquoted date")
-                    .hint(quote)
-            }
+            Self::Date => Diagnostic::error("yaml-date", "unquoted dates are not allowed")
+                .at(source.span(at), "")
+                .note("Puppet rejects a file with an unquoted date")
+                .hint(quote),
             Self::Number => {
                 Diagnostic::error("yaml-number", "this looks like a number, but is not one")
-                    .at(place.span(at), "")
-                    .note("Ruby fails to read it, and Puppet refuses the whole file")
+                    .at(source.span(at), "")
+                    .note("Ruby fails to parse it, so Puppet rejects the whole file")
                     .hint(quote)
             }
             Self::NotFinite => Diagnostic::error("yaml-not-finite", "the number is not finite")
-                .at(place.span(at), "")
+                .at(source.span(at), "")
                 .hint("put it in quotes if it is a string"),
-            Self::Beyond(beyond) => Diagnostic::error("limit-digits", beyond.message())
-                .at(place.span(at), "")
+            Self::NumberLimit(limit) => Diagnostic::error("limit-digits", limit.message())
+                .at(source.span(at), "")
                 .hint("put it in quotes if it is not a number"),
         }
         .into()

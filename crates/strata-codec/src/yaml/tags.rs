@@ -3,38 +3,37 @@
 use strata_diagnostics::Diagnostic;
 use strata_value::{BigNumber, Capsule, CapsuleData, Kind, Value};
 
-use super::{Flavor, base64, cty, goccy, scalar::Scalar};
-use crate::place::{Fail, Place};
+use super::{Flavor, cty, goccy, scalar::Scalar};
+use crate::source::{ReadError, Source};
 
-/// The prefix of YAML's own tags, written `!!`.
+/// The prefix of the standard tags, written `!!`.
 pub(super) const YAML: &str = "tag:yaml.org,2002:";
 
-/// A tag with the place where it stands.
 #[derive(Clone, Debug)]
 pub(super) struct Tag {
-    /// The whole name: `tag:yaml.org,2002:str`, `!mine`, or `!` alone.
+    /// The full name: `tag:yaml.org,2002:str`, `!mine`, or just `!`.
     pub(super) name: String,
     pub(super) at: std::ops::Range<usize>,
 }
 
-/// What a tag makes of a collection.
+/// The effect of a tag on a collection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
-    /// What it is anyway.
+    /// No effect.
     Plain,
-    /// A list of maps of one entry that is a map in that order.
+    /// A list of single-entry maps becomes one map.
     OrderedMap,
-    /// A map whose entry `str` is meant.
+    /// A map becomes the value of its `str` entry.
     Text,
 }
 
 impl Tag {
-    /// The name among YAML's own tags, or of the short form that Psych takes for the same.
+    /// Like [`Tag::yaml_name`], but also accepts Psych's short forms.
     fn own(&self) -> &str {
         self.name.strip_prefix(YAML).or_else(|| self.name.strip_prefix('!')).unwrap_or(&self.name)
     }
 
-    /// The name among YAML's own tags.
+    /// Returns the name of a standard tag without its prefix.
     pub(super) fn yaml_name(&self) -> Option<&str> {
         self.name.strip_prefix(YAML)
     }
@@ -43,73 +42,72 @@ impl Tag {
         self.name.starts_with(YAML)
     }
 
-    /// Whether a scalar is text whatever it looks like, which also keeps `<<` from merging.
+    /// Whether the tag forces a string, which also keeps `<<` from merging.
     pub(super) fn is_str(&self) -> bool {
         self.yaml_name() == Some("str")
     }
 
-    /// Whether the core schema has it.
     fn is_core(&self) -> bool {
         let core = ["str", "int", "float", "bool", "null", "seq", "map"];
         self.name == "!" || self.yaml_name().is_some_and(|name| core.contains(&name))
     }
 
-    /// What the tag makes of a collection where only one tag of the core schema fits.
-    fn plain_collection(&self, name: &str, place: Place<'_>) -> Result<Shape, Fail> {
+    /// Accepts a collection's tag only if it fits the core tag `name`.
+    fn plain_collection(&self, name: &str, source: Source<'_>) -> Result<Shape, ReadError> {
         if !self.is_core() {
-            Err(self.unknown(place))
+            Err(self.unknown(source))
         } else if self.name == "!" || self.yaml_name() == Some(name) {
             Ok(Shape::Plain)
         } else {
-            Err(self.mismatch(place))
+            Err(self.mismatch(source))
         }
     }
 
-    /// What messages call it.
-    fn shown(&self, place: Place<'_>) -> String {
-        // In a private file it may be the beginning of a secret without quotes.
-        if place.file().is_private() { "a tag".into() } else { format!("the tag `{}`", self.name) }
+    /// Describes the tag for messages.
+    fn shown(&self, source: Source<'_>) -> String {
+        // In a private file, the tag may be the start of an unquoted secret.
+        if source.file().is_private() { "a tag".into() } else { format!("the tag `{}`", self.name) }
     }
 
     #[cold]
-    fn unknown(&self, place: Place<'_>) -> Fail {
-        let message = format!("{} is not in the core schema of YAML", self.shown(place));
+    fn unknown(&self, source: Source<'_>) -> ReadError {
+        let message = format!("{} is not in the YAML core schema", self.shown(source));
         Diagnostic::error("yaml-tag", message)
-            .at(place.span(self.at.clone()), "")
+            .at(source.span(self.at.clone()), "")
             .note("the core schema has `!!str`, `!!int`, `!!float`, `!!bool`, `!!null`, `!!seq` and `!!map`")
             .hint("remove the tag, or put the value in quotes if it is a string")
             .into()
     }
 
     #[cold]
-    fn refused(&self, place: Place<'_>) -> Fail {
-        Diagnostic::error("yaml-tag", format!("{} is not allowed in data", self.shown(place)))
-            .at(place.span(self.at.clone()), "")
-            .note("it creates an object of a Ruby class, which data cannot hold")
+    fn rejected(&self, source: Source<'_>) -> ReadError {
+        Diagnostic::error("yaml-tag", format!("{} is not allowed in data", self.shown(source)))
+            .at(source.span(self.at.clone()), "")
+            .note("it creates a Ruby object, which data files cannot contain")
             .hint("remove the tag, or put the value in quotes if it is a string")
             .into()
     }
 
     #[cold]
-    fn mismatch(&self, place: Place<'_>) -> Fail {
-        Diagnostic::error("yaml-tag", format!("{} does not fit its value", self.shown(place)))
-            .at(place.span(self.at.clone()), "")
+    fn mismatch(&self, source: Source<'_>) -> ReadError {
+        Diagnostic::error("yaml-tag", format!("{} does not match its value", self.shown(source)))
+            .at(source.span(self.at.clone()), "")
             .hint("remove the tag, or correct the value")
             .into()
     }
 }
 
-/// The value of a tagged scalar; `is_plain` is false in quotes and blocks.
+/// Resolves a tagged scalar. `is_plain` is false for quoted and block scalars.
 pub(super) fn scalar(
     tag: &Tag,
     text: &str,
     is_plain: bool,
     at: std::ops::Range<usize>,
     flavor: Flavor,
-    place: Place<'_>,
-) -> Result<Value, Fail> {
+    source: Source<'_>,
+) -> Result<Value, ReadError> {
     let resolved = |flavor| {
-        Scalar::plain(text, flavor).map_err(|refusal| refusal.into_fail(text, at.clone(), place))
+        Scalar::plain(text, flavor).map_err(|error| error.into_error(text, at.clone(), source))
     };
     match flavor {
         Flavor::Psych | Flavor::PsychObjects => match psych_scalar(tag) {
@@ -117,32 +115,38 @@ pub(super) fn scalar(
             Some(Meaning::Symbol) => Ok(Scalar::Symbol(text).into_value()),
             Some(Meaning::Bytes) => Ok(bytes(text)),
             Some(Meaning::Float) => {
-                ruby_float(resolved(flavor)?).map(Value::float).ok_or_else(|| tag.mismatch(place))
+                ruby_float(resolved(flavor)?).map(Value::float).ok_or_else(|| tag.mismatch(source))
             }
-            Some(Meaning::Refused) => Err(tag.refused(place)),
+            Some(Meaning::Refused) => Err(tag.rejected(source)),
             None => Ok(resolved(flavor)?.into_value()),
         },
-        Flavor::Goccy => goccy::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(place)),
+        Flavor::Goccy => goccy::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(source)),
         Flavor::Cty if cty::has(tag) => {
-            cty::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(place))
+            cty::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(source))
         }
-        Flavor::Cty => Err(tag.unknown(place)),
-        Flavor::Strict if !tag.is_core() => Err(tag.unknown(place)),
+        Flavor::Cty => Err(tag.unknown(source)),
+        Flavor::Strict if !tag.is_core() => Err(tag.unknown(source)),
         Flavor::Core | Flavor::Strict if tag.is_own() => {
             let value = || resolved(flavor).map(Scalar::into_value);
+            let require = |fits: fn(Kind<'_>) -> bool| {
+                let value = value()?;
+                if fits(value.kind()) { Ok(value) } else { Err(tag.mismatch(source)) }
+            };
             match tag.own() {
                 "binary" => Ok(bytes(text)),
-                "int" => value()?.only("integer", tag, place),
+                "int" => {
+                    require(|kind| matches!(kind, Kind::Int(_) | Kind::Big(BigNumber::Integer(_))))
+                }
                 "float" if matches!(resolved(flavor)?, Scalar::Float(_) | Scalar::Big(_)) => {
                     value()
                 }
                 "float" => match ruby_float(resolved(flavor)?) {
                     Some(number) => Ok(Value::float(number)),
-                    None => Err(tag.mismatch(place)),
+                    None => Err(tag.mismatch(source)),
                 },
-                "bool" => value()?.only("boolean", tag, place),
-                "null" => value()?.only("null", tag, place),
-                "seq" | "map" if flavor == Flavor::Strict => Err(tag.mismatch(place)),
+                "bool" => require(|kind| matches!(kind, Kind::Bool(_))),
+                "null" => require(|kind| matches!(kind, Kind::Null)),
+                "seq" | "map" if flavor == Flavor::Strict => Err(tag.mismatch(source)),
                 _ => Ok(Value::string(text)),
             }
         }
@@ -151,7 +155,7 @@ pub(super) fn scalar(
     }
 }
 
-/// What Psych makes of a tagged scalar; none: what it is without a tag and quotes.
+/// Psych's interpretation of a tagged scalar.
 enum Meaning {
     Text,
     Symbol,
@@ -189,10 +193,9 @@ fn psych_scalar(tag: &Tag) -> Option<Meaning> {
     }
 }
 
-/// What a tag makes of a list.
-pub(super) fn sequence(tag: &Tag, flavor: Flavor, place: Place<'_>) -> Result<Shape, Fail> {
+pub(super) fn sequence(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<Shape, ReadError> {
     if matches!(flavor, Flavor::Strict | Flavor::Cty) {
-        return tag.plain_collection("seq", place);
+        return tag.plain_collection("seq", source);
     }
     let local = tag.name.strip_prefix('!').unwrap_or_default();
     let is_omap =
@@ -201,15 +204,14 @@ pub(super) fn sequence(tag: &Tag, flavor: Flavor, place: Place<'_>) -> Result<Sh
         return Ok(Shape::OrderedMap);
     }
     if flavor.is_psych() && (local.starts_with("seq:") || local.starts_with("ruby/array:")) {
-        return Err(tag.refused(place));
+        return Err(tag.rejected(source));
     }
     Ok(Shape::Plain)
 }
 
-/// What a tag makes of a map.
-pub(super) fn mapping(tag: &Tag, flavor: Flavor, place: Place<'_>) -> Result<Shape, Fail> {
+pub(super) fn mapping(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<Shape, ReadError> {
     if matches!(flavor, Flavor::Strict | Flavor::Cty) {
-        return tag.plain_collection("map", place);
+        return tag.plain_collection("map", source);
     }
     if !flavor.is_psych() {
         return Ok(Shape::Plain);
@@ -218,7 +220,7 @@ pub(super) fn mapping(tag: &Tag, flavor: Flavor, place: Place<'_>) -> Result<Sha
     let is_own_or_short = tag.is_own() || !local.is_empty();
     let is_class = |prefix: &str| local.starts_with(prefix);
     match tag.own() {
-        "set" | "omap" if is_own_or_short => Err(tag.refused(place)),
+        "set" | "omap" if is_own_or_short => Err(tag.rejected(source)),
         "str" if is_own_or_short => Ok(Shape::Text),
         _ if local == "ruby/object:Hash" => Ok(Shape::Plain),
         _ if local == "ruby/range"
@@ -237,16 +239,16 @@ pub(super) fn mapping(tag: &Tag, flavor: Flavor, place: Place<'_>) -> Result<Sha
             .into_iter()
             .any(is_class) =>
         {
-            Err(tag.refused(place))
+            Err(tag.rejected(source))
         }
         _ if local == "ruby/string" => Ok(Shape::Text),
         _ => Ok(Shape::Plain),
     }
 }
 
-/// Base64: text if all of it is ASCII, else bytes, as in Puppet.
+/// Decodes Base64 to a string if the result is ASCII, and otherwise to bytes, as Puppet does.
 fn bytes(text: &str) -> Value {
-    let bytes = base64::decode(text);
+    let bytes = decode_base64(text);
     match String::from_utf8(bytes) {
         Ok(text) if text.is_ascii() => Value::string(text),
         Ok(text) => raw(text.into_bytes()),
@@ -254,16 +256,15 @@ fn bytes(text: &str) -> Value {
     }
 }
 
-/// Base64 to bytes.
 pub(super) fn binary(text: &str) -> Value {
-    raw(base64::decode(text))
+    raw(decode_base64(text))
 }
 
 fn raw(bytes: Vec<u8>) -> Value {
     Value::capsule(Capsule { type_name: "bytes", data: CapsuleData::Bytes(bytes.into()) })
 }
 
-/// What Ruby's `Float()` makes of a scalar.
+/// Converts like Ruby's `Float()`.
 #[expect(clippy::cast_precision_loss, reason = "Ruby rounds here too")]
 fn ruby_float(scalar: Scalar<'_>) -> Option<f64> {
     match scalar {
@@ -283,13 +284,47 @@ fn ruby_float(scalar: Scalar<'_>) -> Option<f64> {
     }
 }
 
-trait Only: Sized {
-    fn only(self, kind: &'static str, tag: &Tag, place: Place<'_>) -> Result<Self, Fail>;
+/// Decodes like Ruby's `unpack("m")`, which skips invalid characters and stops at padding.
+fn decode_base64(text: &str) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(text.len() / 4 * 3 + 3);
+    let mut bits = 0u32;
+    let mut count = 0;
+    for byte in text.bytes() {
+        let digit = match byte {
+            b'A'..=b'Z' => byte - b'A',
+            b'a'..=b'z' => byte - b'a' + 26,
+            b'0'..=b'9' => byte - b'0' + 52,
+            b'+' => 62,
+            b'/' => 63,
+            b'=' if count >= 2 => break,
+            _ => continue,
+        };
+        bits = bits << 6 | u32::from(digit);
+        count += 1;
+        if count == 4 {
+            bytes.extend_from_slice(&bits.to_be_bytes()[1..]);
+            (bits, count) = (0, 0);
+        }
+    }
+    match count {
+        2 => bytes.push((bits >> 4) as u8),
+        3 => bytes.extend_from_slice(&((bits >> 2) as u16).to_be_bytes()),
+        _ => {}
+    }
+    bytes
 }
 
-impl Only for Value {
-    /// The value if it is of this kind.
-    fn only(self, kind: &'static str, tag: &Tag, place: Place<'_>) -> Result<Self, Fail> {
-        if self.kind_name() == kind { Ok(self) } else { Err(tag.mismatch(place)) }
+#[cfg(test)]
+mod tests {
+    use super::decode_base64;
+
+    #[test]
+    fn base64_skips_noise_and_stops_at_padding() {
+        assert_eq!(decode_base64("aGVsbG8="), b"hello");
+        assert_eq!(decode_base64("aGVs\nbG8=\n"), b"hello");
+        assert_eq!(decode_base64("/wD+"), [0xFF, 0, 0xFE]);
+        assert_eq!(decode_base64("aGk"), b"hi");
+        assert_eq!(decode_base64("a"), b"");
+        assert_eq!(decode_base64(""), b"");
     }
 }

@@ -1,13 +1,13 @@
-//! YAML that both YAML 1.1 and 1.2 read as the same value.
+//! Writes YAML that means the same in versions 1.1 and 1.2.
 
 use strata_value::{CapsuleData, KeyName, Kind, Map, Seq, Value, json};
 
-/// Readers look no further for the colon of a key without `?` (YAML 1.2.2, section 7.4.2).
+/// Longer keys need an explicit `?` (YAML 1.2.2, section 7.4.2).
 const LONGEST_KEY: usize = 1024;
 
-/// A value as a document, begun by `---`, which both YAML 1.1 and 1.2 read as the same value.
+/// Returns a document, starting with `---`, that YAML 1.1 and 1.2 read as the same value.
 ///
-/// Maps keep their order. What is marked or not known is null: see to it before.
+/// Maps keep their order. Marked and unknown values are written as null, so handle them first.
 pub fn write(value: &Value) -> String {
     let mut out = String::from("---");
     node(value, 0, true, &mut out);
@@ -15,8 +15,8 @@ pub fn write(value: &Value) -> String {
     out
 }
 
-/// A value behind what introduces it (`---`, `key:` or `-`). In a list a collection begins on the
-/// line of its dash.
+/// Writes a value after `---`, `key:` or `-`. Inside a list, a collection starts on the same line
+/// as its dash.
 fn node(value: &Value, indent: usize, own_line: bool, out: &mut String) {
     match value.kind() {
         Kind::Map(map) | Kind::Object(map) if !map.is_empty() => {
@@ -59,7 +59,7 @@ fn sequence(list: &Seq, indent: usize, own_line: bool, out: &mut String) {
     }
 }
 
-/// The beginning of an entry: a new line, or the line of the dash before it.
+/// Starts an entry, either on a new line or after the preceding dash.
 fn start(at: usize, indent: usize, own_line: bool, out: &mut String) {
     if at == 0 && !own_line {
         out.push(' ');
@@ -74,7 +74,7 @@ fn scalar(value: &Value, indent: usize, out: &mut String) {
         Kind::String(text) => string(text, indent, out),
         Kind::Float(n) if n.is_nan() => out.push_str(".nan"),
         Kind::Float(n) if n.is_infinite() => out.push_str(if n > 0.0 { ".inf" } else { "-.inf" }),
-        // YAML 1.1 wants a point and a sign in the exponent.
+        // YAML 1.1 requires a decimal point and a signed exponent.
         Kind::Float(n) => out.push_str(&float(n)),
         Kind::Capsule(capsule) => match &capsule.data {
             CapsuleData::Text(text) => string(text, indent, out),
@@ -87,7 +87,7 @@ fn scalar(value: &Value, indent: usize, out: &mut String) {
     }
 }
 
-/// JSON, which is YAML too, with escapes for what YAML 1.1 would read in another way.
+/// Returns JSON, which is valid YAML, escaping characters that YAML 1.1 would misread.
 fn as_json(value: &Value) -> String {
     json::write(value, &json::Options::default())
         .map_or_else(|_| "null".to_owned(), |text| json::printable(&text).into_owned())
@@ -101,7 +101,7 @@ fn float(n: f64) -> String {
     format!("{mantissa}{point}e{sign}{exponent}")
 }
 
-/// A string: several lines as a literal block, if that keeps every character.
+/// Uses a literal block for a multi-line string if that preserves every character.
 fn string(text: &str, indent: usize, out: &mut String) {
     let printable = |c: char| c == '\n' || json::is_printable(c);
     let fits_block = text.contains('\n')
@@ -136,8 +136,8 @@ fn text_on_one_line(text: &str, out: &mut String) {
     }
 }
 
-/// Whether a plain scalar of this text is read back as this text by every YAML: a word that begins
-/// with a letter, of harmless characters, and none of the words that mean something else.
+/// Whether every YAML parser reads the string back unquoted. It must start with a letter, contain
+/// only safe characters and not be a keyword.
 fn is_plain(text: &str) -> bool {
     const WORDS: [&str; 10] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null", "none"];
     let harmless = |c: char| {
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn text_that_looks_like_something_else_is_quoted() {
+    fn ambiguous_strings_are_quoted() {
         check(
             r#"["yes","12:30","0644","~","a: b","x","- a",""]"#,
             "---\n- \"yes\"\n- \"12:30\"\n- \"0644\"\n- \"~\"\n- \"a: b\"\n- x\n- \"- a\"\n- \"\"\n",

@@ -1,4 +1,4 @@
-//! Comments are found from the keys and values beside them.
+//! Comments are attached to the keys and values next to them.
 
 use strata_codec::yaml::{self, Profile};
 use strata_codec::{Document, Limits, hocon, json};
@@ -52,7 +52,7 @@ f: [1] # on f
 ";
 
 #[test]
-fn above_and_behind_keys_and_elements() {
+fn leading_and_trailing_comments() {
     for document in yaml_both(TEXT) {
         let key = |path: &[&str]| entry(&document, path).key_origin;
         assert_eq!(leading(&document, key(&["a"])), ["# one", "# two"]);
@@ -80,7 +80,7 @@ fn text_without_comments_has_none() {
 }
 
 #[test]
-fn json_and_hocon_have_them_too() {
+fn json_and_hocon_comments() {
     let sources = SourceMap::default();
     let file = sources.add("test.json", "{\n // for a\n \"a\": 1 /* on a */\n}".into());
     let document = json::read(&file, json::Mode::Lenient, &Limits::default()).expect("JSON");

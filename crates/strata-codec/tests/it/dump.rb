@@ -1,5 +1,5 @@
-# Reads a JSON list of texts of the format that the argument names; prints one line for each: its
-# value as Puppet gets it, or `error`.
+# Reads a JSON list of inputs in the format given as the argument. Prints one line per input: the
+# value that Puppet would get, or `error`.
 require 'json'
 FORMAT = ARGV[0]
 require FORMAT

@@ -1,7 +1,7 @@
 //! Errors say what is wrong, where, and what to do.
 
 use strata_codec::yaml::{self, Profile};
-use strata_codec::{Document, Limits, hocon, json};
+use strata_codec::{Document, Limits, PAGES, hocon, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 
 /// `line:column code: message; hint` of the first error.
@@ -16,30 +16,28 @@ fn shown(
 }
 
 fn show(error: &Diagnostic, sources: &SourceMap) -> String {
-    let place = error.primary.as_ref().and_then(|l| sources.describe(l.span)).unwrap_or_default();
+    let location =
+        error.primary.as_ref().and_then(|l| sources.describe(l.span)).unwrap_or_default();
     let hint = error.hint.as_deref().unwrap_or_default();
-    format!("{place} {}: {}; {hint}", error.code, error.message)
+    format!("{location} {}: {}; {hint}", error.code, error.message)
 }
 
 fn psych(text: &str) -> String {
     shown(|file| yaml::read(file, Profile::Psych, &Limits::default()), text)
 }
 
-/// What is valid YAML and refused all the same; `mistakes.txt` has errors of syntax.
+/// Valid YAML that is still rejected. Syntax errors are in `syntax_errors.txt`.
 #[test]
 fn yaml_errors() {
     for (text, expected) in [
-        (
-            "a: 2001-12-14\n",
-            "f:1:4 yaml-date: an unquoted date makes the file unreadable; put it in quotes",
-        ),
+        ("a: 2001-12-14\n", "f:1:4 yaml-date: unquoted dates are not allowed; put it in quotes"),
         (
             "a: *nope\n",
-            "f:1:4 yaml-alias: the alias refers to no anchor above it; if it is a string, put it in quotes; otherwise define the anchor above it",
+            "f:1:4 yaml-alias: the alias refers to an undefined anchor; if it is a string, put it in quotes; otherwise define the anchor above it",
         ),
         (
             "a: &x {b: *x}\n",
-            "f:1:11 yaml-alias: the alias is part of the value that it repeats; a value cannot contain itself: write the value out",
+            "f:1:11 yaml-alias: the alias is inside the value it refers to; replace the alias with a value: a value cannot contain itself",
         ),
         (
             "a: !ruby/object:Foo {}\n",
@@ -58,12 +56,12 @@ fn yaml_errors() {
             "f:1:4 yaml-number: this looks like a number, but is not one; put it in quotes",
         ),
     ] {
-        assert_eq!(psych(text), expected, "of {text:?}");
+        assert_eq!(psych(text), expected, "input: {text:?}");
     }
 }
 
 #[test]
-fn yaml_keys_given_twice_are_warnings_with_both_places() {
+fn duplicate_yaml_keys_report_both_locations() {
     for profile in [Profile::Core, Profile::Psych] {
         let sources = SourceMap::default();
         let file = sources.add("f", "k: 1\nh: {a: 1, a: 2}\nk: 3\n".into());
@@ -72,8 +70,8 @@ fn yaml_keys_given_twice_are_warnings_with_both_places() {
         assert_eq!(
             shown,
             [
-                "f:2:11 yaml-duplicate-key: the key `a` is given twice; remove one of them",
-                "f:3:1 yaml-duplicate-key: the key `k` is given twice; remove one of them",
+                "f:2:11 yaml-duplicate-key: duplicate key `a`; remove one of them",
+                "f:3:1 yaml-duplicate-key: duplicate key `k`; remove one of them",
             ]
         );
         let first: Vec<_> = document
@@ -86,7 +84,8 @@ fn yaml_keys_given_twice_are_warnings_with_both_places() {
     }
 }
 
-/// Text after the first value belongs to no document: Psych drops it, and nobody else reads the file.
+/// Content after the first value belongs to no document. Psych drops it; the other flavors reject
+/// the file.
 #[test]
 fn text_after_the_data_is_not_lost() {
     for text in [
@@ -99,25 +98,25 @@ fn text_after_the_data_is_not_lost() {
     ] {
         let sources = SourceMap::default();
         let file = sources.add("f", text.into());
-        let place = |found: &Diagnostics| {
+        let location = |found: &Diagnostics| {
             let label = found.iter().next().and_then(|first| first.primary.clone());
             label.and_then(|label| sources.describe(label.span))
         };
         let document = yaml::read(&file, Profile::Psych, &Limits::default());
         let Ok(Document { warnings, .. }) = document else {
-            // libyaml looks for the end of a scalar in quotes.
+            // libyaml scans to the end of a quoted scalar.
             assert!(text.starts_with('\''), "{text}");
             continue;
         };
         for profile in [Profile::Core, Profile::Strict, Profile::Goccy] {
             let errors = yaml::read(&file, profile, &Limits::default()).expect_err(text);
-            assert_eq!(place(&errors), place(&warnings), "{text}");
+            assert_eq!(location(&errors), location(&warnings), "{text}");
         }
     }
 }
 
 #[test]
-fn merged_keys_are_no_duplicates() {
+fn merged_keys_are_not_duplicates() {
     for profile in [Profile::Core, Profile::Psych] {
         let file = SourceMap::default()
             .add("f", "a: &a {x: 1}\nb: {<<: *a, x: 2}\nc: {x: 2, <<: *a}\n".into());
@@ -158,16 +157,16 @@ fn json_errors() {
     );
     assert_eq!(
         json("{\"a\": yes}"),
-        "f:1:7 json-syntax: expected a value, found `y`; text takes double quotes; the words are true, false and null"
+        "f:1:7 json-syntax: expected a value, found `y`; put strings in double quotes; the only keywords are `true`, `false` and `null`"
     );
+    assert_eq!(json("{\"a\": 1,}"), "f:1:8 json-syntax: trailing comma; remove it");
     assert_eq!(
-        json("{\"a\": 1,}"),
-        "f:1:8 json-syntax: a comma behind the last element; remove it"
+        json(""),
+        "f:1:1 json-syntax: expected a value, found the end of the input; write `{}` for an empty map"
     );
-    assert_eq!(json(""), "f:1:1 json-syntax: the file holds no value; write `{}` for an empty map");
     assert_eq!(
         json("[\"a\nb\"]"),
-        "f:1:4 json-syntax: a line end or control character in a string; write it as an escape: `\\n`, `\\t`, `\\u0001`; or close the string"
+        "f:1:4 json-syntax: line break or control character in a string; close the string, or use an escape such as `\\n`, `\\t` or `\\u0001`"
     );
 }
 
@@ -176,7 +175,7 @@ fn hocon_errors() {
     let hocon = |text: &str| shown(|file| hocon::read(file, &Limits::default()), text);
     assert_eq!(
         hocon("a = ${b.c}\n"),
-        "f:1:5 hocon-substitution: `${b.c}` refers to nothing; define `b.c` in this file, or write `${?b.c}` if it may be missing"
+        "f:1:5 hocon-substitution: `${b.c}` is undefined; define `b.c` in this file, or write `${?b.c}` if it may be missing"
     );
     assert_eq!(
         hocon("a = ${b}\nb = ${a}\n"),
@@ -184,14 +183,40 @@ fn hocon_errors() {
     );
     assert_eq!(
         hocon("a::b = 1\n"),
-        "f:1:3 hocon-syntax: expected a value, found `:`; write a value; text with signs in it needs double quotes"
+        "f:1:3 hocon-syntax: expected a value, found `:`; add a value; put strings with special characters in double quotes"
     );
     assert_eq!(
         hocon("a = [1\n"),
-        "f:1:5 hocon-syntax: the list is never closed; add `]` where the list ends; it was opened in line 1"
+        "f:1:5 hocon-syntax: the list is never closed; add `]` where the list ends; it was opened on line 1"
     );
     assert_eq!(
         hocon("[1]\n"),
-        "f:1:1 hocon-syntax: expected a key, found `[`; the file has to be a map; give the list a key"
+        "f:1:1 hocon-syntax: expected a key, found `[`; the top level must be a map: put the list under a key"
     );
+}
+
+fn example_codes(notation: &str, profile: yaml::Profile, text: &str) -> Vec<&'static str> {
+    let sources = SourceMap::default();
+    let file = sources.add("example", text.into());
+    let limits = Limits::default();
+    let found = match notation {
+        "json" => json::read(&file, json::Mode::Strict, &limits),
+        "hocon" => hocon::read(&file, &limits),
+        _ => yaml::read(&file, profile, &limits),
+    };
+    let found: Diagnostics = found.map_or_else(|errors| errors, |document| document.warnings);
+    found.iter().map(|diagnostic| diagnostic.code).collect()
+}
+
+#[test]
+fn documented_examples_produce_their_codes() {
+    for page in PAGES.iter().filter(|page| !page.wrong.is_empty()) {
+        let notation = page.code.split('-').next().unwrap_or_default();
+        let profile = match page.code {
+            "yaml-key" | "yaml-not-finite" | "yaml-documents" => yaml::Profile::Strict,
+            _ => yaml::Profile::Psych,
+        };
+        assert!(example_codes(notation, profile, page.wrong).contains(&page.code), "{}", page.code);
+        assert_eq!(example_codes(notation, profile, page.right), [""; 0], "{}", page.code);
+    }
 }

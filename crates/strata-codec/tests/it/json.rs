@@ -1,4 +1,4 @@
-//! JSON, against Ruby's where that is strict enough, and on its own.
+//! Tests for the JSON reader, compared with Ruby where Ruby is strict enough.
 
 use strata_codec::json::{self, Mode};
 use strata_codec::{Document, Limits};
@@ -105,9 +105,8 @@ fn texts() {
     assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
 }
 
-/// What makes the lenient mode lenient.
 #[test]
-fn comments_and_last_commas_are_lenient() {
+fn lenient_mode_accepts_comments_and_trailing_commas() {
     for text in ["[1,]", "{\"a\":1,}", "[1] // x", "// x\n1", "[/* x */]", "[\"\\x\"]"] {
         assert!(read(text, Mode::Lenient).is_ok(), "{text}");
         let errors = read(text, Mode::Strict).expect_err(text);
@@ -131,7 +130,7 @@ fn origins_are_the_first_bytes() {
 }
 
 #[test]
-fn a_key_given_twice_is_a_warning_with_both_places() {
+fn duplicate_keys_report_both_locations() {
     let document = read("{\"k\": 1,\n \"j\": 2,\n \"k\": 3}", Mode::Strict).expect("JSON");
     let warning = document.warnings.iter().next().expect("a warning");
     assert_eq!(warning.code, "json-duplicate-key");

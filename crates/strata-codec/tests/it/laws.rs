@@ -1,4 +1,4 @@
-//! What holds for any text: no panic, within the budget, time linear in the size.
+//! Properties for any input: no panic, limits are respected, and time is linear.
 
 use std::time::{Duration, Instant};
 
@@ -37,7 +37,7 @@ fn size(value: &Value) -> (usize, u64) {
     (depth + 1, nodes + 1)
 }
 
-/// Every reader gives a value within the limits, or errors that have a place in the file.
+/// Every reader must return a value within the limits, or errors located in the file.
 fn check(text: &str, limits: &Limits) -> Result<(), TestCaseError> {
     let sources = SourceMap::default();
     let file = sources.add("any", text.into());
@@ -95,13 +95,13 @@ proptest! {
     }
 
     #[test]
-    fn texts_of_signs(text in "[-a1 \\n\\t\\r:#,&*!|>'\"%@`?\\[\\]{}<$=+./\\\\~é\u{85}\u{2028}\u{FEFF}]{0,50}") {
+    fn random_punctuation(text in "[-a1 \\n\\t\\r:#,&*!|>'\"%@`?\\[\\]{}<$=+./\\\\~é\u{85}\u{2028}\u{FEFF}]{0,50}") {
         check(&text, &Limits::default())?;
         check(&text, &SMALL)?;
     }
 
     #[test]
-    fn lines_of_signs(lines in proptest::collection::vec("( {0,4}|- |\\? )(a|b|1|'c'|\"d\"|\\[a, b\\]|\\{a: b\\}|\\$\\{a\\}|&a|\\*a|!!str|<<)?(:|: |=| = |: a|: \\|| \\+= 1|,)?( #c)?", 0..8)) {
+    fn random_indicator_lines(lines in proptest::collection::vec("( {0,4}|- |\\? )(a|b|1|'c'|\"d\"|\\[a, b\\]|\\{a: b\\}|\\$\\{a\\}|&a|\\*a|!!str|<<)?(:|: |=| = |: a|: \\|| \\+= 1|,)?( #c)?", 0..8)) {
         let text = lines.join("\n");
         check(&text, &Limits::default())?;
         check(&text, &SMALL)?;
@@ -119,17 +119,17 @@ proptest! {
     }
 }
 
-/// A megabyte, or less where nothing is optimised.
+/// A megabyte, or less in debug builds.
 const SIZE: usize = if cfg!(debug_assertions) { 100_000 } else { 1_000_000 };
 
 /// Far above what a linear reader needs, far below what a quadratic one needs.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIME_LIMIT: Duration = Duration::from_secs(10);
 
 fn repeated(unit: &str) -> String {
     unit.repeat(SIZE / unit.len())
 }
 
-/// What a large text is made of.
+/// Fragments that are repeated to build large inputs.
 const UNITS: &[&str] = &[
     "[",
     "{",
@@ -200,7 +200,7 @@ const UNITS: &[&str] = &[
     "[a]: b\n",
 ];
 
-/// Texts made to cost much: each key twice, aliases of aliases, substitutions of substitutions.
+/// Returns expensive inputs: duplicate keys, nested aliases and nested substitutions.
 fn hostile() -> Vec<String> {
     let lines = |count: usize, line: fn(usize) -> String| (0..count).map(line).collect::<String>();
     let keys = lines(SIZE / 10, |n| format!("k{n}: 1\n"));
@@ -228,7 +228,7 @@ fn a_megabyte_of_anything_takes_linear_time() {
             let result = read(&file, &Limits::default());
             let time = start.elapsed();
             drop(result);
-            assert!(time < PATIENCE, "{name} takes {time:?} for {:?}", text.get(..40));
+            assert!(time < TIME_LIMIT, "{name} takes {time:?} for {:?}", text.get(..40));
         }
     }
 }

@@ -1,8 +1,8 @@
-//! The tests of the codec.
+//! Integration tests for the codec.
 #![expect(
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "tests start Ruby, take times and read the environment"
+    reason = "tests start Ruby, measure time and read the environment"
 )]
 
 mod comments;
@@ -10,13 +10,13 @@ mod errors;
 mod hocon;
 mod json;
 mod laws;
-mod mistakes;
 mod plain;
 mod plain_law;
 mod psych;
 mod ruby;
 mod strict;
 mod support;
+mod syntax_errors;
 mod vectors;
 mod words_law;
 mod write;

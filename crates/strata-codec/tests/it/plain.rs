@@ -1,4 +1,4 @@
-//! The reader of the everyday subset gives exactly what the events give.
+//! The fast path must agree exactly with the event parser.
 
 use std::fmt::Write as _;
 
@@ -19,7 +19,7 @@ fn both(text: &str) -> Result<bool, TestCaseError> {
 }
 
 #[test]
-fn the_documents_of_the_table() {
+fn table_documents() {
     for text in table(include_str!("documents.txt")) {
         both(&text).unwrap_or_else(|error| panic!("{error}"));
     }
@@ -43,13 +43,13 @@ fn scalars_everywhere() {
 }
 
 #[test]
-fn texts_that_the_fuzzer_found() {
+fn fuzzer_regressions() {
     for text in ["data:\n... @validate nope\n  v: x\n", "a: 1\n... # c\n", "a: 1\n...  \nb: 2\n"] {
         both(text).unwrap_or_else(|error| panic!("{error}"));
     }
 }
 
-/// Words that stand for keys and scalars.
+/// Generates keys and scalars.
 fn word() -> impl Strategy<Value = String> {
     prop_oneof![
         4 => "[a-z]{1,8}",
@@ -67,7 +67,7 @@ fn word() -> impl Strategy<Value = String> {
     ]
 }
 
-/// A value: text of one line, or the lines of a collection.
+/// A generated value: a single line or a block collection.
 #[derive(Clone, Debug)]
 pub(crate) enum Tree {
     Scalar(String),
@@ -173,7 +173,7 @@ proptest! {
     }
 
     #[test]
-    fn documents_with_a_change(tree in tree(), at in any::<prop::sample::Index>(), insert in "[ \n:#\\-'\"\\[\\]{},&*!|>ab\t]{0,2}", cut in 0usize..3) {
+    fn mutated_documents(tree in tree(), at in any::<prop::sample::Index>(), insert in "[ \n:#\\-'\"\\[\\]{},&*!|>ab\t]{0,2}", cut in 0usize..3) {
         let mut text = String::new();
         write(&mut text, &tree, 0);
         let mut start = at.index(text.len() + 1);
@@ -192,13 +192,10 @@ proptest! {
 #[test]
 fn ordinary_data_is_in_the_subset() {
     let text = "---\n# c\na::b:\n  - 'x y'\n  - \"z\\n\"\n  - k: 1\n    l: [1, {m: n}]\nc: |\n  text\n\n  more\nd: >-\n  text\n  more\ne:\n- 1\n-   - 2\nf: # c\n  g: h # d\n";
-    assert!(
-        both(text).unwrap_or_else(|error| panic!("{error}")),
-        "read by the reader of the subset"
-    );
+    assert!(both(text).unwrap_or_else(|error| panic!("{error}")), "handled by the fast path");
 }
 
-/// The laws above say nothing of texts outside of the subset, so enough have to be in it.
+/// The properties above pass trivially outside the subset, so enough inputs must be inside it.
 #[test]
 fn enough_of_the_generated_documents_are_in_the_subset() {
     use proptest::strategy::ValueTree as _;

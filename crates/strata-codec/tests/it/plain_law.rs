@@ -1,4 +1,4 @@
-//! The law of the two readers of YAML, which the fuzzer tries too.
+//! The property that both YAML readers agree. Shared with the fuzzer.
 
 use strata_codec::yaml::{self, Flavor};
 use strata_codec::{Document, Limits};
@@ -6,8 +6,8 @@ use strata_diagnostics::SourceMap;
 
 use super::support::dump_with_origins;
 
-/// All that a document tells.
-fn all_of(document: &Document) -> String {
+/// Dumps everything observable about a document.
+fn dump_document(document: &Document) -> String {
     format!(
         "{}\n{} documents\n{:#?}\n{:?}",
         dump_with_origins(&document.value),
@@ -17,8 +17,8 @@ fn all_of(document: &Document) -> String {
     )
 }
 
-/// The reader of the everyday subset gives exactly what the events give, or declines. Tells whether
-/// the text is in the subset; what differs is the error.
+/// Checks that the fast path agrees with the event parser or declines. Returns whether it applied,
+/// or the difference as an error.
 pub(crate) fn plain_is_general(text: &str, flavor: Flavor) -> Result<bool, String> {
     let file = SourceMap::default().add("test.yaml", text.into());
     let Some(plain) = yaml::read_plain(&file, flavor, &Limits::default()) else {
@@ -26,7 +26,7 @@ pub(crate) fn plain_is_general(text: &str, flavor: Flavor) -> Result<bool, Strin
     };
     match yaml::read_general(&file, flavor, &Limits::default()) {
         Ok(general) => {
-            let (plain, general) = (all_of(&plain), all_of(&general));
+            let (plain, general) = (dump_document(&plain), dump_document(&general));
             if plain == general {
                 return Ok(true);
             }

@@ -1,4 +1,4 @@
-//! The Psych profile against Psych itself: scalars and small documents, read by both.
+//! Compares the Psych profile with Psych itself on scalars and small documents.
 
 use strata_codec::yaml::Profile;
 
@@ -6,12 +6,12 @@ use crate::plain::Tree;
 use crate::ruby::{differences, table};
 use crate::support::{dump, yaml};
 
-/// What libyaml takes and the parser of events does not: signs without the space that YAML 1.2 asks
-/// for. Rare enough to be an error, which says what is wrong.
+/// libyaml accepts these indicators without the space that YAML 1.2 requires. They are rare enough
+/// to reject with a clear error.
 const STRICTER: &[&str] = &[
     "a: [-]",
     "k: [-, x]\n",
-    // Here libyaml sees a key although no space follows the sign.
+    // libyaml sees a key here even though no space follows the `?`.
     "a: [?x]",
     "a: {?x: 1}",
     "k: [?x, x]\n",
@@ -343,7 +343,7 @@ fn scalars_as_keys_in_lists_and_in_flow() {
             format!("{s}\n"),
         ]
     };
-    // Zero and minus zero are one key, written as the process met it first.
+    // `0.0` and `-0.0` are one key, spelled the way it was first interned.
     let scalars = SCALARS.iter().filter(|s| **s != "-0.0");
     let texts: Vec<String> = scalars.flat_map(|s| forms(s)).collect();
     assert_same(&texts);
@@ -393,20 +393,20 @@ fn tagged_scalars() {
     assert_same(&texts);
 }
 
-/// Small documents, separated by a line `=====`.
+/// Small documents, separated by `=====` lines.
 const DOCUMENTS: &str = include_str!("documents.txt");
 
 #[test]
 fn documents() {
     let texts = table(DOCUMENTS);
-    assert!(texts.len() > 150, "the table is there");
+    assert!(texts.len() > 150, "the table is incomplete");
     assert_same(&texts);
 }
 
-/// How many documents are made at random: more were compared once, without another value.
+/// The number of random documents.
 const COUNT: usize = 700;
 
-/// Documents made at random, and the same with a change somewhere.
+/// Compares random documents and mutations of them.
 #[test]
 fn generated_documents() {
     use proptest::strategy::{Strategy as _, ValueTree as _};
@@ -428,8 +428,8 @@ fn generated_documents() {
             texts.push(text);
         }
     }
-    // Never another value; seldom an error where libyaml is lenient: it looks no further than the first
-    // document, which a scalar with a comment behind it ends.
+    // Values must never differ. A few errors are tolerated where libyaml is lenient: it stops after
+    // the first document, which a scalar followed by a comment ends.
     let ours = |text: &str| yaml(text, Profile::Psych).map(|document| dump(&document.value));
     let (stricter, other): (Vec<_>, Vec<_>) = differences("yaml", &texts, &[], ours)
         .into_iter()
@@ -443,9 +443,9 @@ fn generated_documents() {
     );
 }
 
-/// Lines of signs, anchors, tags, merge keys and blocks put together at random.
+/// Compares random lines of indicators, anchors, tags, merge keys and block scalars.
 #[test]
-fn lines_of_signs() {
+fn random_indicator_lines() {
     use proptest::strategy::{Strategy as _, ValueTree as _};
     const LINE: &str = "( {0,4}|- |- - |\\? )(&[ab] |!!str |!!omap |!!int |!a |&a\n  )?(a|b|1|k: |'c'|\"d\"|\"d\n  e\"|a\n   b|\\[a, b\\]|\\[a,\n  b\\]|\\{a: b\\}|\\{<<: \\*a, c: d\\}|\\*a|<<|:s)?(:|: |: a|: \\|| >|: &a|: \\*a|,)?( #c)?";
     let mut runner = proptest::test_runner::TestRunner::deterministic();
@@ -455,7 +455,7 @@ fn lines_of_signs() {
         .map(|_| lines.new_tree(&mut runner).expect("lines").current().join("\n") + "\n")
         .collect();
     let ours = |text: &str| yaml(text, Profile::Psych).map(|document| dump(&document.value));
-    // What a text that is one scalar comes to matters to nobody: it has to be a map.
+    // Top-level scalars do not matter, since a data file must be a map.
     let is_collection = |d: &String| {
         ["ours {", "ours [", "ruby {", "ruby ["]
             .iter()

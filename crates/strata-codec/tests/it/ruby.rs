@@ -1,13 +1,13 @@
-//! Comparing with what Ruby makes of texts.
+//! Comparison with Ruby's parsers.
 
-#![expect(clippy::print_stderr, reason = "a test says if it cannot compare")]
+#![expect(clippy::print_stderr, reason = "a skipped comparison is reported")]
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
 use strata_diagnostics::Diagnostics;
 
-/// What Ruby makes of each text; none if there is no Ruby.
+/// Returns Ruby's result for each input, or `None` if Ruby is missing.
 fn expected(format: &str, texts: &[String]) -> Option<Vec<String>> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/dump.rb");
     let mut ruby = Command::new("ruby")
@@ -17,9 +17,9 @@ fn expected(format: &str, texts: &[String]) -> Option<Vec<String>> {
         .spawn()
         .ok()?;
     let mut stdin = ruby.stdin.take().expect("it is piped");
-    let json = serde_json::to_vec(texts).expect("texts are JSON");
+    let json = serde_json::to_vec(texts).expect("strings serialize as JSON");
     let writer = std::thread::spawn(move || stdin.write_all(&json));
-    let output = ruby.wait_with_output().expect("Ruby ends");
+    let output = ruby.wait_with_output().expect("Ruby exits");
     let written = writer.join().expect("no panic");
     if output.stdout.is_empty() || written.is_err() {
         return None; // Ruby without the library
@@ -27,8 +27,8 @@ fn expected(format: &str, texts: &[String]) -> Option<Vec<String>> {
     Some(String::from_utf8(output.stdout).expect("UTF-8").lines().map(str::to_owned).collect())
 }
 
-/// The texts of which Ruby and `ours` make different values, with both. Those of `stricter` have to be
-/// errors of ours and none of Ruby.
+/// Lists the inputs on which Ruby and `ours` disagree. Inputs in `stricter` must fail here and
+/// succeed in Ruby.
 pub(crate) fn differences(
     format: &str,
     texts: &[String],
@@ -40,7 +40,7 @@ pub(crate) fn differences(
         eprintln!("skipped: no Ruby with {format}");
         return Vec::new();
     };
-    assert_eq!(expected.len(), texts.len(), "Ruby answers every text");
+    assert_eq!(expected.len(), texts.len(), "Ruby must return one result per input");
     let mut differences = Vec::new();
     for (text, expected) in texts.iter().zip(expected) {
         let ours = ours(text).unwrap_or_else(|_| "error".to_owned());
@@ -56,7 +56,7 @@ pub(crate) fn differences(
     differences
 }
 
-/// The texts of a table, which a line `=====` separates.
+/// Splits a table at `=====` lines.
 pub(crate) fn table(text: &str) -> Vec<String> {
     let unescape =
         |text: &str| text.replace("<TAB>", "\t").replace("<CR>", "\r").replace("<NOEOL>\n", "");

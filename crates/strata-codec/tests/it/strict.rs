@@ -1,4 +1,4 @@
-//! Data whose every mistake counts: [`Profile::Strict`] and [`Mode::Exact`].
+//! Tests for [`Profile::Strict`] and [`Mode::Exact`].
 
 use strata_codec::json::{self, Mode};
 use strata_codec::yaml::{self, Profile};
@@ -24,9 +24,9 @@ fn value(text: &str) -> Value {
     read(&SourceMap::default(), text, false).expect("sound").value
 }
 
-/// The mistakes, one a line.
+/// Returns one line per error.
 #[track_caller]
-fn mistakes(text: &str) -> Vec<String> {
+fn errors(text: &str) -> Vec<String> {
     let sources = SourceMap::default();
     let errors = read(&sources, text, false).expect_err(text);
     assert!(errors.has_errors());
@@ -37,7 +37,7 @@ fn mistakes(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn what_only_other_rules_would_resolve_is_text() {
+fn non_core_scalars_are_strings() {
     let expected = r#"{"<<":{"a":"b"},"on":"yes","date":"2024-05-01","binary":"0b1"}"#;
     let read = value("<<: {a: b}\non: yes\ndate: 2024-05-01\nbinary: 0b1\n");
     let written = plain_json::write(&read, &plain_json::Options::default());
@@ -45,7 +45,7 @@ fn what_only_other_rules_would_resolve_is_text() {
 }
 
 #[test]
-fn tags_of_the_core_schema_are_obeyed() {
+fn core_tags_apply() {
     assert_eq!(value("k: !!str 8080").step("k".into()), Some(&Value::string("8080")));
     assert_eq!(value("k: !!int \"80\"").step("k".into()), Some(&Value::int(80)));
     assert_eq!(value("k: !!float 1").step("k".into()), Some(&Value::float(1.0)));
@@ -54,27 +54,27 @@ fn tags_of_the_core_schema_are_obeyed() {
 }
 
 #[test]
-fn every_mistake_is_an_error_with_its_place() {
+fn violations_are_located_errors() {
     for (text, expected) in [
         (
             "k: !!binary aGVsbG8=\n",
-            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:binary` is not in the core schema of YAML",
+            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:binary` is not in the YAML core schema",
         ),
         (
             "k: !mine {a: b}\n",
-            "data.yaml:1:4: error[yaml-tag]: the tag `!mine` is not in the core schema of YAML",
+            "data.yaml:1:4: error[yaml-tag]: the tag `!mine` is not in the YAML core schema",
         ),
         (
             "k: !!set {a}\n",
-            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:set` is not in the core schema of YAML",
+            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:set` is not in the YAML core schema",
         ),
         (
             "k: !!seq {a: b}\n",
-            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:seq` does not fit its value",
+            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:seq` does not match its value",
         ),
         (
             "k: !!map x\n",
-            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:map` does not fit its value",
+            "data.yaml:1:4: error[yaml-tag]: the tag `tag:yaml.org,2002:map` does not match its value",
         ),
         (
             "k: 1\nj: {80: x}\n",
@@ -91,23 +91,23 @@ fn every_mistake_is_an_error_with_its_place() {
             "--- {k: &a 1}\n...\nk: 2\n",
             "data.yaml:3:1: error[yaml-documents]: a second document starts here",
         ),
-        ("<<: 1\n<<: 2\n", "data.yaml:2:1: error[yaml-duplicate-key]: the key `<<` is given twice"),
+        ("<<: 1\n<<: 2\n", "data.yaml:2:1: error[yaml-duplicate-key]: duplicate key `<<`"),
         (
             "{\"a\": 1,\n \"\\u0061\": 2}",
-            "data.json:2:2: error[json-duplicate-key]: the key `a` is given twice",
+            "data.json:2:2: error[json-duplicate-key]: duplicate key `a`",
         ),
         (
             "{\"a\": 1e10001}",
-            "data.json:1:7: error[limit-digits]: a number with an exponent beyond 10000",
+            "data.json:1:7: error[limit-digits]: the exponent exceeds the limit of 10000",
         ),
     ] {
-        assert_eq!(mistakes(text), [expected], "{text}");
+        assert_eq!(errors(text), [expected], "{text}");
     }
 }
 
 #[test]
-fn all_keys_that_are_given_twice_are_told() {
-    assert_eq!(mistakes("a: 1\na: 2\nb: {c: 1, c: 1}\n").len(), 2);
+fn all_duplicate_keys_are_reported() {
+    assert_eq!(errors("a: 1\na: 2\nb: {c: 1, c: 1}\n").len(), 2);
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn numbers_are_the_same_in_both_notations() {
 }
 
 #[test]
-fn mistakes_in_a_private_file_show_nothing_of_it() {
+fn errors_do_not_quote_private_files() {
     for text in [
         "password: *hunter2\n",
         "password: &hunter2 [*hunter2]\n",

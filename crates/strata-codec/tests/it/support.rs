@@ -1,4 +1,4 @@
-//! What the tests share.
+//! Shared test helpers.
 
 use std::fmt::Write as _;
 
@@ -7,21 +7,20 @@ use strata_codec::{Document, Limits};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::{BigNumber, CapsuleData, Kind, Value};
 
-/// Reads a YAML text.
 pub(crate) fn yaml(text: &str, profile: Profile) -> Result<Document, Diagnostics> {
     let sources = SourceMap::default();
     let file = sources.add("test.yaml", text.into());
     yaml::read(&file, profile, &Limits::default())
 }
 
-/// A value in a form that both sides of a comparison can write: kinds and floats by their bits.
+/// Dumps a value in a form that Ruby can also produce, with explicit kinds and floats as bits.
 pub(crate) fn dump(value: &Value) -> String {
     let mut out = String::new();
     dump_into(&mut out, value, false);
     out
 }
 
-/// As [`dump`], with the entries of maps in the order of their texts.
+/// Like [`dump`], with sorted map entries.
 pub(crate) fn dump_sorted(value: &Value) -> String {
     let mut out = String::new();
     dump_into(&mut out, value, true);
@@ -64,11 +63,11 @@ fn dump_into(out: &mut String, value: &Value, sorted: bool) {
             CapsuleData::Text(name) => text(out, 'y', name.as_bytes()),
             CapsuleData::Bytes(bytes) => text(out, 'b', bytes),
         },
-        other => panic!("a codec never makes this: {}", kind_name(other)),
+        other => panic!("unexpected kind from a reader: {}", kind_name(other)),
     };
 }
 
-/// A value with the origins of all keys and values in it.
+/// Dumps a value with the origins of all its keys and values.
 pub(crate) fn dump_with_origins(value: &Value) -> String {
     let mut out = format!("{:?}", value.origin());
     match value.kind() {

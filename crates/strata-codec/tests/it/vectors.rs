@@ -1,7 +1,7 @@
-//! The data files of the conformance vectors: every lookup of a whole top-level key that neither
-//! interpolates nor merges shows what the reader has to make of its file.
+//! Checks the readers against the conformance vectors. A top-level lookup without interpolation or
+//! merging shows how its data file must be parsed.
 
-#![expect(clippy::print_stderr, reason = "a test says if the files are not there")]
+#![expect(clippy::print_stderr, reason = "missing vectors are reported")]
 
 use std::path::Path;
 
@@ -34,7 +34,7 @@ fn read(name: &str, text: &str) -> Result<Document, Diagnostics> {
     }
 }
 
-/// Whether a value is written as JSON alone would write it, without the `$` forms.
+/// Whether a value is plain JSON, without the `$` forms.
 fn is_ordinary(value: &Value) -> bool {
     match value.kind() {
         Kind::List(elements) => elements.iter().all(is_ordinary),
@@ -46,7 +46,7 @@ fn is_ordinary(value: &Value) -> bool {
     }
 }
 
-/// The expected value of a lookup that tells about the file alone, and its key.
+/// Returns the key and expected value of a lookup that depends only on the file.
 fn plain_lookup(lookup: &Value) -> Option<(String, Value)> {
     let options = ["merge", "value_type", "default", "override", "keys", "expect_puppet8"];
     if options.iter().any(|option| get(lookup, option).is_some()) {
@@ -82,7 +82,8 @@ fn data_files() {
                 .filter_map(|e| Some((e.key.as_str()?, e.value.as_str()?)))
                 .filter(|(name, _)| name.starts_with("data/"))
                 .collect();
-            // With one data file, and one that is read by its ending, the lookup is the file's entry.
+            // With a single data file whose extension gives its format, the result is that file's
+            // entry.
             let [(data_name, data)] = data[..] else { continue };
             if name.contains("with-yaml") || data.contains("%{") {
                 continue;

@@ -1,4 +1,4 @@
-//! The law that reading YAML loses no text, which the fuzzer tries too.
+//! The property that reading YAML loses no content. Shared with the fuzzer.
 
 use std::fmt::Write as _;
 
@@ -7,8 +7,8 @@ use strata_codec::{Document, Limits};
 use strata_diagnostics::SourceMap;
 use strata_value::{CapsuleData, KeyName, Kind, Value};
 
-/// What a text is made of; each `w` is a word of its own. Anchors, tags and directives are left out: their
-/// words are in no value.
+/// Input fragments; each `w` becomes a unique word. Anchors, tags and directives are omitted
+/// because their names appear in no value.
 const PIECES: &[&str] = &[
     "w", "w ", "w\n", "w: ", "w: w\n", "- ", "- w\n", " ", "  ", "\n", "\n  ", ":", ": ", "? ",
     "[", "]", "{", "}", ",", ", ", "'", "\"", "'w'", "\"w\"", "'w' ", "\"w\": ", "|\n", ">-\n",
@@ -16,7 +16,8 @@ const PIECES: &[&str] = &[
     "\r---\r", "\r",
 ];
 
-/// Makes a text of pieces and reads it: every word is in the value or a comment, or something is said.
+/// Builds an input from fragments. Every word must end up in the value or a comment, unless there
+/// is a diagnostic.
 pub(crate) fn keeps_every_word(pieces: &[u8], flavor: Flavor) -> Result<(), String> {
     let mut text = String::new();
     let mut words = Vec::new();
@@ -33,7 +34,8 @@ pub(crate) fn keeps_every_word(pieces: &[u8], flavor: Flavor) -> Result<(), Stri
     }
     let file = SourceMap::default().add("test.yaml", text.as_str().into());
     let Ok(document) = yaml::read(&file, flavor, &Limits::default()) else { return Ok(()) };
-    // Of a symbol in quotes, `:'a' b`, Psych drops what follows the quotes (`Psych::ScalarScanner#tokenize`).
+    // Psych drops everything after a quoted symbol, as in `:'a' b`
+    // (`Psych::ScalarScanner#tokenize`).
     let has_symbols = flavor == Flavor::Psych && (text.contains(":'") || text.contains(":\""));
     if document.documents > 1 || !document.warnings.is_empty() || has_symbols {
         return Ok(());

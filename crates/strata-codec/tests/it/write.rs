@@ -1,4 +1,4 @@
-//! YAML that every reader takes for the same value.
+//! Written YAML must read back the same in every flavor.
 
 use proptest::prelude::*;
 use strata_codec::yaml::{self, Profile};
@@ -6,7 +6,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::support::{dump, yaml};
 
-/// Characters that YAML 1.1 takes for line ends, refuses, or gives a meaning.
+/// Characters that YAML 1.1 treats as line breaks, rejects, or uses as syntax.
 const ODD: &str = "[a1 \n\t\r:#,&*!|>'\"%@`?\\[\\]{}<=~.é\u{7f}\u{85}\u{9b}\u{a0}\u{2028}\u{2029}\u{feff}\u{ffff}\\-]{0,12}";
 
 #[test]

@@ -1,4 +1,4 @@
-//! Mappings of several layers, joined key by key.
+//! Merges the maps of several layers key by key.
 
 use std::cmp::Reverse;
 use std::ptr::{eq, from_ref};
@@ -11,37 +11,36 @@ use crate::error::MergeError;
 use crate::join::same_kind_of_map;
 use crate::log::{Decision, Log};
 
-/// What the layers have for a key, and what stands for it.
+/// One key's entries across the layers.
 #[derive(Clone, Copy)]
 pub(super) struct Row<'v> {
-    /// The entry that stands, at first that of the highest layer; for a new value the highest.
-    stands: &'v Entry,
+    /// The winning entry. It starts as the highest one, and stays so if a new value is built.
+    winner: &'v Entry,
     is_new: bool,
     layers: Layers,
-    /// The entries of the layers; those of layers that do not have the key mean nothing.
+    /// Entries by layer. Slots of layers without the key are meaningless.
     entries: [&'v Entry; WIDTH],
 }
 
 impl<'v> Row<'v> {
     const fn new(layer: usize, entry: &'v Entry) -> Self {
         let layers = Layers::only(layer);
-        Self { stands: entry, is_new: false, layers, entries: [entry; WIDTH] }
+        Self { winner: entry, is_new: false, layers, entries: [entry; WIDTH] }
     }
 
-    /// Adds a layer above all those that the row has.
+    /// `layer` must be higher than all layers added so far.
     const fn insert_above(&mut self, layer: usize, entry: &'v Entry) {
         self.layers = self.layers.with(layer);
         self.entries[layer] = entry;
-        self.stands = entry;
+        self.winner = entry;
     }
 }
 
-/// How far a key is looked for behind the one before, since layers tend to have their keys in the
-/// same order.
+/// How far to scan ahead from the previous key. Layers tend to list their keys in the same order.
 const NEAR: usize = 8;
 
 impl<'v, L: Log> Deep<'_, 'v, L> {
-    /// The join of the mappings of a column, of which `first` is the highest.
+    /// Merges the maps of a column. `first` is the highest.
     pub(super) fn join_columns(
         &mut self,
         first: &'v Value,
@@ -53,7 +52,7 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
         if L::ON {
             for layer in column.present.iter().skip(1) {
                 let (high, low) = (first.origin(), column.values[layer].origin());
-                self.journal.tell(|| Decision::Merged { high, low });
+                self.journal.record(|| Decision::Merged { high, low });
             }
         }
         if !L::ON
@@ -76,10 +75,10 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
             let map = lowest.with_entries(rows.len(), |at| {
                 let row = &rows[at];
                 if row.is_new {
-                    let new = new.next().expect("every new value was kept");
-                    Entry { value: std::mem::replace(new, Value::NULL), ..*row.stands }
+                    let new = new.next().expect("every new value was stored");
+                    Entry { value: std::mem::replace(new, Value::NULL), ..*row.winner }
                 } else {
-                    row.stands.clone()
+                    row.winner.clone()
                 }
             });
             self.values.truncate(values);
@@ -90,42 +89,41 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
         Ok(found)
     }
 
-    /// Finds what stands for the key of a row.
     fn resolve_row(&mut self, at: usize, width: usize, depth: u32) -> Result<(), MergeError> {
         let row = &self.rows[at];
         let is_lowest_alone = row.layers == Layers::only(width - 1);
-        if is_lowest_alone || !L::ON && is_scalar(&row.stands.value) {
+        if is_lowest_alone || !L::ON && is_scalar(&row.winner.value) {
             return Ok(());
         }
         let column = Column { present: row.layers, width, values: row.entries.map(|e| &e.value) };
-        let step = Step::Key(row.stands.key);
+        let step = Step::Key(row.winner.key);
         self.journal.enter(step);
         let found = self.resolve(&column, depth + 1);
         self.journal.leave();
         let row = &mut self.rows[at];
         match found.map_err(|e| e.below(step))? {
-            Found::At(layer) => row.stands = row.entries[layer],
+            Found::At(layer) => row.winner = row.entries[layer],
             Found::New => row.is_new = true,
         }
         Ok(())
     }
 }
 
-/// Mappings up to this size are often leaves of the tree, with nothing but scalars.
+/// Maps up to this size often contain only scalars.
 const SMALL: usize = 8;
 
-/// A small mapping with some of its values replaced by scalars, if that is all the others do: the
-/// most frequent join. `None` if there may be more to it.
+/// The fast path for the most common merge: higher layers only override values of a small map with
+/// scalars. Returns `None` if it does not apply.
 fn with_scalars(lowest: &Map, column: &Column<'_>, base: usize) -> Option<Map> {
-    // A mapping that is as long as the lowest may be the result itself.
+    // A map as long as the lowest one may itself be the result.
     let is_short = |map: &&Map| map.len() < lowest.len();
     let map_of = |layer: usize| column.values[layer].as_map().filter(is_short);
     let higher = column.present.without(base);
     if lowest.len() > SMALL || map_of(higher.highest()?).is_none() {
         return None;
     }
-    let mut stands = [lowest.entries().first()?; SMALL];
-    stands.iter_mut().zip(lowest).for_each(|(place, entry)| *place = entry);
+    let mut winner = [lowest.entries().first()?; SMALL];
+    winner.iter_mut().zip(lowest).for_each(|(place, entry)| *place = entry);
     for layer in higher.iter_up() {
         let map = map_of(layer)?;
         for entry in map {
@@ -133,14 +131,13 @@ fn with_scalars(lowest: &Map, column: &Column<'_>, base: usize) -> Option<Map> {
                 return None;
             }
             let at = lowest.iter().position(|e| e.key == entry.key)?;
-            stands[at] = entry;
+            winner[at] = entry;
         }
     }
-    Some(lowest.with_entries(lowest.len(), |at| stands[at].clone()))
+    Some(lowest.with_entries(lowest.len(), |at| winner[at].clone()))
 }
 
-/// Adds a row for every key: those of the lowest mapping, then what the others add, from the lower
-/// ones up.
+/// Adds a row per key: first the lowest map's keys, then new keys from each higher layer in turn.
 fn lay_out<'v>(rows: &mut Vec<Row<'v>>, column: &Column<'v>, base: usize, lowest: &'v Map) {
     let start = rows.len();
     rows.extend(lowest.iter().map(|entry| Row::new(base, entry)));
@@ -164,7 +161,7 @@ fn lay_out<'v>(rows: &mut Vec<Row<'v>>, column: &Column<'v>, base: usize, lowest
     }
 }
 
-/// The position of a key, which is looked for from a guess on first.
+/// Finds a key, searching near `guess` first.
 fn position(map: &Map, key: Key, guess: usize) -> Option<usize> {
     let near = map.entries().get(guess..).unwrap_or_default();
     let near = near.get(..NEAR).unwrap_or(near);
@@ -172,9 +169,9 @@ fn position(map: &Map, key: Key, guess: usize) -> Option<usize> {
     found.map(|n| guess + n).or_else(|| map.position(key))
 }
 
-/// The row of a key that the lowest mapping does not have, but perhaps one of the layers below.
+/// Finds the row of a key that is not in the lowest map but may be in another lower layer.
 ///
-/// The rows stand in the order of the lowest layer that has the key, and of the entries there.
+/// Rows are ordered by the lowest layer that has the key, then by position in that layer.
 fn other_position(rows: &[Row<'_>], column: &Column<'_>, below: Layers, key: Key) -> Option<usize> {
     let (layer, entry) = below
         .iter_up()
@@ -186,11 +183,11 @@ fn other_position(rows: &[Row<'_>], column: &Column<'_>, below: Layers, key: Key
     .ok()
 }
 
-/// The layer that has all these entries and no others, if there is one.
+/// Finds a layer that has exactly these entries.
 fn sole_layer(rows: &[Row<'_>], column: &Column<'_>) -> Option<usize> {
     let first = rows.first().filter(|row| !row.is_new)?;
-    let layer = first.layers.iter().find(|&layer| eq(first.entries[layer], first.stands))?;
+    let layer = first.layers.iter().find(|&layer| eq(first.entries[layer], first.winner))?;
     let own = column.values[layer].as_map().filter(|map| map.len() == rows.len())?;
-    let is_own = |(row, own): (&Row<'_>, &Entry)| !row.is_new && eq(row.stands, own);
+    let is_own = |(row, own): (&Row<'_>, &Entry)| !row.is_new && eq(row.winner, own);
     rows.iter().zip(own).all(is_own).then_some(layer)
 }

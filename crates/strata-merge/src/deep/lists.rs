@@ -4,8 +4,8 @@ use std::ptr;
 
 use strata_value::{Kind, Seq, Step, Value};
 
-use super::knock::Lists;
-use super::{Deep, Held, check_depth};
+use super::markers::Lists;
+use super::{Aliasing, Deep, check_depth};
 use crate::distinct::{Distinct, all_distinct};
 use crate::error::MergeError;
 use crate::join::Pick;
@@ -20,41 +20,41 @@ impl<L: Log> Deep<'_, '_, L> {
         (low, l): (&Value, &Seq),
         depth: u32,
     ) -> Result<Pick, MergeError> {
-        self.journal.tell(|| Decision::Merged { high: high.origin(), low: low.origin() });
+        self.journal.record(|| Decision::Merged { high: high.origin(), low: low.origin() });
         let lists = self
             .knock_out(h, l)?
             .unwrap_or_else(|| Lists { high: h.iter().collect(), low: l.iter().collect() });
         self.unite(high, &lists, l, depth)
     }
 
-    /// A list over something else takes its place, without the markers; it keeps its duplicates.
+    /// A list replaces any other kind of value. It loses its markers but keeps duplicates.
     pub(super) fn put_list_over(
         &mut self,
         (high, h): (&Value, &Seq),
         low: &Value,
     ) -> Result<Pick, MergeError> {
-        self.journal.tell(|| replaced(high, low));
+        self.journal.record(|| replaced(high, low));
         let left = self.without_markers(h)?;
         Ok(Pick::or_high(left.map(|elements| list_like(high, elements))))
     }
 
-    /// What becomes of a list that meets itself.
-    pub(super) fn settle_list(
+    /// Merges a list with itself.
+    pub(super) fn self_merge_list(
         &mut self,
         value: &Value,
         list: &Seq,
-        held: Held,
+        held: Aliasing,
         depth: u32,
     ) -> Result<Option<Value>, MergeError> {
         let knocked = match held {
-            Held::Twice => self.knock_out(list, list)?,
-            Held::Once => {
+            Aliasing::Copied => self.knock_out(list, list)?,
+            Aliasing::Shared => {
                 self.knock_out_of_itself(list)?.map(|left| Lists { high: left.clone(), low: left })
             }
         };
         let lists = match knocked {
             Some(lists) => lists,
-            None if self.is_settled(list) => return Ok(None),
+            None if self.is_stable(list) => return Ok(None),
             None => Lists { high: list.iter().collect(), low: list.iter().collect() },
         };
         Ok(match self.unite(value, &lists, list, depth)? {
@@ -63,13 +63,13 @@ impl<L: Log> Deep<'_, '_, L> {
         })
     }
 
-    /// Whether a list without markers is sure not to change when it meets itself.
-    fn is_settled(&self, list: &[Value]) -> bool {
+    /// Whether merging this marker-free list with itself is certain to change nothing.
+    fn is_stable(&self, list: &[Value]) -> bool {
         let joins = self.options.merge_hash_arrays && list.iter().all(|e| e.as_map().is_some());
         !joins && !self.options.sort_merged_arrays && all_distinct(list)
     }
 
-    /// The union of two lists, or their join by position; `l` is the lower one as it was.
+    /// Merges two lists by union or by position. `l` is the original lower list.
     fn unite(
         &mut self,
         high: &Value,
@@ -98,7 +98,7 @@ impl<L: Log> Deep<'_, '_, L> {
         })
     }
 
-    /// The distinct elements, the lower ones first.
+    /// Returns the distinct elements, lower list first.
     fn union<'v>(&mut self, lists: &Lists<'v>) -> Vec<&'v Value> {
         let mut distinct = Distinct::with_capacity(lists.low.len() + lists.high.len());
         for &element in lists.low.iter().chain(&lists.high) {
@@ -106,13 +106,13 @@ impl<L: Log> Deep<'_, '_, L> {
                 && !ptr::eq(kept, element)
             {
                 let (kept, lost) = (kept.origin(), element.origin());
-                self.journal.tell(|| Decision::Duplicate { kept, lost });
+                self.journal.record(|| Decision::Duplicate { kept, lost });
             }
         }
         distinct.into_vec()
     }
 
-    /// Mappings joined with those at the same position; what one list has more of stays as it is.
+    /// Merges the maps at equal positions. Extra elements of the longer list are kept unchanged.
     fn join_by_position(
         &mut self,
         lists: &Lists<'_>,
@@ -127,7 +127,7 @@ impl<L: Log> Deep<'_, '_, L> {
             let step = Step::Index(at);
             self.journal.enter(step);
             let element = if ptr::eq(high, low) {
-                self.settle(low, Held::Once, depth + 1).map(Pick::or_high)
+                self.self_merge(low, Aliasing::Shared, depth + 1).map(Pick::or_high)
             } else {
                 self.join(high, low, depth + 1)
             };
@@ -143,7 +143,7 @@ impl<L: Log> Deep<'_, '_, L> {
     }
 }
 
-/// A value of these elements, of the kind and origin of another value.
+/// Builds a sequence with the kind and origin of `like`.
 fn list_like(like: &Value, elements: Vec<&Value>) -> Value {
     let elements: Vec<Value> = elements.into_iter().cloned().collect();
     let value = match like.kind() {

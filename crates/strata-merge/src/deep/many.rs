@@ -1,21 +1,21 @@
-//! Several layers at once.
+//! Deep merge of several layers in one pass.
 //!
-//! Without a knockout prefix the merge of mappings, pair by pair from the top, comes to the same as
-//! the merge of each key on its own. So all layers of a mapping are walked together: every mapping
-//! of the result is made once, and a scalar is found without a look at what is below it.
+//! Without a knockout prefix, merging maps pairwise equals merging each key separately. Walking all
+//! layers together builds each result map once, and a scalar wins without a look at the layers
+//! below.
 
 use strata_value::{Kind, Map, Value};
 
-use super::{Deep, Held};
+use super::{Aliasing, Deep};
 use crate::error::MergeError;
 use crate::join::Pick;
 use crate::log::Log;
 use crate::overlay::replaced;
 
-/// So many layers are merged at once.
+/// The number of layers merged in one pass.
 pub(crate) const WIDTH: usize = 8;
 
-/// A set of layers, a bit each; the first bit is the highest layer.
+/// A bit set of layers. Bit 0 is the highest layer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Layers(u32);
 
@@ -24,7 +24,7 @@ impl Layers {
         Self(1 << layer)
     }
 
-    /// The highest ones.
+    /// Returns the `count` highest layers.
     pub(super) const fn first(count: usize) -> Self {
         Self((1 << count) - 1)
     }
@@ -37,7 +37,6 @@ impl Layers {
         Self(self.0 & !(1 << layer))
     }
 
-    /// Those below one of them.
     pub(super) const fn below(self, layer: usize) -> Self {
         Self(self.0 & (!1 << layer))
     }
@@ -54,7 +53,7 @@ impl Layers {
         self.0 >> layer & 1 == 1
     }
 
-    /// The layers from the highest down.
+    /// Iterates from highest to lowest.
     pub(super) fn iter(self) -> impl Iterator<Item = usize> {
         let mut left = self;
         std::iter::from_fn(move || {
@@ -64,7 +63,7 @@ impl Layers {
         })
     }
 
-    /// The layers from the lowest up.
+    /// Iterates from lowest to highest.
     pub(super) fn iter_up(self) -> impl Iterator<Item = usize> {
         let mut left = self;
         std::iter::from_fn(move || {
@@ -75,40 +74,39 @@ impl Layers {
     }
 }
 
-/// What the layers have for one key.
+/// One key's values across the layers.
 #[derive(Clone, Copy)]
 pub(super) struct Column<'v> {
     /// The layers that have the key; never empty.
     pub(super) present: Layers,
     /// The number of layers.
     pub(super) width: usize,
-    /// Their values; those of other layers mean nothing.
+    /// Values by layer. Slots of absent layers are meaningless.
     pub(super) values: [&'v Value; WIDTH],
 }
 
 impl<'v> Column<'v> {
-    /// The value of the highest layer that has the key.
     pub(super) fn highest(&self) -> Found {
         Found::At(self.present.highest().unwrap_or_default())
     }
 
-    /// The lowest layer that has the key, and the mapping that is its value.
+    /// Returns the lowest layer that has the key, if its value is a map.
     pub(super) fn lowest_map(&self) -> Option<(usize, &'v Map)> {
         let layer = self.present.lowest()?;
         Some((layer, self.values[layer].as_map()?))
     }
 }
 
-/// What stands for a key.
+/// The result for one key.
 pub(super) enum Found {
     /// The value of this layer.
     At(usize),
-    /// A new value, the last one of [`Deep::values`].
+    /// A new value, stored last in [`Deep::values`].
     New,
 }
 
 impl<'v, L: Log> Deep<'_, 'v, L> {
-    /// The merge of at most [`WIDTH`] values, the highest first; there must be no knockout prefix.
+    /// Merges up to [`WIDTH`] values, highest first. There must be no knockout prefix.
     pub(crate) fn join_all(mut self, values: &'v [Value]) -> Result<Option<Value>, MergeError> {
         let Some(first) = values.first() else { return Ok(None) };
         let width = values.len().min(WIDTH);
@@ -122,7 +120,6 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
         }))
     }
 
-    /// What stands where the values of a column meet.
     pub(super) fn resolve(&mut self, column: &Column<'v>, depth: u32) -> Result<Found, MergeError> {
         let highest = column.present.highest().unwrap_or_default();
         let first = column.values[highest];
@@ -132,7 +129,7 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
         let mut rest = column.present.without(highest).iter().map(|layer| column.values[layer]);
         if is_scalar(first) {
             if L::ON {
-                rest.for_each(|low| self.journal.tell(|| replaced(first, low)));
+                rest.for_each(|low| self.journal.record(|| replaced(first, low)));
             }
             return Ok(Found::At(highest));
         }
@@ -142,7 +139,7 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
         self.fold(highest, column, depth)
     }
 
-    /// The merge of the values of a column pair by pair, from the highest on.
+    /// Merges a column pairwise, highest first.
     fn fold(
         &mut self,
         highest: usize,
@@ -155,7 +152,7 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
             let high = made.as_ref().unwrap_or(column.values[at]);
             let low = column.values[layer];
             let pick = if !column.present.contains(layer) {
-                Pick::or_high(self.settle(high, Held::Twice, depth)?)
+                Pick::or_high(self.self_merge(high, Aliasing::Copied, depth)?)
             } else if depth == 0 {
                 self.join(high, low, depth)?
             } else {
@@ -174,7 +171,7 @@ impl<'v, L: Log> Deep<'_, 'v, L> {
     }
 }
 
-/// Whether a value stands whatever is below it.
+/// Whether a value wins regardless of the layers below.
 pub(super) fn is_scalar(value: &Value) -> bool {
     !matches!(
         value.kind(),

@@ -1,8 +1,8 @@
-//! Mappings in a deep merge.
+//! Maps in a deep merge.
 
 use strata_value::{Entry, Kind, Map, Step, Value};
 
-use super::{Deep, Held, check_depth};
+use super::{Aliasing, Deep, check_depth};
 use crate::error::MergeError;
 use crate::join::{Join, Pick, same_kind_of_map};
 use crate::log::{Decision, Log};
@@ -17,10 +17,10 @@ impl<L: Log> Deep<'_, '_, L> {
     ) -> Result<Pick, MergeError> {
         check_depth(high, depth)?;
         if h.is_empty() {
-            self.tell_ignored(high, low);
+            self.record_ignored(high, low);
             return Ok(Pick::Low);
         }
-        self.journal.tell(|| Decision::Merged { high: high.origin(), low: low.origin() });
+        self.journal.record(|| Decision::Merged { high: high.origin(), low: low.origin() });
         let mut join = Join::new(h, l);
         for entry in h {
             let step = Step::Key(entry.key);
@@ -30,7 +30,7 @@ impl<L: Log> Deep<'_, '_, L> {
                 let pick = self.join_entry(&entry.value, below, depth + 1);
                 join.meet(at, pick.map_err(|e| e.below(step))?);
             } else {
-                let changed = self.settle(&entry.value, Held::Twice, depth + 1);
+                let changed = self.self_merge(&entry.value, Aliasing::Copied, depth + 1);
                 join.add(changed.map_err(|e| e.below(step))?);
             }
             self.journal.leave();
@@ -38,8 +38,8 @@ impl<L: Log> Deep<'_, '_, L> {
         Ok(join.finish().into_pick(high))
     }
 
-    /// As [`Deep::join`], but null and false below count as no value: even null replaces them, and
-    /// the higher value is as good as alone.
+    /// Like [`Deep::join`], but a lower null or `false` counts as missing. Even null replaces it,
+    /// and the higher value is treated as a new key's.
     pub(super) fn join_entry(
         &mut self,
         high: &Value,
@@ -47,16 +47,16 @@ impl<L: Log> Deep<'_, '_, L> {
         depth: u32,
     ) -> Result<Pick, MergeError> {
         if matches!(low.kind(), Kind::Null | Kind::Bool(false)) {
-            self.journal.tell(|| replaced(high, low));
-            return Ok(Pick::or_high(self.settle(high, Held::Twice, depth)?));
+            self.journal.record(|| replaced(high, low));
+            return Ok(Pick::or_high(self.self_merge(high, Aliasing::Copied, depth)?));
         }
         self.join(high, low, depth)
     }
 
-    /// A mapping over something else takes its place, unless it is empty.
+    /// A non-empty map replaces any other kind of value.
     ///
-    /// The gem replaces when it comes to the first key, and for all the others finds its own mapping
-    /// below. So they settle, the first one does not.
+    /// The gem replaces the value when it reaches the first key, then finds the map itself below
+    /// for the remaining keys. Every value but the first is therefore merged with itself.
     pub(super) fn put_map_over(
         &mut self,
         (high, h): (&Value, &Map),
@@ -64,15 +64,15 @@ impl<L: Log> Deep<'_, '_, L> {
         depth: u32,
     ) -> Result<Pick, MergeError> {
         if h.is_empty() {
-            self.tell_ignored(high, low);
+            self.record_ignored(high, low);
             return Ok(Pick::Low);
         }
-        self.journal.tell(|| replaced(high, low));
-        Ok(Pick::or_high(self.settle_map(high, h, 1, depth)?))
+        self.journal.record(|| replaced(high, low));
+        Ok(Pick::or_high(self.self_merge_map(high, h, 1, depth)?))
     }
 
-    /// Settles the values of a mapping but for the first `skip`.
-    pub(super) fn settle_map(
+    /// Merges each value with itself, except the first `skip`.
+    pub(super) fn self_merge_map(
         &mut self,
         value: &Value,
         map: &Map,
@@ -84,7 +84,7 @@ impl<L: Log> Deep<'_, '_, L> {
         for (at, entry) in map.iter().enumerate().skip(skip) {
             let step = Step::Key(entry.key);
             self.journal.enter(step);
-            let changed = self.settle(&entry.value, Held::Once, depth + 1);
+            let changed = self.self_merge(&entry.value, Aliasing::Shared, depth + 1);
             self.journal.leave();
             if let Some(changed) = changed.map_err(|e| e.below(step))? {
                 entries.get_or_insert_with(|| map.entries().to_vec())[at].value = changed;

@@ -1,14 +1,13 @@
-//! Deep merge, by the rules of the `deep_merge` gem 1.1.1 as Puppet 7.23 calls it.
+//! Deep merge, following the `deep_merge` gem 1.1.1 as Puppet 7.23 calls it.
 //!
-//! The gem writes into the lower value and takes the higher one apart while doing so. What can be
-//! seen of that is part of the rules: see [`Deep::settle`] for what happens to values that only the
-//! higher layer has.
+//! The gem mutates both inputs while it merges, and this module reproduces the visible effects. See
+//! [`Deep::self_merge`] for values that only the higher layer has.
 
 mod columns;
-mod knock;
 mod lists;
 mod many;
 mod maps;
+mod markers;
 
 use columns::Row;
 pub(crate) use many::WIDTH;
@@ -23,18 +22,19 @@ use crate::strategy::{DeepOptions, MAX_DEPTH};
 pub(crate) struct Deep<'a, 'v, L> {
     options: &'a DeepOptions,
     journal: Journal<'a, L>,
-    /// The rows of the joins that are open, the innermost last, and their new values.
+    /// The rows of all merges in progress, innermost last.
     rows: Vec<Row<'v>>,
     values: Vec<Value>,
 }
 
 /// How the gem holds a list that it merges with itself.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Held {
-    /// As a list and its copy: the value of a new key.
-    Twice,
-    /// As one list in both parts, which changes under its own hands: anything below a new key.
-    Once,
+enum Aliasing {
+    /// The list and a copy. This applies to the value of a new key.
+    Copied,
+    /// The same list on both sides, mutated during iteration. This applies to anything nested under
+    /// a new key.
+    Shared,
 }
 
 impl<'a, L: Log> Deep<'a, '_, L> {
@@ -49,15 +49,14 @@ impl<'a, L: Log> Deep<'a, '_, L> {
         self.join(high, low, 0)
     }
 
-    /// What stands where a higher value meets a lower one.
     fn join(&mut self, high: &Value, low: &Value, depth: u32) -> Result<Pick, MergeError> {
         match (high.kind(), low.kind()) {
             (Kind::Null, _) => {
-                self.tell_ignored(high, low);
+                self.record_ignored(high, low);
                 Ok(Pick::Low)
             }
             (_, Kind::Null | Kind::Bool(false)) => {
-                self.journal.tell(|| replaced(high, low));
+                self.journal.record(|| replaced(high, low));
                 Ok(Pick::High)
             }
             (Kind::Map(h) | Kind::Object(h), Kind::Map(l) | Kind::Object(l)) => {
@@ -74,38 +73,37 @@ impl<'a, L: Log> Deep<'a, '_, L> {
             (Kind::String(text), _) => {
                 if self.is_marker(high, text)? {
                     let (by, lost) = (high.origin(), low.origin());
-                    self.journal.tell(|| Decision::KnockedOut { by, lost });
+                    self.journal.record(|| Decision::KnockedOut { by, lost });
                     return Ok(Pick::New(knocked_out(high)));
                 }
-                self.journal.tell(|| replaced(high, low));
+                self.journal.record(|| replaced(high, low));
                 Ok(Pick::High)
             }
             _ => {
-                self.journal.tell(|| replaced(high, low));
+                self.journal.record(|| replaced(high, low));
                 Ok(Pick::High)
             }
         }
     }
 
-    /// What becomes of a value that only the higher layer has, in a mapping that merges: the gem
-    /// merges it with itself. So lists become unique and knockout markers knock out. `None` if
-    /// nothing changes.
-    fn settle(
+    /// Merges a value with itself, as the gem does for a key that only the higher map has. This
+    /// deduplicates lists and applies knockout markers. Returns `None` if nothing changes.
+    fn self_merge(
         &mut self,
         value: &Value,
-        held: Held,
+        held: Aliasing,
         depth: u32,
     ) -> Result<Option<Value>, MergeError> {
         match value.kind() {
-            Kind::Map(map) | Kind::Object(map) => self.settle_map(value, map, 0, depth),
+            Kind::Map(map) | Kind::Object(map) => self.self_merge_map(value, map, 0, depth),
             Kind::List(list) | Kind::Tuple(list) | Kind::Set(list) => {
-                self.settle_list(value, list, held, depth)
+                self.self_merge_list(value, list, held, depth)
             }
             Kind::String(text) => {
                 let is_marker = self.is_marker(value, text)?;
                 if is_marker {
                     let by = value.origin();
-                    self.journal.tell(|| Decision::KnockedOut { by, lost: by });
+                    self.journal.record(|| Decision::KnockedOut { by, lost: by });
                 }
                 Ok(is_marker.then(|| knocked_out(value)))
             }
@@ -113,20 +111,20 @@ impl<'a, L: Log> Deep<'a, '_, L> {
         }
     }
 
-    /// Whether a text that is a whole value has the knockout prefix.
+    /// Whether a string outside a list has the knockout prefix.
     fn is_marker(&self, value: &Value, text: &str) -> Result<bool, MergeError> {
         let Some(prefix) = &self.options.knockout_prefix else { return Ok(false) };
         let stripped = prefix.strip(text);
         Ok(stripped.map_err(|cause| MergeError::new(cause, value.origin()))?.is_some())
     }
 
-    fn tell_ignored(&mut self, high: &Value, low: &Value) {
+    fn record_ignored(&mut self, high: &Value, low: &Value) {
         let (kept, lost) = (low.origin(), high.origin());
-        self.journal.tell(|| Decision::Ignored { kept, lost });
+        self.journal.record(|| Decision::Ignored { kept, lost });
     }
 }
 
-/// What a knocked out value becomes.
+/// Returns the replacement for a knocked-out value.
 fn knocked_out(marker: &Value) -> Value {
     Value::string("").at(marker.origin())
 }

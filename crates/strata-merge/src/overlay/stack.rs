@@ -1,8 +1,8 @@
-//! Layers that lie one upon the other, at once.
+//! Overlays many layers in one pass.
 //!
-//! Put over each other from the lowest up, layers come to the same as each of their keys on its own:
-//! the topmost value of a key stands, joined with those right below it that are collections of its
-//! kind. So every collection of the result is made once, however many layers there are.
+//! Overlaying whole layers equals overlaying each key separately. The top value wins, merged with
+//! the run of same-kind collections directly below it. Each result collection is therefore built
+//! once, however many layers there are.
 
 use std::ops::Range;
 use std::ptr::eq;
@@ -14,31 +14,29 @@ use crate::error::{Cause, MergeError};
 use crate::join::same_kind_of_map;
 use crate::strategy::{Lists, MAX_DEPTH};
 
-/// The join of layers in the making. All that is open lies in memories that the joins share, the
-/// innermost last.
+/// An overlay in progress. Nested merges share these buffers, innermost last.
 pub(crate) struct Stack<'v> {
     lists: Lists,
-    /// The values that are joined, from the lowest up.
+    /// The values being merged, lowest first.
     values: Vec<&'v Value>,
     rows: Vec<Row<'v>>,
     cells: Vec<Cell<'v>>,
-    /// The new values of rows.
+    /// Values newly built for rows.
     made: Vec<Value>,
 }
 
-/// A key of a mapping that is made.
+/// One key of the map being built.
 struct Row<'v> {
-    /// The entry that stands; that of the highest layer until more is known.
+    /// The winning entry, initially the highest layer's.
     entry: &'v Entry,
-    /// The highest layer that had a part in it.
+    /// The highest layer that contributed.
     layer: usize,
-    /// Whether the value is a new one.
     is_new: bool,
-    /// Where the entry of the highest layer is among the cells.
+    /// The index of the highest layer's cell.
     top: usize,
 }
 
-/// What a layer has for a key.
+/// One layer's entry for a key.
 struct Cell<'v> {
     entry: &'v Entry,
     layer: usize,
@@ -46,15 +44,15 @@ struct Cell<'v> {
     below: Option<usize>,
 }
 
-/// What values come to.
-struct Standing {
-    /// The position of the highest value that had a part in it.
+/// The result of merging a run of values.
+struct Outcome {
+    /// The position of the highest value that contributed.
     at: usize,
-    /// The value, if it is not the one there.
+    /// The result, if it differs from that value.
     new: Option<Value>,
 }
 
-/// Up to so many keys are looked for one by one.
+/// Up to this many keys are searched linearly.
 const FEW: usize = 8;
 
 impl<'v> Stack<'v> {
@@ -62,58 +60,58 @@ impl<'v> Stack<'v> {
         Self { lists, values: Vec::new(), rows: Vec::new(), cells: Vec::new(), made: Vec::new() }
     }
 
-    /// What layers come to, from the lowest up; none if there are none.
+    /// Overlays `layers`, lowest first. Returns `None` if there are none.
     pub(crate) fn join(mut self, layers: &'v [Value]) -> Result<Option<Value>, MergeError> {
         if layers.is_empty() {
             return Ok(None);
         }
         self.values.extend(layers);
-        let Standing { at, new } = self.join_values(0, 0)?;
+        let Outcome { at, new } = self.join_values(0, 0)?;
         Ok(Some(new.unwrap_or_else(|| layers[at].clone())))
     }
 
-    /// Joins the values from a position on, and takes them away.
-    fn join_values(&mut self, from: usize, depth: u32) -> Result<Standing, MergeError> {
+    /// Merges and removes `values[from..]`.
+    fn join_values(&mut self, from: usize, depth: u32) -> Result<Outcome, MergeError> {
         let values = &self.values[from..];
         let highest = values.len() - 1;
         let of_kind = |is_kind: &dyn Fn(&Value) -> bool| {
             let run = values.iter().rev().take_while(|value| is_kind(value)).count();
             (run > 1).then(|| from + values.len() - run..from + values.len())
         };
-        let standing = if let Some(maps) = of_kind(&|value| value.as_map().is_some()) {
+        let outcome = if let Some(maps) = of_kind(&|value| value.as_map().is_some()) {
             self.join_maps(maps, depth)?
         } else if self.lists == Lists::Append
             && let Some(lists) = of_kind(&|value| value.as_seq().is_some())
         {
             self.append(lists)
         } else {
-            Standing { at: from + highest, new: None }
+            Outcome { at: from + highest, new: None }
         };
         self.values.truncate(from);
-        Ok(Standing { at: standing.at - from, ..standing })
+        Ok(Outcome { at: outcome.at - from, ..outcome })
     }
 
-    fn append(&self, run: Range<usize>) -> Standing {
+    fn append(&self, run: Range<usize>) -> Outcome {
         let lists = || run.clone().filter_map(|at| Some((at, self.values[at].as_seq()?)));
         let filled = || lists().filter(|(_, list)| !list.is_empty());
         let Some((at, _)) = filled().next_back() else {
-            return Standing { at: run.start, new: None };
+            return Outcome { at: run.start, new: None };
         };
         if filled().nth(1).is_none() {
-            return Standing { at, new: None };
+            return Outcome { at, new: None };
         }
         let mut elements = Vec::with_capacity(lists().map(|(_, list)| list.len()).sum());
         lists().for_each(|(_, list): (_, &Seq)| elements.extend_from_slice(list));
-        Standing { at, new: Some(Value::list(elements).at(self.values[at].origin())) }
+        Outcome { at, new: Some(Value::list(elements).at(self.values[at].origin())) }
     }
 
-    fn join_maps(&mut self, run: Range<usize>, depth: u32) -> Result<Standing, MergeError> {
+    fn join_maps(&mut self, run: Range<usize>, depth: u32) -> Result<Outcome, MergeError> {
         if depth >= MAX_DEPTH {
             return Err(MergeError::new(Cause::TooDeep, self.values[run.end - 1].origin()));
         }
         let (rows, cells, made) = (self.rows.len(), self.cells.len(), self.made.len());
         let Some(lowest) = self.values[run.start].as_map() else {
-            return Ok(Standing { at: run.start, new: None });
+            return Ok(Outcome { at: run.start, new: None });
         };
         self.lay_out(run.clone(), lowest);
         for row in rows..self.rows.len() {
@@ -137,11 +135,11 @@ impl<'v> Stack<'v> {
         });
         self.rows.truncate(rows);
         self.cells.truncate(cells);
-        Ok(Standing { at, new })
+        Ok(Outcome { at, new })
     }
 
-    /// Adds a row for each key: those of the lowest mapping, then what the others add, from the lower
-    /// ones up.
+    /// Adds a row per key: first the lowest map's keys, then new keys from each higher layer in
+    /// turn.
     fn lay_out(&mut self, run: Range<usize>, lowest: &'v Map) {
         let first = self.rows.len();
         lowest.iter().for_each(|entry| self.add_row(entry, 0));
@@ -170,7 +168,6 @@ impl<'v> Stack<'v> {
         self.rows.push(Row { entry, layer, is_new: false, top: self.cells.len() - 1 });
     }
 
-    /// Finds what stands for the key of a row.
     fn resolve_row(&mut self, at: usize, depth: u32) -> Result<(), MergeError> {
         let top = self.rows[at].top;
         let Cell { entry, below: Some(_), .. } = self.cells[top] else { return Ok(()) };
@@ -186,18 +183,18 @@ impl<'v> Stack<'v> {
         self.values[from..].reverse();
         let above = self.values.len() - from - 1;
         let step = Step::Key(entry.key);
-        let standing = self.join_values(from, depth + 1).map_err(|error| error.below(step))?;
+        let outcome = self.join_values(from, depth + 1).map_err(|error| error.below(step))?;
         let mut cell = &self.cells[top];
-        for _ in standing.at..above {
+        for _ in outcome.at..above {
             cell = cell.below.map_or(cell, |below| &self.cells[below]);
         }
         let (entry, layer) = (cell.entry, cell.layer);
-        self.rows[at] = Row { entry, layer, is_new: standing.new.is_some(), top };
-        self.made.extend(standing.new);
+        self.rows[at] = Row { entry, layer, is_new: outcome.new.is_some(), top };
+        self.made.extend(outcome.new);
         Ok(())
     }
 
-    /// Whether the rows from one on are the entries of a mapping, as they are.
+    /// Whether the rows from this index on are exactly the entries of `map`.
     fn is_map(&self, rows: usize, map: &Value) -> bool {
         let rows = &self.rows[rows..];
         map.as_map().is_some_and(|map| {
@@ -207,15 +204,14 @@ impl<'v> Stack<'v> {
     }
 }
 
-/// The position of a key, which is looked for from a guess on first: layers tend to have their keys
-/// in the same order.
+/// Finds a key, searching near `guess` first. Layers tend to list their keys in the same order.
 fn position(map: &Map, key: Key, guess: usize) -> Option<usize> {
     let near = map.entries().get(guess..).unwrap_or_default();
     let found = near.iter().take(FEW).position(|entry| entry.key == key);
     found.map(|n| guess + n).or_else(|| map.position(key))
 }
 
-/// The position of a key among rows; if they are many, `known` has those that were looked at.
+/// Finds a key's row. For many rows, `known` indexes those scanned so far.
 fn added_position(rows: &[Row<'_>], known: &mut HashMap<Key, usize>, key: Key) -> Option<usize> {
     if rows.len() <= FEW {
         return rows.iter().position(|row| row.entry.key == key);

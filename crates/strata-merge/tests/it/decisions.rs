@@ -1,11 +1,11 @@
-//! What the log tells.
+//! Tests for the decision log.
 
 use strata_merge::{Decision, DecisionLog, DeepOptions, Fold, Progress, Strategy, merge};
 use strata_value::{Origin, Value};
 
-use crate::json::{LAYER, knocking, layer};
+use crate::json::{LAYER, layer, with_knockout};
 
-/// One line a decision, origins as the path of the value that has them in its layer.
+/// Returns one line per decision, showing each origin as a layer and path.
 fn decisions(strategy: &Strategy, layers: &[&str]) -> Vec<String> {
     let layers: Vec<_> = (1..).zip(layers).map(|(n, text)| layer(n, text)).collect();
     let mut log = DecisionLog::new();
@@ -17,7 +17,7 @@ fn decisions(strategy: &Strategy, layers: &[&str]) -> Vec<String> {
     };
     log.iter()
         .map(|(path, decision)| {
-            let told = match *decision {
+            let logged = match *decision {
                 Decision::Shadowed { kept, lost } => {
                     format!("{} shadows {}", name(kept), name(lost))
                 }
@@ -39,7 +39,7 @@ fn decisions(strategy: &Strategy, layers: &[&str]) -> Vec<String> {
                 Decision::Idle { by } => format!("{} is idle", name(by)),
                 Decision::Removed { .. } => unreachable!("a merge removes nothing"),
             };
-            format!("{path}: {told}")
+            format!("{path}: {logged}")
         })
         .collect()
 }
@@ -60,8 +60,8 @@ fn path_to(value: &Value, origin: Origin) -> Option<String> {
 }
 
 #[test]
-fn of_a_deep_merge() {
-    let told = decisions(
+fn deep_merge() {
+    let logged = decisions(
         &Strategy::deep(),
         &[
             r#"{"s": "h", "l": ["a", "b"], "m": {"x": 1}, "n": null, "k": "text"}"#,
@@ -84,13 +84,13 @@ fn of_a_deep_merge() {
         "k: 1.k replaces 3.k",
         "e: 3.e stands below 2.e",
     ];
-    assert_eq!(told, expected);
+    assert_eq!(logged, expected);
 }
 
 #[test]
-fn of_knockout_markers() {
-    let told = decisions(
-        &knocking("--"),
+fn knockout_markers() {
+    let logged = decisions(
+        &with_knockout("--"),
         &[
             r#"{"l": ["--a", "--nope", "c"], "v": "--", "all": ["--"], "new": ["--q", "q", "r"]}"#,
             r#"{"l": ["a", "b", "a"], "v": [1], "all": [1, 2]}"#,
@@ -107,14 +107,16 @@ fn of_knockout_markers() {
         "all: 1.all.0 knocks out 2.all.0",
         "all: 1.all.0 knocks out 2.all.1",
     ];
-    assert_eq!(told[..expected.len()], expected);
-    // A new list meets itself: the marker takes its own double and the plain element away from what
-    // is below, and the plain element comes back from above.
-    assert!(told[expected.len()..].iter().all(|line| line.starts_with("new: 1.new.0 knocks out")));
+    assert_eq!(logged[..expected.len()], expected);
+    // A new list merges with itself. The marker removes its own copy and the plain element from the
+    // lower side, and the higher side adds the plain element back.
+    assert!(
+        logged[expected.len()..].iter().all(|line| line.starts_with("new: 1.new.0 knocks out"))
+    );
 }
 
 #[test]
-fn of_the_other_strategies() {
+fn other_strategies() {
     assert_eq!(
         decisions(&Strategy::Unique, &[r#"["a", "a"]"#, r#"["b", ["a"]]"#]),
         [": 1.1 is 1.0 again", ": 1 merges with 2", ": 2.1.0 is 1.0 again"]
@@ -139,6 +141,6 @@ fn the_first_value_found_is_enough_and_the_rest_may_be_logged() {
     assert_eq!(fold.add(&layer(2, "1")), Ok(Progress::Done));
     assert_eq!(fold.finish(), Ok(Some(Value::NULL)));
     let (kept, lost) = (Origin::at(LAYER + 1), Origin::at(2 * LAYER + 1));
-    let told: Vec<_> = log.iter().map(|(_, decision)| *decision).collect();
-    assert_eq!(told, [Decision::Shadowed { kept, lost }]);
+    let logged: Vec<_> = log.iter().map(|(_, decision)| *decision).collect();
+    assert_eq!(logged, [Decision::Shadowed { kept, lost }]);
 }

@@ -1,4 +1,4 @@
-//! Random values against the reference itself, where it is installed.
+//! Compares merges of random values with Puppet, if it is installed.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
@@ -17,7 +17,6 @@ struct Reference {
 }
 
 impl Reference {
-    /// The reference, if this machine has it.
     fn start() -> Option<Self> {
         let present = Command::new("ruby")
             .args(["-e", "require 'puppet'; require 'deep_merge'"])
@@ -53,7 +52,7 @@ impl Reference {
 
 impl Drop for Reference {
     fn drop(&mut self) {
-        // It is gone already if it failed; there is nothing else to do then.
+        // An error here means that the process has already exited.
         self.process.kill().ok();
         self.process.wait().ok();
     }
@@ -63,7 +62,7 @@ impl Drop for Reference {
 fn random_values_merge_as_in_the_reference() {
     let Some(mut reference) = Reference::start() else {
         assert!(std::env::var_os("CI").is_none_or(|ci| ci != "true"), "CI must have Puppet");
-        #[expect(clippy::print_stderr, reason = "whoever runs the tests should know")]
+        #[expect(clippy::print_stderr, reason = "a skipped comparison is reported")]
         {
             eprintln!("skipped: Puppet and deep_merge are not installed");
         }
@@ -91,7 +90,7 @@ fn random_values_merge_as_in_the_reference() {
         .unwrap_or_else(|failure| panic!("{failure}"));
 }
 
-/// Few different values, so that they meet.
+/// Generates few distinct values, so that collisions are common.
 fn value() -> impl Strategy<Value = Json> {
     let leaf = prop_oneof![
         1 => Just(Json::Null),
@@ -100,7 +99,7 @@ fn value() -> impl Strategy<Value = Json> {
         1 => prop::sample::select(vec![1.0, 2.0, 0.5, -0.0]).prop_map(Json::from),
         6 => text().prop_map(Json::from),
     ];
-    // Beyond the size up to which elements are compared one by one.
+    // Long enough to switch from linear search to the hash table.
     let long = prop_oneof![
         (0..30i64).prop_map(Json::from),
         (0..9i64, 0..3i64).prop_map(|(a, b)| json!({ "a": a, "b": [b] })),

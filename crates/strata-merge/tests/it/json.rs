@@ -1,18 +1,18 @@
-//! Values for tests from JSON text, and back.
+//! Conversion between JSON and test values.
 
 use serde_json::Value as Json;
 use strata_merge::{DeepOptions, Knockout, Lists, Strategy};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
-/// The addresses of one layer; the first value of layer 2 is at 2,000,001.
+/// The address range of one layer. The first value of layer 2 is at 2,000,001.
 pub(crate) const LAYER: u32 = 1_000_000;
 
-/// The value of a JSON text, with the origins of a layer.
+/// Parses JSON, with origins in the given layer.
 pub(crate) fn layer(number: u32, text: &str) -> Value {
-    value(number, &serde_json::from_str(text).expect("a JSON text"))
+    value(number, &serde_json::from_str(text).expect("valid JSON"))
 }
 
-/// As [`layer`], for JSON that is parsed.
+/// Like [`layer`], for parsed JSON.
 pub(crate) fn value(number: u32, json: &Json) -> Value {
     let mut next = number * LAYER;
     build(json, &mut next)
@@ -49,7 +49,7 @@ fn build(json: &Json, next: &mut u32) -> Value {
     value.at(origin)
 }
 
-/// The JSON text of a value, keys in its order.
+/// Writes a value as JSON, keeping the key order.
 pub(crate) fn text(value: &Value) -> String {
     json(value).to_string()
 }
@@ -73,7 +73,7 @@ fn json(value: &Value) -> Json {
     }
 }
 
-/// The strategy of a merge mapping as Hiera writes it.
+/// Parses a Hiera `merge` option.
 pub(crate) fn strategy(json: &Json) -> Strategy {
     let options = DeepOptions {
         knockout_prefix: json["knockout_prefix"].as_str().map(Knockout::new),
@@ -92,7 +92,7 @@ pub(crate) fn strategy(json: &Json) -> Strategy {
 }
 
 /// A deep merge with a knockout prefix.
-pub(crate) fn knocking(prefix: &str) -> Strategy {
+pub(crate) fn with_knockout(prefix: &str) -> Strategy {
     Strategy::Deep(DeepOptions {
         knockout_prefix: Some(Knockout::new(prefix)),
         ..DeepOptions::default()

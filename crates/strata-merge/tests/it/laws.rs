@@ -1,4 +1,4 @@
-//! Laws of every merge.
+//! Property tests for all strategies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,8 +9,8 @@ use strata_value::{Entry, Key, Kind, Map, Marks, Origin, Value};
 
 const SECRET: &str = "secret";
 
-/// A value whose texts are marked if, and only if, they are [`SECRET`]. No two values of it have one
-/// origin, nor have two layers (`number`).
+/// Builds a layer in which exactly the [`SECRET`] strings are marked. Origins are unique across all
+/// layers.
 fn layer(shape: &Shape, number: u32) -> Value {
     let mut next = number * 1_000_000;
     shape.build(&mut next)
@@ -97,7 +97,7 @@ fn layers() -> impl proptest::strategy::Strategy<Value = Vec<Value>> {
         .prop_map(|shapes| (1..).zip(&shapes).map(|(number, shape)| layer(shape, number)).collect())
 }
 
-/// Every scalar with its origin, and every collection's origin.
+/// Collects the origins of all values, and the scalars themselves.
 fn origins(value: &Value, into: &mut BTreeMap<Origin, Option<Value>>) {
     match value.kind() {
         Kind::List(list) => list.iter().for_each(|element| origins(element, into)),
@@ -110,7 +110,7 @@ fn origins(value: &Value, into: &mut BTreeMap<Origin, Option<Value>>) {
     into.insert(value.origin(), None);
 }
 
-/// Equal with all origins.
+/// Compares values including all origins.
 fn same(a: &Value, b: &Value) -> bool {
     a.origin() == b.origin()
         && a == b
@@ -123,7 +123,7 @@ fn same(a: &Value, b: &Value) -> bool {
         }
 }
 
-/// Equal with the origins of all scalars; those of collections that were made depend on the way.
+/// Compares values and the origins of scalars. Origins of new collections depend on the algorithm.
 fn same_scalars(a: &Value, b: &Value) -> bool {
     a == b
         && match (a.kind(), b.kind()) {
@@ -181,7 +181,7 @@ proptest! {
     }
 
     #[test]
-    fn a_value_over_itself_is_itself(shape in shape()) {
+    fn merging_is_idempotent(shape in shape()) {
         let value = layer(&shape, 1);
         if has_unique_lists(&value) {
             let merged = merge(&Strategy::deep(), &[value.clone(), value.clone()], &mut NoLog);
@@ -215,9 +215,9 @@ proptest! {
         }
     }
 
-    /// Marked text is found nowhere without its mark, and what is found is what a layer said.
+    /// Marks are never lost, and every scalar in the result comes from a layer.
     #[test]
-    fn every_scalar_is_that_of_a_layer_with_its_marks(layers in layers(), strategy in any_strategy()) {
+    fn scalars_come_from_a_layer_and_keep_marks(layers in layers(), strategy in any_strategy()) {
         if let Ok(Some(merged)) = merge(&strategy, &layers, &mut NoLog) {
             let (mut given, mut found) = (BTreeMap::new(), BTreeMap::new());
             for layer in &layers {
@@ -226,7 +226,8 @@ proptest! {
             origins(&merged, &mut found);
             for (origin, value) in found {
                 let was = &given[&origin];
-                // A list of one scalar has that scalar's origin, a knocked out value its marker's.
+                // A wrapped scalar's list has the scalar's origin, and a knocked-out value has its
+                // marker's.
                 let is_knocked_out = value.as_ref().and_then(Value::as_str) == Some("");
                 let is_wrapped = value.is_none() && matches!(strategy, Strategy::Unique);
                 prop_assert!(value == *was || is_knocked_out || is_wrapped, "{origin:?}: {value:?}");
@@ -235,7 +236,7 @@ proptest! {
     }
 
     #[test]
-    fn all_layers_at_once_come_to_the_same_as_pair_by_pair(
+    fn one_pass_deep_merge_equals_pairwise(
         layers in layers(),
         sort in any::<bool>(),
         by_position in any::<bool>(),
@@ -246,13 +247,13 @@ proptest! {
             merge_hash_arrays: by_position,
         });
         let pairwise = layers[1..].iter().try_fold(layers[0].clone(), |high, low| {
-            // A prefix that no text has: this takes the way pair by pair.
+            // A prefix that never matches forces the pairwise algorithm.
             let strategy = match &strategy {
                 Strategy::Deep(options) => Strategy::Deep(DeepOptions {
-                    knockout_prefix: Some(Knockout::new("no text has this")),
+                    knockout_prefix: Some(Knockout::new("never matches")),
                     ..options.clone()
                 }),
-                _ => unreachable!("it was just made"),
+                _ => unreachable!("it was just built"),
             };
             merge(&strategy, &[high, low.clone()], &mut NoLog).map(|value| value.expect("found"))
         });
@@ -265,27 +266,22 @@ proptest! {
         }
     }
 
-    /// A log makes the fold go pair by pair.
+    /// A log forces the pairwise algorithm.
     #[test]
-    fn layers_put_over_each_other_at_once_come_to_the_same_as_pair_by_pair(
+    fn one_pass_overlay_equals_pairwise(
         layers in layers(),
         lists in prop::sample::select(vec![Lists::Append, Lists::Replace]),
         below in any::<bool>(),
     ) {
         let strategy = Strategy::Overlay(lists);
-        let pairwise = put_over_each_other(&strategy, &layers, below, &mut DecisionLog::new());
-        let at_once = put_over_each_other(&strategy, &layers, below, &mut NoLog);
+        let pairwise = overlay_all(&strategy, &layers, below, &mut DecisionLog::new());
+        let at_once = overlay_all(&strategy, &layers, below, &mut NoLog);
         prop_assert!(same(&at_once, &pairwise), "{at_once:?} {pairwise:?}");
     }
 }
 
-/// The overlay of layers from the lowest up; with one more `below` that is added at last.
-fn put_over_each_other(
-    strategy: &Strategy,
-    layers: &[Value],
-    below: bool,
-    log: &mut impl Log,
-) -> Value {
+/// Overlays the layers, lowest first, then adds `below` underneath.
+fn overlay_all(strategy: &Strategy, layers: &[Value], below: bool, log: &mut impl Log) -> Value {
     let mut fold = Fold::new(strategy, layers.len(), log);
     for layer in &layers[usize::from(below)..] {
         fold.add_above(layer).expect("it merges");

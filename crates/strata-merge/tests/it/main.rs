@@ -7,7 +7,7 @@
 
 mod decisions;
 mod differential;
-mod failures;
+mod errors;
 mod json;
 mod laws;
 mod overlay;

@@ -1,4 +1,4 @@
-//! Layers from the lowest up, with removals between them.
+//! Tests for overlays with removals between layers.
 
 use strata_merge::{Decision, DecisionLog, Fold, Lists, NoLog, Strategy, merge, remove};
 use strata_value::{Key, Origin};
@@ -36,7 +36,7 @@ fn lists_may_be_appended() {
     check(r#"{"l":{"a":1}}"#, r#"{"l":[1]}"#, r#"{"l":{"a":1}}"#);
 }
 
-/// A map that came from below is replaced as a whole by removing it first.
+/// Removing a lower map first replaces it instead of merging with it.
 #[test]
 fn a_layer_may_rebuild_what_it_removed() {
     let strategy = Strategy::Overlay(Lists::Replace);

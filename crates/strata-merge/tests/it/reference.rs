@@ -1,8 +1,8 @@
-//! Results of the reference: every lookup of the vectors `merge-*` that needs neither interpolation
-//! nor options of the lookup, as one line of JSON in `reference.jsonl`.
+//! Checks results recorded from Puppet. `reference.jsonl` has one line for each lookup in the
+//! `merge-*` vectors that needs no interpolation or lookup options.
 //!
-//! `levels` are the levels of a hierarchy, each with its files, each with the value of the key or
-//! nothing. Files merge to levels, levels to a layer, and the layer is one of three.
+//! `levels` lists the files of each hierarchy level, and the key's value in each file, if any.
+//! Files merge into levels, and levels into one of three layers.
 
 use serde_json::Value as Json;
 use strata_merge::{Fold, MergeError, NoLog, Strategy};

@@ -1,9 +1,9 @@
-//! What is not copied.
+//! Merges share unchanged values instead of copying them.
 
 use strata_merge::{Lists, NoLog, Strategy, merge};
 use strata_value::{Key, Map, Value};
 
-use crate::json::{knocking, layer};
+use crate::json::{layer, with_knockout};
 
 fn merged(strategy: &Strategy, layers: &[Value]) -> Map {
     let value = merge(strategy, layers, &mut NoLog).expect("it merges").expect("it is found");
@@ -15,10 +15,10 @@ fn inner(value: &Value, key: &str) -> Map {
 }
 
 #[test]
-fn what_one_layer_has_is_that_layers_own() {
+fn values_from_one_layer_are_shared() {
     let high = layer(1, r#"{"both": {"a": 1}, "high": {"l": ["x", "y"]}}"#);
     let low = layer(2, r#"{"both": {"b": 2}, "low": {"l": ["x", "x"]}}"#);
-    for strategy in [Strategy::deep(), knocking("--"), Strategy::Overlay(Lists::Replace)] {
+    for strategy in [Strategy::deep(), with_knockout("--"), Strategy::Overlay(Lists::Replace)] {
         let result = Value::map(merged(&strategy, &[high.clone(), low.clone()]));
         assert!(inner(&result, "high").ptr_eq(&inner(&high, "high")), "{strategy:?}");
         assert!(inner(&result, "low").ptr_eq(&inner(&low, "low")), "{strategy:?}");
@@ -26,10 +26,10 @@ fn what_one_layer_has_is_that_layers_own() {
 }
 
 #[test]
-fn a_merge_that_changes_nothing_gives_the_map_it_was_given() {
+fn unchanged_map_is_shared() {
     let low = layer(2, r#"{"a": 1, "m": {"b": [1]}}"#);
     for high in ["{}", "null", r#"{"a": null}"#, r#"{"m": {}}"#, r#"{"m": {"b": null}}"#] {
-        for strategy in [Strategy::deep(), knocking("--")] {
+        for strategy in [Strategy::deep(), with_knockout("--")] {
             let result = merged(&strategy, &[layer(1, high), low.clone()]);
             assert!(result.ptr_eq(low.as_map().expect("a map")), "{high} {strategy:?}");
         }
@@ -37,11 +37,11 @@ fn a_merge_that_changes_nothing_gives_the_map_it_was_given() {
 }
 
 #[test]
-fn a_map_that_covers_all_below_is_given_back() {
+fn fully_overriding_map_is_shared() {
     let high = layer(1, r#"{"a": 1, "m": {"b": 2, "new": ["x"]}, "c": true}"#);
     let low = layer(2, r#"{"a": 3, "m": {"b": 4}}"#);
     let lowest = layer(3, r#"{"a": 5}"#);
-    for strategy in [Strategy::deep(), knocking("--"), Strategy::Overlay(Lists::Replace)] {
+    for strategy in [Strategy::deep(), with_knockout("--"), Strategy::Overlay(Lists::Replace)] {
         let result = merged(&strategy, &[high.clone(), low.clone(), lowest.clone()]);
         assert!(result.ptr_eq(high.as_map().expect("a map")), "{strategy:?}");
     }

@@ -1,4 +1,4 @@
-//! Generators of values as HCL makes them: numbers in their one form, typed collections.
+//! Generators for HCL values: canonical numbers and typed collections.
 
 use dashu_int::IBig;
 use proptest::prelude::*;
@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use super::{arb_marks, arb_text};
 use crate::{Key, Map, Seq, Type, Value};
 
-/// A number of HCL: of all sizes and precisions, infinities and the negative zero too.
+/// Generates an HCL number of any size and precision, including infinities and negative zero.
 pub fn arb_number() -> impl Strategy<Value = Value> {
     let text = prop_oneof![
         4 => "-?[0-9]{1,3}",
@@ -26,7 +26,7 @@ pub fn arb_number() -> impl Strategy<Value = Value> {
     ]
 }
 
-/// A value of HCL of any type: with marks, unknown parts and nulls of a type.
+/// Generates an HCL value of any type, including marks, unknowns and typed nulls.
 pub fn arb_hcl() -> impl Strategy<Value = Value> {
     let leaf = arb_typed_leaf().prop_map(|(_, value)| value);
     marked(leaf.boxed()).prop_recursive(3, 16, 4, |inner| {
@@ -40,7 +40,6 @@ pub fn arb_hcl() -> impl Strategy<Value = Value> {
     })
 }
 
-/// A list, set or map of scalars of one type.
 fn arb_collection() -> impl Strategy<Value = Value> {
     let elements = arb_scalar_type().prop_flat_map(|ty| {
         let element = marked(arb_of_type(ty.clone()));
@@ -61,7 +60,6 @@ fn arb_typed_leaf() -> impl Strategy<Value = (Type, Value)> {
     arb_scalar_type().prop_flat_map(|ty| (Just(ty.clone()), arb_of_type(ty)))
 }
 
-/// A scalar of a type, or a null or an unknown value of it.
 fn arb_of_type(ty: Type) -> BoxedStrategy<Value> {
     let known = match ty {
         Type::Bool => any::<bool>().prop_map(Value::bool).boxed(),

@@ -1,4 +1,4 @@
-//! Lists, sets and maps, and what becomes one.
+//! Conversion to lists, sets and maps.
 
 use std::sync::Arc;
 
@@ -10,7 +10,6 @@ use super::unknown::replace_dynamic;
 use super::value::{Converted, no_conversion};
 use crate::{Map, Seq, Type, Value};
 
-/// A list or set as a list.
 pub(super) fn list(
     value: &Value,
     elements: &Seq,
@@ -21,14 +20,13 @@ pub(super) fn list(
         return Ok(None);
     }
     let own = own_element(value, to, target)?;
-    // What is unknown in a set may be one of the others: nobody knows how many there are.
+    // An unknown set element may equal another element, so the length is unknown.
     if value.is_set() && elements.len() > 1 && value.contains_unknown() {
         return Ok(Some(Value::unknown_of(Type::list(replace_dynamic(&own, to.shared())))));
     }
     of_collection(Parts::Seq(elements), own, to, None).map(list_of).map(Some)
 }
 
-/// A list or set as a set.
 pub(super) fn set(value: &Value, elements: &Seq, to: Element<'_>, target: Target<'_>) -> Converted {
     if value.has_type(target.bare) {
         return Ok(None);
@@ -37,7 +35,6 @@ pub(super) fn set(value: &Value, elements: &Seq, to: Element<'_>, target: Target
     of_collection(Parts::Seq(elements), own, to, None).map(set_of).map(Some)
 }
 
-/// A map as a map of other elements.
 pub(super) fn map(value: &Value, entries: &Map, to: Element<'_>, target: Target<'_>) -> Converted {
     if value.has_type(target.bare) {
         return Ok(None);
@@ -48,26 +45,22 @@ pub(super) fn map(value: &Value, entries: &Map, to: Element<'_>, target: Target<
     Ok(Some(map_of(entries, elements)))
 }
 
-/// A tuple as a list.
 pub(super) fn list_of_tuple(elements: &Seq, to: Element<'_>) -> Result<Value, ConvertError> {
     let elements = of_structure(Parts::Seq(elements), to, false, |_| Some(Safety::Unsafe))?;
     Ok(list_of(elements))
 }
 
-/// A tuple as a set.
 pub(super) fn set_of_tuple(elements: &Seq, to: Element<'_>) -> Result<Value, ConvertError> {
     of_structure(Parts::Seq(elements), to, false, |_| None).map(set_of)
 }
 
-/// An object as a map.
 pub(super) fn map_of_object(attributes: &Map, to: Element<'_>) -> Result<Value, ConvertError> {
     let again = |element: &Type| is_nested(element).then_some(Safety::Unsafe);
     let elements = of_structure(Parts::Map(attributes), to, true, again)?;
     Ok(map_of(attributes, elements))
 }
 
-/// The type of the elements of a collection, which must convert to the wanted one even if there are
-/// none.
+/// Returns the collection's element type, which must convert to the target even if it is empty.
 fn own_element(
     value: &Value,
     to: Element<'_>,
@@ -95,7 +88,6 @@ fn set_of(elements: Elements) -> Value {
     Value::set_of(elements.values, Some((*elements.ty).clone()))
 }
 
-/// A map of other elements under the same keys.
 fn map_of(keys: &Map, elements: Elements) -> Value {
     let mut values = elements.values.into_iter();
     Value::map(keys.with_values(Some(elements.ty), |_| values.next().unwrap_or(Value::NULL)))

@@ -1,4 +1,4 @@
-//! The elements of a collection that is made of another value.
+//! Conversion of the elements of a collection.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::types::distinct_types;
 use crate::unify::{Unified, unify};
 use crate::{Map, Seq, Step, Type, Value};
 
-/// What the elements come from.
+/// The source of the elements.
 #[derive(Clone, Copy)]
 pub(super) enum Parts<'a> {
     Seq(&'a Seq),
@@ -44,30 +44,30 @@ impl<'a> Parts<'a> {
     }
 }
 
-/// Converted elements and the one type that they have.
+/// Converted elements and their common type.
 pub(super) struct Elements {
     pub(super) values: Vec<Value>,
     pub(super) ty: Arc<Type>,
 }
 
-/// Elements of a collection, all of the type `own`, which converts to the wanted one.
+/// Converts elements that all have the type `own`, which must be convertible to the target.
 pub(super) fn of_collection(
     parts: Parts<'_>,
     own: Arc<Type>,
     to: Element<'_>,
     again: Option<Safety>,
 ) -> Result<Elements, ConvertError> {
-    // A type that is known is better than any, for an empty collection too.
+    // Prefer a known type to `any`, even for an empty collection.
     if **to.shared() == Type::Dynamic {
         return Ok(Elements { values: parts.iter().cloned().collect(), ty: own });
     }
     convert_all(parts, to.target(), to.shared(), again)
 }
 
-/// Elements of a tuple or attributes of an object, each of its own type.
+/// Converts tuple elements or object attributes, whose types may differ.
 ///
-/// A map may be made of values that have nothing in common as long as some are unknown; a list or set
-/// (`may_differ` is false) only of values that all are.
+/// A map accepts values without a common type if some are unknown. A list or set (`may_differ` is
+/// false) requires that all are unknown.
 pub(super) fn of_structure(
     parts: Parts<'_>,
     to: Element<'_>,
@@ -85,8 +85,8 @@ pub(super) fn of_structure(
     convert_all(parts, Target::exact(&common), &common, again(&common))
 }
 
-/// Converts each element, and once more to what they have in common if `again` says how safely: a
-/// target with dynamic parts can make different things of different elements.
+/// Converts each element. If `again` is set, also converts the results to their common type,
+/// because a target with dynamic parts can give each element a different type.
 fn convert_all(
     parts: Parts<'_>,
     target: Target<'_>,
@@ -112,7 +112,7 @@ fn convert_all(
     }
     let ty = Type::common_to(&values).ok_or_else(no_common_type)?;
     for (at, value) in values.iter_mut().enumerate() {
-        // What had no type has that of the others now.
+        // An untyped element takes the type of the others.
         if ty != Type::Dynamic && value.has_type(&Type::Dynamic) {
             *value = convert_each(value, at, Target::exact(&ty))?;
         }
@@ -125,7 +125,6 @@ fn no_common_type() -> ConvertError {
     ConvertError::new(ConvertProblem::NoCommonType)
 }
 
-/// What the types of the values have in common.
 fn common_type<'a>(values: impl Iterator<Item = &'a Value>, safety: Safety) -> Option<Unified> {
     unify(&distinct_types(values), safety)
 }

@@ -1,4 +1,4 @@
-//! Laws of conversion and unification that no single example shows.
+//! Property tests for conversion and unification.
 
 use std::sync::Arc;
 
@@ -14,7 +14,6 @@ fn arb_primitive() -> impl Strategy<Value = Type> {
     prop_oneof![Just(Type::Bool), Just(Type::Number), Just(Type::String)]
 }
 
-/// Types; `leaf` is what they are made of.
 fn arb_type_of(leaf: BoxedStrategy<Type>, optional: bool) -> impl Strategy<Value = Type> {
     leaf.prop_recursive(3, 12, 3, move |inner| {
         let attribute = (inner.clone(), any::<bool>()).prop_map(move |(ty, may_be_absent)| {
@@ -34,17 +33,16 @@ fn arb_type_of(leaf: BoxedStrategy<Type>, optional: bool) -> impl Strategy<Value
     })
 }
 
-/// The types that values have and in which nothing is dynamic.
+/// Generates types without dynamic parts or optional attributes.
 fn arb_exact_type() -> impl Strategy<Value = Type> {
     arb_type_of(arb_primitive().boxed(), false)
 }
 
-/// Types to which values are converted.
 fn arb_constraint() -> impl Strategy<Value = Type> {
     arb_type_of(prop_oneof![3 => arb_primitive(), 1 => Just(Type::Dynamic)].boxed(), true)
 }
 
-/// Values of a type, some of them null or unknown, some marked.
+/// Generates values of a type, including null, unknown and marked ones.
 fn arb_value_of(ty: Type) -> BoxedStrategy<Value> {
     let absent = ty.clone();
     let known = match ty {
@@ -109,7 +107,7 @@ proptest! {
         let ty = value.ty();
         prop_assert!(value.has_type(&ty));
         prop_assert_eq!(conversion(&ty, &ty), Some(Safety::Safe));
-        let same = convert(&value, &ty).expect("it has the type already");
+        let same = convert(&value, &ty).expect("it already has the type");
         prop_assert_eq!(&same, &value);
         let shared = match (same.as_seq(), value.as_seq()) {
             (Some(same), Some(value)) => same.ptr_eq(value),
@@ -119,7 +117,7 @@ proptest! {
     }
 
     #[test]
-    fn conversion_ends_in_the_type_and_once_is_enough(value in arb_typed(), to in arb_constraint()) {
+    fn conversion_conforms_and_is_idempotent(value in arb_typed(), to in arb_constraint()) {
         if let Ok(converted) = convert(&value, &to) {
             let ty = converted.ty();
             prop_assert!(ty.conforms_to(&to.without_optional()), "{:?} for {:?}", ty, to);
@@ -129,7 +127,7 @@ proptest! {
     }
 
     #[test]
-    fn what_types_promise_values_keep(value in arb_typed(), to in arb_constraint()) {
+    fn value_conversion_agrees_with_type_conversion(value in arb_typed(), to in arb_constraint()) {
         match conversion(&value.ty(), &to) {
             Some(Safety::Safe) => prop_assert!(convert(&value, &to).is_ok()),
             Some(Safety::Unsafe) => {}
@@ -139,7 +137,7 @@ proptest! {
 
     #[test]
     fn marks_survive(value in arb_typed(), to in arb_constraint()) {
-        // What is left out of an object takes its marks along.
+        // A dropped attribute takes its marks with it.
         if let Ok(converted) = convert(&value.clone().marked(crate::Marks::SENSITIVE), &to) {
             prop_assert!(converted.marks().contains(crate::Marks::SENSITIVE));
         }
@@ -160,7 +158,7 @@ proptest! {
     }
 
     #[test]
-    fn what_types_have_in_common_does_not_depend_on_their_order(
+    fn unification_ignores_order(
         types in prop::collection::vec(arb_exact_type(), 1..4),
         values in prop::collection::vec(any::<prop::sample::Index>(), 3),
         safe in any::<bool>(),

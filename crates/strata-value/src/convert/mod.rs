@@ -1,7 +1,7 @@
-//! Conversion of values to types (go-cty: `convert`).
+//! Type conversion (go-cty: `convert`).
 //!
-//! [`convert`] is what an argument, an attribute with a type and the `convert` function do.
-//! [`conversion`] tells beforehand, by the types alone, whether it can work.
+//! [`convert`] handles function arguments, typed attributes and the `convert` function.
+//! [`conversion`] predicts from the types alone whether it can succeed.
 
 mod collection;
 mod elements;
@@ -9,7 +9,6 @@ mod error;
 #[cfg(test)]
 mod laws;
 mod possible;
-mod primitive;
 mod structure;
 mod target;
 #[cfg(test)]

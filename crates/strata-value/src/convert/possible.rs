@@ -1,58 +1,57 @@
-//! Whether there is a conversion between two types.
+//! Checks whether one type converts to another.
 
 use crate::unify::Unified;
 use crate::{ObjectType, Type};
 
-/// How sure a conversion is to work.
+/// Whether a conversion is guaranteed to succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Safety {
-    /// It works for every value of the type, and loses nothing.
+    /// It succeeds for every value of the type and loses nothing.
     Safe,
-    /// It may fail for some values, or lose something: whether it works is seen at the value.
+    /// It may fail or lose information, depending on the value.
     Unsafe,
 }
 
-/// What kind of conversion there is from one type to another; `None` if no value can be converted.
+/// Returns the safety of a conversion between two types, or `None` if there is no conversion.
 ///
-/// A type converts safely to itself. By go-cty, `GetConversion` and `GetConversionUnsafe`, which
-/// have nothing between equal types.
+/// Follows go-cty's `GetConversion` and `GetConversionUnsafe`, except that a type converts safely
+/// to itself.
 pub fn conversion(from: &Type, to: &Type) -> Option<Safety> {
     [Safety::Safe, Safety::Unsafe].into_iter().find(|safety| convertible(from, to, *safety))
 }
 
-/// Whether there is a conversion that is at least so safe.
+/// Whether a conversion with at least this safety exists.
 pub(crate) fn convertible(from: &Type, to: &Type, safety: Safety) -> bool {
     Search::new(safety).convertible(from, to)
 }
 
-/// A question about types: the safety that is wanted, and how much may still be tried.
+/// A search for a conversion, with the required safety and the remaining budget.
 pub(crate) struct Search {
     pub(crate) safety: Safety,
     guesses: u32,
 }
 
 impl Search {
-    /// How many mixed sets of types are tried before they count as having nothing in common.
+    /// The number of mixed type sets to try before giving up.
     ///
-    /// Collections of collections of such sets would else be tried twice at each level.
+    /// Without a limit, nested collections of such sets would double the work at each level.
     const MAX_GUESSES: u32 = 10_000;
 
     pub(crate) const fn new(safety: Safety) -> Self {
         Self { safety, guesses: Self::MAX_GUESSES }
     }
 
-    /// Allows one more try, while there are any left.
+    /// Spends one attempt, or returns `None` if the budget is exhausted.
     pub(crate) fn guess(&mut self) -> Option<()> {
         self.guesses = self.guesses.checked_sub(1)?;
         Some(())
     }
 
-    /// Whether values of the one type become values of the other.
     pub(crate) fn convertible(&mut self, from: &Type, to: &Type) -> bool {
         let may_lose = self.safety == Safety::Unsafe;
         match (from, to) {
             (_, Type::Dynamic) | (Type::Bool | Type::Number, Type::String) => true,
-            // What an unknown type will be is seen when it is known.
+            // A dynamic type can only be checked once it is known.
             (Type::Dynamic, _) | (Type::String, Type::Bool | Type::Number) => may_lose,
             (Type::Object(from), Type::Object(to)) => self.object_to_object(from, to),
             (Type::Tuple(from), Type::Tuple(to)) => {
@@ -61,7 +60,7 @@ impl Search {
             (Type::List(from) | Type::Set(from), Type::List(to))
             | (Type::Set(from), Type::Set(to))
             | (Type::Map(from), Type::Map(to)) => self.convertible(from, to),
-            // The order of a list and what is in it twice are lost.
+            // Order and duplicates are lost.
             (Type::List(from), Type::Set(to)) => may_lose && self.convertible(from, to),
             (Type::Tuple(from), Type::List(to) | Type::Set(to)) => self.elements_to(from, to),
             (Type::Object(from), Type::Map(to)) => self.attributes_to(from, to),
@@ -75,7 +74,7 @@ impl Search {
         pairs.all(|(from, to)| self.convertible(from, to))
     }
 
-    /// Attributes that the target does not have are left out; those that it wants must be there.
+    /// Extra attributes are dropped; required ones must be present.
     fn object_to_object(&mut self, from: &ObjectType, to: &ObjectType) -> bool {
         to.iter().all(|(name, wanted)| match from.get(name) {
             Some(own) => self.convertible(&own.ty, &wanted.ty),
@@ -83,8 +82,8 @@ impl Search {
         })
     }
 
-    /// An attribute that may be absent may also have a type that the elements do not convert to:
-    /// the map may not have it.
+    /// The elements need not convert to an optional attribute's type, since the map may lack that
+    /// key.
     fn map_to_object(&mut self, element: &Type, to: &ObjectType) -> bool {
         to.iter().all(|(_, wanted)| wanted.optional || self.convertible(element, &wanted.ty))
     }
@@ -97,7 +96,7 @@ impl Search {
             return true;
         }
         match self.unify(from.iter()) {
-            // Elements of any types at all are no list, if they are not all still unknown.
+            // Elements that only unify to `any` form a list only if all are still unknown.
             Some(Unified { ty: Type::Dynamic, .. }) => from.iter().all(|e| *e == Type::Dynamic),
             unified => unified.is_some(),
         }

@@ -1,4 +1,4 @@
-//! Objects and tuples as what is wanted.
+//! Conversion to objects and tuples.
 
 use super::error::{ConvertError, ConvertProblem};
 use super::possible::{Safety, convertible};
@@ -6,7 +6,6 @@ use super::target::{Object, Target};
 use super::value::{Converted, convert_within, no_conversion};
 use crate::{Entry, Map, Origin, Seq, Type, Value};
 
-/// A tuple as one of the same length.
 pub(super) fn tuple(
     value: &Value,
     elements: &Seq,
@@ -25,7 +24,7 @@ pub(super) fn tuple(
     Ok((!changes.is_empty()).then(|| Value::tuple(elements.with_changes(changes))))
 }
 
-/// An object with the attributes that are wanted. Others are left out, as the reference does.
+/// Drops attributes that the target lacks, as go-cty does.
 pub(super) fn object(attributes: &Map, object: Object<'_>) -> Converted {
     let mut entries = Vec::with_capacity(object.len());
     let mut missing = Vec::new();
@@ -51,7 +50,7 @@ pub(super) fn object(attributes: &Map, object: Object<'_>) -> Converted {
     Ok((!same).then(|| Value::object(entries)))
 }
 
-/// A map as an object: each attribute that is wanted is an element or may be absent.
+/// Every attribute of the target must be in the map or be optional.
 pub(super) fn object_of_map(
     value: &Value,
     elements: &Map,
@@ -63,7 +62,7 @@ pub(super) fn object_of_map(
     let mut missing = Vec::new();
     for (name, wanted) in object.attributes() {
         let entry = elements.entry(name);
-        // An attribute of a type that no element can have may still be absent.
+        // An optional attribute with an incompatible type is fine as long as it is absent.
         if (entry.is_some() || !wanted.optional)
             && !convertible(&element, wanted.target.wanted, Safety::Unsafe)
         {
@@ -91,7 +90,6 @@ pub(super) fn object_of_map(
     Ok(Value::object(entries))
 }
 
-/// An optional attribute that was not given.
 fn absent(name: crate::Key, target: Target<'_>) -> Entry {
     let value = Value::null_of(target.bare.clone());
     Entry { key: name, key_origin: Origin::NONE, value }

@@ -1,33 +1,32 @@
-//! What a value is converted to.
+//! The target of a conversion.
 
 use std::sync::Arc;
 
 use crate::{Attribute, Key, ObjectType, Type};
 
-/// A type that is wanted, and the same without optional attributes: what the result has.
+/// The target type, paired with the result type: the same type with all attributes required.
 ///
-/// Both are walked side by side, so that a value made anew shares its type with what was given.
+/// Walking both together lets new values share their type instead of allocating one.
 #[derive(Clone, Copy)]
 pub(super) struct Target<'a> {
     pub(super) wanted: &'a Type,
     pub(super) bare: &'a Type,
 }
 
-/// An element type that is wanted; as [`Target`].
+/// A [`Target`] for the elements of a collection.
 #[derive(Clone, Copy)]
 pub(super) struct Element<'a> {
     wanted: &'a Type,
     bare: &'a Arc<Type>,
 }
 
-/// An object type that is wanted; as [`Target`].
+/// A [`Target`] that is an object type.
 #[derive(Clone, Copy)]
 pub(super) struct Object<'a> {
     wanted: &'a ObjectType,
     bare: &'a ObjectType,
 }
 
-/// The shape of a wanted type.
 pub(super) enum Shape<'a> {
     List(Element<'a>),
     Set(Element<'a>),
@@ -39,7 +38,7 @@ pub(super) enum Shape<'a> {
 }
 
 impl<'a> Target<'a> {
-    /// A type that has no optional attributes.
+    /// `ty` must have no optional attributes.
     pub(super) const fn exact(ty: &'a Type) -> Self {
         Self { wanted: ty, bare: ty }
     }
@@ -64,19 +63,19 @@ impl<'a> Element<'a> {
         Target { wanted: self.wanted, bare: self.bare }
     }
 
-    /// The type of the elements of the result.
+    /// Returns the element type of the result.
     pub(super) const fn shared(self) -> &'a Arc<Type> {
         self.bare
     }
 }
 
 impl<'a> Object<'a> {
-    /// The attributes in the order of their names.
-    pub(super) fn attributes(self) -> impl ExactSizeIterator<Item = (Key, Wanted<'a>)> {
+    /// Iterates over the attributes, sorted by name.
+    pub(super) fn attributes(self) -> impl ExactSizeIterator<Item = (Key, TargetAttribute<'a>)> {
         let pairs = self.wanted.iter().zip(self.bare.iter());
         pairs.map(|((name, Attribute { ty, optional }), (_, bare))| {
             let target = Target { wanted: ty, bare: &bare.ty };
-            (name, Wanted { target, optional: *optional })
+            (name, TargetAttribute { target, optional: *optional })
         })
     }
 
@@ -85,9 +84,9 @@ impl<'a> Object<'a> {
     }
 }
 
-/// An attribute that is wanted.
+/// An attribute of the target.
 #[derive(Clone, Copy)]
-pub(super) struct Wanted<'a> {
+pub(super) struct TargetAttribute<'a> {
     pub(super) target: Target<'a>,
     pub(super) optional: bool,
 }

@@ -13,7 +13,7 @@ fn check(value: &Value, to: &Type, expected: &Value) {
 }
 
 #[test]
-fn text_numbers_and_booleans_become_each_other_where_they_read_so() {
+fn primitives_convert_if_they_parse() {
     check(&Value::int(5), &Type::String, &Value::string("5"));
     check(&Value::bool(true), &Type::String, &Value::string("true"));
     check(&Value::string("5.50"), &Type::Number, &Value::float(5.5));
@@ -28,7 +28,7 @@ fn text_numbers_and_booleans_become_each_other_where_they_read_so() {
 }
 
 #[test]
-fn elements_of_any_type_are_brought_to_one() {
+fn elements_of_any_are_unified() {
     let mixed = Value::tuple(vec![Value::int(1), Value::string("b"), Value::NULL]);
     let strings = vec![Value::string("1"), Value::string("b"), Value::null_of(Type::String)];
     let expected = Value::list(Seq::typed(strings, Some(Type::String)));
@@ -49,21 +49,21 @@ fn optional_attributes_that_are_missing_are_null_and_others_are_named() {
     let expected = [("a", Value::string("1")), ("b", Value::null_of(Type::Number))];
     check(&object(&[("a", Value::int(1)), ("c", Value::NULL)]), &to, &object(&expected));
     let error = convert(&object(&[("b", Value::int(1))]), &to).expect_err("`a` is missing");
-    assert_eq!(error.to_string(), "attribute is missing: `a`");
+    assert_eq!(error.to_string(), "missing attribute `a`");
 }
 
 #[test]
-fn an_error_leads_to_the_part_and_shows_nothing_of_it() {
+fn errors_have_a_path_but_no_value() {
     let inner = object(&[("b", Value::string("zz").marked(Marks::SENSITIVE))]);
     let value = Value::tuple(vec![object(&[("a", Value::tuple(vec![inner]))])]);
     let to = Type::list(Type::object([("a", Type::list(Type::object([("b", Type::Number)])))]));
-    let error = convert(&value, &to).expect_err("`zz` is no number");
+    let error = convert(&value, &to).expect_err("`zz` is not a number");
     assert_eq!(error.path().to_string(), "0.a.0.b");
     assert!(!format!("{error} {error:?}").contains("zz"));
 }
 
 #[test]
-fn what_is_certain_of_an_unknown_value_stays_certain() {
+fn refinements_survive_conversion() {
     let unknown = |ty, refinements| Value::unknown(Unknown { ty, refinements });
     let not_null = || Refinements { not_null: true, ..Refinements::default() };
     let pair = unknown(Type::tuple([Type::String, Type::Number]), not_null());

@@ -1,11 +1,10 @@
-//! Unknown values and nulls of another type.
+//! Conversion of unknown values and nulls.
 
 use crate::convert::Safety;
 use crate::unify::unify;
 use crate::{Attribute, ObjectType, Type, Unknown, Value};
 
-/// An unknown value as one of another type. What is certain of null and of the number of elements
-/// stays certain, as far as conversion keeps it.
+/// Keeps the nullness and length refinements that still hold after the conversion.
 pub(super) fn convert(unknown: &Unknown, to: &Type) -> Value {
     let ty = replace_dynamic(&unknown.ty, to);
     if ty.element().is_none() {
@@ -20,11 +19,11 @@ pub(super) fn convert(unknown: &Unknown, to: &Type) -> Value {
     if let Some(max) = max {
         refine = refine.length_max(max);
     }
-    // Lengths that contradict each other say nothing.
+    // Ignore contradictory length bounds.
     refine.length_min(min).finish().unwrap_or_else(|_| Value::unknown_of(ty))
 }
 
-/// The least and the greatest number of elements of a collection that is made of the value.
+/// Returns the minimum and maximum length of the converted collection.
 fn lengths(unknown: &Unknown, to: &Type) -> (u64, Option<u64>) {
     let exactly = |len: usize| (len as u64, Some(len as u64));
     let (min, max) = match &unknown.ty {
@@ -35,12 +34,12 @@ fn lengths(unknown: &Unknown, to: &Type) -> (u64, Option<u64>) {
         }
         _ => (0, None),
     };
-    // Elements of a set may turn out to be the same, but not to be none.
+    // Duplicates may collapse in a set, but at least one element remains.
     let to_set = matches!(to, Type::Set(_));
     (if to_set { min.min(1) } else { min }, max)
 }
 
-/// The type `to`, its dynamic parts replaced by what stands there in `from`, which converts to it.
+/// Fills the dynamic parts of `to` with the matching parts of `from`, which must convert to it.
 pub(super) fn replace_dynamic(from: &Type, to: &Type) -> Type {
     if !to.has_dynamic() {
         return to.clone();
@@ -75,7 +74,7 @@ fn replace_by_common<'a>(types: impl Iterator<Item = &'a Type>, wanted: &Type) -
     }
 }
 
-/// An attribute that `from` does not have is an optional one: nothing is known of it.
+/// An attribute missing from `from` is optional, and nothing is known about it.
 fn replace_attributes(from: &Type, wanted: &ObjectType) -> Type {
     Type::object(wanted.iter().map(|(name, Attribute { ty, .. })| {
         let own = match from {

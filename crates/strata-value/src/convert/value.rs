@@ -1,27 +1,27 @@
-//! The conversion of a value.
+//! The entry point of conversion, and conversion of primitives.
 
 use super::error::{ConvertError, ConvertProblem};
 use super::possible::{Safety, convertible};
 use super::target::{Shape, Target};
-use super::{collection, primitive, structure, unknown};
-use crate::{Kind, Type, Value};
+use super::{collection, structure, unknown};
+use crate::{Kind, OperationError, Type, Value};
 
-/// A converted value; `None` if the value is already what is wanted, and can be shared.
+/// A converted value, or `None` if the original already fits and can be shared.
 pub(super) type Converted = Result<Option<Value>, ConvertError>;
 
-/// The value as one of a type, by a safe or unsafe conversion (go-cty: `convert.Convert`).
+/// Converts a value to a type, allowing unsafe conversions (go-cty: `convert.Convert`).
 ///
-/// * A value of the type is shared, not copied; `any` takes every value as it is.
-/// * Numbers and booleans become text and text becomes them where it reads so.
-/// * Tuples become lists and sets, objects become maps and maps objects, element by element; an
-///   attribute that the target does not have is left out, an optional one that is missing is null.
-/// * Elements of a list, set or map of `any` are brought to the type they have in common.
-/// * Null stays null and unknown stays unknown, of the new type; what is certain of an unknown value
-///   is kept where it holds. Marks and origins stay where they are; marks of elements of a set go to
-///   the set.
+/// * A value that already fits is shared, not copied. `any` accepts every value unchanged.
+/// * Numbers and booleans convert to strings, and strings convert back if they parse.
+/// * Tuples convert to lists and sets, objects to maps, and maps to objects, element by element.
+///   Extra attributes are dropped, and missing optional ones become null.
+/// * The elements of a list, set or map of `any` are converted to their common type.
+/// * Nulls and unknowns take the new type, and keep the refinements that still hold.
+/// * Marks and origins are kept. Marks on set elements move to the set.
 ///
-/// The result has no optional attributes in its type. Linear in the value, and in the type for every
-/// collection in the value; [`ConvertProblem::TooDeep`] below [`Type::MAX_DEPTH`] levels.
+/// The result's type has no optional attributes. Time is linear in the value, plus the size of the
+/// type for each collection. Nesting beyond [`Type::MAX_DEPTH`] fails with
+/// [`ConvertProblem::TooDeep`].
 pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
     let same = matches!(
         (value.content(), to),
@@ -40,11 +40,11 @@ pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
     match convert_within(value, Target { wanted: to, bare: &bare }) {
         Ok(Some(converted)) => Ok(converted),
         Ok(None) => Ok(value.clone()),
-        Err(error) => Err(error.seen_from_root()),
+        Err(error) => Err(error.reverse_path()),
     }
 }
 
-/// As [`convert`], for a part of a value.
+/// Like [`convert`], for a nested value.
 pub(super) fn convert_within(value: &Value, target: Target<'_>) -> Converted {
     if *target.wanted == Type::Dynamic {
         return Ok(None);
@@ -60,7 +60,7 @@ pub(super) fn convert_within(value: &Value, target: Target<'_>) -> Converted {
             retyped.then(|| unknown::convert(unknown, target.bare))
         }
         Kind::Bool(_) | Kind::Int(_) | Kind::Float(_) | Kind::Big(_) | Kind::String(_) => {
-            primitive::convert(value, target.wanted)?
+            convert_primitive(value, target.wanted)?
         }
         Kind::Tuple(elements) => match target.shape() {
             Shape::Tuple(targets) => structure::tuple(value, elements, &targets, target)?,
@@ -88,11 +88,11 @@ pub(super) fn convert_within(value: &Value, target: Target<'_>) -> Converted {
         Kind::Capsule(capsule) if *target.bare == Type::Capsule(capsule.type_name) => None,
         Kind::Capsule(_) | Kind::Marked(_) => return Err(no_conversion(value, target)),
     };
-    // An unknown set that has become a list may have marks of its own by now.
+    // An unknown set converted to a list may already have marks of its own.
     Ok(converted.map(|new| new.marked(value.marks()).at(value.origin())))
 }
 
-/// Whether a value of the one type that is not there has to become one of the other.
+/// Whether a null or unknown value needs a new type.
 fn retyped(from: &Type, target: Target<'_>) -> Result<bool, ConvertError> {
     if from == target.bare {
         return Ok(false);
@@ -103,7 +103,45 @@ fn retyped(from: &Type, target: Target<'_>) -> Result<bool, ConvertError> {
     Ok(true)
 }
 
-/// An error of the whole value: its type and the wanted one do not go together.
 pub(super) fn no_conversion(value: &Value, target: Target<'_>) -> ConvertError {
     ConvertError::no_conversion(value.ty(), target.wanted)
+}
+
+fn convert_primitive(value: &Value, to: &Type) -> Converted {
+    match (value.content(), to) {
+        (Kind::Bool(_), Type::Bool)
+        | (Kind::Int(_) | Kind::Float(_) | Kind::Big(_), Type::Number)
+        | (Kind::String(_), Type::String) => Ok(None),
+        (Kind::Bool(b), Type::String) => Ok(Some(Value::string(if b { TRUE } else { FALSE }))),
+        (Kind::Int(_) | Kind::Float(_) | Kind::Big(_), Type::String) => {
+            let text = value.reveal(value.marks()).number_text();
+            Ok(Some(Value::string(text.expect("every number can be formatted"))))
+        }
+        (Kind::String(text), Type::Bool) => to_bool(text).map(Some),
+        (Kind::String(text), Type::Number) => to_number(text).map(Some),
+        _ => Err(ConvertError::no_conversion(value.ty(), to)),
+    }
+}
+
+const TRUE: arcstr::ArcStr = arcstr::literal!("true");
+const FALSE: arcstr::ArcStr = arcstr::literal!("false");
+
+fn to_bool(text: &str) -> Result<Value, ConvertError> {
+    match text {
+        "true" | "1" => Ok(Value::bool(true)),
+        "false" | "0" => Ok(Value::bool(false)),
+        _ => {
+            let capital = ["true", "false"].iter().any(|name| text.eq_ignore_ascii_case(name));
+            Err(ConvertError::new(ConvertProblem::NotABool { capital }))
+        }
+    }
+}
+
+fn to_number(text: &str) -> Result<Value, ConvertError> {
+    Value::parse_number(text).map_err(|error| {
+        ConvertError::new(match error {
+            OperationError::OutOfRange => ConvertProblem::OutOfRange,
+            _ => ConvertProblem::NotANumber,
+        })
+    })
 }

@@ -1,76 +1,76 @@
-//! What JSON is wanted, and what prevents it.
+//! Options and errors of the JSON writer.
 
 use std::fmt;
 
 use crate::{Marks, Path};
 
-/// How to write JSON. The default: in one line, in source order, nothing that is marked.
+/// How to write JSON. The default is compact, keeps source order and rejects marked values.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// One element a line, indented by two spaces; otherwise no blanks at all.
+    /// Write one element per line, indented by two spaces. Otherwise there is no whitespace.
     pub pretty: bool,
-    /// The order of the entries of an object.
+    /// The order of object entries.
     pub order: Order,
-    /// The marks that may be written in clear.
+    /// The marks whose values may be written in clear text.
     pub reveal: Marks,
-    /// What to write in place of a value whose marks are not revealed, as a string; `None`: an
+    /// The string that replaces a value with unrevealed marks. With `None`, such a value is an
     /// error.
     pub redact: Option<String>,
-    /// Infinities and not-a-number as the strings `Infinity`, `-Infinity`, `NaN` instead of an
-    /// error.
+    /// Write non-finite numbers as the strings `Infinity`, `-Infinity` and `NaN` instead of
+    /// failing.
     pub non_finite_as_text: bool,
-    /// One kind of number, as HCL has it: what is whole is written as an integer, without point and
-    /// exponent. Otherwise floats are told from integers by one of these.
+    /// Write whole floats as integers, as HCL does. Otherwise a float always has a point or an
+    /// exponent.
     pub whole_as_integer: bool,
 }
 
-/// The order of the entries of an object.
+/// The order of object entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
-    /// As in the sources.
+    /// Source order.
     #[default]
     Source,
-    /// By the written key, by code points.
+    /// Sorted by the code points of the key as written.
     Sorted,
 }
 
-/// Why a value is not written. No error shows the value itself.
+/// An error from writing JSON. It never contains the value itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JsonError {
-    /// A value is marked, and neither are its marks revealed nor is it redacted.
+    /// A marked value is neither revealed nor redacted.
     Marked {
-        /// Where it is.
+        /// The path to the value.
         path: Path,
         /// Its marks.
         marks: Marks,
     },
-    /// JSON has no infinity and no not-a-number.
+    /// JSON cannot represent infinity or NaN.
     NotFinite {
-        /// Where it is.
+        /// The path to the number.
         path: Path,
         /// `Infinity`, `-Infinity` or `NaN`.
         number: &'static str,
     },
     /// A value is not known yet.
     Unknown {
-        /// Where it is.
+        /// The path to the value.
         path: Path,
     },
     /// A big float is too large or too small to be written in decimal.
     OutOfRange {
-        /// Where it is.
+        /// The path to the number.
         path: Path,
     },
-    /// Two keys of a map would be the same text: `1` and `"1"`.
+    /// Two keys of a map become the same string, for example `1` and `"1"`.
     KeyClash {
-        /// Where the map is.
+        /// The path to the map.
         path: Path,
         /// The earlier key, shown with its kind.
         first: String,
         /// The later key.
         second: String,
     },
-    /// The receiver did not take the text.
+    /// The underlying writer failed.
     Receiver,
 }
 
@@ -101,7 +101,7 @@ impl fmt::Display for JsonError {
 
 impl std::error::Error for JsonError {}
 
-/// Where in a value; nothing for the value itself.
+/// Displays a path as a suffix, or nothing for the root.
 struct At<'p>(&'p Path);
 
 impl fmt::Display for At<'_> {

@@ -1,12 +1,13 @@
-//! Characters that do not stay text everywhere.
+//! Escaping of characters that are unsafe to print.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-/// Whether a character is text to every reader and every terminal.
+/// Whether a character is safe for any parser or terminal.
 ///
-/// Control characters are not, nor are line separators and the byte order mark, which YAML 1.1 takes for line
-/// ends or refuses (YAML 1.1, sections 5.1 and 5.4), nor marks that change the writing direction.
+/// This excludes control characters and bidirectional formatting marks. It also excludes line
+/// separators and the byte order mark, which YAML 1.1 treats as line breaks or rejects (sections
+/// 5.1 and 5.4).
 pub const fn is_printable(c: char) -> bool {
     !matches!(
         c,
@@ -20,7 +21,7 @@ pub const fn is_printable(c: char) -> bool {
     )
 }
 
-/// The same JSON text with an escape for each character that is not printable; line ends stay.
+/// Escapes every unprintable character in a JSON document, except line breaks.
 pub fn printable(json: &str) -> Cow<'_, str> {
     let stays = |c: char| c == '\n' || is_printable(c);
     if json.chars().all(stays) {
@@ -42,7 +43,7 @@ mod tests {
     use super::printable;
 
     #[test]
-    fn what_does_not_print_is_escaped_and_read_back() {
+    fn unprintable_characters_round_trip_as_escapes() {
         let text = "é\u{7f}\u{85}\u{9b}\u{a0}\u{2028}\u{202e}\u{feff}\u{ffff}😀";
         let json = format!("[\n  \"{text}\"\n]");
         let shown = printable(&json);

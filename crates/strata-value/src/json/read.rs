@@ -1,49 +1,51 @@
-//! JSON to values.
+//! Reads JSON into values.
 
 use std::fmt;
 
-use super::scan::Scanner;
-use crate::{Entry, Key, Map, Origin, Value};
+use unicode_normalization::is_nfc;
 
-/// A JSON reader for files: origins, repeated keys, comments.
+use super::grammar::{self, Builder, Extensions, SyntaxError};
+use crate::{BigNumber, Entry, Key, Map, Origin, Value};
+
+/// A configurable JSON reader.
 ///
-/// The values of a file carry `base + offset` as their origins, keys too. Of a repeated key the
-/// last value counts, at the place of the first, and [`Read::repeated`] tells of it.
+/// Keys and values get `base + offset` as their origin. A duplicate key keeps its first position
+/// and its last value, and is listed in [`Read::repeated`].
 #[derive(Clone, Copy, Debug)]
 pub struct Reader {
     base: Option<u32>,
-    pub(super) lenient: bool,
-    pub(super) hcl: bool,
-    pub(super) exact: bool,
+    lenient: bool,
+    hcl: bool,
+    exact: bool,
     max_depth: usize,
 }
 
-/// What a [`Reader`] has read.
+/// The result of [`Reader::read`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Read {
-    /// The value.
+    /// The top-level value.
     pub value: Value,
-    /// The keys that one object has twice, in the order of the later ones.
+    /// Duplicate keys, ordered by their later occurrence.
     pub repeated: Vec<RepeatedKey>,
 }
 
-/// A key that one object has twice.
+/// A key that occurs twice in one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RepeatedKey {
     /// The key.
     pub key: Key,
     /// The byte offset of the earlier key.
     pub earlier: usize,
-    /// The byte offset of the later key, whose value counts.
+    /// The byte offset of the later key, whose value wins.
     pub later: usize,
 }
 
-/// Why a text is no JSON.
+/// An error from reading JSON.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
-    /// The byte offset of the place.
+    /// The byte offset of the error.
     pub offset: usize,
-    /// What is wrong there, without quoting the text.
+    /// A description that never quotes the input.
     pub message: &'static str,
 }
 
@@ -55,12 +57,20 @@ impl fmt::Display for ParseError {
 
 impl std::error::Error for ParseError {}
 
-/// The value of a strict JSON text (RFC 8259), without origins.
+/// Parses strict JSON (RFC 8259), without origins.
 ///
-/// Numbers without point and exponent are integers, exact at any size; others are floats of 64 bits,
-/// or big ones where those end. At most [`Value::MAX_DEPTH`] levels.
+/// A number without a point or exponent is an exact integer of any size. Any other number is an
+/// `f64`, or a big float if that overflows. Nesting is limited to [`Value::MAX_DEPTH`].
 pub fn parse(text: &str) -> Result<Value, ParseError> {
     Reader::default().read(text).map(|read| read.value)
+}
+
+/// Whether the input matches the grammar of RFC 8259. Interns no keys.
+///
+/// Unlike [`parse`], this accepts any depth, any exponent and unpaired surrogates.
+pub fn is_valid(text: &str) -> bool {
+    let extensions = Extensions { lone_surrogates: true, ..Extensions::default() };
+    grammar::parse(text, extensions, usize::MAX, &mut Discard).is_ok()
 }
 
 impl Default for Reader {
@@ -77,212 +87,177 @@ impl Default for Reader {
 }
 
 impl Reader {
-    /// With origins: `base` is the address of the first byte; 0 is none.
+    /// Records origins. `base` is the address of the first byte; 0 turns origins off.
     #[must_use]
     pub const fn with_base(mut self, base: u32) -> Self {
         self.base = if base == 0 { None } else { Some(base) };
         self
     }
 
-    /// Also takes a byte order mark at the beginning, comments (`//` and `/* */`) and commas behind
-    /// the last element.
+    /// Also accepts a leading byte order mark, comments (`//` and `/* */`) and trailing commas.
     #[must_use]
     pub const fn lenient(mut self) -> Self {
         self.lenient = true;
         self
     }
 
-    /// Makes the values that HCL makes of JSON (go-cty: `json.ImpliedType`, `json.Unmarshal`): arrays
-    /// are tuples, objects are objects with their attributes in order, numbers are those of HCL, text
-    /// is in normal form, and half a character is U+FFFD.
+    /// Produces HCL values (go-cty: `json.ImpliedType`, `json.Unmarshal`).
     ///
-    /// Of a repeated key the last value counts, but all must be of one type; keys must be in normal
-    /// form. A closing bracket behind the value ends the text, whatever follows.
+    /// Arrays become tuples, attributes are sorted, numbers are canonical and strings are
+    /// normalized to NFC. An unpaired surrogate becomes U+FFFD. Keys must already be in NFC. The
+    /// values of a duplicate key must have the same type, and the last one wins. A closing bracket
+    /// after the value ends the input.
     #[must_use]
     pub const fn hcl(mut self) -> Self {
         self.hcl = true;
         self
     }
 
-    /// Reads a float that 64 bits do not hold to the last digit as a big one, so that every number that
-    /// [`write()`](super::write()) wrote is written in the same way again.
+    /// Uses a big float where an `f64` would change the digits, so that the output of
+    /// [`write()`](super::write()) round-trips exactly.
     #[must_use]
     pub const fn exact(mut self) -> Self {
         self.exact = true;
         self
     }
 
-    /// With another greatest depth. Reading takes no recursion.
+    /// Sets the nesting limit. The reader itself does not recurse.
     #[must_use]
     pub const fn with_max_depth(mut self, levels: usize) -> Self {
         self.max_depth = levels;
         self
     }
 
-    /// Reads a text that is one value. The first error ends it.
+    /// Reads one value, stopping at the first error.
     pub fn read(self, text: &str) -> Result<Read, ParseError> {
-        let mut parser = Parser {
-            scan: Scanner::new(text, self),
-            reader: self,
-            open: Vec::new(),
-            repeated: Vec::new(),
+        let extensions = Extensions {
+            byte_order_mark: self.lenient,
+            comments: self.lenient,
+            trailing_commas: self.lenient,
+            unknown_escapes: false,
+            lone_surrogates: self.hcl,
+            trailing_bracket: self.hcl,
         };
-        let value = parser.document()?;
-        parser.repeated.sort_unstable_by_key(|r| r.later);
-        Ok(Read { value, repeated: parser.repeated })
+        let mut builder = ValueBuilder { reader: self, keys: Vec::new(), repeated: Vec::new() };
+        let value = grammar::parse(text, extensions, self.max_depth, &mut builder)?;
+        builder.repeated.sort_unstable_by_key(|r| r.later);
+        Ok(Read { value, repeated: builder.repeated })
     }
 }
 
-/// A collection that is being read.
-struct Open {
-    start: usize,
-    content: Content,
-}
-
-enum Content {
-    Array(Vec<Value>),
-    Object {
-        entries: Vec<Entry>,
-        /// The keys with their offsets; that of the value which is being read is the last.
-        keys: Vec<(Key, usize)>,
-    },
-}
-
-struct Parser<'t> {
-    scan: Scanner<'t>,
+struct ValueBuilder {
     reader: Reader,
-    open: Vec<Open>,
+    /// The keys of all open objects with their offsets, innermost last.
+    keys: Vec<(Key, usize)>,
     repeated: Vec<RepeatedKey>,
 }
 
-impl Parser<'_> {
-    fn document(&mut self) -> Result<Value, ParseError> {
-        loop {
-            // A value begins here.
-            let mut value = self.begin()?;
-            // And wherever one ends, so may the collections around it.
-            loop {
-                value = match (value.take(), self.open.is_empty()) {
-                    (Some(value), true) => {
-                        self.scan.end()?;
-                        return Ok(value);
-                    }
-                    (Some(value), false) => self.append(value)?,
-                    (None, _) => break,
-                };
-            }
+impl Builder for ValueBuilder {
+    type Error = ParseError;
+
+    fn error(&self, error: SyntaxError) -> ParseError {
+        ParseError { offset: error.offset, message: error.kind.message() }
+    }
+
+    fn origin(&self, at: usize) -> Origin {
+        let address = |base: u32| base.checked_add(u32::try_from(at).ok()?);
+        self.reader.base.and_then(address).map_or(Origin::NONE, Origin::at)
+    }
+
+    fn number(&mut self, literal: &str, is_integer: bool, at: usize) -> Result<Value, ParseError> {
+        let message = "the number is out of range: the exponent limit is 10000";
+        let out_of_range = ParseError { offset: at, message };
+        if self.reader.hcl {
+            return Value::parse_number(literal).map_err(|_| out_of_range);
         }
-    }
-
-    /// Reads a scalar or an empty collection, or opens a collection up to its first value.
-    fn begin(&mut self) -> Result<Option<Value>, ParseError> {
-        self.scan.blanks()?;
-        let start = self.scan.offset();
-        let content = match self.scan.peek() {
-            Some(b'[') => Content::Array(Vec::new()),
-            Some(b'{') => Content::Object { entries: Vec::new(), keys: Vec::new() },
-            _ => return self.scan.scalar().map(|value| Some(value.at(self.origin(start)))),
-        };
-        if self.open.len() >= self.reader.max_depth {
-            return Err(self.scan.error("this nests too deep"));
+        if is_integer && let Ok(small) = literal.parse() {
+            return Ok(Value::int(small));
         }
-        self.scan.skip();
-        self.open.push(Open { start, content });
-        self.scan.blanks()?;
-        self.continue_or_close()
-    }
-
-    /// Adds a value to the innermost collection; gives that one if it ends here.
-    fn append(&mut self, value: Value) -> Result<Option<Value>, ParseError> {
-        let Some(open) = self.open.last_mut() else { return Ok(Some(value)) };
-        let end = match &mut open.content {
-            Content::Array(elements) => {
-                elements.push(value);
-                b']'
-            }
-            Content::Object { entries, keys } => {
-                let of_value = keys.last().copied();
-                entries.extend(of_value.map(|(key, offset)| Entry {
-                    key,
-                    key_origin: self.reader.origin(offset),
-                    value,
-                }));
-                b'}'
-            }
-        };
-        self.scan.blanks()?;
-        match self.scan.peek() {
-            Some(b',') => {
-                let comma = self.scan.offset();
-                self.scan.skip();
-                self.scan.blanks()?;
-                if self.scan.peek() == Some(end) && !self.reader.lenient {
-                    let message = "a comma must not stand behind the last element";
-                    return Err(ParseError { offset: comma, message });
-                }
-                self.continue_or_close()
-            }
-            Some(byte) if byte == end => self.continue_or_close(),
-            _ if end == b']' => Err(self.scan.error("expected a comma or `]`")),
-            _ => Err(self.scan.error("expected a comma or `}`")),
+        let fits = |n: &f64| n.is_finite() && (!self.reader.exact || format!("{n:?}") == literal);
+        if !is_integer && let Some(float) = literal.parse().ok().filter(fits) {
+            return Ok(Value::float(float));
         }
+        BigNumber::from_decimal(literal).map(Value::big).ok_or(out_of_range)
     }
 
-    /// At an element or the end of the innermost collection: reads the key, or closes it.
-    fn continue_or_close(&mut self) -> Result<Option<Value>, ParseError> {
-        let Some(open) = self.open.last_mut() else { return Ok(None) };
-        match (&mut open.content, self.scan.peek()) {
-            (Content::Array(_), Some(b']')) | (Content::Object { .. }, Some(b'}')) => {
-                self.scan.skip();
-                self.close()
-            }
-            (Content::Array(_), _) => Ok(None),
-            (Content::Object { keys, .. }, Some(b'"')) => {
-                let offset = self.scan.offset();
-                keys.push((Key::new(&self.scan.string()?), offset));
-                self.scan.blanks()?;
-                if self.scan.peek() != Some(b':') {
-                    return Err(self.scan.error("expected `:` after the key"));
-                }
-                self.scan.skip();
-                Ok(None)
-            }
-            (Content::Object { .. }, _) => {
-                Err(self.scan.error("expected a key in double quotes or `}`"))
-            }
+    fn string(&mut self, content: &str) -> Value {
+        if self.reader.hcl { Value::text(content) } else { Value::string(content) }
+    }
+
+    fn array(&mut self, elements: Vec<Value>) -> Value {
+        if self.reader.hcl { Value::tuple(elements) } else { Value::list(elements) }
+    }
+
+    fn object(&mut self, entries: Vec<Entry>) -> Result<Value, ParseError> {
+        let keys = self.keys.drain(self.keys.len() - entries.len()..);
+        let keys = keys.as_slice();
+        if self.reader.hcl {
+            return hcl_object(entries, keys);
         }
+        let (map, duplicates) = Map::with_duplicates(entries);
+        self.repeated.extend(duplicates.into_iter().map(|d| RepeatedKey {
+            key: keys[d.later].0,
+            earlier: keys[d.earlier].1,
+            later: keys[d.later].1,
+        }));
+        Ok(Value::map(map))
     }
 
-    fn close(&mut self) -> Result<Option<Value>, ParseError> {
-        let Some(Open { start, content }) = self.open.pop() else { return Ok(None) };
-        let value = match content {
-            Content::Array(elements) if self.reader.hcl => Value::tuple(elements),
-            Content::Array(elements) => Value::list(elements),
-            Content::Object { entries, keys } if self.reader.hcl => {
-                let keys: Vec<usize> = keys.iter().map(|(_, offset)| *offset).collect();
-                super::hcl::object(entries, &keys)?
-            }
-            Content::Object { entries, keys } => {
-                let (map, duplicates) = Map::with_duplicates(entries);
-                self.repeated.extend(duplicates.into_iter().map(|d| RepeatedKey {
-                    key: keys[d.later].0,
-                    earlier: keys[d.earlier].1,
-                    later: keys[d.later].1,
-                }));
-                Value::map(map)
-            }
-        };
-        Ok(Some(value.at(self.origin(start))))
-    }
-
-    fn origin(&self, offset: usize) -> Origin {
-        self.reader.origin(offset)
+    fn key(&mut self, content: &str, at: usize) -> Key {
+        let key = Key::new(content);
+        self.keys.push((key, at));
+        key
     }
 }
 
-impl Reader {
-    fn origin(&self, offset: usize) -> Origin {
-        let address = |base: u32| base.checked_add(u32::try_from(offset).ok()?);
-        self.base.and_then(address).map_or(Origin::NONE, Origin::at)
+fn hcl_object(entries: Vec<Entry>, keys: &[(Key, usize)]) -> Result<Value, ParseError> {
+    let at = |entry: usize| keys[entry].1;
+    let denormal = |entry: &Entry| entry.key.as_str().is_some_and(|name| !is_nfc(name));
+    if let Some(entry) = entries.iter().position(denormal) {
+        let message = "a key must be in Unicode normalization form C";
+        return Err(ParseError { offset: at(entry), message });
+    }
+    let mut sorted: Vec<(usize, Entry)> = entries.into_iter().enumerate().collect();
+    // The sort is stable, so the last duplicate still wins.
+    sorted.sort_by(|(_, a), (_, b)| a.key.cmp_text(b.key));
+    for pair in sorted.windows(2) {
+        let [(_, earlier), (later_at, later)] = pair else { continue };
+        if earlier.key == later.key && earlier.value.ty() != later.value.ty() {
+            let message = "duplicate key with a value of a different type";
+            return Err(ParseError { offset: at(*later_at), message });
+        }
+    }
+    Ok(Value::object(Map::new(sorted.into_iter().map(|(_, entry)| entry).collect())))
+}
+
+struct Discard;
+
+impl Builder for Discard {
+    type Error = ();
+
+    fn error(&self, _: SyntaxError) {}
+
+    fn origin(&self, _: usize) -> Origin {
+        Origin::NONE
+    }
+
+    fn number(&mut self, _: &str, _: bool, _: usize) -> Result<Value, ()> {
+        Ok(Value::NULL)
+    }
+
+    fn string(&mut self, _: &str) -> Value {
+        Value::NULL
+    }
+
+    fn key(&mut self, _: &str, _: usize) -> Key {
+        Key::FIRST
+    }
+
+    fn array(&mut self, _: Vec<Value>) -> Value {
+        Value::NULL
+    }
+
+    fn object(&mut self, _: Vec<Entry>) -> Result<Value, ()> {
+        Ok(Value::NULL)
     }
 }

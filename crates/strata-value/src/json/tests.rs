@@ -1,4 +1,4 @@
-//! Examples of JSON out and in.
+//! Tests for reading and writing JSON.
 
 use super::*;
 use crate::arbitrary::{arb_data, arb_hcl, arb_number};
@@ -42,7 +42,7 @@ fn scalars_have_one_spelling() {
 }
 
 #[test]
-fn pretty_is_as_jq_has_it() {
+fn pretty_output_matches_jq() {
     let value = parse(r#"{"b":[1,{"x":[]}],"a":{}}"#).expect("JSON");
     let pretty = Options { pretty: true, ..Options::default() };
     assert_eq!(
@@ -55,7 +55,7 @@ fn pretty_is_as_jq_has_it() {
 }
 
 #[test]
-fn keys_that_are_no_text_are_their_text() {
+fn non_string_keys_become_strings() {
     let value = map(&[
         (Value::int(2), text("two")),
         (Value::int(1), text("one")),
@@ -73,13 +73,13 @@ fn keys_that_are_no_text_are_their_text() {
 }
 
 #[test]
-fn keys_that_would_be_alike_are_an_error_with_both() {
+fn colliding_keys_are_both_reported() {
     let inner = map(&[(Value::int(1), text("a")), (text("1"), text("b"))]);
     let value = map(&[(text("m"), inner)]);
     let error = write(&value, &Options::default()).expect_err("a clash");
     assert_eq!(
         error.to_string(),
-        "the map at `m` has two keys that JSON writes alike, 1 (integer) and \"1\" (string)"
+        "the map at `m` has two keys that collide in JSON, 1 (integer) and \"1\" (string)"
     );
 }
 
@@ -103,7 +103,7 @@ fn marks_are_named_redacted_or_refused() {
 }
 
 #[test]
-fn marked_keys_are_treated_as_values_are() {
+fn marked_keys_are_treated_like_values() {
     let value = map(&[(text("hunter2").marked(Marks::SENSITIVE), Value::int(1))]);
     let error = write(&value, &Options::default()).expect_err("marked");
     assert!(matches!(&error, JsonError::Marked { .. }) && !error.to_string().contains("hunter2"));
@@ -114,7 +114,7 @@ fn marked_keys_are_treated_as_values_are() {
 }
 
 #[test]
-fn what_json_cannot_hold_names_its_path() {
+fn unrepresentable_values_report_their_path() {
     let unknown =
         Value::unknown(Unknown { ty: Type::String, refinements: crate::Refinements::default() });
     let at = |value: Value| {
@@ -129,7 +129,7 @@ fn what_json_cannot_hold_names_its_path() {
 }
 
 #[test]
-fn what_is_whole_can_be_written_as_an_integer() {
+fn whole_floats_can_be_written_as_integers() {
     let options = Options { whole_as_integer: true, ..Options::default() };
     let big = Value::text("12345678901234567890");
     let big = crate::convert(&big, &Type::Number).expect("a number");
@@ -140,7 +140,7 @@ fn what_is_whole_can_be_written_as_an_integer() {
 }
 
 #[test]
-fn capsules_are_text_or_base_64() {
+fn capsules_are_strings_or_base64() {
     let capsule = |data| Value::capsule(Capsule { type_name: "x", data });
     assert_eq!(compact(&capsule(CapsuleData::Text("2024-01-01".into()))), "\"2024-01-01\"");
     assert_eq!(compact(&capsule(CapsuleData::Bytes([255, 0].into()))), "\"/wA=\"");
@@ -175,27 +175,27 @@ proptest::proptest! {
 #[test]
 fn errors_say_what_and_where() {
     let rows = [
-        ("", 0, "expected a value, but the text ends"),
-        ("[1,]", 2, "a comma must not stand behind the last element"),
-        ("{\"a\":1,}", 6, "a comma must not stand behind the last element"),
-        ("[1 2]", 3, "expected a comma or `]`"),
-        ("[1", 2, "expected a comma or `]`"),
+        ("", 0, "expected a value, found the end of the input"),
+        ("[1,]", 2, "trailing comma"),
+        ("{\"a\":1,}", 6, "trailing comma"),
+        ("[1 2]", 3, "expected `,` or `]`"),
+        ("[1", 2, "expected `,` or `]`"),
         ("{\"a\" 1}", 5, "expected `:` after the key"),
-        ("{a: 1}", 1, "expected a key in double quotes or `}`"),
+        ("{a: 1}", 1, "expected a key in double quotes"),
         ("{\"a\":}", 5, "expected a value"),
-        ("[1}", 2, "expected a comma or `]`"),
-        ("1 2", 2, "expected the end of the text behind the value"),
-        ("01", 0, "a number must not begin with 0"),
-        ("1.", 2, "expected a digit"),
-        ("-", 1, "expected a digit"),
+        ("[1}", 2, "expected `,` or `]`"),
+        ("1 2", 2, "unexpected content after the value"),
+        ("01", 0, "a number must not have a leading zero"),
+        ("1.", 2, "expected a digit after the decimal point"),
+        ("-", 1, "expected a digit after `-`"),
         (".5", 0, "expected a value"),
         ("nul", 0, "expected a value"),
-        ("\"a", 0, "this string has no end"),
-        ("\"\n\"", 1, "a control character must be escaped"),
-        ("\"\\x\"", 1, "there is no such escape"),
-        ("\"\\ud800\"", 1, "this escape is half a character"),
-        ("\"\\u12\"", 3, "expected four hexadecimal digits"),
-        ("1e10001", 0, "this number is too large: exponents end at 10000"),
+        ("\"a", 0, "the string is never closed"),
+        ("\"\n\"", 1, "line break or control character in a string"),
+        ("\"\\x\"", 1, "unknown escape sequence"),
+        ("\"\\ud800\"", 1, "unpaired surrogate"),
+        ("\"\\u12\"", 3, "expected four hexadecimal digits after `\\u`"),
+        ("1e10001", 0, "the number is out of range: the exponent limit is 10000"),
         ("// x\n1", 0, "expected a value"),
         ("\u{feff}1", 0, "expected a value"),
     ];
@@ -205,7 +205,7 @@ fn errors_say_what_and_where() {
 }
 
 #[test]
-fn lenient_reading_takes_comments_and_commas_behind() {
+fn lenient_reader_accepts_comments_and_trailing_commas() {
     let text = "\u{feff}// top\n{ /* one */ \"a\": [1, 2,], // two\n \"b\": {},\n} // end";
     let read = Reader::default().lenient().read(text).expect("lenient");
     assert_eq!(compact(&read.value), r#"{"a":[1,2],"b":{}}"#);
@@ -215,7 +215,7 @@ fn lenient_reading_takes_comments_and_commas_behind() {
 }
 
 #[test]
-fn values_and_keys_carry_their_places() {
+fn values_and_keys_have_origins() {
     let read = Reader::default().with_base(100).read(r#"{"a": [1, "x"]}"#).expect("JSON");
     let map = read.value.as_map().expect("a map");
     let Entry { key_origin, value, .. } = &map.entries()[0];
@@ -226,7 +226,7 @@ fn values_and_keys_carry_their_places() {
 }
 
 #[test]
-fn repeated_keys_are_reported_with_both_places() {
+fn duplicate_keys_report_both_offsets() {
     let read = Reader::default().read(r#"{"a":1,"b":{"c":1,"c":2},"a":3}"#).expect("JSON");
     assert_eq!(compact(&read.value), r#"{"a":3,"b":{"c":2}}"#);
     let repeated = |key: &str, earlier, later| RepeatedKey { key: Key::new(key), earlier, later };
@@ -234,13 +234,13 @@ fn repeated_keys_are_reported_with_both_places() {
 }
 
 #[test]
-fn depth_is_bounded_by_name_and_not_by_the_stack() {
+fn depth_limit_is_independent_of_the_stack() {
     let nested = |levels: usize| format!("{}{}", "[".repeat(levels), "]".repeat(levels));
     let most = Value::MAX_DEPTH as usize;
     assert_eq!(parse(&nested(most)).map(|v| v.depth()), Ok(Value::MAX_DEPTH));
     assert_eq!(
         parse(&nested(most + 1)),
-        Err(ParseError { offset: most, message: "this nests too deep" })
+        Err(ParseError { offset: most, message: "collections are nested too deeply" })
     );
     let deep = nested(100_000);
     let read = Reader::default().with_max_depth(100_000).read(&deep).expect("JSON");
@@ -248,7 +248,7 @@ fn depth_is_bounded_by_name_and_not_by_the_stack() {
 }
 
 #[test]
-fn a_receiver_that_is_full_is_an_error() {
+fn writer_errors_are_reported() {
     struct Full;
     impl std::fmt::Write for Full {
         fn write_str(&mut self, _: &str) -> std::fmt::Result {
@@ -256,4 +256,14 @@ fn a_receiver_that_is_full_is_an_error() {
         }
     }
     assert_eq!(write_to(&Value::NULL, &Options::default(), &mut Full), Err(JsonError::Receiver));
+}
+
+#[test]
+fn validation_checks_only_the_grammar() {
+    assert!(super::is_valid(r#"{"only validated": [1e99999, "\ud800"]}"#));
+    assert!(Key::known("only validated").is_none());
+    assert!(super::is_valid(&("[".repeat(10_000) + &"]".repeat(10_000))));
+    for text in ["", "[1,]", "1]", "// x\n1", r#""\q""#] {
+        assert!(!super::is_valid(text), "{text}");
+    }
 }

@@ -1,21 +1,19 @@
-//! Values to JSON.
+//! Writes values as JSON.
 
 use std::borrow::Cow;
-use std::fmt;
-use std::{iter, slice, vec};
+use std::{fmt, iter, slice, vec};
 
-use super::base64;
 use super::options::{JsonError, Options, Order};
 use crate::{BigNumber, Capsule, CapsuleData, Entry, Key, KeyName, Kind, Map, Path, Step, Value};
 
-/// The JSON text of a value, without a line end at the end.
+/// Returns a value as JSON, without a trailing newline.
 pub fn write(value: &Value, options: &Options) -> Result<String, JsonError> {
     let mut text = String::new();
     write_all(value, options, &mut text)?;
     Ok(text)
 }
 
-/// Writes the JSON text of a value; after an error a beginning of it may have been written.
+/// Writes a value as JSON. An error may leave partial output.
 pub fn write_to(
     value: &Value,
     options: &Options,
@@ -59,7 +57,7 @@ struct Writer<'a, W: ?Sized> {
 
 struct Collection<'a> {
     elements: Elements<'a>,
-    /// The step to the element that is being written.
+    /// The step to the current element.
     step: Option<Step>,
     end: char,
 }
@@ -89,7 +87,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
         self.open.iter().filter_map(|c| c.step).collect()
     }
 
-    /// Writes a scalar, or the beginning of a collection, which is then open.
+    /// Writes a scalar or opens a collection.
     fn value(&mut self, value: &'a Value) -> Result<(), JsonError> {
         let marks = value.marks();
         if !self.options.reveal.contains(marks) {
@@ -113,7 +111,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
                 self.open('{', '}', entries)?;
             }
             Kind::Capsule(c) => self.capsule(c)?,
-            // The marks are revealed, or this place is not reached.
+            // Marked values have been revealed or rejected by now.
             Kind::Unknown(_) | Kind::Marked(_) => {
                 return Err(JsonError::Unknown { path: self.path() });
             }
@@ -156,7 +154,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
             return Ok(write!(self.out, "{:.0}", n + 0.0)?);
         }
         if n.is_finite() {
-            // Rust's own form: shortest, and always with a point or an exponent.
+            // Rust's `Debug` form is the shortest one and always has a point or an exponent.
             return Ok(write!(self.out, "{n:?}")?);
         }
         self.not_finite(if n.is_nan() {
@@ -181,7 +179,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
         match text.as_str() {
             "inf" => return self.not_finite("Infinity"),
             "-inf" => return self.not_finite("-Infinity"),
-            // Out of the range in which decimals are written.
+            // Outside the decimal range, a number displays as `m*2^e`.
             _ if text.contains('*') => return Err(JsonError::OutOfRange { path: self.path() }),
             _ => self.out.write_str(&text)?,
         }
@@ -196,13 +194,13 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
             CapsuleData::Text(text) => write_string(text, self.out),
             CapsuleData::Bytes(bytes) => {
                 self.out.write_char('"')?;
-                base64::encode(bytes, self.out)?;
+                write_base64(bytes, self.out)?;
                 self.out.write_char('"')
             }
         }
     }
 
-    /// The entries in the order of the options; keys that JSON writes alike are an error.
+    /// Orders the entries, and fails if two keys become the same string.
     fn entries(&self, map: &'a Map) -> Result<Elements<'a>, JsonError> {
         let sorted = self.options.order == Order::Sorted;
         if map.iter().all(|e| e.key.is_text()) {
@@ -216,7 +214,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
         for entry in map {
             texts.push((self.key_text(entry.key)?, entry));
         }
-        // A stable sort: of two equal texts the earlier key is the first.
+        // The sort is stable, so the error names the earlier key first.
         texts.sort_by(|a, b| a.0.cmp(&b.0));
         if let Some(pair) = texts.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             return Err(JsonError::KeyClash {
@@ -232,7 +230,6 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
         })
     }
 
-    /// The text of a key.
     fn key_text(&self, key: Key) -> Result<Cow<'static, str>, JsonError> {
         let value = match key.name() {
             KeyName::Text(text) => return Ok(Cow::Borrowed(text)),
@@ -247,7 +244,7 @@ impl<'a, W: fmt::Write + ?Sized> Writer<'a, W> {
         }
         match value.content() {
             Kind::Null => Ok(Cow::Borrowed("")),
-            // A marked text is no text key.
+            // A marked string is stored as a non-string key.
             Kind::String(text) => Ok(Cow::Owned(text.to_string())),
             Kind::Capsule(Capsule { data: CapsuleData::Text(text), .. }) => {
                 Ok(Cow::Owned(text.to_string()))
@@ -268,7 +265,7 @@ fn describe_key(key: Key) -> String {
     }
 }
 
-/// Writes a JSON string with the fewest escapes: quotes, backslashes and control characters.
+/// Writes a JSON string, escaping only quotes, backslashes and control characters.
 pub fn write_string<W: fmt::Write + ?Sized>(text: &str, out: &mut W) -> fmt::Result {
     out.write_char('"')?;
     let mut plain = 0;
@@ -291,4 +288,42 @@ pub fn write_string<W: fmt::Write + ?Sized>(text: &str, out: &mut W) -> fmt::Res
     }
     out.write_str(&text[plain..])?;
     out.write_char('"')
+}
+
+const BASE64_DIGITS: &[u8; 64] =
+    b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+/// Writes padded Base64 (RFC 4648 §4).
+fn write_base64<W: fmt::Write + ?Sized>(bytes: &[u8], out: &mut W) -> fmt::Result {
+    for group in bytes.chunks(3) {
+        let byte = |at: usize| u32::from(group.get(at).copied().unwrap_or(0));
+        let bits = byte(0) << 16 | byte(1) << 8 | byte(2);
+        for at in 0..4 {
+            let digit = BASE64_DIGITS[(bits >> (18 - 6 * at)) as usize & 63];
+            out.write_char(if at <= group.len() { char::from(digit) } else { '=' })?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn base64_matches_the_rfc_examples() {
+        let rows = [
+            ("", ""),
+            ("f", "Zg=="),
+            ("fo", "Zm8="),
+            ("foo", "Zm9v"),
+            ("foob", "Zm9vYg=="),
+            ("fooba", "Zm9vYmE="),
+            ("foobar", "Zm9vYmFy"),
+        ];
+        for (plain, encoded) in rows {
+            let mut out = String::new();
+            super::write_base64(plain.as_bytes(), &mut out)
+                .expect("writing to a string cannot fail");
+            assert_eq!(out, encoded);
+        }
+    }
 }

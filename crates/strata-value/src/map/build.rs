@@ -1,4 +1,4 @@
-//! Making maps.
+//! Map constructors.
 
 use std::sync::Arc;
 
@@ -11,24 +11,23 @@ use crate::types::Type;
 use crate::value::Value;
 use crate::{Key, Origin};
 
-/// What stands at the places of a map until its entries come.
+/// A placeholder for slots that are not filled yet.
 const BLANK: Entry = Entry { key: Key::FIRST, key_origin: Origin::NONE, value: Value::NULL };
 
 impl Map {
-    /// A map of these entries. Of entries with one key the last counts, at the place of the first
-    /// (as in Ruby, and as people expect of an overriding line).
+    /// Builds a map. As in Ruby, a duplicate key keeps its first position and its last value.
     pub fn new(entries: Vec<Entry>) -> Self {
         Self::with_duplicates(entries).0
     }
 
-    /// As [`Map::new`], with a declared type of the values (it matters when there are none).
+    /// Like [`Map::new`], with a declared value type, which matters when the map is empty.
     pub fn of_type(entries: Vec<Entry>, element: Option<Arc<Type>>) -> Self {
         let mut map = Self::new(entries);
         map.set_header(|header| header.element = element);
         map
     }
 
-    /// As [`Map::new`], with the keys that were given more than once.
+    /// Like [`Map::new`], but also returns the duplicate keys.
     pub fn with_duplicates(mut entries: Vec<Entry>) -> (Self, Vec<Duplicate>) {
         let mut index = index_of(&entries);
         let mut found = Vec::new();
@@ -40,8 +39,10 @@ impl Map {
         (Self::of_distinct(entries, index), found)
     }
 
-    /// A map of the entries from a position on, which are taken away from the others; none, and nothing is
-    /// taken, if a key is given twice. For readers that have the entries of all open maps in one memory.
+    /// Moves `entries[from..]` into a new map. If a key is duplicated, returns `None` and moves
+    /// nothing.
+    ///
+    /// This suits readers that keep the entries of all open maps in one buffer.
     pub fn take_distinct(entries: &mut Vec<Entry>, from: usize) -> Option<Self> {
         let own = entries.get_mut(from..)?;
         let len = own.len();
@@ -55,10 +56,10 @@ impl Map {
         Some(map)
     }
 
-    /// A map of `len` entries, as [`Map::new`] makes it, and quicker where they begin with all keys
-    /// of this map in their order: these are then neither compared nor sorted again.
+    /// Builds a map like [`Map::new`], calling `entry` for each position in `0..len`.
     ///
-    /// `entry` gets the position of each entry.
+    /// If the entries start with this map's keys in the same order, those keys are not compared or
+    /// sorted again.
     #[must_use]
     pub fn with_entries(&self, len: usize, entry: impl FnMut(usize) -> Entry) -> Self {
         let mut map = Self::fill(len, None, None, entry);
@@ -79,7 +80,7 @@ impl Map {
         map
     }
 
-    /// A map whose values have a declared type (it matters when there are none).
+    /// Returns a copy with a declared value type, which matters when the map is empty.
     #[must_use]
     pub fn with_element_type(&self, element: Type) -> Self {
         let index = self.0.header.header.index.clone();
@@ -87,11 +88,11 @@ impl Map {
         Self::fill(self.len(), Some(Arc::new(element)), index, entry)
     }
 
-    /// The same map with some values replaced and some entries appended.
+    /// Returns a copy with some values replaced and some entries appended.
     ///
-    /// `changes` are new values at positions of [`Map::entries`], of two for one position the
-    /// later; a position that the map does not have changes nothing. `appended` follow in their
-    /// order; of a key that is there already the value counts, at its place.
+    /// `changes` refers to positions in [`Map::entries`]. The last change to a position wins, and
+    /// positions out of range are ignored. An appended key that already exists replaces the value
+    /// in place.
     #[must_use]
     pub fn with_changes(
         &self,
@@ -113,9 +114,8 @@ impl Map {
         map
     }
 
-    /// The same keys at the same places with other values, without sorting again.
-    ///
-    /// `value` gets the position of each entry.
+    /// Replaces every value, reusing the keys and their index. `value` receives each position and
+    /// entry.
     #[must_use]
     pub fn map_values(&self, mut value: impl FnMut(usize, &Entry) -> Value) -> Self {
         let header = &self.0.header.header;
@@ -125,7 +125,7 @@ impl Map {
         })
     }
 
-    /// As [`Map::map_values`], with another declared type of the values.
+    /// Like [`Map::map_values`], with a new declared value type.
     #[must_use]
     pub fn with_values(
         &self,
@@ -138,15 +138,15 @@ impl Map {
         })
     }
 
-    /// A map of entries with distinct keys, of which the index is.
+    /// The keys must be distinct and match `index`.
     fn of_distinct(entries: Vec<Entry>, index: Index) -> Self {
-        let summary = sum_up(&entries);
+        let summary = summarize(&entries);
         let header = Header { summary, element: None, index };
         let header = HeaderWithLength::new(header, entries.len());
         Self(triomphe::Arc::into_thin(triomphe::Arc::from_header_and_vec(header, entries)))
     }
 
-    /// A map of entries with distinct keys, of which the index is; `entry` gets the position of each.
+    /// Calls `entry` for each position. The keys must be distinct and match `index`.
     fn fill(
         len: usize,
         element: Option<Arc<Type>>,
@@ -157,18 +157,18 @@ impl Map {
         let blank = (0..len).map(|_| BLANK);
         let mut map = Self(ThinArc::from_header_and_iter(header, blank));
         map.0.with_arc_mut(|arc| {
-            let own = triomphe::Arc::get_mut(arc).expect("nobody else has the map yet");
-            // Entries that go straight to their places are twice as fast as those that pass through
-            // `Iterator::next`, where they are taken apart and put together again.
+            let own = triomphe::Arc::get_mut(arc).expect("the map is not shared yet");
+            // Writing entries in place is twice as fast as passing them through `Iterator::next`,
+            // which splits and reassembles them.
             for (at, place) in own.slice_mut().iter_mut().enumerate() {
                 std::mem::forget(std::mem::replace(place, entry(at)));
             }
-            own.header_mut().summary = sum_up(own.slice());
+            own.header_mut().summary = summarize(own.slice());
         });
         map
     }
 
-    /// Changes the header of a map that nobody else has yet.
+    /// The map must not be shared yet.
     fn set_header(&mut self, set: impl FnOnce(&mut Header)) {
         self.0.with_arc_mut(|arc| {
             if let Some(own) = triomphe::Arc::get_mut(arc) {
@@ -178,11 +178,10 @@ impl Map {
     }
 }
 
-/// What a map of these entries knows of them.
-fn sum_up(entries: &[Entry]) -> Summary {
+fn summarize(entries: &[Entry]) -> Summary {
     let mut all = Summary::NONE;
     for entry in entries {
-        // As nearly all are.
+        // Most entries add nothing to the summary.
         if !(entry.key.is_text() && entry.value.is_plain()) {
             all = all | Summary::of_key(entry.key) | entry.value.summary();
         }
@@ -201,7 +200,6 @@ impl FromIterator<(Key, Value)> for Map {
 }
 
 impl Default for Map {
-    /// A map without entries.
     fn default() -> Self {
         Self::new(Vec::new())
     }
@@ -214,7 +212,7 @@ mod tests {
     use super::*;
     use crate::arbitrary::{arb_entries, arb_value};
 
-    /// All that can be seen of a map, its origins too.
+    /// Everything observable about a map, including origins.
     fn seen(map: &Map) -> (Vec<Entry>, bool, bool, u32) {
         let value = Value::map(map.clone());
         let flags = (value.contains_marks(), value.contains_unknown());
@@ -229,10 +227,10 @@ mod tests {
         ) {
             let mut entries = [before.clone(), own.clone()].concat();
             let taken = Map::take_distinct(&mut entries, before.len());
-            let (anew, duplicates) = Map::with_duplicates(own.clone());
+            let (rebuilt, duplicates) = Map::with_duplicates(own.clone());
             if let Some(map) = taken {
                 prop_assert!(duplicates.is_empty());
-                prop_assert_eq!(seen(&map), seen(&anew));
+                prop_assert_eq!(seen(&map), seen(&rebuilt));
                 prop_assert!(map.iter().all(|e| map.get(e.key) == Some(&e.value)));
                 prop_assert_eq!(entries, before);
             } else {
@@ -242,7 +240,7 @@ mod tests {
         }
 
         #[test]
-        fn a_map_with_entries_is_one_of_these_entries(
+        fn with_entries_matches_new(
             old in arb_entries(0..16),
             more in arb_entries(0..16),
             value in arb_value(),
@@ -258,9 +256,9 @@ mod tests {
                 entries.swap(0, 1);
             }
             let made = map.with_entries(entries.len(), |at| entries[at].clone());
-            let anew = Map::new(entries);
-            prop_assert_eq!(seen(&made), seen(&anew));
-            for entry in &anew {
+            let rebuilt = Map::new(entries);
+            prop_assert_eq!(seen(&made), seen(&rebuilt));
+            for entry in &rebuilt {
                 prop_assert_eq!(made.get(entry.key), Some(&entry.value));
             }
         }

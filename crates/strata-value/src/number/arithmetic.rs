@@ -1,7 +1,7 @@
-//! Sums, products, quotients and remainders, rounded as the HCL reference rounds.
+//! Arithmetic that rounds like go-cty.
 //!
-//! Small operands are computed in machine words, exactly; what does not fit is computed exactly in
-//! big integers and rounded once. Exponents are bounded, so every step is.
+//! Small operands use exact machine arithmetic. Larger ones use exact big integers and are rounded
+//! once. Exponents are bounded, which bounds the cost of every step.
 
 use dashu_float::Repr;
 use dashu_int::ops::{BitTest, DivRem};
@@ -15,11 +15,11 @@ use crate::{OperationError, Value};
 /// A number and its precision.
 pub(crate) type Operand<'a> = (Number<'a>, u32);
 
-/// The sum, in the greater precision; opposite infinities have none.
+/// Adds at the higher precision. The sum of opposite infinities is undefined.
 pub(crate) fn add((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, OperationError> {
     let precision = p.max(q);
     if is_special(a) || is_special(b) {
-        // Infinities, and the sign of a sum of zeros.
+        // `f64` handles infinities and the sign of a sum of zeros.
         if is_infinite(a) || is_infinite(b) || is_zero(a) && is_zero(b) {
             return float(approximate(a) + approximate(b), precision);
         }
@@ -36,8 +36,8 @@ pub(crate) fn add((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, Ope
     wide(sum, exponent, false, precision)
 }
 
-/// The product: of at most 512 bits, in the greater precision or what it needs; zero times
-/// infinity has none.
+/// Multiplies at the higher precision, widened as needed up to 512 bits. Zero times infinity is
+/// undefined.
 pub(crate) fn multiply((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, OperationError> {
     let precision = p.max(q);
     if is_infinite(a) || is_infinite(b) {
@@ -58,8 +58,8 @@ pub(crate) fn multiply((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value
     rounded(product, precision.max(needed))
 }
 
-/// The quotient, in the greater precision. A division by zero gives an infinity; zero by zero and
-/// infinity by infinity have no quotient.
+/// Divides at the higher precision. Division by zero gives infinity; `0 / 0` and `∞ / ∞` are
+/// undefined.
 pub(crate) fn divide((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, OperationError> {
     let precision = p.max(q);
     if is_infinite(a) || is_infinite(b) || is_zero(b) {
@@ -78,8 +78,8 @@ pub(crate) fn divide((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, 
     wide(quotient, exponent, sticky, precision)
 }
 
-/// The remainder: the quotient is cut toward zero, then multiplied and subtracted in the precision
-/// of the dividend. By zero it is the dividend; an infinity has none.
+/// Computes `a - trunc(a / b) * b` at the precision of `a`. Gives `a` if `b` is zero, and is
+/// undefined for infinities.
 pub(crate) fn modulo((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, OperationError> {
     if is_zero(b) {
         return Ok(of_number(a, p));
@@ -90,11 +90,11 @@ pub(crate) fn modulo((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, 
     if let (Number::Int(a), Number::Int(b)) = (a, b)
         && p.min(q) >= 64
     {
-        // The quotient and what is left of it fit the precision, so nothing is rounded.
+        // The quotient and remainder fit the precision, so nothing is rounded.
         return Ok(Value::small(Small::Int(a.checked_rem(b).unwrap_or(0)), p));
     }
     if is_zero(a) {
-        // What is subtracted is a zero with the sign of the divisor.
+        // This subtracts a zero with the sign of the divisor.
         return Ok(zero(is_negative(a) && !is_negative(b), p));
     }
     let (dividend, divisor) = (a.repr(), b.repr());
@@ -107,7 +107,6 @@ pub(crate) fn modulo((a, p): Operand<'_>, (b, q): Operand<'_>) -> Result<Value, 
     wide(rest, exponent, false, p)
 }
 
-/// The number with the other sign, of the same precision.
 pub(crate) fn negate((n, precision): Operand<'_>) -> Result<Value, OperationError> {
     match n {
         Number::Int(0) => Ok(zero(true, precision)),
@@ -117,17 +116,16 @@ pub(crate) fn negate((n, precision): Operand<'_>) -> Result<Value, OperationErro
     }
 }
 
-/// The number without its sign, of the same precision.
 pub(crate) fn absolute(n: Operand<'_>) -> Result<Value, OperationError> {
     if is_negative(n.0) { negate(n) } else { Ok(of_number(n.0, n.1)) }
 }
 
-/// Numbers whose arithmetic is that of floats of 64 bits: infinities and the negative zero.
+/// Infinities and negative zero follow `f64` arithmetic.
 fn is_special(n: Number<'_>) -> bool {
     matches!(n, Number::Float(n) if n == 0.0 || !n.is_finite())
 }
 
-pub(super) fn is_infinite(n: Number<'_>) -> bool {
+fn is_infinite(n: Number<'_>) -> bool {
     match n {
         Number::Float(n) => !n.is_finite(),
         Number::Int(_) => false,
@@ -135,7 +133,7 @@ pub(super) fn is_infinite(n: Number<'_>) -> bool {
     }
 }
 
-pub(super) fn is_zero(n: Number<'_>) -> bool {
+fn is_zero(n: Number<'_>) -> bool {
     match n {
         Number::Int(n) => n == 0,
         Number::Float(n) => n == 0.0,
@@ -143,8 +141,8 @@ pub(super) fn is_zero(n: Number<'_>) -> bool {
     }
 }
 
-/// A finite number other than zero by one that has its sign, for arithmetic with infinities and
-/// zeros, which the size of the other operand does not change.
+/// Reduces a finite nonzero number to its sign. That is all that matters when the other operand is
+/// an infinity or zero.
 fn approximate(n: Number<'_>) -> f64 {
     match n {
         Number::Float(n) if n == 0.0 || !n.is_finite() => n,
@@ -165,8 +163,8 @@ fn zero(negative: bool, precision: u32) -> Value {
     Value::small(zero, precision)
 }
 
-/// The value of a canonical number.
-pub(super) fn of_number(n: Number<'_>, precision: u32) -> Value {
+/// `n` must be canonical.
+fn of_number(n: Number<'_>, precision: u32) -> Value {
     match n {
         Number::Int(n) => Value::small(Small::Int(n), precision),
         Number::Float(n) => Value::small(Small::Float(n), precision),
@@ -192,8 +190,7 @@ fn exact_sum(a: &Repr<2>, b: &Repr<2>) -> (IBig, isize) {
     (aligned(a) + aligned(b), exponent)
 }
 
-/// The quotient of numbers other than zero, cut after two bits more than the precision; whether
-/// anything is left.
+/// Divides nonzero numbers, truncating two bits past the precision. The flag reports a remainder.
 fn exact_quotient(a: &Repr<2>, b: &Repr<2>, precision: u32) -> (IBig, isize, bool) {
     let wanted = precision as usize + 2 + b.significand().bit_len();
     let shift = wanted.saturating_sub(a.significand().bit_len());
@@ -202,4 +199,39 @@ fn exact_quotient(a: &Repr<2>, b: &Repr<2>, precision: u32) -> (IBig, isize, boo
     let (quotient, rest): (UBig, UBig) = (dividend << shift).div_rem(divisor);
     let exponent = a.exponent() - b.exponent() - shift.cast_signed();
     (IBig::from_parts(sign_a * sign_b, quotient), exponent, !rest.is_zero())
+}
+
+pub(crate) fn floor(n: Operand<'_>) -> Result<Value, OperationError> {
+    whole_part(n, is_negative(n.0))
+}
+
+pub(crate) fn ceil(n: Operand<'_>) -> Result<Value, OperationError> {
+    whole_part(n, !is_negative(n.0))
+}
+
+/// Rounds toward zero, or away from zero if `further` is set. Infinities are unchanged.
+fn whole_part((n, precision): Operand<'_>, further: bool) -> Result<Value, OperationError> {
+    if is_infinite(n) || matches!(n, Number::Int(_)) {
+        return Ok(of_number(n, precision));
+    }
+    let repr = n.repr();
+    let step = match (further && repr.exponent() < 0, is_negative(n)) {
+        (false, _) => 0,
+        (true, false) => 1,
+        (true, true) => -1,
+    };
+    wide(whole(&repr) + IBig::from(step), 0, false, precision)
+}
+
+/// Drops the fraction. If there is one, the result has the precision of a count, widened as needed.
+/// Undefined for infinities.
+pub(crate) fn truncate((n, precision): Operand<'_>) -> Result<Value, OperationError> {
+    if is_infinite(n) {
+        return Err(OperationError::Undefined);
+    }
+    match n {
+        Number::Int(_) => Ok(of_number(n, precision)),
+        _ if is_zero(n) || n.repr().exponent() >= 0 => Ok(of_number(n, precision)),
+        _ => Value::from_integer(whole(&n.repr())),
+    }
 }

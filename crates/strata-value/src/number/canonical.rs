@@ -1,7 +1,9 @@
-//! The one form that HCL has for each number.
+//! The canonical representation of HCL numbers.
 //!
-//! An integer that fits 64 bits is an integer; another number that an `f64` holds exactly is a
-//! float; all else is big. So equal numbers have one form, but for the two zeros.
+//! An integer that fits in 64 bits is an `i64`. Any other number that an `f64` holds exactly is a
+//! float, and the rest are big. Equal numbers therefore compare equal structurally; only zero has
+//! two forms. The precision that go-cty tracks for each number is stored separately, in the value's
+//! tag.
 
 use dashu_float::{Context, FBig, Repr};
 use dashu_int::IBig;
@@ -15,13 +17,12 @@ use crate::{Kind, OperationError, Value};
 /// A number in a machine word.
 #[derive(Clone, Copy)]
 pub(crate) enum Small {
-    /// An integer.
     Int(i64),
-    /// A float that is no integer of 64 bits: with a fraction, greater, `-0`, or an infinity.
+    /// A float that is not an `i64`: fractional, too large, `-0` or infinite.
     Float(f64),
 }
 
-/// The value of `significand · 2^exponent`, rounded to the precision.
+/// Rounds `significand · 2^exponent` to the precision.
 pub(super) fn dyadic(
     significand: i128,
     exponent: i32,
@@ -35,8 +36,8 @@ pub(super) fn dyadic(
         .map_or_else(|| wide(significand.into(), exponent as isize, false, precision), Ok)
 }
 
-/// The value of `significand · 2^exponent` if it is small and of no more bits than the precision;
-/// the significand is odd.
+/// Returns `significand · 2^exponent` if it fits a machine word and the precision. The significand
+/// must be odd.
 fn small(significand: i128, exponent: i32, precision: u32) -> Option<Value> {
     let bits = 128 - significand.unsigned_abs().leading_zeros();
     if bits > precision || bits > 63 {
@@ -56,7 +57,7 @@ fn small(significand: i128, exponent: i32, precision: u32) -> Option<Value> {
     Some(Value::small(small, precision))
 }
 
-/// The value of `significand · 2^exponent`, rounded to the precision; for `sticky` see [`round`].
+/// Rounds `significand · 2^exponent` to the precision. See [`round`] for `sticky`.
 pub(super) fn wide(
     significand: IBig,
     exponent: isize,
@@ -66,7 +67,7 @@ pub(super) fn wide(
     rounded(round(significand, exponent, sticky, precision), precision)
 }
 
-/// The value of a finite number that fits the precision.
+/// `repr` must be finite and fit the precision.
 pub(super) fn rounded(repr: Repr<2>, precision: u32) -> Result<Value, OperationError> {
     if repr.significand().is_zero() {
         return Ok(Value::small(Small::Int(0), precision));
@@ -85,12 +86,12 @@ pub(super) fn rounded(repr: Repr<2>, precision: u32) -> Result<Value, OperationE
 }
 
 impl Value {
-    /// The number that a function computed in 64 bits; `None` for not-a-number.
+    /// Creates an HCL number from a function's `f64` result. Returns `None` for NaN.
     pub fn from_f64(n: f64) -> Option<Self> {
         Self::of_f64(n, FLOAT_PRECISION)
     }
 
-    /// The number a float is, of some precision; `None` for not-a-number.
+    /// Returns `None` for NaN.
     pub(crate) fn of_f64(n: f64, precision: u32) -> Option<Self> {
         const TWO_63: f64 = 9_223_372_036_854_775_808.0;
         if n.is_nan() {
@@ -102,16 +103,17 @@ impl Value {
         Some(Self::small(small, precision))
     }
 
-    /// An integer that a function read or computed, exact: its precision is what it needs, at
-    /// least [`COUNT_PRECISION`].
+    /// Creates an exact HCL integer with as much precision as it needs, and at least
+    /// [`COUNT_PRECISION`].
     pub fn from_integer(n: IBig) -> Result<Self, OperationError> {
         let bits = u32::try_from(n.bit_len()).unwrap_or(u32::MAX);
         wide(n, 0, false, bits.max(COUNT_PRECISION))
     }
 
-    /// The number of data in the one form that HCL has for it, rounded to [`NUMBER_PRECISION`]
-    /// where it is beyond 64 bits. Marks and origin stay; what is no number stays as it is, and so
-    /// does not-a-number.
+    /// Converts a number to HCL's canonical representation, rounding big numbers to
+    /// [`NUMBER_PRECISION`].
+    ///
+    /// Keeps marks and origin. NaN and values that are not numbers are returned unchanged.
     pub fn canonical_number(&self) -> Result<Self, OperationError> {
         let canonical = match self.content() {
             Kind::Float(n) => Self::of_f64(n, self.precision().unwrap_or(NUMBER_PRECISION))
@@ -125,7 +127,7 @@ impl Value {
         Ok(canonical.marked(self.marks()).at(self.origin()))
     }
 
-    /// The integer of an unmarked number without a fraction, whatever its size.
+    /// Returns an unmarked whole number of any size as an integer.
     pub fn as_whole(&self) -> Option<IBig> {
         match self.kind() {
             Kind::Int(n) => Some(n.into()),
@@ -140,20 +142,20 @@ impl Value {
         }
     }
 
-    /// The unmarked number as a position: a whole number from zero up that memory can have.
+    /// Returns an unmarked whole number that fits in a `usize`.
     pub fn as_index(&self) -> Option<usize> {
         match self.kind() {
             Kind::Int(n) => usize::try_from(n).ok(),
-            // The negative zero is a zero.
+            // This also matches negative zero.
             Kind::Float(0.0) => Some(0),
             _ => None,
         }
     }
 
-    /// The unmarked number rounded to 64 bits, ties to even; infinite beyond their range.
+    /// Rounds an unmarked number to an `f64`, ties to even. Overflows to infinity.
     pub fn as_f64(&self) -> Option<f64> {
         match self.kind() {
-            #[expect(clippy::cast_precision_loss, reason = "rounding is what is asked for")]
+            #[expect(clippy::cast_precision_loss, reason = "the caller asks for rounding")]
             Kind::Int(n) => Some(n as f64),
             Kind::Float(n) => Some(n),
             Kind::Big(n) => Some(n.to_f64()),

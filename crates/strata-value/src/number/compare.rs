@@ -1,4 +1,4 @@
-//! Numbers compared by what they are worth, whatever their form.
+//! Numeric comparison across representations.
 
 use std::cmp::Ordering;
 
@@ -7,11 +7,10 @@ use dashu_float::Repr;
 use super::{BigNumber, Number, exact};
 use crate::Value;
 
-/// Compares two unmarked numbers by exact value; `None` if one is no number.
+/// Compares two unmarked numbers exactly. Returns `None` if either is not a number.
 ///
-/// Nothing is rounded: `9007199254740993` is greater than the float `9007199254740992.0`, and
-/// `0.1` of 64 bits is greater than `0.1` of 512. Not-a-number is after all others and equal to
-/// itself.
+/// Nothing is rounded: `9007199254740993` is greater than the float `9007199254740992.0`, and a
+/// 64-bit `0.1` is greater than a 512-bit one. NaN sorts last and equals itself.
 pub fn cmp_numbers(a: &Value, b: &Value) -> Option<Ordering> {
     Some(a.as_number()?.cmp_value(b.as_number()?))
 }
@@ -32,7 +31,7 @@ impl Number<'_> {
         }
     }
 
-    /// The exact value of a finite number.
+    /// The number must be finite.
     pub(super) fn repr(self) -> Repr<2> {
         match self {
             Self::Int(n) => Repr::new(n.into(), 0),
@@ -44,7 +43,7 @@ impl Number<'_> {
 }
 
 fn cmp_floats(a: f64, b: f64) -> Ordering {
-    // The operands compare unless one is not a number; that one is the greater.
+    // NaN sorts last.
     a.partial_cmp(&b).unwrap_or_else(|| a.is_nan().cmp(&b.is_nan()))
 }
 
@@ -60,7 +59,7 @@ fn cmp_int_float(int: i64, float: f64) -> Ordering {
     if float < -TWO_63 {
         return Ordering::Greater;
     }
-    // In this range the whole part of the float is an `i64` without loss.
+    // In this range, the integer part fits an `i64` exactly.
     let whole = float.trunc();
     int.cmp(&(whole as i64)).then_with(|| cmp_floats(whole, float))
 }
@@ -102,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn infinities_enclose_and_nan_ends_the_numbers() {
+    fn infinities_are_extremes_and_nan_sorts_last() {
         let nan = Value::float(f64::NAN);
         let inf = Value::float(f64::INFINITY);
         assert_eq!(cmp(&nan, &nan), Equal);

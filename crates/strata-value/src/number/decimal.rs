@@ -1,4 +1,4 @@
-//! Numbers from decimal text and back, without loss.
+//! Lossless decimal parsing and formatting of big numbers.
 
 use std::fmt;
 
@@ -7,15 +7,15 @@ use dashu_float::{FBig, Repr};
 use dashu_int::ops::{BitTest, DivRem};
 use dashu_int::{IBig, Sign, UBig};
 
-use super::shortest::{Neighbours, write_shortest};
+use super::shortest::{Neighbors, write_shortest};
 use super::{BigNumber, float_of, magnitude};
 
 impl BigNumber {
-    /// The number of a decimal text: `-12`, `0.1`, `6.02e23`.
+    /// Parses a decimal such as `-12`, `0.1` or `6.02e23`.
     ///
-    /// Digits alone are an exact integer. With a point or an exponent it is the float of
-    /// [`BigNumber::PRECISION`] bits nearest to the exact decimal value, ties to even. `None` if the
-    /// text is no such number, or its exponent is beyond [`BigNumber::MAX_EXPONENT`].
+    /// Plain digits give an exact integer. A point or an exponent gives the nearest float of
+    /// [`BigNumber::PRECISION`] bits, ties to even. Returns `None` for invalid input or an exponent
+    /// beyond [`BigNumber::MAX_EXPONENT`].
     pub fn from_decimal(text: &str) -> Option<Self> {
         let (negative, text) = match text.strip_prefix('-') {
             Some(rest) => (true, rest),
@@ -44,7 +44,6 @@ impl BigNumber {
     }
 }
 
-/// The exponent of a decimal text, if it is in range.
 fn parse_exponent(text: &str) -> Option<i64> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     if digits.is_empty() || !digits.bytes().all(|b| b.is_ascii_digit()) {
@@ -55,7 +54,7 @@ fn parse_exponent(text: &str) -> Option<i64> {
     Some(if text.starts_with('-') { -size } else { size })
 }
 
-/// The float nearest to `magnitude · 10^exponent`.
+/// Returns the float nearest to `magnitude · 10^exponent`.
 pub(super) fn scaled(sign: Sign, magnitude: UBig, exponent: i64) -> FBig<HalfEven, 2> {
     let ten = UBig::from(10u8);
     let power = ten.pow(usize::try_from(exponent.unsigned_abs()).unwrap_or(usize::MAX));
@@ -65,8 +64,7 @@ pub(super) fn scaled(sign: Sign, magnitude: UBig, exponent: i64) -> FBig<HalfEve
     if exponent >= 0 {
         return float_of(Repr::new(IBig::from_parts(sign, magnitude * power), 0));
     }
-    // A quotient of two bits more than the mantissa, and one that says whether anything is left:
-    // rounding that is rounding the exact value.
+    // With two guard bits and a sticky bit, the quotient rounds like the exact value.
     let wanted = BigNumber::PRECISION + 2 + power.bit_len();
     let shift = wanted.saturating_sub(magnitude.bit_len());
     let (quotient, rest) = (magnitude << shift).div_rem(power);
@@ -76,10 +74,10 @@ pub(super) fn scaled(sign: Sign, magnitude: UBig, exponent: i64) -> FBig<HalfEve
 }
 
 impl fmt::Display for BigNumber {
-    /// The shortest decimal that reads back as the same number, without an exponent: `0.1`, `12`.
+    /// Writes the shortest decimal that round-trips, without an exponent: `0.1`, `12`.
     ///
-    /// A float beyond the range of [`BigNumber::from_decimal`] shows its parts in binary,
-    /// `3*2^99999`; an infinity is `inf`.
+    /// A float outside the range of [`BigNumber::from_decimal`] is written like `3*2^99999`, and
+    /// infinity as `inf`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Integer(n) => fmt::Display::fmt(n, f),
@@ -88,8 +86,8 @@ impl fmt::Display for BigNumber {
     }
 }
 
-/// Bits before or behind the point of the numbers in range: `MAX_EXPONENT · log2(10)` and those of
-/// the mantissa, generously.
+/// The limit on bits before or after the point: `MAX_EXPONENT · log2(10)` plus the mantissa, with a
+/// margin.
 pub(super) const MAX_BITS: isize = 41_000;
 
 fn write_float(repr: &Repr<2>, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -104,7 +102,7 @@ fn write_float(repr: &Repr<2>, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         return write!(f, "{}*2^{}", repr.significand(), repr.exponent());
     }
     f.write_str(sign)?;
-    write_shortest(repr, BigNumber::PRECISION, Neighbours::AsTheyAre, f)
+    write_shortest(repr, BigNumber::PRECISION, Neighbors::Actual, f)
 }
 
 #[cfg(test)]
@@ -122,7 +120,7 @@ mod tests {
 
     #[test]
     fn decimals_are_the_nearest_float_of_512_bits() {
-        // What the HCL reference holds for the same text.
+        // The value go-cty stores for the same input.
         assert_eq!(
             big("1e-3"),
             parts(
@@ -138,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tie_goes_to_the_even_mantissa_and_a_hair_more_does_not() {
+    fn only_exact_ties_round_to_even() {
         let two_513 = IBig::ONE << 513;
         let tie = format!("{}.0", &two_513 + 1);
         assert_eq!(big(&tie), big(&format!("{two_513}.0")));
@@ -156,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_number_is_none() {
+    fn invalid_decimals_are_rejected() {
         for text in ["", "-", ".", "e5", "1e", "1e+", "--1", "1_000", "0x10", "1.2.3", "1e5.0", "٣"]
         {
             assert_eq!(BigNumber::from_decimal(text), None, "{text}");
@@ -199,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn powers_of_two_read_back_though_their_neighbours_are_uneven() {
+    fn powers_of_two_read_back_though_their_neighbors_are_uneven() {
         for exponent in -1_500..1_500 {
             let power = parts("1", exponent);
             let text = power.to_string();
@@ -210,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_shorter_text_on_the_boundary_is_not_taken_for_an_odd_mantissa() {
-        // Numbers 4 apart: in the middle of two lies now and then a multiple of ten.
+        // These numbers are 4 apart, so some midpoints are multiples of ten.
         for odd in (1u8..=99).step_by(2) {
             let mantissa = (IBig::ONE << 511) + IBig::from(odd);
             let number = BigNumber::Float(float_of(Repr::new(mantissa, 2)));
@@ -243,8 +241,8 @@ mod tests {
         }
 
         #[test]
-        fn binary_neighbours_print_differently(bits in proptest::num::u64::ANY, exponent in -700isize..700) {
-            // A power of two and its neighbours, where the gap changes.
+        fn binary_neighbors_print_differently(bits in proptest::num::u64::ANY, exponent in -700isize..700) {
+            // A power of two and its neighbors, where the gap changes.
             let power = (UBig::ONE << 511) + UBig::from(bits & 3);
             let at = |m: UBig| BigNumber::Float(float_of(Repr::new(m.into(), exponent)));
             let (a, b) = (at(power.clone()), at(power + UBig::ONE));

@@ -1,4 +1,4 @@
-//! Numbers as a significand and an exponent of two, and rounding.
+//! Significand-and-exponent representation, and rounding.
 
 use dashu_float::Repr;
 use dashu_int::ops::BitTest;
@@ -16,7 +16,7 @@ pub(super) struct Dyadic {
 }
 
 impl Dyadic {
-    /// The exact value of a small finite number.
+    /// Returns `None` unless the number is small and finite.
     pub(super) fn of(number: Number<'_>) -> Option<Self> {
         match number {
             Number::Int(significand) => Some(Self { significand, exponent: 0 }),
@@ -36,7 +36,7 @@ impl Dyadic {
         if significand == 0 {
             return Self { significand: 0, exponent: 0 };
         }
-        // Fewer bits here mean that more results fit.
+        // A shorter significand lets more results fit.
         let zeros = significand.trailing_zeros();
         let significand = (significand >> zeros).cast_signed();
         let significand = if n.is_sign_negative() { -significand } else { significand };
@@ -44,10 +44,10 @@ impl Dyadic {
     }
 }
 
-/// The number rounded to a precision, to nearest, ties to even.
+/// Rounds to nearest, ties to even.
 ///
-/// `sticky` says that the exact number lies a little further from zero than given, by less than a
-/// unit of its last bit; it must then have at least two bits more than the precision.
+/// `sticky` means that nonzero bits were dropped after the last bit of `significand`. In that case
+/// it must have at least two bits more than the precision.
 pub(super) fn round(significand: IBig, exponent: isize, sticky: bool, precision: u32) -> Repr<2> {
     let precision = precision as usize;
     let bits = significand.bit_len();
@@ -65,7 +65,7 @@ pub(super) fn round(significand: IBig, exponent: isize, sticky: bool, precision:
     Repr::new(IBig::from_parts(sign, kept), exponent + cut.cast_signed())
 }
 
-/// The whole part of a number, cut toward zero.
+/// Truncates toward zero.
 pub(super) fn whole(repr: &Repr<2>) -> IBig {
     let significand = repr.significand().clone();
     let shift = repr.exponent().unsigned_abs();
@@ -77,7 +77,7 @@ pub(super) fn whole(repr: &Repr<2>) -> IBig {
     }
 }
 
-/// Whether a number is less than zero, or is the negative zero.
+/// Negative zero counts as negative.
 pub(super) fn is_negative(number: Number<'_>) -> bool {
     match number {
         Number::Int(n) => n < 0,

@@ -1,4 +1,4 @@
-//! Reading numbers as HCL reads them.
+//! Number parsing by HCL's rules.
 
 use dashu_int::{IBig, Sign, UBig};
 
@@ -8,14 +8,13 @@ use super::{BigNumber, NUMBER_PRECISION};
 use crate::{OperationError, Value};
 
 impl Value {
-    /// The number of a decimal text (`12`, `-0.5`, `.5`, `6.02e23`), rounded to
-    /// [`NUMBER_PRECISION`], ties to even.
+    /// Parses a decimal (`12`, `-0.5`, `.5`, `6.02e23`), rounding to [`NUMBER_PRECISION`], ties to
+    /// even.
     ///
-    /// What the reference takes as number where a text is converted: digits with a sign before, a
-    /// point among them, and an exponent of ten (`e`) or of two (`p`) behind; also `inf` and
-    /// `Inf`, with a sign or without. No blanks, no `_`, no other base.
-    /// [`OperationError::NotANumber`] for other texts, [`OperationError::OutOfRange`] for exponents
-    /// beyond [`BigNumber::MAX_EXPONENT`].
+    /// Accepts the same strings as go-cty: digits with an optional sign, point, and decimal (`e`)
+    /// or binary (`p`) exponent, or `inf` or `Inf` with an optional sign. Whitespace, `_` and other
+    /// bases fail with [`OperationError::NotANumber`]. An exponent beyond
+    /// [`BigNumber::MAX_EXPONENT`] fails with [`OperationError::OutOfRange`].
     pub fn parse_number(text: &str) -> Result<Self, OperationError> {
         let (negative, unsigned) = match text.as_bytes().first() {
             Some(b'-') => (true, &text[1..]),
@@ -31,11 +30,10 @@ impl Value {
     }
 }
 
-/// The parts of a decimal text without its sign.
+/// The parts of an unsigned decimal.
 struct Decimal<'a> {
     whole: &'a str,
     fraction: &'a str,
-    /// Of ten, or of two.
     exponent: Option<(Base, &'a str)>,
 }
 
@@ -94,7 +92,7 @@ impl<'a> Decimal<'a> {
         rounded(dashu_float::Repr::new(significand, exponent + twos as isize), NUMBER_PRECISION)
     }
 
-    /// The value of a text of few digits that a machine word holds exactly.
+    /// The fast path for short numbers that a machine word holds exactly.
     fn short(&self, negative: bool) -> Option<Result<Value, OperationError>> {
         const POWERS_OF_FIVE: [u64; 19] = {
             let mut powers = [1; 19];
@@ -113,7 +111,7 @@ impl<'a> Decimal<'a> {
         if magnitude == 0 && negative {
             return Some(Ok(Value::small(Small::Float(-0.0), NUMBER_PRECISION)));
         }
-        // A tenth is half a fifth: the number is a binary fraction if the fives go away.
+        // Since 10 = 2 · 5, the number is a binary fraction if the powers of five cancel.
         let five = POWERS_OF_FIVE[self.fraction.len()];
         if magnitude % five != 0 {
             return None;
@@ -125,7 +123,6 @@ impl<'a> Decimal<'a> {
     }
 }
 
-/// The exponent of a text, in range.
 fn exponent(text: &str) -> Result<i64, OperationError> {
     let limit = i64::from(BigNumber::MAX_EXPONENT);
     let size = text.parse::<i64>().map_err(|_| OperationError::OutOfRange)?;

@@ -1,4 +1,4 @@
-//! The shortest decimal text of a binary number.
+//! Shortest decimal formatting of binary floats.
 
 use std::fmt;
 
@@ -9,27 +9,26 @@ use dashu_int::ops::BitTest;
 use super::decimal::scaled;
 use super::{BigNumber, magnitude};
 
-/// How far the numbers next to a power of two are taken to be.
+/// The assumed distance from a power of two to its neighbors.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Neighbours {
-    /// The lower one is half as far as the upper one.
-    AsTheyAre,
-    /// Both as far as the upper one is, which the reference believes: the text of a power of two
-    /// may then read back as the number below.
+pub(super) enum Neighbors {
+    /// The lower neighbor is half as far away as the upper one.
+    Actual,
+    /// Both are as far away as the upper one, as the reference assumes. A power of two may then
+    /// read back as the number below it.
     Even,
 }
 
-/// Writes the shortest decimal that reads back as the same number of a precision, without its sign.
-///
-/// The number is finite and not zero.
+/// Writes the shortest unsigned decimal that round-trips at this precision. The number must be
+/// finite and nonzero.
 pub(super) fn write_shortest(
     repr: &Repr<2>,
     precision: usize,
-    neighbours: Neighbours,
+    neighbors: Neighbors,
     f: &mut impl fmt::Write,
 ) -> fmt::Result {
     let (digits, point) =
-        few_digits(repr, precision).unwrap_or_else(|| shortest(repr, precision, neighbours));
+        few_digits(repr, precision).unwrap_or_else(|| shortest(repr, precision, neighbors));
     match usize::try_from(point) {
         Err(_) | Ok(0) => {
             write!(f, "0.{:0>width$}", digits, width = digits.len() + point.unsigned_abs())
@@ -39,13 +38,14 @@ pub(super) fn write_shortest(
     }
 }
 
-/// The digits of a number that was written with few, as nearly all are, and the place of the point.
+/// The fast path for numbers written with few digits. Returns the digits and the position of the
+/// point.
 ///
-/// Of texts with so few digits no two are one number of full precision: one that reads back is the
-/// shortest.
+/// At full precision, no two decimals this short give the same number, so one that round-trips is
+/// the shortest.
 fn few_digits(repr: &Repr<2>, precision: usize) -> Option<(String, isize)> {
     const DIGITS: isize = 30;
-    // Beyond, the powers of ten cost more than they save.
+    // Beyond this, the powers of ten cost more than they save.
     const MAX_PLACES: isize = 60;
     // A digit is a little more than three bits.
     let places = DIGITS - magnitude(repr) * 3 / 10;
@@ -55,7 +55,7 @@ fn few_digits(repr: &Repr<2>, precision: usize) -> Option<(String, isize)> {
     let (_, significand) = repr.significand().clone().into_parts();
     let power = UBig::from(10u8).pow(places.unsigned_abs());
     let shift = repr.exponent().unsigned_abs();
-    // Twice the number of units of the last place, cut.
+    // Twice the value in units of the last place, truncated.
     let doubled = match (places >= 0, repr.exponent() >= 0) {
         (true, true) => (significand * power) << (shift + 1),
         (true, false) => ((significand * power) << 1) >> shift,
@@ -69,30 +69,30 @@ fn few_digits(repr: &Repr<2>, precision: usize) -> Option<(String, isize)> {
     (again.repr() == repr).then(|| (text.trim_end_matches('0').to_owned(), point))
 }
 
-/// The shortest digits that round to this finite number other than zero, and the place of the point
-/// before (0), within or behind them.
+/// Returns the shortest digits that round to this finite nonzero number, and the position of the
+/// point (0 is before the first digit).
 ///
-/// `precision` is at least the bits of the number. The exact digits are cut, or rounded up, at the
-/// first place where that stays on this side of half the way to the next number. The reference
-/// compares place by place, so that digits once told apart may seem alike again; so do we, to show
-/// the same text.
-fn shortest(repr: &Repr<2>, precision: usize, neighbours: Neighbours) -> (String, isize) {
+/// `precision` must cover all bits of the number. The exact digits are truncated or rounded up at
+/// the first position where the result stays within half the gap to the next number. The reference
+/// compares each position on its own, forgetting earlier differences. This does the same to match
+/// its output.
+fn shortest(repr: &Repr<2>, precision: usize, neighbors: Neighbors) -> (String, isize) {
     let (_, significand) = repr.significand().clone().into_parts();
-    // Two bits more than the precision: two units are half the way to the next number.
+    // With two extra bits, half the gap to the next number is two units.
     let widen = (precision + 2).saturating_sub(significand.bit_len());
     let is_power_of_two = significand.bit_len() == 1;
     let significand = significand << widen;
     let exponent = repr.exponent() - widen.cast_signed();
-    // The ends round to the number itself only if the last bit of the mantissa is 0.
+    // The interval's endpoints round to this number only if its mantissa is even.
     let inclusive = !significand.bit(2);
-    // Half as much is a fifth of a tenth: a binary fraction is a decimal one of as many places.
+    // Since 1/2 = 5/10, a binary fraction has equally many decimal places.
     let (unit, places) = if exponent >= 0 {
         (UBig::ONE << exponent.unsigned_abs(), 0)
     } else {
         (UBig::from(5u8).pow(exponent.unsigned_abs()), exponent)
     };
     let middle = significand * &unit;
-    let nearer = is_power_of_two && neighbours == Neighbours::AsTheyAre;
+    let nearer = is_power_of_two && neighbors == Neighbors::Actual;
     let lower = digits_of(&(&middle - (&unit << usize::from(!nearer)))).0;
     let upper = digits_of(&(&middle + (unit << 1))).0;
     let (mut digits, len) = digits_of(&middle);
@@ -120,7 +120,7 @@ fn shortest(repr: &Repr<2>, precision: usize, neighbours: Neighbours) -> (String
     (text.trim_end_matches('0').to_owned(), point)
 }
 
-/// The decimal digits without the zeros at the end, and how many there are with them.
+/// Returns the digits without trailing zeros, and the length including them.
 fn digits_of(n: &UBig) -> (Vec<u8>, usize) {
     let mut digits = n.to_string().into_bytes();
     let len = digits.len();
@@ -128,7 +128,7 @@ fn digits_of(n: &UBig) -> (Vec<u8>, usize) {
     (digits, len)
 }
 
-/// Adds one to the last digit; whether that gave one digit more before the others.
+/// Adds one to the last digit. Returns `true` if the carry adds a leading digit.
 fn increment(digits: &mut Vec<u8>) -> bool {
     while let Some(last) = digits.last_mut() {
         if *last < b'9' {

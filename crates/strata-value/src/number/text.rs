@@ -1,23 +1,24 @@
-//! The text of a number, as its conversion to string gives it.
+//! Number-to-string conversion by HCL's rules.
 
 use std::fmt::{self, Write};
 
 use dashu_int::Sign;
 
-use super::shortest::{Neighbours, write_shortest};
+use super::shortest::{Neighbors, write_shortest};
 use super::{BigNumber, Number, exact};
 use crate::Value;
 
 impl Value {
-    /// The text of an unmarked number: the shortest decimal that names it among the numbers of its
-    /// precision, without exponent: `12`, `-0.5`, `-0`. An infinity is `+Inf` or `-Inf`.
+    /// Formats an unmarked number as the shortest decimal that identifies it at its precision.
+    ///
+    /// There is no exponent: `12`, `-0.5`, `-0`. Infinities are `+Inf` and `-Inf`.
     pub fn number_text(&self) -> Option<String> {
         let mut text = String::new();
         self.write_number(&mut text)?.ok()?;
         Some(text)
     }
 
-    /// Writes [`Value::number_text`]; `None` for what is no unmarked number.
+    /// Writes [`Value::number_text`]. Returns `None` unless the value is an unmarked number.
     pub fn write_number(&self, out: &mut impl Write) -> Option<fmt::Result> {
         let number = self.as_number()?;
         let precision = self.precision()?;
@@ -38,7 +39,7 @@ impl Value {
     }
 }
 
-/// Whether the decimal digits of an integer are the shortest text among numbers of this precision.
+/// Whether the integer's own digits are its shortest form at this precision.
 fn is_exact(n: i64, precision: u32) -> bool {
     precision >= 64 || n.unsigned_abs() >> precision == 0
 }
@@ -60,12 +61,12 @@ fn write_finite(number: Number<'_>, precision: u32, out: &mut impl Write) -> fmt
     if repr.sign() == Sign::Negative {
         out.write_char('-')?;
     }
-    write_shortest(&repr, precision as usize, Neighbours::Even, out)
+    write_shortest(&repr, precision as usize, Neighbors::Even, out)
 }
 
-/// Writes a float with few binary digits behind the point, all of them.
+/// Writes all digits of a float that has few fractional bits.
 ///
-/// Its decimals are fewer than those that tell numbers of 128 bits apart, so no shorter text names it.
+/// It has fewer digits than 128-bit numbers can distinguish, so no shorter form exists.
 fn write_short(n: f64, out: &mut impl Write) -> Option<fmt::Result> {
     let super::exact::Dyadic { significand, exponent } =
         super::exact::Dyadic::of(Number::Float(n))?;

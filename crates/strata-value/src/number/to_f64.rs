@@ -1,4 +1,4 @@
-//! Rounding to 64 bits.
+//! Rounding to `f64`.
 
 use dashu_float::Repr;
 use dashu_int::ops::BitTest;
@@ -6,12 +6,12 @@ use dashu_int::{Sign, UBig};
 
 use super::magnitude;
 
-/// The exponent of the last bit of the least float.
+/// The exponent of the smallest subnormal.
 const LEAST: isize = -1074;
 
-/// The nearest `f64`, ties to even.
+/// Rounds to the nearest `f64`, ties to even.
 ///
-/// Our own, since the library's conversion loses numbers just above half the least float.
+/// The conversion in `dashu` loses numbers just above half the smallest subnormal.
 pub(super) fn nearest(repr: &Repr<2>) -> f64 {
     let unsigned = if repr.is_infinite() { f64::INFINITY } else { nearest_unsigned(repr) };
     if repr.sign() == Sign::Negative { -unsigned } else { unsigned }
@@ -39,13 +39,13 @@ fn nearest_unsigned(repr: &Repr<2>) -> f64 {
     mantissa * power_of_two(last)
 }
 
-/// The float that `significand · 2^exponent` is: of at most 53 bits, the exponent from -1074 to 1023.
+/// Computes `significand · 2^exponent` for at most 53 bits and an exponent from -1074 to 1023.
 #[expect(clippy::cast_precision_loss, reason = "53 bits are exact")]
 pub(super) fn exact(significand: i64, exponent: isize) -> f64 {
     significand as f64 * power_of_two(exponent)
 }
 
-/// The number without its last bits, rounded to nearest, ties to even.
+/// Drops the low bits, rounding to nearest, ties to even.
 fn round_off(n: &UBig, bits: usize) -> UBig {
     let kept = n >> bits;
     let half = n.bit(bits - 1);

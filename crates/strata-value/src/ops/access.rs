@@ -1,24 +1,24 @@
-//! Elements and attributes by their key.
+//! Indexing, attribute access and length.
 
 use super::truth::Truth;
 use crate::{Key, Kind, OperationError, Type, Value};
 
 impl Value {
-    /// The element of a list, tuple or map under a key: a whole number from 0 up, or a text.
+    /// Indexes a list or tuple with a non-negative whole number, or a map with a string.
     ///
-    /// The marks of the collection and of the key are added to those of the element. Of an unknown
-    /// collection, or by an unknown key, the element is unknown.
+    /// The result also has the marks of the collection and the key. It is unknown if either of them
+    /// is.
     pub fn index(&self, key: &Self) -> Result<Self, OperationError> {
         Ok(index(self, key)?.marked(self.marks() | key.marks()))
     }
 
-    /// Whether a list, tuple or map has an element under a key of any type.
+    /// Whether a list, tuple or map contains the key, which may have any type.
     pub fn has_index(&self, key: &Self) -> Result<Self, OperationError> {
         Ok(has_index(self, key)?.value(self.marks() | key.marks()))
     }
 
-    /// The attribute of an object, with the marks of the object added. Of an unknown object it is
-    /// unknown.
+    /// Returns an attribute with the object's marks added. An unknown object gives an unknown
+    /// result.
     pub fn get_attr(&self, name: Key) -> Result<Self, OperationError> {
         let attribute = match self.content() {
             Kind::Object(map) => map.get(name).cloned(),
@@ -34,10 +34,10 @@ impl Value {
         Ok(attribute.marked(self.marks()))
     }
 
-    /// The number of elements of a list, set, map, tuple or object, of [`COUNT_PRECISION`].
+    /// Returns the length of a list, set, map, tuple or object, with [`COUNT_PRECISION`].
     ///
-    /// That of an unknown tuple or object is known by its type; that of another unknown collection,
-    /// and of a set with unknown elements, is unknown within its bounds.
+    /// The length of an unknown tuple or object follows from its type. Other unknown collections,
+    /// and sets with unknown elements, give an unknown number with bounds.
     ///
     /// [`COUNT_PRECISION`]: crate::COUNT_PRECISION
     pub fn length(&self) -> Result<Self, OperationError> {
@@ -62,7 +62,6 @@ impl Value {
     }
 }
 
-/// The number of elements of a collection that is not known well enough.
 fn unknown_length(collection: &Value) -> Value {
     let (least, greatest) = collection.length_range();
     let count = |n: u64| Value::count(i64::try_from(n).unwrap_or(i64::MAX));
@@ -109,7 +108,7 @@ fn index(collection: &Value, key: &Value) -> Result<Value, OperationError> {
 }
 
 fn has_index(collection: &Value, key: &Value) -> Result<Truth, OperationError> {
-    // A key of another type is no error here: there is no such element.
+    // A key of the wrong type is not an error here; it is just not found.
     let at = || position(key).unwrap_or(Some(usize::MAX));
     let unknown_key = matches!(key.content(), Kind::Unknown(u) if u.ty == Type::Dynamic);
     Ok(match collection.content() {
@@ -139,18 +138,17 @@ fn has_index(collection: &Value, key: &Value) -> Result<Truth, OperationError> {
     })
 }
 
-/// The type of the elements of a list or map.
 fn element_type(collection: &Value) -> Type {
     collection.ty().element().map_or(Type::Dynamic, |element| (**element).clone())
 }
 
-/// The position a key stands for, whatever its marks; `None` if it is not known yet. A number that
-/// is no position is one that no sequence has.
+/// Converts a key to an index, ignoring marks. Returns `None` if it is unknown, and `usize::MAX`
+/// for a number that is not a valid index.
 fn position(key: &Value) -> Result<Option<usize>, OperationError> {
     match key.content() {
         Kind::Unknown(u) if matches!(u.ty, Type::Number | Type::Dynamic) => Ok(None),
         Kind::Int(n) => Ok(Some(usize::try_from(n).unwrap_or(usize::MAX))),
-        // The negative zero is a zero.
+        // This also matches negative zero.
         Kind::Float(n) => Ok(Some(if n == 0.0 { 0 } else { usize::MAX })),
         Kind::Big(_) => Ok(Some(usize::MAX)),
         Kind::Null => Err(OperationError::Null),
@@ -158,7 +156,7 @@ fn position(key: &Value) -> Result<Option<usize>, OperationError> {
     }
 }
 
-/// The text of a key, whatever its marks; `None` if it is not known yet.
+/// Returns a string key, ignoring marks, or `None` if it is unknown.
 fn text(key: &Value) -> Result<Option<&str>, OperationError> {
     match key.content() {
         Kind::Unknown(u) if matches!(u.ty, Type::String | Type::Dynamic) => Ok(None),

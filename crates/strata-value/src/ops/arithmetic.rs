@@ -3,14 +3,12 @@
 use crate::number::{self, Operand};
 use crate::{OperationError, Type, Value};
 
-/// What a computation does with two numbers.
 type Binary = fn(Operand<'_>, Operand<'_>) -> Result<Value, OperationError>;
 
-/// What a computation does with a number.
 type Unary = fn(Operand<'_>) -> Result<Value, OperationError>;
 
 impl Value {
-    /// The sum, rounded to the greater precision of the two.
+    /// Adds two numbers, rounding to the higher of their precisions.
     pub fn add(&self, other: &Self) -> Result<Self, OperationError> {
         match self.both_ints(other).and_then(|(a, b)| a.checked_add(b)) {
             Some(sum) => Ok(Self::int(sum)),
@@ -18,7 +16,7 @@ impl Value {
         }
     }
 
-    /// The difference, rounded to the greater precision of the two.
+    /// Subtracts `other`, rounding to the higher of the two precisions.
     pub fn subtract(&self, other: &Self) -> Result<Self, OperationError> {
         match self.both_ints(other).and_then(|(a, b)| a.checked_sub(b)) {
             Some(difference) => Ok(Self::int(difference)),
@@ -29,48 +27,48 @@ impl Value {
         }
     }
 
-    /// The product: computed in 512 bits, then cut to the greater precision of the two, or to what
-    /// it needs.
+    /// Multiplies at 512 bits. The result has the higher of the two precisions, or more if it needs
+    /// more.
     pub fn multiply(&self, other: &Self) -> Result<Self, OperationError> {
         match self.both_ints(other).and_then(|(a, b)| a.checked_mul(b)) {
-            // The sign of a zero is seen to below.
+            // The general path handles the sign of zero.
             Some(product) if product != 0 => Ok(Self::int(product)),
             _ => binary(self, other, number::multiply),
         }
     }
 
-    /// The quotient, rounded to the greater precision of the two; by zero an infinity.
+    /// Divides by `other`, rounding to the higher of the two precisions. Division by zero gives
+    /// infinity.
     pub fn divide(&self, other: &Self) -> Result<Self, OperationError> {
         binary(self, other, number::divide)
     }
 
-    /// The remainder of the division cut toward zero, in the precision of this number; by zero this
-    /// number itself.
+    /// Returns the remainder of truncated division, at this number's precision. `x % 0` is `x`.
     pub fn modulo(&self, other: &Self) -> Result<Self, OperationError> {
         binary(self, other, number::modulo)
     }
 
-    /// The number with the other sign; of zero the negative zero.
+    /// Flips the sign. Zero becomes negative zero.
     pub fn negate(&self) -> Result<Self, OperationError> {
         unary(self, number::negate)
     }
 
-    /// The number without its sign.
+    /// Returns the absolute value.
     pub fn absolute(&self) -> Result<Self, OperationError> {
         unary(self, number::absolute)
     }
 
-    /// The greatest integer that is not above the number, in its precision; an infinity stays.
+    /// Rounds down, keeping the precision. Infinities are unchanged.
     pub fn floor(&self) -> Result<Self, OperationError> {
         unary(self, number::floor)
     }
 
-    /// The least integer that is not below the number, in its precision; an infinity stays.
+    /// Rounds up, keeping the precision. Infinities are unchanged.
     pub fn ceil(&self) -> Result<Self, OperationError> {
         unary(self, number::ceil)
     }
 
-    /// The number without its fraction (the function `int`); an infinity has no such number.
+    /// Rounds toward zero, like the `int` function. Fails for infinities.
     pub fn truncate(&self) -> Result<Self, OperationError> {
         unary(self, number::truncate)
     }
@@ -93,12 +91,12 @@ fn unary(a: &Value, compute: Unary) -> Result<Value, OperationError> {
     Ok(result.marked(a.marks()))
 }
 
-/// What the reference's operators give for unknown operands: they keep no bounds.
+/// The reference's operators drop the bounds of unknown operands.
 fn unknown_number() -> Value {
     Value::unknown_not_null(Type::Number)
 }
 
-/// The number of a value whatever its marks; `None` if it is not known yet.
+/// Ignores marks. Returns `None` for an unknown value.
 pub(super) fn number_or_unknown(value: &Value) -> Result<Option<Operand<'_>>, OperationError> {
     use crate::Kind;
     match value.content() {

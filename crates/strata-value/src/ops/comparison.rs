@@ -1,4 +1,4 @@
-//! The order of numbers.
+//! Numeric comparison operators.
 
 use super::arithmetic::number_or_unknown;
 use super::equality::{numbers_equal, truth_of_equality};
@@ -6,22 +6,22 @@ use super::truth::Truth;
 use crate::{Kind, OperationError, Type, Value};
 
 impl Value {
-    /// Whether this number is less than the other. Bounds of unknown numbers may decide.
+    /// Evaluates `self < other`. The bounds of an unknown number may decide the result.
     pub fn less_than(&self, other: &Self) -> Result<Self, OperationError> {
         self.compared(other, less)
     }
 
-    /// Whether this number is less than the other or equal to it.
+    /// Evaluates `self <= other`.
     pub fn less_or_equal(&self, other: &Self) -> Result<Self, OperationError> {
         self.compared(other, less_or_equal)
     }
 
-    /// Whether this number is greater than the other. Bounds of unknown numbers may decide.
+    /// Evaluates `self > other`. The bounds of an unknown number may decide the result.
     pub fn greater_than(&self, other: &Self) -> Result<Self, OperationError> {
         self.compared(other, |a, b| less(b, a))
     }
 
-    /// Whether this number is greater than the other or equal to it.
+    /// Evaluates `self >= other`.
     pub fn greater_or_equal(&self, other: &Self) -> Result<Self, OperationError> {
         self.compared(other, |a, b| less_or_equal(b, a))
     }
@@ -42,7 +42,7 @@ fn less(a: &Value, b: &Value) -> Result<Truth, OperationError> {
     let (Some((least_a, greatest_a)), Some((least_b, greatest_b))) = (bounds(a), bounds(b)) else {
         return Ok(Truth::Unknown);
     };
-    // The bounds count as if they were in the range, as in the reference.
+    // Treat all bounds as inclusive, as go-cty does.
     let is_less = |x: Option<&Value>, y: Option<&Value>| {
         let numbers = x.and_then(Value::content_number).zip(y.and_then(Value::content_number));
         numbers.is_some_and(|(x, y)| x.cmp_value(y).is_lt())
@@ -63,7 +63,6 @@ fn less_or_equal(a: &Value, b: &Value) -> Result<Truth, OperationError> {
     Ok(less(a, b)?.or(truth_of_equality(a, b)))
 }
 
-/// The least and the greatest number that a value of type number can be, where they are known.
 fn bounds(value: &Value) -> Option<(Option<&Value>, Option<&Value>)> {
     match value.content() {
         Kind::Unknown(u) if u.ty == Type::Number => {

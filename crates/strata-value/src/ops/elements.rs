@@ -1,12 +1,13 @@
-//! The elements of a value in the order of HCL.
+//! Iteration in HCL's order.
 
 use std::{iter, slice, vec};
 
 use crate::{Entry, Key, Kind, Value};
 
 impl Value {
-    /// The elements of an unmarked, known collection, tuple or object, in the order of HCL: maps and
-    /// objects by the text of their keys. `None` for every other value.
+    /// Iterates over a collection, tuple or object. Maps and objects are sorted by key, as in HCL.
+    ///
+    /// Returns `None` for any other value, including a marked or unknown one.
     pub fn elements(&self) -> Option<Elements<'_>> {
         Some(Elements(match self.kind() {
             Kind::List(s) | Kind::Tuple(s) => Inner::Seq(s.iter().enumerate()),
@@ -23,7 +24,7 @@ impl Value {
     }
 }
 
-/// The elements of a value; see [`Value::elements`].
+/// The iterator returned by [`Value::elements`].
 pub struct Elements<'a>(Inner<'a>);
 
 enum Inner<'a> {
@@ -33,19 +34,19 @@ enum Inner<'a> {
     Sorted(vec::IntoIter<&'a Entry>),
 }
 
-/// What an element is found by.
+/// The key of an element.
 #[derive(Clone, Copy, Debug)]
 pub enum ElementKey<'a> {
     /// Its position in a list or tuple.
     Position(usize),
-    /// The element of a set itself.
+    /// A set element, which is its own key.
     Itself(&'a Value),
     /// Its key in a map, or the name of an attribute.
     Name(Key),
 }
 
 impl ElementKey<'_> {
-    /// The key as a value: a number that was counted, the element itself, a text.
+    /// Converts the key to a value: a count, the element itself, or a string.
     pub fn to_value(self) -> Value {
         match self {
             Self::Position(at) => Value::count(i64::try_from(at).unwrap_or(i64::MAX)),

@@ -1,17 +1,17 @@
-//! Equality as HCL has it: it can be unknown, and nulls of all types are equal.
+//! HCL equality: the result can be unknown, and nulls of all types are equal.
 
 use std::slice;
 
 use super::range;
-use super::sets::{are_one, in_order};
+use super::sets::{are_duplicates, in_order};
 use super::truth::Truth;
 use crate::{Entry, Kind, Map, Marks, Number, Type, Value};
 
 impl Value {
-    /// Whether two values are equal: of one type and of the same content; nulls of any types are.
+    /// Whether two values have the same type and content. Nulls are equal regardless of type.
     ///
-    /// Unknown if an unknown part decides. The marks of all that is compared are marks of the
-    /// result; where one value is null and the other is not, only those of the values themselves.
+    /// The result is unknown if it depends on an unknown part. It has the marks of everything
+    /// compared, or only the top-level marks if exactly one value is null.
     #[must_use]
     pub fn equals(&self, other: &Self) -> Self {
         if let Some((a, b)) = self.both_ints(other) {
@@ -41,7 +41,7 @@ fn is_null(value: &Value) -> bool {
     matches!(value.content(), Kind::Null)
 }
 
-/// Equality without marks.
+/// Compares two values, ignoring marks.
 pub(crate) fn truth_of_equality(a: &Value, b: &Value) -> Truth {
     if let Some(truth) = outer_truth(a, b) {
         return truth;
@@ -56,8 +56,8 @@ pub(crate) fn truth_of_equality(a: &Value, b: &Value) -> Truth {
     }
     let mut open = Vec::new();
     let mut truth = content_truth(a, b, &mut open);
-    // The first pair that is not equal decides, and in the order of elements: a later one that
-    // is certainly different does not count where an earlier one is unknown.
+    // The first pair that is not known to be equal decides. An unknown pair therefore hides a later
+    // pair that differs.
     while truth == Truth::True {
         let Some(pairs) = open.last_mut() else { break };
         match pairs.next() {
@@ -72,7 +72,7 @@ pub(crate) fn truth_of_equality(a: &Value, b: &Value) -> Truth {
     truth
 }
 
-/// The answer where a value is null or unknown; `None` for two known values that are not null.
+/// Handles null and unknown operands. Returns `None` if there are none.
 fn outer_truth(a: &Value, b: &Value) -> Option<Truth> {
     if is_null(a) && range::is_not_null(b) || is_null(b) && range::is_not_null(a) {
         return Some(Truth::False);
@@ -90,12 +90,11 @@ fn known_and_unknown(known: &Value, unknown: &crate::Unknown) -> Truth {
     if range::excludes(unknown, known) {
         return Truth::False;
     }
-    // What is unknown may become null, and nulls are equal whatever their types.
+    // The unknown value may turn out to be null, and nulls of all types are equal.
     let may_agree = is_null(known) || unknown.ty.has_dynamic() || known.ty() == unknown.ty;
     if may_agree { Truth::Unknown } else { Truth::False }
 }
 
-/// Whether a value has a part whose type is not known.
 fn has_unknown_type(value: &Value) -> bool {
     let mut pending = vec![value];
     while let Some(value) = pending.pop() {
@@ -113,7 +112,7 @@ fn has_unknown_type(value: &Value) -> bool {
     false
 }
 
-/// Whether two values are of one type, told without making the types where elements tell it.
+/// Compares the types of two values, where possible without building them.
 fn same_type(a: &Value, b: &Value, levels: u32) -> bool {
     let Some(below) = levels.checked_sub(1) else { return true };
     match (a.content(), b.content()) {
@@ -161,7 +160,7 @@ impl<'a> Pairs<'a> {
     }
 }
 
-/// Compares known values of one type, all but the elements, which it opens.
+/// Shallowly compares known values of the same type, and pushes their elements on `open`.
 fn content_truth<'a>(a: &'a Value, b: &'a Value, open: &mut Vec<Pairs<'a>>) -> Truth {
     match (a.content(), b.content()) {
         (Kind::Bool(a), Kind::Bool(b)) => Truth::of(a == b),
@@ -178,19 +177,19 @@ fn content_truth<'a>(a: &'a Value, b: &'a Value, open: &mut Vec<Pairs<'a>>) -> T
             if a.iter().chain(b).any(|v| !v.is_known()) {
                 return Truth::Unknown;
             }
-            // An element with an unknown part is equal to no other, not even to itself.
+            // A partly unknown element equals nothing, not even itself.
             let partly_known = a.iter().chain(b).any(Value::contains_unknown);
             if partly_known || a.len() != b.len() {
                 return Truth::False;
             }
             let (a, b) = (in_order(a), in_order(b));
-            Truth::of(a.iter().zip(&*b).all(|(a, b)| are_one(a, b)))
+            Truth::of(a.iter().zip(&*b).all(|(a, b)| are_duplicates(a, b)))
         }
         (Kind::Map(a), Kind::Map(b)) | (Kind::Object(a), Kind::Object(b)) => {
             if a.len() != b.len() || !a.iter().all(|e| b.position(e.key).is_some()) {
                 return Truth::False;
             }
-            // The order matters only where an unknown value may come before a different one.
+            // Order matters only if an unknown pair can precede a differing one.
             open.push(Pairs::Maps(a.sorted().into_iter(), b));
             Truth::True
         }
@@ -198,15 +197,14 @@ fn content_truth<'a>(a: &'a Value, b: &'a Value, open: &mut Vec<Pairs<'a>>) -> T
     }
 }
 
-/// Whether two values, whatever their marks, are equal numbers: of one value, or numbers with a
-/// fraction of different precisions that show the same text.
+/// Ignores marks. Fractions with different precisions are also equal if they format the same.
 pub(super) fn numbers_equal(a: &Value, b: &Value) -> bool {
     let (Some(x), Some(y)) = (a.content_number(), b.content_number()) else { return false };
     if x.cmp_value(y).is_eq() {
         return true;
     }
-    // A tenth of 64 bits is none of 512: the reference compares the texts of fractions, so that
-    // numbers that people cannot tell apart are equal.
+    // A 64-bit 0.1 differs from a 512-bit one. go-cty compares formatted fractions, so that numbers
+    // that look the same are equal.
     a.precision() != b.precision()
         && has_fraction(x)
         && has_fraction(y)

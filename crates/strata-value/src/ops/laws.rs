@@ -1,4 +1,4 @@
-//! Laws of the operations that no single example shows.
+//! Property tests for operations.
 
 use dashu_int::IBig;
 use proptest::prelude::*;
@@ -14,7 +14,6 @@ const ARITHMETIC: [Binary; 5] =
 const COMPARISONS: [Binary; 4] =
     [Value::less_than, Value::less_or_equal, Value::greater_than, Value::greater_or_equal];
 
-/// Whether a number has the one form of its value.
 fn is_canonical(value: &Value) -> bool {
     match value.as_number() {
         Some(Number::Int(_)) => true,
@@ -30,7 +29,7 @@ fn is_canonical(value: &Value) -> bool {
     }
 }
 
-/// `significand · 2^exponent`, of which HCL holds every bit.
+/// Builds `significand · 2^exponent`, which HCL represents exactly.
 fn dyadic(significand: i64, exponent: i8) -> Value {
     Value::parse_number(&format!("{significand}p{exponent}")).expect("a number")
 }
@@ -89,8 +88,8 @@ proptest! {
     }
 
     #[test]
-    fn the_text_of_a_number_reads_back(number in arb_number(), zero in Just(Value::int(0))) {
-        // In full precision, as a text is read.
+    fn formatted_numbers_round_trip(number in arb_number(), zero in Just(Value::int(0))) {
+        // Widen to full precision, which parsing uses.
         let number = number.add(&zero).expect("a number");
         let text = number.number_text().expect("a number");
         prop_assert_eq!(Value::parse_number(&text), Ok(number));
@@ -129,7 +128,7 @@ proptest! {
     }
 
     #[test]
-    fn equality_is_symmetric_and_holds_for_the_same(a in arb_hcl(), b in arb_hcl()) {
+    fn equality_is_symmetric_and_reflexive(a in arb_hcl(), b in arb_hcl()) {
         prop_assert_eq!(a.equals(&b), b.equals(&a));
         prop_assert_eq!(a.equals(&b).not(), Ok(a.not_equals(&b)));
         let same = a.equals(&a).unmark().0;
@@ -139,15 +138,15 @@ proptest! {
     }
 
     #[test]
-    fn what_is_unknown_decides_nothing_wrong(known in arb_number(), a in arb_number(), b in arb_number()) {
+    fn results_for_unknowns_are_sound(known in arb_number(), a in arb_number(), b in arb_number()) {
         let unknown = Value::unknown_not_null(Type::Number).refine();
         let Ok(unknown) = unknown.number_min(a, true).number_max(b, false).finish() else {
             return Ok(());
         };
-        // A known number in the range may be what the unknown one turns out to be.
+        // The unknown value may turn out to be any number in its range.
         let inside = unknown.refine().number_min(known.clone(), true).number_max(known.clone(), true);
         let inside = inside.finish().is_ok();
-        // An infinity is as good as outside: a number with a range counts as finite in equality.
+        // Equality assumes that a bounded number is finite.
         let is_finite = known.as_f64().is_none_or(f64::is_finite);
         prop_assert_eq!(unknown.equals(&known).is_known(), !(inside && is_finite));
         for compare in COMPARISONS {
@@ -158,7 +157,7 @@ proptest! {
     }
 
     #[test]
-    fn a_set_does_not_depend_on_the_order_of_its_making(
+    fn sets_ignore_insertion_order(
         elements in prop::collection::vec(arb_hcl(), 0..6), other in arb_hcl(),
     ) {
         let known: Vec<Value> = elements.iter().filter(|v| v.is_wholly_known()).cloned().collect();
@@ -214,7 +213,7 @@ proptest! {
     }
 
     #[test]
-    fn logic_is_that_of_what_may_turn_out(a in 0..3, b in 0..3) {
+    fn logic_is_three_valued(a in 0..3, b in 0..3) {
         let of = |n: i32| match n {
             0 => Value::bool(false),
             1 => Value::bool(true),

@@ -1,17 +1,18 @@
-//! What is certain of a value that may be unknown.
+//! Queries that work on both known and unknown values.
 
 use std::cmp::Ordering;
 
 use crate::{Bound, Kind, Number, Refinements, Type, Unknown, Value, cmp_numbers};
 
 impl Value {
-    /// Whether the value is certainly not null, whatever its marks.
+    /// Whether the value is guaranteed not to be null. Ignores marks.
     pub fn is_certainly_not_null(&self) -> bool {
         is_not_null(self)
     }
 
-    /// The least and the greatest number of elements of a list, set or map, whatever its marks:
-    /// `None` for no upper limit. Of other values nothing is known.
+    /// Returns the minimum and maximum length of a list, set or map, ignoring marks.
+    ///
+    /// A maximum of `None` means unbounded. Other values have no bounds.
     pub fn length_range(&self) -> (u64, Option<u64>) {
         match self.content() {
             Kind::List(s) => exact(s.len()),
@@ -24,8 +25,9 @@ impl Value {
         }
     }
 
-    /// What the text of a value begins with, as far as it is known, whatever its marks: all of a
-    /// known text, nothing of what is no text.
+    /// Returns the known prefix of a string, ignoring marks.
+    ///
+    /// This is the whole of a known string, and empty for a value that is not a string.
     pub fn known_prefix(&self) -> &str {
         match self.content() {
             Kind::String(text) => text,
@@ -34,8 +36,7 @@ impl Value {
         }
     }
 
-    /// The least and the greatest number that a number can be, where they are known, whatever its
-    /// marks.
+    /// Returns the lower and upper bounds of a number, where known. Ignores marks.
     pub fn number_range(&self) -> (Option<Bound>, Option<Bound>) {
         match self.content() {
             Kind::Unknown(u) => {
@@ -54,7 +55,6 @@ const fn exact(len: usize) -> (u64, Option<u64>) {
     (len as u64, Some(len as u64))
 }
 
-/// Whether a value is certainly not null, whatever its marks.
 pub(super) fn is_not_null(value: &Value) -> bool {
     match value.content() {
         Kind::Null => false,
@@ -63,7 +63,7 @@ pub(super) fn is_not_null(value: &Value) -> bool {
     }
 }
 
-/// Whether an unknown value can certainly not turn out to be the known one.
+/// Whether the refinements rule out `known`.
 pub(super) fn excludes(unknown: &Unknown, known: &Value) -> bool {
     let r = &unknown.refinements;
     match known.content() {
@@ -81,7 +81,7 @@ pub(super) fn excludes(unknown: &Unknown, known: &Value) -> bool {
         _ => {}
     }
     let known = known.reveal(known.marks());
-    // As in the reference, a number of which anything is certain is finite where it has no bound.
+    // As in go-cty, a number with any refinement is assumed finite on its unbounded sides.
     let is_refined = *r != Refinements::default();
     let is_infinite = matches!(known.as_number(), Some(Number::Float(n)) if n.is_infinite());
     let outside = |bound: &Option<Bound>, beyond: Ordering| match bound {

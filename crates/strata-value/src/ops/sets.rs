@@ -1,4 +1,4 @@
-//! Sets as HCL has them: distinct by equality, in a fixed order, marked as a whole.
+//! HCL sets: deduplicated, in a fixed order, and marked as a whole.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -8,12 +8,12 @@ use super::truth::Truth;
 use crate::{Kind, Marks, OperationError, Seq, Type, Value};
 
 impl Value {
-    /// The set of these elements, of which equal ones are one, the first.
+    /// Builds an HCL set, keeping the first of any equal elements.
     ///
-    /// The order is that of HCL: text by code points, numbers by value, false before true, then
-    /// unknown elements, then null; other elements in some fixed order. Unknown elements, and those
-    /// with an unknown part, are equal to none. The marks of elements, at any depth, become marks of
-    /// the set. `element` is the type of the elements, needed where they do not tell it.
+    /// Strings sort by code point, numbers by value, `false` before `true`, and other kinds in an
+    /// unspecified but fixed order. Unknown elements follow, then null. An element that is even
+    /// partly unknown equals no other. Marks at any depth move to the set. Pass `element` if the
+    /// type cannot be inferred from the elements.
     pub fn set_of(elements: Vec<Self>, element: Option<Type>) -> Self {
         let mut marks = Marks::NONE;
         let unmark = |element: Self| {
@@ -27,41 +27,41 @@ impl Value {
             elements
         };
         elements.sort_by(cmp_elements);
-        elements.dedup_by(|later, earlier| are_one(earlier, later));
+        elements.dedup_by(|later, earlier| are_duplicates(earlier, later));
         Self::of_distinct(Seq::typed(elements, element)).marked(marks)
     }
 
-    /// A set of elements that are distinct, unmarked and known, in an order of the caller's own.
+    /// Builds a set that iterates in the given order. The elements must be distinct, unmarked and
+    /// known.
     ///
-    /// What iterates over it sees that order. Operations that make sets of it give the order of
-    /// [`Value::set_of`]. In Rust (`==`) it equals sets in its own order only; to [`Value::equals`] the
-    /// order does not matter.
+    /// Set operations restore the order of [`Value::set_of`]. The order matters to `==` but not to
+    /// [`Value::equals`].
     pub fn set_in_order(elements: impl Into<Seq>) -> Self {
         Self::of_distinct(elements.into())
     }
 
-    /// Whether a set has an element equal to this value. Unknown if an unknown element may be it.
+    /// Whether a set contains `element`. The result is unknown if an unknown element could match.
     pub fn has_element(&self, element: &Self) -> Result<Self, OperationError> {
         let (element, marks) = element.unmark_deep();
         Ok(has_element(self, &element)?.value(self.marks() | marks))
     }
 
-    /// The elements that one of two sets of one type has.
+    /// Returns the union of two sets of the same type.
     pub fn union(&self, other: &Self) -> Result<Self, OperationError> {
         self.combined(other, true, |a, b| a.iter().chain(b).cloned().collect())
     }
 
-    /// The elements that both of two sets of one type have.
+    /// Returns the intersection of two sets of the same type.
     pub fn intersection(&self, other: &Self) -> Result<Self, OperationError> {
         self.combined(other, false, |a, b| a.iter().filter(|e| has(b, e)).cloned().collect())
     }
 
-    /// The elements that this set has and the other, of the same type, has not.
+    /// Returns the elements that are not in `other`, a set of the same type.
     pub fn without_elements(&self, other: &Self) -> Result<Self, OperationError> {
         self.combined(other, false, |a, b| a.iter().filter(|e| !has(b, e)).cloned().collect())
     }
 
-    /// The elements that exactly one of two sets of one type has.
+    /// Returns the elements that are in exactly one of two sets of the same type.
     pub fn symmetric_difference(&self, other: &Self) -> Result<Self, OperationError> {
         self.combined(other, false, |a, b| {
             let only_a = a.iter().filter(|e| !has(b, e));
@@ -69,7 +69,7 @@ impl Value {
         })
     }
 
-    /// Combines two sets. Where unknown elements may change the result it is unknown.
+    /// The result is unknown if unknown elements could change it.
     fn combined(
         &self,
         other: &Self,
@@ -88,7 +88,7 @@ impl Value {
     }
 }
 
-/// The elements of a set whatever its marks; `None` if it is unknown.
+/// Ignores marks. Returns `None` for an unknown value.
 fn set_or_unknown(value: &Value) -> Result<Option<&Seq>, OperationError> {
     match value.content() {
         Kind::Set(seq) => Ok(Some(seq)),
@@ -118,7 +118,7 @@ fn has_element(set: &Value, element: &Value) -> Result<Truth, OperationError> {
     })
 }
 
-/// The elements of a set in the order of [`Value::set_of`].
+/// Returns the elements in the order of [`Value::set_of`].
 pub(super) fn in_order(set: &Seq) -> Cow<'_, [Value]> {
     if set.is_sorted_by(|a, b| cmp_elements(a, b).is_le()) {
         return Cow::Borrowed(set);
@@ -128,7 +128,8 @@ pub(super) fn in_order(set: &Seq) -> Cow<'_, [Value]> {
     Cow::Owned(elements)
 }
 
-/// Whether an element is among those of a set of the same type, in the order of [`Value::set_of`].
+/// `set` must be in the order of [`Value::set_of`], and have elements of the same type as
+/// `element`.
 fn has(set: &[Value], element: &Value) -> bool {
     if element.contains_unknown() {
         return false;
@@ -137,9 +138,9 @@ fn has(set: &[Value], element: &Value) -> bool {
         Ok(_) => return true,
         Err(at) => (at.saturating_sub(1), (at + 1).min(set.len())),
     };
-    // Numbers that are told apart only by their precision are neighbours.
+    // Numbers that differ only in precision are adjacent.
     while at < end {
-        if are_one(&set[at], element) {
+        if are_duplicates(&set[at], element) {
             return true;
         }
         at += 1;
@@ -147,12 +148,11 @@ fn has(set: &[Value], element: &Value) -> bool {
     false
 }
 
-/// The order of the elements of a set.
 fn cmp_elements(a: &Value, b: &Value) -> Ordering {
     rank(a).cmp(&rank(b)).then_with(|| a.total_cmp(b))
 }
 
-/// Unknown elements come after known ones, and null is the last.
+/// Known elements come first, then unknown ones, then null.
 fn rank(value: &Value) -> u8 {
     match value.content() {
         Kind::Null => 2,
@@ -161,16 +161,16 @@ fn rank(value: &Value) -> u8 {
     }
 }
 
-/// Whether two elements, neighbours in the order, are one. The zeros, which are equal, are two, as in
-/// the reference; numbers of two precisions with one text are one.
-pub(super) fn are_one(a: &Value, b: &Value) -> bool {
+/// Whether two adjacent elements are duplicates. As in go-cty, `0` and `-0` are distinct, while
+/// numbers of different precision that format the same are not.
+pub(super) fn are_duplicates(a: &Value, b: &Value) -> bool {
     if a.contains_unknown() || b.contains_unknown() {
         return false;
     }
-    cmp_elements(a, b).is_eq() || is_number_but_zero(a) && numbers_equal(a, b)
+    cmp_elements(a, b).is_eq() || is_nonzero_number(a) && numbers_equal(a, b)
 }
 
-fn is_number_but_zero(value: &Value) -> bool {
+fn is_nonzero_number(value: &Value) -> bool {
     match value.content() {
         Kind::Int(n) => n != 0,
         Kind::Float(n) => n != 0.0,

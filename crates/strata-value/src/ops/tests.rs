@@ -1,4 +1,4 @@
-//! Examples of the operations: what the HCL reference answers.
+//! Tests for operations, with expected results from go-cty.
 
 use crate::{Key, Map, Marks, OperationError, Seq, Type, Value};
 
@@ -60,7 +60,7 @@ fn a_number_out_of_range_is_an_error_and_takes_no_time() {
 }
 
 #[test]
-fn texts_are_numbers_where_the_reference_reads_them() {
+fn number_parsing_matches_cty() {
     for (text, number) in [
         ("5.", "5"),
         (".5", "0.5"),
@@ -89,7 +89,7 @@ fn texts_are_numbers_where_the_reference_reads_them() {
 }
 
 #[test]
-fn a_tenth_of_another_precision_is_equal_because_it_reads_alike() {
+fn fractions_that_format_the_same_are_equal() {
     let tenth = Value::from_f64(0.1).expect("a number");
     assert_eq!(tenth.equals(&n("0.1")), Value::bool(true));
     assert_eq!(tenth.less_or_equal(&n("0.1")), Ok(Value::bool(true)));
@@ -104,7 +104,7 @@ fn equality_of_unknown_values_is_unknown_unless_they_differ_for_sure() {
     assert_eq!(string.equals(&Value::int(1)), Value::bool(false));
     assert_eq!(string.refine_not_null().equals(&Value::NULL), Value::bool(false));
     assert_eq!(Value::dynamic().equals(&Value::int(1)), unknown_bool());
-    let url = string.refine().full_string_prefix("https://").finish().expect("a text");
+    let url = string.refine().full_string_prefix("https://").finish().expect("a string");
     assert_eq!(url.equals(&Value::string("ftp://a")), Value::bool(false));
     let pair = |first: Value, second| Value::tuple(vec![first, Value::int(second)]);
     let number = Value::unknown_of(Type::Number);
@@ -176,7 +176,7 @@ fn refinements_collapse_to_the_only_value_and_contradictions_are_errors() {
     let empty = Value::unknown_not_null(Type::map(Type::Bool)).refine().length_max(0).finish();
     assert_eq!(empty.map(|v| v.ty()), Ok(Type::map(Type::Bool)));
     let text = Value::unknown_of(Type::String).refine();
-    let text = text.full_string_prefix("ab").full_string_prefix("a").finish().expect("a text");
+    let text = text.full_string_prefix("ab").full_string_prefix("a").finish().expect("a string");
     assert_eq!(text.known_prefix(), "ab");
     assert!(text.refine().full_string_prefix("b").finish().is_err());
     assert!(Value::NULL.refine().not_null().finish().is_err());

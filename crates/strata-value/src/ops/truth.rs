@@ -1,8 +1,7 @@
-//! Answers that may not be known yet.
+//! Three-valued logic.
 
 use crate::{Marks, OperationError, Type, Value};
 
-/// An answer: yes, no, or not known yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Truth {
     True,
@@ -15,7 +14,7 @@ impl Truth {
         if truth { Self::True } else { Self::False }
     }
 
-    /// The answer as a value; an unknown one is a boolean that is not null.
+    /// An unknown result becomes an unknown, non-null boolean.
     pub(crate) fn value(self, marks: Marks) -> Value {
         match self {
             Self::True => Value::bool(true),
@@ -33,7 +32,7 @@ impl Truth {
         }
     }
 
-    /// No wins over what is not known.
+    /// False takes precedence over unknown.
     pub(super) const fn and(self, other: Self) -> Self {
         match (self, other) {
             (Self::False, _) | (_, Self::False) => Self::False,
@@ -42,12 +41,12 @@ impl Truth {
         }
     }
 
-    /// Yes wins over what is not known.
+    /// True takes precedence over unknown.
     pub(super) const fn or(self, other: Self) -> Self {
         self.not().and(other.not()).not()
     }
 
-    /// The answer that a boolean is, whatever its marks.
+    /// Ignores marks.
     fn of_value(value: &Value) -> Result<Self, OperationError> {
         use crate::Kind;
         match value.content() {
@@ -60,19 +59,19 @@ impl Truth {
 }
 
 impl Value {
-    /// Whether both booleans are true. One that is false decides, even if the other is unknown.
+    /// Logical and. A false operand decides the result even if the other is unknown.
     pub fn and(&self, other: &Self) -> Result<Self, OperationError> {
         let truth = Truth::of_value(self)?.and(Truth::of_value(other)?);
         Ok(truth.value(self.marks() | other.marks()))
     }
 
-    /// Whether one of the booleans is true. One that is true decides, even if the other is unknown.
+    /// Logical or. A true operand decides the result even if the other is unknown.
     pub fn or(&self, other: &Self) -> Result<Self, OperationError> {
         let truth = Truth::of_value(self)?.or(Truth::of_value(other)?);
         Ok(truth.value(self.marks() | other.marks()))
     }
 
-    /// The opposite of a boolean.
+    /// Logical negation.
     pub fn not(&self) -> Result<Self, OperationError> {
         Ok(Truth::of_value(self)?.not().value(self.marks()))
     }

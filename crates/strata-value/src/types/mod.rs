@@ -1,6 +1,5 @@
 //! The types of values (HCL information model, "Types").
 
-mod names;
 mod object;
 mod of_value;
 #[cfg(test)]
@@ -11,10 +10,10 @@ use std::sync::Arc;
 pub use object::{Attribute, ObjectType};
 pub(crate) use of_value::distinct_types;
 
-/// The type of a value, or of the values that may stand in a place.
+/// The type of a value, or a type constraint.
 ///
-/// Types are compared, shown and dropped by recursion: who makes them from text holds them below
-/// [`Value::MAX_DEPTH`](crate::Value::MAX_DEPTH) levels.
+/// Comparing, displaying and dropping a type is recursive. Code that builds types from input must
+/// limit their depth to [`Value::MAX_DEPTH`](crate::Value::MAX_DEPTH).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Type {
     /// Any type, not known yet.
@@ -23,61 +22,61 @@ pub enum Type {
     Bool,
     /// Numbers of any size.
     Number,
-    /// Unicode text.
+    /// Unicode strings.
     String,
     /// An ordered sequence of values of one type.
     List(Arc<Type>),
     /// A collection of distinct values of one type.
     Set(Arc<Type>),
-    /// Values of one type under string keys.
+    /// A map from strings to values of one type.
     Map(Arc<Type>),
     /// A sequence of fixed length, each element with its own type.
     Tuple(Arc<[Type]>),
     /// Attributes, each with its own type.
     Object(Arc<ObjectType>),
-    /// A type that only one dialect has.
+    /// A dialect-specific type.
     Capsule(&'static str),
 }
 
 impl Type {
-    /// The greatest depth of types that come from values; below it is [`Type::Dynamic`].
+    /// The depth limit for inferred types. Deeper parts become [`Type::Dynamic`].
     ///
-    /// More than [`Value::MAX_DEPTH`](crate::Value::MAX_DEPTH), so that what was read can be put
-    /// into collections and still have its exact type.
+    /// It exceeds [`Value::MAX_DEPTH`](crate::Value::MAX_DEPTH), so that parsed data keeps its
+    /// exact type when wrapped in more collections.
     pub const MAX_DEPTH: u32 = 256;
 
-    /// The type of lists of this element type.
+    /// Creates a list type.
     pub fn list(element: impl Into<Arc<Self>>) -> Self {
         Self::List(element.into())
     }
 
-    /// The type of sets of this element type.
+    /// Creates a set type.
     pub fn set(element: impl Into<Arc<Self>>) -> Self {
         Self::Set(element.into())
     }
 
-    /// The type of maps of this element type.
+    /// Creates a map type.
     pub fn map(element: impl Into<Arc<Self>>) -> Self {
         Self::Map(element.into())
     }
 
-    /// The type of tuples of these element types.
+    /// Creates a tuple type.
     pub fn tuple(elements: impl Into<Arc<[Self]>>) -> Self {
         Self::Tuple(elements.into())
     }
 
-    /// The type of objects with these attributes, none of them optional.
+    /// Creates an object type whose attributes are all required.
     pub fn object<K: Into<crate::Key>>(attributes: impl IntoIterator<Item = (K, Self)>) -> Self {
         let required = |(name, ty): (K, Self)| (name.into(), Attribute { ty, optional: false });
         Self::Object(Arc::new(ObjectType::new(attributes.into_iter().map(required))))
     }
 
-    /// Whether this is the type of booleans, numbers or text.
+    /// Whether this is `bool`, `number` or `string`.
     pub const fn is_primitive(&self) -> bool {
         matches!(self, Self::Bool | Self::Number | Self::String)
     }
 
-    /// The element type of a list, set or map.
+    /// Returns the element type of a list, set or map.
     pub const fn element(&self) -> Option<&Arc<Self>> {
         match self {
             Self::List(element) | Self::Set(element) | Self::Map(element) => Some(element),
@@ -87,7 +86,7 @@ impl Type {
 
     /// Whether the type is dynamic or has a dynamic part.
     ///
-    /// Object types remember it; the cost is that of the collections and tuples around them.
+    /// Object types cache the answer, so only the collections and tuples around them are traversed.
     pub fn has_dynamic(&self) -> bool {
         match self {
             Self::Dynamic => true,
@@ -98,7 +97,7 @@ impl Type {
         }
     }
 
-    /// Whether an object type in the type has optional attributes. Cost as of [`Type::has_dynamic`].
+    /// Whether any part has optional attributes. Cached like [`Type::has_dynamic`].
     pub fn has_optional(&self) -> bool {
         match self {
             Self::Dynamic | Self::Bool | Self::Number | Self::String | Self::Capsule(_) => false,
@@ -108,7 +107,7 @@ impl Type {
         }
     }
 
-    /// How many types are in each other: 0 for a primitive type. Cost as of [`Type::has_dynamic`].
+    /// Returns the nesting depth, which is 0 for a primitive. Cached like [`Type::has_dynamic`].
     pub fn depth(&self) -> u32 {
         match self {
             Self::Dynamic | Self::Bool | Self::Number | Self::String | Self::Capsule(_) => 0,
@@ -118,8 +117,8 @@ impl Type {
         }
     }
 
-    /// The same type with every attribute required, at every depth; what has no optional attribute
-    /// is shared. The types of values are of this form.
+    /// Makes every attribute required at every depth, sharing unchanged parts. The types of values
+    /// always have this form.
     #[must_use]
     pub fn without_optional(&self) -> Self {
         if !self.has_optional() {
@@ -139,8 +138,8 @@ impl Type {
         }
     }
 
-    /// Whether a value of this type can stand where `constraint` is wanted, as it is: the types are
-    /// equal but for parts that are dynamic in the constraint (go-cty: `TestConformance`).
+    /// Whether this type equals `constraint`, ignoring the constraint's dynamic parts (go-cty:
+    /// `TestConformance`).
     pub fn conforms_to(&self, constraint: &Self) -> bool {
         match (self, constraint) {
             (_, Self::Dynamic) => true,
@@ -159,4 +158,47 @@ impl Type {
             _ => self == constraint,
         }
     }
+
+    /// Returns a short name for messages: `string`, `list of number`, `object`.
+    ///
+    /// Object attributes and tuple elements are omitted (go-cty: `FriendlyName`).
+    pub fn friendly_name(&self) -> String {
+        self.name(Usage::Type)
+    }
+
+    /// Returns a short name for the type as a constraint (go-cty: `FriendlyNameForConstraint`).
+    ///
+    /// A dynamic type is `any type`, or `any single type` inside a collection.
+    pub fn constraint_name(&self) -> String {
+        self.name(Usage::Constraint)
+    }
+
+    fn name(&self, usage: Usage) -> String {
+        match self {
+            Self::Dynamic if usage == Usage::Constraint => "any type".to_owned(),
+            Self::Dynamic => "dynamic".to_owned(),
+            Self::Bool => "bool".to_owned(),
+            Self::Number => "number".to_owned(),
+            Self::String => "string".to_owned(),
+            Self::List(element) => format!("list of {}", element.element_name(usage)),
+            Self::Set(element) => format!("set of {}", element.element_name(usage)),
+            Self::Map(element) => format!("map of {}", element.element_name(usage)),
+            Self::Tuple(_) => "tuple".to_owned(),
+            Self::Object(_) => "object".to_owned(),
+            Self::Capsule(name) => (*name).to_owned(),
+        }
+    }
+
+    fn element_name(&self, usage: Usage) -> String {
+        match (self, usage) {
+            (Self::Dynamic, Usage::Constraint) => "any single type".to_owned(),
+            _ => self.name(usage),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Usage {
+    Type,
+    Constraint,
 }

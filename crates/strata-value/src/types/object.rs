@@ -19,15 +19,15 @@ pub struct ObjectType {
 pub struct Attribute {
     /// The type of the attribute.
     pub ty: Type,
-    /// Whether the attribute may be absent (it is null then).
+    /// Whether the attribute may be omitted, which makes it null.
     pub optional: bool,
 }
 
 impl ObjectType {
-    /// An object type; of attributes with one name the last counts.
+    /// Creates an object type. If a name is duplicated, the last attribute wins.
     pub fn new(attributes: impl IntoIterator<Item = (Key, Attribute)>) -> Self {
         let mut sorted: Vec<(Key, Attribute)> = attributes.into_iter().collect();
-        // Stable, so the last of one name is the last of its neighbours.
+        // The sort is stable, so the last duplicate stays last.
         sorted.sort_by(|(a, _), (b, _)| a.cmp_text(*b));
         sorted.dedup_by(|later, earlier| {
             let same = later.0 == earlier.0;
@@ -44,38 +44,36 @@ impl ObjectType {
         }
     }
 
-    /// The number of attributes.
+    /// Returns the number of attributes.
     pub fn len(&self) -> usize {
         self.attributes.len()
     }
 
-    /// Whether there is no attribute.
+    /// Whether the type has no attributes.
     pub fn is_empty(&self) -> bool {
         self.attributes.is_empty()
     }
 
-    /// The attribute of this name.
+    /// Looks up an attribute by name.
     pub fn get(&self, key: Key) -> Option<&Attribute> {
         let at = self.attributes.binary_search_by(|(k, _)| k.cmp_text(key)).ok()?;
         Some(&self.attributes[at].1)
     }
 
-    /// All attributes, ordered by name.
+    /// Iterates over the attributes, sorted by name.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (Key, &Attribute)> {
         self.attributes.iter().map(|(k, a)| (*k, a))
     }
 
-    /// Whether an attribute is dynamic or has a dynamic part.
     pub(super) const fn has_dynamic(&self) -> bool {
         self.has_dynamic
     }
 
-    /// Whether an attribute is optional, here or in the type of an attribute.
     pub(super) const fn has_optional(&self) -> bool {
         self.has_optional
     }
 
-    /// The greatest depth of the types of the attributes.
+    /// Returns the depth of the deepest attribute type.
     pub(super) const fn depth(&self) -> u32 {
         self.depth
     }

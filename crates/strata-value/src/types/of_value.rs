@@ -1,20 +1,20 @@
-//! The type that a value has.
+//! Type inference for values.
 
 use super::Type;
 use crate::{Kind, Seq, Value};
 
 impl Value {
-    /// The exact type of the value, whatever its marks.
+    /// Returns the exact type of the value, ignoring marks.
     ///
-    /// Constant time for scalars, nulls, unknowns, and for collections with a declared element type;
-    /// other collections are asked for their first element. Tuples and objects ask every element and
-    /// make a new type: hot paths look at [`Value::kind`] instead. Null without a type is of type
-    /// dynamic, and so is what lies below [`Type::MAX_DEPTH`] levels.
+    /// This takes constant time for scalars, nulls, unknowns and collections with a declared
+    /// element type. Other collections use their first element. Tuples and objects visit every
+    /// element and allocate, so prefer [`Value::kind`] on hot paths. An untyped null is dynamic, as
+    /// is anything deeper than [`Type::MAX_DEPTH`].
     pub fn ty(&self) -> Type {
         type_within(self, Type::MAX_DEPTH)
     }
 
-    /// Whether [`Value::ty`] is this type, without making it.
+    /// Whether [`Value::ty`] equals `ty`, without building the type.
     pub fn has_type(&self, ty: &Type) -> bool {
         let of_element = |declared: Option<&Type>, first: Option<&Self>, ty: &Type| match declared {
             Some(declared) => declared == ty,
@@ -47,16 +47,18 @@ impl Value {
         }
     }
 
-    /// Whether this is a set, whatever its marks.
+    /// Ignores marks.
     pub(crate) fn is_set(&self) -> bool {
         matches!(self.content(), Kind::Set(_))
     }
 }
 
 impl Type {
-    /// The one type that all values have, so that they can be the elements of a list, set or map
-    /// (go-cty: `CanListVal`). What is dynamic, as null without a type, goes with any other; with
-    /// nothing else, and for no values, the type is dynamic.
+    /// Returns the type shared by all values, if they can form a list, set or map (go-cty:
+    /// `CanListVal`).
+    ///
+    /// Dynamic values such as an untyped null match any type. If there are no others, the result is
+    /// dynamic.
     pub fn common_to(values: &[Value]) -> Option<Self> {
         let mut types = distinct_types(values.iter()).into_iter().filter(|ty| *ty != Self::Dynamic);
         let first = types.next().unwrap_or(Self::Dynamic);
@@ -64,7 +66,7 @@ impl Type {
     }
 }
 
-/// The types of the values; of equal neighbours one.
+/// Returns the types of the values without consecutive duplicates.
 pub(crate) fn distinct_types<'a>(values: impl Iterator<Item = &'a Value>) -> Vec<Type> {
     let mut types: Vec<Type> = Vec::new();
     for value in values {

@@ -6,7 +6,7 @@ fn attribute(ty: Type) -> Attribute {
 }
 
 #[test]
-fn attributes_are_sorted_and_the_last_of_one_name_counts() {
+fn attributes_are_sorted_and_the_last_duplicate_wins() {
     let names = ["b", "a", "c", "b", "a", "b"];
     let types = [Type::Bool, Type::Bool, Type::Number, Type::Bool, Type::String, Type::Dynamic];
     let ty =
@@ -19,7 +19,7 @@ fn attributes_are_sorted_and_the_last_of_one_name_counts() {
 }
 
 #[test]
-fn a_value_tells_its_exact_type() {
+fn values_have_exact_types() {
     let one_or_x = Value::tuple(vec![Value::int(1), Value::string("x")]);
     assert_eq!(one_or_x.ty(), Type::tuple([Type::Number, Type::String]));
     assert_eq!(Value::NULL.ty(), Type::Dynamic);
@@ -43,7 +43,7 @@ fn a_very_deep_value_has_a_type_of_bounded_depth() {
 }
 
 #[test]
-fn names_are_those_of_the_reference() {
+fn names_match_cty() {
     let check = |ty: &Type, name: &str, constraint: &str| {
         assert_eq!((ty.friendly_name(), ty.constraint_name()), (name.into(), constraint.into()));
     };

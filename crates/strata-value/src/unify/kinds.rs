@@ -1,10 +1,9 @@
-//! The kinds of types among several.
+//! A bit set of type kinds.
 
 use std::ops::BitOr;
 
 use crate::Type;
 
-/// A set of kinds of types.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Kinds(u8);
 
@@ -43,7 +42,7 @@ impl Kinds {
         Self(self.0 & !kind.0)
     }
 
-    /// Whether all types are of one kind that has types in it.
+    /// Whether all types are the same kind of collection or structure.
     pub(super) fn is_one_composite(self) -> bool {
         [Self::LIST, Self::SET, Self::MAP, Self::TUPLE, Self::OBJECT].contains(&self)
     }

@@ -1,4 +1,4 @@
-//! The type that several types have in common (go-cty: `convert.Unify`).
+//! Type unification (go-cty: `convert.Unify`).
 
 mod kinds;
 mod preference;
@@ -11,13 +11,13 @@ use crate::{Key, ObjectType, Type, Value};
 use kinds::Kinds;
 use preference::by_preference;
 
-/// What several types have in common.
+/// The result of [`unify`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unified {
-    /// The type that each of them converts to.
+    /// The type that every input converts to.
     pub ty: Type,
-    /// Whether that cannot be told before an unknown type among them is known: the type is dynamic
-    /// then, and so is every value converted to it, even a known one.
+    /// Whether the result depends on a type that is not known yet. If so, `ty` is dynamic, and even
+    /// a known value converts to a dynamic one.
     pub late: bool,
 }
 
@@ -28,7 +28,7 @@ impl Unified {
         Self { ty, late: false }
     }
 
-    /// A value of one of the types as one of the common type. Marks stay.
+    /// Converts a value of one of the input types to the common type, keeping its marks.
     pub fn convert(&self, value: &Value) -> Result<Value, ConvertError> {
         if self.late {
             return Ok(Value::dynamic().marked(value.marks()).at(value.origin()));
@@ -37,13 +37,12 @@ impl Unified {
     }
 }
 
-/// The most general of the types, or one made of them, to which all convert; `None` if there is
-/// none, and for no types.
+/// Finds a type that all `types` convert to. Returns `None` if there is none or the input is empty.
 ///
-/// Text is more general than numbers and booleans, a list more than a set or tuple, a map more than
-/// an object. Objects of the same attributes and tuples of one length are unified attribute by
-/// attribute; others become maps and lists. The cost is that of the distinct types among them. Types
-/// that nest deeper than [`Type::MAX_DEPTH`] have nothing in common.
+/// Strings are more general than numbers and booleans, lists than sets and tuples, and maps than
+/// objects. Objects with the same attributes and tuples of the same length unify member by member;
+/// others become maps and lists. The cost depends on the distinct types. Types deeper than
+/// [`Type::MAX_DEPTH`] do not unify.
 pub fn unify<'a>(types: impl IntoIterator<Item = &'a Type>, safety: Safety) -> Option<Unified> {
     let types = distinct(types);
     if types.iter().any(|ty| ty.depth() > Type::MAX_DEPTH) {
@@ -53,7 +52,7 @@ pub fn unify<'a>(types: impl IntoIterator<Item = &'a Type>, safety: Safety) -> O
 }
 
 impl Search {
-    /// As [`unify`], within a larger question.
+    /// Like [`unify`], using this search's budget.
     pub(crate) fn unify<'a>(
         &mut self,
         types: impl IntoIterator<Item = &'a Type>,
@@ -83,7 +82,7 @@ impl Search {
         as_collection.or_else(|| by_preference(self, types, kinds))
     }
 
-    /// Types of one kind, none of them equal.
+    /// The types must be distinct and of the same kind.
     fn unify_one_kind(&mut self, types: &[&Type]) -> Option<Unified> {
         let collection: fn(std::sync::Arc<Type>) -> Type = match types.first()? {
             Type::List(_) => Type::List,
@@ -97,8 +96,8 @@ impl Search {
         self.all_convert(types, &ty).then(|| Unified::of(ty))
     }
 
-    /// Whether all types convert to what was made of their parts. The parts do, each alone; together
-    /// they may not where a dynamic one was promised to become what it cannot.
+    /// Checks a type assembled from unified parts. Each part converts on its own, but dynamic parts
+    /// can still make the whole fail.
     fn all_convert(&mut self, types: &[&Type], to: &Type) -> bool {
         !types.iter().any(|ty| ty.has_dynamic())
             || types.iter().all(|from| self.convertible(from, to))
@@ -114,7 +113,7 @@ impl Search {
         if !others.iter().all(|o| o.iter().map(|(name, _)| name).eq(names())) {
             return self.as_collection(types, Type::Map);
         }
-        // All have these names in this order: the attributes are read in step.
+        // All objects have the same names in the same order, so iterate in lockstep.
         let mut columns: Vec<_> = objects.iter().map(|object| object.iter()).collect();
         let attributes: Option<Vec<(Key, Type)>> = names()
             .map(|name| {
@@ -150,7 +149,7 @@ impl Search {
         self.as_collection(types, Type::List)
     }
 
-    /// Objects or tuples as one map or list of what is in any of them.
+    /// Unifies objects to a map, or tuples to a list.
     fn as_collection(
         &mut self,
         types: &[&Type],
@@ -161,7 +160,8 @@ impl Search {
         self.all_convert(types, &ty).then(|| Unified::of(ty))
     }
 
-    /// Maps and objects, or lists and tuples: the objects are often maps that were written out.
+    /// Unifies maps with objects, or lists with tuples. Such objects are often meant as map
+    /// literals.
     fn structures_as_collections(
         &mut self,
         types: &[&Type],
@@ -176,7 +176,6 @@ impl Search {
     }
 }
 
-/// The types of the elements of a tuple or of the attributes of an object.
 fn parts(ty: &Type) -> Vec<&Type> {
     match ty {
         Type::Tuple(elements) => elements.iter().collect(),
@@ -185,9 +184,9 @@ fn parts(ty: &Type) -> Vec<&Type> {
     }
 }
 
-/// The types without repetitions, in the order of their first places.
+/// Removes duplicates, keeping first occurrences in order.
 pub(crate) fn distinct<'a>(types: impl IntoIterator<Item = &'a Type>) -> Vec<&'a Type> {
-    /// Up to so many are compared one by one.
+    /// Up to this many types are compared by linear search.
     const FEW: usize = 8;
     let mut found: Vec<&Type> = Vec::new();
     let mut seen = hashbrown::HashSet::new();

@@ -1,14 +1,14 @@
-//! The most general of several types.
+//! Picks the most general of several types.
 
 use super::Unified;
 use super::kinds::Kinds;
 use crate::convert::{Safety, Search};
 use crate::{ObjectType, Type};
 
-/// So many distinct types of mixed kinds are tried; more have nothing in common.
+/// Unification fails for more distinct types of mixed kinds than this.
 const MAX_MIXED: usize = 500;
 
-/// Of distinct types the most general one that all others convert to.
+/// Returns the most general of the distinct `types` that all others convert to.
 pub(super) fn by_preference(search: &mut Search, types: &[&Type], kinds: Kinds) -> Option<Unified> {
     let general = known_by_preference(search, types, kinds);
     // Everything converts to any type.
@@ -38,19 +38,19 @@ fn known_by_preference(search: &mut Search, types: &[&Type], kinds: Kinds) -> Op
         .cloned()
 }
 
-/// The positions of the types, the more general before the less: a topological order that keeps the
-/// given order where two cannot be compared.
+/// Returns indexes in topological order, most general first. Incomparable types keep their input
+/// order.
 fn most_general_first(types: &[&Type]) -> Vec<usize> {
     let mut below: Vec<Vec<usize>> = vec![Vec::new(); types.len()];
     let mut above = vec![0usize; types.len()];
     for i in 0..types.len() {
         for j in i + 1..types.len() {
             match generality(types[i], types[j]) {
-                Some(More::Left) => {
+                Some(MoreGeneral::Left) => {
                     below[i].push(j);
                     above[j] += 1;
                 }
-                Some(More::Right) => {
+                Some(MoreGeneral::Right) => {
                     below[j].push(i);
                     above[i] += 1;
                 }
@@ -72,16 +72,15 @@ fn most_general_first(types: &[&Type]) -> Vec<usize> {
     order
 }
 
-/// Which of two types is the more general.
+/// Which of two types is more general.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum More {
+enum MoreGeneral {
     Left,
     Right,
 }
 
-/// Compares two types by what they could stand for, without a look at whether they do: whether one
-/// converts to the other is seen later.
-fn generality(a: &Type, b: &Type) -> Option<More> {
+/// Compares generality only. The caller checks whether a conversion exists.
+fn generality(a: &Type, b: &Type) -> Option<MoreGeneral> {
     match (a, b) {
         (Type::Dynamic, Type::Dynamic) => None,
         (Type::List(a), Type::List(b))
@@ -91,26 +90,26 @@ fn generality(a: &Type, b: &Type) -> Option<More> {
         | (Type::String, Type::Bool | Type::Number)
         | (Type::List(_), Type::Set(_) | Type::Tuple(_))
         | (Type::Tuple(_), Type::Set(_))
-        | (Type::Map(_), Type::Object(_)) => Some(More::Left),
+        | (Type::Map(_), Type::Object(_)) => Some(MoreGeneral::Left),
         (Type::Dynamic, _)
         | (Type::Bool | Type::Number, Type::String)
         | (Type::Set(_) | Type::Tuple(_), Type::List(_))
         | (Type::Set(_), Type::Tuple(_))
-        | (Type::Object(_), Type::Map(_)) => Some(More::Right),
+        | (Type::Object(_), Type::Map(_)) => Some(MoreGeneral::Right),
         (Type::Object(a), Type::Object(b)) => more_general_object(a, b),
         (Type::Tuple(a), Type::Tuple(b)) if a.len() == b.len() => throughout(a.iter().zip(&**b)),
         _ => None,
     }
 }
 
-fn more_general_object(a: &ObjectType, b: &ObjectType) -> Option<More> {
+fn more_general_object(a: &ObjectType, b: &ObjectType) -> Option<MoreGeneral> {
     let same_names = a.len() == b.len() && a.iter().zip(b.iter()).all(|((a, _), (b, _))| a == b);
     let pairs = a.iter().zip(b.iter()).map(|((_, a), (_, b))| (&a.ty, &b.ty));
     if same_names { throughout(pairs) } else { None }
 }
 
-/// The side that is the more general wherever one is.
-fn throughout<'a>(pairs: impl Iterator<Item = (&'a Type, &'a Type)>) -> Option<More> {
+/// Returns the side that is more general in every comparable pair.
+fn throughout<'a>(pairs: impl Iterator<Item = (&'a Type, &'a Type)>) -> Option<MoreGeneral> {
     let mut sides = pairs.filter_map(|(a, b)| generality(a, b));
     let first = sides.next()?;
     sides.all(|side| side == first).then_some(first)

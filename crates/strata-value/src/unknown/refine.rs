@@ -1,15 +1,17 @@
-//! Saying more about unknown values (go-cty: `RefinementBuilder`).
+//! Refinement of unknown values (go-cty: `RefinementBuilder`).
 
 use std::cmp::Ordering;
 
-use super::prefix::safe_prefix;
+use unicode_normalization::{UnicodeNormalization, is_nfc};
+use unicode_segmentation::UnicodeSegmentation;
+
 use crate::{Bound, Kind, OperationError, Refinements, Type, Unknown, Value, cmp_numbers};
 
 impl Value {
-    /// Begins to say more about the value; [`Refine::finish`] gives the result.
+    /// Starts refining the value. Call [`Refine::finish`] for the result.
     ///
-    /// What is said about a known value is checked and changes nothing. About an unknown value of
-    /// unknown type nothing can be said: the result is the value itself.
+    /// A known value is only checked against the refinements. An unknown value of unknown type
+    /// cannot be refined and is returned unchanged.
     pub fn refine(&self) -> Refine {
         let refinements = match self.content() {
             Kind::Unknown(unknown) => unknown.refinements.clone(),
@@ -19,12 +21,12 @@ impl Value {
         Refine { whole: self.clone(), value, refinements, contradiction: false }
     }
 
-    /// The same value, certain not to be null if it is unknown.
+    /// Refines an unknown value as not null.
     #[must_use]
     pub fn refine_not_null(&self) -> Self {
         match self.content() {
             Kind::Unknown(u) if !u.refinements.not_null => {
-                // Only for a null this could fail.
+                // This fails only for null.
                 self.refine().not_null().finish().unwrap_or_else(|_| self.clone())
             }
             _ => self.clone(),
@@ -32,7 +34,7 @@ impl Value {
     }
 }
 
-/// What is being said about a value; see [`Value::refine`].
+/// A builder for refinements; see [`Value::refine`].
 #[derive(Debug)]
 #[must_use = "the refined value comes from `finish`"]
 pub struct Refine {
@@ -45,28 +47,28 @@ pub struct Refine {
 }
 
 impl Refine {
-    /// It is not null.
+    /// Declares that the value is not null.
     pub fn not_null(mut self) -> Self {
         self.contradiction |= self.is_null();
         self.refinements.not_null = true;
         self
     }
 
-    /// A text that begins so. What more text might change is cut off the end: the last character,
-    /// if an accent may follow, and the like.
+    /// Declares a string prefix. Its last grapheme is dropped, because a following accent could
+    /// change it.
     pub fn string_prefix(self, prefix: &str) -> Self {
         let safe = safe_prefix(prefix);
         self.normal_prefix(&safe)
     }
 
-    /// A text that begins exactly so, whatever follows.
+    /// Declares a string prefix that the following characters cannot change.
     pub fn full_string_prefix(self, prefix: &str) -> Self {
-        let normal = super::prefix::normalized(prefix);
+        let normal = normalized(prefix);
         self.normal_prefix(&normal)
     }
 
     fn normal_prefix(mut self, prefix: &str) -> Self {
-        if !self.is_about(|ty| *ty == Type::String) {
+        if !self.applies_to(|ty| *ty == Type::String) {
             return self;
         }
         let known = self.value.as_str().or(self.refinements.string_prefix.as_deref()).unwrap_or("");
@@ -78,7 +80,7 @@ impl Refine {
         self
     }
 
-    /// A number from here up. A bound that is not known says nothing.
+    /// Declares a lower bound. An unknown bound is ignored.
     pub fn number_min(mut self, min: Value, inclusive: bool) -> Self {
         if let Some(bound) = self.bound(min, inclusive) {
             let old = self.refinements.number_min.take();
@@ -88,7 +90,7 @@ impl Refine {
         self
     }
 
-    /// A number up to here. A bound that is not known says nothing.
+    /// Declares an upper bound. An unknown bound is ignored.
     pub fn number_max(mut self, max: Value, inclusive: bool) -> Self {
         if let Some(bound) = self.bound(max, inclusive) {
             let old = self.refinements.number_max.take();
@@ -99,19 +101,19 @@ impl Refine {
     }
 
     fn bound(&mut self, limit: Value, inclusive: bool) -> Option<Bound> {
-        if !limit.is_known() || !self.is_about(|ty| *ty == Type::Number) {
+        if !limit.is_known() || !self.applies_to(|ty| *ty == Type::Number) {
             return None;
         }
         self.contradiction |= limit.as_number().is_none();
         (!self.contradiction).then_some(Bound { limit, inclusive })
     }
 
-    /// Whether the bounds leave a number, and the known number if there is one.
+    /// Checks that the range is not empty and contains the value, if that is known.
     fn check_numbers(&mut self) {
         let (min, max) = (&self.refinements.number_min, &self.refinements.number_max);
         if let (Some(min), Some(max)) = (min, max) {
             let order = cmp_numbers(&min.limit, &max.limit);
-            // Two ends that are out of the range may meet, as in the reference.
+            // go-cty allows two equal exclusive bounds.
             let meet = order == Some(Ordering::Equal) && min.inclusive != max.inclusive;
             self.contradiction |= order == Some(Ordering::Greater) || meet;
         }
@@ -125,9 +127,9 @@ impl Refine {
         self.contradiction |= outside;
     }
 
-    /// A list, set or map of at least so many elements.
+    /// Declares the minimum length of a list, set or map.
     pub fn length_min(mut self, min: u64) -> Self {
-        if self.is_about(|ty| ty.element().is_some()) {
+        if self.applies_to(|ty| ty.element().is_some()) {
             let old = self.refinements.length_min.unwrap_or(0);
             self.refinements.length_min = Some(min.max(old)).filter(|min| *min > 0);
             self.check_length();
@@ -135,9 +137,9 @@ impl Refine {
         self
     }
 
-    /// A list, set or map of at most so many elements.
+    /// Declares the maximum length of a list, set or map.
     pub fn length_max(mut self, max: u64) -> Self {
-        if self.is_about(|ty| ty.element().is_some()) {
+        if self.applies_to(|ty| ty.element().is_some()) {
             let old = self.refinements.length_max.unwrap_or(u64::MAX);
             self.refinements.length_max = Some(max.min(old));
             self.check_length();
@@ -155,11 +157,11 @@ impl Refine {
         }
     }
 
-    /// The value with all that was said about it, a known one if only one is left: the number
-    /// between equal bounds, the empty collection, a list of so many unknown elements.
+    /// Returns the refined value.
     ///
-    /// [`OperationError::Contradiction`] if nothing is left, or what was said is not for values of
-    /// this type.
+    /// The result is known if only one possibility remains: a number with equal bounds, an empty
+    /// collection, or a fixed-length list of unknowns. Fails with [`OperationError::Contradiction`]
+    /// if none remains or a refinement does not apply to the type.
     pub fn finish(self) -> Result<Value, OperationError> {
         let Kind::Unknown(unknown) = self.value.content() else {
             return if self.contradiction {
@@ -184,17 +186,16 @@ impl Refine {
         matches!(self.value.content(), Kind::Null)
     }
 
-    /// Whether something can be said that holds for values of some types only; if it is said of
-    /// another type, that is a contradiction.
-    fn is_about(&mut self, of_type: fn(&Type) -> bool) -> bool {
+    /// Whether a type-specific refinement applies. Records a contradiction if the type is wrong.
+    fn applies_to(&mut self, of_type: fn(&Type) -> bool) -> bool {
         let ty = self.value.ty();
-        let is_about = of_type(&ty);
-        self.contradiction |= !is_about && ty != Type::Dynamic;
-        is_about
+        let applies_to = of_type(&ty);
+        self.contradiction |= !applies_to && ty != Type::Dynamic;
+        applies_to
     }
 }
 
-/// The tighter of two bounds; `further` is where a tighter limit lies. An infinite one says nothing.
+/// Returns the tighter bound, ignoring an infinite one. `further` is the direction of tightening.
 fn tighter(old: Option<Bound>, new: Bound, further: Ordering) -> Option<Bound> {
     let nothing = match further {
         Ordering::Greater => f64::NEG_INFINITY,
@@ -210,7 +211,7 @@ fn tighter(old: Option<Bound>, new: Bound, further: Ordering) -> Option<Bound> {
     Some(if narrows { new } else { old })
 }
 
-/// The value, if what is known of it leaves only one.
+/// Returns the value if the refinements allow only one.
 fn only_value(ty: &Type, known: &Refinements) -> Option<Value> {
     if !known.not_null {
         return None;
@@ -242,7 +243,22 @@ fn only_value(ty: &Type, known: &Refinements) -> Option<Value> {
     }
 }
 
-/// The greatest length of which an unknown list becomes a known one of unknown elements.
-///
-/// A list of a thousand million unknown elements must not take the memory of one.
+/// The longest unknown list to expand into a list of unknown elements. This keeps a huge length
+/// from exhausting memory.
 const MAX_UNKNOWN_ELEMENTS: u64 = 65_536;
+
+fn normalized(text: &str) -> String {
+    if is_nfc(text) { text.to_owned() } else { text.nfc().collect() }
+}
+
+/// Returns the normalized prefix that appended characters cannot change (go-cty:
+/// `SafeKnownPrefix`).
+///
+/// The last grapheme cluster is dropped because it might grow. go-cty lists characters that are
+/// safe to keep, but the vectors show that it drops those too.
+fn safe_prefix(text: &str) -> String {
+    let mut text = normalized(text);
+    let last = text.graphemes(true).next_back().map_or(0, str::len);
+    text.truncate(text.len() - last);
+    text
+}

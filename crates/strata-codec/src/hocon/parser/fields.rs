@@ -3,16 +3,16 @@
 use strata_diagnostics::Diagnostic;
 
 use super::Parser;
+use crate::hocon::lexer::Kind as T;
 use crate::hocon::path;
-use crate::hocon::token::Kind as T;
-use crate::hocon::tree::{Kind, Node, Object};
-use crate::place::Fail;
+use crate::hocon::tree::{Kind, Object, Unresolved};
+use crate::source::ReadError;
 
 impl Parser<'_, '_> {
-    /// `include "file"`: nothing comes of it.
-    pub(super) fn include(&mut self) -> Result<(), Fail> {
+    /// Parses `include "file"` and ignores it with a warning.
+    pub(super) fn include(&mut self) -> Result<(), ReadError> {
         let start = self.token().start;
-        let hint = "write include \"file\"; quote the word if a key is meant";
+        let hint = "write `include \"file\"`, or quote `include` if it is a key";
         self.at += 1;
         self.skip_space();
         let is_call = matches!(self.kind(), T::Unquoted("file(" | "url(" | "classpath("));
@@ -33,9 +33,9 @@ impl Parser<'_, '_> {
         }
         let end = self.tokens[self.at - 1].end;
         self.warnings.push(
-            Diagnostic::warning("hocon-include", "an include brings in nothing")
-                .at(self.place.span(start..end), "")
-                .note("data files are read on their own, so that what they hold depends on nothing else")
+            Diagnostic::warning("hocon-include", "the include is ignored")
+                .at(self.source.span(start..end), "")
+                .note("each data file is read on its own and cannot depend on other files")
                 .hint("make the file a level of the hierarchy"),
         );
         Ok(())
@@ -47,17 +47,16 @@ impl Parser<'_, '_> {
         }
     }
 
-    /// A key or path, a separator, a value.
-    pub(super) fn field(&mut self, object: &mut Object) -> Result<(), Fail> {
+    pub(super) fn field(&mut self, object: &mut Object) -> Result<(), ReadError> {
         let first = self.at;
         while matches!(self.kind(), T::Quoted(_) | T::Literal(..) | T::Unquoted(_) | T::Space(_)) {
             self.at += 1;
         }
         let key = &self.tokens[first..self.at];
         let (Some(from), Some(to)) = (key.first(), key.last()) else {
-            return Err(self.unexpected("a key", "write key = value"));
+            return Err(self.unexpected("a key", "write `key = value`"));
         };
-        let parts = path::of(key, from.start..to.end, self.place)?;
+        let parts = path::of(key, from.start..to.end, self.source)?;
         self.skip_newlines();
         let node = match self.kind() {
             T::OpenBrace => self.single()?,
@@ -66,28 +65,28 @@ impl Parser<'_, '_> {
                 self.value()?
             }
             T::PlusEquals if self.lists > 0 => {
-                return Err(self.unexpected("`=`", "`+=` does not work inside of a list"));
+                return Err(self.unexpected("`=`", "`+=` is not allowed inside a list"));
             }
             T::PlusEquals => {
                 self.at += 1;
                 let element = self.value()?;
                 let (at, is_open) = (element.at, element.is_open);
-                Node { kind: Kind::Append(vec![element]), at, is_open }
+                Unresolved { kind: Kind::Append(vec![element]), at, is_open }
             }
             _ => {
-                let hint = "write key = value; a key with signs in it needs double quotes";
-                return Err(self.unexpected("`=`, `:` or `{` behind the key", hint));
+                let hint = "write `key = value`; put keys with special characters in double quotes";
+                return Err(self.unexpected("`=`, `:` or `{` after the key", hint));
             }
         };
         // `a.b = v` is `a { b = v }`.
         let mut parts = parts.into_iter();
         let Some(head) = parts.next() else { return Ok(()) };
-        self.budget.depth(self.depth + parts.len() + 1, head.at, self.place)?;
+        self.budget.depth(self.depth + parts.len() + 1, head.at, self.source)?;
         let node = parts.rev().fold(node, |node, part| {
             let (at, is_open) = (part.at, node.is_open);
             let mut inner = Object::default();
             inner.add(part.key, part.at, node);
-            Node { kind: Kind::Object(inner), at, is_open }
+            Unresolved { kind: Kind::Object(inner), at, is_open }
         });
         object.add(head.key, head.at, node);
         Ok(())

@@ -1,19 +1,19 @@
-//! Values side by side, and maps merged.
+//! Concatenation and map merging.
 
 use strata_value::{Entry, Key, Map, Value};
 
-use super::{BYTES_A_NODE, Found, Resolved, Resolver};
-use crate::hocon::tree::Node;
+use super::{BYTES_PER_NODE, Found, Resolved, Resolver};
+use crate::hocon::tree::Unresolved;
 use crate::hocon::{SYNTAX, error};
-use crate::place::Fail;
+use crate::source::ReadError;
 
 impl<'r> Resolver<'r, '_> {
-    /// Values side by side: texts become one, lists one, maps merge.
+    /// Concatenates strings or lists, or merges maps.
     pub(super) fn concat(
         &mut self,
-        pieces: &'r [Node],
+        pieces: &'r [Unresolved],
         path: Option<&[Key]>,
-    ) -> Result<Found, Fail> {
+    ) -> Result<Found, ReadError> {
         let mut joined: Found = None;
         for piece in pieces {
             let Some(right) = self.node(piece, path)? else { continue };
@@ -30,7 +30,7 @@ impl<'r> Resolver<'r, '_> {
         left: Resolved,
         right: &Resolved,
         at: usize,
-    ) -> Result<Resolved, Fail> {
+    ) -> Result<Resolved, ReadError> {
         if left.text.is_none() && right.is_space {
             return Ok(left);
         }
@@ -38,7 +38,7 @@ impl<'r> Resolver<'r, '_> {
         let value = match (&left, right) {
             (Resolved { text: Some(a), .. }, Resolved { text: Some(b), .. }) => {
                 let text = format!("{a}{b}");
-                self.budget.count((text.len() / BYTES_A_NODE) as u64, at, self.place)?;
+                self.budget.count((text.len() / BYTES_PER_NODE) as u64, at, self.source)?;
                 let value = Value::string(text.as_str()).at(origin);
                 return Ok(Resolved { value, text: Some(text.into()), is_space: false });
             }
@@ -46,7 +46,7 @@ impl<'r> Resolver<'r, '_> {
                 if let (Some(under), Some(over)) = (a.as_map(), b.as_map()) {
                     Some(self.merge(under, over, at)?)
                 } else if let (Some(a), Some(b)) = (a.as_seq(), b.as_seq()) {
-                    self.budget.count((a.len() + b.len()) as u64, at, self.place)?;
+                    self.budget.count((a.len() + b.len()) as u64, at, self.source)?;
                     Some(Value::list(a.iter().chain(b).cloned().collect::<Vec<_>>()))
                 } else {
                     None
@@ -57,17 +57,16 @@ impl<'r> Resolver<'r, '_> {
         if let Some(value) = value {
             return Ok(Resolved { value: value.at(origin), text: None, is_space: false });
         }
-        let kinds = (left.value.kind_name(), right.value.kind_name());
-        let message = format!("a {} and a {} side by side", kinds.0, kinds.1);
-        let hint =
-            "texts, lists or maps may stand side by side; write `,` or a new line between others";
-        Err(error(SYNTAX, at..at, message, hint, self.place))
+        let kinds = (left.value.kind_phrase(), right.value.kind_phrase());
+        let message = format!("cannot concatenate {} and {}", kinds.0, kinds.1);
+        let hint = "separate the values with `,` or a new line";
+        Err(error(SYNTAX, at..at, message, hint, self.source))
     }
 
-    /// Two maps in one: `over` wins, maps in both merge.
-    pub(super) fn merge(&mut self, under: &Map, over: &Map, at: usize) -> Result<Value, Fail> {
+    /// Merges recursively; `over` wins.
+    pub(super) fn merge(&mut self, under: &Map, over: &Map, at: usize) -> Result<Value, ReadError> {
         self.deeper(at)?;
-        self.budget.count((under.len() + over.len()) as u64, at, self.place)?;
+        self.budget.count((under.len() + over.len()) as u64, at, self.source)?;
         let mut entries = Vec::with_capacity(under.len() + over.len());
         for entry in under {
             let value = match (entry.value.as_map(), over.entry(entry.key)) {

@@ -1,12 +1,13 @@
-//! Entries to maps, with what merge keys and tags make of them.
+//! Map construction, including merge keys and tags.
 
+use hashbrown::HashSet;
 use strata_diagnostics::Diagnostic;
 use strata_value::{Entry, Key, Value};
 
 use super::Builder;
-use crate::place::Fail;
+use crate::source::ReadError;
+use crate::yaml::Flavor;
 use crate::yaml::tags::Shape;
-use crate::yaml::{Flavor, merge};
 
 impl Builder<'_> {
     pub(super) fn map(
@@ -15,7 +16,7 @@ impl Builder<'_> {
         merged: &[std::ops::Range<usize>],
         shape: Shape,
         at: usize,
-    ) -> Result<Value, Fail> {
+    ) -> Result<Value, ReadError> {
         let is_merged = |at: usize| {
             let next = merged.partition_point(|range| range.end <= at);
             merged.get(next).is_some_and(|range| range.contains(&at))
@@ -25,7 +26,7 @@ impl Builder<'_> {
         } else if self.flavor.is_psych() || self.flavor == Flavor::Cty {
             self.maps.make(entries, is_merged)
         } else {
-            merge::prefer_own(&mut entries, is_merged);
+            prefer_own(&mut entries, is_merged);
             self.maps.make(entries, |_| false)
         };
         if shape != Shape::Text {
@@ -36,16 +37,20 @@ impl Builder<'_> {
             None if map.is_empty() => Ok(Value::NULL),
             None => Err(Diagnostic::error(
                 "yaml-tag",
-                "a map with the tag of a string has no key `str`",
+                "a map tagged as a string must have the key `str`",
             )
-            .at(self.place.span(at..at), "")
+            .at(self.source.span(at..at), "")
             .hint("remove the tag")
             .into()),
         }
     }
 
-    /// The map of a list of maps of one entry each.
-    pub(super) fn ordered_map(&mut self, elements: &[Value], at: usize) -> Result<Value, Fail> {
+    /// Builds an `!!omap` from a list of single-entry maps.
+    pub(super) fn ordered_map(
+        &mut self,
+        elements: &[Value],
+        at: usize,
+    ) -> Result<Value, ReadError> {
         let entry = |element: &Value| {
             let entries = element.as_map()?.entries();
             let (first, last) = (entries.first()?, entries.last()?);
@@ -58,9 +63,48 @@ impl Builder<'_> {
                 "yaml-tag",
                 "an ordered map must be a list of maps with one entry each",
             )
-            .at(self.place.span(at..at), "")
+            .at(self.source.span(at..at), "")
             .hint("write `!!omap [a: 1, b: 2]`, or a plain map, which keeps its order too")
             .into()),
         }
     }
+}
+
+/// The syntactic kind of a merge key's value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum NodeKind {
+    Alias,
+    Mapping,
+    Sequence,
+    Scalar,
+}
+
+/// Returns the entries to merge, lowest priority first. If the value is not a map or a list of
+/// maps, returns `None` and `<<` is an ordinary key.
+pub(super) fn merged_entries(value: &Value, node: NodeKind, flavor: Flavor) -> Option<Vec<Entry>> {
+    match node {
+        NodeKind::Alias | NodeKind::Mapping => value.as_map().map(|map| map.entries().to_vec()),
+        NodeKind::Sequence => {
+            let maps: Option<Vec<_>> = value.as_seq()?.iter().map(Value::as_map).collect();
+            let mut maps = maps?;
+            if !matches!(flavor, Flavor::Goccy | Flavor::Cty) {
+                maps.reverse();
+            }
+            Some(maps.into_iter().flat_map(|map| map.entries().iter().cloned()).collect())
+        }
+        NodeKind::Scalar => None,
+    }
+}
+
+/// Drops merged entries whose key the map defines itself, as YAML specifies. Among merged
+/// duplicates, the last wins. Psych differs: its last entry always wins.
+fn prefer_own(entries: &mut Vec<Entry>, is_merged: impl Fn(usize) -> bool) {
+    let mut taken: HashSet<Key> =
+        entries.iter().enumerate().filter(|(at, _)| !is_merged(*at)).map(|(_, e)| e.key).collect();
+    let mut stays = vec![true; entries.len()];
+    for (at, entry) in entries.iter().enumerate().rev().filter(|(at, _)| is_merged(*at)) {
+        stays[at] = taken.insert(entry.key);
+    }
+    let mut stays = stays.into_iter();
+    entries.retain(|_| stays.next().unwrap_or(true));
 }

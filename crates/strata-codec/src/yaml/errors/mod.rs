@@ -1,7 +1,7 @@
-//! Errors of the parser, in words that say what to do.
+//! Turns parser errors into actionable diagnostics.
 //!
-//! The parser tells where it could not go on, which is often a line or more below the mistake. So the lines
-//! around that place are looked at again, as a colleague would.
+//! The parser reports where it got stuck, which is often a line or more after the cause. This
+//! module inspects the surrounding lines to find the cause.
 
 mod characters;
 mod flow;
@@ -18,15 +18,15 @@ use strata_diagnostics::{Diagnostic, Span};
 
 use crate::Limits;
 use crate::limits::too_deep;
-use crate::place::{Fail, Place};
+use crate::source::{ReadError, Source};
 
 const SYNTAX: &str = "yaml-syntax";
 
-/// What was read before an error.
-pub(super) struct Before {
+/// The parser's state before an error.
+pub(super) struct ParserState {
     /// The last event.
     pub(super) last: Range<usize>,
-    /// Where the innermost collection begins that is not at its end.
+    /// The start of the innermost open collection.
     pub(super) open: Option<usize>,
 }
 
@@ -34,142 +34,148 @@ fn error(message: impl Into<String>) -> Diagnostic {
     Diagnostic::error(SYNTAX, message)
 }
 
-/// The diagnostic of an error.
 #[cold]
-pub(super) fn of(found: &ScanError, before: Before, place: Place<'_>, limits: &Limits) -> Fail {
-    let text = place.text();
+pub(super) fn of(
+    found: &ScanError,
+    before: ParserState,
+    source: Source<'_>,
+    limits: &Limits,
+) -> ReadError {
+    let text = source.text();
     let mut at = found.marker().byte_offset().unwrap_or(text.len()).min(text.len());
     while !text.is_char_boundary(at) {
         at -= 1;
     }
     if *found.kind() == ErrorKind::RecursionLimitExceeded {
-        return too_deep(limits.depth, at, place);
+        return too_deep(limits.depth, at, source);
     }
-    let about = About { place, text, at, before };
-    let diagnostic = layout::merge_conflict(&about)
-        .or_else(|| characters::look_alike(&about))
-        .unwrap_or_else(|| explain(found.kind(), &about));
+    let context = Context { source, text, at, before };
+    let diagnostic = layout::merge_conflict(&context)
+        .or_else(|| characters::look_alike(&context))
+        .unwrap_or_else(|| explain(found.kind(), &context));
     match diagnostic.primary {
         Some(_) => diagnostic,
-        None => diagnostic.at(about.span(at..at), ""),
+        None => diagnostic.at(context.span(at..at), ""),
     }
     .into()
 }
 
-/// Advice for the line at an offset, if it is one slip away from `key: value`.
-pub(crate) fn meant_as_pair(at: usize, place: Place<'_>) -> Option<String> {
-    let (message, advice, corrected) = row::Row::at(place.text(), at).slip()?;
-    Some(format!("{message}; {}", place.advise(advice, corrected)))
+/// Suggests a fix if the line is one typo away from `key: value`.
+pub(crate) fn key_value_hint(at: usize, source: Source<'_>) -> Option<String> {
+    let (message, advice, corrected) = row::Row::at(source.text(), at).typo()?;
+    Some(format!("{message}; {}", source.advise(advice, corrected)))
 }
 
-/// An error and the text around it.
-struct About<'f> {
-    place: Place<'f>,
+/// An error's location and the source around it.
+struct Context<'f> {
+    source: Source<'f>,
     text: &'f str,
     /// Where the parser gave up.
     at: usize,
-    before: Before,
+    before: ParserState,
 }
 
-impl<'f> About<'f> {
+impl<'f> Context<'f> {
     fn span(&self, range: Range<usize>) -> Span {
-        self.place.span(range)
+        self.source.span(range)
     }
 
-    /// The bracket or brace that is open where the error is.
+    /// Returns the offset of the bracket or brace that encloses the error.
     fn open_bracket(&self) -> Option<usize> {
         self.before.open.filter(|open| self.text[*open..].starts_with(['[', '{']))
     }
 
-    /// The value that begins at an offset, without a comment after it.
+    /// Returns the rest of the line without its trailing comment.
     fn value_at(&self, at: usize) -> &'f str {
         let line = self.text[at..].lines().next().unwrap_or_default();
         line[..line.find(" #").unwrap_or(line.len())].trim_ascii_end()
     }
 
-    /// Advice to quote the value that begins at an offset.
+    /// Suggests quoting the key or value at an offset.
     fn quote(&self, at: usize) -> String {
         if self.open_bracket().is_some() {
             return QUOTE.to_owned();
         }
         let row = row::Row::at(self.text, at);
         match row.key().filter(|_| row.content() == at) {
-            Some(key) => self.place.advise("put the key in quotes", quotes::quoted(key)),
-            None => self.place.advise(QUOTE, quotes::quoted(self.value_at(at))),
+            Some(key) => self.source.advise("put the key in quotes", quotes::quoted(key)),
+            None => self.source.advise(QUOTE, quotes::quoted(self.value_at(at))),
         }
     }
 }
 
 const QUOTE: &str = "put the value in quotes";
 
-fn explain(kind: &ErrorKind, about: &About<'_>) -> Diagnostic {
+fn explain(kind: &ErrorKind, context: &Context<'_>) -> Diagnostic {
     use ErrorKind as E;
-    let at = about.at;
+    let at = context.at;
     match kind {
         E::TabNotAllowed
         | E::TabInBlockIndentation
         | E::TabInIndentation
         | E::TabAtBlockScalarStart
         | E::InvalidBlockEntryWhitespace
-        | E::TabInPlainScalar => layout::tab(about),
-        E::MappingValueNotAllowed => layout::second_colon(about),
-        E::SimpleKeyExpected | E::InvalidSimpleKey => layout::no_pair(about, at),
-        E::BlockSequenceEntryNotAllowed => layout::entry_after_key(about),
+        | E::TabInPlainScalar => layout::tab(context),
+        E::MappingValueNotAllowed => layout::second_colon(context),
+        E::SimpleKeyExpected | E::InvalidSimpleKey => layout::expected_key_value(context, at),
+        E::BlockSequenceEntryNotAllowed => layout::entry_after_key(context),
         E::ExpectedBlockMappingKey | E::ExpectedBlockSequenceEntry | E::InvalidIndentation => {
-            flow::text_after_value(about).unwrap_or_else(|| layout::column(about))
+            flow::text_after_value(context).unwrap_or_else(|| layout::column(context))
         }
-        E::UnclosedFlowCollection { .. } => flow::never_closed(about, at),
+        E::UnclosedFlowCollection { .. } => flow::never_closed(context, at),
         E::ExpectedFlowSequenceSeparator
         | E::ExpectedFlowMappingSeparator
-        | E::InvalidColonPlacement => flow::no_comma(about),
-        E::MismatchedFlowCollectionEnd { open, close } => flow::mismatch(about, *open, *close),
-        E::MisplacedFlowCollectionEnd => flow::not_opened(about),
-        E::BlockEntryInFlowCollection => error("a `-` entry in brackets")
+        | E::InvalidColonPlacement => flow::missing_comma(context),
+        E::MismatchedFlowCollectionEnd { open, close } => flow::mismatch(context, *open, *close),
+        E::MisplacedFlowCollectionEnd => flow::not_opened(context),
+        E::BlockEntryInFlowCollection => error("a `-` entry is not allowed in brackets")
             .hint("separate the entries with commas, or remove the brackets"),
-        E::UnclosedQuotedScalar => quotes::never_closed(about, at),
+        E::UnclosedQuotedScalar => quotes::never_closed(context, at),
         E::InvalidTrailingSingleQuotedScalar | E::InvalidTrailingDoubleQuotedScalar => {
-            quotes::text_after(about)
+            quotes::text_after(context)
         }
-        E::UnknownQuotedScalarEscape | E::InvalidQuotedScalarHexEscape => quotes::escape(about),
-        E::InvalidBlockScalarHeader => quotes::text_after_block_sign(about),
-        E::InvalidBlockScalarIndent => quotes::blank_line_too_long(about),
+        E::UnknownQuotedScalarEscape | E::InvalidQuotedScalarHexEscape => quotes::escape(context),
+        E::InvalidBlockScalarHeader => quotes::text_after_block_indicator(context),
+        E::InvalidBlockScalarIndent => quotes::blank_line_too_long(context),
         E::UnexpectedCharacter { .. }
         | E::MappingKeyNotAllowed
         | E::MissingAnchorOrAliasName
         | E::MissingDocumentEndBeforeDirective
         | E::UnexpectedEofBlockMapping
-        | E::UnexpectedEofBlockSequence => characters::reserved(about, at),
+        | E::UnexpectedEofBlockSequence => characters::reserved(context, at),
         E::MissingDirectiveName | E::InvalidDirectiveName | E::InvalidDirectiveTerminator => {
-            characters::reserved(about, row::Row::at(about.text, at).offset())
+            characters::reserved(context, row::Row::at(context.text, at).offset())
         }
         E::FlowMappingValueAdjacentCollection => {
-            error("no space after the colon").hint("add a space after the colon")
+            error("missing space after the colon").hint("add a space after the colon")
         }
         E::UnexpectedEofImplicitFlowMapping | E::UnexpectedEofFlowSequence => {
-            error("no value before the comma").hint("remove the comma, or add the value")
+            error("missing value before the comma").hint("remove the comma, or add the value")
         }
-        E::CommentInterceptedScalar => error("a comment inside an unquoted value")
+        E::CommentInterceptedScalar => error("a comment interrupts an unquoted value")
             .hint("move the comment above the key, or put the value in quotes"),
         E::DocumentIndicatorInQuotedScalar => {
             error("the string is not closed before the end of the document")
                 .hint("close the string; if the line is part of it, indent the line")
         }
-        E::BomInsideDocument => error("a byte order mark inside the file")
-            .hint("remove it; files that were joined often hold one"),
+        E::BomInsideDocument => error("unexpected byte order mark inside the file")
+            .hint("remove it; it often comes from concatenating files"),
         E::InvalidTagTerminator
         | E::MissingTagUri
         | E::UnclosedVerbatimTag
         | E::InvalidTagEscape
         | E::InvalidGlobalTagCharacter => Diagnostic::error("yaml-tag", "the tag is not valid")
             .hint("if it is a string, put it in quotes"),
-        E::CommentNotSeparated => error("no space before the comment")
-            .hint("add a space before `#`, or put the text in quotes"),
-        E::ExpectedDocumentStart => error("no `---` after the directives")
+        E::CommentNotSeparated => error("missing space before the comment")
+            .hint("add a space before `#`, or put the string in quotes"),
+        E::ExpectedDocumentStart => error("missing `---` after the directives")
             .note("a line that starts with `%` is a directive")
-            .hint("add a line `---` above this one, or remove the directives"),
-        E::InvalidDocumentEnd => error("text after `...`").hint("start the text on a new line"),
+            .hint("add a `---` line above this one, or remove the directives"),
+        E::InvalidDocumentEnd => {
+            error("unexpected text after `...`").hint("start the text on a new line")
+        }
         E::UndeclaredTagHandle => {
-            Diagnostic::error("yaml-tag", "a tag with a prefix that no `%TAG` line declares")
+            Diagnostic::error("yaml-tag", "the tag's prefix is not declared by a `%TAG` line")
                 .hint("put the value in quotes if it is not a tag")
         }
         other => {

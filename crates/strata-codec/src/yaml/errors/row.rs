@@ -1,16 +1,15 @@
-//! Lines of block YAML as people see them.
+//! A rough line-by-line view of block YAML, for diagnostics.
 
 use std::iter;
 
-/// A line: its indentation, the dashes of list entries, a key, a value.
+/// A line split into indentation, list dashes, key and value.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Row<'t> {
     source: &'t str,
     /// The offset of the line.
     start: usize,
-    /// How many spaces indent it.
     pub(super) indent: usize,
-    /// What is on it, without a line end and white space around it.
+    /// The line without surrounding whitespace.
     pub(super) text: &'t str,
     /// How many bytes of `text` are dashes.
     dashes: usize,
@@ -19,9 +18,9 @@ pub(super) struct Row<'t> {
 }
 
 impl<'t> Row<'t> {
-    /// The line of an offset.
+    /// Returns the line that contains an offset.
     pub(super) fn at(source: &'t str, offset: usize) -> Self {
-        // CR LF is one line end, and so is CR alone (YAML 1.2.2, section 5.4).
+        // CRLF is one line break, and so is a lone CR (YAML 1.2.2, section 5.4).
         let (before, after) = source.split_at(offset);
         let before =
             before.strip_suffix('\r').filter(|_| after.starts_with('\n')).unwrap_or(before);
@@ -35,13 +34,13 @@ impl<'t> Row<'t> {
         Self { source, start, indent, text, dashes, colon }
     }
 
-    /// All lines above, the nearest first.
+    /// Iterates over the lines above, nearest first.
     fn before(self) -> impl Iterator<Item = Self> {
         let previous = |row: &Self| Some(Self::at(row.source, row.start.checked_sub(1)?));
         iter::successors(previous(&self), previous)
     }
 
-    /// The lines above that hold more than a comment.
+    /// Like [`Row::before`], skipping blank lines and comments.
     pub(super) fn above(self) -> impl Iterator<Item = Self> {
         self.before().filter(|row| !row.text.is_empty() && !row.text.starts_with('#'))
     }
@@ -51,17 +50,16 @@ impl<'t> Row<'t> {
         self.before().take_while(|row| row.text.is_empty())
     }
 
-    /// The offset of its first character that is not a space.
+    /// Returns the offset of the first character after the indentation.
     pub(super) fn offset(&self) -> usize {
         self.start + self.indent
     }
 
-    /// What is on it, as offsets.
     pub(super) fn range(&self) -> std::ops::Range<usize> {
         self.offset()..self.offset() + self.text.len()
     }
 
-    /// The offset of the key, or of the value of an entry.
+    /// Returns the offset of the key, or of a list entry's value.
     pub(super) fn content(&self) -> usize {
         self.offset() + self.dashes
     }
@@ -75,12 +73,11 @@ impl<'t> Row<'t> {
         self.dashes > 0
     }
 
-    /// The key as it is written, if there is one.
     pub(super) fn key(&self) -> Option<&'t str> {
         Some(self.text[self.dashes..self.colon?].trim_ascii_end())
     }
 
-    /// What follows the key or the dashes, without a comment.
+    /// Returns the part after the key or dashes, without a comment.
     pub(super) fn value(&self) -> &'t str {
         let value = &self.text[self.colon.map_or(self.dashes, |colon| colon + 1)..];
         let end =
@@ -88,25 +85,24 @@ impl<'t> Row<'t> {
         value[..end.unwrap_or(value.len())].trim_ascii()
     }
 
-    /// The column, from 0, of the key, or of the value of an entry.
+    /// Returns the 0-based column of [`Row::content`].
     pub(super) fn column(&self) -> usize {
         self.indent + self.dashes
     }
 
-    /// The line with another value.
     pub(super) fn with_value(&self, value: &str) -> String {
         let end = self.colon.map_or(self.dashes, |colon| colon + 1);
         format!("{} {value}", self.text[..end].trim_ascii_end())
     }
 
-    /// What is wrong with a line that has no key, what to do, and the line as it is meant.
-    pub(super) fn slip(&self) -> Option<(&'static str, &'static str, String)> {
+    /// Diagnoses a line without a key. Returns the message, the advice and the corrected line.
+    pub(super) fn typo(&self) -> Option<(&'static str, &'static str, String)> {
         let (dashes, text) = self.text.split_at(self.dashes);
         if self.colon.is_some() {
             return None;
         }
         if let Some(entry) = text.strip_prefix('-').filter(|entry| !entry.starts_with('-')) {
-            return Some(("no space after `-`", "add a space", format!("{dashes}- {entry}")));
+            return Some(("missing space after `-`", "add a space", format!("{dashes}- {entry}")));
         }
         if let Some(comment) = text.strip_prefix("//").or_else(|| text.strip_prefix(';')) {
             return Some((
@@ -126,14 +122,14 @@ impl<'t> Row<'t> {
             && !value.starts_with("//")
         {
             let line = format!("{dashes}{key}: {value}");
-            return Some(("no space after the colon", "add a space", line));
+            return Some(("missing space after the colon", "add a space", line));
         }
         let (key, value) = text.find('=').and_then(pair)?;
         let line = format!("{dashes}{key}: {value}");
-        is_key(key).then_some(("`=` after a key", "write a colon", line))
+        is_key(key).then_some(("expected `:` after the key, found `=`", "use a colon", line))
     }
 
-    /// The columns, from 0, at which its entries and its key begin, the innermost first.
+    /// Returns the 0-based columns of the line's list entries and key, innermost first.
     pub(super) fn columns(&self) -> impl Iterator<Item = (usize, bool)> {
         let content = (self.dashes < self.text.len()).then_some((self.indent + self.dashes, false));
         let entries = self.text[..self.dashes].rmatch_indices('-');
@@ -145,7 +141,7 @@ impl<'t> Row<'t> {
     }
 }
 
-/// The length of the dashes that begin entries, with the spaces after them.
+/// Returns the length of the leading list dashes and their spaces.
 fn dashes(text: &str) -> usize {
     let mut rest = text;
     while let Some(after) = rest.strip_prefix('-')
@@ -156,7 +152,7 @@ fn dashes(text: &str) -> usize {
     text.len() - rest.len()
 }
 
-/// The position of the first colon that ends a key.
+/// Finds the first colon that ends a key.
 fn separator(text: &str) -> Option<usize> {
     let quoted = match text.chars().next()? {
         quote @ ('"' | '\'') => 2 + text[1..].find(quote)?,
@@ -169,7 +165,7 @@ fn separator(text: &str) -> Option<usize> {
     (!text[..colon].contains(" #")).then_some(colon)
 }
 
-/// The position of the first colon that has no other beside it: keys of Hiera hold `::`.
+/// Finds the first colon that is not part of `::`, which Hiera keys contain.
 pub(in crate::yaml) fn single_colon(text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     memchr::memchr_iter(b':', bytes).find(|at| {

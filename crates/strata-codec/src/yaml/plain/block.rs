@@ -6,11 +6,10 @@ use super::scalar::Plain;
 use super::{Line, Reader};
 use crate::yaml::scalar::Scalar;
 
-/// A longer key is no key to the parser of events, which counts characters.
+/// Longer keys are left to the event parser, which limits their length in characters.
 pub(super) const LONGEST_KEY: usize = 1000;
 
 impl Reader<'_> {
-    /// The map or list that begins here, in this column.
     pub(super) fn block(&mut self, column: usize) -> Option<Value> {
         self.depth = self.depth.checked_sub(1)?;
         let value = if self.is_entry() { self.list(column) } else { self.map(column, None) };
@@ -18,13 +17,13 @@ impl Reader<'_> {
         value
     }
 
-    /// Whether a `-` of a list stands here.
+    /// Whether the cursor is at a list entry's `-`.
     #[inline]
     fn is_entry(&self) -> bool {
         self.byte(self.at) == b'-' && matches!(self.byte(self.at + 1), b' ' | b'\n')
     }
 
-    /// The map whose first key begins here; `first` is that key if it was read already.
+    /// `first` is the first key, if it has already been read.
     fn map(&mut self, column: usize, mut first: Option<(Key, usize)>) -> Option<Value> {
         self.count();
         let start = first.map_or(self.at, |(_, at)| at);
@@ -35,7 +34,7 @@ impl Reader<'_> {
                 None => self.key()?,
             };
             let value = self.value(column, Some(key_at))?;
-            self.entries.push(Entry { key, key_origin: self.place.origin(key_at), value });
+            self.entries.push(Entry { key, key_origin: self.source.origin(key_at), value });
             let line = self.next_line()?;
             if line.is_end || line.indent < column {
                 self.rewind(line);
@@ -46,17 +45,17 @@ impl Reader<'_> {
             }
         }
         let map = self.maps.take(&mut self.entries, from);
-        Some(Value::map(map).at(self.place.origin(start)))
+        Some(Value::map(map).at(self.source.origin(start)))
     }
 
-    /// Goes back to the beginning of a line, for the collection around to look at it.
+    /// Moves back to the start of a line, so that the enclosing collection can read it.
     fn rewind(&mut self, line: Line) {
         if !line.is_end {
             self.at -= line.indent;
         }
     }
 
-    /// A key and its colon.
+    /// Reads a key and its colon.
     fn key(&mut self) -> Option<(Key, usize)> {
         let at = self.at;
         match self.byte(at) {
@@ -93,8 +92,8 @@ impl Reader<'_> {
         self.key_of(Scalar::plain(text, self.flavor).ok()?)
     }
 
-    /// The value behind a colon or `-`, up to the beginning of a line. `column` is that of the map or
-    /// list; `key_at` the offset of the key, if there is one.
+    /// Reads the value after a colon or `-`, and stops at the start of a line. `column` is the
+    /// parent's column, and `key_at` the offset of the key, if any.
     fn value(&mut self, column: usize, key_at: Option<usize>) -> Option<Value> {
         let sign = self.at - 1;
         self.skip_spaces();
@@ -133,17 +132,17 @@ impl Reader<'_> {
                     self.count();
                     let value = Scalar::plain(text, self.flavor).ok()?.into_value();
                     self.line_end()?;
-                    // A deeper line would carry the text on.
+                    // A more indented line would continue the scalar.
                     self.is_complete(column)?;
-                    return Some(value.at(self.place.origin(start)));
+                    return Some(value.at(self.source.origin(start)));
                 }
             },
         };
         self.line_end()?;
-        Some(value.at(self.place.origin(start)))
+        Some(value.at(self.source.origin(start)))
     }
 
-    /// A map that begins on the line of a `-`.
+    /// Reads a map that starts on the same line as a `-`.
     fn map_in_entry(&mut self, column: usize, sign: usize, key: Key, at: usize) -> Option<Value> {
         self.depth = self.depth.checked_sub(1)?;
         let map = self.map(column + (at - sign), Some((key, at)));
@@ -151,7 +150,7 @@ impl Reader<'_> {
         map
     }
 
-    /// Whether the next line with content is not deeper than a column.
+    /// Checks that the next line with content is not indented past `column`.
     #[inline]
     fn is_complete(&mut self, column: usize) -> Option<()> {
         let (at, comments) = (self.at, self.comments.len());
@@ -159,14 +158,14 @@ impl Reader<'_> {
         if comments == self.comments.len() {
             self.rewind(line);
         } else {
-            // Comments are read again by whoever goes on.
+            // The caller reads these comments again.
             self.comments.truncate(comments);
             self.at = at;
         }
         (line.is_end || line.indent <= column).then_some(())
     }
 
-    /// The value on the lines below a key or `-`, or null if there is none.
+    /// Reads the value on the lines below a key or `-`, or null if there is none.
     fn value_below(&mut self, column: usize, key_at: Option<usize>, sign: usize) -> Option<Value> {
         if self.byte(self.at) == b'#' && self.at == sign + 1 {
             return None;
@@ -185,10 +184,9 @@ impl Reader<'_> {
         }
         self.rewind(line);
         self.count();
-        Some(Value::NULL.at(self.place.origin(key_at.unwrap_or(sign))))
+        Some(Value::NULL.at(self.source.origin(key_at.unwrap_or(sign))))
     }
 
-    /// The list whose first `-` stands here.
     fn list(&mut self, column: usize) -> Option<Value> {
         self.count();
         let start = self.at;
@@ -207,6 +205,6 @@ impl Reader<'_> {
             }
         }
         let elements = Seq::of_exact(self.elements.drain(from..));
-        Some(Value::list(elements).at(self.place.origin(start)))
+        Some(Value::list(elements).at(self.source.origin(start)))
     }
 }

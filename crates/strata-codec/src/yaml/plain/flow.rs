@@ -1,4 +1,4 @@
-//! Flow collections of one line.
+//! Single-line flow collections.
 
 use strata_value::{Entry, Key, Map, Seq, Value};
 
@@ -7,7 +7,6 @@ use super::block::LONGEST_KEY;
 use crate::yaml::scalar::Scalar;
 
 impl<'f> Reader<'f> {
-    /// The list or map whose bracket stands here.
     pub(super) fn flow(&mut self) -> Option<Value> {
         self.depth = self.depth.checked_sub(1)?;
         self.count();
@@ -16,7 +15,7 @@ impl<'f> Reader<'f> {
         self.at += 1;
         let value = if is_list { self.flow_list()? } else { self.flow_map()? };
         self.depth += 1;
-        Some(value.at(self.place.origin(start)))
+        Some(value.at(self.source.origin(start)))
     }
 
     fn flow_list(&mut self) -> Option<Value> {
@@ -54,7 +53,7 @@ impl<'f> Reader<'f> {
             self.at += 1;
             self.skip_spaces();
             let value = self.flow_value()?;
-            self.entries.push(Entry { key, key_origin: self.place.origin(at), value });
+            self.entries.push(Entry { key, key_origin: self.source.origin(at), value });
             if self.is_closed(b'}')? {
                 return Some(Value::map(self.maps.take(&mut self.entries, from)));
             }
@@ -74,7 +73,7 @@ impl<'f> Reader<'f> {
         self.key_of(scalar)
     }
 
-    /// Reads a comma and the spaces around it, or the closing bracket; tells which.
+    /// Reads a comma and its spaces (`false`) or the closing bracket (`true`).
     fn is_closed(&mut self, close: u8) -> Option<bool> {
         self.skip_spaces();
         let byte = self.byte(self.at);
@@ -101,10 +100,10 @@ impl<'f> Reader<'f> {
                 Scalar::plain(text, self.flavor).ok()?.into_value()
             }
         };
-        Some(value.at(self.place.origin(start)))
+        Some(value.at(self.source.origin(start)))
     }
 
-    /// A plain scalar up to a comma, bracket or colon that separates.
+    /// Reads a plain scalar up to a comma, bracket or separating colon.
     fn flow_plain(&mut self) -> Option<&'f str> {
         let start = self.at;
         let first = self.byte(start);

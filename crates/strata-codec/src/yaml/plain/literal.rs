@@ -4,7 +4,7 @@ use strata_value::Value;
 
 use super::Reader;
 
-/// What becomes of the line ends behind the last line.
+/// How to treat trailing line breaks.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Chomp {
     Clip,
@@ -13,7 +13,7 @@ enum Chomp {
 }
 
 impl Reader<'_> {
-    /// The block scalar whose sign stands here, in a collection of this column.
+    /// `column` is the column of the parent collection.
     pub(super) fn literal(&mut self, column: usize) -> Option<Value> {
         self.count();
         let start = self.at;
@@ -27,14 +27,14 @@ impl Reader<'_> {
         self.at += usize::from(chomp != Chomp::Clip);
         self.line_end()?;
         let text = self.block_text(column, is_folded, chomp)?;
-        Some(Value::string(text.as_str()).at(self.place.origin(start)))
+        Some(Value::string(text.as_str()).at(self.source.origin(start)))
     }
 
-    /// The lines deeper than the column; the first with content tells how deep.
+    /// Reads the lines indented past `column`. The first non-blank line sets the indentation.
     fn block_text(&mut self, column: usize, is_folded: bool, chomp: Chomp) -> Option<String> {
         let mut text = String::new();
         let mut indent = 0;
-        // Line ends that were read and not written, and whether the line before begins with a space.
+        // Track pending line breaks, and whether the previous line had extra indentation.
         let mut breaks = 0;
         let mut was_deeper = false;
         loop {
@@ -44,12 +44,13 @@ impl Reader<'_> {
             let line = self.rest_of_line();
             let spaces = line.iter().take_while(|b| **b == b' ').count();
             if spaces == line.len() {
-                // More spaces than the indentation are content: rare, and not for this reader.
+                // Spaces past the indentation are content. That is rare, so leave it to the event
+                // parser.
                 if indent == 0 && spaces > column || indent > 0 && spaces > indent {
                     return None;
                 }
                 let end = self.at + line.len();
-                // Spaces without a line end behind them count for no line.
+                // Spaces at the end of the file do not form a line.
                 if end == self.bytes.len() {
                     return None;
                 }
@@ -64,7 +65,7 @@ impl Reader<'_> {
                 indent = spaces;
             }
             if spaces < indent {
-                // What is neither in the block nor outside of it.
+                // The line is neither inside nor outside the block.
                 if spaces > column {
                     return None;
                 }
@@ -88,7 +89,7 @@ impl Reader<'_> {
             was_deeper = is_deeper;
             text.push_str(content);
             let end = self.at + line.len();
-            // Without a line end at the end of the text the flavors differ.
+            // The flavors disagree if the file has no final line break.
             if end == self.bytes.len() {
                 return None;
             }

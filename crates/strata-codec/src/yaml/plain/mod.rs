@@ -1,10 +1,9 @@
-//! The everyday subset of YAML, read straight from the bytes.
+//! The fast path: reads the common subset of YAML directly from the bytes.
 //!
-//! Block maps and lists by indentation, scalars and keys of one line, flow collections of one line,
-//! block scalars, comments. Anything else — anchors, aliases, tags, directives, tabs, several lines in
-//! one plain or quoted scalar, complex keys, every error — makes the reader give up, and the text is
-//! read again by way of the events. So whatever it gives has to be exactly what they give; the law
-//! `plain_is_general` tests it.
+//! It handles block collections, block scalars, comments, and single-line keys, scalars and flow
+//! collections. It gives up on anchors, aliases, tags, directives, tabs, other multi-line scalars,
+//! complex keys and all errors. The event parser then starts over. Both must give identical
+//! results, which `plain_is_general` tests.
 
 mod block;
 mod flow;
@@ -14,25 +13,25 @@ mod scalar;
 use strata_value::{Entry, Value};
 
 use super::{Flavor, characters, documents};
-use crate::duplicates::Maps;
-use crate::place::Place;
+use crate::duplicates::MapBuilder;
+use crate::source::Source;
 use crate::{Comments, Document, Limits};
 
-/// The document, unless something is in the text that is not for this reader.
-pub(super) fn read(place: Place<'_>, flavor: Flavor, limits: &Limits) -> Option<Document> {
-    let text = place.text();
-    if text.len() > limits.bytes || characters::check(place).is_err() {
+/// Returns `None` if the file is outside the subset.
+pub(super) fn read(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Option<Document> {
+    let text = source.text();
+    if text.len() > limits.bytes || characters::check(source).is_err() {
         return None;
     }
     let mut reader = Reader {
-        place,
+        source,
         text,
         bytes: text.as_bytes(),
         at: 0,
         flavor,
         depth: limits.depth as usize,
         nodes: 0,
-        maps: Maps::new(super::DUPLICATE_KEY, place),
+        maps: MapBuilder::new(super::DUPLICATE_KEY, source),
         comments: Vec::new(),
         entries: Vec::new(),
         elements: Vec::new(),
@@ -46,39 +45,38 @@ pub(super) fn read(place: Place<'_>, flavor: Flavor, limits: &Limits) -> Option<
         value,
         documents: count,
         warnings: reader.maps.warnings,
-        comments: Comments::new(&reader.comments, place),
+        comments: Comments::new(&reader.comments, source),
     })
 }
 
-/// Reads a text from left to right; every `Option` is none where it gives up.
+/// Every method returns `None` to give up.
 struct Reader<'f> {
-    place: Place<'f>,
+    source: Source<'f>,
     text: &'f str,
     bytes: &'f [u8],
     at: usize,
     flavor: Flavor,
-    /// How many more collections may be opened inside of each other.
+    /// The remaining nesting depth.
     depth: usize,
     nodes: usize,
-    maps: Maps,
+    maps: MapBuilder,
     comments: Vec<(u32, u32)>,
-    /// The entries of all maps that are open, the innermost last: one memory for all.
+    /// One buffer for the entries of all open maps, innermost last.
     entries: Vec<Entry>,
-    /// The elements of all lists that are open.
+    /// The same for the elements of all open lists.
     elements: Vec<Value>,
 }
 
 /// A line with content.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Line {
-    /// How many spaces are before it.
     indent: usize,
-    /// Whether the document ends before it: at the end of the text, `---` or `...`.
+    /// Whether this is the end of the document: `---`, `...` or the end of the file.
     is_end: bool,
 }
 
 impl Reader<'_> {
-    /// The byte at an offset; behind the end of the text a line end.
+    /// Returns a line break past the end of the file.
     #[inline]
     fn byte(&self, at: usize) -> u8 {
         self.bytes.get(at).copied().unwrap_or(b'\n')
@@ -91,7 +89,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Goes to the content of the next line that has any, from the beginning of a line.
+    /// Advances from the start of a line to the next content.
     #[inline]
     fn next_line(&mut self) -> Option<Line> {
         loop {
@@ -106,10 +104,10 @@ impl Reader<'_> {
                 b'#' => self.comment(),
                 b'\t' | b'\r' => return None,
                 b'-' | b'.' if indent == 0 && self.is_marker() => {
-                    // Behind `...` nothing may stand, not even what is no YAML.
+                    // Nothing may follow `...` on its line.
                     let rest = self.rest_of_line();
-                    let is_sound = rest[0] == b'-' || rest[3..].iter().all(|b| *b == b' ');
-                    return is_sound.then_some(Line { indent: 0, is_end: true });
+                    let is_valid = rest[0] == b'-' || rest[3..].iter().all(|b| *b == b' ');
+                    return is_valid.then_some(Line { indent: 0, is_end: true });
                 }
                 _ => return Some(Line { indent, is_end: false }),
             }
@@ -122,7 +120,7 @@ impl Reader<'_> {
             && matches!(self.byte(self.at + 3), b' ' | b'\t' | b'\n' | b'\r')
     }
 
-    /// Reads the comment that begins here, and its line end.
+    /// Reads a comment and its line break.
     fn comment(&mut self) {
         let rest = &self.bytes[self.at..];
         let end = self.at + memchr::memchr(b'\n', rest).unwrap_or(rest.len());
@@ -130,7 +128,7 @@ impl Reader<'_> {
         self.at = (end + 1).min(self.bytes.len());
     }
 
-    /// Reads what may follow a value on its line: spaces, a comment behind a space, the line end.
+    /// Reads the rest of a line after a value: spaces, an optional comment and the line break.
     #[inline]
     fn line_end(&mut self) -> Option<()> {
         let start = self.at;

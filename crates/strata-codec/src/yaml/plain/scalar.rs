@@ -1,4 +1,4 @@
-//! Scalars of one line.
+//! Single-line scalars.
 
 use std::borrow::Cow;
 
@@ -8,21 +8,20 @@ use super::Reader;
 use crate::yaml::Flavor;
 use crate::yaml::scalar::Scalar;
 
-/// A plain scalar, without what follows it.
 pub(super) enum Plain<'f> {
-    /// A colon follows that makes it a key; the reader stands behind the colon.
+    /// Followed by a colon, which has been consumed.
     Key(&'f str),
-    /// The line, or the text before a comment, ends here.
+    /// Followed by a comment or the end of the line.
     Value(&'f str),
 }
 
-/// Whether a plain scalar may begin with a byte, whatever follows.
+/// Whether a byte can always start a plain scalar.
 const fn begins_plain(b: u8) -> bool {
     matches!(b, b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'_' | b'.' | b'/' | b'$' | b'(' | b')' | b'~' | b'+' | b'='
         | b';' | b'^' | b'\\' | b'<' | 0x80..=0xEE | 0xF0..)
 }
 
-/// Bytes at which a plain scalar may be at its end, or is not for this reader.
+/// Bytes that may end a plain scalar or rule out the fast path.
 const STOPS: [bool; 256] = {
     let mut stops = [false; 256];
     stops[b'\n' as usize] = true;
@@ -33,7 +32,6 @@ const STOPS: [bool; 256] = {
 };
 
 impl<'f> Reader<'f> {
-    /// The plain scalar that begins here.
     #[inline]
     pub(super) fn plain(&mut self) -> Option<Plain<'f>> {
         let start = self.at;
@@ -65,13 +63,13 @@ impl<'f> Reader<'f> {
         }
     }
 
-    /// The key of a plain scalar, if the flavor takes every such key.
+    /// Returns `None` if the flavor might reject the key.
     pub(super) fn key_of(&self, scalar: Scalar<'_>) -> Option<Key> {
-        let is_taken = self.flavor != Flavor::Strict || matches!(scalar, Scalar::Text(_));
-        is_taken.then(|| scalar.into_key(self.flavor))
+        let is_allowed = self.flavor != Flavor::Strict || matches!(scalar, Scalar::Text(_));
+        is_allowed.then(|| scalar.into_key(self.flavor))
     }
 
-    /// The text of a range without the spaces at its end.
+    /// Trims trailing spaces.
     #[inline]
     pub(super) fn trimmed(&self, start: usize, end: usize) -> &'f str {
         let mut end = end.min(self.bytes.len());
@@ -81,7 +79,7 @@ impl<'f> Reader<'f> {
         &self.text[start..end]
     }
 
-    /// The quoted scalar that begins here and ends on this line.
+    /// Reads a quoted scalar that ends on the same line.
     pub(super) fn quoted(&mut self) -> Option<Cow<'f, str>> {
         if self.byte(self.at) == b'\'' { self.single_quoted() } else { self.double_quoted() }
     }
@@ -133,7 +131,7 @@ impl<'f> Reader<'f> {
     }
 }
 
-/// The character of an escape and its length; rare ones are not for this reader.
+/// Returns the escaped character and the escape's length. Gives up on rare escapes.
 fn escape(bytes: &[u8]) -> Option<(char, usize)> {
     let c = match bytes.get(1)? {
         b'n' => '\n',

@@ -1,22 +1,22 @@
-//! Places in the file that is read.
+//! The file being read.
 
 use std::fmt;
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_value::Origin;
 
-/// Why reading stopped.
-pub(crate) type Fail = Box<Diagnostic>;
+/// A fatal error, boxed to keep results small.
+pub(crate) type ReadError = Box<Diagnostic>;
 
-/// The file that is read: turns byte offsets into origins and spans.
+/// Converts byte offsets in a file to origins and spans.
 #[derive(Clone, Copy)]
-pub(crate) struct Place<'f> {
+pub(crate) struct Source<'f> {
     file: &'f SourceFile,
     base: u32,
 }
 
-impl<'f> Place<'f> {
-    /// The beginning of every reader.
+impl<'f> Source<'f> {
+    /// Also marks the file as data, so that diagnostics hide its values.
     pub(crate) fn new(file: &'f SourceFile) -> Self {
         file.hide_values();
         Self { file, base: file.base() }
@@ -30,7 +30,7 @@ impl<'f> Place<'f> {
         self.file
     }
 
-    /// The origin of what begins at an offset; none if the file has no addresses.
+    /// Returns [`Origin::NONE`] if the file has no addresses.
     #[inline]
     pub(crate) fn origin(self, at: usize) -> Origin {
         if self.base == 0 { Origin::NONE } else { Origin::at(self.base + at as u32) }
@@ -40,23 +40,23 @@ impl<'f> Place<'f> {
         self.file.span(range)
     }
 
-    /// Advice with the text as it is meant, but without its values; without the text if the quotes of a value are the
-    /// point of it.
-    pub(crate) fn advise(self, advice: &str, meant: impl fmt::Display) -> String {
+    /// Appends the corrected source to `advice`, with its values hidden. Omits it if hiding them
+    /// would also hide the fix.
+    pub(crate) fn advise(self, advice: &str, intended: impl fmt::Display) -> String {
         if self.file.is_private() {
             return advice.to_owned();
         }
-        let meant = meant.to_string();
-        let shown = self.file.quotable(&meant);
-        if shown != meant && (meant.contains(['"', '\'']) || shown == "…") {
+        let intended = intended.to_string();
+        let shown = self.file.quotable(&intended);
+        if shown != intended && (intended.contains(['"', '\'']) || shown == "…") {
             return advice.to_owned();
         }
-        let meant = shown;
-        let tick = if meant.contains('`') { "" } else { "`" };
-        format!("{advice}: {tick}{meant}{tick}")
+        let intended = shown;
+        let tick = if intended.contains('`') { "" } else { "`" };
+        format!("{advice}: {tick}{intended}{tick}")
     }
 
-    /// The line of an offset, from 1, for messages that name it.
+    /// Returns the 1-based line number.
     pub(crate) fn line(self, at: usize) -> usize {
         self.file.line_column(at as u32).0
     }

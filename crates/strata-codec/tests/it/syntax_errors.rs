@@ -1,13 +1,14 @@
-//! Ordinary mistakes in YAML: the message names the cause, at its place, and the help says what to write.
+//! Common YAML errors: each message names the cause at the right location, and the help shows the
+//! fix.
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Profile};
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 
-/// Texts, each with `line:column message` and the help, separated by a line `====`.
-const MISTAKES: &str = include_str!("mistakes.txt");
+/// Cases separated by `====` lines. Each has an input, `line:column message` and the help.
+const CASES: &str = include_str!("syntax_errors.txt");
 
-fn findings(file: &SourceFile, profile: Profile) -> Diagnostics {
+fn diagnostics(file: &SourceFile, profile: Profile) -> Diagnostics {
     yaml::read(file, profile, &Limits::default())
         .map_or_else(|errors| errors, |document| document.warnings)
 }
@@ -16,27 +17,29 @@ fn findings(file: &SourceFile, profile: Profile) -> Diagnostics {
 fn check(text: &str, expected: &str) {
     let sources = SourceMap::default();
     let file = sources.add("f", text.into());
-    let found = findings(&file, Profile::Psych);
-    let first = found.iter().next().unwrap_or_else(|| panic!("nothing is said of {text:?}"));
-    let place = first.primary.as_ref().and_then(|label| sources.describe(label.span));
-    let place = place.as_deref().and_then(|place| place.strip_prefix("f:")).unwrap_or_default();
+    let found = diagnostics(&file, Profile::Psych);
+    let first = found.iter().next().unwrap_or_else(|| panic!("no diagnostic for {text:?}"));
+    let location = first.primary.as_ref().and_then(|label| sources.describe(label.span));
+    let location =
+        location.as_deref().and_then(|location| location.strip_prefix("f:")).unwrap_or_default();
     let hint = first.hint.as_deref().unwrap_or_default();
-    assert_eq!(format!("{place} {}\n{hint}", first.message), expected, "of {text:?}");
+    assert_eq!(format!("{location} {}\n{hint}", first.message), expected, "input: {text:?}");
 }
 
 #[test]
-fn each_mistake_is_named() {
-    let mistakes: Vec<_> = MISTAKES.split("\n====\n").collect();
-    assert!(mistakes.len() >= 60, "the table is there");
-    for mistake in mistakes {
-        let (text, expected) = mistake.split_once("\n--\n").expect("a text and what is said of it");
+fn each_error_names_its_cause() {
+    let errors: Vec<_> = CASES.split("\n====\n").collect();
+    assert!(errors.len() >= 60, "the table is incomplete");
+    for case in errors {
+        let (text, expected) =
+            case.split_once("\n--\n").expect("an input and its expected diagnostic");
         check(&format!("{text}\n"), expected.trim_end());
     }
 }
 
 #[test]
 fn invisible_characters_are_named() {
-    let hint = "delete it, or write a plain space";
+    let hint = "delete it, or replace it with a regular space";
     for (text, expected) in [
         ("a::b:\u{a0}443\nc: 1\n", "1:6 the invisible character U+00A0 is not a space"),
         ("c: 1\na::b:\u{a0}443\n", "2:6 the invisible character U+00A0 is not a space"),
@@ -51,14 +54,14 @@ fn invisible_characters_are_named() {
     }
     let file =
         SourceMap::default().add("f", "a: '\u{a0}'\nb: |\n  \u{a0}x\nc: 1\u{a0}000\n".into());
-    assert_eq!(findings(&file, Profile::Psych), Diagnostics::new());
+    assert_eq!(diagnostics(&file, Profile::Psych), Diagnostics::new());
 }
 
 /// A file that may hold secrets is not quoted.
 #[test]
 fn no_message_quotes_a_private_file() {
-    for mistake in MISTAKES.split("\n====\n") {
-        let (text, _) = mistake.split_once("\n--\n").expect("a text and what is said of it");
+    for case in CASES.split("\n====\n") {
+        let (text, _) = case.split_once("\n--\n").expect("an input and its expected diagnostic");
         // Every word becomes a secret.
         let mut secret = String::new();
         for word in text.split_inclusive(|c: char| !c.is_ascii_alphanumeric()) {
@@ -69,8 +72,11 @@ fn no_message_quotes_a_private_file() {
         }
         let file = SourceMap::default().add_private("f", secret.as_str().into());
         for profile in [Profile::Strict, Profile::Psych, Profile::Core, Profile::Goccy] {
-            for finding in &findings(&file, profile) {
-                assert!(!format!("{finding:?}").contains("hunter2"), "{finding:?} of {secret:?}");
+            for diagnostic in &diagnostics(&file, profile) {
+                assert!(
+                    !format!("{diagnostic:?}").contains("hunter2"),
+                    "{diagnostic:?} of {secret:?}"
+                );
             }
         }
     }
@@ -80,7 +86,7 @@ fn no_message_quotes_a_private_file() {
 fn a_carriage_return_ends_a_comment() {
     let message = |text: &str| {
         let file = SourceMap::default().add("f", text.into());
-        findings(&file, Profile::Psych).into_iter().next().expect("an error").message
+        diagnostics(&file, Profile::Psych).into_iter().next().expect("an error").message
     };
     let text = " #\r---\r\"a\"|\n\"b\": ";
     assert_eq!(message(text), message(&text.replace('\r', "\n")));

@@ -1,5 +1,8 @@
-//! One value over another.
+//! The `overlay` strategy: maps merge at every level, and everything else is replaced.
 
+mod stack;
+
+pub(crate) use stack::Stack;
 use strata_value::{Seq, Step, Value};
 
 use crate::error::{Cause, MergeError};
@@ -18,7 +21,7 @@ pub(crate) fn join(
         if depth >= MAX_DEPTH {
             return Err(MergeError::new(Cause::TooDeep, high.origin()));
         }
-        journal.tell(|| Decision::Merged { high: high.origin(), low: low.origin() });
+        journal.record(|| Decision::Merged { high: high.origin(), low: low.origin() });
         let mut join_of_maps = Join::new(h, l);
         for entry in h {
             let Some(at) = join_of_maps.position() else {
@@ -37,10 +40,10 @@ pub(crate) fn join(
     if lists == Lists::Append
         && let (Some(h), Some(l)) = (high.as_seq(), low.as_seq())
     {
-        journal.tell(|| Decision::Merged { high: high.origin(), low: low.origin() });
+        journal.record(|| Decision::Merged { high: high.origin(), low: low.origin() });
         return Ok(append(high, h, l));
     }
-    journal.tell(|| replaced(high, low));
+    journal.record(|| replaced(high, low));
     Ok(Pick::High)
 }
 
@@ -55,7 +58,7 @@ fn append(high: &Value, h: &Seq, l: &Seq) -> Pick {
     }
 }
 
-/// The decision of a higher value to stand in place of a lower one.
+/// Returns the decision to log when `high` overrides `low`.
 pub(crate) fn replaced(high: &Value, low: &Value) -> Decision {
     let (kept, lost) = (high.origin(), low.origin());
     let is_collection = |value: &Value| value.as_map().is_some() || value.as_seq().is_some();

@@ -1,4 +1,4 @@
-//! Merges that are not possible.
+//! Tests for merge errors.
 
 use strata_diagnostics::Span;
 use strata_merge::{
@@ -6,7 +6,7 @@ use strata_merge::{
 };
 use strata_value::Value;
 
-use crate::json::{LAYER, knocking, layer};
+use crate::json::{LAYER, layer, with_knockout};
 
 fn failure(strategy: &Strategy, layers: &[&str]) -> MergeError {
     let layers: Vec<_> = (1..).zip(layers).map(|(n, text)| layer(n, text)).collect();
@@ -18,7 +18,7 @@ fn sorting() -> Strategy {
 }
 
 #[test]
-fn a_kind_the_strategy_does_not_take() {
+fn unsupported_kind() {
     let error = failure(&Strategy::Hash, &[r#"{"a": 1}"#, "[1]"]);
     assert!(matches!(error.cause, Cause::Kind { role: Role::Lower, found: "list", .. }));
     assert_eq!(error.origin.address(), Some(2 * LAYER + 1));
@@ -27,8 +27,7 @@ fn a_kind_the_strategy_does_not_take() {
     assert_eq!(diagnostic.primary.map(|label| label.span), Some(Span::at(2 * LAYER + 1)));
     assert_eq!(
         diagnostic.message,
-        "`hash` cannot merge the lower value: it takes mappings with text keys and plain data, this \
-         is of kind `list`"
+        "`hash` cannot merge the lower value: expected maps with string keys and plain data, found `list`"
     );
     assert!(diagnostic.hint.is_some());
 
@@ -36,13 +35,13 @@ fn a_kind_the_strategy_does_not_take() {
     assert!(matches!(error.cause, Cause::Kind { role: Role::Higher, found: "null", .. }));
     let error = failure(&Strategy::Unique, &["[1]", r#"{"a": 1}"#]);
     assert!(matches!(error.cause, Cause::Kind { role: Role::Lower, found: "map", .. }));
-    // The first value is not checked before there is a second one; then what is in it is.
+    // The contents of the first value are only checked once there is a second.
     let error = failure(&Strategy::Unique, &[r#"[{"$hash": [[1, 2]]}]"#, "[1]"]);
     assert!(matches!(error.cause, Cause::Kind { role: Role::Higher, found: "map", .. }));
 }
 
 #[test]
-fn elements_without_an_order() {
+fn incomparable_elements() {
     let error = failure(&sorting(), &[r#"{"l": {"m": [1, 2]}}"#, r#"{"l": {"m": ["a"]}}"#]);
     assert!(matches!(error.cause, Cause::Order { kinds: ("string", "integer"), .. }));
     assert_eq!(error.path().to_string(), "l.m");
@@ -53,28 +52,28 @@ fn elements_without_an_order() {
 }
 
 #[test]
-fn a_prefix_that_is_no_expression_fails_when_a_text_meets_it() {
+fn invalid_prefix_fails_when_matched() {
     let merged = |strategy: &Strategy, layers: &[&str]| {
         let layers: Vec<_> = (1..).zip(layers).map(|(n, text)| layer(n, text)).collect();
         merge(strategy, &layers, &mut NoLog).map(|value| value.expect("it is found"))
     };
-    let error = failure(&knocking("("), &[r#"{"l": ["a"]}"#, r#"{"l": ["b"]}"#]);
+    let error = failure(&with_knockout("("), &[r#"{"l": ["a"]}"#, r#"{"l": ["b"]}"#]);
     assert_eq!(error.code(), "merge-knockout-prefix");
     assert_eq!(error.path().to_string(), "l");
     assert!(error.to_string().contains("`(`"));
     assert_eq!(
-        merged(&knocking("("), &["[1]", "[2]"]).map(|v| crate::json::text(&v)),
+        merged(&with_knockout("("), &["[1]", "[2]"]).map(|v| crate::json::text(&v)),
         Ok("[2,1]".into())
     );
-    // An empty prefix fails as soon as two values meet.
-    assert_eq!(failure(&knocking(""), &["1", "2"]).cause, Cause::EmptyPrefix);
-    assert!(merged(&knocking(""), &["1"]).is_ok());
+    // An empty prefix fails as soon as two values are merged.
+    assert_eq!(failure(&with_knockout(""), &["1", "2"]).cause, Cause::EmptyPrefix);
+    assert!(merged(&with_knockout(""), &["1"]).is_ok());
 }
 
 #[test]
-fn an_expression_that_never_comes_to_an_end_is_an_error() {
+fn backtracking_is_limited() {
     let text = format!("[{:?}]", "a".repeat(40) + "!");
-    let error = failure(&knocking(r"(?=(a|aa)+\1$)"), &[&text, "[1]"]);
+    let error = failure(&with_knockout(r"(?=(a|aa)+\1$)"), &[&text, "[1]"]);
     assert_eq!(error.code(), "merge-knockout-prefix");
 }
 
@@ -90,7 +89,7 @@ fn values_nested_too_deep() {
     let by_position = DeepOptions { merge_hash_arrays: true, ..DeepOptions::default() };
     for strategy in [
         Strategy::deep(),
-        knocking("--"),
+        with_knockout("--"),
         Strategy::Deep(by_position),
         Strategy::Overlay(Lists::Append),
     ] {
@@ -114,12 +113,12 @@ fn values_nested_too_deep() {
     let alone = [layer(1, r#"{"a": 1}"#), nested(MAX_DEPTH * 4, 1)];
     let error = merge(&Strategy::deep(), &[nested(MAX_DEPTH * 4, 1), alone[0].clone()], &mut NoLog);
     assert_eq!(error.expect_err("too deep").cause, Cause::TooDeep);
-    // What only the lower layer has is not looked into.
+    // Values that only the lower layer has are not traversed.
     assert!(merge(&Strategy::deep(), &alone, &mut NoLog).is_ok());
 }
 
 #[test]
-fn a_list_with_very_many_markers_in_a_lone_mapping_is_refused() {
+fn too_many_markers_under_a_new_key() {
     let markers: Vec<_> = (0..12_000).map(|n| Value::string(format!("--{n}"))).collect();
     let plain: Vec<_> = (0..12_000).map(|n| Value::string(format!("x{n}"))).collect();
     let list = Value::list([plain, markers].concat());
@@ -128,8 +127,8 @@ fn a_list_with_very_many_markers_in_a_lone_mapping_is_refused() {
         let map = |value| Value::map([(key, value)].into_iter().collect::<strata_value::Map>());
         map(map(list))
     };
-    let result = merge(&knocking("--"), &[lone(list.clone()), layer(2, "{}")], &mut NoLog);
+    let result = merge(&with_knockout("--"), &[lone(list.clone()), layer(2, "{}")], &mut NoLog);
     assert_eq!(result.expect_err("too many").cause, Cause::TooManyMarkers);
-    // Over another list it is no trouble.
-    assert!(merge(&knocking("--"), &[list.clone(), list], &mut NoLog).is_ok());
+    // The limit does not apply when merging over another list.
+    assert!(merge(&with_knockout("--"), &[list.clone(), list], &mut NoLog).is_ok());
 }

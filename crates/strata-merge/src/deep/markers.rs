@@ -9,20 +9,20 @@ use super::Deep;
 use crate::error::{Cause, MergeError};
 use crate::log::{Decision, Log};
 
-/// Comparisons one list may cost whose markers work on the list itself.
+/// The comparison budget for applying a list's markers to the list itself.
 const MAX_COMPARISONS: usize = 50_000_000;
 
-/// The two lists of a merge after the markers have done their work.
+/// Both lists after the markers have been applied.
 pub(super) struct Lists<'v> {
     pub(super) high: Vec<&'v Value>,
     pub(super) low: Vec<&'v Value>,
 }
 
 impl<L: Log> Deep<'_, '_, L> {
-    /// Takes away what the markers of the higher list name, and the markers.
+    /// Removes the higher list's markers and their targets. Returns `None` if there are no markers.
     ///
-    /// A marker that is the bare prefix takes everything below. Any other text with the prefix takes
-    /// the same text without it, and its own double. `None` if there is no marker.
+    /// A bare prefix clears the lower list. Any other marker removes the string without the prefix,
+    /// and copies of itself.
     pub(super) fn knock_out<'v>(
         &mut self,
         high: &'v [Value],
@@ -32,10 +32,10 @@ impl<L: Log> Deep<'_, '_, L> {
             return self.knock_out_marked(high.iter().collect(), low);
         };
         if low.is_empty() {
-            self.journal.tell(|| Decision::Idle { by: bare });
+            self.journal.record(|| Decision::Idle { by: bare });
         }
         for lost in low {
-            self.journal.tell(|| Decision::KnockedOut { by: bare, lost: lost.origin() });
+            self.journal.record(|| Decision::KnockedOut { by: bare, lost: lost.origin() });
         }
         let high = self.without_bare(high);
         Ok(Some(match self.knock_out_marked(high.clone(), &[])? {
@@ -78,28 +78,28 @@ impl<L: Log> Deep<'_, '_, L> {
                     let (by, used) = &mut markers[marker];
                     *used = true;
                     let (by, lost) = (*by, element.origin());
-                    self.journal.tell(|| Decision::KnockedOut { by, lost });
+                    self.journal.record(|| Decision::KnockedOut { by, lost });
                 }
                 None => left.push(element),
             }
         }
         for (by, _) in markers.into_iter().filter(|(_, used)| !used) {
-            self.journal.tell(|| Decision::Idle { by });
+            self.journal.record(|| Decision::Idle { by });
         }
         Ok(Some(Lists { high, low: left }))
     }
 
-    /// What is left of a list whose markers work on the list itself; `None` if there is no marker.
+    /// Applies a list's markers to the list itself. Returns `None` if there are no markers.
     ///
-    /// The reference deletes from the list while it walks along it: after each deletion the walk goes
-    /// on one place too far, and what it has passed but not yet moved up stands in two places.
+    /// The gem deletes from the list while iterating over it. Each deletion skips an element, and
+    /// elements that were passed but not yet compacted appear twice.
     pub(super) fn knock_out_of_itself<'v>(
         &mut self,
         list: &'v [Value],
     ) -> Result<Option<Vec<&'v Value>>, MergeError> {
         if let Some(by) = self.bare_marker(list) {
             for lost in list {
-                self.journal.tell(|| Decision::KnockedOut { by, lost: lost.origin() });
+                self.journal.record(|| Decision::KnockedOut { by, lost: lost.origin() });
             }
             return Ok(Some(Vec::new()));
         }
@@ -118,12 +118,12 @@ impl<L: Log> Deep<'_, '_, L> {
                 left.retain(|e| {
                     let named = e.as_str() == Some(&rest);
                     if named {
-                        self.journal.tell(|| Decision::KnockedOut { by, lost: e.origin() });
+                        self.journal.record(|| Decision::KnockedOut { by, lost: e.origin() });
                     }
                     !named
                 });
                 if left.len() == before {
-                    self.journal.tell(|| Decision::Idle { by });
+                    self.journal.record(|| Decision::Idle { by });
                 }
                 left.retain(|e| e.as_str() != Some(text));
             } else {
@@ -140,8 +140,8 @@ impl<L: Log> Deep<'_, '_, L> {
         Ok(walked)
     }
 
-    /// The elements of a list that takes the place of something else: without any text that has the
-    /// prefix, or a match of it at all. `None` if that is all of them.
+    /// Drops every string that matches the prefix, for a list that replaces another kind of value.
+    /// Returns `None` if nothing matches.
     pub(super) fn without_markers<'v>(
         &mut self,
         list: &'v [Value],
@@ -157,14 +157,14 @@ impl<L: Log> Deep<'_, '_, L> {
             });
             if matches {
                 let by = element.origin();
-                self.journal.tell(|| Decision::Idle { by });
+                self.journal.record(|| Decision::Idle { by });
             }
             !matches
         });
         error.map_or(Ok((left.len() < list.len()).then_some(left)), Err)
     }
 
-    /// The first element that is the bare prefix.
+    /// Finds the first element that is just the prefix.
     fn bare_marker(&self, list: &[Value]) -> Option<Origin> {
         let prefix = self.options.knockout_prefix.as_ref()?.prefix();
         list.iter().find(|e| e.as_str() == Some(prefix)).map(Value::origin)
@@ -175,7 +175,7 @@ impl<L: Log> Deep<'_, '_, L> {
         list.iter().filter(|e| e.as_str().is_none() || e.as_str() != prefix).collect()
     }
 
-    /// The text of a marker, and what is behind its prefix; `None` if the element is no marker.
+    /// Returns a marker with and without its prefix, or `None` if the element is not a marker.
     fn stripped<'v>(&self, element: &'v Value) -> Result<Option<(&'v str, String)>, MergeError> {
         let (Some(prefix), Some(text)) = (&self.options.knockout_prefix, element.as_str()) else {
             return Ok(None);

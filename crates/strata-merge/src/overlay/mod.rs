@@ -1,7 +1,0 @@
-//! Mappings joined at every level; all else replaces.
-
-mod pair;
-mod stack;
-
-pub(crate) use pair::{join, replaced};
-pub(crate) use stack::Stack;
