@@ -4,7 +4,7 @@ locals {
   scheme = var.gateway.certificate == null ? "http" : "https"
   url    = "${local.scheme}://${local.fqdn}:${var.gateway.listen.port}/"
 
-  # A shop that is not open has no files on the host.
+  # A closed shop has no files on the host.
   open_shops = { for name, shop in var.shops : name => shop if shop.open }
 }
 
@@ -40,5 +40,5 @@ output "resolvers" { value = var.resolvers }
 output "serving" { value = !var.drained }
 output "exporter_config" { value = module.exporter.config_path }
 
-# The key went into the module marked, so what is made of it is marked without a word here.
+# The key is sensitive, so anything derived from it is sensitive too.
 output "exporter_login" { value = module.exporter.login }

@@ -2,8 +2,8 @@ resource "package" "caddy" {
   version = facts.os.family == "debian" ? "2.8.4-1" : "2.8.4-1.el9"
 }
 
-# A gate is asked first. Where it says no, nothing else of the resource is evaluated: the facts of the
-# other family do not exist there, and nobody asks for them.
+# `control` is evaluated first. The rest of a disabled resource is skipped, so it can use facts
+# that only one OS family has.
 resource "repository" "deb" {
   control {
     if = facts.os.family == "debian"

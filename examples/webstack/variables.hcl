@@ -1,8 +1,8 @@
-# What the layers may say. Every layer is checked against these types before anything is merged, so a
-# mistake is found even where a later layer would have hidden it.
+# Strata checks every layer against these types before merging, so it finds an error even if a
+# higher layer overrides the value.
 
 variable "gateway" {
-  description = "The front door of a host: where it listens, whom it lets in, what it adds to answers."
+  description = "The host's gateway: listen address, trusted networks and response headers."
   type = object({
     listen      = object({ address = string, port = number })
     trusted     = list(string)
@@ -14,17 +14,17 @@ variable "gateway" {
 
   validation {
     condition     = var.gateway.listen.port >= 1 && var.gateway.listen.port <= 65535
-    error_message = "A port lies between 1 and 65535."
+    error_message = "The port must be between 1 and 65535."
   }
 
   validation {
     condition     = var.gateway.listen.port != 443 || var.gateway.certificate != null
-    error_message = "Port 443 speaks TLS: name a certificate."
+    error_message = "Port 443 requires a certificate."
   }
 }
 
 variable "shops" {
-  description = "The shops that a host serves, by their short names."
+  description = "The shops that a host serves, keyed by short name."
   type = map(object({
     domain   = string
     root     = string
@@ -44,19 +44,19 @@ variable "metrics" {
 }
 
 variable "metrics_key" {
-  description = "Shown by nothing: no error, no explanation, no `bundle show`."
+  description = "Hidden in errors, explanations and `bundle show`."
   type        = string
   sensitive   = true
 }
 
 variable "resolvers" {
-  description = "Name servers, the preferred one first."
+  description = "Name servers, in order of preference."
   type        = list(string)
   default     = ["192.0.2.1"]
 }
 
 variable "drained" {
-  description = "A drained host keeps its configuration and answers nobody."
+  description = "A drained host keeps its configuration but serves no traffic."
   type        = bool
   default     = false
 }

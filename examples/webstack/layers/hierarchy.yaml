@@ -1,5 +1,5 @@
-# The layers, from the most general to the most specific. The variables below `merge` are merged member by
-# member; any other is replaced as a whole.
+# Layers go from most general to most specific. Variables under `merge` are merged member by
+# member; all others are replaced.
 merge:
   gateway: deep
   shops: deep

@@ -1,3 +1,3 @@
-# Given with --vars-file: whole values, over everything that the layers say.
+# For --vars-file: these values replace those from the layers.
 drained: true
 resolvers: [203.0.113.99]

@@ -88,7 +88,7 @@ fn hex(bytes: [u8; 32]) -> String {
 }
 
 #[test]
-fn the_catalog_is_written_as_the_contract_has_it() {
+fn the_catalog_has_the_documented_format() {
     let encoded = encode(&web()).expect("a bundle");
     let digest = format!("sha256:{}", hex(sha256(format!("{{{STATE}").as_bytes())));
     assert_eq!(encoded.digest.to_string(), digest);
@@ -126,7 +126,7 @@ fn a_changed_bit_in_any_byte_is_noticed() {
 }
 
 #[test]
-fn every_missing_end_and_every_addition_is_noticed() {
+fn truncation_and_trailing_bytes_are_detected() {
     let bytes = encode(&web()).expect("a bundle").bytes;
     for len in 0..bytes.len() {
         assert!(Bundle::read(&bytes[..len]).is_err(), "the first {len} bytes");
@@ -170,7 +170,7 @@ fn forged(state: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_catalog_of_another_spelling_is_refused() {
+fn a_non_canonical_catalog_is_rejected() {
     let resource = |attributes: &str, sensitive: &str| {
         format!(
             r#""outputs":{{}},"resources":[{{"id":"a.b","type":"a","name":"b","key":null,"module":[],"attributes":{attributes},"sensitive":{sensitive},"depends_on":[]}}],"assets":[]}}"#
@@ -210,7 +210,7 @@ fn a_catalog_of_another_spelling_is_refused() {
 }
 
 #[test]
-fn what_nests_too_deep_is_not_written() {
+fn excessive_nesting_is_rejected() {
     let nested = |levels: u32| (0..levels).fold(Value::int(1), |inner, _| Value::list(vec![inner]));
     let catalog = |levels| Catalog { outputs: vec![output("deep", nested(levels))], ..web() };
     let written = encode(&catalog(512)).expect("a bundle");
@@ -279,7 +279,7 @@ fn arb_marked() -> impl Strategy<Value = Value> {
 
 proptest! {
     #[test]
-    fn what_is_written_is_read(
+    fn catalogs_round_trip(
         values in prop::collection::vec(arb_marked(), 1..6),
         contents in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..1500), 0..4),
     ) {
@@ -299,7 +299,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_are_no_bundle(bytes in prop::collection::vec(any::<u8>(), 0..2000)) {
+    fn random_bytes_are_rejected(bytes in prop::collection::vec(any::<u8>(), 0..2000)) {
         prop_assert!(Bundle::read(&bytes).is_err());
     }
 }

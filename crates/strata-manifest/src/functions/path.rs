@@ -74,7 +74,7 @@ mod tests {
     use super::Candidates;
 
     #[test]
-    fn a_path_begins_at_the_module_or_with_its_directory() {
+    fn the_module_prefix_is_optional() {
         for (directory, path, below, whole) in [
             (".", "a.txt", "a.txt", None),
             (".", "./a.txt", "a.txt", None),
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_may_be_that_of_the_module() {
+    fn the_module_directory_itself_is_accepted() {
         for (directory, path, below) in
             [(".", ".", "."), ("m", "m", "m"), ("m", ".", "m"), ("m", "units/", "m/units")]
         {

@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_asked_for_stays() {
+    fn used_entries_survive() {
         let mut cache = Generations::new(10);
         cache.insert("kept", 0, 1);
         for n in 0..1000 {
@@ -54,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_asked_for_goes() {
+    fn unused_entries_are_evicted() {
         let mut cache = Generations::new(10);
         for n in 0..1000 {
             cache.insert(n, n, 3);

@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_but_facts_stands_between_braces() {
+    fn only_facts_can_be_interpolated() {
         for inner in [
             "",
             "facts",
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_stays_below_its_directory() {
+    fn a_path_stays_inside_its_directory() {
         for (template, message) in [
             ("/etc/passwd", "is absolute"),
             ("", "has an empty component"),
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fact_is_a_text_of_few_characters() {
+    fn a_fact_must_be_a_safe_string() {
         let needs = |why: &str| format!("cannot use the fact `facts.a`, which {why}");
         for (fact, why) in [
             ("\"\"", "is empty"),
@@ -274,10 +274,10 @@ mod tests {
     }
 
     #[test]
-    fn errors_have_their_place_in_the_path() {
+    fn errors_point_into_the_path() {
         let error = Template::parse("a/${var.x}.yaml").expect_err("not a fact");
         assert_eq!(error.at, 2..10);
-        let template = Template::parse("a/${facts.role}.yaml").expect("sound");
+        let template = Template::parse("a/${facts.role}.yaml").expect("valid");
         let error =
             template.path(&json::parse("{\"rolle\": 1}").expect("JSON")).expect_err("missing");
         assert_eq!((error.at, error.hint.as_str()), (2..15, "did you mean `rolle`?"));

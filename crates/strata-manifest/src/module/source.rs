@@ -30,7 +30,7 @@ mod tests {
     use super::directory;
 
     #[test]
-    fn sources_are_relative_to_the_module_that_calls() {
+    fn sources_are_relative_to_the_caller() {
         for (source, caller, expected) in [
             ("modules/web", ".", "modules/web"),
             ("./modules/web", ".", "modules/web"),

@@ -1,6 +1,5 @@
-//! The law of configurations: any text has a catalog or errors, the same each time, every resource stands
-//! behind what it depends on, and no error shows what is marked. The fuzz target `configuration` checks it
-//! too.
+//! Any source deterministically produces a catalog or errors. Resources follow their dependencies,
+//! and errors contain no secrets. The fuzz target `configuration` checks this too.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -10,12 +9,12 @@ use strata_diagnostics::SourceMap;
 use strata_manifest::{Configuration, Memory};
 use strata_value::{Key, Map, Marks, Value};
 
-/// No text that people write by chance.
+/// Unlikely to occur in an input by chance.
 const SECRET: &str = "Xq7$secret";
 
 const MODULE: &str = "variable \"v\" {\n  type    = number\n  default = 1\n}\nresource \"r\" \"inner\" { v = var.v }\noutput \"o\" { value = var.v }\n";
 
-/// Checks the law for a text.
+/// Uses `text` as the root module, which may call the module in `m` and read `a.txt`.
 pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
     let sources = SourceMap::default();
     let files =
@@ -26,7 +25,7 @@ pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
             let shown = format!("{error:?}");
             assert!(!shown.contains(SECRET), "a secret is shown: {shown}");
             for label in error.primary.iter().chain(&error.labels) {
-                assert!(sources.resolve(label.span).is_some(), "a place is nowhere: {shown}");
+                assert!(sources.resolve(label.span).is_some(), "unresolvable span: {shown}");
             }
         }
     };
@@ -53,9 +52,9 @@ pub(crate) fn any_text_is_a_configuration_or_not(text: &str) {
             let mut seen = HashSet::new();
             for resource in &catalog.resources {
                 for needed in &resource.depends_on {
-                    assert!(seen.contains(needed), "{needed} comes behind {}", resource.id);
+                    assert!(seen.contains(needed), "{needed} comes after {}", resource.id);
                 }
-                assert!(seen.insert(Arc::clone(&resource.id)), "{} is there twice", resource.id);
+                assert!(seen.insert(Arc::clone(&resource.id)), "{} appears twice", resource.id);
             }
         }
     }

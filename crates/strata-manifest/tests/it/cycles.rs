@@ -1,9 +1,9 @@
-//! Cycles, which are told with every step.
+//! Dependency cycles.
 
 use crate::site::{check, check_fails};
 
 #[test]
-fn a_cycle_names_each_step_with_its_place() {
+fn a_cycle_shows_the_location_of_each_step() {
     let files = r#"
 ==> a.hcl <==
 locals {
@@ -19,31 +19,35 @@ locals {
 }
 "#;
     let expected = [
-        "`local.one`, `local.two`, `resource.file.f` need each other in a cycle",
-        "a.hcl:2:9: `local.one` needs `local.two`",
-        "b.hcl:3:13: `local.two` needs `resource.file.f`",
-        "a.hcl:5:10: `resource.file.f` needs `local.one`",
+        "`local.one`, `local.two`, `resource.file.f` form a dependency cycle",
+        "a.hcl:2:9: `local.one` depends on `local.two`",
+        "b.hcl:3:13: `local.two` depends on `resource.file.f`",
+        "a.hcl:5:10: `resource.file.f` depends on `local.one`",
     ];
     check_fails(files.trim_start(), "{}", &expected);
 }
 
 #[test]
-fn what_needs_itself_is_a_cycle() {
-    check_fails("locals { a = [local.a] }", "{}", &["`local.a` needs itself", "main.hcl:1:15"]);
+fn a_self_reference_is_a_cycle() {
+    check_fails(
+        "locals { a = [local.a] }",
+        "{}",
+        &["`local.a` depends on itself", "main.hcl:1:15"],
+    );
     check_fails(
         "resource \"a\" \"b\" {\n  depends_on = [resource.a.b]\n}\n",
         "{}",
-        &["`resource.a.b` needs itself", "main.hcl:2:"],
+        &["`resource.a.b` depends on itself", "main.hcl:2:"],
     );
     check_fails(
         "resource \"a\" \"b\" {\n  control { if = resource.a.b.on }\n  on = true\n}\n",
         "{}",
-        &["`resource.a.b` needs itself"],
+        &["`resource.a.b` depends on itself"],
     );
 }
 
 #[test]
-fn a_module_is_no_cycle_unless_its_own_output_is_needed() {
+fn a_module_is_cyclic_only_if_an_output_depends_on_itself() {
     let module = "==> m/main.hcl <==\nvariable \"a\" {\n  type = string\n}\nvariable \"b\" {\n  type = string\n}\noutput \"a\" { value = var.a }\noutput \"b\" { value = var.b }\n";
     let calls = |a: &str, b: &str| {
         format!(
@@ -57,7 +61,7 @@ fn a_module_is_no_cycle_unless_its_own_output_is_needed() {
 }
 
 #[test]
-fn several_cycles_are_told_each_once() {
+fn each_cycle_is_reported_once() {
     let report = check_fails(
         "locals {\n  a = local.b\n  b = local.a\n  c = local.d\n  d = [local.c, local.c]\n}\n",
         "{}",
@@ -67,7 +71,7 @@ fn several_cycles_are_told_each_once() {
 }
 
 #[test]
-fn two_ways_to_a_value_are_no_cycle() {
+fn a_diamond_is_not_a_cycle() {
     check(
         "locals {\n  top = [local.left, local.right]\n  left = local.base\n  right = local.base\n  base = 1\n}\noutput \"top\" { value = local.top }\n",
         "top = [1,1]",

@@ -1,4 +1,4 @@
-//! Declarations that cannot stand.
+//! Valid and invalid declarations.
 
 use crate::site::{check, check_fails, result};
 
@@ -7,7 +7,7 @@ fn variable(body: &str) -> String {
 }
 
 #[test]
-fn variables_say_what_they_are() {
+fn variable_declarations_are_checked() {
     for (body, expected) in [
         ("default = 1", "`type`"),
         ("type = integer", "there is no type `integer`"),
@@ -24,7 +24,7 @@ fn variables_say_what_they_are() {
         ("type = tuple(string)", "`tuple` takes one argument"),
         ("type = string\nnullable = \"false\"", "`nullable` must be true or false"),
         ("type = string\nsensitive = facts.x", "a variable cannot be used here"),
-        ("type = string\ndescription = 5", "`description` must be a text"),
+        ("type = string\ndescription = 5", "`description` must be a quoted string"),
         ("type = string\ndefault = facts.x", "a variable cannot be used here"),
         ("type = string\nnullable = false\ndefault = null", "the default is null"),
         ("type = string\ndefalt = \"x\"", "did you mean `default`"),
@@ -35,7 +35,7 @@ fn variables_say_what_they_are() {
 }
 
 #[test]
-fn mistakes_are_told_together_in_the_order_of_the_text() {
+fn errors_are_reported_together_in_source_order() {
     check(
         "variable \"a\" {\n  type = strin\n}\nvariable \"b\" {\n  type = object({ x = lst(string), y = map() })\n}\noutput \"o\" { valu = var.c }\nlocals { l = var.nope }\n",
         "main.hcl:2:10: error[config-type]: there is no type `strin`\nmain.hcl:5:23: error[config-type]: there is no type `lst`\nmain.hcl:5:40: error[config-type]: `map` takes one argument: the type of its elements\nmain.hcl:7:14: error[hcl-missing-argument]: the argument `value` is missing\nmain.hcl:7:14: error[hcl-unsupported-argument]: there is no argument `valu` here\nmain.hcl:8:17: error[config-reference]: there is no variable `nope`",
@@ -63,12 +63,12 @@ fn names_are_declared_once() {
 
 #[test]
 fn names_in_addresses_are_identifiers() {
-    check_fails("resource \"a b\" \"c\" {}\n", "{}", &["the name of a type of resources"]);
-    check_fails("resource \"a\" \"c.d\" {}\n", "{}", &["the name of a resource"]);
+    check_fails("resource \"a b\" \"c\" {}\n", "{}", &["not a valid resource type name"]);
+    check_fails("resource \"a\" \"c.d\" {}\n", "{}", &["not a valid resource name"]);
 }
 
 #[test]
-fn broken_texts_are_told_before_anything_else() {
+fn syntax_errors_are_reported_first() {
     let report = check_fails("locals {\n  a = var.x +\n}\n", "{}", &["main.hcl:"]);
     assert!(!report.contains("config-reference"), "{report}");
     check_fails("varable \"x\" {}\n", "{}", &["did you mean `variable`"]);
@@ -80,7 +80,7 @@ fn all_files_of_the_directory_are_one_module() {
     assert_eq!(result(files, "{}", "{}"), "o = 1\n");
     check(
         "==> notes.txt <==\nx\n",
-        "error[config-module-empty]: the directory `.` holds no configuration",
+        "error[config-module-empty]: the directory `.` contains no configuration",
     );
 }
 

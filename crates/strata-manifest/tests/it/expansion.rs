@@ -66,7 +66,7 @@ d.first {"id":"c.first[0]"} <- c.first[0]
 }
 
 #[test]
-fn no_member_and_no_number_give_nothing() {
+fn empty_expansions_have_no_instances() {
     check(
         "resource \"a\" \"x\" {\n  for_each = {}\n  v = facts.missing\n}\nresource \"a\" \"y\" { count = 0 }\noutput \"none\" { value = [resource.a.x, resource.a.y] }\n",
         "none = [{},[]]",
@@ -74,19 +74,19 @@ fn no_member_and_no_number_give_nothing() {
 }
 
 #[test]
-fn what_cannot_be_expanded_is_told() {
+fn invalid_expansions_are_reported() {
     let each = |value: &str| format!("resource \"a\" \"x\" {{\n  for_each = {value}\n}}\n");
     let count = |value: &str| format!("resource \"a\" \"x\" {{\n  count = {value}\n}}\n");
     for (files, expected) in [
-        (each("[\"a\"]"), "`for_each` cannot go through a list"),
-        (each("null"), "`for_each` cannot go through"),
-        (each("\"text\""), "`for_each` cannot go through"),
-        (each("toset([1, 2])"), "a set of something else than texts"),
+        (each("[\"a\"]"), "`for_each` cannot iterate over a list"),
+        (each("null"), "`for_each` cannot iterate over"),
+        (each("\"text\""), "`for_each` cannot iterate over"),
+        (each("toset([1, 2])"), "a set whose elements are not strings"),
         (each("sensitive({ a = 1 })"), "`for_each` is sensitive"),
         (each("toset([sensitive(\"a\")])"), "`for_each` is sensitive"),
         (count("\"2\""), "`count` must be a number"),
         (count("null"), "`count` must be a number"),
-        (count("0.5"), "`count` must be a whole number"),
+        (count("0.5"), "`count` must be an integer"),
         (count("-1"), "`count` must be zero or more"),
         (count("sensitive(1)"), "`count` is sensitive"),
         (count("1000000"), "a host has more than 100000 instances"),
@@ -101,12 +101,12 @@ fn what_cannot_be_expanded_is_told() {
     check_fails(
         "resource \"a\" \"x\" {\n  count = each.key\n}\n",
         "{}",
-        &["there is no `each` here"],
+        &["`each` is not available here"],
     );
 }
 
 #[test]
-fn an_error_of_all_instances_is_told_once() {
+fn an_error_shared_by_all_instances_is_reported_once() {
     let report = check_fails(
         "resource \"a\" \"x\" {\n  count = 3\n  v = facts.missing\n}\noutput \"x\" { value = resource.a.x }\n",
         "{}",

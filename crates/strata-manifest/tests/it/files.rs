@@ -13,7 +13,7 @@ fn compiled(files: Files) -> String {
 }
 
 #[test]
-fn files_and_assets_lie_in_the_directory_of_the_module() {
+fn file_paths_are_relative_to_the_module() {
     let files = Files::of(
         r#"
 ==> main.hcl <==
@@ -46,7 +46,7 @@ ${upper(name)}
 }
 
 #[test]
-fn a_path_may_begin_with_that_of_the_module() {
+fn a_path_may_start_with_path_module() {
     let files = |path: &str| {
         let module = format!("output \"text\" {{ value = file(\"{path}\") }}\n");
         let root = "output \"text\" { value = [file(\"${path.module}/a\"), module.m.text] }\nmodule \"m\" { source = \"./m\" }\n";
@@ -55,15 +55,15 @@ fn a_path_may_begin_with_that_of_the_module() {
     for path in ["a", "${path.module}/a"] {
         assert_eq!(compiled(files(path)), "text = [\"root\",\"m\"]\n");
     }
-    // `m/a` may be this one then, or the one beside it: neither is taken for the other.
+    // Now `m/a` could mean either file, so it is an error.
     let both = files("${path.module}/a").with("m/m/a", b"inner");
-    assert!(compiled(both).contains("the path may mean two files"));
+    assert!(compiled(both).contains("the path is ambiguous"));
     let inner = files("${path.module}/m/a").with("m/m/a", b"inner");
     assert_eq!(compiled(inner), "text = [\"root\",\"inner\"]\n");
 }
 
 #[test]
-fn a_set_of_files_is_that_of_a_pattern() {
+fn fileset_matches_patterns() {
     let set = |arguments: &str| {
         let module = format!("output \"set\" {{ value = fileset({arguments}) }}\n");
         let root = "output \"set\" { value = module.m.set }\nmodule \"m\" { source = \"m\" }\n";
@@ -97,7 +97,7 @@ fn paths_that_leave_the_directory_are_refused() {
 }
 
 #[test]
-fn whose_fault_a_file_is_decides_the_cause() {
+fn file_errors_determine_the_cause() {
     let cause = |expressions: &[&str]| {
         let outputs = expressions.iter().enumerate();
         let text: Vec<String> =
@@ -116,14 +116,14 @@ fn whose_fault_a_file_is_decides_the_cause() {
 }
 
 #[test]
-fn an_asset_of_what_is_left_out_is_not_collected() {
+fn disabled_resources_add_no_assets() {
     let files =
         Files::of("resource \"a\" \"b\" {\n  control { if = false }\n  data = asset(\"x\")\n}\n");
     assert_eq!(compiled(files.with("x", b"x")), "");
 }
 
 #[test]
-fn errors_of_templates_tell_their_place() {
+fn template_errors_have_locations() {
     let files = Files::of("output \"x\" { value = templatefile(\"t\", { a = 1 }) }\n");
     let site = Site::new(files.with("t", b"first\n  ${b}\n"));
     let failure = site.catalog("{}", "{}").expect_err("there is no b");

@@ -1,11 +1,11 @@
-//! What holds for all configurations.
+//! Property tests for configurations.
 
 use proptest::prelude::*;
 
 use crate::configuration_law::any_text_is_a_configuration_or_not;
 use crate::site::result;
 
-/// Declarations of a configuration, some of which need others.
+/// Some of these depend on others.
 const DECLARATIONS: [&str; 9] = [
     "locals { a = 1 }\n",
     "locals { b = [local.a, var.v] }\n",
@@ -18,7 +18,7 @@ const DECLARATIONS: [&str; 9] = [
     "resource \"u\" \"left\" {\n  control { if = local.a > 1 }\n}\n",
 ];
 
-/// Parts of configurations, to be put together in any way.
+/// Source fragments to combine at random.
 const PARTS: [&str; 40] = [
     "variable \"v\" {\n",
     "type = ",
@@ -94,7 +94,7 @@ proptest! {
     }
 
     #[test]
-    fn every_resource_stands_behind_what_it_depends_on(
+    fn resources_follow_their_dependencies(
         needs in prop::collection::vec(prop::collection::vec(any::<prop::sample::Index>(), 0..4), 1..12),
     ) {
         use std::fmt::Write as _;

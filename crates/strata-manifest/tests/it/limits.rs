@@ -1,4 +1,4 @@
-//! Limits, each told by its name.
+//! Limits on configurations.
 
 use std::fmt::Write as _;
 use std::sync::atomic::AtomicBool;
@@ -9,7 +9,7 @@ use strata_value::{Map, Value};
 use crate::site::{Files, check_fails, result};
 
 #[test]
-fn modules_call_each_other_so_deep_and_no_deeper() {
+fn module_depth_is_limited() {
     let chain = |depth: usize| {
         let mut files = String::new();
         for at in 0..depth {
@@ -20,13 +20,13 @@ fn modules_call_each_other_so_deep_and_no_deeper() {
                 files,
                 "==> {directory}main.hcl <==\nmodule \"m\" {{ source = \"{up}m{next}\" }}\n"
             )
-            .expect("a text");
+            .expect("a string");
         }
         files + &format!("==> m{depth}/main.hcl <==\nresource \"a\" \"b\" {{}}\n")
     };
     let deepest = result(&chain(MAX_MODULE_DEPTH), "{}", "{}");
     assert!(deepest.ends_with(".a.b {}\n"), "{deepest}");
-    let message = format!("modules call each other more than {MAX_MODULE_DEPTH} deep");
+    let message = format!("module calls are nested more than {MAX_MODULE_DEPTH} deep");
     check_fails(&chain(MAX_MODULE_DEPTH + 1), "{}", &[&message]);
 }
 
@@ -41,7 +41,7 @@ fn calls_that_multiply_are_counted() {
             files,
             "==> {directory}main.hcl <==\nmodule \"a\" {{ source = \"{up}m{next}\" }}\nmodule \"b\" {{ source = \"{up}m{next}\" }}\n"
         )
-        .expect("a text");
+        .expect("a string");
     }
     let files = files + "==> m20/main.hcl <==\nlocals { a = 1 }\n";
     check_fails(&files, "{}", &["there are more than 10000 module calls"]);
@@ -50,11 +50,11 @@ fn calls_that_multiply_are_counted() {
 #[test]
 fn blocks_that_multiply_are_counted() {
     let files = "locals { many = [for n in range(400) : n] }\nresource \"a\" \"b\" {\n  dynamic \"x\" {\n    for_each = local.many\n    content {\n      dynamic \"y\" {\n        for_each = local.many\n        content {}\n      }\n    }\n  }\n}\n";
-    check_fails(files, "{}", &["`dynamic` blocks make more than 100000 blocks"]);
+    check_fails(files, "{}", &["`dynamic` blocks generate more than 100000 blocks"]);
 }
 
 #[test]
-fn errors_without_end_are_cut_off() {
+fn the_number_of_errors_is_limited() {
     let outputs: Vec<String> = (0..1000)
         .map(|at| {
             format!(
@@ -68,7 +68,7 @@ fn errors_without_end_are_cut_off() {
 }
 
 #[test]
-fn types_nest_so_deep_and_no_deeper() {
+fn type_depth_is_limited() {
     let ty = |depth: usize| {
         format!(
             "variable \"v\" {{\n  type = {}string{}\n  default = null\n}}\n",
@@ -85,7 +85,7 @@ fn a_run_can_be_interrupted() {
     let sources = strata_diagnostics::SourceMap::default();
     let files = Files::of("output \"a\" { value = 1 }\n");
     let configuration =
-        strata_manifest::Configuration::load(&sources, std::sync::Arc::new(files)).expect("sound");
+        strata_manifest::Configuration::new(&sources, std::sync::Arc::new(files)).expect("valid");
     let facts = Value::object(Map::default());
     let stopped = configuration.compile(&facts, &Map::default(), &AtomicBool::new(true));
     assert_eq!(stopped.expect_err("interrupted").diagnostics[0].code, "config-interrupted");

@@ -1,11 +1,11 @@
-//! Configurations as people write them, and what comes out of them.
+//! Integration tests, with all files in memory.
 
 mod configuration_law;
+mod control;
 mod cycles;
 mod declarations;
 mod expansion;
 mod files;
-mod gates;
 mod laws;
 mod layers;
 mod limits;

@@ -53,7 +53,7 @@ module.site["shop"].file.conf {"log":"/var/log/shop"} <- module.site["shop"].mod
 }
 
 #[test]
-fn steps_of_modules_stand_beside_the_id() {
+fn resources_record_their_module_path() {
     let files = "==> main.hcl <==\nmodule \"a\" {\n  source = \"m\"\n  for_each = { \"k\" = 1 }\n}\n==> m/main.hcl <==\nmodule \"b\" { source = \"n\" }\n==> m/n/main.hcl <==\nresource \"t\" \"r\" { count = 1 }\n";
     let catalog = Site::new(Files::of(files)).catalog("{}", "{}").expect("a catalog");
     assert_eq!(&*catalog.resources[0].id, "module.a[\"k\"].module.b.t.r[0]");
@@ -97,17 +97,17 @@ fn call(arguments: &str, module: &str) -> String {
 }
 
 #[test]
-fn calls_fit_the_variables_of_the_module() {
+fn arguments_must_match_the_module_variables() {
     let variables = "variable \"name\" { type = string }\nvariable \"port\" {\n  type = number\n  default = 80\n}\n";
     for (arguments, expected) in [
-        ("source = \"m\"\nname = \"x\"\nprot = 1", "there is no variable of this module `prot`"),
-        ("source = \"m\"", "the argument `name` of the module is missing"),
+        ("source = \"m\"\nname = \"x\"\nprot = 1", "there is no module variable `prot`"),
+        ("source = \"m\"", "the module argument `name` is missing"),
         ("name = \"x\"", "`source`"),
-        ("source = \"n\"", "the directory of the module, `n`, does not exist"),
-        ("source = \"../m\"", "it lies outside of the directory of the root module"),
+        ("source = \"n\"", "the module directory `n` does not exist"),
+        ("source = \"../m\"", "it is outside the root module's directory"),
         ("source = \"/m\"", "it is an absolute path"),
         ("source = \"${path.root}/m\"", "a variable cannot be used here"),
-        ("source = 5", "`source` must be a text in quotes"),
+        ("source = 5", "`source` must be a quoted string"),
     ] {
         let report = check_fails(&call(arguments, variables), "{}", &[expected]);
         assert!(report.contains("main.hcl:"), "{report}");
@@ -115,7 +115,7 @@ fn calls_fit_the_variables_of_the_module() {
 }
 
 #[test]
-fn a_module_that_calls_itself_is_told_with_the_way() {
+fn recursion_shows_the_call_chain() {
     let files = "==> main.hcl <==\nmodule \"a\" { source = \"a\" }\n==> a/main.hcl <==\nmodule \"b\" { source = \"../b\" }\n==> b/main.hcl <==\nmodule \"a\" { source = \"../a\" }\n";
     check_fails(
         files,
@@ -126,7 +126,7 @@ fn a_module_that_calls_itself_is_told_with_the_way() {
 }
 
 #[test]
-fn null_is_no_argument_where_it_is_forbidden() {
+fn non_nullable_arguments_reject_null() {
     let module = "variable \"a\" {\n  type = string\n  nullable = false\n  default = \"d\"\n}\nvariable \"b\" {\n  type = string\n  default = \"d\"\n}\noutput \"b\" { value = var.b }\n";
     check_fails(
         &call("source = \"m\"\na = null", module),
@@ -147,7 +147,7 @@ fn a_module_waits_for_what_it_depends_on() {
     );
     let cycle = files
         .replace("{ source = \"db\" }", "{\n  source = \"db\"\n  depends_on = [module.app]\n}");
-    check_fails(&cycle, "{}", &["need each other in a cycle"]);
+    check_fails(&cycle, "{}", &["form a dependency cycle"]);
 }
 
 #[test]
@@ -157,7 +157,7 @@ fn handles_pass_between_modules() {
     let files = call("source = \"m\"\npkg = resource.pkg.web", module);
     let files = files.replacen("==> main.hcl <==\n", &format!("==> main.hcl <==\n{root}"), 1);
     check(&files, "pkg.web {\"v\":1}\nmodule.m.unit.u {\"pkg\":\"pkg.web\"} <- pkg.web");
-    // An object that looks like the handle is none: nothing would be known of what it depends on.
+    // A lookalike object is not a handle, because it carries no dependency.
     let copy = "{ id = \"pkg.web\", type = \"pkg\", name = \"web\", v = 1 }";
     let copied = files.replace("pkg = resource.pkg.web", &format!("pkg = {copy}"));
     check_fails(&copied, "{}", &["expected the handle of a resource `pkg`"]);

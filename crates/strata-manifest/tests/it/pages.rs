@@ -1,11 +1,10 @@
-//! The examples of pages are as said.
+//! Runs the examples on the message pages.
 
 use strata_diagnostics::Page;
 use strata_manifest::PAGES;
 
 use crate::site::{Files, Site};
 
-/// The codes of what is wrong with an example, whose directory is that of the root module.
 fn codes(example: &str) -> Vec<&'static str> {
     let example = example.split("$ strata ").next().unwrap_or(example);
     let found = Site::new(Files::of(example)).catalog("{}", "{}");
@@ -14,7 +13,7 @@ fn codes(example: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn examples_of_pages_are_as_said() {
+fn page_examples_produce_their_codes() {
     let mut shown = 0;
     let elsewhere = |page: &&Page| page.code == "config-directory-missing";
     for page in PAGES.iter().filter(|page| !page.wrong.is_empty() && !elsewhere(page)) {

@@ -1,4 +1,4 @@
-//! References to what is there, and to what is not.
+//! Valid and undefined references.
 
 use crate::site::{check, check_fails, result};
 
@@ -22,7 +22,7 @@ output "sum" { value = [var.n, local.a, local.b, resource["x"]["y"].v, resource.
 }
 
 #[test]
-fn every_reference_to_nothing_is_told() {
+fn every_undefined_reference_is_reported() {
     let files = r#"
 ==> main.hcl <==
 variable "port" {
@@ -57,27 +57,26 @@ output "out" { value = 1 }
         [
             "there is no variable `prot`",
             "there is no local value `nam`",
-            "there is no resource of the type `pkg` with the name `wep`",
-            "there is no resource of the type `pgk`",
+            "there is no resource of type `pkg` named `wep`",
+            "there is no resource of type `pgk`",
             "there is no module `n`",
-            "there is no output of this module `put`",
-            "there is nothing called `nginx`",
-            "there is no `each` here",
-            "there is no `count` here",
-            "the reference names nothing that is declared",
-            "the reference names nothing that is declared",
+            "there is no module output `put`",
+            "`nginx` is not defined",
+            "`each` is not available here",
+            "`count` is not available here",
+            "the reference is incomplete",
+            "the reference is incomplete",
         ]
     );
 }
 
-/// The message in the line of an error.
 fn message(line: &str) -> &str {
     let (_, message) = line.split_once("]: ").expect("a code");
     message.split(" (help: ").next().unwrap_or(message)
 }
 
 #[test]
-fn bound_names_and_types_are_no_references() {
+fn bound_names_and_types_are_not_references() {
     check(
         r#"
 output "list" { value = [for var in [1, 2] : var + 1] }
@@ -88,7 +87,7 @@ output "five" { value = convert("5", number) }
 }
 
 #[test]
-fn an_unused_local_with_an_error_is_told_once() {
+fn an_error_in_an_unused_local_is_reported_once() {
     check(
         r#"
 locals {

@@ -104,7 +104,7 @@ fw.host {"policy":"drop","rule":[{"labels":["ssh"],"log":[{"level":"info"}],"por
 }
 
 #[test]
-fn what_is_wrong_with_blocks_is_told_where_it_is() {
+fn invalid_blocks_are_reported_with_locations() {
     check(
         r#"
 resource "fw" "host" {
@@ -116,12 +116,12 @@ resource "fw" "host" {
   }
 }
 "#,
-        "main.hcl:4:3: error[config-block-name]: an attribute has the name that this block needs",
+        "main.hcl:4:3: error[config-block-name]: this block conflicts with an attribute",
     );
     check_fails(
         "resource \"fw\" \"host\" {\n  dynamic \"zone\" {\n    for_each = \"x\"\n    content {}\n  }\n}\n",
         "{}",
-        &["`for_each` cannot go through", "main.hcl:3"],
+        &["`for_each` cannot iterate over", "main.hcl:3"],
     );
     check_fails(
         "resource \"fw\" \"host\" {\n  dynamic \"zone\" {\n    for_each = []\n  }\n}\n",
@@ -139,7 +139,7 @@ fn floats_and_large_numbers_are_kept() {
 }
 
 #[test]
-fn json_says_the_same() {
+fn json_syntax_is_equivalent() {
     let json = r#"
 ==> main.hcl.json <==
 {

@@ -1,4 +1,4 @@
-//! Marks: where they go, and that what is marked is not told.
+//! Marks propagate, and marked values stay out of errors.
 
 use strata_value::Marks;
 
@@ -71,7 +71,7 @@ file.f["b"] {"line":[{"n":1}],"text":"open","user":"app"}
 }
 
 #[test]
-fn what_a_secret_path_reads_is_secret() {
+fn a_secret_path_makes_the_content_secret() {
     let files = Files::of(
         "variable \"name\" {\n  type = string\n  default = \"a\"\n  sensitive = true\n}\noutput \"text\" { value = file(\"texts/${var.name}.txt\") }\noutput \"sha\" { value = asset(\"texts/${var.name}.txt\").sha256 }\n",
     );
@@ -83,7 +83,7 @@ fn what_a_secret_path_reads_is_secret() {
 }
 
 #[test]
-fn no_error_in_a_generated_block_tells_a_secret() {
+fn errors_in_dynamic_blocks_hide_secrets() {
     for content in ["n = item.value + 1", "n = { a = 1 }[item.key]"] {
         let files = format!(
             "variable \"pins\" {{\n  type = map(string)\n  sensitive = true\n}}\nresource \"a\" \"b\" {{\n  dynamic \"item\" {{\n    for_each = var.pins\n    content {{\n      {content}\n    }}\n  }}\n}}\n"
@@ -97,7 +97,7 @@ fn no_error_in_a_generated_block_tells_a_secret() {
 }
 
 #[test]
-fn no_error_tells_a_secret() {
+fn errors_hide_secrets() {
     let expressions = [
         "var.token + 1",
         "var.token.attribute",

@@ -1,4 +1,4 @@
-//! A configuration in memory, and what it gives for a host.
+//! Compiles in-memory configurations.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -12,12 +12,12 @@ use strata_manifest::{
 use strata_value::json::{self, Options, Order};
 use strata_value::{Key, Map, Marks, Value};
 
-/// The files below the directory of the root module.
+/// In-memory files. A path that contains `link` fails like a symbolic link.
 #[derive(Clone, Default)]
 pub(crate) struct Files(Memory);
 
 impl Files {
-    /// The files of a text, each behind a line `==> NAME <==`; without such a line it is `main.hcl`.
+    /// Splits `text` into files at `==> NAME <==` lines. Without them, it is `main.hcl`.
     pub(crate) fn of(text: &str) -> Self {
         if !text.starts_with("==> ") {
             return Self::default().with("main.hcl", text.as_bytes());
@@ -28,7 +28,6 @@ impl Files {
         })
     }
 
-    /// With another file.
     pub(crate) fn with(mut self, name: &str, content: &[u8]) -> Self {
         self.0.insert(name, content);
         self
@@ -37,7 +36,9 @@ impl Files {
 
 impl strata_manifest::Files for Files {
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
-        self.0.list(directory, entries)
+        // Without files, even the root directory is missing.
+        let is_empty = self.0.list(".", Entries::All)? == Some(Vec::new());
+        if is_empty { Ok(None) } else { self.0.list(directory, entries) }
     }
 
     fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
@@ -50,7 +51,6 @@ impl strata_manifest::Files for Files {
     }
 }
 
-/// A configuration with its sources, to be compiled for hosts.
 pub(crate) struct Site {
     sources: SourceMap,
     configuration: Result<Configuration, Failure>,
@@ -63,7 +63,7 @@ impl Site {
         Self { sources, configuration }
     }
 
-    /// The catalog for facts and supplied values of variables, both written as JSON.
+    /// `facts` and `values` are JSON.
     pub(crate) fn catalog(&self, facts: &str, values: &str) -> Result<Catalog, Failure> {
         let configuration = self.configuration.as_ref().map_err(Clone::clone)?;
         let (facts, given) = (data(facts), data(values));
@@ -78,7 +78,6 @@ impl Site {
         configuration.compile(&facts, &values, &AtomicBool::new(false))
     }
 
-    /// Failures as people see them, one a line.
     pub(crate) fn concise(&self, failure: &Failure) -> String {
         let mut all = Diagnostics::new();
         failure.diagnostics.iter().cloned().for_each(|error| all.push(error));
@@ -89,7 +88,6 @@ impl Site {
         text.join("\n")
     }
 
-    /// Failures with everything that is said of them.
     pub(crate) fn rendered(&self, failure: &Failure) -> String {
         let mut all = Diagnostics::new();
         failure.diagnostics.iter().cloned().for_each(|error| all.push(error));
@@ -103,7 +101,7 @@ fn data(text: &str) -> Value {
     of_data(&json::parse(text).expect("JSON")).expect("data")
 }
 
-/// A catalog as lines: outputs, resources with what they depend on, assets.
+/// Renders one line per output, resource and asset.
 pub(crate) fn shown(catalog: &Catalog) -> String {
     let redact = Some("(sensitive)".to_owned());
     let options =
@@ -111,24 +109,24 @@ pub(crate) fn shown(catalog: &Catalog) -> String {
     let json = |value: &Value| json::write(value, &options).expect("JSON");
     let mut text = String::new();
     for output in &catalog.outputs {
-        writeln!(text, "{} = {}", output.name, json(&output.value)).expect("a text");
+        writeln!(text, "{} = {}", output.name, json(&output.value)).expect("a string");
     }
     for resource in &catalog.resources {
         let attributes = json(&Value::object(resource.attributes.clone()));
-        write!(text, "{} {attributes}", resource.id).expect("a text");
+        write!(text, "{} {attributes}", resource.id).expect("a string");
         if !resource.depends_on.is_empty() {
-            write!(text, " <- {}", resource.depends_on.join(", ")).expect("a text");
+            write!(text, " <- {}", resource.depends_on.join(", ")).expect("a string");
         }
         text.push('\n');
     }
     for (digest, asset) in &catalog.assets {
         let (a, b) = (digest[0], digest[1]);
-        writeln!(text, "asset {a:02x}{b:02x} {}", asset.content.len()).expect("a text");
+        writeln!(text, "asset {a:02x}{b:02x} {}", asset.content.len()).expect("a string");
     }
     text
 }
 
-/// What a configuration gives for a host with these facts: its catalog, or its errors.
+/// Renders the catalog or the errors.
 pub(crate) fn result(files: &str, facts: &str, values: &str) -> String {
     let site = Site::new(Files::of(files));
     match site.catalog(facts, values) {
@@ -137,7 +135,7 @@ pub(crate) fn result(files: &str, facts: &str, values: &str) -> String {
     }
 }
 
-/// Checks what a configuration gives without facts; of errors the help may be left out.
+/// Checks the result without facts, ignoring help text.
 #[track_caller]
 pub(crate) fn check(files: &str, expected: &str) {
     let result = result(files, "{}", "{}");
@@ -146,7 +144,7 @@ pub(crate) fn check(files: &str, expected: &str) {
     assert_eq!(lines.join("\n"), expected.trim_end());
 }
 
-/// Checks that a configuration fails with errors that, told in full, have these texts in them.
+/// Checks that compilation fails and that the rendered errors contain each of `expected`.
 #[track_caller]
 pub(crate) fn check_fails(files: &str, facts: &str, expected: &[&str]) -> String {
     let site = Site::new(Files::of(files));
@@ -158,7 +156,6 @@ pub(crate) fn check_fails(files: &str, facts: &str, expected: &[&str]) -> String
     report
 }
 
-/// The value of a name, for values by name.
 pub(crate) fn output(catalog: &Catalog, name: &str) -> Value {
     let found = catalog.outputs.iter().find(|output| output.name == Key::new(name));
     found.expect("the output").value.clone()

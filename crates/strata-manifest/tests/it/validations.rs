@@ -20,7 +20,7 @@ output "port" { value = 1000 / var.port }
 "#;
 
 #[test]
-fn a_value_that_breaks_a_rule_stops_what_depends_on_it() {
+fn an_invalid_variable_blocks_its_dependents() {
     let report = check_fails(PORT, "{}", &["`port` is invalid: The port 0 is none", "main.hcl:6:"]);
     assert_eq!(report.matches("error[").count(), 1, "{report}");
     let report = result(PORT, "{}", r#"{"port": 200}"#);
@@ -32,7 +32,7 @@ fn a_value_that_breaks_a_rule_stops_what_depends_on_it() {
 }
 
 #[test]
-fn all_broken_rules_are_told() {
+fn all_failed_validations_are_reported() {
     let rule = |name: &str, condition: &str| {
         format!(
             "variable \"{name}\" {{\n  type = string\n  validation {{\n    condition = {condition}\n    error_message = \"not {name}\"\n  }}\n}}\n"
@@ -47,7 +47,7 @@ fn all_broken_rules_are_told() {
 }
 
 #[test]
-fn variables_of_modules_have_rules_too() {
+fn module_variables_are_validated() {
     let files = "==> main.hcl <==\nmodule \"m\" {\n  source = \"m\"\n  for_each = { good = 1, bad = 0 }\n  n = each.value\n}\noutput \"x\" { value = module.m }\n==> m/main.hcl <==\nvariable \"n\" {\n  type = number\n  validation {\n    condition = var.n > 0\n    error_message = \"It must be positive.\"\n  }\n}\noutput \"share\" { value = 1 / var.n }\n";
     let report = check_fails(
         files,
@@ -58,21 +58,21 @@ fn variables_of_modules_have_rules_too() {
 }
 
 #[test]
-fn a_condition_is_true_or_false_and_a_message_a_text() {
+fn a_validation_needs_a_bool_and_a_string() {
     let rule = |condition: &str, message: &str| {
         format!(
             "variable \"v\" {{\n  type = string\n  default = \"x\"\n  validation {{\n    condition = {condition}\n    error_message = {message}\n  }}\n}}\n"
         )
     };
     check_fails(&rule("\"yes\"", "\"m\""), "{}", &["the condition must be true or false"]);
-    check_fails(&rule("false", "[1]"), "{}", &["the error message must be a text"]);
+    check_fails(&rule("false", "[1]"), "{}", &["the error message must be a string"]);
     check_fails(&rule("facts.missing", "\"m\""), "{}", &["`missing`"]);
     let incomplete = "variable \"v\" {\n  type = string\n  default = \"x\"\n  validation { condition = true }\n}\n";
     check_fails(incomplete, "{}", &["`error_message`"]);
 }
 
 #[test]
-fn a_secret_value_is_not_told() {
+fn validation_errors_hide_secrets() {
     let files = "variable \"v\" {\n  type = string\n  sensitive = true\n  validation {\n    condition = strlen(var.v) > 20\n    error_message = \"The token ${var.v} is short.\"\n  }\n}\n";
     let site = Site::new(Files::of(files));
     let failure = site.catalog("{}", r#"{"v": "s3cret"}"#).expect_err("it is short");

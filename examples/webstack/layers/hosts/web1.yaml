@@ -1,4 +1,4 @@
-# Posters are served elsewhere: the manifest takes the shop away where this layer is there.
+# The manifest removes the shop `posters` on hosts that have their own layer.
 gateway:
   workers: 16
   headers:

@@ -1,5 +1,5 @@
 gateway:
-  trusted: []           # an empty list takes the place of the one below
+  trusted: []           # an empty list replaces the lower layer's list
   workers: 1
 
 shops:
@@ -7,4 +7,4 @@ shops:
     open: true
 
 metrics:
-  labels: {}            # an empty mapping adds nothing and takes nothing away
+  labels: {}            # an empty map changes nothing

@@ -1,4 +1,4 @@
-# Tells the collector how the host is doing.
+# Sends the host's metrics to the collector.
 
 variable "subject" { type = string }
 variable "collector" { type = string }

@@ -1,4 +1,4 @@
-# One shop: its configuration, and the page that is shown while it is being updated.
+# One shop: its configuration and its maintenance page.
 
 variable "name" { type = string }
 
@@ -18,7 +18,7 @@ variable "listen" {
 
 variable "headers" { type = map(string) }
 
-# The resource itself, not its name: a dependency comes with it.
+# Passing the resource rather than its name creates a dependency.
 variable "proxy" { type = resource("package") }
 
 locals {

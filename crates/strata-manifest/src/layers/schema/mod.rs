@@ -90,7 +90,11 @@ impl Reader<'_> {
                 Some("replace") => {}
                 Some("deep") => deep[at] = self.can_be_deep(at, entry),
                 _ => {
-                    self.invalid(CODE, &entry.value, "a merge strategy must be `deep` or `replace`");
+                    self.invalid(
+                        CODE,
+                        &entry.value,
+                        "a merge strategy must be `deep` or `replace`",
+                    );
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! What is wrong with inputs, and what is said of it.
+//! Diagnostics for invalid inputs.
 
 use super::site::{Site, check_errors};
 
@@ -30,15 +30,15 @@ fn manifest(text: &str, expected: &str) {
 fn a_mismatch_points_into_the_layer_and_the_type() {
     let site =
         Site::new(VARIABLES, &[TWO, ("low.yaml", "web:\n  port: hunter2\n"), ("high.yaml", "{}")]);
-    let failure = site.resolve("{}").expect_err("no number");
+    let failure = site.resolve("{}").expect_err("not a number");
     let expected = "\
 error[manifest-type]: expected a number, found a string
   --> data/low.yaml:2:9
    |
-  ::: types:2:18
+  ::: main.hcl:7:26
    |
- 2 | web: object(port number, hosts list(string), note? string) = {\"port\": 1, \"hosts\": []}
-   |                  ------ declared here
+ 7 |   type = object({ port = number, hosts = list(string), note = optional(string) })
+   |                          ------ declared here
    |
    = note: at `[\"web\",\"port\"]`
    = help: write a number, without quotes
@@ -84,22 +84,22 @@ data/vars.yaml:1:6: error[manifest-type]: the member `hosts` is missing (at `[\"
 }
 
 #[test]
-fn what_no_layer_completes_names_those_that_began() {
+fn an_incomplete_value_lists_its_layers() {
     let files = [TWO, ("low.yaml", "web: {port: 1}\n"), ("high.yaml", "web: {note: x}\n")];
     let site = Site::new(VARIABLES, &files);
     let failure = site.resolve("{}").expect_err("incomplete");
-    let report = "Configuration\ntypes:2:32: error[manifest-incomplete]: the member `hosts` is missing (at `[\"web\"]`\n";
+    let report = "Configuration\nmain.hcl:7:42: error[manifest-incomplete]: the member `hosts` is missing (at `[\"web\"]`\n";
     assert_eq!(site.concise(&failure), report);
     let notes = &failure.diagnostics[0].notes;
-    assert_eq!(notes, &["what there is comes from `low.yaml`, `high.yaml`"]);
+    assert_eq!(notes, &["the other members come from `low.yaml`, `high.yaml`"]);
 }
 
 #[test]
 fn a_variable_must_have_a_value() {
     let expected = "\
 Configuration
-types:1:1: error[manifest-unset]: the variable `a` has no value (help: supply it in a layer (`--data-hierarchy`) or in the file of `--vars-file`, or give it a `default`)
-types:2:1: error[manifest-unset]: the variable `b` has no value (help: supply it in a layer (`--data-hierarchy`) or in the file of `--vars-file`, or give it a `default`)
+main.hcl:2:10: error[manifest-unset]: the variable `a` has no value (help: set it in a layer (`--data-hierarchy`) or with `--vars-file`, or give it a `default`)
+main.hcl:3:10: error[manifest-unset]: the variable `b` has no value (help: set it in a layer (`--data-hierarchy`) or with `--vars-file`, or give it a `default`)
 ";
     check_errors(
         r#"
@@ -134,27 +134,27 @@ variable "b" {
 }
 
 #[test]
-fn fields_of_the_manifest_are_known() {
+fn the_manifest_schema_is_enforced() {
     for (text, expected) in [
         (
             "- a\n",
-            "data/hierarchy.yaml:1:1: error[manifest-mapping]: expected a mapping, found a list (help: an input is a mapping of names to values; write `{}` for an empty one)",
+            "data/hierarchy.yaml:1:1: error[manifest-mapping]: expected a map, found a list (help: write `name: value` pairs, or `{}` for an empty map)",
         ),
         (
             "# nothing\n",
-            "data/hierarchy.yaml:1:1: error[manifest-mapping]: expected a mapping, found nothing (help: an input is a mapping of names to values; write `{}` for an empty one)",
+            "data/hierarchy.yaml:1:1: error[manifest-mapping]: expected a map, found nothing (help: write `name: value` pairs, or `{}` for an empty map)",
         ),
         (
             "layers: {}\n",
-            "data/hierarchy.yaml:1:9: error[manifest-schema]: `layers` must be a list of layers, the lowest first (help: correct the manifest)",
+            "data/hierarchy.yaml:1:9: error[manifest-schema]: `layers` must be a list of layers, lowest first (help: correct the manifest)",
         ),
         (
             "layers: [low.yaml]\n",
-            "data/hierarchy.yaml:1:10: error[manifest-schema]: a layer must be a mapping with a `path` (help: write `- path: FILE`)",
+            "data/hierarchy.yaml:1:10: error[manifest-schema]: a layer must be a map with a `path` (help: write `- path: FILE`)",
         ),
         (
             "layers: [{path: 7}]\n",
-            "data/hierarchy.yaml:1:17: error[manifest-schema]: the `path` of a layer must be a text (help: correct the manifest)",
+            "data/hierarchy.yaml:1:17: error[manifest-schema]: the `path` of a layer must be a string (help: correct the manifest)",
         ),
         (
             "layers: [{path: low.yaml, optinal: true}]\n",
@@ -166,19 +166,19 @@ fn fields_of_the_manifest_are_known() {
         ),
         (
             "layers: [{path: low.yaml, decrypt: gpg}]\n",
-            "data/hierarchy.yaml:1:36: error[manifest-schema]: `decrypt` of the layer `low.yaml` must be `sops`, the one way of decrypting (help: correct the manifest)",
+            "data/hierarchy.yaml:1:36: error[manifest-schema]: `decrypt` of the layer `low.yaml` must be `sops` (help: correct the manifest)",
         ),
         (
             "layers: []\nmerge: [web]\n",
-            "data/hierarchy.yaml:2:8: error[manifest-schema]: `merge` must be a mapping of variables to `deep` or `replace` (help: correct the manifest)",
+            "data/hierarchy.yaml:2:8: error[manifest-schema]: `merge` must map variable names to `deep` or `replace` (help: correct the manifest)",
         ),
         (
             "layers: []\nmerge: {web: hash}\n",
-            "data/hierarchy.yaml:2:14: error[manifest-schema]: a way of merging must be `deep` or `replace` (help: correct the manifest)",
+            "data/hierarchy.yaml:2:14: error[manifest-schema]: a merge strategy must be `deep` or `replace` (help: correct the manifest)",
         ),
         (
             "layers: []\nmerge: {port: deep}\n",
-            "data/hierarchy.yaml:2:15: error[manifest-schema]: `port`, a number, cannot be merged deeply (help: only maps and objects merge member by member; write `replace`)",
+            "data/hierarchy.yaml:2:15: error[manifest-schema]: `port` is a number and cannot be deep-merged (help: use `replace`; only maps and objects can be deep-merged)",
         ),
         (
             "layers: []\nmerge: {prot: deep}\n",
@@ -186,15 +186,15 @@ fn fields_of_the_manifest_are_known() {
         ),
         (
             "layers:\n- path: 'a/${var.x}.yaml'\n",
-            "data/hierarchy.yaml:2:12: error[manifest-path]: the path of the layer `a/${var.x}.yaml` has something other than the name of a fact in `${…}` (help: write a dotted name, for example `${facts.networking.hostname}`)",
+            "data/hierarchy.yaml:2:12: error[manifest-path]: the path of the layer `a/${var.x}.yaml` has something other than a fact name in `${…}` (help: write a dotted name, for example `${facts.networking.hostname}`)",
         ),
         (
             "layers:\n- path: ${facts.x.yaml\n",
-            "data/hierarchy.yaml:2:9: error[manifest-path]: the path of the layer `${facts.x.yaml` opens `${` and does not close it (help: write `}` behind the name of the fact)",
+            "data/hierarchy.yaml:2:9: error[manifest-path]: the path of the layer `${facts.x.yaml` has an unclosed `${` (help: add `}` after the fact name)",
         ),
         (
             "layers: [{path: low.yaml}]\nlayers: []\n",
-            "data/hierarchy.yaml:2:1: error[yaml-duplicate-key]: a key is given twice (help: remove one of them)",
+            "data/hierarchy.yaml:2:1: error[yaml-duplicate-key]: duplicate key (help: remove one of them)",
         ),
     ] {
         manifest(text, expected);
@@ -211,27 +211,27 @@ fn removals_are_paths_to_members() {
     };
     removing(
         "{web: port}",
-        "data/hierarchy.yaml:5:11: error[manifest-remove]: `remove` of the layer `high.yaml` must be a list of paths, as `[[web, headers]]` (help: correct the manifest)",
+        "data/hierarchy.yaml:5:11: error[manifest-remove]: `remove` of the layer `high.yaml` must be a list of paths, for example `[[web, headers]]` (help: correct the manifest)",
     );
     removing(
         "[web.note]",
-        "data/hierarchy.yaml:5:12: error[manifest-remove]: a path in `remove` of the layer `high.yaml` must be a list of names, as `[web, headers]` (help: correct the manifest)",
+        "data/hierarchy.yaml:5:12: error[manifest-remove]: a path in `remove` of the layer `high.yaml` must be a list of names, for example `[web, headers]` (help: correct the manifest)",
     );
     removing(
         "[[]]",
-        "data/hierarchy.yaml:5:12: error[manifest-remove]: a path in `remove` of the layer `high.yaml` must name a variable and a member in it (help: correct the manifest)",
+        "data/hierarchy.yaml:5:12: error[manifest-remove]: a path in `remove` of the layer `high.yaml` must name a variable and one of its members (help: correct the manifest)",
     );
     removing(
         "[[web, 1]]",
-        "data/hierarchy.yaml:5:18: error[manifest-remove]: a name in `remove` of the layer `high.yaml` must be a text (help: correct the manifest)",
+        "data/hierarchy.yaml:5:18: error[manifest-remove]: a name in `remove` of the layer `high.yaml` must be a string (help: correct the manifest)",
     );
     removing(
         "[[web]]",
-        "data/hierarchy.yaml:5:12: error[manifest-remove]: the layer `high.yaml` removes the whole variable `web` (help: name a member in it as well; a whole variable can only be replaced)",
+        "data/hierarchy.yaml:5:12: error[manifest-remove]: the layer `high.yaml` removes the whole variable `web` (help: add a member to the path; a whole variable can only be replaced)",
     );
     removing(
         "[[port, x]]",
-        "data/hierarchy.yaml:5:12: error[manifest-remove]: the layer `high.yaml` removes a member of `port`, which is not merged deeply (help: list the variable as `deep` below `merge`, or remove the path)",
+        "data/hierarchy.yaml:5:12: error[manifest-remove]: the layer `high.yaml` removes a member of `port`, which is not deep-merged (help: set the variable to `deep` under `merge`, or remove the path)",
     );
     removing(
         "[[wed, x]]",
@@ -239,7 +239,7 @@ fn removals_are_paths_to_members() {
     );
     removing(
         "[[web, port], [web, port]]",
-        "data/hierarchy.yaml:5:25: error[manifest-remove]: the layer `high.yaml` removes a path twice (help: remove one of the two)",
+        "data/hierarchy.yaml:5:25: error[manifest-remove]: the layer `high.yaml` removes a path twice (help: remove one of them)",
     );
     for path in
         ["[web, note]", "[web, hosts, '0']", "[web, port, x]", "[web, port], [web, port, x]"]
@@ -249,7 +249,7 @@ fn removals_are_paths_to_members() {
         let shown: Vec<String> =
             last.split(", ").map(|name| format!("\"{}\"", name.trim_matches('\''))).collect();
         let expected = format!(
-            "data/hierarchy.yaml:5:{at}: error[manifest-remove]: the layer `high.yaml` removes a member that is not there (at `[{}]`",
+            "data/hierarchy.yaml:5:{at}: error[manifest-remove]: the layer `high.yaml` removes a member that does not exist (at `[{}]`",
             shown.join(",")
         );
         removing(&format!("[{path}]"), &expected);
@@ -257,7 +257,7 @@ fn removals_are_paths_to_members() {
 }
 
 #[test]
-fn a_removal_that_misses_names_what_is_close() {
+fn a_misspelled_removal_gets_a_suggestion() {
     let files = [
         (
             "hierarchy.yaml",
@@ -272,19 +272,19 @@ fn a_removal_that_misses_names_what_is_close() {
 }
 
 #[test]
-fn facts_that_are_missing_or_lead_away_are_told_by_the_layer() {
+fn missing_and_unsafe_facts_are_reported_at_the_layer() {
     let text = "layers:\n- path: low.yaml\n- path: \"e/${facts.env}.yaml\"\n  optional: true\n- path: r/${facts.site.region}\n";
     let files = [("hierarchy.yaml", text), ("low.yaml", "{}")];
     let expected = "\
 Configuration
-data/hierarchy.yaml:3:12: error[manifest-fact]: the layer `e/${facts.env}.yaml` needs a text of the fact `facts.env`, which has other characters (help: a fact that chooses a file has letters, digits, `_`, `.` and `-` of ASCII only)
-data/hierarchy.yaml:5:11: error[manifest-fact]: the layer `r/${facts.site.region}` needs the fact `facts.site.region`, which is missing (help: there is `regiom` beside it; or add the fact)
+data/hierarchy.yaml:3:12: error[manifest-fact]: the layer `e/${facts.env}.yaml` cannot use the fact `facts.env`, which contains invalid characters (help: a fact in a path may contain only ASCII letters, digits, `_`, `.` and `-`)
+data/hierarchy.yaml:5:11: error[manifest-fact]: the layer `r/${facts.site.region}` needs the fact `facts.site.region`, which is missing (help: did you mean `regiom`?)
 ";
     check_errors(VARIABLES, &files, r#"{"env": "../hunter2", "site": {"regiom": "x"}}"#, expected);
 }
 
 #[test]
-fn files_that_cannot_be_read_say_whose_fault_it_is() {
+fn unreadable_layers_keep_their_cause() {
     let one = |text: &str, expected: &str| {
         let files = [("hierarchy.yaml", "layers:\n- path: low.yaml\n"), ("low.yaml", text)];
         check_errors(VARIABLES, &files, "{}", expected);
@@ -310,13 +310,13 @@ fn a_required_layer_must_exist() {
     let failure = site.resolve(r#"{"h": "web01"}"#).expect_err("missing");
     assert_eq!(
         site.concise(&failure),
-        "Operation\ndata/hierarchy.yaml:2:9: error[manifest-read]: `data/n/web01.yaml` does not exist (help: make the file, or write `optional: true` if hosts may lack it)\n"
+        "Operation\ndata/hierarchy.yaml:2:9: error[manifest-read]: `data/n/web01.yaml` does not exist (help: create the file, or mark the layer `optional: true`)\n"
     );
-    assert_eq!(failure.diagnostics[0].notes, ["it is the file of the layer `n/${facts.h}.yaml`"]);
+    assert_eq!(failure.diagnostics[0].notes, ["selected by the layer `n/${facts.h}.yaml`"]);
 }
 
 #[test]
-fn below_a_sensitive_variable_nothing_is_named() {
+fn members_of_a_sensitive_variable_are_never_named() {
     let variables = r#"
 variable "accounts" {
   type = map(object({ login = string, quota = number }))
@@ -355,11 +355,11 @@ variable "accounts" {
 }
 
 #[test]
-fn many_mistakes_in_one_value_end_somewhere() {
+fn mismatches_per_value_are_capped() {
     let list = "x, ".repeat(5_000);
     let layer = format!("l: [{list}]\n");
     let files = [("hierarchy.yaml", "layers: [{path: l.yaml}]\n"), ("l.yaml", &layer)];
     let site = Site::new(r#"variable "l" { type = list(number) }"#, &files);
-    let failure = site.resolve("{}").expect_err("no numbers");
+    let failure = site.resolve("{}").expect_err("not numbers");
     assert_eq!(failure.diagnostics.len(), strata_manifest::limits::MAX_MISMATCHES);
 }

@@ -89,7 +89,7 @@ fn skipped_layers_and_members_that_come_back() {
 }
 
 #[test]
-fn what_replaces_as_a_whole_lists_its_own_leaves() {
+fn a_replacement_lists_only_its_own_leaves() {
     let files = [
         ("hierarchy.yaml", "merge: {d: deep}\nlayers: [{path: low.yaml}, {path: high.yaml}]\n"),
         ("low.yaml", "r: {a: x, b: y}\nd: {a: x, b: y}\ne: {}\n"),
@@ -116,7 +116,7 @@ variable "f" {
 }
 
 #[test]
-fn an_empty_map_is_a_leaf_only_where_nothing_lies_below() {
+fn an_empty_map_is_a_leaf_only_without_descendants() {
     let files = [
         (
             "hierarchy.yaml",
@@ -142,7 +142,7 @@ fn an_empty_map_is_a_leaf_only_where_nothing_lies_below() {
 }
 
 #[test]
-fn a_secret_variable_is_its_name() {
+fn a_secret_variable_shows_only_its_name() {
     let files = [
         (
             "hierarchy.yaml",

@@ -1,4 +1,4 @@
-//! What holds for any bytes as an input. The fuzzer checks it too (`fuzz/`).
+//! Properties that hold for arbitrary input. Shared with the fuzz targets.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Format, Severity};
 use strata_manifest::types::{Extent, Form, NoHandles};
@@ -45,7 +45,6 @@ const HIGH: &[u8] = b"o: {p: {r: 9}}\nb: [1, 2]\n";
 
 const FACTS: [&str; 2] = [r#"{"name": "any.yaml", "os": "debian"}"#, r#"{"name": "any.json"}"#];
 
-/// Any text as a manifest.
 pub(crate) fn any_bytes_are_a_manifest(bytes: &[u8]) {
     if std::str::from_utf8(bytes).is_ok() {
         let layers =
@@ -55,7 +54,7 @@ pub(crate) fn any_bytes_are_a_manifest(bytes: &[u8]) {
     }
 }
 
-/// Any bytes as a layer, in YAML and in JSON.
+/// Tries the bytes as both YAML and JSON.
 pub(crate) fn any_bytes_are_a_layer(bytes: &[u8]) {
     check(&[
         ("hierarchy.yaml", MANIFEST),
@@ -66,7 +65,7 @@ pub(crate) fn any_bytes_are_a_layer(bytes: &[u8]) {
     ]);
 }
 
-/// Any text as a vars file, with layers and without.
+/// Tries the file with and without layers.
 pub(crate) fn any_bytes_are_a_vars_file(bytes: &[u8]) {
     if std::str::from_utf8(bytes).is_ok() {
         check(&[("vars.yaml", bytes)]);
@@ -80,8 +79,8 @@ pub(crate) fn any_bytes_are_a_vars_file(bytes: &[u8]) {
     }
 }
 
-/// Hosts resolve to values that fit, the same ones alone and among others; or errors say what is wrong. No
-/// secret is in anything that is shown.
+/// Each host either fails with errors or resolves to well-typed values that do not depend on other
+/// hosts. No output contains a secret.
 fn check(files: &[(&str, &[u8])]) {
     let site = Site::new(VARIABLES, files);
     let shared = match site.inputs() {
@@ -109,14 +108,14 @@ fn check_values(site: &Site, resolved: &Resolved) {
         let value = resolved.values.get(variable.name).expect("every variable has a value");
         assert_eq!(variable.check(value, Extent::Whole, Form::Hcl(&NoHandles)), [], "{value:?}");
         let again = variable.complete(value, Form::Hcl(&NoHandles)).expect("it fits");
-        assert_eq!((&again, again.ty()), (value, value.ty()), "what is complete stays as it is");
+        assert_eq!((&again, again.ty()), (value, value.ty()), "completion is idempotent");
         assert_eq!(revealed(&again), revealed(value));
         assert!(variable.sensitive <= value.contains_marks());
     }
 }
 
 fn check_explanation(inputs: &Inputs<'_>, facts: &strata_value::Value) {
-    let (_, explanation) = inputs.explain(facts, true).expect("what resolves can be explained");
+    let (_, explanation) = inputs.explain(facts, true).expect("a resolved host can be explained");
     let text = explanation.to_text();
     assert!(!text.contains("hunter2") && !text.contains("[\"s\","), "{text}");
     let paths: Vec<&str> = text.lines().filter(|line| line.starts_with('[')).collect();
@@ -133,8 +132,8 @@ fn check_failure(site: &Site, failure: &Failure) {
     for format in [Format::Terminal, Format::Concise, Format::Json] {
         all.render(&site.sources, format, false, &mut shown);
     }
-    // Names are shown, and may be any word: those of what is not declared, and those of members unless the
-    // variable is sensitive.
+    // Errors may quote undeclared names and the members of non-sensitive variables, and a name can
+    // be any word.
     let path = |d: &Diagnostic| d.path.clone().unwrap_or_default();
     assert!(failure.diagnostics.iter().all(|d| !path(d).starts_with("[\"s\",")), "{shown}");
     let named = |d: &Diagnostic| {
@@ -151,7 +150,6 @@ mod tests {
 
     use super::*;
 
-    /// Pieces that inputs are made of.
     fn text() -> impl Strategy<Value = String> {
         let piece = prop::sample::select(vec![
             "merge: ",
@@ -227,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn sound_inputs_resolve() {
+    fn known_inputs_satisfy_the_properties() {
         any_bytes_are_a_manifest(MANIFEST);
         any_bytes_are_a_layer(LOW);
         any_bytes_are_a_layer(b"\xEF\xBB\xBF{\"a\": \"\\u00e9\", \"t\": [\"x\", false]}");

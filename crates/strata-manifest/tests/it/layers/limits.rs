@@ -1,4 +1,4 @@
-//! What inputs may cost.
+//! Limits on input size.
 
 use super::site::Site;
 
@@ -13,7 +13,7 @@ variable "s" {
 }
 "#;
 
-/// The message of the one error, if there is one.
+/// Asserts that there is at most one error, and returns its message.
 fn error(files: &[(&str, String)]) -> Option<String> {
     let site = Site::new(VARIABLES, files);
     let failure = site.resolve("{}").err()?;
@@ -23,7 +23,7 @@ fn error(files: &[(&str, String)]) -> Option<String> {
 
 #[track_caller]
 fn exceeds(files: &[(&str, String)], words: &str) {
-    let message = error(files).expect("beyond the limit");
+    let message = error(files).expect("the limit is reached here");
     assert!(message.contains(words), "{message}");
 }
 
@@ -32,7 +32,7 @@ fn layers(names: &[&str]) -> (&'static str, String) {
     ("hierarchy.yaml", format!("layers: [{}]\n", layers.join(", ")))
 }
 
-/// A layer that stands for about so many values, most of them by aliases.
+/// A layer whose aliases expand to about `count` values.
 fn zeros(count: usize) -> String {
     let row = format!("&row [0{}]", ",0".repeat(998));
     format!("l:\n  - {row}\n{}", "  - *row\n".repeat(count / 1000 - 1))
@@ -79,13 +79,13 @@ fn nodes_count_as_often_as_they_are_used() {
 }
 
 #[test]
-fn text_counts_as_often_as_it_is_used() {
+fn aliased_strings_count_on_every_use() {
     let used = |times: usize| {
         let uses = "  - *t\n".repeat(times - 1);
         format!("s:\n  - &t \"{}\"\n{uses}", "0123456789abcdef".repeat(65536))
     };
     assert_eq!(error(&[layers(&["a"]), ("a", used(15))]), None);
-    exceeds(&[layers(&["a"]), ("a", used(17))], "16 MiB of text");
+    exceeds(&[layers(&["a"]), ("a", used(17))], "16 MiB of strings");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The order of work: removals, merges, the vars file, defaults, completion.
+//! Resolution order: removals, merges, the vars file, defaults, completion.
 
 use super::site::{Site, check_values};
 
@@ -40,7 +40,7 @@ fn maps_and_objects_merge_and_all_else_replaces() {
 }
 
 #[test]
-fn only_what_is_listed_merges() {
+fn only_listed_variables_are_deep_merged() {
     let files = [
         ("hierarchy.yaml", "layers: [{path: common.yaml}, {path: over.yaml}]\n"),
         ("common.yaml", "m: {a: x, b: y}\no: {p: 1, q: 2}\n"),
@@ -54,7 +54,7 @@ variable "o" { type = object({ p = number, q = optional(number) }) }
 }
 
 #[test]
-fn removals_come_before_their_layer_and_see_what_is_below() {
+fn removals_apply_before_their_layer() {
     let removing = |remove: &str| {
         format!(
             "merge: {{web: deep}}\nlayers:\n- path: common.yaml\n- path: over.yaml\n  remove: {remove}\n"
@@ -114,7 +114,7 @@ fn the_vars_file_replaces_whole_values_and_defaults_come_last() {
 }
 
 #[test]
-fn members_left_out_take_their_defaults_and_null_does_not() {
+fn defaults_fill_omitted_members_but_not_null() {
     let variables = r#"
 variable "o" {
   type = map(object({ a = optional(number, 7), b = optional(list(number), [1]), c = optional(string) }))
@@ -130,7 +130,7 @@ variable "o" {
 }
 
 #[test]
-fn yaml_and_json_say_the_same() {
+fn yaml_and_json_are_equivalent() {
     let variables = r#"
 variable "m" { type = map(string) }
 variable "n" { type = list(number) }
@@ -153,7 +153,6 @@ variable "n" { type = list(number) }
     }
 }
 
-/// JSON in which numbers are those of HCL.
 fn json_with_integers(value: &strata_value::Value) -> String {
     let whole = value.replace_leaves(&mut |_, leaf| {
         let whole = leaf.as_whole().map(strata_value::BigNumber::Integer);

@@ -1,4 +1,4 @@
-//! Hosts that share layers share their values, and it cannot be seen but in the work saved.
+//! Sharing layers between hosts saves work and never changes results.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -34,7 +34,7 @@ layers:
 ";
 
 #[test]
-fn hosts_with_the_same_files_share_all() {
+fn hosts_with_the_same_files_share_their_values() {
     let files = [
         ("hierarchy.yaml", MANIFEST),
         ("common.yaml", "n: 1\nm: {a: {b: c}}\n"),
@@ -43,10 +43,10 @@ fn hosts_with_the_same_files_share_all() {
         ("n/2.yaml", "n: 3\n"),
     ];
     let site = Site::new(VARIABLES, &files);
-    let inputs = site.inputs().expect("sound");
+    let inputs = site.inputs().expect("valid");
     let of = |e: &str, n: u32| {
         let facts = site.facts(&format!("{{\"e\": \"{e}\", \"r\": \"r\", \"n\": \"{n}\"}}"));
-        inputs.resolve(&facts).expect("sound")
+        inputs.resolve(&facts).expect("valid")
     };
     assert!(Arc::ptr_eq(&of("x", 0), &of("x", 1)));
     assert!(!Arc::ptr_eq(&of("x", 0), &of("y", 1)));
@@ -60,7 +60,6 @@ fn hosts_with_the_same_files_share_all() {
     assert_eq!(site.memory().reads.load(Ordering::Relaxed), reads, "nothing is read again");
 }
 
-/// A layer: for some variables some values.
 fn layer() -> impl Strategy<Value = String> {
     let word = || prop::sample::select(vec!["a", "b", "c"]);
     let inner = prop::collection::btree_map(word(), word(), 0..3);
@@ -111,19 +110,19 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn a_host_alone_gets_what_it_gets_among_others(
+    fn other_hosts_do_not_affect_the_result(
         files in files(),
         hosts in prop::collection::vec((0..3u8, 0..4u8, 0..4u8), 1..12),
     ) {
         let files: Vec<(&str, &str)> = files.iter().map(|(n, t)| (n.as_str(), t.as_str())).collect();
         let site = Site::new(VARIABLES, &files);
-        let shared = site.inputs().expect("sound");
+        let shared = site.inputs().expect("valid");
         for (e, r, n) in hosts {
             let facts = site.facts(&format!("{{\"e\": \"{e}\", \"r\": \"{r}\", \"n\": \"{n}\"}}"));
-            let among = shared.resolve(&facts).expect("sound");
-            let alone = site.inputs().expect("sound").resolve(&facts).expect("sound");
+            let among = shared.resolve(&facts).expect("valid");
+            let alone = site.inputs().expect("valid").resolve(&facts).expect("valid");
             prop_assert_eq!(&among.values, &alone.values);
-            let (explained, explanation) = shared.explain(&facts, true).expect("sound");
+            let (explained, explanation) = shared.explain(&facts, true).expect("valid");
             prop_assert!(Arc::ptr_eq(&among, &explained));
             let selected = explanation.to_text();
             prop_assert!(!selected.contains("removed by"), "{selected}");
@@ -144,14 +143,14 @@ proptest! {
             let mut files: Vec<(&str, &str)> =
                 names.iter().zip(layers).map(|(n, t)| (n.as_str(), t.as_str())).collect();
             files.push(("hierarchy.yaml", &manifest));
-            Site::new(VARIABLES, &files).resolve("{}").expect("sound")
+            Site::new(VARIABLES, &files).resolve("{}").expect("valid")
         };
         let backwards: Vec<String> = layers.iter().map(reversed).collect();
         prop_assert_eq!(values(&layers), values(&backwards));
     }
 
     #[test]
-    fn what_is_removed_and_supplied_again_is_as_if_only_the_upper_layer_supplied_it(
+    fn a_removed_member_leaves_no_trace_when_set_again(
         low in "[a-c]{1,3}", high in "[a-c]{1,3}", key in "[a-z]{1,4}",
     ) {
         let manifest = format!(
@@ -162,6 +161,6 @@ proptest! {
         prop_assume!(key != "keep");
         let site = Site::new(VARIABLES, &[("hierarchy.yaml", &manifest), ("a.yaml", &a), ("b.yaml", &b)]);
         let only = Site::new(VARIABLES, &[("hierarchy.yaml", &"merge: {m: deep}\nlayers: [{path: a.yaml}, {path: b.yaml}]".to_owned()), ("a.yaml", &"m: {keep: {}}".to_owned()), ("b.yaml", &b)]);
-        prop_assert_eq!(site.resolve("{}").expect("sound"), only.resolve("{}").expect("sound"));
+        prop_assert_eq!(site.resolve("{}").expect("valid"), only.resolve("{}").expect("valid"));
     }
 }

@@ -15,7 +15,7 @@ use zeroize::Zeroizing;
 
 use super::declare;
 
-/// The files of a site. `hierarchy.yaml` is the manifest and `vars.yaml` the vars file, if they are there.
+/// `hierarchy.yaml` is the manifest and `vars.yaml` is the vars file. Both are optional.
 pub(crate) struct Site {
     pub(crate) sources: SourceMap,
     variables: Arc<Variables>,
@@ -51,7 +51,7 @@ impl Files for FakeFiles {
 }
 
 impl DecryptSops for FakeFiles {
-    /// What stands behind `#` in the cipher is the plain text.
+    /// The plaintext is whatever follows `#`.
     fn decrypt_sops(
         &self,
         cipher: &[u8],
@@ -106,10 +106,10 @@ impl Site {
 
     pub(crate) fn facts(&self, text: &str) -> Value {
         let file = self.sources.add_private("facts.json", text.into());
-        read_facts(&file).expect("sound facts")
+        read_facts(&file).expect("valid facts")
     }
 
-    /// The values of all variables as JSON, marked ones as `(sensitive)`, or what is wrong.
+    /// Returns all variables as JSON, with secrets redacted.
     pub(crate) fn resolve(&self, facts: &str) -> Result<String, Failure> {
         let resolved = self.inputs()?.resolve(&self.facts(facts))?;
         Ok(shown(&Value::object(resolved.values.clone())))
@@ -123,7 +123,7 @@ impl Site {
         explanation
     }
 
-    /// A failure in one line a diagnostic, behind a line with its cause.
+    /// Renders the cause, then one line per diagnostic.
     pub(crate) fn concise(&self, failure: &Failure) -> String {
         let mut text = format!("{:?}\n", failure.cause);
         for line in diagnostics(failure).concise(&self.sources) {
@@ -132,7 +132,7 @@ impl Site {
         text
     }
 
-    /// A failure as it is shown in a terminal.
+    /// Renders a failure for a terminal.
     pub(crate) fn shown(&self, failure: &Failure) -> String {
         let mut text = String::new();
         diagnostics(failure).render(&self.sources, Format::Terminal, false, &mut text);
@@ -146,13 +146,13 @@ fn diagnostics(failure: &Failure) -> Diagnostics {
     all
 }
 
-/// The JSON of a value, with `(sensitive)` in place of what is marked.
+/// Writes JSON with secrets redacted.
 pub(crate) fn shown(value: &Value) -> String {
     let redact = Some("(sensitive)".to_owned());
     json::write(value, &json::Options { redact, ..json::Options::default() }).expect("plain data")
 }
 
-/// The JSON of a value with all secrets.
+/// Writes JSON with secrets revealed.
 pub(crate) fn revealed(value: &Value) -> String {
     let reveal = Marks::SENSITIVE;
     json::write(value, &json::Options { reveal, ..json::Options::default() }).expect("plain data")

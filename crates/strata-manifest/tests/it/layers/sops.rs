@@ -24,7 +24,7 @@ const MANIFEST: (&str, &str) = (
 const A: (&str, &str) = ("a.yaml", "db: {host: h}\n");
 
 #[test]
-fn what_an_encrypted_layer_supplies_is_secret_for_good() {
+fn a_variable_from_an_encrypted_layer_stays_secret() {
     let secret = ("s.yaml", "db: ENC # {\"db\": {\"password\": \"p\"}}");
     check_values(VARIABLES, &[MANIFEST, A, secret], "{}", r#"{"db":"(sensitive)","plain":"open"}"#);
     for later in [("b.yaml", "db: {host: x, password: null}\n"), ("vars.yaml", "db: {host: y}\n")] {
@@ -33,7 +33,7 @@ fn what_an_encrypted_layer_supplies_is_secret_for_good() {
     }
     let site = Site::new(VARIABLES, &[MANIFEST, A, secret]);
     let resolved =
-        site.inputs().and_then(|inputs| inputs.resolve(&site.facts("{}"))).expect("sound");
+        site.inputs().and_then(|inputs| inputs.resolve(&site.facts("{}"))).expect("valid");
     let db = resolved.values.get("db".into()).expect("a value");
     assert_eq!(revealed(db), r#"{"host":"h","password":"p"}"#);
 }
@@ -41,9 +41,9 @@ fn what_an_encrypted_layer_supplies_is_secret_for_good() {
 #[test]
 fn a_layer_is_decrypted_once_for_all_hosts() {
     let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", "db: ENC # {}")]);
-    let inputs = site.inputs().expect("sound");
+    let inputs = site.inputs().expect("valid");
     for n in 0..10 {
-        inputs.resolve(&site.facts(&format!("{{\"n\": {n}}}"))).expect("sound");
+        inputs.resolve(&site.facts(&format!("{{\"n\": {n}}}"))).expect("valid");
     }
     assert_eq!(site.memory().decryptions.load(Ordering::Relaxed), 1);
 }
@@ -55,36 +55,36 @@ fn a_failing_decryption_is_operational_and_shows_nothing() {
 }
 
 #[test]
-fn plain_text_that_is_no_data_is_told_without_a_word_of_it() {
+fn invalid_plaintext_is_never_quoted() {
     for (plain, expected) in [
         ("{\"db\": hunter2}", "it is not JSON"),
-        ("[\"hunter2\"]", "expected a mapping, found a list"),
-        ("{\"db\": {\"hunter2\": 1, \"hunter2\": 2}}", "a key is given twice"),
+        ("[\"hunter2\"]", "expected a map, found a list"),
+        ("{\"db\": {\"hunter2\": 1, \"hunter2\": 2}}", "duplicate key"),
         (
             "{\"db\": {\"host\": [\"hunter2\"]}}",
-            "a value in `db`, which is sensitive, does not fit its type: expected a string (at `[\"db\"]`",
+            "a sensitive value in `db` does not match its type: expected a string (at `[\"db\"]`",
         ),
         (
             "{\"db\": {\"hunter2\": 1}}",
-            "a value in `db`, which is sensitive, does not fit its type: there is a member that the type does not have (at `[\"db\"]`",
+            "a sensitive value in `db` does not match its type: a member is not declared (at `[\"db\"]`",
         ),
     ] {
         let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", &format!("x: y #{plain}"))]);
         let failure = site.resolve("{}").expect_err("wrong");
         let report = site.concise(&failure);
-        let start = "Configuration\ndata/hierarchy.yaml:4:9: error[sops-output]: what `sops` made of `data/s.yaml` is not acceptable: ";
+        let start = "Configuration\ndata/hierarchy.yaml:4:9: error[sops-output]: the decrypted content of `data/s.yaml` is invalid: ";
         assert!(report.starts_with(&format!("{start}{expected}")), "{report}");
         assert!(!(report + &site.shown(&failure)).contains("hunter"));
     }
 }
 
 #[test]
-fn the_structure_of_the_cipher_is_checked_before_sops_sees_it() {
+fn ciphertext_is_parsed_before_decryption() {
     let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", "db: ENC\ndb: ENC\n# {}")]);
     let failure = site.resolve("{}").expect_err("twice");
     assert_eq!(
         site.concise(&failure),
-        "Configuration\ndata/s.yaml:2:1: error[yaml-duplicate-key]: a key is given twice (help: remove one of them)\n"
+        "Configuration\ndata/s.yaml:2:1: error[yaml-duplicate-key]: duplicate key (help: remove one of them)\n"
     );
     assert_eq!(site.memory().decryptions.load(Ordering::Relaxed), 0);
 }

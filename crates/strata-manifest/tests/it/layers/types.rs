@@ -1,4 +1,4 @@
-//! Which values fit which types, and what becomes of them.
+//! Type checking and completion.
 
 use strata_diagnostics::SourceMap;
 use strata_eval::of_data;
@@ -41,7 +41,7 @@ fn differs(text: &str, value: &str, expected: &[&str]) {
 }
 
 #[test]
-fn every_type_has_its_values() {
+fn every_type_accepts_matching_values() {
     fits("string", "\"\"", "\"\"");
     fits("bool", "false", "false");
     fits("number", "-3", "-3");
@@ -61,7 +61,7 @@ fn every_type_has_its_values() {
 }
 
 #[test]
-fn sets_are_in_the_order_of_their_json() {
+fn sets_are_sorted_by_json() {
     fits("set(string)", r#"["b", "a", "b", "a!", "a"]"#, r#"["a!","a","b"]"#);
     fits("set(number)", "[10, 9, 100, -1, 9]", "[-1,10,100,9]");
     fits("set(bool)", "[true, false, true]", "[false,true]");
@@ -117,7 +117,7 @@ fn nothing_is_converted() {
 }
 
 #[test]
-fn all_that_is_wrong_is_told_with_its_path() {
+fn every_mismatch_is_reported_with_its_path() {
     differs(
         "object({ name = string, disks = list(object({ path = string, gib = number })), limits = optional(map(number)) })",
         r#"{"nam": "x", "disks": [{"path": 1}, {"path": "a", "gib": 2, "fs": "y"}], "limits": {"cpu": null}}"#,
@@ -147,7 +147,7 @@ fn a_partial_value_may_lack_members_but_not_in_lists() {
 }
 
 #[test]
-fn numbers_of_hcl_are_judged_by_their_value() {
+fn hcl_numbers_are_checked_by_value() {
     let hcl = |text: &str| {
         ty("number").complete(&Value::parse_number(text).expect("a number"), Form::Hcl(&NoHandles))
     };
@@ -160,7 +160,7 @@ fn numbers_of_hcl_are_judged_by_their_value() {
 }
 
 #[test]
-fn integers_of_data_keep_all_their_digits() {
+fn large_integers_keep_all_digits() {
     for digits in [20, 50, 154, 155, 400] {
         let text = format!("{}7", "12345".repeat(digits / 5));
         let complete = ty("number").complete(&data(&text), Form::Data).expect("it fits");
@@ -169,7 +169,7 @@ fn integers_of_data_keep_all_their_digits() {
 }
 
 #[test]
-fn marks_stay_and_what_is_in_them_is_not_named() {
+fn marks_survive_and_hide_member_names() {
     let secret = |value: Value| value.marked(Marks::SENSITIVE);
     let map = |entries: &[(&str, Value)]| {
         Value::object(entries.iter().map(|(k, v)| (Key::new(k), v.clone())).collect::<Map>())
@@ -200,7 +200,7 @@ fn marks_stay_and_what_is_in_them_is_not_named() {
 }
 
 #[test]
-fn a_handle_is_what_the_resources_say() {
+fn the_handles_trait_recognizes_resources() {
     struct One(Value);
     impl Handles for One {
         fn is_handle(&self, value: &Value, resource_type: &str) -> bool {

@@ -1,4 +1,4 @@
-//! `control`: whether a resource is there.
+//! `control` blocks.
 
 use crate::site::{check_fails, result};
 
@@ -14,7 +14,7 @@ resource "repo" "dnf" {
 "#;
 
 #[test]
-fn what_a_gate_leaves_out_is_not_evaluated() {
+fn disabled_blocks_are_not_evaluated() {
     let debian = r#"{"os": "debian", "debian": {"codename": "trixie"}}"#;
     assert_eq!(result(SITE, debian, "{}"), "repo.apt {\"suite\":\"trixie\"}\n");
     let redhat = r#"{"os": "redhat", "redhat": {"release": 9}}"#;
@@ -23,13 +23,11 @@ fn what_a_gate_leaves_out_is_not_evaluated() {
 }
 
 #[test]
-fn a_reference_to_what_is_left_out_names_the_gate() {
+fn a_reference_to_a_disabled_block_points_at_its_control() {
     let redhat = r#"{"os": "redhat", "redhat": {"release": 9}}"#;
     let with = |more: &str| format!("{SITE}{more}");
-    let expected = [
-        "`resource.repo.apt` is left out by its `control` block",
-        "this gate says no for the host",
-    ];
+    let expected =
+        ["`resource.repo.apt` is disabled by its `control` block", "disabled here for this host"];
     for wrong in [
         "output \"x\" { value = resource.repo.apt.suite }",
         "output \"x\" { value = resource.repo[\"apt\"].id }",
@@ -47,7 +45,7 @@ fn a_reference_to_what_is_left_out_names_the_gate() {
 }
 
 #[test]
-fn nothing_waits_for_what_is_left_out() {
+fn depends_on_ignores_disabled_blocks() {
     let waiting =
         "resource \"a\" \"b\" {\n  depends_on = [resource.repo.apt, resource.repo.dnf]\n}";
     let redhat = r#"{"os": "redhat", "redhat": {"release": 9}}"#;
@@ -56,7 +54,7 @@ fn nothing_waits_for_what_is_left_out() {
 }
 
 #[test]
-fn a_module_has_a_gate_as_a_resource_has() {
+fn modules_support_control() {
     let files = |more: &str| {
         format!(
             "==> main.hcl <==\nmodule \"web\" {{\n  source = \"web\"\n  control {{ if = facts.web }}\n  port = facts.port\n}}\n{more}\n==> web/main.hcl <==\nvariable \"port\" {{ type = number }}\nresource \"pkg\" \"nginx\" {{ port = var.port }}\noutput \"port\" {{ value = var.port }}\n"
@@ -70,13 +68,13 @@ fn a_module_has_a_gate_as_a_resource_has() {
     assert_eq!(result(&waiting, off, "{}"), "a.b {}\n");
     for needed in ["module.web.port", "module.web"] {
         let files = files(&format!("output \"x\" {{ value = {needed} }}"));
-        let report = check_fails(&files, off, &["`module.web` is left out by its `control` block"]);
+        let report = check_fails(&files, off, &["`module.web` is disabled by its `control` block"]);
         assert_eq!(report.matches("error[").count(), 1, "{report}");
     }
 }
 
 #[test]
-fn a_gate_is_looked_at_once_before_the_expansion() {
+fn control_is_evaluated_once_before_expansion() {
     let gated = "resource \"a\" \"b\" {\n  control {\n    if     = facts.on\n    unless = facts.off\n  }\n  for_each = facts.missing\n}\n";
     for (on, off) in [(false, false), (true, true), (false, true)] {
         let facts = format!("{{\"on\": {on}, \"off\": {off}}}");
@@ -86,16 +84,20 @@ fn a_gate_is_looked_at_once_before_the_expansion() {
     check_fails(
         "resource \"a\" \"b\" {\n  for_each = { x = 1 }\n  control { if = each.key == \"x\" }\n}\n",
         "{}",
-        &["there is no `each` here"],
+        &["`each` is not available here"],
     );
 }
 
 #[test]
-fn a_gate_is_true_or_false_and_no_secret() {
+fn a_condition_must_be_a_non_sensitive_bool() {
     let gate = |value: &str| format!("resource \"a\" \"b\" {{\n  control {{ if = {value} }}\n}}\n");
-    check_fails(&gate("\"true\""), "{}", &["a gate must be true or false", "main.hcl:2:"]);
-    check_fails(&gate("null"), "{}", &["a gate must be true or false"]);
-    check_fails(&gate("sensitive(true)"), "{}", &["the gate is sensitive"]);
+    check_fails(
+        &gate("\"true\""),
+        "{}",
+        &["a `control` condition must be true or false", "main.hcl:2:"],
+    );
+    check_fails(&gate("null"), "{}", &["a `control` condition must be true or false"]);
+    check_fails(&gate("sensitive(true)"), "{}", &["the `control` condition is sensitive"]);
     check_fails("resource \"a\" \"b\" {\n  control {}\n}\n", "{}", &["says nothing"]);
     let twice = "resource \"a\" \"b\" {\n  control { if = true }\n  control { if = true }\n}\n";
     check_fails(twice, "{}", &["one `control` block at most"]);
