@@ -1,0 +1,3 @@
+host: web1
+role: web
+stage: live

@@ -1,0 +1,1 @@
+app: {workers: 8}

@@ -1,0 +1,2 @@
+app: {port: 8080}
+packages: {nginx: true}
