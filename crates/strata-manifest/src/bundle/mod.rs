@@ -38,6 +38,7 @@ mod text;
 
 pub use damage::{Damage, Part};
 pub use digest::Digest;
+pub(crate) use digest::Hex;
 pub use encode::{EncodeError, Encoded, encode};
 pub use read::Bundle;
 pub use strata_diagnostics::messages::BUNDLES as PAGES;

@@ -118,14 +118,14 @@ impl Run<'_> {
             let (of, module) = (&self.instances[instance], self.module(instance));
             match used.target {
                 Target::Resource(at, _) => {
-                    if let Declared::Disabled(gate) = of.resources[at] {
-                        return disabled(&module.resources[at].address(), gate, used.span);
+                    if let Declared::Disabled(control) = of.resources[at] {
+                        return disabled(&module.resources[at].address(), control, used.span);
                     }
                 }
                 Target::Output { call, .. } | Target::Whole(call) => {
-                    if let Called::Disabled(gate) = of.calls[call] {
+                    if let Called::Disabled(control) = of.calls[call] {
                         let address = format!("module.{}", module.calls[call].name);
-                        return disabled(&address, gate, used.span);
+                        return disabled(&address, control, used.span);
                     }
                 }
                 _ => {}
@@ -203,11 +203,11 @@ impl Run<'_> {
     }
 }
 
-fn disabled(address: &str, gate: Span, used: Span) -> Diagnostic {
+fn disabled(address: &str, control: Span, used: Span) -> Diagnostic {
     let message = format!("`{address}` is disabled by its `control` block");
     Diagnostic::error("config-left-out", message)
         .at(used, "used here")
-        .label(gate, "disabled here for this host")
+        .label(control, "disabled here for this host")
         .hint("put this under the same condition, or use `try(…)`")
 }
 

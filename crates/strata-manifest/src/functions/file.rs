@@ -4,31 +4,22 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use base64ct::{Base64, Encoding};
-use md5::Md5;
-use sha1::Sha1;
-use sha2::{Digest, Sha256, Sha512};
 use strata_eval::Custom;
+use strata_eval::functions::hash_of_bytes;
 use strata_value::{Key, Type, Value};
 
 use super::cache::FileCache;
 use super::path_parameter;
 use crate::Asset;
+use crate::bundle::Hex;
 
 pub(super) type Encoder = fn(&[u8]) -> String;
 
-pub(super) const DIGESTS: [(&str, Encoder); 7] = [
-    ("filebase64", |bytes| Base64::encode_string(bytes)),
-    ("filebase64sha256", |bytes| Base64::encode_string(&Sha256::digest(bytes))),
-    ("filebase64sha512", |bytes| Base64::encode_string(&Sha512::digest(bytes))),
-    ("filemd5", |bytes| hexadecimal(&Md5::digest(bytes))),
-    ("filesha1", |bytes| hexadecimal(&Sha1::digest(bytes))),
-    ("filesha256", |bytes| hexadecimal(&Sha256::digest(bytes))),
-    ("filesha512", |bytes| hexadecimal(&Sha512::digest(bytes))),
-];
-
-pub(super) fn hexadecimal(bytes: &[u8]) -> String {
-    let digit = |value: u8| char::from_digit(u32::from(value), 16).unwrap_or('0');
-    bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]).collect()
+/// Each name, prefixed with `file`, is a function of a file's bytes.
+pub(super) fn encoders() -> impl Iterator<Item = (&'static str, Encoder)> {
+    let hashes = ["md5", "sha1", "sha256", "sha512", "base64sha256", "base64sha512"];
+    let hashes = hashes.map(|name| (name, hash_of_bytes(name).expect("a built-in hash")));
+    hashes.into_iter().chain([("base64", Base64::encode_string as Encoder)])
 }
 
 pub(super) fn text(cache: &Arc<FileCache>, directory: &str) -> Custom {
@@ -50,7 +41,7 @@ pub(super) fn computed(
 ) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     Custom {
-        description: format!("Applies `{}` to a file's bytes.", name.trim_start_matches("file")),
+        description: format!("Applies `{name}` to a file's bytes."),
         parameters: vec![path_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::String)),
@@ -89,7 +80,7 @@ pub(super) fn asset(cache: &Arc<FileCache>, directory: &str, collected: &Assets)
             collected.add(digest, &content.bytes);
             let size = i64::try_from(content.bytes.len()).unwrap_or(i64::MAX);
             let attributes = [
-                (Key::new("sha256"), Value::string(hexadecimal(&digest))),
+                (Key::new("sha256"), Value::string(Hex(&digest).to_string())),
                 (Key::new("size"), Value::int(size)),
             ];
             Ok(Value::object(attributes.into_iter().collect::<strata_value::Map>()))

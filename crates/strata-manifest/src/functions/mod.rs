@@ -20,9 +20,9 @@ pub(crate) fn shared(cache: &Arc<FileCache>, directory: &str) -> Functions {
     functions.insert("file", Function::Custom(Arc::new(file::text(cache, directory))));
     functions.insert("fileexists", Function::Custom(Arc::new(file_set::exists(cache, directory))));
     functions.insert("fileset", Function::Custom(Arc::new(file_set::set(cache, directory))));
-    for (name, digest) in file::DIGESTS {
-        let function = file::computed(cache, directory, name, digest);
-        functions.insert(name, Function::Custom(Arc::new(function)));
+    for (name, encode) in file::encoders() {
+        let function = file::computed(cache, directory, name, encode);
+        functions.insert(&format!("file{name}"), Function::Custom(Arc::new(function)));
     }
     functions
 }

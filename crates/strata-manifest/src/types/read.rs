@@ -17,11 +17,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, SourceMap, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_eval::body::Attribute;
-use strata_eval::{Program, Scope};
+use strata_eval::type_expression::{constant, with_native};
 use strata_syntax::ast::{Call, Expression, Object};
-use strata_syntax::{parse_expression, schema};
 use strata_value::Value;
 
 use super::{Form, Member, NoHandles, Presence, Type, TypeKind};
@@ -33,25 +32,12 @@ use crate::limits::MAX_DEPTH;
 /// In JSON, the argument is a string that contains native syntax.
 pub(crate) fn read(argument: &Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Option<Type> {
     let file = argument.expression.file();
-    match argument.expression.syntax()? {
-        schema::Expression::Native(expression) => {
-            let span_of = |range| file.span(range);
-            Reader { span_of: &span_of, errors }.read(expression)
-        }
-        schema::Expression::Json(value) => {
-            let tree = parse_expression(&*value.as_str().unwrap_or_default());
-            let expression = tree.root().children().find_map(Expression::cast);
-            let is_valid = expression.filter(|_| tree.errors().is_empty());
-            let (Some(expression), Some(offsets)) = (is_valid, value.offsets()) else {
-                errors.push(not_a_type(file.span(value.range())));
-                return None;
-            };
-            let span_of = |range: Range<usize>| {
-                file.span(offsets.in_file(range.start)..offsets.in_file(range.end))
-            };
-            Reader { span_of: &span_of, errors }.read(expression)
-        }
-    }
+    let syntax = argument.expression.syntax()?;
+    let ty = with_native(syntax, file, |native, span_of| Reader { span_of, errors }.read(native));
+    ty.unwrap_or_else(|| {
+        errors.push(not_a_type(file.span(syntax.range())));
+        None
+    })
 }
 
 struct Reader<'r> {
@@ -197,20 +183,9 @@ impl Reader<'_> {
 
     /// Evaluates and checks a default, which cannot use variables or functions.
     fn default(&mut self, default: Expression<'_>, ty: &Type) -> Option<Value> {
-        let alone = SourceMap::default();
-        let file = alone.add("", default.node().tree().text().clone());
         let span = (self.span_of)(default.range());
-        let value = match Program::of_native(default, &file).evaluate(&Scope::new()) {
-            Ok(value) => value,
-            Err(found) => {
-                self.errors.extend(found.into_iter().map(|error| {
-                    let at = error.primary.as_ref().and_then(|label| alone.resolve(label.span));
-                    let at = at.map_or(span, |(_, range)| (self.span_of)(range));
-                    Diagnostic { primary: None, labels: Vec::new(), ..error }.at(at, "")
-                }));
-                return None;
-            }
-        };
+        let value =
+            constant(default, self.span_of).map_err(|errors| self.errors.extend(errors)).ok()?;
         if value.is_null() {
             return Some(value);
         }

@@ -90,15 +90,20 @@ fn control_is_evaluated_once_before_expansion() {
 
 #[test]
 fn a_condition_must_be_a_non_sensitive_bool() {
-    let gate = |value: &str| format!("resource \"a\" \"b\" {{\n  control {{ if = {value} }}\n}}\n");
+    let control =
+        |value: &str| format!("resource \"a\" \"b\" {{\n  control {{ if = {value} }}\n}}\n");
     check_fails(
-        &gate("\"true\""),
+        &control("\"true\""),
         "{}",
         &["a `control` condition must be true or false", "main.hcl:2:"],
     );
-    check_fails(&gate("null"), "{}", &["a `control` condition must be true or false"]);
-    check_fails(&gate("sensitive(true)"), "{}", &["the `control` condition is sensitive"]);
-    check_fails("resource \"a\" \"b\" {\n  control {}\n}\n", "{}", &["says nothing"]);
+    check_fails(&control("null"), "{}", &["a `control` condition must be true or false"]);
+    check_fails(&control("sensitive(true)"), "{}", &["the `control` condition is sensitive"]);
+    check_fails(
+        "resource \"a\" \"b\" {\n  control {}\n}\n",
+        "{}",
+        &["the `control` block is empty"],
+    );
     let twice = "resource \"a\" \"b\" {\n  control { if = true }\n  control { if = true }\n}\n";
-    check_fails(twice, "{}", &["one `control` block at most"]);
+    check_fails(twice, "{}", &["only one `control` block is allowed"]);
 }

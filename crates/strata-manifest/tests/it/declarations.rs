@@ -23,9 +23,9 @@ fn variable_declarations_are_checked() {
         ("type = resource(file)", "`resource` takes one argument"),
         ("type = tuple(string)", "`tuple` takes one argument"),
         ("type = string\nnullable = \"false\"", "`nullable` must be true or false"),
-        ("type = string\nsensitive = facts.x", "a variable cannot be used here"),
+        ("type = string\nsensitive = facts.x", "variables are not allowed here"),
         ("type = string\ndescription = 5", "`description` must be a quoted string"),
-        ("type = string\ndefault = facts.x", "a variable cannot be used here"),
+        ("type = string\ndefault = facts.x", "variables are not allowed here"),
         ("type = string\nnullable = false\ndefault = null", "the default is null"),
         ("type = string\ndefalt = \"x\"", "did you mean `default`"),
     ] {
@@ -38,7 +38,7 @@ fn variable_declarations_are_checked() {
 fn errors_are_reported_together_in_source_order() {
     check(
         "variable \"a\" {\n  type = strin\n}\nvariable \"b\" {\n  type = object({ x = lst(string), y = map() })\n}\noutput \"o\" { valu = var.c }\nlocals { l = var.nope }\n",
-        "main.hcl:2:10: error[config-type]: there is no type `strin`\nmain.hcl:5:23: error[config-type]: there is no type `lst`\nmain.hcl:5:40: error[config-type]: `map` takes one argument: the type of its elements\nmain.hcl:7:14: error[hcl-missing-argument]: the argument `value` is missing\nmain.hcl:7:14: error[hcl-unsupported-argument]: there is no argument `valu` here\nmain.hcl:8:17: error[config-reference]: there is no variable `nope`",
+        "main.hcl:2:10: error[config-type]: there is no type `strin`\nmain.hcl:5:23: error[config-type]: there is no type `lst`\nmain.hcl:5:40: error[config-type]: `map` takes one argument: the type of its elements\nmain.hcl:7:14: error[hcl-missing-argument]: the argument `value` is missing\nmain.hcl:7:14: error[hcl-unsupported-argument]: unsupported argument `valu`\nmain.hcl:8:17: error[config-reference]: there is no variable `nope`",
     );
 }
 
@@ -94,4 +94,17 @@ fn outputs_may_have_a_type() {
     );
     check(&of("number", "null"), "o = null");
     check_fails(&of("number", "\"1\""), "{}", &["config-output", "main.hcl:"]);
+}
+
+#[test]
+fn type_errors_in_json_point_into_the_string() {
+    for (ty, expected) in [
+        ("5", ["this is not a type", "json:2:1"]),
+        (r#""list(""#, ["this is not a type", "json:2:1"]),
+        (r#""list(any)""#, ["there is no type `any`", "json:2:7"]),
+        (r#""object({a = optional(bool, x)})""#, ["hcl-variables-not-allowed", "json:2:29"]),
+    ] {
+        let json = format!("{{\"variable\": {{\"v\": {{\"type\":\n{ty}}}}}}}");
+        check_fails(&format!("==> main.hcl.json <==\n{json}"), "{}", &expected);
+    }
 }

@@ -96,7 +96,7 @@ fn invalid_expansions_are_reported() {
     check_fails(
         "resource \"a\" \"x\" {\n  for_each = {}\n  count = 1\n}\n",
         "{}",
-        &["`for_each` or `count`, not both"],
+        &["`for_each` and `count` cannot be used together"],
     );
     check_fails(
         "resource \"a\" \"x\" {\n  count = each.key\n}\n",

@@ -128,5 +128,16 @@ fn template_errors_have_locations() {
     let site = Site::new(files.with("t", b"first\n  ${b}\n"));
     let failure = site.catalog("{}", "{}").expect_err("there is no b");
     let report = site.rendered(&failure);
-    assert!(report.contains("line 2, column 5: there is no variable `b`"), "{report}");
+    assert!(report.contains("line 2, column 5: unknown variable `b`"), "{report}");
+}
+
+#[test]
+fn file_hashes_match_string_hashes() {
+    let hashes = ["md5", "sha1", "sha256", "sha512", "base64sha256", "base64sha512"];
+    for (suffix, function) in
+        hashes.map(|name| (name, name)).into_iter().chain([("base64", "base64encode")])
+    {
+        let hcl = format!(r#"output "same" {{ value = file{suffix}("a") == {function}("abc") }}"#);
+        assert_eq!(compiled(Files::of(&hcl).with("a", b"abc")), "same = true\n", "{suffix}");
+    }
 }

@@ -106,7 +106,7 @@ fn arguments_must_match_the_module_variables() {
         ("source = \"n\"", "the module directory `n` does not exist"),
         ("source = \"../m\"", "it is outside the root module's directory"),
         ("source = \"/m\"", "it is an absolute path"),
-        ("source = \"${path.root}/m\"", "a variable cannot be used here"),
+        ("source = \"${path.root}/m\"", "variables are not allowed here"),
         ("source = 5", "`source` must be a quoted string"),
     ] {
         let report = check_fails(&call(arguments, variables), "{}", &[expected]);

@@ -126,7 +126,7 @@ resource "fw" "host" {
     check_fails(
         "resource \"fw\" \"host\" {\n  dynamic \"zone\" {\n    for_each = []\n  }\n}\n",
         "{}",
-        &["needs one `content` block"],
+        &["needs exactly one `content` block"],
     );
 }
 
