@@ -158,7 +158,7 @@ impl<'t> Body<'t> {
     }
 
     fn missing(&self, name: &str) -> Diagnostic {
-        let message = format!("missing required argument `{name}`");
+        let message = format!("the argument `{name}` is missing");
         Diagnostic::error("hcl-missing-argument", message)
             .at(self.missing_item(), "expected here or in one of the other files")
             .hint(format!("add `{name}` to one of the files"))
@@ -179,7 +179,7 @@ impl<'t> Merged<'t> {
                 let message = format!("the argument `{}` is set twice", attribute.name);
                 errors.push(
                     Diagnostic::error("hcl-duplicate-attribute", message)
-                        .at(attribute.name_span, "set again here")
+                        .at(attribute.name_span, "set again")
                         .label(*first, "first set here")
                         .hint("remove one of them"),
                 );

@@ -9,9 +9,11 @@ use strata_diagnostics::Span;
 use strata_value::{BigNumber, Kind, Map, Value};
 
 use super::Evaluation;
+#[cfg(feature = "functions")]
+use crate::FunctionError;
 use crate::limits::MAX_TEXT;
 use crate::program::InstructionId;
-use crate::{Body, Function, FunctionError, message};
+use crate::{Body, Function, message};
 
 /// The rate for scanning a string's characters.
 pub(super) const BYTES_PER_STEP: u64 = 8;
@@ -186,6 +188,7 @@ impl Evaluation<'_> {
 }
 
 /// Charges for work that the size of a function's arguments and result does not reflect.
+#[cfg(feature = "functions")]
 pub(crate) fn spend_in_function(steps: u64) -> Result<(), FunctionError> {
     let Some(caller) = CALLER.get() else { return Ok(()) };
     let left = caller.steps.saturating_sub(steps);

@@ -32,7 +32,9 @@ use crate::limits::{MAX_STEPS, MAX_VALUE_DEPTH};
 use crate::program::{Code, Instruction, InstructionId, Program};
 use crate::{Scope, message};
 pub(crate) use access::IndexProblem;
-pub(crate) use budget::{Budget, spend_in_function};
+pub(crate) use budget::Budget;
+#[cfg(feature = "functions")]
+pub(crate) use budget::spend_in_function;
 use errors::Errors;
 
 /// The number of locals and pending arguments that fit without allocating.

@@ -206,7 +206,7 @@ proptest! {
     #[test]
     fn zipmap_inverts_keys_and_values(object in object()) {
         let keys = result_of("keys", from_ref(&object));
-        let keys = strata_value::convert(&keys, &Type::list(Type::String)).expect("texts");
+        let keys = strata_value::convert(&keys, &Type::list(Type::String)).expect("strings");
         let values = result_of("values", from_ref(&object));
         prop_assert_eq!(result_of("zipmap", &[keys, values]), object);
     }

@@ -148,11 +148,11 @@ mod tests {
     #[test]
     fn lists_are_joined_in_order() {
         let args = [Value::string("--"), texts(&["a", "b"]), texts(&[]), texts(&["c"])];
-        assert_eq!(join(&args).expect("texts"), Value::string("a--b--c"));
-        assert_eq!(join(&[Value::string("-"), texts(&[])]).expect("texts"), Value::string(""));
+        assert_eq!(join(&args).expect("strings"), Value::string("a--b--c"));
+        assert_eq!(join(&[Value::string("-"), texts(&[])]).expect("strings"), Value::string(""));
         // Normalization composes characters across the join.
         let args = [Value::string("\u{301}"), texts(&["e", "x"])];
-        assert_eq!(join(&args).expect("texts"), Value::string("éx"));
+        assert_eq!(join(&args).expect("strings"), Value::string("éx"));
     }
 
     #[test]
@@ -165,15 +165,15 @@ mod tests {
 
     #[test]
     fn an_empty_separator_splits_code_points() {
-        let parts = split(&[Value::string(""), Value::string("é👍🏽")]).expect("texts");
+        let parts = split(&[Value::string(""), Value::string("é👍🏽")]).expect("strings");
         assert_eq!(parts, texts(&["é", "👍", "🏽"]));
-        assert_eq!(split(&[Value::string(""), Value::string("")]).expect("texts"), texts(&[]));
+        assert_eq!(split(&[Value::string(""), Value::string("")]).expect("strings"), texts(&[]));
     }
 
     #[test]
     fn sorting_preserves_length() {
         let list = Value::list(vec![Value::unknown_of(Type::String), Value::string("a")]);
-        let sorted = sort(&[list]).expect("texts");
+        let sorted = sort(&[list]).expect("strings");
         assert_eq!(
             sorted,
             Value::list(vec![Value::unknown_of(Type::String), Value::unknown_of(Type::String)])
@@ -191,8 +191,8 @@ mod tests {
     proptest::proptest! {
         #[test]
         fn split_and_join_are_inverse(text in "[a-c,]{0,20}") {
-            let parts = split(&[Value::string(","), Value::string(text.as_str())]).expect("texts");
-            let joined = join(&[Value::string(","), parts]).expect("texts");
+            let parts = split(&[Value::string(","), Value::string(text.as_str())]).expect("strings");
+            let joined = join(&[Value::string(","), parts]).expect("strings");
             proptest::prop_assert_eq!(joined.as_str(), Some(text.as_str()));
         }
     }

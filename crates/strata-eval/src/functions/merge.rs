@@ -90,7 +90,7 @@ fn merge(args: &[Value]) -> Result<Value, FunctionError> {
     let mut maps = parts.iter().filter_map(Value::as_map).filter(|map| !map.is_empty());
     let (first, second) = (maps.next(), maps.next());
     let merged = match (first, second, &element) {
-        // A single map with no declared element type can be shared.
+        // A single non-empty map can be shared, because its elements imply its type.
         (Some(only), None, None) => Value::object(only.clone()),
         (Some(only), None, Some(_)) => Value::map(only.clone()),
         _ => {

@@ -40,7 +40,7 @@ fn duplicate_attribute_reports_both_files() {
         summarize(&errors, &sources),
         [
             "b.hcl:1:1 hcl-duplicate-attribute: the argument `region` is set twice",
-            "b.hcl:2:1 hcl-unsupported-argument: there is no argument `bogus` here",
+            "b.hcl:2:1 hcl-unsupported-argument: unsupported argument `bogus`",
         ]
     );
     assert_eq!(sources.describe(errors[0].labels[0].span).as_deref(), Some("a.hcl:2:1"));
@@ -60,7 +60,7 @@ fn a_missing_attribute_is_reported_once() {
     assert_eq!(
         summarize(&errors, &sources),
         [
-            "a.hcl:1:1 hcl-missing-argument: missing required argument `region`",
+            "a.hcl:1:1 hcl-missing-argument: the argument `region` is missing",
             "b.hcl:1:1 hcl-duplicate-attribute: the argument `size` is set twice",
         ]
     );
@@ -68,7 +68,7 @@ fn a_missing_attribute_is_reported_once() {
     assert!(content.attributes.is_empty() && content.missing_item.is_none());
     assert_eq!(
         summarize(&errors, &sources),
-        ["nowhere hcl-missing-argument: missing required argument `region`"]
+        ["nowhere hcl-missing-argument: the argument `region` is missing"]
     );
 }
 
@@ -85,7 +85,7 @@ fn the_remainder_includes_every_merged_body() {
     assert_eq!(attributes.attributes.len(), 1);
     assert_eq!(
         summarize(&errors, &sources),
-        ["a.hcl:1:1 hcl-missing-argument: missing required argument `region`"]
+        ["a.hcl:1:1 hcl-missing-argument: the argument `region` is missing"]
     );
 }
 

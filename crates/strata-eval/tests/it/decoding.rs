@@ -50,10 +50,10 @@ fn attributes_are_converted() {
     assert_eq!(
         wrong(&spec, "a = []\nc = nope\nd = 1\n"),
         [
-            "main.hcl:1:1 hcl-missing-argument: missing required argument `b`",
+            "main.hcl:1:1 hcl-missing-argument: the argument `b` is missing",
             "main.hcl:1:5 hcl-attribute-type: the value of `a` has the wrong type",
             "main.hcl:2:5 hcl-unknown-variable: unknown variable `nope`",
-            "main.hcl:3:1 hcl-unsupported-argument: there is no argument `d` here",
+            "main.hcl:3:1 hcl-unsupported-argument: unsupported argument `d`",
         ]
     );
     let (broken, _) = decode(&spec, "a = []\nb = []\n");
@@ -177,7 +177,7 @@ fn attributes_of_a_block_are_a_map() {
         wrong(&spec(Type::Number), "tags {\n  a = \"x\"\n  c {\n  }\n}\n"),
         [
             "main.hcl:2:7 hcl-attribute-type: the value of `a` has the wrong type",
-            "main.hcl:3:3 hcl-unexpected-block: only arguments may stand here, not the block `c`",
+            "main.hcl:3:3 hcl-unexpected-block: unexpected block `c`",
         ]
     );
 }

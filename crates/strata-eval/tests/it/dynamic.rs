@@ -172,7 +172,7 @@ dynamic \"b\" {
             "main.hcl:3:14 hcl-unknown-variable: unknown variable `nope`",
             "main.hcl:4:14 hcl-dynamic-iterator: the iterator must be a single name",
             "main.hcl:5:20 hcl-dynamic-label: too many labels for `b` blocks",
-            "main.hcl:7:9 hcl-unsupported-block: there are no `bb` blocks here",
+            "main.hcl:7:9 hcl-unsupported-block: unsupported block type `bb`",
             "main.hcl:13:14 hcl-dynamic-for-each: `for_each` cannot iterate over a number",
         ]
     );

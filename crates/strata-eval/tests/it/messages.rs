@@ -51,7 +51,7 @@ fn errors_explain_how_to_fix_them() {
         (
             "port + 1",
             "hcl-operand-type: the left operand must be a number, found string\n\
-             note: number is required, and this text is not a number\n\
+             note: the string is not a number\n\
              note: the string is \"http\"\n\
              note: `port` is the string \"http\"",
         ),

@@ -185,8 +185,8 @@ literal {
         .unwrap_err(),
         [
             "spec.hcldec:3:12 hcl-type-invalid: unknown type `strin`",
-            "spec.hcldec:4:5 hcl-unsupported-argument: there is no argument `bogus` here",
-            "spec.hcldec:6:12 hcl-missing-argument: missing required argument `type`",
+            "spec.hcldec:4:5 hcl-unsupported-argument: unsupported argument `bogus`",
+            "spec.hcldec:6:12 hcl-missing-argument: the argument `type` is missing",
             "spec.hcldec:8:13 hcl-spec-block: the nested spec is missing",
             "spec.hcldec:11:17 hcl-spec-setting: `min_items` must be a non-negative whole number",
             "spec.hcldec:13:15 hcl-variables-not-allowed: variables are not allowed here",

@@ -152,8 +152,8 @@ function {
     assert_eq!(
         errors,
         [
-            "main.hcl:2:14 hcl-missing-argument: missing required argument `params`",
-            "main.hcl:3:3 hcl-unsupported-argument: there is no argument `parrams` here",
+            "main.hcl:2:14 hcl-missing-argument: the argument `params` is missing",
+            "main.hcl:3:3 hcl-unsupported-argument: unsupported argument `parrams`",
             "main.hcl:7:21 hcl-function-parameter: a parameter must be a name",
             "main.hcl:7:26 hcl-function-parameter: a parameter must be a name",
             "main.hcl:8:20 hcl-function-parameter: `variadic_param` must be a name",

@@ -103,7 +103,7 @@ fn unrepresentable_values_report_their_path() {
     );
     refused(
         &BTreeMap::from([("a", f64::INFINITY)]),
-        "a: cannot write the value as HCL: it holds an infinity",
+        "a: cannot write the value as HCL: it contains infinity or NaN",
     );
 }
 
