@@ -1,18 +1,39 @@
-//! Decrypts encrypted values.
+//! Decrypts eyaml values and sops files.
 //!
-//! * [`eyaml`]: the `ENC[PKCS7,…]` blocks of Hiera's eyaml files, without any external program.
-//! * [`sops`]: layers of manifests that `sops` encrypted, by running it.
-//! * [`Secret`]: a decrypted text that is wiped when it is dropped and that `Debug` does not show.
+//! * [`eyaml`] handles Hiera's `ENC[PKCS7,…]` blocks without an external program.
+//! * [`sops`] decrypts manifest layers by running `sops`.
+//! * [`Secret`] holds plaintext, wipes it on drop and hides it from `Debug`.
 //!
-//! Everything but [`eyaml::load_keys`] (files, environment) and [`eyaml::encrypt`] and the blinding of
-//! decryption (random numbers) and [`sops`] (a process) is pure.
+//! Loading keys reads files and the environment, encryption and RSA blinding use random numbers,
+//! and [`sops`] starts a process. Nothing else does I/O.
 
 pub mod eyaml;
-mod hiera5;
+mod hiera;
 mod secret;
 #[cfg(unix)]
 pub mod sops;
 
+pub use hiera::HieraEyaml;
 pub use secret::Secret;
 
-pub use hiera5::HieraEyaml;
+/// Older names that existing programs still use.
+mod compat {
+    #[doc(hidden)]
+    impl crate::eyaml::EyamlError {
+        pub fn problem(&self) -> String {
+            self.message()
+        }
+
+        pub fn hint(&self) -> Option<std::borrow::Cow<'static, str>> {
+            self.help()
+        }
+    }
+
+    #[cfg(unix)]
+    #[doc(hidden)]
+    impl crate::sops::SopsError {
+        pub fn hint(&self) -> Option<&'static str> {
+            self.help()
+        }
+    }
+}

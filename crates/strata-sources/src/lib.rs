@@ -1,34 +1,51 @@
-//! The only crate that opens data files, asks servers, and writes bundles.
+//! Reads data from disk, HTTP servers and NATS, and writes files atomically.
 //!
-//! * [`Files`] reads, lists and globs the files of one tree, or of the whole file system.
-//!   A confined tree never hands out a file whose real path lies outside of it.
-//! * [`Fetcher`] gives the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
-//! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules; they follow no symbolic link.
-//! * [`publish`] writes files that appear complete or not at all; [`temporary`] keeps signals from leaving
-//!   half of one behind.
-//! * [`SourceError`] and [`FetchError`] say what failed, for which name, and what to do about it.
-//! * [`limits`] names every bound.
+//! * [`Fetcher`] returns the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
+//! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
+//! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
+//! * [`limits`] lists every limit.
 //!
-//! Callers plan what to read; this crate fetches bytes and knows no file format.
+//! This crate deals in bytes and knows no data format. All calls block. Each error type has `message` and
+//! `help` methods, and its `Display` prints both on one line.
+
+/// Implements `message`, `help` and `Display` from a method `describe` that returns both strings.
+macro_rules! message_and_help {
+    ($error:ty) => {
+        impl $error {
+            /// Describes the problem.
+            pub fn message(&self) -> String {
+                self.describe().0
+            }
+
+            /// Suggests a fix.
+            pub fn help(&self) -> String {
+                self.describe().1
+            }
+        }
+
+        impl std::fmt::Display for $error {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                let (message, help) = self.describe();
+                write!(f, "{message}; {help}")
+            }
+        }
+    };
+}
 
 mod address;
-#[cfg(unix)]
-mod configuration_files;
-mod confine;
-mod error;
+mod compat;
 mod fetch;
-mod files;
-mod glob;
-mod hiera5;
 #[cfg(feature = "http")]
 mod http;
 pub mod limits;
-#[cfg(unix)]
-mod manifest_files;
 #[cfg(feature = "nats")]
 mod nats;
+#[cfg(any(feature = "http", feature = "nats"))]
+mod net;
 #[cfg(unix)]
 mod nofollow;
+#[cfg(unix)]
+mod project;
 #[cfg(unix)]
 pub mod publish;
 pub mod temporary;
@@ -36,14 +53,13 @@ pub mod temporary;
 mod tls;
 
 pub use address::{Address, AddressError, HttpAddress};
-#[cfg(unix)]
-pub use configuration_files::ConfigurationFiles;
-pub use error::SourceError;
+#[doc(hidden)]
+pub use compat::Files;
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
-pub use files::Files;
 #[cfg(feature = "http")]
 pub use http::HttpFailure;
-#[cfg(unix)]
-pub use manifest_files::{DecryptSops, ManifestFiles};
 #[cfg(feature = "nats")]
 pub use nats::{NatsFailure, NatsOptions};
+#[cfg(unix)]
+pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
+pub use strata_files::SourceError;

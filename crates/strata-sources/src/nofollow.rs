@@ -1,8 +1,8 @@
-//! Reading below a directory without following any symbolic link.
+//! Reads files under a directory without following symbolic links.
 //!
-//! Every component is opened relative to the open directory before it and never followed, so what is read
-//! lies below the root even while somebody exchanges files for links. What is no regular file is not even
-//! opened, or let go at once: nothing waits for a pipe.
+//! Each path component is opened relative to its parent with `O_NOFOLLOW`. Reads therefore stay
+//! inside the root even if someone swaps a file for a link concurrently. Special files are rejected
+//! without blocking.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -11,88 +11,66 @@ use std::path::Path;
 
 use rustix::fs::{AtFlags, CWD, Dir, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
-use strata_manifest::layers::{Cause, FileError};
+use strata_files::{Cause, Entries, FileError};
 
-/// How a directory on the way is opened: where there is such a thing, only to go through it, which asks for
-/// no right to list it.
+/// `O_PATH` allows passing through a directory without permission to list it.
 #[cfg(target_os = "linux")]
-const THROUGH: OFlags = OFlags::PATH.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
+const TRAVERSE: OFlags = OFlags::PATH.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
 #[cfg(not(target_os = "linux"))]
-const THROUGH: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
+const TRAVERSE: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
 
-/// A directory below which files are read. Paths are text with `/` between names; a component `.` stays
-/// where it is.
 #[derive(Debug)]
 pub(crate) struct Root(OwnedFd);
 
-/// Why something that is there is not read. Components are counted from 1.
+/// Path components are numbered from 1.
 #[derive(Debug)]
-pub(crate) enum Refusal {
-    /// This component is a symbolic link.
+pub(crate) enum ReadError {
     Link(usize),
-    /// This component should be a directory.
     NoDirectory(usize),
-    /// The path has a component `..`, or an empty one.
     Outside,
-    /// A file is asked for and a directory is there.
     Directory,
     /// A pipe, socket or device.
     Special,
-    /// More bytes than were asked for.
     TooLarge(u64),
-    /// A directory holds a name that is no UTF-8.
     NotUtf8,
-    /// The operating system refuses.
     Io(io::Error),
 }
 
 impl Root {
-    /// Opens the directory; links on the way to it are followed.
+    /// Links in the path to the root itself are followed.
     pub(crate) fn open(path: &Path) -> io::Result<Self> {
         let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
-        Ok(Self(openat(CWD, path, THROUGH, Mode::empty())?))
+        Ok(Self(openat(CWD, path, TRAVERSE, Mode::empty())?))
     }
 
-    /// The content of a regular file of at most `limit` bytes; `None` if it, or a directory on the way, is
-    /// not there.
-    pub(crate) fn read(&self, path: &str, limit: u64) -> Result<Option<Vec<u8>>, Refusal> {
+    pub(crate) fn read(&self, path: &str, limit: u64) -> Result<Option<Vec<u8>>, ReadError> {
         let components = components(path)?;
-        let Some((name, above)) = components.split_last() else { return Err(Refusal::Directory) };
+        let Some((name, above)) = components.split_last() else { return Err(ReadError::Directory) };
         let Some(directory) = self.walk(above)? else { return Ok(None) };
         let directory = directory.as_fd();
         match kind(directory, name)? {
             None => return Ok(None),
             Some(FileType::RegularFile) => {}
-            Some(FileType::Symlink) => return Err(Refusal::Link(components.len())),
-            Some(FileType::Directory) => return Err(Refusal::Directory),
-            Some(_) => return Err(Refusal::Special),
+            Some(FileType::Symlink) => return Err(ReadError::Link(components.len())),
+            Some(FileType::Directory) => return Err(ReadError::Directory),
+            Some(_) => return Err(ReadError::Special),
         }
-        // Something else may have taken its place since; a pipe must not be waited for then either.
+        // The file may have been replaced since the check, possibly by a link or a pipe.
         let flags =
             OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
         match openat(directory, *name, flags, Mode::empty()) {
             Ok(file) => read_open(file, limit).map(Some),
             Err(Errno::NOENT) => Ok(None),
-            Err(Errno::LOOP) => Err(Refusal::Link(components.len())),
+            Err(Errno::LOOP) => Err(ReadError::Link(components.len())),
             Err(error) => Err(error.into()),
         }
     }
 
-    /// The names in a directory that are no directories, in byte order; `None` if it is not there.
-    pub(crate) fn list(&self, path: &str) -> Result<Option<Vec<String>>, Refusal> {
-        self.names(path, |kind| kind != FileType::Directory)
-    }
-
-    /// The names of the directories in a directory, in byte order; `None` if it is not there.
-    pub(crate) fn directories(&self, path: &str) -> Result<Option<Vec<String>>, Refusal> {
-        self.names(path, |kind| kind == FileType::Directory)
-    }
-
-    fn names(
+    pub(crate) fn list(
         &self,
         path: &str,
-        is_wanted: impl Fn(FileType) -> bool,
-    ) -> Result<Option<Vec<String>>, Refusal> {
+        entries: Entries,
+    ) -> Result<Option<Vec<String>>, ReadError> {
         let Some(directory) = self.walk(&components(path)?)? else { return Ok(None) };
         let directory = directory.as_fd();
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
@@ -103,47 +81,45 @@ impl Root {
             let name = entry.file_name();
             let kind = match entry.file_type() {
                 FileType::Unknown => match statat(directory, name, AtFlags::SYMLINK_NOFOLLOW) {
-                    Ok(about) => FileType::from_raw_mode(about.st_mode),
+                    Ok(stat) => FileType::from_raw_mode(stat.st_mode),
                     Err(Errno::NOENT) => continue,
                     Err(error) => return Err(error.into()),
                 },
                 known => known,
             };
-            if is_wanted(kind) {
-                names.push(name.to_str().map_err(|_| Refusal::NotUtf8)?.to_owned());
+            if entries.includes(kind == FileType::Directory) && name != c"." && name != c".." {
+                names.push(name.to_str().map_err(|_| ReadError::NotUtf8)?.to_owned());
             }
         }
         names.sort_unstable();
         Ok(Some(names))
     }
 
-    /// The directory that components lead to; `None` if it is not there.
-    fn walk(&self, components: &[&str]) -> Result<Option<Reached<'_>>, Refusal> {
-        let mut reached = Reached::Root(self.0.as_fd());
+    fn walk(&self, components: &[&str]) -> Result<Option<DirFd<'_>>, ReadError> {
+        let mut current = DirFd::Root(self.0.as_fd());
         for (at, name) in components.iter().enumerate() {
-            match openat(reached.as_fd(), *name, THROUGH | OFlags::NOFOLLOW, Mode::empty()) {
-                Ok(next) => reached = Reached::Below(next),
+            match openat(current.as_fd(), *name, TRAVERSE | OFlags::NOFOLLOW, Mode::empty()) {
+                Ok(next) => current = DirFd::Below(next),
                 Err(Errno::NOENT) => return Ok(None),
                 Err(Errno::LOOP | Errno::NOTDIR) => {
-                    return Err(match kind(reached.as_fd(), name)? {
-                        Some(FileType::Symlink) => Refusal::Link(at + 1),
-                        _ => Refusal::NoDirectory(at + 1),
+                    return Err(match kind(current.as_fd(), name)? {
+                        Some(FileType::Symlink) => ReadError::Link(at + 1),
+                        _ => ReadError::NoDirectory(at + 1),
                     });
                 }
                 Err(error) => return Err(error.into()),
             }
         }
-        Ok(Some(reached))
+        Ok(Some(current))
     }
 }
 
-/// An open directory.
-enum Reached<'a> {
+enum DirFd<'a> {
     Root(BorrowedFd<'a>),
     Below(OwnedFd),
 }
 
-impl AsFd for Reached<'_> {
+impl AsFd for DirFd<'_> {
     fn as_fd(&self) -> BorrowedFd<'_> {
         match self {
             Self::Root(directory) => *directory,
@@ -152,82 +128,87 @@ impl AsFd for Reached<'_> {
     }
 }
 
-fn components(path: &str) -> Result<Vec<&str>, Refusal> {
+fn components(path: &str) -> Result<Vec<&str>, ReadError> {
     let component = |name: &&str| *name != ".";
     let components: Vec<&str> = path.split('/').filter(component).collect();
     if components.iter().any(|name| name.is_empty() || *name == "..") {
-        return Err(Refusal::Outside);
+        return Err(ReadError::Outside);
     }
     Ok(components)
 }
 
-/// What a name is, links not followed; `None` if it is not there.
-fn kind(directory: BorrowedFd<'_>, name: &str) -> Result<Option<FileType>, Refusal> {
+/// Returns `None` if the name does not exist.
+fn kind(directory: BorrowedFd<'_>, name: &str) -> Result<Option<FileType>, ReadError> {
     match statat(directory, name, AtFlags::SYMLINK_NOFOLLOW) {
-        Ok(about) => Ok(Some(FileType::from_raw_mode(about.st_mode))),
+        Ok(stat) => Ok(Some(FileType::from_raw_mode(stat.st_mode))),
         Err(Errno::NOENT) => Ok(None),
         Err(error) => Err(error.into()),
     }
 }
 
-fn read_open(file: OwnedFd, limit: u64) -> Result<Vec<u8>, Refusal> {
-    let about = fstat(&file)?;
-    if FileType::from_raw_mode(about.st_mode) != FileType::RegularFile {
-        return Err(Refusal::Special);
+fn read_open(file: OwnedFd, limit: u64) -> Result<Vec<u8>, ReadError> {
+    let stat = fstat(&file)?;
+    if FileType::from_raw_mode(stat.st_mode) != FileType::RegularFile {
+        return Err(ReadError::Special);
     }
-    let size = u64::try_from(about.st_size).unwrap_or(0);
+    let size = u64::try_from(stat.st_size).unwrap_or(0);
     if size > limit {
-        return Err(Refusal::TooLarge(limit));
+        return Err(ReadError::TooLarge(limit));
     }
-    // One byte more than the size, so that the end of the file is seen without growing the buffer.
+    // The spare byte detects the end of the file without growing the buffer.
     let mut bytes = Vec::with_capacity(usize::try_from(size).unwrap_or(0).saturating_add(1));
     File::from(file).take(limit.saturating_add(1)).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit { Err(Refusal::TooLarge(limit)) } else { Ok(bytes) }
+    if bytes.len() as u64 > limit { Err(ReadError::TooLarge(limit)) } else { Ok(bytes) }
 }
 
-impl From<Errno> for Refusal {
+impl From<Errno> for ReadError {
     fn from(error: Errno) -> Self {
         Self::Io(error.into())
     }
 }
 
-impl From<io::Error> for Refusal {
+impl From<io::Error> for ReadError {
     fn from(error: io::Error) -> Self {
         Self::Io(error)
     }
 }
 
-impl From<Refusal> for FileError {
-    /// Whose fault it is: the contract's settled points, "Exit status".
-    fn from(refusal: Refusal) -> Self {
-        let message = match &refusal {
-            Refusal::Link(at) => format!("component {at} of its path is a symbolic link"),
-            Refusal::NoDirectory(at) => format!("component {at} of its path is no directory"),
-            Refusal::Outside => "its path leads elsewhere or has an empty component".to_owned(),
-            Refusal::Directory => "it is a directory".to_owned(),
-            Refusal::Special => "it is no regular file, but a pipe, socket or device".to_owned(),
-            Refusal::TooLarge(limit) => format!("it has more than {limit} bytes"),
-            Refusal::NotUtf8 => "it holds a name that is not UTF-8".to_owned(),
-            Refusal::Io(error) => error.to_string(),
-        };
-        let hint = match &refusal {
-            Refusal::Link(_) => "links are not followed: put a copy in the place of the link",
-            Refusal::NoDirectory(_) => "name a file in a directory",
-            Refusal::Outside => "name a file below the directory, with one `/` between names",
-            Refusal::Directory => "name a file in it",
-            Refusal::Special => "copy its content to a file",
-            Refusal::TooLarge(_) => "split the file",
-            Refusal::NotUtf8 => "rename the file",
-            Refusal::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                "allow this user to read it and to enter every directory above it"
-            }
-            Refusal::Io(_) => "check the name, and the disk that holds it",
-        };
-        let cause = match &refusal {
-            Refusal::Directory | Refusal::Io(_) => Cause::Operation,
+impl From<ReadError> for FileError {
+    fn from(error: ReadError) -> Self {
+        let cause = match &error {
+            ReadError::Directory | ReadError::Io(_) => Cause::Operation,
             _ => Cause::Configuration,
         };
-        let too_large = matches!(refusal, Refusal::TooLarge(_));
-        Self { cause, too_large, message, hint: Some(hint.to_owned()) }
+        let (message, help) = match error {
+            ReadError::TooLarge(limit) => return Self::larger_than(limit),
+            ReadError::Link(at) => (
+                format!("component {at} of its path is a symbolic link"),
+                "replace the link with a copy of its target",
+            ),
+            ReadError::NoDirectory(at) => {
+                (format!("component {at} of its path is not a directory"), "check the path")
+            }
+            ReadError::Outside => (
+                "its path contains `..` or an empty component".to_owned(),
+                "use a relative path inside the directory, with one `/` between names",
+            ),
+            ReadError::Directory => {
+                ("it is a directory".to_owned(), "specify a file in the directory")
+            }
+            ReadError::Special => (
+                "it is a pipe, socket or device, not a regular file".to_owned(),
+                "copy its contents to a regular file",
+            ),
+            ReadError::NotUtf8 => {
+                ("it contains a name that is not valid UTF-8".to_owned(), "rename the file")
+            }
+            ReadError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => {
+                (error.to_string(), "check the permissions of the file and its parent directories")
+            }
+            ReadError::Io(error) => {
+                (error.to_string(), "check the path and the file system it is on")
+            }
+        };
+        Self::new(cause, message).with_help(help)
     }
 }

@@ -1,21 +1,21 @@
-//! Files that have a temporary name while they are written.
+//! Delays shutdown until no temporary files remain.
 //!
-//! A process that is ended by a signal runs no destructors, so such a file would stay. A program that catches
-//! the signal calls [`finish`] first.
+//! A process killed by a signal runs no destructors, so it would leave its temporary files behind.
+//! A program that catches the signal should call [`finish`] before exiting.
 
 use std::sync::{PoisonError, RwLock};
 
-/// Locked for reading by each writer, for writing by whoever waits for all of them.
+/// Writers share the lock, and [`finish`] takes it exclusively.
 static WRITERS: RwLock<()> = RwLock::new(());
 
-/// Holds [`finish`] up while the result lives: from before a temporary file is made until it has its name or
-/// is removed.
+/// Returns a guard that blocks [`finish`]. Hold it from before creating a temporary file until the
+/// file is renamed or removed.
 #[must_use]
 pub fn writing() -> impl Sized {
     WRITERS.read().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Waits until no temporary file is left. None is made while the result lives.
+/// Waits until no temporary files remain. The returned guard blocks new ones.
 #[must_use]
 pub fn finish() -> impl Sized {
     WRITERS.write().unwrap_or_else(PoisonError::into_inner)

@@ -1,4 +1,4 @@
-//! Whom to trust: the certificates of a file, or those of the system.
+//! TLS configuration and certificate verification for HTTPS and NATS.
 
 use std::io;
 use std::path::Path;
@@ -14,28 +14,30 @@ use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
 };
 
-/// The certificates of a PEM file, at least one.
+use crate::net::invalid;
+
+/// Reads a PEM file that must contain at least one certificate.
 pub(crate) fn certificates(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
     let found =
         CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     match found {
-        Ok(found) if found.is_empty() => Err(invalid("it holds no certificate")),
-        found => found.map_err(|error| of_pem(error, "it holds no certificate")),
+        Ok(found) if found.is_empty() => Err(invalid("it contains no certificate")),
+        found => found.map_err(|error| pem_error(error, "it contains no certificate")),
     }
 }
 
-/// The private key of a PEM file.
+#[cfg(feature = "nats")]
 pub(crate) fn private_key(path: &Path) -> io::Result<PrivateKeyDer<'static>> {
-    PrivateKeyDer::from_pem_file(path).map_err(|error| of_pem(error, "it holds no private key"))
+    PrivateKeyDer::from_pem_file(path)
+        .map_err(|error| pem_error(error, "it contains no private key"))
 }
 
-/// The certificates of the system, or of `SSL_CERT_FILE` and `SSL_CERT_DIR`. What cannot be read is left out: a
-/// server whose authority is missing then is an error that says so.
-pub(crate) fn of_system() -> Vec<CertificateDer<'static>> {
+/// Honors `SSL_CERT_FILE` and `SSL_CERT_DIR`. Skips unreadable certificates, since the handshake
+/// reports a missing CA anyway.
+pub(crate) fn system_certificates() -> Vec<CertificateDer<'static>> {
     rustls_native_certs::load_native_certs().certs
 }
 
-/// A client that trusts these certificates, and shows its own if it has one.
 pub(crate) fn client(
     trusted: Vec<CertificateDer<'static>>,
     identity: Option<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>)>,
@@ -48,7 +50,7 @@ pub(crate) fn client(
     let builder = if roots.is_empty() {
         builder.with_root_certificates(roots)
     } else {
-        let trust = Trust::new(trusted, roots, provider)?;
+        let trust = Verifier::new(trusted, roots, provider)?;
         builder.dangerous().with_custom_certificate_verifier(Arc::new(trust))
     };
     match identity {
@@ -57,31 +59,31 @@ pub(crate) fn client(
     }
 }
 
-/// Trusts servers whose certificate an authority among the trusted certificates signed, and those that show a trusted
-/// certificate itself.
+/// Accepts a certificate that is signed by a trusted CA, or that is itself trusted.
 ///
-/// RFC 5280 lets an authority's certificate sign others only, and webpki insists on that. But `openssl req -x509` makes
-/// certificates of authorities, and people give them to their servers; OpenSSL and Go take them.
+/// Following RFC 5280, webpki rejects a CA certificate as a server certificate. But
+/// `openssl req -x509` creates CA certificates, people install them on servers, and OpenSSL and Go
+/// accept them.
 #[derive(Debug)]
-struct Trust {
+struct Verifier {
     trusted: Vec<CertificateDer<'static>>,
     authorities: Arc<WebPkiServerVerifier>,
 }
 
-impl Trust {
+impl Verifier {
     fn new(
         trusted: Vec<CertificateDer<'static>>,
         roots: RootCertStore,
         provider: Arc<CryptoProvider>,
-    ) -> Result<Trust, Error> {
+    ) -> Result<Verifier, Error> {
         let authorities = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
             .build()
             .map_err(|error| Error::General(error.to_string()))?;
-        Ok(Trust { trusted, authorities })
+        Ok(Verifier { trusted, authorities })
     }
 }
 
-impl ServerCertVerifier for Trust {
+impl ServerCertVerifier for Verifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -97,8 +99,8 @@ impl ServerCertVerifier for Trust {
             ocsp_response,
             now,
         ) {
-            // Webpki looks at the validity period before it looks for an authority, and has no words of its own
-            // (`Other`) for an authority's certificate.
+            // webpki checks the validity period before it gets this far. It reports a CA
+            // certificate as `Other`.
             Err(Error::InvalidCertificate(
                 CertificateError::UnknownIssuer | CertificateError::Other(_),
             )) if self.trusted.contains(end_entity) => {
@@ -132,41 +134,44 @@ impl ServerCertVerifier for Trust {
     }
 }
 
-/// The error of TLS in one of a connection, which clients wrap more than once.
-pub(crate) fn of_connection(error: &io::Error) -> Option<&Error> {
-    let inner = error.get_ref()?;
-    inner.downcast_ref().or_else(|| of_connection(inner.downcast_ref()?))
-}
+const UNTRUSTED: &str = "the server's certificate is not signed by a trusted CA";
+const EXPIRED: &str = "the server's certificate has expired";
+const NOT_YET_VALID: &str = "the server's certificate is not valid yet";
+const WRONG_HOST: &str = "the server's certificate is for a different host";
+const NOT_TLS: &str = "the server does not speak TLS";
 
-/// What is wrong with a connection, and what to do about it.
-pub(crate) fn explain(error: &Error) -> String {
+pub(crate) fn reason(error: &Error) -> String {
     use CertificateError as Bad;
-    let why = match error {
-        Error::InvalidCertificate(Bad::UnknownIssuer | Bad::Other(_)) => {
-            "no trusted authority signed the certificate of the server; name the file of its authority"
-        }
-        Error::InvalidCertificate(Bad::Expired | Bad::ExpiredContext { .. }) => {
-            "the certificate of the server has expired; ask its owner to renew it"
-        }
+    let reason = match error {
+        Error::InvalidCertificate(Bad::UnknownIssuer | Bad::Other(_)) => UNTRUSTED,
+        Error::InvalidCertificate(Bad::Expired | Bad::ExpiredContext { .. }) => EXPIRED,
         Error::InvalidCertificate(Bad::NotValidYet | Bad::NotValidYetContext { .. }) => {
-            "the certificate of the server is not valid yet; check the clock of this machine"
+            NOT_YET_VALID
         }
         Error::InvalidCertificate(Bad::NotValidForName | Bad::NotValidForNameContext { .. }) => {
-            "the certificate of the server is for another host; use the name that it was made for"
+            WRONG_HOST
         }
-        Error::InvalidMessage(_) => "the server does not speak TLS; check the port",
-        other => return format!("{other}; ask the owner of the server"),
+        Error::InvalidMessage(_) => NOT_TLS,
+        other => return other.to_string(),
     };
-    why.to_owned()
+    reason.to_owned()
 }
 
-fn of_pem(error: pem::Error, otherwise: &'static str) -> io::Error {
+/// The public `Tls` variants have room only for the [`reason`], so its constants double as codes.
+pub(crate) fn help(reason: &str) -> &'static str {
+    match reason {
+        UNTRUSTED => "specify the CA's certificate file",
+        EXPIRED => "ask the server's administrator to renew it",
+        NOT_YET_VALID => "check the system clock",
+        WRONG_HOST => "use the host name in the certificate",
+        NOT_TLS => "check the port",
+        _ => "contact the server's administrator",
+    }
+}
+
+fn pem_error(error: pem::Error, otherwise: &'static str) -> io::Error {
     match error {
         pem::Error::Io(error) => error,
         _ => invalid(otherwise),
     }
-}
-
-fn invalid(why: &'static str) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, why)
 }

@@ -1,10 +1,10 @@
-//! Brace alternatives: `{a,b}c` is `ac`, then `bc`.
+//! Brace expansion: `{a,b}c` becomes `ac`, then `bc`.
 
 use super::limit;
 use crate::error::SourceError;
 use crate::limits::MAX_ALTERNATIVES;
 
-/// Whether a text has an opening brace that is not escaped.
+/// Ignores escaped braces.
 pub(super) fn has_brace(text: &str) -> bool {
     let mut bytes = text.bytes();
     while let Some(byte) = bytes.next() {
@@ -17,15 +17,14 @@ pub(super) fn has_brace(text: &str) -> bool {
     false
 }
 
-/// All alternatives of a text from left to right, outer braces first. A text whose braces do not close has none.
+/// Expands from left to right, outer braces first. An unclosed brace yields nothing.
 pub(super) fn expand(text: &str) -> Result<Vec<String>, SourceError> {
     let mut done = Vec::new();
-    // The next text to look at is on top.
     let mut stack = vec![text.to_owned()];
     let mut steps = 0;
     while let Some(next) = stack.pop() {
         steps += 1;
-        // Nested braces need a step each on the way to their alternatives.
+        // Each level of nesting costs a step without adding an alternative.
         if done.len() + stack.len() >= MAX_ALTERNATIVES || steps > 2 * MAX_ALTERNATIVES {
             return Err(limit(text, "has too many alternatives", MAX_ALTERNATIVES));
         }
@@ -45,7 +44,7 @@ pub(super) fn expand(text: &str) -> Result<Vec<String>, SourceError> {
 enum Braces {
     None,
     Unclosed,
-    /// Offsets of the first opening brace and of its partner.
+    /// The offsets of the first opening brace and its closing brace.
     Pair(usize, usize),
 }
 
@@ -71,7 +70,7 @@ fn outermost(text: &str) -> Braces {
     if open.is_some() { Braces::Unclosed } else { Braces::None }
 }
 
-/// The parts between the commas that are in no inner brace.
+/// Splits at top-level commas.
 fn alternatives(inner: &str) -> Vec<&str> {
     let (mut parts, mut start, mut depth) = (Vec::new(), 0, 0_usize);
     let mut bytes = inner.bytes().enumerate();

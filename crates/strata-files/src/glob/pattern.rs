@@ -1,4 +1,4 @@
-//! A pattern, compiled: segments, and alternatives as further lists of segments.
+//! Compiles a pattern into lists of path segments.
 
 use std::ops::Range;
 
@@ -6,31 +6,27 @@ use super::braces;
 use super::wild::Wild;
 use crate::error::SourceError;
 
-/// A compiled pattern.
 #[derive(Debug)]
 pub(super) struct Pattern {
-    /// The pattern as it was asked for.
     pub(super) text: String,
     /// `/` for an absolute pattern, otherwise empty.
     pub(super) start: &'static str,
-    /// The first is the pattern itself, the others are alternatives of it.
+    /// The main pattern, followed by its brace alternatives.
     lists: Vec<Vec<Segment>>,
 }
 
-/// One step of a pattern.
 #[derive(Debug)]
 pub(super) enum Segment {
     /// `**/`
     Recursive,
-    /// A name without magic characters, escapes taken away.
+    /// A literal name, unescaped.
     Name(String),
-    /// A name with magic characters.
     Wild(Wild),
-    /// The rest of the pattern has braces: the lists of its alternatives.
+    /// The expansions of the rest of the pattern, as indices into `Pattern::lists`.
     Alternatives(Range<usize>),
 }
 
-/// A place in a pattern: what is still to be matched.
+/// A position in a pattern.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Cursor {
     list: usize,
@@ -38,15 +34,12 @@ pub(super) struct Cursor {
 }
 
 impl Cursor {
-    /// The whole pattern.
     pub(super) const START: Cursor = Cursor::of_list(0);
 
-    /// The whole of one alternative.
     pub(super) const fn of_list(list: usize) -> Cursor {
         Cursor { list, at: 0 }
     }
 
-    /// What is left after one segment.
     pub(super) fn next(self) -> Cursor {
         Cursor { at: self.at + 1, ..self }
     }
@@ -70,13 +63,12 @@ impl Pattern {
         Ok(Pattern { text: text.to_owned(), start, lists })
     }
 
-    /// The segment at a place; `None` at the end of the pattern.
     pub(super) fn segment(&self, cursor: Cursor) -> Option<&Segment> {
         self.lists[cursor.list].get(cursor.at)
     }
 }
 
-/// The segments up to the first one with a brace, and the text from there.
+/// Parses up to the first segment that contains a brace, and returns the unparsed rest.
 fn segments(text: &str) -> (Vec<Segment>, Option<&str>) {
     let mut list = Vec::new();
     let mut rest = Some(text);
@@ -97,7 +89,7 @@ fn segments(text: &str) -> (Vec<Segment>, Option<&str>) {
     (list, None)
 }
 
-/// A segment and what follows its slash; an escaped slash does not end a segment.
+/// Splits at the first unescaped slash.
 fn split(text: &str) -> (&str, Option<&str>) {
     let mut bytes = text.bytes().enumerate();
     while let Some((at, byte)) = bytes.next() {

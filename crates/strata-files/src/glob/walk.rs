@@ -1,4 +1,4 @@
-//! The walk through the tree: every directory is read at most once for all that a pattern may still match in it.
+//! Walks the directory tree. One listing of a directory serves all active positions in the pattern.
 
 use std::collections::HashSet;
 
@@ -6,7 +6,6 @@ use super::pattern::{Cursor, Pattern, Segment};
 use super::{Candidate, Entry, Kind, Walkable, limit};
 use crate::limits::{MAX_DEPTH, MAX_ENTRIES, MAX_MATCHES};
 
-/// The files below the start of a pattern which match it.
 pub(super) fn walk<W: Walkable>(files: &W, pattern: &Pattern) -> Result<Vec<String>, W::Error> {
     let mut walk = Walk { files, pattern, visited: 0, matches: Vec::new() };
     walk.visit(&Candidate::start(pattern.start), vec![Cursor::START])?;
@@ -16,19 +15,18 @@ pub(super) fn walk<W: Walkable>(files: &W, pattern: &Pattern) -> Result<Vec<Stri
 struct Walk<'a, W> {
     files: &'a W,
     pattern: &'a Pattern,
-    /// Entries and names so far.
     visited: usize,
     matches: Vec<String>,
 }
 
-/// What may match below one candidate, by the way it is looked for.
+/// The segments that can match next, grouped by how to search for them.
 #[derive(Default)]
 struct Ahead {
-    /// `**/` segments, which each directory below inherits.
+    /// `**/` segments, which subdirectories inherit.
     recursive: Vec<Cursor>,
-    /// Names and wild segments.
+    /// Literal and wildcard segments.
     single: Vec<Cursor>,
-    /// Alternatives to be walked one after the other.
+    /// Alternatives that each get their own walk.
     sequential: Vec<Cursor>,
     needs_listing: bool,
 }
@@ -36,7 +34,7 @@ struct Ahead {
 impl<W: Walkable> Walk<'_, W> {
     fn visit(&mut self, candidate: &Candidate, cursors: Vec<Cursor>) -> Result<(), W::Error> {
         if candidate.depth > MAX_DEPTH {
-            return Err(self.limit("goes through too many directories", MAX_DEPTH));
+            return Err(self.limit("descends too many directories", MAX_DEPTH));
         }
         self.count(1)?;
         let ended = |cursor: &Cursor| self.pattern.segment(*cursor).is_none();
@@ -58,7 +56,7 @@ impl<W: Walkable> Walk<'_, W> {
         Ok(())
     }
 
-    /// Sorts the cursors. Below `**/` alternatives are looked for together, otherwise sequential: so does Ruby.
+    /// As in Ruby, alternatives share one walk after `**/` and are walked separately elsewhere.
     fn look_ahead(&self, cursors: Vec<Cursor>) -> Ahead {
         let mut ahead = Ahead::default();
         let is_recursive =
@@ -94,7 +92,7 @@ impl<W: Walkable> Walk<'_, W> {
         ahead
     }
 
-    /// Goes on with plain names, which need no look at the directory.
+    /// Literal names need no directory listing.
     fn visit_names(&mut self, candidate: &Candidate, cursors: &[Cursor]) -> Result<(), W::Error> {
         let mut names: Vec<(&str, Vec<Cursor>)> = Vec::new();
         for cursor in cursors {
@@ -112,7 +110,6 @@ impl<W: Walkable> Walk<'_, W> {
         Ok(())
     }
 
-    /// Goes on with every name in the directory that something ahead matches.
     fn visit_entries(&mut self, candidate: &Candidate, ahead: &Ahead) -> Result<(), W::Error> {
         let Some(mut entries) = self.files.entries(candidate, MAX_ENTRIES - self.visited + 1)?
         else {
@@ -149,7 +146,7 @@ impl<W: Walkable> Walk<'_, W> {
     fn count(&mut self, names: usize) -> Result<(), W::Error> {
         self.visited += names;
         if self.visited > MAX_ENTRIES {
-            return Err(self.limit("looks at too many names", MAX_ENTRIES));
+            return Err(self.limit("visits too many entries", MAX_ENTRIES));
         }
         Ok(())
     }

@@ -1,6 +1,5 @@
-//! One segment of a pattern against one name.
+//! Matches one wildcard segment against a file name.
 
-/// A compiled segment with magic characters.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Wild {
     pieces: Vec<Piece>,
@@ -11,12 +10,12 @@ enum Piece {
     Literal(char),
     AnyOne,
     AnyRun,
-    /// Inclusive ranges, in or out.
+    /// The ranges are inclusive.
     Set {
         ranges: Vec<(char, char)>,
         negated: bool,
     },
-    /// A set without its closing bracket.
+    /// An unclosed `[`.
     Never,
 }
 
@@ -30,7 +29,7 @@ impl Wild {
                 '*' => Piece::AnyRun,
                 '?' => Piece::AnyOne,
                 '[' => set(&mut rest),
-                // A backslash at the very end stands for nothing.
+                // A trailing backslash is ignored.
                 '\\' => match rest.next() {
                     Some(escaped) => Piece::Literal(escaped),
                     None => break,
@@ -42,16 +41,16 @@ impl Wild {
         Wild { pieces }
     }
 
-    /// Whether the whole name matches. A dot at its start is matched only by a dot at the start of the pattern.
+    /// A leading dot in the name matches only a literal dot.
     ///
-    /// When a character does not fit, only the latest `*` can take more: at most pattern × name steps.
+    /// Only the most recent `*` backtracks, so this takes at most pattern × name steps.
     pub(super) fn matches(&self, name: &str) -> bool {
         if name.starts_with('.') && self.pieces.first() != Some(&Piece::Literal('.')) {
             return false;
         }
         let mut piece = 0;
         let mut rest = name.chars();
-        // Where to go on when the attempt fails: after the latest `*`, which then takes one character more.
+        // On a mismatch, resume here with the most recent `*` consuming one more character.
         let mut retry: Option<(usize, std::str::Chars<'_>)> = None;
         loop {
             if self.pieces.get(piece) == Some(&Piece::AnyRun) {
@@ -59,12 +58,12 @@ impl Wild {
                 retry = Some((piece, rest.clone()));
                 continue;
             }
-            let fits = match (self.pieces.get(piece), rest.next()) {
+            let matched = match (self.pieces.get(piece), rest.next()) {
                 (None, None) => return true,
-                (Some(piece), Some(found)) => piece.fits(found),
+                (Some(piece), Some(found)) => piece.matches(found),
                 _ => false,
             };
-            if fits {
+            if matched {
                 piece += 1;
                 continue;
             }
@@ -81,12 +80,12 @@ impl Wild {
 }
 
 impl Piece {
-    fn fits(&self, found: char) -> bool {
+    fn matches(&self, found: char) -> bool {
         match self {
             Piece::Literal(wanted) => *wanted == found,
             Piece::AnyOne | Piece::AnyRun => true,
             Piece::Set { ranges, negated } => {
-                // The ends count even when they are in the wrong order, as in Ruby.
+                // As in Ruby, a reversed range still matches its endpoints.
                 let within = |(low, high): &(char, char)| {
                     found == *low || found == *high || (*low..=*high).contains(&found)
                 };
@@ -97,7 +96,7 @@ impl Piece {
     }
 }
 
-/// A set after its opening bracket. The first `]` closes it, even an empty one, as in Ruby.
+/// Parses a set, starting after the `[`. As in Ruby, the first `]` closes it even if it is empty.
 fn set(rest: &mut std::str::Chars<'_>) -> Piece {
     let negated = matches!(rest.clone().next(), Some('^' | '!'));
     if negated {

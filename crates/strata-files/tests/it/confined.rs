@@ -1,4 +1,4 @@
-//! A confined tree never serves what lies outside.
+//! A confined `Disk` never serves files outside its root.
 
 use std::path::Path;
 
@@ -30,7 +30,7 @@ fn check_refused(files: &Disk, path: &str) {
 }
 
 #[test]
-fn inside_is_served() {
+fn serves_files_inside_the_root() {
     let (dir, files) = neighbours();
     let absolute = text(&dir.path().join("root/in.yaml"));
     let through_alias = text(&dir.path().join("alias/in.yaml"));
@@ -58,8 +58,7 @@ fn parent_directories_are_refused() {
 #[test]
 fn absolute_paths_are_refused() {
     let (dir, files) = neighbours();
-    check_refused(&files, "/etc/passwd");
-    check_refused(&files, "/");
+    check_refused(&files, &text(dir.path()));
     check_refused(&files, &text(&dir.path().join("outside/secret.yaml")));
     check_refused(&files, &text(&dir.path().join("root-evil/x.yaml")));
 }
@@ -73,12 +72,13 @@ fn links_that_leave_are_refused() {
 }
 
 #[test]
-fn the_answer_does_not_tell_what_exists_outside() {
-    let (_dir, files) = neighbours();
-    for path in ["../outside/none.yaml", "/no/such/file", "dir-link/none.yaml", "../none/x"] {
+fn errors_do_not_reveal_what_exists_outside() {
+    let (dir, files) = neighbours();
+    let absolute = text(&dir.path().join("no/such/file"));
+    for path in ["../outside/none.yaml", &absolute, "dir-link/none.yaml", "../none/x"] {
         check_refused(&files, path);
     }
-    // A name too long is another failure of the system, outside and inside.
+    // An overlong name causes a different OS error, which must not leak either.
     check_refused(&files, &format!("../outside/{}", "x".repeat(300)));
     assert!(matches!(files.read(&"x".repeat(300)), Err(SourceError::Io { .. })));
 }
@@ -95,7 +95,7 @@ fn globs_are_confined_too() {
     assert_eq!(files.glob(&absolute).unwrap(), [text(&dir.path().join("root/sub/deep.yaml"))]);
     for pattern in [
         "../*/*.yaml",
-        "/etc/p*",
+        &text(&dir.path().join("outside/s*")),
         "dir-link/*",
         "f*.yaml",
         "*/secret.yaml",
@@ -112,5 +112,7 @@ fn the_root_must_be_a_directory() {
     let dir = tree(&["file"]);
     assert!(Disk::confined_to(dir.path().join("none")).is_err());
     assert!(Disk::confined_to(dir.path().join("file")).is_err());
-    assert!(Disk::confined_to(Path::new("/")).unwrap().is_file("etc/passwd"));
+    assert!(
+        Disk::confined_to(Path::new("/")).unwrap().is_file(&text(&dir.path().join("file"))[1..])
+    );
 }

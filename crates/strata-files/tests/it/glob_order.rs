@@ -1,4 +1,4 @@
-//! Order and forms of matches, after the Hiera vectors `locations-globs` and `locations-glob-order`.
+//! Glob syntax and order, based on the Hiera vectors `locations-globs` and `locations-glob-order`.
 
 use strata_files::Disk;
 
@@ -66,7 +66,7 @@ fn a_plain_name_is_the_file_itself() {
     check(&["a*b"], r"a\*b", &["a*b"]);
 }
 
-/// Ruby 3.1 gives nothing here; all matches of the pattern are wanted.
+/// Ruby 3.1 finds nothing here. The difference is intentional.
 #[test]
 fn alternatives_below_two_stars_are_all_found() {
     let files = ["b", "x/a", "x/b", "x/y/b"];

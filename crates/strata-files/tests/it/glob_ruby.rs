@@ -1,4 +1,4 @@
-//! The same patterns given to Ruby must give the same files in the same order.
+//! Globs must return the same files as Ruby, in the same order.
 
 use std::path::Path;
 use std::process::Command;
@@ -15,7 +15,7 @@ const SCRIPT: &str = r#"
 $stdin.read.split("\0").each { |p| print Dir.glob(p).reject { |f| File.directory?(f) }.join("\0"), "\1" }
 "#;
 
-/// Patterns that somebody thought of.
+/// Handwritten edge cases.
 const PATTERNS: &[&str] = &[
     "*",
     "?",
@@ -157,7 +157,7 @@ fn sample() -> TempDir {
     dir
 }
 
-/// What Ruby finds, a list for each pattern; `None` when there is no Ruby.
+/// Returns Ruby's matches for each pattern, or `None` if Ruby is not installed.
 fn ruby(dir: &Path, patterns: &[String]) -> Option<Vec<Vec<String>>> {
     use std::io::Write as _;
     let started = Command::new("ruby")
@@ -189,18 +189,18 @@ fn ruby(dir: &Path, patterns: &[String]) -> Option<Vec<Vec<String>>> {
     )
 }
 
-#[expect(clippy::print_stderr, reason = "a skipped test must say so")]
+#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn check(patterns: &[String]) {
     let dir = sample();
     let Some(expected) = ruby(dir.path(), patterns) else {
-        eprintln!("skipped: there is no `ruby` to compare with");
+        eprintln!("skipped: `ruby` is not installed");
         return;
     };
     assert_eq!(expected.len(), patterns.len());
     let files = Disk::confined_to(dir.path()).unwrap();
     let mut found_any = 0;
     for (pattern, mut expected) in patterns.iter().zip(expected) {
-        // Ruby gives a link to nothing as a match; there is no file to read.
+        // Ruby matches dangling links, but they cannot be read.
         expected.retain(|path| !path.ends_with("dangling"));
         let found = files.glob(pattern).unwrap();
         assert_eq!(found, expected, "pattern {pattern}");
@@ -215,12 +215,12 @@ fn check(patterns: &[String]) {
 
 #[test]
 fn chosen_patterns_agree() {
-    // An empty text is no pattern for the script, which splits at zero bytes.
+    // The script splits at NUL bytes and cannot receive an empty pattern.
     let patterns = PATTERNS.iter().filter(|pattern| !pattern.is_empty());
     check(&patterns.map(|pattern| (*pattern).to_owned()).collect::<Vec<_>>());
 }
 
-/// Random patterns. Braces stand only where Ruby does not lose matches: not behind `**/` with a segment between.
+/// Avoids patterns like `**/x/{a,b}`, where Ruby misses matches.
 fn any_pattern() -> impl Strategy<Value = String> {
     let plain = prop::sample::select(vec![
         "*", "?", "a", "b", "x", "y", "w", "z", "link", ".h", ".*", "[ab]", "[^a]", "[w-z]", "?*",

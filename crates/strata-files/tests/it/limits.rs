@@ -1,4 +1,4 @@
-//! Work is bounded, and the error says by what.
+//! Each limit is enforced and named in the error.
 
 use std::fs;
 

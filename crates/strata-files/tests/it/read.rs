@@ -1,4 +1,4 @@
-//! Reading, testing and listing without confinement.
+//! Reading files and listing directories.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -8,7 +8,7 @@ use strata_files::{Disk, SourceError};
 use crate::tree::{link, text, tree, write};
 
 #[test]
-fn a_file_is_read_whole() {
+fn reads_a_whole_file() {
     let dir = tree(&["data/common.yaml", "empty"]);
     fs::write(dir.path().join("empty"), b"").unwrap();
     let files = Disk::unconfined();
@@ -19,7 +19,7 @@ fn a_file_is_read_whole() {
 }
 
 #[test]
-fn bytes_come_as_they_are() {
+fn reads_binary_data() {
     let dir = tree(&[]);
     let bytes: Vec<u8> = (0..=255).cycle().take(200_000).collect();
     write(&dir.path().join("raw"), &bytes);
@@ -27,7 +27,7 @@ fn bytes_come_as_they_are() {
 }
 
 #[test]
-fn what_is_not_there_is_none() {
+fn missing_files_are_none() {
     let dir = tree(&["data/common.yaml"]);
     link("nowhere", &dir.path().join("dangling"));
     for path in ["none.yaml", "no/such/dir.yaml", "data/common.yaml/below.yaml", "dangling"] {
@@ -50,15 +50,19 @@ fn a_directory_is_an_error() {
 }
 
 #[test]
-fn devices_and_pipes_are_refused_without_waiting() {
+fn rejects_pipes_without_blocking() {
     let dir = tree(&[]);
     let pipe = dir.path().join("pipe");
     let made = std::process::Command::new("mkfifo").arg(&pipe).status().unwrap();
     assert!(made.success());
-    for path in ["/dev/zero", &text(&pipe)] {
-        let error = Disk::unconfined().read(path).unwrap_err();
-        assert!(matches!(error, SourceError::NotRegular { .. }), "{error:?}");
-    }
+    let error = Disk::unconfined().read(&text(&pipe)).unwrap_err();
+    assert!(matches!(error, SourceError::NotRegular { .. }), "{error:?}");
+}
+
+#[test]
+fn rejects_devices() {
+    let error = Disk::unconfined().read("/dev/zero").unwrap_err();
+    assert!(matches!(error, SourceError::NotRegular { .. }), "{error:?}");
 }
 
 #[test]
@@ -70,14 +74,14 @@ fn a_missing_permission_names_the_path() {
         Err(error @ SourceError::Denied { .. }) => {
             assert!(error.to_string().contains("secret.yaml"), "{error}");
         }
-        // The superuser reads everything.
+        // Root can read any file.
         Ok(Some(_)) => assert_eq!(fs::metadata("/proc/self").map(|of| owner(&of)).unwrap(), 0),
         other => panic!("{other:?}"),
     }
 }
 
-fn owner(about: &fs::Metadata) -> u32 {
-    std::os::unix::fs::MetadataExt::uid(about)
+fn owner(metadata: &fs::Metadata) -> u32 {
+    std::os::unix::fs::MetadataExt::uid(metadata)
 }
 
 #[test]
@@ -92,7 +96,7 @@ fn a_directory_is_listed_in_name_order() {
 }
 
 #[test]
-fn a_name_that_is_not_utf8_is_told() {
+fn reports_non_utf8_names() {
     use std::os::unix::ffi::OsStrExt as _;
     let dir = tree(&["a.yaml"]);
     write(&dir.path().join(std::ffi::OsStr::from_bytes(b"\xff.yaml")), b"");

@@ -1,11 +1,11 @@
-//! Makes trees to read from.
+//! Directory fixtures.
 
 use std::fs;
 use std::path::Path;
 
 use tempfile::TempDir;
 
-/// A temporary directory with these files; each holds its own path, and parents are made.
+/// Creates a temporary directory in which each file contains its own path.
 pub(crate) fn tree(files: &[&str]) -> TempDir {
     let dir = tempfile::tempdir().expect("a temporary directory");
     for file in files {
@@ -23,7 +23,6 @@ pub(crate) fn link(target: impl AsRef<Path>, name: &Path) {
     std::os::unix::fs::symlink(target, name).expect("a link");
 }
 
-/// The path as the text which the interface takes.
 pub(crate) fn text(path: &Path) -> String {
     path.to_str().expect("a UTF-8 path").to_owned()
 }

@@ -1,16 +1,15 @@
-//! Steps through DER (X.690): one element at a time, nothing copied.
+//! A zero-copy reader for DER elements (X.690).
 
 use der::asn1::ObjectIdentifier;
 use der::{AnyRef, Decode as _, Reader as _, Result, SliceReader, Tag, TagNumber, Tagged as _};
 
-/// The tag `[0]` around other elements.
+/// The constructed tag `[0]`.
 pub(super) const CONTEXT_0: Tag = Tag::ContextSpecific { constructed: true, number: TagNumber(0) };
 
-/// The tag `[0]` instead of the tag of plain bytes.
+/// The implicit tag `[0]` on an octet string.
 pub(super) const CONTEXT_0_BYTES: Tag =
     Tag::ContextSpecific { constructed: false, number: TagNumber(0) };
 
-/// Elements that follow one another.
 pub(super) struct Elements<'a>(SliceReader<'a>);
 
 impl<'a> Elements<'a> {
@@ -18,24 +17,23 @@ impl<'a> Elements<'a> {
         SliceReader::new(bytes).map(Elements)
     }
 
-    /// The content of the next element, which must have this tag.
+    /// Reads the contents of the next element, which must have this tag.
     pub(super) fn value(&mut self, tag: Tag) -> Result<&'a [u8]> {
         let element = AnyRef::decode(&mut self.0)?;
         element.tag().assert_eq(tag)?;
         Ok(element.value())
     }
 
-    /// The same for an element that holds elements.
+    /// Descends into the next element, which must have this tag.
     pub(super) fn inside(&mut self, tag: Tag) -> Result<Elements<'a>> {
         Elements::new(self.value(tag)?)
     }
 
-    /// The next element with its tag and length.
+    /// Reads the next element, including its tag and length.
     pub(super) fn whole(&mut self) -> Result<&'a [u8]> {
         self.0.tlv_bytes()
     }
 
-    /// Skips the next element when it has this tag.
     pub(super) fn skip_if(&mut self, tag: Tag) -> Result<()> {
         if Tag::peek(&self.0)? == tag {
             self.whole()?;

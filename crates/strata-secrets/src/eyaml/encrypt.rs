@@ -1,4 +1,4 @@
-//! Makes an encrypted block, as `eyaml encrypt` does.
+//! Encrypts values like `eyaml encrypt`.
 
 use aes::Aes256;
 use aes::cipher::block_padding::Pkcs7;
@@ -9,7 +9,7 @@ use der::asn1::ObjectIdentifier;
 use zeroize::Zeroizing;
 
 use super::envelope::{AES_256_CBC, DATA, ENVELOPED_DATA, RSA};
-use super::error::{EyamlError, KeyKind};
+use super::error::{EyamlError, KeyKind, bad_key};
 use super::keys::Certificate;
 
 const INTEGER_0: &[u8] = &[0x02, 0x01, 0x00];
@@ -22,9 +22,11 @@ const CONTEXT_0: u8 = 0xa0;
 const CONTEXT_0_BYTES: u8 = 0x80;
 const BLOCK: usize = 16;
 
-/// Encrypts for the certificate in `public_pem`: one line, `ENC[PKCS7,…]`.
+/// Encrypts a value for the certificate in `public_pem` and returns a single-line `ENC[PKCS7,…]`
+/// block.
 ///
-/// CMS `EnvelopedData` with AES-256-CBC and RSA PKCS #1 v1.5. Each call gives another text.
+/// Uses CMS `EnvelopedData` with AES-256-CBC and RSA PKCS #1 v1.5. The output is different on every
+/// call.
 pub fn encrypt(plain: &[u8], public_pem: &str) -> Result<String, EyamlError> {
     let certificate = Certificate::from_pem(public_pem)?;
     let mut content_key = Zeroizing::new([0; 32]);
@@ -34,10 +36,7 @@ pub fn encrypt(plain: &[u8], public_pem: &str) -> Result<String, EyamlError> {
     let wrapped =
         certificate.key.pkcs1v15_encrypt(content_key.as_slice()).map_err(|error| match error {
             rsa::errors::Error::Rng => EyamlError::NoRandomness,
-            _ => EyamlError::BadKey {
-                kind: KeyKind::Public,
-                reason: "RSA encryption with it fails; make a new pair with `eyaml createkeys`",
-            },
+            _ => EyamlError::BadKey { kind: KeyKind::Public, reason: bad_key::ENCRYPTION_FAILED },
         })?;
     let content = cbc_encrypt(&content_key, &iv, plain);
     let message = envelope(&certificate, &wrapped, &iv, &content);
@@ -68,10 +67,10 @@ fn envelope(certificate: &Certificate, wrapped: &[u8], iv: &[u8], content: &[u8]
 }
 
 fn oid(oid: ObjectIdentifier) -> Vec<u8> {
-    oid.to_der().expect("a constant identifier fits into memory")
+    oid.to_der().expect("a constant OID is encodable")
 }
 
-/// A DER element: tag, length in the shortest form, content.
+/// Encodes a DER element, which requires the shortest form of the length.
 fn element(tag: u8, content: &[&[u8]]) -> Vec<u8> {
     let length: usize = content.iter().map(|part| part.len()).sum();
     let mut bytes = Vec::with_capacity(length + 10);

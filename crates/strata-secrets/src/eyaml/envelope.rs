@@ -1,4 +1,4 @@
-//! Opens a CMS `EnvelopedData` message (RFC 5652 section 6.1) in DER.
+//! Decrypts a DER-encoded CMS `EnvelopedData` message (RFC 5652, section 6.1).
 
 use aes::cipher::block_padding::Pkcs7;
 use aes::cipher::{BlockModeDecrypt as _, KeyIvInit as _};
@@ -20,12 +20,11 @@ const AES_192_CBC: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.16.840.1.1
 pub(super) const AES_256_CBC: ObjectIdentifier =
     ObjectIdentifier::new_unwrap("2.16.840.1.101.3.4.1.42");
 
-/// The plain content of a message, by the content key that was encrypted for its first recipient; hiera-eyaml makes
-/// one and looks at no other.
+/// Decrypts a message for its first recipient, the only one that hiera-eyaml writes or reads.
 ///
-/// Who the recipient is does not matter: a renewed certificate has another name and the same key. A key that does
-/// not fit shows only in the content: RSA decryption then gives another content key instead of an error, by design
-/// (implicit rejection), and all that is wrong from there on is one error.
+/// The recipient's name is ignored, because a renewed certificate has a new name but the same key.
+/// With the wrong key, RSA deliberately returns a bogus content key instead of failing (implicit
+/// rejection). Every failure after that point is reported as the same error.
 pub(super) fn open(message: &[u8], keys: &Keys) -> Result<Zeroizing<Vec<u8>>, EyamlError> {
     let envelope = Envelope::parse(message)
         .map_err(|_| EyamlError::Damaged { reason: "it is not a complete PKCS7 message" })?;
@@ -50,7 +49,7 @@ struct Envelope<'a> {
 }
 
 impl<'a> Envelope<'a> {
-    /// What follows the message is left alone, as OpenSSL does.
+    /// Ignores trailing bytes, like OpenSSL.
     fn parse(message: &'a [u8]) -> der::Result<Envelope<'a>> {
         let mut outer = Elements::new(message)?.inside(Tag::Sequence)?;
         let content_type = outer.oid()?;
@@ -91,7 +90,8 @@ fn decrypt(envelope: &Envelope<'_>, key: &[u8]) -> Result<Zeroizing<Vec<u8>>, Ey
     Ok(content)
 }
 
-/// Decrypts in place; the length of the plain content, or `None` when key, vector or padding do not fit.
+/// Decrypts in place and returns the plaintext length, or `None` if the key, IV or padding is
+/// invalid.
 fn cbc_decrypt<C>(key: &[u8], iv: &[u8], content: &mut [u8]) -> Option<usize>
 where
     C: aes::cipher::BlockCipherDecrypt + aes::cipher::KeyInit,

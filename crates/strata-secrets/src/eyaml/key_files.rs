@@ -1,4 +1,4 @@
-//! Fetches the private key that the options of a level name.
+//! Loads the private key from a file or an environment variable.
 
 use std::env;
 use std::fs;
@@ -7,31 +7,32 @@ use std::path::Path;
 use strata_diagnostics::is_key_material;
 use zeroize::Zeroizing;
 
-use super::base64;
-use super::error::{EyamlError, KeyKind};
+use super::error::{EyamlError, KeyKind, bad_key};
 use super::keys::Keys;
+use super::pem::decode_base64;
 
-/// Where the keys are: the options of an eyaml level. A relative path starts at the working directory.
+/// The key options of an eyaml level. Paths are relative to the working directory.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct KeySources<'a> {
     /// `pkcs7_private_key`
     pub private_key: Option<&'a Path>,
-    /// `pkcs7_public_key`, which is not read: decryption does not need it
+    /// `pkcs7_public_key`: ignored, because decryption does not need it
     pub public_key: Option<&'a Path>,
-    /// `pkcs7_private_key_env_var`: the name of a variable that holds the PEM text
+    /// `pkcs7_private_key_env_var`: the name of a variable that contains the PEM key
     pub private_key_env_var: Option<&'a str>,
-    /// `pkcs7_public_key_env_var`, which is not read
+    /// `pkcs7_public_key_env_var`: ignored
     pub public_key_env_var: Option<&'a str>,
 }
 
-/// Reads the private key. A variable that is set wins over a file.
+/// Loads the private key. The variable, if set, takes precedence over the file.
 pub fn load_keys(sources: &KeySources<'_>) -> Result<Keys, EyamlError> {
     load_keys_with_base64(sources, None)
 }
 
-/// As [`load_keys`], with the variable of `pkcs7_b64_private_key_env_var`, which holds the PEM text in Base64.
+/// Like [`load_keys`], but also supports `pkcs7_b64_private_key_env_var`, a variable with the PEM
+/// key in Base64.
 ///
-/// As in hiera-eyaml 5, it ranks below the plain variable and above the file.
+/// As in hiera-eyaml 5, it is tried after the plain variable and before the file.
 pub fn load_keys_with_base64(
     sources: &KeySources<'_>,
     base64_variable: Option<&str>,
@@ -41,12 +42,11 @@ pub fn load_keys_with_base64(
         return Keys::from_private_pem(&text);
     }
     if let Some(text) = base64_variable.and_then(value) {
-        let bytes = base64::decode(&text);
+        let bytes = decode_base64(&text);
         let text = bytes.as_ref().and_then(|bytes| std::str::from_utf8(bytes).ok());
-        return Keys::from_private_pem(text.ok_or(EyamlError::BadKey {
-            kind,
-            reason: "the variable does not hold Base64; encode the key file with `base64`",
-        })?);
+        return Keys::from_private_pem(
+            text.ok_or(EyamlError::BadKey { kind, reason: bad_key::VARIABLE_NOT_BASE64 })?,
+        );
     }
     if let Some(path) = sources.private_key {
         return match fs::read_to_string(path).map(Zeroizing::new) {
@@ -62,12 +62,10 @@ pub fn load_keys_with_base64(
     })
 }
 
-const MISPLACED: EyamlError = EyamlError::BadKey {
-    kind: KeyKind::Private,
-    reason: "an option holds the key itself; give the name of a file or a variable that holds it",
-};
+const MISPLACED: EyamlError =
+    EyamlError::BadKey { kind: KeyKind::Private, reason: bad_key::INLINE };
 
-/// The value of a variable. `var_os` with a name that is empty or has `=` or a zero byte would be no lookup.
+/// Reads an environment variable, treating an invalid name as unset.
 fn value(name: &str) -> Option<Zeroizing<String>> {
     if name.is_empty() || name.contains(['=', '\0']) {
         return None;

@@ -1,14 +1,13 @@
-//! Hiera's eyaml: texts with `ENC[PKCS7,…]` blocks.
+//! Hiera's eyaml format: strings that contain `ENC[PKCS7,…]` blocks.
 //!
-//! A block holds, in Base64, a CMS `EnvelopedData` (RFC 5652 section 6; PKCS #7): the content is encrypted with
-//! AES in CBC mode, and the AES key with an RSA key. The *private key* opens it and is all that decryption needs.
-//! The *public key*, a certificate or a plain key, makes new blocks.
+//! A block is a Base64-encoded CMS `EnvelopedData` message (RFC 5652, section 6; PKCS #7). AES-CBC
+//! encrypts the content, and RSA encrypts the AES key. Decryption needs only the private key.
+//! Encryption needs only the certificate or public key.
 //!
-//! What counts as a block, and what becomes of the text around it, follows hiera-eyaml 5.0.1 and Puppet's
+//! Block syntax and the handling of surrounding text follow hiera-eyaml 5.0.1 and Puppet's
 //! `eyaml_lookup_key`.
 
 mod asn1;
-mod base64;
 mod encrypt;
 mod envelope;
 mod error;

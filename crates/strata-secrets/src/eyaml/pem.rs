@@ -1,28 +1,24 @@
-//! Reads PEM blocks (RFC 7468) as tolerantly as OpenSSL: text around a block and the width of lines do not matter.
+//! Parses PEM blocks (RFC 7468). Like OpenSSL, it ignores surrounding text and line lengths.
 
+use base64ct::{Base64Unpadded, Encoding as _};
 use zeroize::Zeroizing;
 
-use super::base64;
-
-/// A block's label and its bytes.
 pub(super) struct Block<'a> {
     pub(super) label: &'a str,
     body: &'a str,
 }
 
 impl Block<'_> {
-    /// Whether the block has the headers of the old form of encryption (RFC 1421).
+    /// Detects legacy passphrase encryption (RFC 1421).
     pub(super) fn is_protected(&self) -> bool {
         self.body.contains("Proc-Type:")
     }
 
-    /// The bytes; `None` when the Base64 text is broken.
     pub(super) fn bytes(&self) -> Option<Zeroizing<Vec<u8>>> {
-        base64::decode(self.body)
+        decode_base64(self.body)
     }
 }
 
-/// The first block whose label is accepted.
 pub(super) fn find(text: &str, accept: impl Fn(&str) -> bool) -> Option<Block<'_>> {
     let mut rest = text;
     while let Some((_, begun)) = rest.split_once("-----BEGIN ") {
@@ -34,4 +30,17 @@ pub(super) fn find(text: &str, accept: impl Fn(&str) -> bool) -> Option<Block<'_
         rest = body;
     }
     None
+}
+
+/// Decodes like Ruby's `decode64`: ignores whitespace, stops at the first `=` and drops a lone
+/// final character.
+pub(super) fn decode_base64(text: &str) -> Option<Zeroizing<Vec<u8>>> {
+    let (digits, _padding) = text.split_once('=').unwrap_or((text, ""));
+    // Preallocate, because growing would leave an unwiped copy.
+    let mut all = Zeroizing::new(String::with_capacity(digits.len()));
+    all.extend(digits.split_ascii_whitespace());
+    if all.len() % 4 == 1 {
+        all.pop();
+    }
+    Base64Unpadded::decode_vec(&all).ok().map(Zeroizing::new)
 }

@@ -1,18 +1,19 @@
-//! Decrypts the blocks of a text.
+//! Decrypts the blocks in a string.
 
 use zeroize::Zeroizing;
 
-use super::base64;
 use super::envelope;
 use super::error::EyamlError;
 use super::keys::Keys;
+use super::pem::decode_base64;
 use super::token::{Block, Part, parts};
 use crate::secret::Secret;
 
-/// Whether Puppet hands a text to the decryption: `ENC[` and a later `]` on the same line.
+/// Returns whether Puppet's `eyaml_lookup_key` would decrypt a string: it needs `ENC[` followed by
+/// `]` on the same line.
 ///
-/// A text for which this is false is used as it is, even when it holds a block over several lines, as a YAML
-/// literal block (`|`) does; folded blocks (`>`) are one line. Source: `eyaml_lookup_key`.
+/// Puppet therefore misses a block that spans lines in a YAML literal scalar (`|`). A folded scalar
+/// (`>`) works because it becomes one line.
 pub fn is_encrypted(text: &str) -> bool {
     let mut rest = text;
     while let Some(found) = rest.find("ENC[") {
@@ -26,23 +27,22 @@ pub fn is_encrypted(text: &str) -> bool {
     false
 }
 
-/// A text with all of its blocks decrypted, and then without one line end (`\n`, `\r\n`, `\r`) at its end, as in Puppet:
-/// a folded YAML block leaves one there.
+/// Decrypts every block in a string and keeps the surrounding text. Blocks may contain spaces and
+/// span lines.
 ///
-/// Plain text around the blocks stays, white space in a block means nothing, blocks over several lines are
-/// decrypted too. A text without a block, for which [`is_encrypted`] is false too, comes back unchanged.
+/// Like Puppet, this removes one trailing line ending (`\n`, `\r\n` or `\r`), which folded YAML
+/// scalars add. A string that has no blocks and fails [`is_encrypted`] is returned unchanged.
 pub fn decrypt_text(text: &str, keys: &Keys) -> Result<Secret, EyamlError> {
     decrypt_text_with(text, || Ok(keys))
 }
 
-/// The same, where the keys are only asked for when there is a block to decrypt, once for each.
-///
-/// So a text that merely looks encrypted needs no keys.
+/// Like [`decrypt_text`], but calls `keys` once per block, so a string without blocks needs no key.
 pub fn decrypt_text_with<'k, E: From<EyamlError>>(
     text: &str,
     mut keys: impl FnMut() -> Result<&'k Keys, E>,
 ) -> Result<Secret, E> {
-    // A block is longer than what it holds, so that the buffer never moves and leaves no copy behind.
+    // Plaintext is shorter than its block, so the buffer never reallocates and leaves no unwiped
+    // copy.
     let mut plain = Zeroizing::new(Vec::with_capacity(text.len()));
     let mut found_block = false;
     for part in parts(text) {
@@ -61,17 +61,15 @@ pub fn decrypt_text_with<'k, E: From<EyamlError>>(
     Ok(Secret::from(plain))
 }
 
-/// The bytes of a block.
 fn message(block: &Block<'_>) -> Result<Zeroizing<Vec<u8>>, EyamlError> {
     if let Some(scheme) = block.scheme
         && !scheme.eq_ignore_ascii_case("pkcs7")
     {
         return Err(EyamlError::UnknownScheme { scheme: scheme.to_owned() });
     }
-    base64::decode(block.body).ok_or(EyamlError::Damaged { reason: "it is not valid Base64" })
+    decode_base64(block.body).ok_or(EyamlError::Damaged { reason: "it is not valid Base64" })
 }
 
-/// Takes one line end away.
 fn chomp(text: &mut Vec<u8>) {
     let end = match text.as_slice() {
         [.., b'\r', b'\n'] => 2,
@@ -96,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn one_line_end_is_taken_away() {
+    fn removes_one_line_ending() {
         for (text, expected) in
             [("a\n\n", "a\n"), ("a\r\n", "a"), ("a\r", "a"), ("a", "a"), ("\n", ""), ("", "")]
         {

@@ -1,11 +1,11 @@
-//! Finds the encrypted blocks of a text.
+//! Finds the encrypted blocks in a string.
 //!
-//! hiera-eyaml's form: `ENC[`, perhaps a scheme of word characters and a comma, then one or more of the Base64
-//! characters, `=`, space and line feed, then `]`. Anything else, also the editor's `DEC(1)::PKCS7[…]!`, is plain text.
+//! In hiera-eyaml, a block is `ENC[BODY]` or `ENC[SCHEME,BODY]`. The scheme consists of word
+//! characters, and the body of Base64 characters, spaces and line feeds. Everything else is plain
+//! text, including the `DEC(1)::PKCS7[…]!` markers of `eyaml edit`.
 
 const OPEN: &str = "ENC[";
 
-/// A part of a text, in order.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Part<'a> {
     Plain(&'a str),
@@ -16,18 +16,17 @@ pub(super) enum Part<'a> {
 pub(super) struct Block<'a> {
     /// The name before the comma, if any.
     pub(super) scheme: Option<&'a str>,
-    /// Base64, perhaps with white space.
+    /// Base64, possibly with whitespace.
     pub(super) body: &'a str,
 }
 
-/// The parts of a text. Put together with their brackets they are the text.
 pub(super) fn parts(text: &str) -> Parts<'_> {
     Parts { rest: text, block: None }
 }
 
 pub(super) struct Parts<'a> {
     rest: &'a str,
-    /// Found behind the plain part that was given last.
+    /// The block to yield next, found while scanning the previous plain part.
     block: Option<Block<'a>>,
 }
 
@@ -58,8 +57,8 @@ impl<'a> Iterator for Parts<'a> {
     }
 }
 
-/// A block and what follows it, from behind its opening bracket. It never reads past another `[`, so a whole
-/// text is scanned in linear time.
+/// Parses a block, starting after its `[`. Never reads past another `[`, which keeps the whole scan
+/// linear.
 fn block(text: &str) -> Option<(Block<'_>, &str)> {
     let word =
         text.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
@@ -90,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn blocks_stand_in_plain_text() {
+    fn finds_blocks_in_plain_text() {
         check("ENC[PKCS7,ab+/=]", &[block("PKCS7", "ab+/=")]);
         check(
             "x ENC[A_1,b]ENC[c]",

@@ -1,11 +1,10 @@
-//! What can go wrong with `sops`.
+//! sops errors.
 
-use std::io;
 use std::process::ExitStatus;
 use std::time::Duration;
+use std::{fmt, io};
 
-use strata_manifest::layers::{Cause, FileError};
-use thiserror::Error;
+use strata_files::{Cause, FileError};
 
 /// Exit statuses of `sops` (getsops/sops, cmd/sops/codes/codes.go).
 mod status {
@@ -19,45 +18,36 @@ mod status {
     pub(super) const NO_KEY: i32 = 128;
 }
 
-/// Why a layer was not decrypted. Nothing that the program printed is in it.
-#[derive(Debug, Error)]
+/// An error decrypting a layer. Never contains output from `sops`.
+#[derive(Debug)]
 #[non_exhaustive]
 pub enum SopsError {
-    /// There is no such program.
-    #[error("there is no program `sops` in `PATH`")]
+    /// The program was not found.
     Missing,
-    /// The program is there and does not start.
-    #[error("`sops` does not start: {0}")]
+    /// The program exists but failed to start.
     NotStarted(io::Error),
-    /// It ended with a status other than 0, or by a signal.
-    #[error("{}", .0.code().and_then(why).map_or_else(|| format!("`sops` failed ({})", .0), |(why, _)| why.to_owned()))]
+    /// It exited with a non-zero status or was killed by a signal.
     Failed(ExitStatus),
-    /// It did not print its whole output, or did not end, in time.
-    #[error("`sops` was not done within {} seconds and was killed", .0.as_secs_f32())]
+    /// It timed out and was killed.
     Late(Duration),
     /// It printed more than this number of bytes.
-    #[error("`sops` printed more than {0} bytes and was killed")]
     TooMuch(u64),
-    /// It needs the terminal, and this program runs in the background.
-    #[error("`sops` asks for a passphrase, and the terminal belongs to another program")]
+    /// It needs the terminal, but this process is in the background.
     Background,
-    /// It was killed since the user interrupted.
-    #[error("`sops` was interrupted")]
+    /// The user interrupted it.
     Interrupted,
-    /// The pipes between it and us failed.
-    #[error("cannot talk to `sops`: {0}")]
-    Io(#[from] io::Error),
+    /// Reading from it or writing to it failed.
+    Io(io::Error),
 }
 
-/// What an exit status means, and what to do. `sops` says more on standard error, which is not read.
-fn why(code: i32) -> Option<(&'static str, &'static str)> {
+/// Returns the message and help for an exit status. That is all we have, since standard error is
+/// discarded.
+fn describe_status(code: i32) -> Option<(&'static str, &'static str)> {
     Some(match code {
-        status::READING_CONFIG => {
-            ("`sops` cannot read its configuration", "correct the file `.sops.yaml`")
-        }
+        status::READING_CONFIG => ("`sops` cannot read its configuration", "fix `.sops.yaml`"),
         status::NO_KEY => (
-            "`sops` has no key that opens the layer",
-            "run `sops decrypt` on the layer: it lists the keys that it has tried",
+            "`sops` has no key that can decrypt the layer",
+            "run `sops decrypt` on the layer to see which keys it tries",
         ),
         status::MAC_MISMATCH => (
             "the layer was changed without `sops`",
@@ -68,7 +58,7 @@ fn why(code: i32) -> Option<(&'static str, &'static str)> {
             ("the layer is damaged", "restore the layer")
         }
         status::NO_FILE => {
-            ("this `sops` does not read standard input", "update `sops` to 3.10 or later")
+            ("this version of `sops` cannot read standard input", "update `sops` to 3.10 or later")
         }
         _ => return None,
     })
@@ -82,16 +72,18 @@ impl SopsError {
         }
     }
 
-    /// What to do.
-    pub fn hint(&self) -> Option<&'static str> {
+    /// Suggests a fix.
+    pub fn help(&self) -> Option<&'static str> {
         match self {
             Self::Missing => Some("install it, or add its directory to `PATH`"),
-            Self::NotStarted(_) => Some("check that the first `sops` in `PATH` may be executed"),
-            Self::Failed(status) => match status.code().and_then(why) {
-                Some((_, hint)) => Some(hint),
+            Self::NotStarted(_) => Some("check that the first `sops` in `PATH` is executable"),
+            Self::Failed(status) => match status.code().and_then(describe_status) {
+                Some((_, help)) => Some(help),
                 None => Some("run `sops decrypt` on the layer to see why"),
             },
-            Self::Late(_) => Some("run `sops decrypt` on the layer: it may wait for a key service"),
+            Self::Late(_) => {
+                Some("run `sops decrypt` on the layer to see if it is waiting for a key service")
+            }
             Self::Background => Some("run the command in the foreground"),
             Self::TooMuch(_) => Some("split the layer"),
             Self::Interrupted | Self::Io(_) => None,
@@ -99,14 +91,53 @@ impl SopsError {
     }
 }
 
+impl fmt::Display for SopsError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Missing => f.write_str("`sops` was not found in `PATH`"),
+            Self::NotStarted(error) => write!(f, "cannot start `sops`: {error}"),
+            Self::Failed(status) => match status.code().and_then(describe_status) {
+                Some((message, _)) => f.write_str(message),
+                None => write!(f, "`sops` failed ({status})"),
+            },
+            Self::Late(limit) => {
+                write!(f, "`sops` timed out after {} seconds", limit.as_secs_f32())
+            }
+            Self::TooMuch(limit) => {
+                write!(f, "`sops` printed more than {limit} bytes and was killed")
+            }
+            Self::Background => {
+                f.write_str("`sops` cannot prompt for a passphrase in the background")
+            }
+            Self::Interrupted => f.write_str("`sops` was interrupted"),
+            Self::Io(error) => write!(f, "cannot communicate with `sops`: {error}"),
+        }
+    }
+}
+
+impl std::error::Error for SopsError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::Io(error) => Some(error),
+            _ => None,
+        }
+    }
+}
+
+impl From<io::Error> for SopsError {
+    fn from(error: io::Error) -> Self {
+        Self::Io(error)
+    }
+}
+
 impl From<SopsError> for FileError {
-    /// Always a failure of the operation, never of the configuration.
+    /// The cause is always [`Cause::Operation`].
     fn from(error: SopsError) -> Self {
         Self {
             cause: Cause::Operation,
             too_large: matches!(error, SopsError::TooMuch(_)),
             message: error.to_string(),
-            hint: error.hint().map(str::to_owned),
+            hint: error.help().map(str::to_owned),
         }
     }
 }

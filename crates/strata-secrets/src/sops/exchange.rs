@@ -1,4 +1,7 @@
-//! Feeding a program while its output is read, with an eye on the clock.
+//! Writes a child's input and reads its output, with a timeout.
+//!
+//! One thread polls non-blocking pipes. With a thread per pipe, a grandchild that inherited a pipe
+//! could block that thread forever.
 
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd};
@@ -12,60 +15,55 @@ use zeroize::Zeroizing;
 
 use super::error::SopsError;
 use super::group::{Group, State};
-use super::plain::Plain;
 use super::terminal::Terminal;
+use crate::secret::SecretBuffer;
 
 /// How long an interrupt may go unnoticed.
 const TICK: Duration = Duration::from_millis(100);
 
-/// The longest pause between two looks at a program that has closed its output and not ended.
+/// The maximum polling interval for a child that has closed its output but not yet exited.
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// The bytes that are read at a time.
 const CHUNK: usize = 64 * 1024;
 
-/// How long to wait.
-pub(super) struct Patience<'a> {
+pub(super) struct Timer<'a> {
     pub(super) start: Instant,
     pub(super) limit: Duration,
     pub(super) interrupt: &'a AtomicBool,
 }
 
-impl Patience<'_> {
-    /// The time that is left; an error when there is none or somebody interrupts. While the user is asked there is
-    /// no limit.
-    fn left(&self, terminal: &Terminal) -> Result<Duration, SopsError> {
+impl Timer<'_> {
+    /// Fails on timeout or interrupt. The timeout stops applying once the child prompts the user.
+    fn remaining(&self, terminal: &Terminal) -> Result<Duration, SopsError> {
         if self.interrupt.load(Ordering::Relaxed) {
             return Err(SopsError::Interrupted);
         }
-        if terminal.asked {
+        if terminal.prompted {
             return Ok(Duration::MAX);
         }
-        let left = self.limit.saturating_sub(self.start.elapsed());
-        if left.is_zero() { Err(SopsError::Late(self.limit)) } else { Ok(left) }
+        let remaining = self.limit.saturating_sub(self.start.elapsed());
+        if remaining.is_zero() { Err(SopsError::Late(self.limit)) } else { Ok(remaining) }
     }
 }
 
-/// Gives a program its input and returns its output, of at most `limit` bytes, once it has closed it and
-/// ended. A program need not read its input.
-///
-/// One thread with pipes that never block: whoever holds their other ends, nothing waits beyond its time.
+/// Returns the child's output after it has closed the pipe and exited. The child does not have to
+/// read its input.
 pub(super) fn exchange(
     group: &mut Group,
     input: &[u8],
     limit: u64,
-    patience: &Patience<'_>,
+    timer: &Timer<'_>,
 ) -> Result<Zeroizing<Vec<u8>>, SopsError> {
     let (stdin, mut stdout) = group.take_pipes()?;
-    never_block(stdin.as_fd())?;
-    never_block(stdout.as_fd())?;
+    set_nonblocking(stdin.as_fd())?;
+    set_nonblocking(stdout.as_fd())?;
     let mut feed = Some(Feed { pipe: stdin, rest: input });
-    let mut plain = Plain::default();
+    let mut plain = SecretBuffer::default();
     let mut chunk = Zeroizing::new(vec![0; CHUNK]);
     let mut terminal = Terminal::default();
     loop {
-        let left = patience.left(&terminal)?;
-        wait(stdout.as_fd(), feed.as_ref().map(|feed| feed.pipe.as_fd()), left)?;
+        let remaining = timer.remaining(&terminal)?;
+        wait(stdout.as_fd(), feed.as_ref().map(|feed| feed.pipe.as_fd()), remaining)?;
         terminal.serve(group)?;
         feed = match feed {
             Some(feed) => feed.step()?,
@@ -84,20 +82,20 @@ pub(super) fn exchange(
     let mut pause = Duration::from_micros(100);
     while !matches!(group.state()?, State::Ended) {
         terminal.serve(group)?;
-        std::thread::sleep(pause.min(patience.left(&terminal)?));
+        std::thread::sleep(pause.min(timer.remaining(&terminal)?));
         pause = PAUSE.min(pause * 2);
     }
     Ok(plain.into_bytes())
 }
 
-/// The input that is still to be written.
 struct Feed<'a> {
     pipe: ChildStdin,
     rest: &'a [u8],
 }
 
 impl Feed<'_> {
-    /// Writes what the pipe takes now; `None`, with the pipe closed, if nothing is left or nobody reads.
+    /// Writes as much as the pipe accepts. Closes it and returns `None` when the input or the
+    /// reader is gone.
     fn step(mut self) -> io::Result<Option<Self>> {
         match unless_blocked(self.pipe.write(self.rest)) {
             Ok(written) => self.rest = &self.rest[written.unwrap_or(0)..],
@@ -108,11 +106,11 @@ impl Feed<'_> {
     }
 }
 
-fn never_block(pipe: BorrowedFd<'_>) -> io::Result<()> {
+fn set_nonblocking(pipe: BorrowedFd<'_>) -> io::Result<()> {
     Ok(fcntl_setfl(pipe, fcntl_getfl(pipe)? | OFlags::NONBLOCK)?)
 }
 
-/// What an operation on a pipe did; `None` if it would have had to wait.
+/// Returns `None` if the operation should be retried.
 fn unless_blocked(done: io::Result<usize>) -> io::Result<Option<usize>> {
     match done {
         Ok(len) => Ok(Some(len)),
@@ -123,11 +121,15 @@ fn unless_blocked(done: io::Result<usize>) -> io::Result<Option<usize>> {
     }
 }
 
-/// Waits until a pipe is ready, or for a tick.
-fn wait(output: BorrowedFd<'_>, input: Option<BorrowedFd<'_>>, left: Duration) -> io::Result<()> {
+/// Waits at most one [`TICK`] for a pipe to become ready.
+fn wait(
+    output: BorrowedFd<'_>,
+    input: Option<BorrowedFd<'_>>,
+    remaining: Duration,
+) -> io::Result<()> {
     let mut pipes = vec![PollFd::from_borrowed_fd(output, PollFlags::IN)];
     pipes.extend(input.map(|input| PollFd::from_borrowed_fd(input, PollFlags::OUT)));
-    let tick = Timespec::try_from(left.min(TICK)).map_err(io::Error::other)?;
+    let tick = Timespec::try_from(remaining.min(TICK)).map_err(io::Error::other)?;
     match poll(&mut pipes, Some(&tick)) {
         Ok(_) | Err(rustix::io::Errno::INTR) => Ok(()),
         Err(error) => Err(error.into()),

@@ -1,4 +1,4 @@
-//! A program in a process group of its own.
+//! Runs a child in its own process group.
 
 use std::io;
 use std::os::unix::process::CommandExt as _;
@@ -7,21 +7,21 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process_group, waitid};
 
-/// Ends its own process group as soon as its standard input does, which is when nobody holds the other end of
-/// the pipe any more. Signals for the group are meant for the program.
+/// Kills its process group when its standard input closes, which happens when we exit. Ignores
+/// signals sent to the group, as they are meant for the child.
 const GUARD: &str = "trap '' HUP INT QUIT TERM TSTP TTIN TTOU; read -r nothing; kill -KILL 0";
 
-/// A child process in a new group. When it is dropped the whole group is killed and the child reaped; if this
-/// process ends before, whatever ends it, a guard kills the group.
+/// A child in a new process group. Dropping this kills the group and reaps the child. If we die
+/// first, a guard process kills the group.
 pub(super) struct Group {
     child: Child,
-    /// A shell that leads the group and runs [`GUARD`]. Without a shell the child leads, and nobody guards.
+    /// The group leader, a shell that runs [`GUARD`]. If there is no shell, the child leads the
+    /// group unguarded.
     guard: Option<Child>,
-    /// Once the leader is, its id may be somebody else's.
+    /// Once the leader is reaped, another process can reuse its id.
     reaped: bool,
 }
 
-/// What the child does.
 pub(super) enum State {
     Running,
     /// Stopped by this signal.
@@ -30,7 +30,6 @@ pub(super) enum State {
 }
 
 impl Group {
-    /// Starts a program in a new group.
     pub(super) fn start(command: &mut Command) -> io::Result<Self> {
         let guard = Command::new("/bin/sh")
             .args(["-c", GUARD])
@@ -53,38 +52,38 @@ impl Group {
         }
     }
 
-    /// Our ends of the pipes to its standard input and from its standard output; each can be taken once.
     pub(super) fn take_pipes(&mut self) -> io::Result<(ChildStdin, ChildStdout)> {
         let pipes = self.child.stdin.take().zip(self.child.stdout.take());
         pipes.ok_or_else(|| io::ErrorKind::BrokenPipe.into())
     }
 
-    /// What the child does now. It is not reaped: until then no other process gets its id, so that killing the
-    /// group cannot hit a stranger.
+    /// Does not reap the child. That keeps its id reserved, so killing the group cannot hit an
+    /// unrelated process.
     pub(super) fn state(&self) -> io::Result<State> {
-        let look = WaitIdOptions::EXITED
+        let options = WaitIdOptions::EXITED
             | WaitIdOptions::STOPPED
             | WaitIdOptions::NOHANG
             | WaitIdOptions::NOWAIT;
-        match waitid(WaitId::Pid(Pid::from_child(&self.child)), look) {
+        match waitid(WaitId::Pid(Pid::from_child(&self.child)), options) {
             Ok(None) | Err(Errno::INTR) => Ok(State::Running),
             Ok(Some(status)) => Ok(status.stopping_signal().map_or(State::Ended, State::Stopped)),
             Err(error) => Err(error.into()),
         }
     }
 
-    /// Kills what is left of the group; gives how the child ended, for which it must have done so.
+    /// Kills the rest of the group and returns the exit status. Call this after the child has
+    /// exited.
     pub(super) fn end(mut self) -> io::Result<ExitStatus> {
         self.kill_and_reap()
     }
 
-    /// The id of the group.
     pub(super) fn id(&self) -> Pid {
         Pid::from_child(self.guard.as_ref().unwrap_or(&self.child))
     }
 
     fn kill_and_reap(&mut self) -> io::Result<ExitStatus> {
-        // The group may be gone, which is as well; and nothing else could be done about another error.
+        // Kill before reaping, while the id is still ours. The group may already be gone, and other
+        // errors have no remedy.
         let _ = kill_process_group(self.id(), Signal::KILL);
         self.reaped = true;
         if let Some(guard) = &mut self.guard {
@@ -97,7 +96,7 @@ impl Group {
 impl Drop for Group {
     fn drop(&mut self) {
         if !self.reaped {
-            // Nobody is left to tell of an error, and the group was killed.
+            // A destructor cannot report errors.
             let _ = self.kill_and_reap();
         }
     }

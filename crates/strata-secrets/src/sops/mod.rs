@@ -1,16 +1,13 @@
-//! Layers that `sops` encrypted, decrypted by the program itself.
+//! Decrypts layers by running `sops`.
 //!
-//! The cipher text goes to standard input and the plain text comes from standard output, so neither is in a
-//! file or among the arguments. The program runs in a process group of its own, which never outlives this process,
-//! whatever ends it. It may ask for a passphrase at the terminal. What it says on standard error is not read, since
-//! it may tell of keys. `sops` finds the keys itself, so it gets the environment as it is.
-//!
-//! Source: the contract of layered manifests, "Sensitivity and SOPS".
+//! Ciphertext and plaintext travel through pipes, never through files or arguments. `sops` runs in
+//! its own process group, which cannot outlive this process. It inherits the environment to find
+//! its keys, and may prompt for a passphrase on the terminal. Its standard error is discarded
+//! because it can reveal details of the keys.
 
 mod error;
 mod exchange;
 mod group;
-mod plain;
 mod terminal;
 
 use std::ffi::OsString;
@@ -24,13 +21,13 @@ use zeroize::Zeroizing;
 
 pub use error::SopsError;
 
-use exchange::{Patience, exchange};
+use exchange::{Timer, exchange};
 use group::Group;
 
-/// The time that one decryption may take: 30 s.
+/// The default timeout for one decryption: 30 seconds.
 pub const TIME_LIMIT: Duration = Duration::from_secs(30);
 
-/// The program `sops`.
+/// Runs the `sops` program.
 #[derive(Clone, Debug)]
 pub struct Sops {
     program: OsString,
@@ -38,32 +35,32 @@ pub struct Sops {
 }
 
 impl Default for Sops {
-    /// The first executable `sops` in `PATH`, with [`TIME_LIMIT`].
+    /// Uses `sops` from `PATH`, with [`TIME_LIMIT`].
     fn default() -> Self {
         Self { program: "sops".into(), time_limit: TIME_LIMIT }
     }
 }
 
 impl Sops {
-    /// Another program: a path, or a name that is looked for in `PATH`.
+    /// Sets the program, as a path or a name to look up in `PATH`.
     #[must_use]
     pub fn with_program(mut self, program: impl Into<OsString>) -> Self {
         self.program = program.into();
         self
     }
 
-    /// With another limit of time.
+    /// Sets the timeout.
     #[must_use]
     pub fn with_time_limit(mut self, limit: Duration) -> Self {
         self.time_limit = limit;
         self
     }
 
-    /// The plain text of a layer as JSON of at most `limit` bytes; it is wiped when dropped.
+    /// Decrypts a layer to at most `limit` bytes of JSON, which is not validated. `cipher` is JSON
+    /// if `json` is set, and YAML otherwise.
     ///
-    /// `json` tells that the layer is JSON, else it is YAML. The program must print and end within the limit
-    /// of time, which holds until it asks the user something; it is killed as soon as `interrupt` is set, and sets
-    /// it if the user interrupts the question. Whether the text is JSON is not looked at.
+    /// The timeout stops applying if `sops` prompts the user. Setting `interrupt` kills `sops`, and
+    /// Ctrl-C at its prompt sets `interrupt`.
     pub fn decrypt(
         &self,
         cipher: &[u8],
@@ -71,7 +68,7 @@ impl Sops {
         limit: u64,
         interrupt: &AtomicBool,
     ) -> Result<Zeroizing<Vec<u8>>, SopsError> {
-        let patience = Patience { start: Instant::now(), limit: self.time_limit, interrupt };
+        let timer = Timer { start: Instant::now(), limit: self.time_limit, interrupt };
         let mut command = Command::new(&self.program);
         command
             .args(["decrypt", "--input-type", if json { "json" } else { "yaml" }])
@@ -80,13 +77,13 @@ impl Sops {
             .stdout(Stdio::piped())
             .stderr(Stdio::null());
         let mut group = Group::start(&mut command).map_err(SopsError::not_started)?;
-        let plain = exchange(&mut group, cipher, limit, &patience)?;
+        let plain = exchange(&mut group, cipher, limit, &timer)?;
         let status = group.end()?;
         if status.success() {
             return Ok(plain);
         }
         if status.signal() == Some(Signal::INT.as_raw()) {
-            // Ctrl-C reaches whoever has the terminal, and is meant for the whole run.
+            // Ctrl-C reaches only the foreground group, but the user means to stop the whole run.
             interrupt.store(true, Ordering::Relaxed);
             return Err(SopsError::Interrupted);
         }

@@ -1,8 +1,8 @@
-//! The terminal, lent to a program that asks for a passphrase.
+//! Hands the terminal to a child that prompts for a passphrase.
 //!
-//! A program in a background group that reads from its terminal, or switches its echo off, is stopped by SIGTTIN or
-//! SIGTTOU (POSIX, General Terminal Interface, "Terminal Access Control"). So nobody has to guess whether it will
-//! ask: it is stopped, gets the terminal and goes on.
+//! A background process is stopped by SIGTTIN or SIGTTOU when it reads from the terminal or
+//! disables echo (POSIX, "Terminal Access Control"). So there is no need to predict a prompt: when
+//! the child stops, it gets the terminal and is resumed.
 
 use std::fs::File;
 use std::io;
@@ -15,46 +15,45 @@ use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetpgrp, tcsetattr,
 use super::error::SopsError;
 use super::group::{Group, State};
 
-/// One program asks at a time; the others stay stopped meanwhile.
-static ASKING: Mutex<()> = Mutex::new(());
+/// Only one child prompts at a time. The others stay stopped.
+static PROMPT_LOCK: Mutex<()> = Mutex::new(());
 
-/// Whether a program has asked at the terminal.
 #[derive(Default)]
 pub(super) struct Terminal {
-    lent: Option<Lent>,
-    /// Whether it is the user who decides how long it takes.
-    pub(super) asked: bool,
+    handover: Option<Handover>,
+    /// Set once the child has tried to use the terminal.
+    pub(super) prompted: bool,
 }
 
 impl Terminal {
-    /// Gives the terminal to a program that was stopped because it needs it.
+    /// Hands over the terminal if the child stopped because it needs it.
     pub(super) fn serve(&mut self, group: &Group) -> Result<(), SopsError> {
         let State::Stopped(signal) = group.state()? else { return Ok(()) };
-        if self.lent.is_some() {
-            // Ctrl-Z reaches the program alone, and nobody could wake it up again.
+        if self.handover.is_some() {
+            // Ctrl-Z stops only the child, and the shell would have no way to resume it.
             kill_process_group(group.id(), Signal::CONT).map_err(io::Error::from)?;
         } else if [Signal::TTIN.as_raw(), Signal::TTOU.as_raw()].contains(&signal) {
-            self.asked = true;
-            self.lent = Lent::to(group.id())?;
+            self.prompted = true;
+            self.handover = Handover::to(group.id())?;
         }
         Ok(())
     }
 }
 
-/// The terminal in the hands of another group; it is taken back when this is dropped.
-struct Lent {
+/// Keeps another group in the foreground until dropped.
+struct Handover {
     terminal: File,
     owner: Pid,
     settings: Termios,
-    _asking: MutexGuard<'static, ()>,
+    _lock: MutexGuard<'static, ()>,
 }
 
-impl Lent {
-    /// `None` if another program of ours is asking.
+impl Handover {
+    /// Returns `None` while another child is prompting.
     fn to(group: Pid) -> Result<Option<Self>, SopsError> {
-        let asking = match ASKING.try_lock() {
-            Ok(asking) => asking,
-            Err(TryLockError::Poisoned(asking)) => asking.into_inner(),
+        let lock = match PROMPT_LOCK.try_lock() {
+            Ok(lock) => lock,
+            Err(TryLockError::Poisoned(lock)) => lock.into_inner(),
             Err(TryLockError::WouldBlock) => return Ok(None),
         };
         let terminal = File::options().read(true).write(true).open("/dev/tty")?;
@@ -64,16 +63,16 @@ impl Lent {
         }
         let settings = tcgetattr(&terminal).map_err(io::Error::from)?;
         tcsetpgrp(&terminal, group).map_err(io::Error::from)?;
-        let lent = Self { terminal, owner, settings, _asking: asking };
+        let handover = Self { terminal, owner, settings, _lock: lock };
         kill_process_group(group, Signal::CONT).map_err(io::Error::from)?;
-        Ok(Some(lent))
+        Ok(Some(handover))
     }
 }
 
-impl Drop for Lent {
+impl Drop for Handover {
     fn drop(&mut self) {
-        // Taking the terminal from the background is allowed if SIGTTOU is blocked (tcsetpgrp(3)). A program that was
-        // killed may have left the echo off. If any of it fails the terminal is gone.
+        // A background process can take the terminal if it blocks SIGTTOU (tcsetpgrp(3)). A killed
+        // child may have left echo disabled. Errors mean that the terminal is gone.
         let before = SigSet::from(Blocked::SIGTTOU).thread_swap_mask(SigmaskHow::SIG_BLOCK);
         let _ = tcsetpgrp(&self.terminal, self.owner);
         let _ = tcsetattr(&self.terminal, OptionalActions::Now, &self.settings);

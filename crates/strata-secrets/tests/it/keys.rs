@@ -1,4 +1,4 @@
-//! Key texts and where they come from.
+//! Parsing and loading keys.
 
 use std::path::Path;
 
@@ -38,12 +38,12 @@ fn text_around_a_key_and_line_ends_do_not_matter() {
 }
 
 #[test]
-fn keys_of_two_pairs_are_refused() {
+fn rejects_mismatched_keys() {
     assert!(matches!(Keys::from_pem(ONE_PRIVATE, TWO_PUBLIC), Err(EyamlError::NotAPair)));
 }
 
 #[test]
-fn unusable_keys_are_told() {
+fn reports_invalid_keys() {
     check_bad(ONE_PUBLIC, ONE_PUBLIC, KeyKind::Private, "swapped");
     check_bad(ONE_PRIVATE, ONE_PRIVATE, KeyKind::Public, "swapped");
     check_bad("", ONE_PUBLIC, KeyKind::Private, "BEGIN RSA PRIVATE KEY");
@@ -53,10 +53,10 @@ fn unusable_keys_are_told() {
         &ONE_PRIVATE.replacen("MII", "AAA", 1),
         ONE_PUBLIC,
         KeyKind::Private,
-        "not an RSA key",
+        "not a valid RSA key",
     );
     check_bad(&ONE_PRIVATE.replacen("MII", "!!!", 1), ONE_PUBLIC, KeyKind::Private, "Base64");
-    check_bad(ONE_PRIVATE, &ONE_PUBLIC.replacen("MII", "AAA", 1), KeyKind::Public, "broken");
+    check_bad(ONE_PRIVATE, &ONE_PUBLIC.replacen("MII", "AAA", 1), KeyKind::Public, "corrupt");
     let protected = ONE_PRIVATE.replacen("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n", 1);
     check_bad(&protected, ONE_PUBLIC, KeyKind::Private, "passphrase");
 }

@@ -1,4 +1,4 @@
-//! What holds for every text.
+//! Property tests.
 
 use std::sync::LazyLock;
 
@@ -9,7 +9,7 @@ use crate::test_keys::{HELLO, ONE_PUBLIC, one};
 
 static KEYS: LazyLock<Keys> = LazyLock::new(one);
 
-/// Texts made of the pieces that matter, and of any characters.
+/// Mixes fragments of block syntax with arbitrary characters.
 fn any_text() -> impl Strategy<Value = String> {
     let piece = prop_oneof![
         Just("ENC[".to_owned()),
@@ -25,7 +25,7 @@ fn any_text() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn no_text_panics_and_plain_text_is_unchanged(text in any_text()) {
+    fn never_panics_and_keeps_plain_text(text in any_text()) {
         let result = decrypt_text(&text, &KEYS);
         if !text.contains("ENC[") {
             let value = result.unwrap();
@@ -34,7 +34,7 @@ proptest! {
     }
 
     #[test]
-    fn what_does_not_look_encrypted_has_no_block_on_one_line(text in any_text()) {
+    fn is_encrypted_detects_every_single_line_block(text in any_text()) {
         let one_line = text.replace('\n', " ");
         if !is_encrypted(&one_line) {
             let value = decrypt_text(&one_line, &KEYS).unwrap();
@@ -44,14 +44,14 @@ proptest! {
 }
 
 proptest! {
-    // Each case is a decryption with RSA, which is slow in test builds.
+    // Each case runs an RSA decryption, which is slow in test builds.
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
     fn decryption_undoes_encryption(plain in prop::collection::vec(any::<u8>(), 0..100)) {
         let text = encrypt(&plain, ONE_PUBLIC).unwrap() + "\n";
         let value = decrypt_text(&text, &KEYS).unwrap();
-        // `\r\n` is one line end for Puppet too, whichever half was encrypted.
+        // Puppet also treats `\r\n` as one line ending when only the `\r` was encrypted.
         let kept = plain.strip_suffix(b"\r").unwrap_or(&plain);
         prop_assert_eq!(value.expose_bytes(), kept);
     }
@@ -69,6 +69,6 @@ fn scanning_is_linear() {
     let start = std::time::Instant::now();
     let text = "ENC[PKCS7,".repeat(200_000) + &"ENC[A".repeat(200_000) + &"A".repeat(1_000_000);
     assert_eq!(decrypt_text(&text, &KEYS).unwrap().expose_str(), Ok(text.as_str()));
-    // 4 MB take some milliseconds; quadratic work would take hours.
+    // Scanning 4 MB takes milliseconds, or hours if it is quadratic.
     assert!(start.elapsed().as_secs() < 20);
 }

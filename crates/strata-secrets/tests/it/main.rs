@@ -1,4 +1,4 @@
-//! Values as users have them in their eyaml files, and layers that `sops` encrypted.
+//! Tests for eyaml values and sops layers.
 
 mod keys;
 mod laws;

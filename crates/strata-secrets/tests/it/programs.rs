@@ -1,4 +1,4 @@
-//! Both directions against the real programs: `eyaml` makes and reads values, `openssl` makes other algorithms.
+//! Interoperability with the real `eyaml` and `openssl` programs.
 
 use std::path::Path;
 use std::process::{Command, Output};
@@ -9,8 +9,8 @@ use tempfile::TempDir;
 
 use crate::test_keys::{TWO_PUBLIC, two};
 
-/// The output of a program, or `None` when it is not installed, which is a failure in continuous integration.
-#[expect(clippy::print_stderr, reason = "a skipped test must say so")]
+/// If the program is not installed, returns `None`, or fails in CI.
+#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn run(command: &mut Command) -> Option<Output> {
     match command.output() {
         Ok(output) => {
@@ -24,7 +24,7 @@ fn run(command: &mut Command) -> Option<Output> {
         Err(error) => {
             let name = command.get_program().display().to_string();
             assert!(std::env::var("CI").as_deref() != Ok("true"), "`{name}` is needed: {error}");
-            eprintln!("skipped: there is no `{name}` to compare with");
+            eprintln!("skipped: `{name}` is not installed");
             None
         }
     }
@@ -41,7 +41,7 @@ fn new_pair() -> Option<TempDir> {
     eyaml(dir.path(), &["createkeys"]).map(|_| dir)
 }
 
-/// Plain texts that could go wrong; the last makes a length of three bytes.
+/// Edge cases. The last one needs a three-byte DER length.
 fn samples() -> Vec<Vec<u8>> {
     vec![
         b"".to_vec(),
@@ -74,7 +74,8 @@ fn eyaml_encrypts_and_we_decrypt() {
             assert_eq!(decrypt_text(text, &keys).unwrap().expose_bytes(), plain);
         }
     }
-    // Made for another pair: all pairs of eyaml have the same issuer and number.
+    // Only decryption can detect the wrong key: all eyaml certificates share an issuer and serial
+    // number.
     let output = eyaml(dir.path(), &["encrypt", "-s", "text", "-o", "string"]).unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(matches!(decrypt_text(&text, &two()), Err(EyamlError::OtherKey)));
@@ -87,14 +88,14 @@ fn we_encrypt_and_eyaml_decrypts() {
     for plain in samples() {
         std::fs::write(dir.path().join("value"), encrypt(&plain, &public).unwrap()).unwrap();
         let output = eyaml(dir.path(), &["decrypt", "-f", "value"]).unwrap();
-        // The program adds a line end.
+        // `eyaml` appends a newline.
         let shown = output.stdout.strip_suffix(b"\n").unwrap();
         assert_eq!(shown, plain);
     }
 }
 
 #[test]
-fn other_ciphers_of_the_family_work_and_the_rest_is_told() {
+fn supports_only_aes_cbc_ciphers() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("public.pem"), TWO_PUBLIC).unwrap();
     std::fs::write(dir.path().join("plain"), "hello").unwrap();

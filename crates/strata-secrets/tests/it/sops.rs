@@ -1,4 +1,4 @@
-//! Programs in the place of `sops`, with the manners that programs can have.
+//! Process handling, tested with stubs that misbehave in various ways.
 
 use std::fs;
 use std::path::Path;
@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use strata_manifest::layers::{Cause, FileError};
+use strata_files::{Cause, FileError};
 use strata_secrets::sops::{Sops, SopsError};
 use tempfile::TempDir;
 
 const MIB: u64 = 1024 * 1024;
 
-/// A shell script in the place of `sops`.
+/// A shell script that stands in for `sops`.
 pub(crate) struct Stub {
     pub(crate) directory: TempDir,
     pub(crate) sops: Sops,
@@ -24,8 +24,8 @@ impl Stub {
         let directory = tempfile::tempdir().unwrap();
         let (text, program) = (directory.path().join("text"), directory.path().join("sops"));
         fs::write(&text, format!("#!/bin/sh\nhere=${{0%/*}}\n{script}\n")).unwrap();
-        // No program can be started while a process has it open for writing, and a process that another test is
-        // just starting has for a moment all that is open here. So another process writes it.
+        // Write it from another process to avoid `ETXTBSY`: a child forked by a parallel test would
+        // briefly inherit our open file.
         let copied = Command::new("install").args(["-m", "0755"]).args([&text, &program]).status();
         assert!(copied.unwrap().success());
         Self { directory, sops: Sops::default().with_program(program) }
@@ -45,28 +45,28 @@ impl Stub {
         fs::read_to_string(self.directory.path().join(name)).unwrap_or_default()
     }
 
-    /// Waits until the processes whose ids the script noted are gone.
+    /// Waits for the processes that the script recorded to exit.
     fn assert_all_dead(&self) {
         let pids = self.note("pids");
-        assert!(!pids.trim().is_empty(), "the script was to note its processes");
+        assert!(!pids.trim().is_empty(), "the script did not record its processes");
         for pid in pids.split_whitespace() {
             let end = Instant::now() + Duration::from_secs(2);
             while is_alive(pid) {
-                assert!(Instant::now() < end, "process {pid} is still there");
+                assert!(Instant::now() < end, "process {pid} is still running");
                 thread::sleep(Duration::from_millis(5));
             }
         }
     }
 }
 
-/// A zombie is dead: whoever adopted it has not looked yet.
+/// A zombie counts as dead, since it is only waiting to be reaped.
 fn is_alive(pid: &str) -> bool {
     let about = fs::read_to_string(Path::new("/proc").join(pid).join("stat"));
     about.is_ok_and(|about| !about.rsplit(") ").next().unwrap_or_default().starts_with('Z'))
 }
 
 #[test]
-fn the_bytes_go_in_by_standard_input_and_come_out_by_standard_output() {
+fn uses_standard_input_and_output() {
     let stub = Stub::new(
         r#"for word in "$@"; do echo "$word"; done > "$here/arguments"
            cat > "$here/input"; echo '{"a": 1}'; echo 'key-s3cret' >&2"#,
@@ -81,7 +81,7 @@ fn the_bytes_go_in_by_standard_input_and_come_out_by_standard_output() {
 }
 
 #[test]
-fn much_goes_in_while_much_comes_out() {
+fn large_input_and_output_do_not_deadlock() {
     let stub = Stub::new("cat");
     let text = b"0123456789abcdef".repeat(250_000);
     let off = AtomicBool::new(false);
@@ -90,7 +90,7 @@ fn much_goes_in_while_much_comes_out() {
 }
 
 #[test]
-fn output_of_exactly_the_limit_is_taken() {
+fn accepts_output_at_the_limit() {
     let stub = Stub::new("cat");
     let text = vec![b'x'; MIB as usize + 1];
     assert_eq!(stub.run(&text[1..]).unwrap().len() as u64, MIB);
@@ -107,7 +107,7 @@ fn a_program_need_not_read_its_input() {
 }
 
 #[test]
-fn a_status_other_than_0_counts_whatever_was_printed() {
+fn nonzero_status_fails_regardless_of_output() {
     let error = Stub::new("cat > /dev/null; echo '{\"a\": \"whole-s3cret\"}'; exit 3")
         .run(b"")
         .unwrap_err();
@@ -118,7 +118,7 @@ fn a_status_other_than_0_counts_whatever_was_printed() {
     assert_eq!(error.to_string(), "`sops` failed (exit status: 4)");
     let error = FileError::from(error);
     assert_eq!((error.cause, error.too_large), (Cause::Operation, false));
-    // As releases before 3.10 do.
+    // Imitates releases before 3.10.
     let old =
         FileError::from(Stub::new("echo 'no file specified' >&2; exit 100").run(b"").unwrap_err());
     assert!(old.hint.unwrap().contains("3.10"));
@@ -135,7 +135,7 @@ fn a_program_that_hangs_is_killed_with_its_children() {
     let stub = Stub::new(hang).within(500);
     let start = Instant::now();
     let error = stub.run(b"a: ENC\n").unwrap_err();
-    assert_eq!(error.to_string(), "`sops` was not done within 0.5 seconds and was killed");
+    assert_eq!(error.to_string(), "`sops` timed out after 0.5 seconds");
     assert!(start.elapsed() >= Duration::from_millis(500));
     assert!(start.elapsed() < Duration::from_secs(10));
     stub.assert_all_dead();
@@ -201,22 +201,22 @@ fn an_interrupt_kills_it() {
 }
 
 #[test]
-fn a_program_that_is_not_there_is_told_from_one_that_does_not_start() {
+fn distinguishes_missing_from_unstartable_programs() {
     let directory = tempfile::tempdir().unwrap();
     let run = |program: &Path| {
         let sops = Sops::default().with_program(program);
         FileError::from(sops.decrypt(b"", false, MIB, &AtomicBool::new(false)).unwrap_err())
     };
     let missing = run(&directory.path().join("sops"));
-    assert_eq!(missing.message, "there is no program `sops` in `PATH`");
+    assert_eq!(missing.message, "`sops` was not found in `PATH`");
     assert_eq!(missing.hint.as_deref(), Some("install it, or add its directory to `PATH`"));
     assert_eq!(missing.cause, Cause::Operation);
     let refused = run(directory.path());
-    assert!(refused.message.starts_with("`sops` does not start: "), "{refused:?}");
+    assert!(refused.message.starts_with("cannot start `sops`: "), "{refused:?}");
 }
 
 #[test]
-fn its_own_group_is_not_ours() {
+fn runs_in_its_own_process_group() {
     let stub = Stub::new("cat > /dev/null; ps -o pgid= -p $$");
     let group = String::from_utf8(stub.run(b"").unwrap()).unwrap();
     let ours = Command::new("ps")

@@ -1,4 +1,4 @@
-//! The real `sops` with keys of `age`.
+//! The real `sops`, with `age` keys.
 
 use std::fs;
 use std::path::Path;
@@ -12,9 +12,9 @@ use crate::sops::Stub;
 const PLAIN: &str = "db:\n    user: ann\n    password: \"pass-s3cret gr\u{fc}n\"\n    ports:\n        - 5432\n        - 5433\n    ssl: true\n    note: null\n";
 const AS_JSON: &str = r#"{"db": {"user": "ann", "password": "pass-s3cret grün", "ports": [5432, 5433], "ssl": true, "note": null}}"#;
 
-/// `sops` that knows a new key, which is in the file `key` beside it; `None` where `sops` or `age` is not
-/// installed, which is a failure in continuous integration unless that could not install them.
-#[expect(clippy::print_stderr, reason = "a skipped test must say so")]
+/// Wraps `sops` with a new key, stored in the file `key`. Returns `None` if `sops` or `age` is
+/// missing. That fails in CI, unless CI could not install them.
+#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn sops_with_a_key() -> Option<Stub> {
     let age = Command::new("age-keygen").arg("--version").stdout(Stdio::null()).status();
     if !reads_standard_input() || age.is_err() {
@@ -29,7 +29,7 @@ fn sops_with_a_key() -> Option<Stub> {
     Some(stub)
 }
 
-/// Whether there is a `sops` of a release that does; it says `sops 3.10.2` or so.
+/// Checks for version 3.10 or later in output such as `sops 3.10.2`.
 fn reads_standard_input() -> bool {
     let asked = Command::new("sops").args(["--disable-version-check", "--version"]).output();
     let Ok(answer) = asked else { return false };
@@ -49,7 +49,6 @@ fn new_key(stub: &Stub) {
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
 }
 
-/// What `sops` makes of a file.
 fn encrypt(stub: &Stub, name: &str, plain: &str) -> Vec<u8> {
     let directory = stub.directory.path();
     fs::write(directory.join(name), plain).unwrap();
@@ -72,7 +71,7 @@ fn decrypt(stub: &Stub, cipher: &[u8], json: bool) -> Result<serde_json::Value, 
 }
 
 #[test]
-fn yaml_and_json_come_back_as_they_were() {
+fn yaml_and_json_round_trip() {
     let Some(stub) = sops_with_a_key() else { return };
     let plain: serde_json::Value = serde_json::from_str(AS_JSON).unwrap();
     let yaml = encrypt(&stub, "secrets.yaml", PLAIN);
@@ -82,7 +81,7 @@ fn yaml_and_json_come_back_as_they_were() {
 }
 
 #[test]
-fn another_key_a_changed_text_and_a_text_in_the_open_fail() {
+fn rejects_wrong_keys_tampering_and_plaintext() {
     let Some(stub) = sops_with_a_key() else { return };
     let cipher = String::from_utf8(encrypt(&stub, "secrets.yaml", PLAIN)).unwrap();
     let failed = |text: &str| match decrypt(&stub, text.as_bytes(), false) {
@@ -93,5 +92,5 @@ fn another_key_a_changed_text_and_a_text_in_the_open_fail() {
     assert!(changed != cipher && failed(&changed), "the checksum covers names");
     assert!(failed(PLAIN), "nothing is encrypted here");
     new_key(&stub);
-    assert!(failed(&cipher), "the key is another");
+    assert!(failed(&cipher), "wrong key");
 }

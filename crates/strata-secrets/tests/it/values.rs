@@ -1,4 +1,4 @@
-//! What becomes of a text, after the vectors `backends-eyaml-*` and bug 65, and Puppet itself.
+//! Decrypting strings, based on Puppet, the `backends-eyaml-*` vectors and bug 65.
 
 use strata_secrets::eyaml::{
     EyamlError, Keys, decrypt_text, decrypt_text_with, encrypt, is_encrypted,
@@ -25,19 +25,19 @@ fn one_block_is_the_whole_value() {
 }
 
 #[test]
-fn blocks_stand_among_plain_text() {
+fn keeps_text_around_blocks() {
     check(&one(), &format!("x {HELLO} é {HELLO} y"), "x hello é hello y");
     check(&one(), &format!("ENC[PKCS7,MII*] {HELLO}"), "ENC[PKCS7,MII*] hello");
 }
 
 #[test]
-fn the_scheme_may_be_left_out_or_in_small_letters() {
+fn scheme_is_optional_and_case_insensitive() {
     check(&one(), &HELLO.replace("PKCS7,", ""), "hello");
     check(&one(), &HELLO.replace("PKCS7", "pkcs7"), "hello");
 }
 
 #[test]
-fn white_space_in_a_block_means_nothing() {
+fn ignores_whitespace_in_blocks() {
     let (start, end) = HELLO.split_at(60);
     for between in [" ", "\n", "\n  ", " \n\n "] {
         check(&one(), &format!("{start}{between}{end}"), "hello");
@@ -45,7 +45,7 @@ fn white_space_in_a_block_means_nothing() {
 }
 
 #[test]
-fn the_line_end_of_a_folded_block_is_no_part_of_the_value() {
+fn strips_the_newline_after_a_folded_block() {
     check(&one(), &format!("{HELLO}\n"), "hello");
     check(&one(), &format!("x {HELLO}\r\n"), "x hello");
     let with_lines = encrypt(b"hello\n\n", ONE_PUBLIC).unwrap();
@@ -53,7 +53,7 @@ fn the_line_end_of_a_folded_block_is_no_part_of_the_value() {
     check(&one(), "ENC[*]\n\n", "ENC[*]\n");
 }
 
-/// Bug 65, with the folding that YAML does to `>` blocks.
+/// Bug 65, with YAML's folding of `>` scalars applied.
 #[test]
 fn folded_blocks_of_a_file() {
     let private = include_str!("../keys/TEST-ONLY-folded_private.pem");
@@ -67,7 +67,7 @@ fn folded_blocks_of_a_file() {
 }
 
 #[test]
-fn other_texts_are_left_alone() {
+fn other_strings_are_unchanged() {
     for text in [
         "",
         "plain",
@@ -83,14 +83,14 @@ fn other_texts_are_left_alone() {
 }
 
 #[test]
-fn a_text_without_a_block_needs_no_keys() {
+fn strings_without_blocks_need_no_keys() {
     let no_keys = || Err(EyamlError::NotAPair);
     assert!(decrypt_text_with("ENC[PKCS7,MII*] x", no_keys).is_ok());
     assert!(decrypt_text_with(HELLO, no_keys).is_err());
 }
 
 #[test]
-fn a_plain_text_of_any_bytes_survives() {
+fn binary_plaintext_round_trips() {
     let all: Vec<u8> = (0..=255).collect();
     let value = decrypt_text(&encrypt(&all, ONE_PUBLIC).unwrap(), &one()).unwrap();
     assert_eq!(value.expose_bytes(), all);
@@ -98,14 +98,14 @@ fn a_plain_text_of_any_bytes_survives() {
 }
 
 #[test]
-fn another_key_is_told() {
+fn reports_a_wrong_key() {
     assert!(matches!(failure(FROM_OTHER), EyamlError::OtherKey));
     assert!(failure(FROM_OTHER).to_string().contains("another key"));
     assert!(matches!(failure(BAD_TAIL), EyamlError::OtherKey));
 }
 
 #[test]
-fn an_unknown_scheme_is_told() {
+fn reports_an_unknown_scheme() {
     let error = failure("ENC[NOSUCH,AAAA]");
     assert!(
         matches!(&error, EyamlError::UnknownScheme { scheme } if scheme == "NOSUCH"),
@@ -114,7 +114,7 @@ fn an_unknown_scheme_is_told() {
 }
 
 #[test]
-fn damage_is_told() {
+fn reports_damaged_values() {
     let cut = format!("{}]", &HELLO[..300]);
     let lone = "ENC[PKCS7,A]";
     for text in

@@ -1,48 +1,67 @@
-//! What is wrong with an address.
+//! Address errors.
 
-use thiserror::Error;
-
-/// Why a text is no address of a document. User info and query of an address are shown as `REDACTED`.
-#[derive(Debug, Clone, PartialEq, Eq, Error)]
+/// An error parsing an address. User info and queries appear as `REDACTED`.
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum AddressError {
-    /// The empty text.
-    #[error("the name of the document is empty; give a file, `http(s)://…` or `kv://BUCKET/KEY`")]
+    /// The address is an empty string.
     Empty,
-    /// No URL, nor a path that could be told from one.
-    #[error(
-        "`{address}` is no valid address: {why}; write `%` as `%25` in a URL, and rename a file"
-    )]
+    /// The address is neither a valid URL nor an unambiguous path.
     Malformed {
-        /// The address.
+        /// The redacted address.
         address: String,
-        /// What is wrong with it.
+        /// The reason.
         why: &'static str,
     },
-    /// A scheme that no source serves.
-    #[error(
-        "no source serves `{address}`; give a file (`./` before a name with a colon), `http(s)://…` or `kv://BUCKET/KEY`"
-    )]
+    /// The scheme is not supported.
     Scheme {
-        /// The address.
+        /// The redacted address.
         address: String,
     },
     /// `http:` without a host.
-    #[error("`{address}` names no host; write `http://HOST/PATH`")]
     NoHost {
-        /// The address.
+        /// The redacted address.
         address: String,
     },
     /// `kv:` without a bucket.
-    #[error("`{address}` names no bucket; write `kv://BUCKET/KEY`")]
     NoBucket {
-        /// The address.
+        /// The redacted address.
         address: String,
     },
     /// `kv:` without a key.
-    #[error("`{address}` names no key; write `kv://BUCKET/KEY`")]
     NoKey {
-        /// The address.
+        /// The redacted address.
         address: String,
     },
 }
+
+impl AddressError {
+    fn describe(&self) -> (String, String) {
+        let (message, help): (String, &str) = match self {
+            Self::Empty => (
+                "the document address is empty".to_owned(),
+                "specify a file, `http(s)://…` or `kv://BUCKET/KEY`",
+            ),
+            Self::Malformed { address, why } => (
+                format!("`{address}` is not a valid address: {why}"),
+                "escape `%` as `%25` in a URL, or rename the file",
+            ),
+            Self::Scheme { address } => (
+                format!("unsupported scheme in `{address}`"),
+                "use `http(s)://…` or `kv://BUCKET/KEY`, or put `./` before a file name",
+            ),
+            Self::NoHost { address } => {
+                (format!("`{address}` has no host"), "use `http://HOST/PATH`")
+            }
+            Self::NoBucket { address } => {
+                (format!("`{address}` has no bucket"), "use `kv://BUCKET/KEY`")
+            }
+            Self::NoKey { address } => (format!("`{address}` has no key"), "use `kv://BUCKET/KEY`"),
+        };
+        (message, help.to_owned())
+    }
+}
+
+message_and_help!(AddressError);
+
+impl std::error::Error for AddressError {}

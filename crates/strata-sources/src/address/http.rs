@@ -1,4 +1,4 @@
-//! The address of a document on a web server, its credentials apart from what is shown.
+//! HTTP addresses that keep their credentials out of messages.
 
 use std::fmt;
 
@@ -6,17 +6,15 @@ use base64ct::{Base64, Encoding as _};
 use strata_diagnostics::redact;
 
 use super::error::AddressError;
-use super::percent;
-use super::url::Url;
+use super::url::{Url, encode};
 
 /// An `http` or `https` address.
 ///
-/// `Display` shows user info and query as `REDACTED`, and so does `Debug`: both may hold secrets.
+/// User info and queries can contain secrets, so `Display` and `Debug` print them as `REDACTED`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct HttpAddress {
-    /// Scheme, host, path and query, without user info, ready to be sent.
     request: String,
-    /// Where the query starts in `request`, at its question mark.
+    /// The offset of the `?` in `request`.
     query: Option<usize>,
     /// User and password, decoded.
     credentials: Option<(String, String)>,
@@ -27,33 +25,33 @@ impl HttpAddress {
         if url.host.is_empty() {
             return Err(AddressError::NoHost { address: redact(text) });
         }
-        let mut request = format!("{}://{}", url.scheme, percent::encode(url.host));
+        let mut request = format!("{}://{}", url.scheme, encode(url.host));
         match url.path {
             "" => request.push('/'),
-            path => request.push_str(&percent::encode(path)),
+            path => request.push_str(&encode(path)),
         }
         let query = url.query.map(|query| {
             let start = request.len();
             request.push('?');
-            request.push_str(&percent::encode(query));
+            request.push_str(&encode(query));
             start
         });
         Ok(HttpAddress { request, query, credentials: url.user_info.clone() })
     }
 
-    /// What to ask for: an absolute URL in ASCII without user info.
+    /// Returns the absolute URL to request, in ASCII and without user info.
     pub fn request_url(&self) -> &str {
         &self.request
     }
 
-    /// The value of the header `Authorization`, a secret; `None` without user info.
-    /// A user alone sends an empty password.
+    /// Returns the `Authorization` header, which is a secret, if the address has user info. The
+    /// password defaults to the empty string.
     pub fn authorization(&self) -> Option<String> {
         let (user, password) = self.credentials.as_ref()?;
         Some(format!("Basic {}", Base64::encode_string(format!("{user}:{password}").as_bytes())))
     }
 
-    /// What no message may show: user info, and what the query holds.
+    /// The strings that must not appear in a message: user info and query values.
     #[cfg(feature = "http")]
     pub(crate) fn secrets(&self) -> impl Iterator<Item = String> {
         let (user, password) = self.credentials.clone().unwrap_or_default();
@@ -62,14 +60,13 @@ impl HttpAddress {
         let query = self.query.map_or("", |start| &self.request[start + 1..]);
         let values =
             query.split('&').map(|pair| pair.split_once('=').map_or(pair, |(_, value)| value));
-        let values = values.flat_map(|value| [Some(value.to_owned()), percent::decode(value)]);
-        // A short value is no secret, and would hide every remark that has it by chance.
+        let values = values.flat_map(|value| [Some(value.to_owned()), super::url::decode(value)]);
+        // Very short values are not secrets, and would suppress server messages by coincidence.
         let values = values.flatten().filter(|value| value.len() > 3);
         let parts = [user, password].into_iter().filter(|part| !part.is_empty());
         parts.chain(encoded).chain(values)
     }
 
-    /// The user, for telling apart what different users get from one address.
     #[cfg(feature = "http")]
     pub(crate) fn user(&self) -> Option<&str> {
         self.credentials.as_ref().map(|(user, _)| user.as_str())
@@ -79,7 +76,7 @@ impl HttpAddress {
 impl fmt::Display for HttpAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = &self.request[..self.query.unwrap_or(self.request.len())];
-        let (scheme, rest) = shown.split_once("://").expect("put together with a scheme");
+        let (scheme, rest) = shown.split_once("://").expect("`request` starts with a scheme");
         let user = if self.credentials.is_some() { "REDACTED@" } else { "" };
         let query = if self.query.is_some() { "?REDACTED" } else { "" };
         write!(f, "{scheme}://{user}{rest}{query}")

@@ -1,8 +1,7 @@
-//! The address of a document: what a user writes to name it.
+//! Document addresses.
 
 mod error;
 mod http;
-mod percent;
 mod url;
 
 use std::fmt;
@@ -12,18 +11,18 @@ use strata_diagnostics::redact;
 pub use error::AddressError;
 pub use http::HttpAddress;
 #[cfg(feature = "nats")]
-pub(crate) use percent::decode;
+pub(crate) use url::decode;
 
-/// Where a document is, by the scheme of its address (compared without case).
+/// The address of a document. The scheme is case-insensitive.
 ///
-/// | written | meaning |
+/// | syntax | meaning |
 /// | --- | --- |
-/// | no scheme | a file; the whole text is the path, nothing is decoded |
+/// | no scheme | a file path, taken literally |
 /// | `http://…`, `https://…` | a GET request, with the user info as basic authentication |
-/// | `kv://BUCKET/KEY` | a key of a NATS key-value bucket; query and fragment mean nothing |
+/// | `kv://BUCKET/KEY` | a key in a NATS bucket; the query and fragment are ignored |
 ///
-/// `Display` is what may be shown: user info and query are `REDACTED`. Source of the rules: behaviour.md §6, and
-/// for what a URL is Go's `net/url`.
+/// `Display` prints user info and queries as `REDACTED`. The rules follow Choria CCM, which parses
+/// addresses with Go's `net/url`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Address {
     /// A file, relative to the working directory or absolute.
@@ -34,13 +33,14 @@ pub enum Address {
     KeyValue {
         /// The bucket.
         bucket: String,
-        /// The key, which may hold slashes.
+        /// The key, which may contain slashes.
         key: String,
     },
 }
 
 impl Address {
-    /// Reads an address; standard input (`-`) is the caller's matter. An error never shows user info.
+    /// Parses an address. The caller must handle `-` for standard input. Errors never include user
+    /// info.
     pub fn parse(text: &str) -> Result<Address, AddressError> {
         if text.is_empty() {
             return Err(AddressError::Empty);
@@ -58,9 +58,9 @@ impl Address {
     }
 }
 
-/// The bucket and the name of `obj://BUCKET/NAME`, an object of NATS; `None` of other addresses.
+/// Parses `obj://BUCKET/NAME`, or returns `None` for any other address.
 ///
-/// Objects are archives of manifests, not documents, so they are no [`Address`].
+/// This is not an [`Address`] because NATS objects hold manifest archives rather than documents.
 pub(crate) fn object(text: &str) -> Result<Option<(String, String)>, AddressError> {
     match url::parse(text) {
         Ok(url) if url.scheme == "obj" => bucket_and_key(text, &url).map(Some),
@@ -72,8 +72,8 @@ fn bucket_and_key(text: &str, url: &url::Url<'_>) -> Result<(String, String), Ad
     if url.host.is_empty() {
         return Err(AddressError::NoBucket { address: redact(text) });
     }
-    let key = percent::decode(url.path.strip_prefix('/').unwrap_or(url.path)).ok_or_else(|| {
-        AddressError::Malformed { address: redact(text), why: "its key is no UTF-8 text" }
+    let key = url::decode(url.path.strip_prefix('/').unwrap_or(url.path)).ok_or_else(|| {
+        AddressError::Malformed { address: redact(text), why: "the key is not valid UTF-8" }
     })?;
     if key.is_empty() {
         return Err(AddressError::NoKey { address: redact(text) });

@@ -1,32 +1,34 @@
-//! The parts of a URL as Go's `net/url` sees them: the reference decides by it what is an address.
+//! Splits URLs like Go's `net/url`, so that Strata accepts the same addresses as Choria CCM.
 
-use super::percent;
+use std::borrow::Cow;
+use std::fmt::Write as _;
 
-/// A URL in parts, as written but for the user info. A text without a scheme, a path, is one too.
+use strata_go::url::path_unescape;
+
+/// The parts of a URL or a plain path. Only the user info is decoded.
 pub(super) struct Url<'a> {
-    /// In lower case; empty when there is none.
+    /// Lowercase, or empty for a plain path.
     pub scheme: String,
-    /// User and password, decoded; without a colon the password is empty.
+    /// The user name and the password, which may be empty.
     pub user_info: Option<(String, String)>,
     /// Host and port.
     pub host: &'a str,
-    /// The path; empty when there is none, or when it does not start with a slash behind a scheme (`kv:x`).
+    /// Empty for an opaque URL such as `kv:x`.
     pub path: &'a str,
     /// The query, without its question mark.
     pub query: Option<&'a str>,
 }
 
-/// What is wrong with a URL, as the middle of a sentence.
 type Reason = &'static str;
 
-const ESCAPE: Reason = "two hexadecimal digits must follow each `%`";
+const ESCAPE: Reason = "`%` must be followed by two hexadecimal digits";
 
 pub(super) fn parse(text: &str) -> Result<Url<'_>, Reason> {
     let (text, fragment) = text.split_once('#').unwrap_or((text, ""));
     if text.bytes().any(|byte| byte.is_ascii_control()) {
-        return Err("it holds a control character");
+        return Err("it contains a control character");
     }
-    well_escaped(fragment)?;
+    check_escapes(fragment)?;
     let (scheme, rest) = split_scheme(text)?;
     let (rest, query) = match rest.split_once('?') {
         Some((rest, query)) => (rest, Some(query)),
@@ -39,7 +41,7 @@ pub(super) fn parse(text: &str) -> Result<Url<'_>, Reason> {
             return Ok(url);
         }
         if rest.split('/').next().is_some_and(|first| first.contains(':')) {
-            return Err("what stands before its first colon is no scheme");
+            return Err("the part before the first `:` is not a valid scheme");
         }
     }
     url.path = rest;
@@ -54,55 +56,80 @@ pub(super) fn parse(text: &str) -> Result<Url<'_>, Reason> {
         check_host(host)?;
         url = Url { user_info, host, path, ..url };
     }
-    well_escaped(url.path)?;
+    check_escapes(url.path)?;
     Ok(url)
 }
 
-/// The scheme and what follows its colon.
 fn split_scheme(text: &str) -> Result<(&str, &str), Reason> {
     let is_part = |byte: u8| byte.is_ascii_alphanumeric() || b"+-.".contains(&byte);
     let end = text.bytes().position(|byte| !is_part(byte)).unwrap_or(text.len());
     match text[end..].strip_prefix(':') {
-        Some(_) if end == 0 => Err("there is no scheme before its colon"),
+        Some(_) if end == 0 => Err("missing scheme before `:`"),
         Some(rest) if text.as_bytes()[0].is_ascii_alphabetic() => Ok((&text[..end], rest)),
         _ => Ok(("", text)),
     }
 }
 
 fn split_user_info(text: &str) -> Result<(String, String), Reason> {
-    let may_stand =
+    let is_allowed =
         |byte: u8| byte.is_ascii_alphanumeric() || b"-._:~!$&'()*+,;=%@".contains(&byte);
-    if !text.bytes().all(may_stand) {
-        return Err("its user info holds a character that must be percent-encoded");
+    if !text.bytes().all(is_allowed) {
+        return Err("the user info contains a character that must be percent-encoded");
     }
     let (user, password) = text.split_once(':').unwrap_or((text, ""));
-    let decode = |text| percent::decode(text).ok_or("its user info is no UTF-8 text");
-    well_escaped(text)?;
+    let decode = |text| decode(text).ok_or("the user info is not valid UTF-8");
+    check_escapes(text)?;
     Ok((decode(user)?, decode(password)?))
 }
 
 fn check_host(text: &str) -> Result<(), Reason> {
     let port = if text.starts_with('[') {
-        let end = text.rfind(']').ok_or("the `[` of its host has no `]`")?;
+        let end = text.rfind(']').ok_or("missing `]` in the host")?;
         &text[end + 1..]
     } else {
         &text[text.rfind(':').unwrap_or(text.len())..]
     };
     let digits = port.strip_prefix(':').unwrap_or(port);
     if (!port.is_empty() && !port.starts_with(':')) || !digits.bytes().all(|b| b.is_ascii_digit()) {
-        return Err("its port is no number");
+        return Err("the port is not a number");
     }
-    let may_stand = |byte: u8| {
+    let is_allowed = |byte: u8| {
         !byte.is_ascii()
             || byte.is_ascii_alphanumeric()
             || b"-._~!$&'()*+,;=:[]<>\"%".contains(&byte)
     };
-    if !text.bytes().all(may_stand) {
-        return Err("its host holds a character that no host has");
+    if !text.bytes().all(is_allowed) {
+        return Err("the host contains an invalid character");
     }
-    well_escaped(text)
+    check_escapes(text)
 }
 
-fn well_escaped(text: &str) -> Result<(), Reason> {
-    if percent::is_well_formed(text) { Ok(()) } else { Err(ESCAPE) }
+fn check_escapes(text: &str) -> Result<(), Reason> {
+    if path_unescape(text).is_some() { Ok(()) } else { Err(ESCAPE) }
+}
+
+/// Percent-decodes a string. Returns `None` for a malformed escape or invalid UTF-8.
+pub(crate) fn decode(text: &str) -> Option<String> {
+    path_unescape(text).and_then(|bytes| String::from_utf8(bytes).ok())
+}
+
+/// Percent-encodes the bytes that a URL cannot contain, leaving existing escapes alone.
+pub(super) fn encode(text: &str) -> Cow<'_, str> {
+    if text.bytes().all(is_url_byte) {
+        return Cow::Borrowed(text);
+    }
+    let mut encoded = String::with_capacity(text.len() + 16);
+    for byte in text.bytes() {
+        if is_url_byte(byte) {
+            encoded.push(char::from(byte));
+        } else {
+            write!(encoded, "%{byte:02X}").expect("writing to a string cannot fail");
+        }
+    }
+    Cow::Owned(encoded)
+}
+
+/// The characters of RFC 3986, and `%` itself.
+fn is_url_byte(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || b"-._~:/?#[]@!$&'()*+,;=%".contains(&byte)
 }

@@ -1,4 +1,4 @@
-//! Manifests with their files, as web servers and object stores have them.
+//! Archives that contain a manifest and its files.
 
 use std::collections::HashMap;
 use std::io::{self, Read};
@@ -8,34 +8,34 @@ use std::sync::Arc;
 use flate2::read::MultiGzDecoder;
 use tar::EntryType;
 
+use super::document::Fetched;
 use super::error::FetchError;
-use super::fetched::Fetched;
 use crate::limits::MAX_ARCHIVE_FILES;
 
-/// The name of the manifest in an archive.
 const MANIFEST: &str = "manifest.yaml";
 
-/// A file with those beside it, unpacked in memory.
+/// A manifest and its files, unpacked in memory.
 #[derive(Debug)]
 pub struct Archive {
-    /// The address as it may be shown, without credentials.
+    /// The redacted address.
     pub name: Arc<str>,
-    /// The path of the file that was asked for: the manifest, or the name of a document that is no archive.
+    /// The manifest's path in the archive, or the file name of a plain document.
     pub main: String,
-    /// What messages call that file.
+    /// The name to use for the main file in messages.
     pub main_name: String,
-    /// Why it could not be kept in the cache, for a warning.
+    /// The error from writing the cache, if any. Report it as a warning.
     pub not_kept: Option<Arc<FetchError>>,
     files: HashMap<String, Vec<u8>>,
 }
 
 impl Archive {
-    /// The content of a file. A path may hold `.` and `..`, but none leads out of the archive.
+    /// Returns a file's contents. The path may contain `.` and `..` but cannot leave the archive.
     pub fn read(&self, path: &str) -> Option<&[u8]> {
-        self.files.get(&normal(Path::new(path))?).map(Vec::as_slice)
+        self.files.get(&normalize(Path::new(path))?).map(Vec::as_slice)
     }
 
-    /// A `tar` archive, gzipped or not, whose files have at most `limit` bytes together; or a document alone.
+    /// Accepts a tar archive or a plain document, optionally gzipped. `limit` applies after
+    /// decompression.
     pub(super) fn unpack(fetched: Fetched, limit: u64) -> Result<Archive, FetchError> {
         let Fetched { name, content, not_kept, .. } = fetched;
         let broken =
@@ -51,7 +51,7 @@ impl Archive {
         if bytes.len() as u64 > limit {
             return Err(FetchError::TooLarge { name, limit });
         }
-        // POSIX pax, "ustar Interchange Format": the field `magic`.
+        // The `magic` field of the POSIX ustar format.
         let (main, main_name, files) = if bytes.get(257..262) == Some(b"ustar") {
             let (main, files) = entries(&bytes).map_err(broken)?;
             let main_name = format!("{name}/{main}");
@@ -65,7 +65,7 @@ impl Archive {
     }
 }
 
-/// The files of an archive, and the first that is a manifest.
+/// Returns the path of the first manifest, and all files.
 fn entries(bytes: &[u8]) -> io::Result<(String, HashMap<String, Vec<u8>>)> {
     let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
     let mut files = HashMap::new();
@@ -78,8 +78,8 @@ fn entries(bytes: &[u8]) -> io::Result<(String, HashMap<String, Vec<u8>>)> {
             EntryType::Directory | EntryType::XGlobalHeader => continue,
             _ => return Err(invalid(format!("`{shown}` is a link or a device, not a file"))),
         }
-        let path = entry.path().ok().and_then(|path| normal(&path));
-        let path = path.ok_or_else(|| invalid(format!("`{shown}` leads out of it")))?;
+        let path = entry.path().ok().and_then(|path| normalize(&path));
+        let path = path.ok_or_else(|| invalid(format!("`{shown}` is outside the archive")))?;
         if files.len() == MAX_ARCHIVE_FILES {
             return Err(invalid(format!("it has more than {MAX_ARCHIVE_FILES} files")));
         }
@@ -94,8 +94,8 @@ fn entries(bytes: &[u8]) -> io::Result<(String, HashMap<String, Vec<u8>>)> {
     Ok((main, files))
 }
 
-/// A path from the root of the archive without `.` and `..`; `None` if it leads out, or is no UTF-8.
-fn normal(path: &Path) -> Option<String> {
+/// Resolves `.` and `..`. Returns `None` if the path leaves the archive or is not UTF-8.
+fn normalize(path: &Path) -> Option<String> {
     let mut parts = Vec::new();
     for component in path.components() {
         match component {

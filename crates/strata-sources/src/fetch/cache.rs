@@ -1,37 +1,30 @@
-//! The cache on disk: what servers gave, with the tag that lets them confirm it.
+//! The on-disk cache of remote documents.
 //!
-//! An entry is one file, named by the SHA-256 of its key, for the key may hold a secret query. Its first line is JSON:
-//! the tag of the content. The content follows. A file that is not of this form counts as no entry.
+//! Each entry is a file named after the SHA-256 of its key, because the key may contain a secret
+//! query. The first line is JSON with the entity tag, and the document follows. A malformed file is
+//! a cache miss.
 
 use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
 
 use super::error::FetchError;
 
-/// Longest first line of an entry; no server sends a longer header.
+/// Allows for the longest entity tag that a server would send.
 const MAX_HEAD_BYTES: u64 = 64 * 1024;
 
-/// What is kept of a document.
 pub(crate) struct Entry {
-    /// The entity tag that the server gave (RFC 9110, 8.8.3).
+    /// RFC 9110, section 8.8.3.
     pub etag: Option<String>,
-    /// The document.
     pub content: Vec<u8>,
 }
 
-/// A directory of entries.
 pub(super) struct Cache<'a> {
     directory: &'a Path,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Head {
-    etag: Option<String>,
 }
 
 impl<'a> Cache<'a> {
@@ -39,11 +32,11 @@ impl<'a> Cache<'a> {
         Cache { directory }
     }
 
-    /// The entry of a key; `None` when there is none of at most `limit` bytes.
+    /// An entry larger than `limit` bytes is a cache miss.
     pub(super) fn load(&self, key: &str, limit: u64) -> Result<Option<Entry>, FetchError> {
         let path = self.path(key);
-        let most = limit.saturating_add(MAX_HEAD_BYTES);
-        let bytes = match fs::metadata(&path).map(|about| about.len() <= most) {
+        let max_size = limit.saturating_add(MAX_HEAD_BYTES);
+        let bytes = match fs::metadata(&path).map(|metadata| metadata.len() <= max_size) {
             Ok(true) => fs::read(&path),
             Ok(false) => return Ok(None),
             Err(error) => Err(error),
@@ -55,7 +48,7 @@ impl<'a> Cache<'a> {
         }
     }
 
-    /// Keeps an entry in the place of an older one. A reader sees the one or the other, never a part.
+    /// Adds or replaces an entry atomically.
     pub(super) fn store(&self, key: &str, entry: &Entry) -> Result<(), FetchError> {
         self.write(key, entry)
             .map_err(|source| FetchError::Cache { path: self.directory.to_owned(), source })
@@ -63,11 +56,11 @@ impl<'a> Cache<'a> {
 
     fn write(&self, key: &str, entry: &Entry) -> io::Result<()> {
         make_private(self.directory)?;
-        let head = Head { etag: entry.etag.clone() };
+        let head = json!({ "etag": entry.etag });
         let _writing = crate::temporary::writing();
-        // A temporary file is readable for its owner only, and gone if anything fails.
+        // The temporary file has mode 0600 and is removed on failure.
         let mut file = tempfile::NamedTempFile::new_in(self.directory)?;
-        file.write_all(serde_json::to_string(&head)?.as_bytes())?;
+        file.write_all(head.to_string().as_bytes())?;
         file.write_all(b"\n")?;
         file.write_all(&entry.content)?;
         file.persist(self.path(key)).map_err(|error| error.error)?;
@@ -78,14 +71,12 @@ impl<'a> Cache<'a> {
         let digest = Sha256::digest(key.as_bytes());
         let mut name = String::with_capacity(digest.len() * 2);
         for byte in digest {
-            // Writing to a text cannot fail.
             let _ = write!(name, "{byte:02x}");
         }
         self.directory.join(name)
     }
 }
 
-/// Makes the directory, for its owner alone.
 fn make_private(directory: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true);
@@ -96,7 +87,10 @@ fn make_private(directory: &Path) -> io::Result<()> {
 
 fn parse(mut bytes: Vec<u8>) -> Option<Entry> {
     let end = bytes.iter().position(|&byte| byte == b'\n')?;
-    let head: Head = serde_json::from_slice(&bytes[..end]).ok()?;
+    let head: Map<String, Value> = serde_json::from_slice(&bytes[..end]).ok()?;
     bytes.drain(..=end);
-    Some(Entry { etag: head.etag, content: bytes })
+    Some(Entry {
+        etag: head.get("etag").and_then(Value::as_str).map(str::to_owned),
+        content: bytes,
+    })
 }

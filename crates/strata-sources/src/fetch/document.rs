@@ -1,30 +1,53 @@
-//! What a fetch gives.
+//! The result of a fetch.
 
 use std::sync::Arc;
 
 use super::error::FetchError;
 
-/// The text of a document; cloned in constant time.
+/// A fetched document. Cheap to clone.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Document {
-    /// Its address as it may be shown, without credentials.
+    /// The redacted address.
     pub name: Arc<str>,
-    /// The text, never empty when it is remote.
+    /// The contents. A remote document is never empty.
     pub text: Arc<str>,
-    /// How it was come by.
+    /// Whether the contents came from the cache.
     pub freshness: Freshness,
-    /// Why it could not be kept in the cache, for a warning.
+    /// The error from writing the cache, if any. Report it as a warning.
     pub not_kept: Option<Arc<FetchError>>,
 }
 
-/// How a document was come by.
+/// Whether a document came from its source or from the cache.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Freshness {
-    /// It was read or fetched.
+    /// Read from the file or the server.
     Fresh,
-    /// The server said that the copy in the cache is still right.
+    /// Read from the cache after the server confirmed that it is current.
     Confirmed,
-    /// It comes from the cache and nobody was asked.
+    /// Read from the cache without contacting the server.
     Offline,
+}
+
+pub(super) struct Fetched {
+    pub name: String,
+    pub content: Vec<u8>,
+    pub freshness: Freshness,
+    pub not_kept: Option<Arc<FetchError>>,
+}
+
+impl Fetched {
+    pub(super) fn new(name: String, content: Vec<u8>, freshness: Freshness) -> Fetched {
+        Fetched { name, content, freshness, not_kept: None }
+    }
+
+    pub(super) fn document(self) -> Result<Document, FetchError> {
+        let Fetched { name, content, freshness, not_kept } = self;
+        match String::from_utf8(content) {
+            Ok(text) => Ok(Document { name: name.into(), text: text.into(), freshness, not_kept }),
+            Err(error) => {
+                Err(FetchError::NotText { name, offset: error.utf8_error().valid_up_to() })
+            }
+        }
+    }
 }

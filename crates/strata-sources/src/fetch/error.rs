@@ -1,117 +1,171 @@
-//! Why a document could not be fetched.
+//! Fetch errors.
 
 use std::io;
 use std::path::PathBuf;
 
-use thiserror::Error;
-
+use crate::SourceError;
 use crate::address::AddressError;
-use crate::error::SourceError;
 #[cfg(feature = "http")]
 use crate::http::HttpFailure;
 #[cfg(feature = "nats")]
 use crate::nats::NatsFailure;
 
-/// Why a document could not be fetched. No message holds credentials: names are those that may be shown.
-#[derive(Debug, Error)]
+/// An error fetching a document. Never contains credentials.
+#[derive(Debug)]
 #[non_exhaustive]
 pub enum FetchError {
-    /// The address is none.
-    #[error(transparent)]
-    Address(#[from] AddressError),
-    /// There is no such file; apart from the others, because some callers go on without it.
-    #[error("there is no file `{path}`; check the spelling and the directory you are in")]
+    /// The address is invalid.
+    Address(AddressError),
+    /// The file does not exist. This is a separate variant because some callers ignore it.
     NoFile {
-        /// The path as it was asked for.
+        /// The requested path.
         path: String,
     },
-    /// The file is there and cannot be read.
-    #[error(transparent)]
-    File(#[from] SourceError),
-    /// The web server did not give the document.
+    /// The file exists but cannot be read.
+    File(SourceError),
+    /// The HTTP request failed.
     #[cfg(feature = "http")]
-    #[error("cannot fetch `{name}`: {failure}")]
     Http {
-        /// The address.
+        /// The redacted address.
         name: String,
-        /// What happened.
+        /// The reason.
         failure: HttpFailure,
     },
-    /// NATS did not give the document.
+    /// The NATS request failed.
     #[cfg(feature = "nats")]
-    #[error("cannot fetch `{name}`: {failure}")]
     Nats {
-        /// The address.
+        /// The redacted address.
         name: String,
-        /// What happened.
+        /// The reason.
         failure: NatsFailure,
     },
-    /// The document has no byte.
-    #[error("`{name}` is empty; put a document there, or name another")]
+    /// The remote document is empty.
     Empty {
-        /// The address.
+        /// The redacted address.
         name: String,
     },
-    /// The document is larger than the limit.
-    #[error("`{name}` has more than {limit} bytes, the most that are fetched; split the document")]
+    /// The document exceeds the size limit.
     TooLarge {
-        /// The address.
+        /// The redacted address.
         name: String,
         /// The limit in bytes.
         limit: u64,
     },
-    /// An archive is none, or not of a manifest.
-    #[error(
-        "cannot unpack `{name}`: {why}; make it with `tar -czf` from a directory with `manifest.yaml`"
-    )]
+    /// The archive is invalid or has no manifest.
     Archive {
-        /// The address.
+        /// The redacted address.
         name: String,
-        /// What is wrong with it.
+        /// The reason.
         why: String,
     },
     /// The document is not UTF-8.
-    #[error("`{name}` is no UTF-8 text (byte {offset} is none); save it as UTF-8")]
     NotText {
-        /// The address.
+        /// The redacted address.
         name: String,
-        /// How many bytes are text.
+        /// The offset of the first invalid byte.
         offset: usize,
     },
-    /// Nobody may be asked, and nothing was kept.
-    #[error("`{name}` is not in the cache, and offline no server is asked; fetch it once online")]
+    /// The fetcher is offline and the document is not cached.
     NotCached {
-        /// The address.
+        /// The redacted address.
         name: String,
     },
-    /// Nobody may be asked, and nothing is ever kept.
-    #[error("`{name}` cannot be had offline without a cache; name a cache directory")]
+    /// The fetcher is offline and has no cache.
     NoCache {
-        /// The address.
+        /// The redacted address.
         name: String,
     },
-    /// The cache directory cannot be used.
-    #[error("cannot use the cache `{}`: {source}; make the directory writable, or name another", path.display())]
+    /// Reading or writing the cache failed.
     Cache {
         /// The directory or file.
         path: PathBuf,
-        /// What the operating system said.
+        /// The underlying error.
         source: io::Error,
     },
-    /// This program was built without the source.
-    #[error("`{name}` cannot be fetched: this program was built without its feature `{feature}`")]
+    /// Support for the scheme was disabled at build time.
     NotBuilt {
-        /// The address.
+        /// The redacted address.
         name: String,
-        /// The feature of the crate `strata-sources`.
+        /// The missing Cargo feature.
         feature: &'static str,
     },
 }
 
 impl FetchError {
-    /// Whether the world failed rather than the caller: the network, a server, a disk. The others are mistakes in
-    /// what was asked for.
+    /// Returns `true` for a network, server or disk error, and `false` for a usage error.
     pub fn is_operational(&self) -> bool {
         !matches!(self, FetchError::Address(_) | FetchError::NotBuilt { .. })
+    }
+
+    fn describe(&self) -> (String, String) {
+        let (message, help): (String, &str) = match self {
+            Self::Address(error) => (error.message(), &error.help()),
+            Self::NoFile { path } => (
+                format!("file `{path}` does not exist"),
+                "check the path and the working directory",
+            ),
+            Self::File(error) => (error.message(), error.help()),
+            #[cfg(feature = "http")]
+            Self::Http { name, failure } => {
+                (format!("cannot fetch `{name}`: {}", failure.message()), &failure.help())
+            }
+            #[cfg(feature = "nats")]
+            Self::Nats { name, failure } => {
+                (format!("cannot fetch `{name}`: {}", failure.message()), &failure.help())
+            }
+            Self::Empty { name } => {
+                (format!("`{name}` is empty"), "check the address, or upload the document")
+            }
+            Self::TooLarge { name, limit } => {
+                (format!("`{name}` exceeds the limit of {limit} bytes"), "split the document")
+            }
+            Self::Archive { name, why } => (
+                format!("cannot unpack `{name}`: {why}"),
+                "create it with `tar -czf` from a directory that contains `manifest.yaml`",
+            ),
+            Self::NotText { name, offset } => {
+                (format!("`{name}` has invalid UTF-8 at byte {offset}"), "save it as UTF-8")
+            }
+            Self::NotCached { name } => {
+                (format!("`{name}` is not in the offline cache"), "fetch it once while online")
+            }
+            Self::NoCache { name } => (
+                format!("cannot fetch `{name}` offline without a cache"),
+                "specify a cache directory",
+            ),
+            Self::Cache { path, source } => (
+                format!("cannot use the cache `{}`: {source}", path.display()),
+                "make the directory writable, or use a different one",
+            ),
+            Self::NotBuilt { name, feature } => (
+                format!("cannot fetch `{name}`: this build does not support it"),
+                &format!("rebuild with the `{feature}` feature"),
+            ),
+        };
+        (message, help.to_owned())
+    }
+}
+
+message_and_help!(FetchError);
+
+impl std::error::Error for FetchError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::File(error) => error.source(),
+            Self::Cache { source, .. } => Some(source),
+            _ => None,
+        }
+    }
+}
+
+impl From<AddressError> for FetchError {
+    fn from(error: AddressError) -> Self {
+        Self::Address(error)
+    }
+}
+
+impl From<SourceError> for FetchError {
+    fn from(error: SourceError) -> Self {
+        Self::File(error)
     }
 }

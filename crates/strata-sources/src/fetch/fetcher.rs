@@ -1,85 +1,84 @@
-//! One fetch a document and run, by the scheme of its address.
+//! Dispatches on the address's scheme and remembers the results.
 
 use std::collections::HashMap;
 #[cfg(any(feature = "http", feature = "nats"))]
 use std::sync::Arc;
 use std::sync::{Mutex, PoisonError};
 
+use strata_files::Disk;
+
+use super::Options;
 use super::archive::Archive;
 #[cfg(any(feature = "http", feature = "nats"))]
 use super::cache::{Cache, Entry};
-use super::document::{Document, Freshness};
+use super::document::{Document, Fetched, Freshness};
 use super::error::FetchError;
-use super::fetched::Fetched;
-use super::options::Options;
 #[cfg(feature = "http")]
 use crate::address::HttpAddress;
 use crate::address::{self, Address};
-use crate::files::Files;
 #[cfg(feature = "http")]
-use crate::http::{self, Answer};
+use crate::http::{self, Outcome};
 #[cfg(feature = "nats")]
 use crate::nats::Client;
 
-/// Fetches documents by their address, each of them once.
+/// Fetches documents, each at most once. Failed fetches are not remembered.
 ///
-/// Calls block, and come one after the other from several threads; from an asynchronous task, call where blocking is
-/// allowed. Errors are not remembered: a document that failed is asked for again.
+/// Calls block, and concurrent fetches run one at a time. From async code, use a blocking thread.
 pub struct Fetcher {
     options: Options,
-    files: Files,
+    files: Disk,
     #[cfg(feature = "nats")]
     nats: Client,
-    /// By address as written.
+    /// Keyed by the unparsed address.
     seen: Mutex<HashMap<String, Document>>,
-    /// See [`Fetcher::remark`].
-    remark: Mutex<Option<String>>,
+    server_message: Mutex<Option<String>>,
 }
 
 impl Fetcher {
-    /// A fetcher that has asked nobody yet.
+    /// Creates a fetcher. It does not connect until it is used.
     pub fn new(options: Options) -> Fetcher {
         Fetcher {
-            files: Files::unconfined().with_max_file_bytes(options.max_bytes),
+            files: Disk::unconfined().with_max_file_bytes(options.max_bytes),
             #[cfg(feature = "nats")]
             nats: Client::new(&options),
             seen: Mutex::default(),
-            remark: Mutex::default(),
+            server_message: Mutex::default(),
             options,
         }
     }
 
-    /// The document at an address; see [`Address`] for what an address is.
+    /// Fetches a document. See [`Address`] for the syntax.
     pub fn fetch(&self, address: &str) -> Result<Document, FetchError> {
         // Held while fetching, so that nothing is fetched twice.
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(document) = seen.get(address) {
             return Ok(document.clone());
         }
-        let document = self.fetch_unseen(&Address::parse(address)?)?.document()?;
+        let document = self.fetch_bytes(&Address::parse(address)?)?.document()?;
         seen.insert(address.to_owned(), document.clone());
         Ok(document)
     }
 
-    /// The value of a key of a NATS key-value bucket: what `kv://BUCKET/KEY` names, for names that no URL can hold.
-    /// Asked anew each time.
+    /// Reads a key from a NATS bucket. Unlike `kv://BUCKET/KEY`, this needs no URL escaping and
+    /// reads the key again on every call.
     pub fn key_value(&self, bucket: &str, key: &str) -> Result<Document, FetchError> {
         let address = Address::KeyValue { bucket: bucket.to_owned(), key: key.to_owned() };
-        self.fetch_unseen(&address)?.document()
+        self.fetch_bytes(&address)?.document()
     }
 
-    /// The archive at an address, or the document alone if it is none. Beside the addresses of documents there is
-    /// `obj://BUCKET/NAME`, an object of NATS, which is never kept.
+    /// Fetches and unpacks an archive. A plain document becomes an archive of one file.
+    ///
+    /// Also accepts `obj://BUCKET/NAME` for a NATS object, which is never cached.
     pub fn archive(&self, address: &str) -> Result<Archive, FetchError> {
         let fetched = match address::object(address)? {
             Some((bucket, object)) => self.fetch_object(&bucket, &object)?,
-            None => self.fetch_unseen(&Address::parse(address)?)?,
+            None => self.fetch_bytes(&Address::parse(address)?)?,
         };
         Archive::unpack(fetched, self.options.max_bytes)
     }
 
-    /// The latest message of each subject of a NATS stream that a filter takes (`a.*.c`, `a.>`), by subject; those
-    /// that say that an entry is gone are left out. Asked anew each time, and never kept.
+    /// Returns the last message on each subject of a NATS stream that matches a filter, such as
+    /// `a.*.c` or `a.>`. The result is sorted by subject, omits delete markers and is never cached.
     pub fn latest_messages(&self, stream: &str, filter: &str) -> Result<Vec<Vec<u8>>, FetchError> {
         let name = format!("nats stream {stream}");
         #[cfg(feature = "nats")]
@@ -95,15 +94,17 @@ impl Fetcher {
         }
     }
 
-    /// The first line of the web server's own explanation, if the latest request got an error status.
-    pub fn remark(&self) -> Option<String> {
-        self.remark.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    /// Returns the first line of the response body if the last HTTP request failed with an error
+    /// status.
+    pub fn server_message(&self) -> Option<String> {
+        self.server_message.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    fn set_remark(&self, remark: Option<String>) {
-        *self.remark.lock().unwrap_or_else(PoisonError::into_inner) = remark;
+    fn set_server_message(&self, server_message: Option<String>) {
+        *self.server_message.lock().unwrap_or_else(PoisonError::into_inner) = server_message;
     }
 
+    #[cfg_attr(not(feature = "nats"), expect(clippy::unused_self, reason = "only NATS needs it"))]
     fn fetch_object(&self, bucket: &str, object: &str) -> Result<Fetched, FetchError> {
         let name = format!("obj://{bucket}/{object}");
         #[cfg(feature = "nats")]
@@ -119,8 +120,8 @@ impl Fetcher {
         Err(FetchError::NotBuilt { name, feature: "nats" })
     }
 
-    fn fetch_unseen(&self, address: &Address) -> Result<Fetched, FetchError> {
-        self.set_remark(None);
+    fn fetch_bytes(&self, address: &Address) -> Result<Fetched, FetchError> {
+        self.set_server_message(None);
         let name = address.to_string();
         match address {
             Address::File(path) => self.read_file(path),
@@ -146,19 +147,19 @@ impl Fetcher {
         let user = address.user().unwrap_or_default();
         let key = format!("{user}@{}", address.request_url());
         if self.options.offline {
-            return self.kept(name, &key);
+            return self.cached(name, &key);
         }
-        let kept = match self.cache() {
+        let cached = match self.cache() {
             Some(cache) => cache.load(&key, self.options.max_bytes)?,
             None => None,
         };
-        match http::get(&name, address, kept, &self.options)? {
-            Answer::New { entry, may_be_kept } => Ok(self.keep(name, &key, entry, may_be_kept)),
-            Answer::Refused { failure, remark } => {
-                self.set_remark(remark);
+        match http::get(&name, address, cached, &self.options)? {
+            Outcome::New { entry, cacheable } => Ok(self.store(name, &key, entry, cacheable)),
+            Outcome::Refused { failure, server_message } => {
+                self.set_server_message(server_message);
                 Err(FetchError::Http { name, failure })
             }
-            Answer::NotModified(entry) => {
+            Outcome::NotModified(entry) => {
                 Ok(Fetched::new(name, entry.content, Freshness::Confirmed))
             }
         }
@@ -177,17 +178,16 @@ impl Fetcher {
             .map_err(|failure| FetchError::Nats { name: name.clone(), failure })?;
         let cache_key = format!("{server} {name}");
         if self.options.offline {
-            return self.kept(name, &cache_key);
+            return self.cached(name, &cache_key);
         }
         let content = match self.nats.get(bucket, key) {
             Ok(content) => content,
             Err(failure) => return Err(FetchError::Nats { name, failure }),
         };
         let Fetched { name, content, .. } = self.within_limits(name, content)?;
-        Ok(self.keep(name, &cache_key, Entry { etag: None, content }, true))
+        Ok(self.store(name, &cache_key, Entry { etag: None, content }, true))
     }
 
-    /// What NATS gave, if it is something and not too much.
     #[cfg(feature = "nats")]
     fn within_limits(&self, name: String, content: Vec<u8>) -> Result<Fetched, FetchError> {
         if content.is_empty() {
@@ -204,9 +204,8 @@ impl Fetcher {
         self.options.cache.as_deref().map(Cache::new)
     }
 
-    /// The document that was kept under a key.
     #[cfg(any(feature = "http", feature = "nats"))]
-    fn kept(&self, name: String, key: &str) -> Result<Fetched, FetchError> {
+    fn cached(&self, name: String, key: &str) -> Result<Fetched, FetchError> {
         let Some(cache) = self.cache() else {
             return Err(FetchError::NoCache { name });
         };
@@ -216,10 +215,10 @@ impl Fetcher {
         }
     }
 
-    /// A document that was fetched, kept for the next time. That it cannot be kept is no reason to do without it.
+    /// A failure to write the cache does not fail the fetch.
     #[cfg(any(feature = "http", feature = "nats"))]
-    fn keep(&self, name: String, key: &str, entry: Entry, may_be_kept: bool) -> Fetched {
-        let cache = self.cache().filter(|_| may_be_kept);
+    fn store(&self, name: String, key: &str, entry: Entry, cacheable: bool) -> Fetched {
+        let cache = self.cache().filter(|_| cacheable);
         let not_kept = cache.and_then(|cache| cache.store(key, &entry).err()).map(Arc::new);
         Fetched { name, content: entry.content, freshness: Freshness::Fresh, not_kept }
     }

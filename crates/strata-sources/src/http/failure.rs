@@ -1,115 +1,80 @@
-//! Why a web server did not give a document.
+//! HTTP errors.
 
-use std::error::Error as StdError;
 use std::io;
-use std::iter::successors;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use reqwest::StatusCode;
-use thiserror::Error;
+use ureq_proto::http::StatusCode;
 
-use super::proxy::Proxy;
 use crate::fetch::Options;
 use crate::limits::MAX_REDIRECTS;
+use crate::net::{ErrorClass, classify};
 use crate::tls;
 
-/// What happened, as the end of a sentence, with what to do about it.
-#[derive(Debug, Error)]
+/// The reason why an HTTP request failed.
+#[derive(Debug)]
 #[non_exhaustive]
 pub enum HttpFailure {
-    /// The host has no address.
-    #[error(
-        "no address is known for its host; check the name, and that this machine can resolve names"
-    )]
+    /// The host name does not resolve.
     Dns,
-    /// Nothing listens there.
-    #[error("the connection was refused; check the port, and that the server runs")]
+    /// Nothing is listening on the port.
     Refused,
-    /// There is no way to the host, or the connection broke.
-    #[error("the connection failed: {0}; check the network, and whether a proxy is needed")]
+    /// The host is unreachable, or the connection broke.
     Connection(io::Error),
-    /// The server is not who it should be, or does not speak TLS.
-    #[error("no secure connection: {0}")]
+    /// The TLS handshake failed.
     Tls(String),
-    /// The connection took too long.
-    #[error(
-        "no connection within {0:?}; check the address and the firewalls between, or allow more time"
-    )]
+    /// Connecting timed out.
     ConnectTimedOut(Duration),
-    /// The answer took too long.
-    #[error("no whole answer within {0:?}; try again, or allow more time")]
+    /// The fetch as a whole timed out.
     TimedOut(Duration),
-    /// Status 401 to a request without credentials.
-    #[error("the server asks who you are (401); write `USER:PASSWORD@` before the host")]
+    /// Status 401 for a request without credentials.
     CredentialsMissing,
-    /// Status 401 to a request with credentials.
-    #[error(
-        "the server does not know this user and password (401); check both, and percent-encode what is special in them"
-    )]
+    /// Status 401 for a request with credentials.
     CredentialsRefused,
     /// Status 403.
-    #[error("the server forbids it (403); ask its owner for access")]
     Forbidden,
     /// Status 404.
-    #[error("there is no such document (404); check the path")]
     NotFound,
     /// Status 5xx.
-    #[error("the server failed ({0}); try again later, or ask its owner")]
     Server(StatusCode),
-    /// Any other status but 200.
-    #[error("the server answered {0}, and only 200 gives a document; check the address")]
+    /// Any other status except 200.
     Status(StatusCode),
-    /// The redirects go on.
-    #[error("more than {MAX_REDIRECTS} redirects; give the address where they should end")]
+    /// There were more than [`MAX_REDIRECTS`] redirects.
     TooManyRedirects,
-    /// A redirect leads to what is no web address.
-    #[error(
-        "it leads to an address that cannot be asked; check it, and the redirects of the server"
-    )]
+    /// The address or a redirect target is not a valid HTTP URL.
     BadUrl,
-    /// What came is no HTTP.
-    #[error("the answer is no proper HTTP: {0}; check the port, and that a web server is there")]
+    /// The response is not valid HTTP.
     Protocol(String),
-    /// The body has a coding that is not known.
-    #[error("the server compressed the document as `{0}`; ask it for gzip, or for none")]
+    /// The `Content-Encoding` is not supported.
     Coding(String),
-    /// The body is not what its coding says.
-    #[error("the compressed document is damaged: {0}; check what is stored there")]
+    /// The body does not match its `Content-Encoding`.
     Corrupt(String),
     /// Status 407.
-    #[error("the proxy asks who you are (407); write `USER:PASSWORD@` before its host")]
     Proxy,
-    /// The proxy of the environment did not help.
-    #[error("no connection through the proxy `{proxy}`: {why}; check `{variable}` and `NO_PROXY`")]
+    /// The proxy is unreachable or did not open a tunnel.
     NoProxyConnection {
         /// The proxy without user info.
         proxy: String,
-        /// The variable that names it.
+        /// The environment variable that configures the proxy.
         variable: &'static str,
-        /// What happened.
+        /// The reason.
         why: String,
     },
-    /// A variable names a proxy that cannot be used.
-    #[error(
-        "`{variable}` names no proxy that can be used; write `http://HOST:PORT`, or begin with `https` or `socks5`"
-    )]
+    /// A proxy variable is malformed or has an unsupported scheme.
     BadProxy {
         /// The variable.
         variable: &'static str,
     },
-    /// The file of certificates is of no use.
-    #[error("cannot trust `{}`: {why}; name a file of PEM certificates", path.display())]
+    /// The CA file is unreadable or invalid.
     CaFile {
         /// The file.
         path: PathBuf,
-        /// What is wrong with it.
+        /// The reason.
         why: String,
     },
 }
 
 impl HttpFailure {
-    /// The failure of a status that is not 200.
     pub(super) fn status(status: StatusCode, with_credentials: bool) -> HttpFailure {
         match status {
             StatusCode::UNAUTHORIZED if with_credentials => HttpFailure::CredentialsRefused,
@@ -122,63 +87,96 @@ impl HttpFailure {
         }
     }
 
-    /// Why no answer came. An error of the client may hold an address, and with it secrets; its causes hold none.
-    pub(super) fn of_request(
-        error: &reqwest::Error,
-        proxy: Option<&Proxy>,
-        options: &Options,
-    ) -> HttpFailure {
-        if error.is_timeout() {
-            return HttpFailure::ConnectTimedOut(options.connect_limit);
+    pub(super) fn from_io(error: io::Error, options: &Options) -> Self {
+        match classify(&error) {
+            ErrorClass::Dns => Self::Dns,
+            ErrorClass::Refused => Self::Refused,
+            ErrorClass::TimedOut => Self::TimedOut(options.whole_limit),
+            ErrorClass::Tls(reason) => Self::Tls(reason),
+            ErrorClass::Protocol => Self::Protocol(error.to_string()),
+            ErrorClass::Other => Self::Connection(error),
         }
-        let failure = HttpFailure::of_causes(error);
-        let why = match &failure {
-            HttpFailure::Tls(_) => return failure,
-            // The client does not tell with which status.
-            HttpFailure::Protocol(why) => format!("it did not connect to the host ({why})"),
-            _ => innermost(error),
+    }
+
+    fn describe(&self) -> (String, String) {
+        let (message, help): (String, &str) = match self {
+            Self::Dns => {
+                ("cannot resolve the host name".to_owned(), "check the name and your DNS settings")
+            }
+            Self::Refused => (
+                "the connection was refused".to_owned(),
+                "check the port and that the server is running",
+            ),
+            Self::Connection(error) => (
+                format!("connection failed: {error}"),
+                "check the network and whether you need a proxy",
+            ),
+            Self::Tls(reason) => (format!("TLS connection failed: {reason}"), tls::help(reason)),
+            Self::ConnectTimedOut(limit) => (
+                format!("connection timed out after {limit:?}"),
+                "check the address and any firewalls, or increase the timeout",
+            ),
+            Self::TimedOut(limit) => {
+                (format!("request timed out after {limit:?}"), "try again, or increase the timeout")
+            }
+            Self::CredentialsMissing => {
+                ("authentication required (401)".to_owned(), "add `USER:PASSWORD@` before the host")
+            }
+            Self::CredentialsRefused => (
+                "the server rejected the user name or password (401)".to_owned(),
+                "check both, and percent-encode any special characters",
+            ),
+            Self::Forbidden => {
+                ("access denied (403)".to_owned(), "ask the server's administrator for access")
+            }
+            Self::NotFound => ("not found (404)".to_owned(), "check the path"),
+            Self::Server(status) => (
+                format!("server error ({status})"),
+                "try again later, or contact the server's administrator",
+            ),
+            Self::Status(status) => {
+                (format!("expected status 200, got {status}"), "check the address")
+            }
+            Self::TooManyRedirects => {
+                (format!("more than {MAX_REDIRECTS} redirects"), "use the final address directly")
+            }
+            Self::BadUrl => (
+                "the address or a redirect target is not a valid HTTP URL".to_owned(),
+                "check the address and the server's redirects",
+            ),
+            Self::Protocol(reason) => (
+                format!("invalid HTTP response: {reason}"),
+                "check that the port belongs to a web server",
+            ),
+            Self::Coding(coding) => (
+                format!("unsupported content encoding `{coding}`"),
+                "configure the server to use gzip or no compression",
+            ),
+            Self::Corrupt(reason) => (
+                format!("cannot decompress the response: {reason}"),
+                "check the file on the server",
+            ),
+            Self::Proxy => (
+                "proxy authentication required (407)".to_owned(),
+                "add `USER:PASSWORD@` before the proxy's host",
+            ),
+            Self::NoProxyConnection { proxy, variable, why } => (
+                format!("cannot connect through the proxy `{proxy}`: {why}"),
+                &format!("check `{variable}` and `NO_PROXY`"),
+            ),
+            Self::BadProxy { variable } => (
+                format!("`{variable}` is not a valid proxy address"),
+                "use `http://HOST:PORT`, `https://HOST:PORT` or `socks5://HOST:PORT`",
+            ),
+            Self::CaFile { path, why } => (
+                format!("cannot load the CA file `{}`: {why}", path.display()),
+                "specify a file of PEM certificates",
+            ),
         };
-        match proxy.filter(|_| error.is_connect()) {
-            Some(proxy) => HttpFailure::NoProxyConnection {
-                proxy: proxy.shown(),
-                variable: proxy.variable,
-                why,
-            },
-            None => failure,
-        }
-    }
-
-    /// Why an answer broke off.
-    pub(super) fn of_causes(error: &reqwest::Error) -> HttpFailure {
-        let io = causes(error).find_map(|cause| cause.downcast_ref::<io::Error>());
-        io.map_or_else(|| HttpFailure::Protocol(innermost(error)), HttpFailure::of_io)
-    }
-
-    fn of_io(error: &io::Error) -> HttpFailure {
-        if error.kind() == io::ErrorKind::ConnectionRefused {
-            return HttpFailure::Refused;
-        }
-        if let Some(why) = tls::of_connection(error) {
-            return HttpFailure::Tls(tls::explain(why));
-        }
-        // The standard library has no kind for it, only this text (and on Windows the code of `WSAHOST_NOT_FOUND`).
-        if error.to_string().starts_with("failed to lookup address")
-            || error.raw_os_error() == Some(11001)
-        {
-            return HttpFailure::Dns;
-        }
-        HttpFailure::Connection(match error.raw_os_error() {
-            Some(code) => io::Error::from_raw_os_error(code),
-            None => io::Error::new(error.kind(), error.to_string()),
-        })
+        (message, help.to_owned())
     }
 }
 
-/// What an error of the client comes from, the innermost last.
-fn causes(error: &reqwest::Error) -> impl Iterator<Item = &(dyn StdError + 'static)> {
-    successors(error.source(), |&cause| cause.source())
-}
+message_and_help!(HttpFailure);
 
-fn innermost(error: &reqwest::Error) -> String {
-    causes(error).last().map_or_else(|| "no answer".to_owned(), ToString::to_string)
-}
+impl std::error::Error for HttpFailure {}

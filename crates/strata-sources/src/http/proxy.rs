@@ -1,33 +1,28 @@
-//! The proxy of an address, as the environment names it.
+//! Selects a proxy from environment variables.
 //!
-//! The rules are those of curl(1), "Environment", and of Go's `golang.org/x/net/http/httpproxy`. Where the two differ:
-//! a variable in lower case comes before the one in upper case (curl); `HTTP_PROXY` counts (Go), but not in a CGI
-//! program, where it is a header of the request; `localhost` gets no exception (curl); a leading dot in `NO_PROXY`
-//! means nothing (curl), and an entry may have a port (Go).
+//! The rules follow curl(1) and Go's `golang.org/x/net/http/httpproxy`. As in curl, lowercase
+//! variables win, `localhost` is not special, and a leading dot in `NO_PROXY` is ignored. As in Go,
+//! a `NO_PROXY` entry may have a port, and `HTTP_PROXY` is honored except under CGI, where a
+//! request header can set it.
 
 use ipnet::IpNet;
-use reqwest::Url;
+use url::Url;
 
 use super::failure::HttpFailure;
 
-/// A proxy that a variable names.
 pub(super) struct Proxy {
-    /// Its address, with user info.
     pub url: Url,
-    /// The name of the variable.
     pub variable: &'static str,
 }
 
 impl Proxy {
-    /// Its address without user info.
-    pub(super) fn shown(&self) -> String {
+    pub(super) fn redacted(&self) -> String {
         let host = self.url.host_str().unwrap_or_default();
         let port = self.url.port().map(|port| format!(":{port}")).unwrap_or_default();
         format!("{}://{host}{port}", self.url.scheme())
     }
 }
 
-/// The proxy for an address; an error when a variable names none that can be used.
 pub(super) fn proxy(
     url: &Url,
     variable: impl Fn(&str) -> Option<String>,
@@ -47,7 +42,7 @@ pub(super) fn proxy(
     Ok(Some(Proxy { url: parse(&address, variable)?, variable }))
 }
 
-/// The address of a proxy: without a scheme it is `http`, and `socks` is SOCKS 5 with names looked up by the proxy.
+/// The scheme defaults to `http`. `socks` means SOCKS 5 with names resolved by the proxy.
 fn parse(text: &str, variable: &'static str) -> Result<Url, HttpFailure> {
     let (scheme, rest) = text.trim().split_once("://").unwrap_or(("http", text.trim()));
     let scheme = match scheme.to_ascii_lowercase().as_str() {
@@ -63,11 +58,10 @@ fn parse(text: &str, variable: &'static str) -> Result<Url, HttpFailure> {
         .ok_or(HttpFailure::BadProxy { variable })
 }
 
-/// Whether a list of `NO_PROXY` has the host of an address.
 fn is_exception(list: &str, url: &Url) -> bool {
     let host = url.host_str().unwrap_or_default().trim_end_matches('.');
     let address = host.trim_matches(['[', ']']).parse().ok();
-    let fits = |entry: &str| {
+    let matches = |entry: &str| {
         if entry == "*" {
             return true;
         }
@@ -82,10 +76,10 @@ fn is_exception(list: &str, url: &Url) -> bool {
         host.strip_suffix(name.as_str())
             .is_some_and(|rest| rest.is_empty() || rest.ends_with('.') && address.is_none())
     };
-    list.split([',', ' ', '\t']).filter(|entry| !entry.is_empty()).any(fits)
+    list.split([',', ' ', '\t']).filter(|entry| !entry.is_empty()).any(matches)
 }
 
-/// An entry without its port: `host:80`, `[::1]:80`, but `::1` has none.
+/// Splits `host:80` and `[::1]:80`, but not `::1`.
 fn split_port(entry: &str) -> (&str, Option<u16>) {
     match entry.rsplit_once(':') {
         Some((name, port)) if !name.contains(':') || name.ends_with(']') => {
@@ -95,7 +89,7 @@ fn split_port(entry: &str) -> (&str, Option<u16>) {
     }
 }
 
-/// A host as addresses have it: in lower case and ASCII.
+/// Normalizes a host as URLs do, to lowercase ASCII.
 fn canonical(name: &str) -> Option<String> {
     let name = name.strip_prefix('*').unwrap_or(name).trim_matches('.');
     if name.contains(['/', '?', '#', '@', '\\']) {
@@ -110,7 +104,7 @@ fn canonical(name: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    /// The proxy for an address in an environment of `name=value`: `variable address`, without user info.
+    /// Returns the selected proxy as `VARIABLE ADDRESS`.
     fn found(environment: &[&str], url: &str) -> String {
         let variable = |name: &str| {
             let value =
@@ -119,7 +113,7 @@ mod tests {
         };
         match proxy(&Url::parse(url).unwrap(), variable) {
             Ok(Some(proxy)) => {
-                format!("{} {}", proxy.variable, proxy.shown())
+                format!("{} {}", proxy.variable, proxy.redacted())
             }
             Ok(None) => "none".to_owned(),
             Err(error) => error.to_string(),
@@ -127,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn the_variable_of_the_scheme_counts_then_the_one_for_all() {
+    fn scheme_variable_wins_over_all_proxy() {
         let both = ["HTTP_PROXY=plain:1", "https_proxy=http://safe:2", "ALL_PROXY=socks://any:3"];
         assert_eq!(found(&both, "http://h/"), "HTTP_PROXY http://plain:1");
         assert_eq!(found(&both, "https://h/"), "https_proxy http://safe:2");
@@ -141,14 +135,14 @@ mod tests {
     }
 
     #[test]
-    fn a_request_to_a_cgi_program_names_no_proxy() {
+    fn ignores_uppercase_http_proxy_under_cgi() {
         let cgi = ["REQUEST_METHOD=GET", "HTTP_PROXY=evil:1", "HTTPS_PROXY=ours:1"];
         assert_eq!(found(&cgi, "http://h/"), "none");
         assert_eq!(found(&cgi, "https://h/"), "HTTPS_PROXY http://ours:1");
     }
 
     #[test]
-    fn a_proxy_that_cannot_be_used_is_an_error_without_its_password() {
+    fn invalid_proxy_error_hides_the_password() {
         for value in ["quic://me:secret@proxy", "http://me:secret@", "http://me:secret@a b"] {
             let message = found(&[&format!("http_proxy={value}")], "http://h/");
             assert!(message.contains("`http_proxy`") && !message.contains("secret"), "{message}");

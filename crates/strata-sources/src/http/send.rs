@@ -1,70 +1,150 @@
-//! One request, directly or through a proxy.
+//! Sends one request, directly or through a proxy.
 
-use reqwest::header::{self, HeaderValue};
-use reqwest::redirect::Policy;
-use reqwest::{Client, Response, Url};
+use std::io;
+use std::sync::Arc;
+
+use base64ct::{Base64, Encoding as _};
+use percent_encoding::percent_decode_str;
 use rustls::ClientConfig;
+use ureq_proto::http::{HeaderValue, Request, Uri, header, request};
+use url::{Position, Url};
 
-use super::coding;
+use super::exchange::{Response, exchange};
 use super::failure::HttpFailure;
 use super::proxy::proxy;
+use super::{body, socks};
 use crate::fetch::Options;
+use crate::net::{Deadline, Stream, host};
 use crate::tls;
 
-/// What is asked.
-pub(super) struct Question<'a> {
-    pub url: Url,
-    /// The header `Authorization`, a secret.
-    pub authorization: Option<String>,
-    /// The tag of what is known already.
-    pub etag: Option<&'a str>,
+/// The state that all requests of one fetch share.
+pub(super) struct Client<'a> {
+    options: &'a Options,
+    /// Needed for `http` too, which may redirect to `https`.
+    tls: Arc<ClientConfig>,
+    deadline: Deadline,
 }
 
-/// Sends a request and waits for the head of its answer.
-pub(super) async fn send(
-    question: &Question<'_>,
-    tls: &ClientConfig,
-    options: &Options,
-) -> Result<Response, HttpFailure> {
-    let proxy = if options.proxy_from_environment {
-        proxy(&question.url, |name| std::env::var(name).ok())?
-    } else {
-        None
-    };
-    let unusable = |error: reqwest::Error| HttpFailure::Protocol(error.without_url().to_string());
-    let mut client = Client::builder()
-        .no_proxy()
-        .redirect(Policy::none())
-        .connect_timeout(options.connect_limit)
-        .user_agent(concat!("strata/", env!("CARGO_PKG_VERSION")))
-        .tls_backend_preconfigured(tls.clone());
-    if let Some(proxy) = &proxy {
-        client = client.proxy(reqwest::Proxy::all(proxy.url.clone()).map_err(unusable)?);
+impl<'a> Client<'a> {
+    pub(super) fn new(options: &'a Options) -> Result<Self, HttpFailure> {
+        let trusted = match &options.ca_file {
+            Some(path) => tls::certificates(path)
+                .map_err(|why| HttpFailure::CaFile { path: path.clone(), why: why.to_string() })?,
+            None => tls::system_certificates(),
+        };
+        let tls =
+            tls::client(trusted, None).map_err(|error| HttpFailure::Tls(tls::reason(&error)))?;
+        Ok(Self { options, tls: Arc::new(tls), deadline: Deadline::after(options.whole_limit) })
     }
-    let client = client.build().map_err(unusable)?;
-    let mut request = client.get(question.url.clone()).build().map_err(unusable)?;
-    let headers = request.headers_mut();
-    headers.insert(header::ACCEPT_ENCODING, HeaderValue::from_static(coding::ACCEPTED));
-    let mut insert = |name, text: Option<&str>| {
-        if let Some(mut value) = text.and_then(|text| HeaderValue::from_str(text).ok()) {
-            value.set_sensitive(name == header::AUTHORIZATION);
-            headers.insert(name, value);
+
+    /// Sends a GET request on a new connection and waits for the response headers.
+    pub(super) fn send(
+        &self,
+        url: &Url,
+        authorization: Option<&str>,
+        etag: Option<&str>,
+    ) -> Result<Response, HttpFailure> {
+        let options = self.options;
+        let proxy = if options.proxy_from_environment {
+            proxy(url, |name| std::env::var(name).ok())?
+        } else {
+            None
+        };
+        let via = proxy.as_ref().map(|proxy| &proxy.url);
+        // An HTTP proxy forwards plain requests itself (RFC 9112, section 3.2.2). All others are tunneled.
+        let forwarder = via.filter(|proxy| url.scheme() == "http" && !is_socks(proxy));
+
+        let target =
+            format!("{}://{}", url.scheme(), &url[Position::BeforeHost..Position::AfterQuery]);
+        let mut request = Request::get(Uri::try_from(target).map_err(|_| HttpFailure::BadUrl)?);
+        for (name, value) in [
+            (header::ACCEPT, Some("*/*")),
+            (header::ACCEPT_ENCODING, Some(body::ACCEPTED)),
+            // A redirect can bring credentials of its own.
+            (header::AUTHORIZATION, authorization.or(basic_auth(url).as_deref())),
+            (header::PROXY_AUTHORIZATION, forwarder.and_then(basic_auth).as_deref()),
+            (header::IF_NONE_MATCH, etag),
+        ] {
+            request = with_header(request, name, value);
         }
-    };
-    insert(header::AUTHORIZATION, question.authorization.as_deref());
-    insert(header::IF_NONE_MATCH, question.etag);
-    client
-        .execute(request)
-        .await
-        .map_err(|error| HttpFailure::of_request(&error, proxy.as_ref(), options))
+
+        let deadline = Deadline::after(options.connect_limit).min(self.deadline);
+        let stream = match (forwarder, via) {
+            (None, Some(proxy)) => self.tunnel(proxy, url, deadline),
+            _ => self.connect(forwarder.unwrap_or(url), deadline),
+        };
+        let mut stream = stream.map_err(|error| {
+            let why = error.to_string();
+            match (HttpFailure::from_io(error, options), &proxy) {
+                (HttpFailure::TimedOut(_), _) if deadline < self.deadline => {
+                    HttpFailure::ConnectTimedOut(options.connect_limit)
+                }
+                (failure @ (HttpFailure::TimedOut(_) | HttpFailure::Tls(_)), _)
+                | (failure, None) => failure,
+                (_, Some(proxy)) => HttpFailure::NoProxyConnection {
+                    proxy: proxy.redacted(),
+                    variable: proxy.variable,
+                    why,
+                },
+            }
+        })?;
+        stream.set_deadline(self.deadline);
+        exchange(stream, request, forwarder.is_some())
+            .map_err(|error| HttpFailure::from_io(error, options))
+    }
+
+    fn connect(&self, url: &Url, deadline: Deadline) -> io::Result<Stream> {
+        self.secure(Stream::connect(host(url), port(url), deadline)?, url)
+    }
+
+    fn tunnel(&self, proxy: &Url, url: &Url, deadline: Deadline) -> io::Result<Stream> {
+        let mut stream = self.connect(proxy, deadline)?;
+        if is_socks(proxy) {
+            socks::connect(&mut stream, proxy, host(url), port(url), deadline)?;
+            return self.secure(stream, url);
+        }
+        let request =
+            Request::connect(format!("{}:{}", url.host_str().unwrap_or_default(), port(url)));
+        let request =
+            with_header(request, header::PROXY_AUTHORIZATION, basic_auth(proxy).as_deref());
+        let response = exchange(stream, request, false)?;
+        if !response.status.is_success() {
+            return Err(io::Error::other(format!("it refused the tunnel ({})", response.status)));
+        }
+        self.secure(response.stream, url)
+    }
+
+    fn secure(&self, stream: Stream, url: &Url) -> io::Result<Stream> {
+        if url.scheme() == "https" { stream.start_tls(host(url), &self.tls) } else { Ok(stream) }
+    }
 }
 
-/// Trust in the certificates of a file, or of the system. Needed for `http` too: a redirect may lead to `https`.
-pub(super) fn client_tls(options: &Options) -> Result<ClientConfig, HttpFailure> {
-    let trusted = match &options.ca_file {
-        Some(path) => tls::certificates(path)
-            .map_err(|why| HttpFailure::CaFile { path: path.clone(), why: why.to_string() })?,
-        None => tls::of_system(),
-    };
-    tls::client(trusted, None).map_err(|error| HttpFailure::Tls(tls::explain(&error)))
+fn is_socks(proxy: &Url) -> bool {
+    matches!(proxy.scheme(), "socks5" | "socks5h")
+}
+
+fn port(url: &Url) -> u16 {
+    url.port_or_known_default().unwrap_or(socks::DEFAULT_PORT)
+}
+
+/// Skips invalid values, so a corrupt entity tag in the cache only costs a download.
+fn with_header(
+    request: request::Builder,
+    name: header::HeaderName,
+    value: Option<&str>,
+) -> request::Builder {
+    match value.map(HeaderValue::from_str) {
+        Some(Ok(value)) => request.header(name, value),
+        _ => request,
+    }
+}
+
+/// The decoded user name and password of a URL.
+pub(super) fn credentials(url: &Url) -> Option<[Vec<u8>; 2]> {
+    let parts = [url.username(), url.password().unwrap_or_default()];
+    (parts != ["", ""]).then(|| parts.map(|part| percent_decode_str(part).collect()))
+}
+
+fn basic_auth(url: &Url) -> Option<String> {
+    Some(format!("Basic {}", Base64::encode_string(&credentials(url)?.join(&b':'))))
 }

@@ -1,62 +1,90 @@
-//! From options to a connection.
+//! Opens a connection and logs in.
 
-use std::error::Error as _;
-use std::io;
+use std::io::{self, BufReader};
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
-use async_nats::jetstream::{self, Context};
-use async_nats::rustls::ClientConfig;
-use async_nats::{ConnectError, ConnectErrorKind, ConnectOptions, ServerAddr};
+use rustls::ClientConfig;
+use serde_json::json;
+use url::Url;
 
-use super::credentials::credentials;
+use super::credentials::Credentials;
 use super::failure::NatsFailure;
 use super::options::{NatsOptions, redact_servers};
+use super::wire::{Frame, malformed, read_frame};
+use crate::net::{Deadline, Stream, host};
 use crate::tls;
 
-/// Connects, within `connect_limit` to each server; requests over the connection have `request_limit`.
-pub(super) async fn connect(
-    options: &NatsOptions,
-    connect_limit: Duration,
-    request_limit: Duration,
-) -> Result<Context, NatsFailure> {
-    let servers = servers(options)?;
-    let client = connect_options(options, &servers)?
-        .name("strata")
-        .connection_timeout(connect_limit)
-        .request_timeout(Some(request_limit))
-        .retain_servers_order()
-        .connect(servers)
-        .await
-        .map_err(|error| failure(&error, options, connect_limit))?;
-    Ok(match (&options.js_api_prefix, &options.js_domain) {
-        (Some(prefix), _) => jetstream::with_prefix(client, prefix),
-        (None, Some(domain)) => jetstream::with_domain(client, domain),
-        (None, None) => jetstream::new(client),
-    })
-}
+const DEFAULT_PORT: u16 = 4222;
 
-fn servers(options: &NatsOptions) -> Result<Vec<ServerAddr>, NatsFailure> {
-    let servers = options.server.as_deref().ok_or(NatsFailure::NoServer)?;
-    servers
-        .split(',')
-        .map(str::trim)
-        .filter(|server| !server.is_empty())
-        .map(|server| {
-            server.parse().map_err(|_| NatsFailure::BadServer { server: redact_servers(server) })
-        })
-        .collect()
-}
-
-fn connect_options(
+/// Tries the servers in order, allowing `timeout` for each. If all fail, returns the last error.
+pub(super) fn connect(
     options: &NatsOptions,
-    servers: &[ServerAddr],
-) -> Result<ConnectOptions, NatsFailure> {
-    let mut connect = credentials(options, servers)?.tls_client_config(client_tls(options)?);
-    if let Some(prefix) = &options.inbox_prefix {
-        connect = connect.custom_inbox_prefix(prefix);
+    timeout: Duration,
+) -> Result<BufReader<Stream>, NatsFailure> {
+    let servers = options.server.as_deref().ok_or(NatsFailure::NoServer)?.split(',');
+    let servers = servers.map(str::trim).filter(|server| !server.is_empty());
+    let servers = servers.map(parse_server).collect::<Result<Vec<_>, _>>()?;
+    let credentials = Credentials::load(options, &servers)?;
+    let tls = Arc::new(client_tls(options)?);
+    let mut failure = NatsFailure::NoServer;
+    for server in &servers {
+        failure = match handshake(server, &credentials, &tls, options.tls_first, timeout) {
+            Ok(Some(stream)) => return Ok(stream),
+            Ok(None) => NatsFailure::CredentialsRefused,
+            Err(error) => NatsFailure::from_io(&error, NatsFailure::ConnectTimedOut(timeout)),
+        };
     }
-    Ok(if options.tls_first { connect.tls_first() } else { connect })
+    Err(failure)
+}
+
+fn parse_server(server: &str) -> Result<Url, NatsFailure> {
+    let scheme = if server.contains("://") { "" } else { "nats://" };
+    Url::parse(&format!("{scheme}{server}"))
+        .ok()
+        .filter(|url| matches!(url.scheme(), "nats" | "tls") && url.has_host())
+        .ok_or_else(|| NatsFailure::BadServer { server: redact_servers(server) })
+}
+
+/// Returns `None` if the server rejects the credentials.
+fn handshake(
+    server: &Url,
+    credentials: &Credentials,
+    tls: &Arc<ClientConfig>,
+    tls_first: bool,
+    timeout: Duration,
+) -> io::Result<Option<BufReader<Stream>>> {
+    let (host, port) = (host(server), server.port().unwrap_or(DEFAULT_PORT));
+    let stream = Stream::connect(host, port, Deadline::after(timeout))?;
+    let mut stream = BufReader::new(if tls_first { stream.start_tls(host, tls)? } else { stream });
+    let Frame::Info(info) = read_frame(&mut stream)? else { return Err(malformed()) };
+    let uses_tls = tls_first || server.scheme() == "tls" || info["tls_required"] == true;
+    if uses_tls && !tls_first {
+        // Dropping the buffer keeps unauthenticated bytes out of the TLS session.
+        stream = BufReader::new(stream.into_inner().start_tls(host, tls)?);
+    }
+    let mut connect = json!({
+        "name": "strata",
+        "lang": "rust",
+        "version": env!("CARGO_PKG_VERSION"),
+        "protocol": 1,
+        "verbose": false,
+        "pedantic": false,
+        "tls_required": uses_tls,
+        "headers": true,
+        "no_responders": true,
+    });
+    credentials.add_to(&mut connect, info["nonce"].as_str().unwrap_or_default());
+    stream.get_mut().send(format!("CONNECT {connect}\r\nPING\r\n").as_bytes())?;
+    loop {
+        match read_frame(&mut stream)? {
+            Frame::Pong => return Ok(Some(stream)),
+            Frame::AuthorizationViolation => return Ok(None),
+            Frame::Ping => stream.get_mut().send(b"PONG\r\n")?,
+            _ => {}
+        }
+    }
 }
 
 fn client_tls(options: &NatsOptions) -> Result<ClientConfig, NatsFailure> {
@@ -67,7 +95,7 @@ fn client_tls(options: &NatsOptions) -> Result<ClientConfig, NatsFailure> {
             let path = file("ca", path)?;
             tls::certificates(&path).map_err(unusable(path))?
         }
-        None => tls::of_system(),
+        None => tls::system_certificates(),
     };
     let identity = match (&options.tls_cert, &options.tls_key) {
         (Some(chain), Some(key)) => {
@@ -77,32 +105,5 @@ fn client_tls(options: &NatsOptions) -> Result<ClientConfig, NatsFailure> {
         }
         _ => None,
     };
-    tls::client(trusted, identity).map_err(|error| NatsFailure::Tls(tls::explain(&error)))
-}
-
-fn failure(error: &ConnectError, options: &NatsOptions, limit: Duration) -> NatsFailure {
-    match error.kind() {
-        ConnectErrorKind::ServerParse => NatsFailure::BadServer { server: options.shown_server() },
-        ConnectErrorKind::Dns => NatsFailure::Dns,
-        ConnectErrorKind::Authentication => NatsFailure::BadCredentials,
-        ConnectErrorKind::AuthorizationViolation => NatsFailure::CredentialsRefused,
-        ConnectErrorKind::TimedOut => NatsFailure::ConnectTimedOut(limit),
-        ConnectErrorKind::Tls => NatsFailure::Tls(reason(error)),
-        ConnectErrorKind::Io | ConnectErrorKind::MaxReconnects => io_failure(error),
-    }
-}
-
-fn io_failure(error: &ConnectError) -> NatsFailure {
-    let Some(io) = error.source().and_then(|source| source.downcast_ref::<io::Error>()) else {
-        return NatsFailure::Connection(reason(error));
-    };
-    match tls::of_connection(io) {
-        Some(error) => NatsFailure::Tls(tls::explain(error)),
-        None if io.kind() == io::ErrorKind::ConnectionRefused => NatsFailure::Refused,
-        None => NatsFailure::Connection(io.to_string()),
-    }
-}
-
-fn reason(error: &ConnectError) -> String {
-    error.source().map_or_else(|| error.to_string(), ToString::to_string)
+    tls::client(trusted, identity).map_err(|error| NatsFailure::Tls(tls::reason(&error)))
 }

@@ -1,19 +1,19 @@
-//! Contexts of the program `nats`: `context/NAME.json` in its directory, and the selected name in `context.txt`.
+//! Reads `nats` CLI contexts. Each is stored in `context/NAME.json`, and `context.txt` names the
+//! selected one.
 
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fmt, io};
 
-use serde::Deserialize;
+use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, Visitor};
 
 use super::failure::NatsFailure;
 use super::options::NatsOptions;
 
-/// The context that Choria CCM uses when none is named.
+/// Choria CCM's default context.
 const DEFAULT: &str = "CCM";
 
-/// What is read of a context; what it holds besides says nothing about the connection.
-#[derive(Default, Deserialize)]
-#[serde(default)]
+/// The context fields that affect the connection.
+#[derive(Default)]
 struct Context {
     url: String,
     token: String,
@@ -34,7 +34,7 @@ struct Context {
     user_seed: String,
 }
 
-/// The options with what a context adds; an error when a named or selected one cannot be used.
+/// Fills in unset options from the context, if there is one.
 pub(super) fn complete(options: &NatsOptions) -> Result<NatsOptions, NatsFailure> {
     let Some(directory) = &options.context_dir else {
         return match &options.context {
@@ -68,13 +68,13 @@ fn read(directory: &Path, name: &str) -> Result<Context, NatsFailure> {
     let path = if Path::new(name).is_absolute() {
         PathBuf::from(name)
     } else if name.is_empty() || name.contains("..") || name.contains(['/', '\\']) {
-        // The rule of the program, so that a name never leads out of the directory.
+        // The `nats` CLI has the same rule, which keeps names inside the directory.
         return Err(no_context());
     } else {
         file(directory, name)
     };
     let text = read_file(&path)?.ok_or_else(no_context)?;
-    // The message would quote from the file, which holds secrets; the place is enough.
+    // Report only the location, because serde's message could quote a secret.
     serde_json::from_str(&text).map_err(|error| NatsFailure::BadContext {
         path,
         line: error.line(),
@@ -82,7 +82,6 @@ fn read(directory: &Path, name: &str) -> Result<Context, NatsFailure> {
     })
 }
 
-/// The text of a file; `None` when there is none.
 fn read_file(path: &Path) -> Result<Option<String>, NatsFailure> {
     match std::fs::read_to_string(path) {
         Ok(text) => Ok(Some(text)),
@@ -126,4 +125,45 @@ fn overlay(
     complete.inbox_prefix = complete.inbox_prefix.or_else(|| text(context.inbox_prefix));
     complete.tls_first |= context.tls_first;
     Ok(complete)
+}
+
+// Written by hand because this would be the program's only use of `serde_derive`, which is slow to build.
+impl<'de> Deserialize<'de> for Context {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(Self::default())
+    }
+}
+
+impl<'de> Visitor<'de> for Context {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
+        while let Some(name) = map.next_key::<String>()? {
+            match name.as_str() {
+                "url" => self.url = map.next_value()?,
+                "token" => self.token = map.next_value()?,
+                "user" => self.user = map.next_value()?,
+                "password" => self.password = map.next_value()?,
+                "creds" => self.creds = map.next_value()?,
+                "nkey" => self.nkey = map.next_value()?,
+                "cert" => self.cert = map.next_value()?,
+                "key" => self.key = map.next_value()?,
+                "ca" => self.ca = map.next_value()?,
+                "nsc" => self.nsc = map.next_value()?,
+                "jetstream_domain" => self.jetstream_domain = map.next_value()?,
+                "jetstream_api_prefix" => self.jetstream_api_prefix = map.next_value()?,
+                "inbox_prefix" => self.inbox_prefix = map.next_value()?,
+                "tls_first" => self.tls_first = map.next_value()?,
+                "socks_proxy" => self.socks_proxy = map.next_value()?,
+                "user_jwt" => self.user_jwt = map.next_value()?,
+                "user_seed" => self.user_seed = map.next_value()?,
+                _ => _ = map.next_value::<IgnoredAny>()?,
+            }
+        }
+        Ok(self)
+    }
 }

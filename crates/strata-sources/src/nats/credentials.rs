@@ -1,75 +1,88 @@
-//! What a client shows to be let in.
+//! Chooses the credentials to log in with.
 
-use std::sync::Arc;
-
-use async_nats::{AuthError, ConnectOptions, ServerAddr};
-use nkeys::KeyPair;
+use serde_json::Value;
+use url::Url;
 
 use super::failure::NatsFailure;
+use super::nkey::UserKey;
 use super::options::NatsOptions;
-use super::reference::seed;
 use crate::address::decode;
 
-/// The first of: user, creds, nkey, JWT and token of the options; user info of a server, where a user alone is a token.
-pub(super) fn credentials(
-    options: &NatsOptions,
-    servers: &[ServerAddr],
-) -> Result<ConnectOptions, NatsFailure> {
-    let connect = ConnectOptions::new();
-    let secret = |name, value: &str| options.setting(name, value).secret();
-    if let Some(user) = &options.user {
-        let password = secret("password", options.password.as_deref().unwrap_or_default())?;
-        return Ok(connect.user_and_password(user.clone(), password));
-    }
-    if let Some(creds) = &options.creds {
-        let text = options.setting("creds", &creds.to_string_lossy()).content()?;
-        return connect.credentials(&text).map_err(|_| NatsFailure::BadCredentials);
-    }
-    if let Some(nkey) = &options.nkey {
-        let text = options.setting("nkey", &nkey.to_string_lossy()).content()?;
-        let seed = seed(&text).ok_or(NatsFailure::BadCredentials)?;
-        return Ok(connect.nkey(seed.to_owned()));
-    }
-    if let Some(jwt) = &options.jwt {
-        let jwt = secret("user_jwt", jwt)?;
-        let seed = options.seed.as_deref().map(|seed| secret("user_seed", seed)).transpose()?;
-        return with_jwt(connect, jwt, seed.as_deref());
-    }
-    if let Some(token) = &options.token {
-        return Ok(connect.token(secret("token", token)?));
-    }
-    of_server(options, servers, connect)
+pub(super) enum Credentials {
+    Anonymous,
+    Password {
+        user: String,
+        password: String,
+    },
+    Token(String),
+    Nkey(UserKey),
+    /// A JWT without a key is a bearer token.
+    Jwt(String, Option<UserKey>),
 }
 
-/// A JWT with the seed that signs for it; without a seed it is one that needs no signature.
-fn with_jwt(
-    connect: ConnectOptions,
-    jwt: String,
-    seed: Option<&str>,
-) -> Result<ConnectOptions, NatsFailure> {
-    let key = seed.map(|seed| KeyPair::from_seed(seed.trim())).transpose();
-    let key = key.map_err(|_| NatsFailure::BadCredentials)?.map(Arc::new);
-    Ok(connect.jwt(jwt, move |nonce| {
-        let key = key.clone();
-        async move { key.map_or(Ok(Vec::new()), |key| key.sign(&nonce)).map_err(AuthError::new) }
-    }))
+impl Credentials {
+    /// Takes the first of user, creds, nkey, JWT and token, and falls back to the server URLs.
+    pub(super) fn load(options: &NatsOptions, servers: &[Url]) -> Result<Self, NatsFailure> {
+        let secret = |name, value: &str| options.setting(name, value).secret();
+        let key = |text: &str| UserKey::find(text).ok_or(NatsFailure::BadCredentials);
+        if let Some(user) = &options.user {
+            let password = secret("password", options.password.as_deref().unwrap_or_default())?;
+            return Ok(Self::Password { user: user.clone(), password });
+        }
+        if let Some(creds) = &options.creds {
+            let text = options.setting("creds", &creds.to_string_lossy()).content()?;
+            let jwt = find_jwt(&text).ok_or(NatsFailure::BadCredentials)?;
+            return Ok(Self::Jwt(jwt.to_owned(), Some(key(&text)?)));
+        }
+        if let Some(nkey) = &options.nkey {
+            return key(&options.setting("nkey", &nkey.to_string_lossy()).content()?)
+                .map(Self::Nkey);
+        }
+        if let Some(jwt) = &options.jwt {
+            let jwt = secret("user_jwt", jwt)?;
+            let key = options.seed.as_deref().map(|seed| key(&secret("user_seed", seed)?));
+            return Ok(Self::Jwt(jwt, key.transpose()?));
+        }
+        if let Some(token) = &options.token {
+            return secret("token", token).map(Self::Token);
+        }
+        let server = servers.iter().find(|server| !server.username().is_empty());
+        let credentials = server.map_or(Some(Self::Anonymous), Self::from_url);
+        credentials.ok_or_else(|| NatsFailure::BadServer { server: options.redacted_server() })
+    }
+
+    fn from_url(server: &Url) -> Option<Self> {
+        let user = decode(server.username())?;
+        Some(match server.password() {
+            Some(password) => Self::Password { user, password: decode(password)? },
+            None => Self::Token(user),
+        })
+    }
+
+    /// Adds the credentials to the JSON object of a `CONNECT` command.
+    pub(super) fn add_to(&self, connect: &mut Value, nonce: &str) {
+        let mut set = |name: &str, value: &str| connect[name] = value.into();
+        match self {
+            Self::Anonymous => {}
+            Self::Password { user, password } => {
+                set("user", user);
+                set("pass", password);
+            }
+            Self::Token(token) => set("auth_token", token),
+            Self::Nkey(key) => set("nkey", &key.public_key()),
+            Self::Jwt(jwt, _) => set("jwt", jwt),
+        }
+        if let Self::Nkey(key) | Self::Jwt(_, Some(key)) = self {
+            set("sig", &key.sign(nonce));
+        }
+    }
 }
 
-fn of_server(
-    options: &NatsOptions,
-    servers: &[ServerAddr],
-    connect: ConnectOptions,
-) -> Result<ConnectOptions, NatsFailure> {
-    let Some(server) = servers.iter().find(|server| server.has_user_pass()) else {
-        return Ok(connect);
-    };
-    let part = |part: Option<&str>| {
-        decode(part.unwrap_or_default())
-            .ok_or_else(|| NatsFailure::BadServer { server: options.shown_server() })
-    };
-    let user = part(server.username())?;
-    Ok(match server.password() {
-        Some(password) => connect.user_and_password(user, part(Some(password))?),
-        None => connect.token(user),
-    })
+/// Finds the JWT between two `-----` lines. Requiring its dots ensures that a seed is never sent instead.
+fn find_jwt(creds: &str) -> Option<&str> {
+    let lines: Vec<&str> = creds.lines().map(str::trim).collect();
+    let is_jwt = |line: &str| line.split('.').count() == 3 && !line.contains(' ');
+    let mut blocks =
+        lines.windows(3).filter(|block| block[0].ends_with("---") && block[2].starts_with("---"));
+    blocks.find_map(|block| is_jwt(block[1]).then_some(block[1]))
 }

@@ -1,215 +1,283 @@
-//! Why NATS did not give a document.
+//! NATS errors.
 
-use std::error::Error as _;
 use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use async_nats::jetstream::ErrorCode;
-use async_nats::jetstream::context::{
-    GetStreamError, GetStreamErrorKind, RequestError, RequestErrorKind,
-};
-use thiserror::Error;
+use crate::limits::MAX_SUBJECTS;
+use crate::net::{ErrorClass, classify};
+use crate::tls;
 
-use crate::limits;
-
-/// What happened, as the end of a sentence, with what to do about it.
-#[derive(Debug, Error)]
+/// The reason why a NATS request failed. Never contains credentials.
+#[derive(Debug)]
 #[non_exhaustive]
 pub enum NatsFailure {
-    /// Neither options nor environment nor a context names a server.
-    #[error("no NATS server is named; set `NATS_URL`, or select a context of the program `nats`")]
+    /// No option, environment variable or context specifies a server.
     NoServer,
-    /// The text is no address of a server.
-    #[error("`{server}` is no address of a NATS server; write `nats://HOST:4222`")]
+    /// The server URL is invalid.
     BadServer {
         /// The server without credentials.
         server: String,
     },
-    /// There is no such context.
-    #[error("there is no NATS context `{name}`; `nats context ls` shows those there are")]
+    /// The context does not exist.
     NoContext {
-        /// Its name.
+        /// The context's name.
         name: String,
     },
-    /// The file of a context is not what it should be.
-    #[error("`{}` is no NATS context (line {line}, column {column}); repair it with `nats context edit`", path.display())]
+    /// The context file is malformed.
     BadContext {
         /// The file.
         path: PathBuf,
-        /// The line, from 1; 0 when there is none.
+        /// The 1-based line, or 0 if unknown.
         line: usize,
-        /// The column, from 1; 0 when there is none.
+        /// The 1-based column, or 0 if unknown.
         column: usize,
     },
-    /// The context asks for what is not supported.
-    #[error(
-        "the NATS context `{name}` uses `{field}`, which is not supported; use `creds`, `nkey`, `user` or `token`"
-    )]
+    /// The context uses an unsupported setting.
     UnsupportedContext {
-        /// Its name.
+        /// The context's name.
         name: String,
-        /// What it uses.
+        /// The unsupported setting.
         field: &'static str,
     },
-    /// A setting refers to a secret in a way that is not supported. What it refers to is not shown.
-    #[error(
-        "`{setting}` of the NATS settings refers to `{scheme}:…`, which is not supported; use `file://PATH`"
-    )]
+    /// A setting refers to a secret with an unsupported scheme.
     UnsupportedReference {
-        /// The setting, as contexts name it.
+        /// The setting's name in a context file.
         setting: &'static str,
         /// The scheme of the reference.
         scheme: &'static str,
     },
-    /// A setting refers to a variable of the environment without a value.
-    #[error(
-        "`{setting}` of the NATS settings refers to the variable `{variable}`, which has no value; set it"
-    )]
+    /// A setting refers to an unset or empty environment variable.
     NoVariable {
-        /// The setting, as contexts name it.
+        /// The setting's name in a context file.
         setting: &'static str,
         /// The variable.
         variable: String,
     },
-    /// A setting holds what is no `data:` reference. It is not shown.
-    #[error(
-        "`{setting}` of the NATS settings is not `data:;base64,…` with text in Base64; save the context again with `nats context save`"
-    )]
+    /// A setting contains a malformed `data:` reference.
     BadData {
-        /// The setting, as contexts name it.
+        /// The setting's name in a context file.
         setting: &'static str,
     },
-    /// A setting that names a file holds the secret itself. It is not shown.
-    #[error(
-        "`{setting}` of the NATS settings holds the credentials themselves; put them into a file and name that"
-    )]
+    /// A setting contains the secret itself instead of a path.
     NoFile {
-        /// The setting, as contexts name it.
+        /// The setting's name in a context file.
         setting: &'static str,
     },
-    /// The variable for a SOCKS proxy is set.
-    #[error(
-        "`NATS_SOCKS_PROXY` is set, and NATS is not asked through a proxy; set it to `none` to connect directly"
-    )]
+    /// A SOCKS proxy is configured, which is not supported.
     SocksProxy,
-    /// The time limit is none.
-    #[error("`NATS_TIMEOUT` is not a duration; write for example `5s`")]
+    /// The timeout is not a positive duration.
     BadTimeout,
-    /// A file of the configuration cannot be used.
-    #[error("cannot use `{}`: {source}; check the file and who may read it", path.display())]
+    /// A context, credentials or certificate file is unreadable or invalid.
     File {
         /// The file.
         path: PathBuf,
-        /// What is wrong.
+        /// The underlying error.
         source: io::Error,
     },
-    /// The host has no address.
-    #[error(
-        "no address is known for the NATS server; check its name, and that this machine can resolve names"
-    )]
+    /// The host name does not resolve.
     Dns,
-    /// Nothing listens there.
-    #[error("the NATS server refused the connection; check the port, and that it runs")]
+    /// Nothing is listening on the port.
     Refused,
-    /// There is no way to the server, or the connection broke.
-    #[error("the connection to the NATS server failed: {0}; check the network and the address")]
+    /// The server is unreachable, or the connection broke.
     Connection(String),
-    /// The server is not who it should be, or TLS is set up wrongly.
-    #[error("no secure connection to the NATS server: {0}")]
+    /// TLS is misconfigured, or the handshake failed.
     Tls(String),
-    /// The connection took too long.
-    #[error(
-        "no connection to the NATS server within {0:?}; check the address and the firewalls between, or allow more time"
-    )]
+    /// Connecting timed out.
     ConnectTimedOut(Duration),
-    /// The answer took too long.
-    #[error("no answer from NATS within {0:?}; try again, or allow more time")]
+    /// The request timed out.
     TimedOut(Duration),
-    /// Nobody answered a request; the server also says nothing to a user who may not ask.
-    #[error("NATS did not answer; check that this user may read the bucket")]
+    /// The server dropped the request because the user lacks permission.
     NoAnswer,
-    /// The server does not know the user.
-    #[error(
-        "the NATS server did not accept the credentials, or asks for some; check user, creds, nkey or token"
-    )]
+    /// The credentials are wrong or missing.
     CredentialsRefused,
-    /// The seed of an nkey or the credentials are none.
-    #[error("the NATS credentials cannot be used; check the file of the nkey or the creds")]
+    /// The nkey seed or the credentials file is malformed.
     BadCredentials,
-    /// The server, or the account, has no `JetStream`.
-    #[error("the NATS server has no JetStream for this account; enable it, or set the domain")]
+    /// `JetStream` is disabled for the server or the account.
     NoJetStream,
-    /// The bucket is not there.
-    #[error("there is no bucket `{bucket}`; `nats kv ls` shows those there are")]
+    /// The bucket does not exist.
     NoBucket {
         /// The bucket.
         bucket: String,
     },
-    /// No bucket can have this name.
-    #[error("no bucket can be named `{bucket}`; names are of letters, digits, `-` and `_`")]
+    /// The bucket name is invalid.
     BadBucket {
         /// The bucket.
         bucket: String,
     },
-    /// No key can have this name.
-    #[error(
-        "no key can be named `{key}`; names are of letters, digits and `-/_=.`, without a dot at either end"
-    )]
+    /// The key is invalid.
     BadKey {
         /// The key.
         key: String,
     },
-    /// The bucket has no such key.
-    #[error("the bucket has no such key; `nats kv ls BUCKET` shows those there are")]
+    /// The key does not exist.
     NoKey,
-    /// The object store is not there.
-    #[error("there is no object store `{bucket}`; `nats object ls` shows those there are")]
+    /// The object store does not exist.
     NoObjectBucket {
         /// The bucket.
         bucket: String,
     },
-    /// The object store has no such object.
-    #[error("the object store has no such object; `nats object ls BUCKET` shows those there are")]
+    /// The object does not exist.
     NoObject,
-    /// The latest entry of the key is its deletion.
-    #[error("the key was deleted; `nats kv history BUCKET KEY` shows by when")]
+    /// The key was deleted.
     Deleted,
-    /// The stream is not there, or none can have this name.
-    #[error("there is no stream `{stream}`; `nats stream ls` shows those there are")]
+    /// The stream does not exist, or its name is invalid.
     NoStream {
         /// The stream.
         stream: String,
     },
-    /// More subjects fit than are read.
-    #[error("more than {} subjects fit; ask for fewer", limits::MAX_SUBJECTS)]
+    /// The filter matches more than [`MAX_SUBJECTS`] subjects.
     TooManySubjects,
-    /// Anything else that the server says.
-    #[error("NATS says: {0}; ask the owner of the server")]
+    /// Any other server error.
     Server(String),
+    /// A subject contains a space or a control character.
+    BadSubject {
+        /// The full subject.
+        subject: String,
+    },
 }
 
-/// Why a stream was not found: `missing` says it of one that is not there (true), and of a name that none can have.
-pub(super) fn stream_failure(
-    error: &GetStreamError,
-    missing: impl FnOnce(bool) -> NatsFailure,
-) -> NatsFailure {
-    match error.kind() {
-        GetStreamErrorKind::JetStream(told) => match told.error_code() {
-            ErrorCode::STREAM_NOT_FOUND => missing(true),
-            ErrorCode::JETSTREAM_NOT_ENABLED | ErrorCode::JETSTREAM_NOT_ENABLED_FOR_ACCOUNT => {
-                NatsFailure::NoJetStream
-            }
-            _ => NatsFailure::Server(told.to_string()),
-        },
-        GetStreamErrorKind::Request => {
-            let request = error.source().and_then(|error| error.downcast_ref::<RequestError>());
-            match request.map(RequestError::kind) {
-                Some(RequestErrorKind::NoResponders) => NatsFailure::NoJetStream,
-                Some(RequestErrorKind::TimedOut) => NatsFailure::NoAnswer,
-                _ => NatsFailure::Server(error.to_string()),
-            }
+impl NatsFailure {
+    pub(super) fn from_io(error: &io::Error, timed_out: Self) -> Self {
+        match classify(error) {
+            ErrorClass::Dns => Self::Dns,
+            ErrorClass::Refused => Self::Refused,
+            ErrorClass::TimedOut => timed_out,
+            ErrorClass::Tls(reason) => Self::Tls(reason),
+            ErrorClass::Protocol | ErrorClass::Other => Self::Connection(error.to_string()),
         }
-        _ => missing(false),
+    }
+
+    #[expect(clippy::too_many_lines, reason = "one arm per variant")]
+    fn describe(&self) -> (String, String) {
+        let (message, help): (String, &str) = match self {
+            Self::NoServer => (
+                "no NATS server is configured".to_owned(),
+                "set `NATS_URL`, or run `nats context select`",
+            ),
+            Self::BadServer { server } => {
+                (format!("`{server}` is not a valid NATS server address"), "use `nats://HOST:4222`")
+            }
+            Self::NoContext { name } => {
+                (format!("NATS context `{name}` not found"), "list contexts with `nats context ls`")
+            }
+            Self::BadContext { path, line, column } => (
+                format!("invalid NATS context `{}` (line {line}, column {column})", path.display()),
+                "fix it with `nats context edit`",
+            ),
+            Self::UnsupportedContext { name, field } => (
+                format!("NATS context `{name}` uses `{field}`, which is not supported"),
+                "use `creds`, `nkey`, `user` or `token`",
+            ),
+            Self::UnsupportedReference { setting, scheme } => (
+                format!("NATS setting `{setting}` refers to `{scheme}:…`, which is not supported"),
+                "use `file://PATH`",
+            ),
+            Self::NoVariable { setting, variable } => (
+                format!("NATS setting `{setting}` needs the variable `{variable}`"),
+                "set it to a non-empty value",
+            ),
+            Self::BadData { setting } => (
+                format!("NATS setting `{setting}` is not `data:;base64,…` with valid Base64"),
+                "save the context again with `nats context save`",
+            ),
+            Self::NoFile { setting } => (
+                format!("NATS setting `{setting}` contains credentials instead of a path"),
+                "save them to a file and specify its path",
+            ),
+            Self::SocksProxy => (
+                "`NATS_SOCKS_PROXY` is set, but proxies are not supported for NATS".to_owned(),
+                "set it to `none` to connect directly",
+            ),
+            Self::BadTimeout => {
+                ("`NATS_TIMEOUT` is not a duration".to_owned(), "use a value such as `5s`")
+            }
+            Self::File { path, source } => (
+                format!("cannot use `{}`: {source}", path.display()),
+                "check the file and its permissions",
+            ),
+            Self::Dns => (
+                "cannot resolve the NATS server's host name".to_owned(),
+                "check the name and your DNS settings",
+            ),
+            Self::Refused => (
+                "the NATS server refused the connection".to_owned(),
+                "check the port and that the server is running",
+            ),
+            Self::Connection(reason) => (
+                format!("connection to the NATS server failed: {reason}"),
+                "check the address and the network",
+            ),
+            Self::Tls(reason) => {
+                (format!("TLS connection to the NATS server failed: {reason}"), tls::help(reason))
+            }
+            Self::ConnectTimedOut(limit) => (
+                format!("connection to the NATS server timed out after {limit:?}"),
+                "check the address and any firewalls, or increase the timeout",
+            ),
+            Self::TimedOut(limit) => (
+                format!("NATS request timed out after {limit:?}"),
+                "try again, or increase the timeout",
+            ),
+            Self::NoAnswer => (
+                "the NATS server denied the request".to_owned(),
+                "check that this user has permission to read the bucket",
+            ),
+            Self::CredentialsRefused => (
+                "the NATS server did not accept the credentials, or none were given".to_owned(),
+                "check `user`, `creds`, `nkey` or `token`",
+            ),
+            Self::BadCredentials => {
+                ("invalid NATS credentials".to_owned(), "check the nkey or creds file")
+            }
+            Self::NoJetStream => (
+                "JetStream is not available for this NATS account".to_owned(),
+                "enable it, or set the JetStream domain",
+            ),
+            Self::NoBucket { bucket } => {
+                (format!("bucket `{bucket}` not found"), "list buckets with `nats kv ls`")
+            }
+            Self::BadBucket { bucket } => (
+                format!("`{bucket}` is not a valid bucket name"),
+                "use only letters, digits, `-` and `_`",
+            ),
+            Self::BadKey { key } => (
+                format!("`{key}` is not a valid key"),
+                "use only letters, digits and `-/_=.`, with no leading or trailing dot",
+            ),
+            Self::NoKey => ("key not found".to_owned(), "list keys with `nats kv ls BUCKET`"),
+            Self::NoObjectBucket { bucket } => {
+                (format!("object store `{bucket}` not found"), "list stores with `nats object ls`")
+            }
+            Self::NoObject => {
+                ("object not found".to_owned(), "list objects with `nats object ls BUCKET`")
+            }
+            Self::Deleted => ("the key was deleted".to_owned(), "see `nats kv history BUCKET KEY`"),
+            Self::NoStream { stream } => {
+                (format!("stream `{stream}` not found"), "list streams with `nats stream ls`")
+            }
+            Self::TooManySubjects => {
+                (format!("more than {MAX_SUBJECTS} subjects match"), "use a narrower filter")
+            }
+            Self::Server(reason) => {
+                (format!("NATS error: {reason}"), "contact the server's administrator")
+            }
+            Self::BadSubject { subject } => (
+                format!("`{}` is not a valid NATS subject", subject.escape_debug()),
+                "check the JetStream domain, API prefix and inbox prefix",
+            ),
+        };
+        (message, help.to_owned())
+    }
+}
+
+message_and_help!(NatsFailure);
+
+impl std::error::Error for NatsFailure {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Self::File { source, .. } => Some(source),
+            _ => None,
+        }
     }
 }

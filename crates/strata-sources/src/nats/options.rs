@@ -1,4 +1,4 @@
-//! How NATS is reached.
+//! NATS connection settings.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -7,61 +7,66 @@ use strata_diagnostics::{is_key_material, redact};
 
 use super::reference::Setting;
 
-/// Server, credentials and TLS of NATS, from flags, the environment or a context of the program `nats`.
+/// The server, credentials and TLS settings for NATS. `Debug` hides secrets.
 ///
-/// What is `None` comes from the context, if there is one: that which is named, else, when no server is given, the one
-/// `CCM` or the one that is selected in `context_dir`. Of several credentials the first of user, creds, nkey, JWT and token
-/// counts. Each of them may be a reference, `file://PATH`, `env://NAME` or `data:;base64,…`. `Debug` hides the secrets.
+/// Unset fields come from the `nats` CLI context named by `context`. If neither a context nor a
+/// server is set, Strata tries the context `CCM` and then the selected one.
+///
+/// The first of `user`, `creds`, `nkey`, `jwt` and `token` that is set wins. Each secret may be a
+/// reference: `file://PATH`, `env://NAME` or `data:;base64,…`.
 #[derive(Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct NatsOptions {
-    /// One or several servers with commas between, `nats://HOST:PORT`.
+    /// A comma-separated list of `nats://HOST:PORT` or `tls://HOST:PORT` URLs.
     pub server: Option<String>,
-    /// The user.
+    /// The user name.
     pub user: Option<String>,
-    /// The password of the user.
+    /// The password for `user`.
     pub password: Option<String>,
-    /// A token in the place of a user.
+    /// An authentication token.
     pub token: Option<String>,
-    /// A file of user credentials (JWT and seed).
+    /// A credentials file, containing a JWT and a seed.
     pub creds: Option<PathBuf>,
-    /// A file that holds the seed of an nkey.
+    /// A file containing an nkey seed.
     pub nkey: Option<PathBuf>,
-    /// The JWT of a user.
+    /// A user JWT.
     pub jwt: Option<String>,
-    /// The seed that signs for the JWT.
+    /// The nkey seed for `jwt`.
     pub seed: Option<String>,
-    /// A SOCKS proxy, which is an error: there is no way through one. `none` stands for that of the context.
+    /// Proxies are not supported, so the only useful value is `none`, which overrides the context's
+    /// proxy.
     pub socks_proxy: Option<String>,
-    /// Longest wait for an answer instead of [`Options::whole_limit`](crate::Options::whole_limit), as `1m30s`.
+    /// The request timeout, for example `1m30s`. Overrides
+    /// [`Options::whole_limit`](crate::Options::whole_limit).
     pub timeout: Option<String>,
-    /// A file with the client's certificate; goes with `tls_key`.
+    /// The client certificate file. Requires `tls_key`.
     pub tls_cert: Option<PathBuf>,
-    /// A file with the key of the client's certificate.
+    /// The private key file for `tls_cert`.
     pub tls_key: Option<PathBuf>,
-    /// A file of certificates to trust in the place of those of the system.
+    /// A PEM file to trust instead of the system certificates.
     pub tls_ca: Option<PathBuf>,
-    /// The domain of `JetStream`.
+    /// The `JetStream` domain.
     pub js_domain: Option<String>,
-    /// The prefix of the subjects of `JetStream`'s API, in the place of `$JS.API`.
+    /// The `JetStream` API prefix. Defaults to `$JS.API`.
     pub js_api_prefix: Option<String>,
-    /// The prefix of the subjects that answers come to, in the place of `_INBOX`.
+    /// The prefix for reply subjects. Defaults to `_INBOX`.
     pub inbox_prefix: Option<String>,
-    /// Whether TLS comes before the first word of the server.
+    /// Start TLS before the server's greeting.
     pub tls_first: bool,
     /// The name of a context.
     pub context: Option<String>,
-    /// The directory of the contexts: `$XDG_CONFIG_HOME/nats`, or `~/.config/nats`.
+    /// The `nats` CLI's configuration directory: `$XDG_CONFIG_HOME/nats` or `~/.config/nats`.
     pub context_dir: Option<PathBuf>,
-    /// The directory that `~` at the start of a path in a context means.
+    /// The directory that a leading `~` in a path expands to.
     pub home: Option<PathBuf>,
 }
 
 impl NatsOptions {
-    /// What the environment says, by the names that the program `nats` reads: `NATS_URL`, `NATS_USER`,
-    /// `NATS_PASSWORD`, `NATS_TOKEN`, `NATS_CREDS`, `NATS_NKEY`, `NATS_JWT`, `NATS_SEED`, `NATS_CERT`, `NATS_KEY`, `NATS_CA`,
-    /// `NATS_SOCKS_PROXY`, `NATS_TIMEOUT`, `NATS_CONTEXT`; `XDG_CONFIG_HOME` and `HOME` for the directories. Empty ones
-    /// count as not set. A user without a password is a token.
+    /// Reads the same variables as the `nats` CLI: `NATS_URL`, `NATS_USER`, `NATS_PASSWORD`,
+    /// `NATS_TOKEN`, `NATS_CREDS`, `NATS_NKEY`, `NATS_JWT`, `NATS_SEED`, `NATS_CERT`, `NATS_KEY`,
+    /// `NATS_CA`, `NATS_SOCKS_PROXY`, `NATS_TIMEOUT`, `NATS_CONTEXT`, `XDG_CONFIG_HOME` and `HOME`.
+    ///
+    /// Empty variables are ignored. A user without a password is treated as a token.
     pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> NatsOptions {
         let text = |name: &str| variable(name).filter(|value| !value.is_empty());
         let path = |name: &str| text(name).map(PathBuf::from);
@@ -95,8 +100,7 @@ impl NatsOptions {
         }
     }
 
-    /// The servers as they may be shown.
-    pub(super) fn shown_server(&self) -> String {
+    pub(super) fn redacted_server(&self) -> String {
         redact_servers(self.server.as_deref().unwrap_or_default())
     }
 
@@ -105,7 +109,6 @@ impl NatsOptions {
         texts.into_iter().any(Option::is_some) || self.creds.is_some() || self.nkey.is_some()
     }
 
-    /// A setting that may be a reference, by its name in a context.
     pub(super) fn setting<'a>(&'a self, name: &'static str, value: &'a str) -> Setting<'a> {
         Setting { name, value, home: self.home.as_deref() }
     }
@@ -138,7 +141,6 @@ impl fmt::Debug for NatsOptions {
     }
 }
 
-/// A list of servers as it may be shown.
 pub(super) fn redact_servers(servers: &str) -> String {
     servers.split(',').map(|server| redact(server.trim())).collect::<Vec<_>>().join(",")
 }

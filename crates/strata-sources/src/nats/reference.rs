@@ -1,7 +1,8 @@
-//! Settings that say where a secret is, as contexts and variables of the program `nats` have them.
+//! Resolves settings that refer to a secret stored elsewhere.
 //!
-//! The schemes are those of `natscontext` in nats-io/jsm.go (credentials.go and resolver_*.go): `file://PATH`, `env://NAME`
-//! and `data:;base64,…`, which `nats context save` writes. `op://` and `nsc://` run other programs, and Strata does not.
+//! The schemes come from `natscontext` in nats-io/jsm.go: `file://PATH`, `env://NAME` and
+//! `data:;base64,…`, which `nats context save` writes. Strata rejects `op://` and `nsc://` because
+//! they run other programs.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -12,36 +13,34 @@ use strata_diagnostics::is_key_material;
 
 use super::failure::NatsFailure;
 
-/// Most bytes that are read of a file of credentials.
-const MOST_BYTES: u64 = 1024 * 1024;
+const MAX_BYTES: u64 = 1024 * 1024;
 
-/// A setting by its name in a context.
+/// A value that may be a reference. `name` is its field in a context file.
 #[derive(Clone, Copy)]
 pub(super) struct Setting<'a> {
     pub name: &'static str,
     pub value: &'a str,
-    /// What `~` means.
     pub home: Option<&'a Path>,
 }
 
 impl<'a> Setting<'a> {
-    /// The secret of a setting that holds it or refers to it.
+    /// Resolves a setting whose plain form is the secret itself.
     pub(super) fn secret(self) -> Result<String, NatsFailure> {
-        match self.referred()? {
+        match self.dereference()? {
             Some(text) => Ok(text.trim_end_matches(['\r', '\n']).to_owned()),
             None => Ok(self.value.to_owned()),
         }
     }
 
-    /// The content of the file that a setting names or refers to.
+    /// Resolves a setting whose plain form is a path, and reads the file.
     pub(super) fn content(self) -> Result<String, NatsFailure> {
-        match self.referred()? {
+        match self.dereference()? {
             Some(text) => Ok(text),
             None => self.read(self.value),
         }
     }
 
-    /// The path of a setting that can name a file only.
+    /// Resolves a setting that must be a file.
     pub(super) fn path(self) -> Result<PathBuf, NatsFailure> {
         match self.scheme() {
             Some(("file", path)) => self.file(path),
@@ -50,8 +49,7 @@ impl<'a> Setting<'a> {
         }
     }
 
-    /// What a reference leads to; `None` of a value that is none.
-    fn referred(self) -> Result<Option<String>, NatsFailure> {
+    fn dereference(self) -> Result<Option<String>, NatsFailure> {
         let setting = self.name;
         match self.scheme() {
             None => Ok(None),
@@ -71,7 +69,6 @@ impl<'a> Setting<'a> {
         }
     }
 
-    /// The scheme of a reference, in lower case, and what follows it.
     fn scheme(self) -> Option<(&'static str, &'a str)> {
         ["file://", "env://", "data:", "op://", "nsc://"].into_iter().find_map(|prefix| {
             let (start, rest) = self.value.split_at_checked(prefix.len())?;
@@ -83,7 +80,7 @@ impl<'a> Setting<'a> {
         NatsFailure::UnsupportedReference { setting: self.name, scheme }
     }
 
-    /// A path with its variables expanded, unless the secret itself is in its place.
+    /// Rejects a secret pasted in place of a path, which a "not found" error would print.
     fn file(self, path: &str) -> Result<PathBuf, NatsFailure> {
         let path = expand(path, self.home);
         if is_key_material(&path.to_string_lossy()) && !path.exists() {
@@ -96,21 +93,13 @@ impl<'a> Setting<'a> {
         let path = self.file(path)?;
         let mut text = String::new();
         let read = File::open(&path)
-            .and_then(|file| file.take(MOST_BYTES).read_to_string(&mut text))
+            .and_then(|file| file.take(MAX_BYTES).read_to_string(&mut text))
             .map_err(|source: io::Error| NatsFailure::File { path, source });
         read.map(|_| text)
     }
 }
 
-/// The seed of a user in the text of a file: alone, below comments or beside its public key, decorated or not
-/// (`ParseDecoratedNKey` in nats-io/nkeys, `creds_utils.go`).
-pub(super) fn seed(text: &str) -> Option<&str> {
-    text.lines()
-        .map(str::trim)
-        .find(|line| line.starts_with("SU") && nkeys::decode_seed(line).is_ok())
-}
-
-/// A path with the home directory for `~` at its start, and the values of variables for `$NAME` and `${NAME}`.
+/// Expands a leading `~`, `$NAME` and `${NAME}`.
 fn expand(path: &str, home: Option<&Path>) -> PathBuf {
     let mut expanded = String::new();
     let mut parts = path.split('$');

@@ -1,4 +1,4 @@
-//! What names a document: cases of the reference (behaviour.md §6) and of users.
+//! Address parsing, with cases from Choria CCM and from users.
 
 use proptest::prelude::*;
 use strata_sources::{Address, AddressError};
@@ -8,7 +8,7 @@ fn shown(text: &str) -> String {
 }
 
 #[test]
-fn a_text_without_a_scheme_is_a_path_as_it_is() {
+fn no_scheme_means_a_literal_path() {
     for path in [
         "site.yaml",
         "./site.yaml",
@@ -30,7 +30,7 @@ fn a_text_without_a_scheme_is_a_path_as_it_is() {
 }
 
 #[test]
-fn what_is_neither_a_url_nor_a_path_is_an_error() {
+fn rejects_malformed_addresses() {
     for text in [
         "%zz",
         "p%4",
@@ -53,7 +53,7 @@ fn what_is_neither_a_url_nor_a_path_is_an_error() {
 }
 
 #[test]
-fn a_scheme_that_no_source_serves_is_an_error() {
+fn rejects_unsupported_schemes() {
     for text in ["file:///etc/site.yaml", "ftp://host/x", "obj://B/K", "a:b", "C:/x.yaml", "s3:x"] {
         let error = Address::parse(text).unwrap_err();
         assert!(matches!(error, AddressError::Scheme { .. }), "{text}: {error:?}");
@@ -88,7 +88,7 @@ fn a_key_value_address_has_a_bucket_and_a_key() {
 fn a_web_address_is_sent_in_ascii_and_shown_without_secrets() {
     let Address::Http(address) = Address::parse("HTTPS://me:pw@Host:8443/é x?k=a b#part").unwrap()
     else {
-        panic!("no web address");
+        panic!("not an HTTP address");
     };
     assert_eq!(address.request_url(), "https://Host:8443/%C3%A9%20x?k=a%20b");
     assert_eq!(address.authorization().as_deref(), Some("Basic bWU6cHc="));
@@ -102,19 +102,19 @@ fn a_web_address_is_sent_in_ascii_and_shown_without_secrets() {
 }
 
 #[test]
-fn the_empty_text_names_nothing() {
+fn rejects_an_empty_address() {
     assert_eq!(Address::parse(""), Err(AddressError::Empty));
 }
 
 proptest! {
-    /// No text makes the reader fail otherwise than by an error, and no error shows a password.
+    /// Parsing never panics.
     #[test]
-    fn any_text_is_an_address_or_an_error(text in ".{0,40}") {
+    fn parsing_never_panics(text in ".{0,40}") {
         drop(Address::parse(&text));
     }
 
     #[test]
-    fn no_error_shows_what_stands_before_the_host(
+    fn errors_hide_user_info(
         scheme in "(http|https|kv|ftp|x):(//)?",
         user in "[a-z%:?#@ ]{0,6}",
         host in "[a-z:%\\[ ]{0,6}",

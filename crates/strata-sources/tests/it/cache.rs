@@ -1,4 +1,4 @@
-//! The cache of what servers gave, and doing without servers.
+//! The document cache and offline mode.
 
 use std::fs;
 use std::path::Path;
@@ -9,7 +9,6 @@ use tempfile::TempDir;
 
 use crate::web::{Web, answer};
 
-/// What a run that has this cache gives for an address.
 fn run(cache: &Path, offline: bool, address: &str) -> Result<Document, FetchError> {
     let mut options = Options::default();
     options.cache = Some(cache.to_owned());
@@ -21,7 +20,7 @@ fn cache() -> TempDir {
     tempfile::tempdir().unwrap()
 }
 
-/// A server whose document has a tag, and changes when it was asked twice.
+/// Serves a document with an entity tag. The document changes after two requests.
 fn tagged() -> Web {
     let count = Mutex::new(0);
     Web::plain(move |asked| {
@@ -36,7 +35,7 @@ fn tagged() -> Web {
 }
 
 #[test]
-fn a_tag_saves_the_second_transfer() {
+fn etag_avoids_a_second_download() {
     let (web, cache) = (tagged(), cache());
     let seen: Vec<_> = (0..4)
         .map(|_| run(cache.path(), false, &web.url("/")).unwrap())
@@ -55,7 +54,7 @@ fn a_tag_saves_the_second_transfer() {
 }
 
 #[test]
-fn offline_nobody_is_asked() {
+fn offline_mode_uses_only_the_cache() {
     let (web, cache) = (tagged(), cache());
     let url = web.url("/");
     let error = run(cache.path(), true, &url).unwrap_err();
@@ -67,7 +66,7 @@ fn offline_nobody_is_asked() {
 }
 
 #[test]
-fn offline_without_a_cache_is_an_error_and_files_are_read_all_the_same() {
+fn offline_mode_without_a_cache_reads_only_files() {
     let mut options = Options::default();
     options.offline = true;
     let fetcher = Fetcher::new(options);
@@ -80,16 +79,16 @@ fn offline_without_a_cache_is_an_error_and_files_are_read_all_the_same() {
 }
 
 #[test]
-fn users_do_not_share_what_was_kept() {
+fn users_do_not_share_entries() {
     let (web, cache) = (tagged(), cache());
     run(cache.path(), false, &web.url_as("one:secret", "/")).unwrap();
     assert!(run(cache.path(), true, &web.url_as("two:secret", "/")).is_err());
-    // The password is not part of it: it may change.
+    // The password is not part of the cache key, because it can change.
     assert!(run(cache.path(), true, &web.url_as("one:changed", "/")).is_ok());
 }
 
 #[test]
-fn no_file_of_the_cache_holds_credentials_or_queries() {
+fn entries_contain_no_credentials_or_queries() {
     let (web, cache) = (tagged(), cache());
     run(cache.path(), false, &web.url_as("user:password", "/?token=secret")).unwrap();
     let files: Vec<_> = fs::read_dir(cache.path()).unwrap().map(|file| file.unwrap()).collect();
@@ -101,7 +100,7 @@ fn no_file_of_the_cache_holds_credentials_or_queries() {
 }
 
 #[test]
-fn what_must_not_be_stored_is_not() {
+fn honors_no_store() {
     let web = Web::plain(|_| answer(200, &[("Cache-Control", "private, No-Store")], "x"));
     let cache = cache();
     run(cache.path(), false, &web.url("/")).unwrap();
@@ -109,7 +108,7 @@ fn what_must_not_be_stored_is_not() {
 }
 
 #[test]
-fn a_damaged_file_of_the_cache_counts_as_none() {
+fn corrupt_entries_are_misses() {
     let (web, cache) = (tagged(), cache());
     run(cache.path(), false, &web.url("/")).unwrap();
     let file = fs::read_dir(cache.path()).unwrap().next().unwrap().unwrap().path();
@@ -125,9 +124,9 @@ fn a_damaged_file_of_the_cache_counts_as_none() {
 
 #[cfg(unix)]
 #[test]
-fn a_document_that_cannot_be_kept_comes_with_the_reason() {
+fn write_errors_do_not_fail_the_fetch() {
     let (web, directory) = (tagged(), cache());
-    // A link to nothing is no directory, and in its place none can be made.
+    // A dangling link makes creating the directory fail.
     let cache = directory.path().join("link");
     std::os::unix::fs::symlink(directory.path().join("no/where"), &cache).unwrap();
     let document = run(&cache, false, &web.url("/")).unwrap();
@@ -136,7 +135,7 @@ fn a_document_that_cannot_be_kept_comes_with_the_reason() {
 }
 
 #[test]
-fn a_cache_that_is_no_directory_is_an_error() {
+fn cache_must_be_a_directory() {
     let (web, directory) = (tagged(), cache());
     let file = directory.path().join("file");
     fs::write(&file, "").unwrap();
@@ -146,7 +145,7 @@ fn a_cache_that_is_no_directory_is_an_error() {
 
 #[cfg(unix)]
 #[test]
-fn only_its_owner_reads_the_cache() {
+fn cache_is_private() {
     use std::os::unix::fs::PermissionsExt as _;
 
     let (web, directory) = (tagged(), cache());

@@ -16,7 +16,7 @@ fn gzip(text: &[u8]) -> Vec<u8> {
     encoder.finish().unwrap()
 }
 
-/// A server that gives the same body for each path, compressed as the path says.
+/// Serves one document, using the request path as the content encoding.
 fn site() -> Web {
     Web::plain(|asked| {
         let coding = asked.path.trim_start_matches('/').to_owned();
@@ -49,7 +49,7 @@ fn a_document_is_decompressed() {
 }
 
 #[test]
-fn a_coding_that_is_unknown_or_wrong_is_an_error() {
+fn rejects_unknown_and_corrupt_encodings() {
     let web = site();
     let failure = |path| match Fetcher::new(Options::default()).fetch(&web.url(path)) {
         Err(FetchError::Http { failure, .. }) => failure,
@@ -65,7 +65,7 @@ fn a_coding_that_is_unknown_or_wrong_is_an_error() {
 }
 
 #[test]
-fn the_limit_is_for_the_text_that_comes_out() {
+fn limit_applies_after_decompression() {
     let bomb = gzip(&vec![b' '; 1 << 20]);
     assert!(bomb.len() < 2000);
     let web = Web::plain(move |_| answer(200, &[("Content-Encoding", "gzip")], bomb.clone()));
@@ -75,13 +75,12 @@ fn the_limit_is_for_the_text_that_comes_out() {
     assert!(matches!(error, FetchError::TooLarge { limit: 2000, .. }), "{error:?}");
 }
 
-/// A `tar` archive of these files.
 fn tar(files: &[(&str, &str)]) -> Vec<u8> {
     let mut archive = tar::Builder::new(Vec::new());
     for (path, text) in files {
         let mut header = tar::Header::new_ustar();
         header.set_size(text.len() as u64);
-        // `set_path` refuses what only a hostile archive holds.
+        // `set_path` would reject `..`.
         header.as_old_mut().name[..path.len()].copy_from_slice(path.as_bytes());
         header.set_cksum();
         archive.append(&header, text.as_bytes()).unwrap();
@@ -97,7 +96,7 @@ fn archive(body: Vec<u8>, max_bytes: u64) -> Result<Archive, FetchError> {
 }
 
 #[test]
-fn an_archive_has_a_manifest_and_the_files_beside_it() {
+fn unpacks_a_manifest_and_its_files() {
     let files = [("./site/motd.txt", "hello"), ("./site/manifest.yaml", TEXT), ("x", "outside")];
     for body in [tar(&files), gzip(&tar(&files))] {
         let archive = archive(body, 1 << 20).unwrap();
@@ -111,11 +110,11 @@ fn an_archive_has_a_manifest_and_the_files_beside_it() {
 }
 
 #[test]
-fn an_archive_that_cannot_be_used_is_an_error() {
+fn rejects_invalid_archives() {
     let too_large = archive(gzip(&tar(&[("manifest.yaml", &" ".repeat(9000))])), 5000);
     assert!(matches!(too_large, Err(FetchError::TooLarge { limit: 5000, .. })), "{too_large:?}");
     for (files, why) in [
-        (&[("../manifest.yaml", "")][..], "`../manifest.yaml` leads out of it"),
+        (&[("../manifest.yaml", "")][..], "`../manifest.yaml` is outside the archive"),
         (&[("site.yaml", "")], "it has no `manifest.yaml`"),
     ] {
         let Err(FetchError::Archive { why: found, .. }) = archive(tar(files), 1 << 20) else {

@@ -8,7 +8,6 @@ use strata_sources::{Document, FetchError, Fetcher, Freshness, HttpFailure, Opti
 
 use crate::web::{Asked, Web, answer};
 
-/// What a fetcher with these options gives for an address.
 fn fetch_with(options: Options, address: &str) -> Result<Document, FetchError> {
     Fetcher::new(options).fetch(address)
 }
@@ -17,7 +16,6 @@ fn fetch(address: &str) -> Result<Document, FetchError> {
     fetch_with(Options::default(), address)
 }
 
-/// Why the web server did not give the document at an address.
 fn failure(address: &str) -> HttpFailure {
     match fetch(address) {
         Err(FetchError::Http { failure, .. }) => failure,
@@ -31,7 +29,7 @@ fn options(change: impl FnOnce(&mut Options)) -> Options {
     options
 }
 
-/// A server with a document, one behind a password, statuses, redirects and bodies of all kinds.
+/// Serves a range of statuses, redirects and bodies.
 fn site() -> Web {
     Web::plain(|asked| match asked.path.as_str() {
         "/site.yaml" => answer(200, &[], "data: {v: 1}\n"),
@@ -58,7 +56,7 @@ fn site() -> Web {
 }
 
 #[test]
-fn a_document_is_fetched_once_a_run() {
+fn fetches_each_document_once() {
     let web = site();
     let fetcher = Fetcher::new(Options::default());
     let document = fetcher.fetch(&web.url("/site.yaml")).unwrap();
@@ -100,7 +98,7 @@ fn user_info_is_sent_decoded_and_never_shown() {
 }
 
 #[test]
-fn only_the_status_200_gives_a_document() {
+fn requires_status_200() {
     let web = site();
     assert!(matches!(failure(&web.url("/nothing")), HttpFailure::NotFound));
     assert!(matches!(failure(&web.url("/forbidden")), HttpFailure::Forbidden));
@@ -141,7 +139,7 @@ fn ten_redirects_are_followed() {
 }
 
 #[test]
-fn a_redirect_to_what_is_no_web_server_is_an_error_without_its_secrets() {
+fn invalid_redirect_error_hides_secrets() {
     let web = site();
     let error = fetch(&web.url("/nowhere")).unwrap_err();
     let shown = format!("{error} {error:?}");
@@ -159,7 +157,7 @@ fn credentials_do_not_follow_to_another_host() {
 }
 
 #[test]
-fn a_server_that_says_nothing_ends_in_a_time_out() {
+fn silent_server_times_out() {
     let web = site();
     let hasty = options(|options| options.whole_limit = Duration::from_millis(200));
     let error = fetch_with(hasty, &web.url("/silent")).unwrap_err();
@@ -170,19 +168,20 @@ fn a_server_that_says_nothing_ends_in_a_time_out() {
 }
 
 #[test]
-fn a_port_where_nobody_listens_refuses() {
+fn reports_refused_connections() {
     let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     assert!(matches!(failure(&format!("http://{free}/")), HttpFailure::Refused));
 }
 
 #[test]
-fn a_host_without_an_address_is_told_from_one_that_does_not_answer() {
-    let failure = failure("http://no-such-host.invalid/");
+fn reports_dns_errors() {
+    // The label is too long for DNS, so the lookup fails without using the network.
+    let failure = failure(&format!("http://{}.invalid/", "x".repeat(64)));
     assert!(matches!(failure, HttpFailure::Dns), "{failure:?}");
 }
 
 #[test]
-fn a_server_that_speaks_no_http_is_an_error() {
+fn rejects_non_http_responses() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
     let server = std::thread::spawn(move || {
@@ -198,7 +197,7 @@ fn a_server_that_speaks_no_http_is_an_error() {
 }
 
 #[test]
-fn a_certificate_counts_when_its_authority_is_trusted() {
+fn tls_requires_a_trusted_ca_and_a_matching_host() {
     let web = Web::encrypted(|_| answer(200, &[], "secure"));
     let url = format!("https://localhost:{}/", web.address.port());
     assert!(matches!(failure(&url), HttpFailure::Tls(_)));
@@ -208,7 +207,7 @@ fn a_certificate_counts_when_its_authority_is_trusted() {
     fs::write(&file, web.certificate.as_ref().unwrap()).unwrap();
     let trusting = options(|options| options.ca_file = Some(file.clone()));
     assert_eq!(&*fetch_with(trusting.clone(), &url).unwrap().text, "secure");
-    // The name in the certificate is another.
+    // The certificate is for a different host.
     let error = fetch_with(trusting, &url.replace("localhost", "127.0.0.1")).unwrap_err();
     assert!(matches!(error, FetchError::Http { failure: HttpFailure::Tls(_), .. }), "{error:?}");
 
@@ -221,14 +220,14 @@ fn a_certificate_counts_when_its_authority_is_trusted() {
 }
 
 #[test]
-fn what_speaks_no_tls_is_no_secure_server() {
+fn https_rejects_a_plaintext_server() {
     let web = site();
     let failure = failure(&web.url("/site.yaml").replace("http:", "https:"));
     assert!(matches!(failure, HttpFailure::Tls(_)), "{failure:?}");
 }
 
 #[test]
-fn every_failure_of_the_network_is_operational_and_a_wrong_address_is_not() {
+fn network_errors_are_operational_but_address_errors_are_not() {
     let web = site();
     assert!(fetch(&web.url("/nothing")).unwrap_err().is_operational());
     assert!(fetch("no such file").unwrap_err().is_operational());
@@ -236,7 +235,7 @@ fn every_failure_of_the_network_is_operational_and_a_wrong_address_is_not() {
 }
 
 #[test]
-fn a_question_without_credentials_has_no_such_header() {
+fn omits_authorization_without_credentials() {
     let web = site();
     fetch(&web.url("/site.yaml")).unwrap();
     let path = "/site.yaml".to_owned();

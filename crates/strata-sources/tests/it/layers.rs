@@ -1,4 +1,4 @@
-//! Files below a directory whose links are not followed.
+//! Reading layers and modules without following symbolic links.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
@@ -8,12 +8,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use rustix::fs::{CWD, FileType, Mode, mknodat};
-use strata_manifest::ModuleFiles as _;
-use strata_manifest::layers::{Cause, FileError, LayerFiles as _};
+use strata_files::compat::{LayerFiles as _, ModuleFiles as _};
+use strata_files::{Cause, FileError};
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 use tempfile::TempDir;
 
-/// `data` with files, directories and everything that is refused; a file `outside.yaml` beside it.
+/// Creates `data`, which contains every kind of file, and `outside.yaml` next to it.
 fn tree() -> TempDir {
     let tree = tempfile::tempdir().unwrap();
     let at = |name: &str| tree.path().join(name);
@@ -46,7 +46,7 @@ fn refused(files: &ManifestFiles, path: &str) -> (Cause, String) {
 }
 
 #[test]
-fn regular_files_are_read_and_missing_ones_are_told_from_refused_ones() {
+fn reads_regular_files_and_returns_none_for_missing_ones() {
     let tree = tree();
     let files = open(&tree.path().join("data"));
     let read = |path: &str| files.read(path, 1000).unwrap().map(|b| String::from_utf8(b).unwrap());
@@ -70,8 +70,8 @@ fn no_link_is_followed_wherever_it_leads() {
     {
         assert_eq!(refused(&files, path), link(1), "{path}");
     }
-    symlink("/", tree.path().join("data/dir/root")).unwrap();
-    assert_eq!(refused(&files, "dir/root/etc/passwd"), link(2));
+    symlink(tree.path(), tree.path().join("data/dir/root")).unwrap();
+    assert_eq!(refused(&files, "dir/root/outside.yaml"), link(2));
     assert_eq!(refused(&files, "dir/root"), link(2));
 }
 
@@ -84,30 +84,37 @@ fn a_directory_may_itself_be_reached_by_a_link() {
 }
 
 #[test]
-fn what_is_no_regular_file_is_refused_without_waiting() {
+fn rejects_special_files_without_blocking() {
     let tree = tree();
     let files = open(&tree.path().join("data"));
-    let special = "it is no regular file, but a pipe, socket or device";
+    let special = "it is a pipe, socket or device, not a regular file";
     assert_eq!(refused(&files, "pipe.yaml"), (Cause::Configuration, special.to_owned()));
     let _socket = std::os::unix::net::UnixListener::bind(tree.path().join("data/socket")).unwrap();
     assert_eq!(refused(&files, "socket"), (Cause::Configuration, special.to_owned()));
     assert_eq!(refused(&files, "dir"), (Cause::Operation, "it is a directory".to_owned()));
-    let no_directory = "component 1 of its path is no directory";
+    let no_directory = "component 1 of its path is not a directory";
     for path in ["real.yaml/x", "pipe.yaml/x"] {
         assert_eq!(refused(&files, path), (Cause::Configuration, no_directory.to_owned()));
     }
 }
 
 #[test]
-fn a_path_that_was_not_checked_leads_nowhere_either() {
+fn rejects_parent_and_empty_components() {
     let tree = tree();
     let files = open(&tree.path().join("data"));
-    for path in
-        ["../outside.yaml", "dir/../real.yaml", "dir//x.yaml", "/etc/passwd", "", "dir/", ".."]
-    {
+    let absolute = tree.path().join("outside.yaml");
+    for path in [
+        "../outside.yaml",
+        "dir/../real.yaml",
+        "dir//x.yaml",
+        absolute.to_str().unwrap(),
+        "",
+        "dir/",
+        "..",
+    ] {
         let (cause, message) = refused(&files, path);
         assert_eq!(cause, Cause::Configuration, "{path}");
-        assert_eq!(message, "its path leads elsewhere or has an empty component", "{path}");
+        assert_eq!(message, "its path contains `..` or an empty component", "{path}");
     }
     assert_eq!(refused(&files, "."), (Cause::Operation, "it is a directory".to_owned()));
     assert_eq!(refused(&files, "a\0b").0, Cause::Operation);
@@ -120,21 +127,21 @@ fn a_file_beyond_the_limit_is_not_read() {
     assert_eq!(files.read("real.yaml", 5).unwrap().as_deref(), Some(&b"a: 1\n"[..]));
     let error = files.read("real.yaml", 4).unwrap_err();
     assert_eq!((error.cause, error.too_large), (Cause::Configuration, true));
-    assert_eq!(error.message, "it has more than 4 bytes");
+    assert_eq!(error.message, "it is larger than 4 bytes");
 }
 
 #[test]
-fn what_may_not_be_read_is_a_failure_of_the_operation() {
+fn permission_errors_are_operational() {
     let tree = tree();
     let path = tree.path().join("data/real.yaml");
     fs::set_permissions(&path, fs::Permissions::from_mode(0o000)).unwrap();
     let files = open(&tree.path().join("data"));
     match files.read("real.yaml", 1000) {
-        // The superuser may read everything.
+        // Root can read any file.
         Ok(read) => assert!(rustix::process::geteuid().is_root() && read.is_some()),
         Err(error) => {
             assert_eq!(error.cause, Cause::Operation);
-            assert!(error.hint.is_some_and(|hint| hint.contains("allow this user")));
+            assert!(error.hint.is_some_and(|hint| hint.contains("check the permissions")));
         }
     }
     let missing =
@@ -144,10 +151,9 @@ fn what_may_not_be_read_is_a_failure_of_the_operation() {
     assert_eq!(file.unwrap_err().kind(), std::io::ErrorKind::NotADirectory);
 }
 
-/// Somebody exchanges a file for a link, and a directory for one, again and again: what is read is never what the
-/// links lead to.
+/// Another thread keeps swapping a directory for a link. No read may reach the link's target.
 #[test]
-fn links_that_come_and_go_are_never_followed() {
+fn racing_links_are_never_followed() {
     let tree = tree();
     let data = tree.path().join("data");
     fs::create_dir(tree.path().join("elsewhere")).unwrap();
@@ -157,14 +163,14 @@ fn links_that_come_and_go_are_never_followed() {
     let stop = AtomicBool::new(false);
     let files = open(&data);
     let swap = || {
-        let (own, link, put_by) =
+        let (own, link, parked) =
             (data.join("swap"), data.join("swap-link"), data.join("swap-own"));
         while !stop.load(Ordering::Relaxed) {
             symlink("../elsewhere", &link).unwrap();
-            fs::rename(&own, &put_by).unwrap();
+            fs::rename(&own, &parked).unwrap();
             fs::rename(&link, &own).unwrap();
             fs::remove_file(&own).unwrap();
-            fs::rename(&put_by, &own).unwrap();
+            fs::rename(&parked, &own).unwrap();
         }
     };
     let (mut read, mut refused) = (0, 0);
@@ -196,6 +202,7 @@ fn a_configuration_lists_files_and_shares_their_content() {
     assert_eq!(files.list(".").unwrap().unwrap(), listed);
     assert_eq!(files.list("dir").unwrap().unwrap(), ["x.yaml"]);
     assert_eq!(files.list("./dir/below").unwrap().unwrap(), ["y.yaml"]);
+    assert_eq!(files.directories("dir").unwrap().unwrap(), ["below"]);
     assert_eq!(files.list("none").unwrap(), None);
     assert_eq!(files.list("linkdir").unwrap_err().cause, Cause::Configuration);
     assert_eq!(files.list("real.yaml").unwrap_err().cause, Cause::Configuration);
@@ -208,7 +215,7 @@ fn a_configuration_lists_files_and_shares_their_content() {
 }
 
 #[test]
-fn files_are_shown_below_the_directory_as_it_was_given() {
+fn display_prefixes_the_directory() {
     let here = |directory: &str| ConfigurationFiles::open(Path::new(directory)).unwrap();
     assert_eq!(here(".").shown("main.hcl"), "main.hcl");
     assert_eq!(here("").shown("main.hcl"), "main.hcl");

@@ -1,28 +1,28 @@
-//! Files of a real tree, as a user could have made it, and documents of real servers.
+//! Tests against real files and real servers.
 
 mod address;
 #[cfg(feature = "http")]
 mod cache;
 #[cfg(feature = "http")]
 mod coding;
-mod confined;
-mod glob_order;
-mod glob_ruby;
+#[cfg(feature = "http")]
+mod framing;
 #[cfg(feature = "http")]
 mod http;
 #[cfg(unix)]
 mod layers;
-mod limits;
 #[cfg(feature = "nats")]
 mod nats;
 #[cfg(feature = "nats")]
 mod nats_credentials;
 #[cfg(feature = "nats")]
+mod nats_protocol;
+#[cfg(feature = "nats")]
 mod nats_server;
+#[cfg(feature = "http")]
+mod proxies;
 #[cfg(unix)]
 mod publish;
-mod read;
-mod tree;
 #[cfg(feature = "http")]
 mod trust;
 #[cfg(feature = "http")]

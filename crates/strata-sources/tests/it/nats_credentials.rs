@@ -1,4 +1,4 @@
-//! All ways to be let in by a real `nats-server`.
+//! Nkey and JWT authentication against a real `nats-server`.
 
 use std::fs;
 use std::net::TcpListener;
@@ -13,7 +13,6 @@ use crate::nats_server::NatsServer;
 
 const STORE: &str = "jetstream { store_dir: \"{directory}\" }\n";
 
-/// What a client gets.
 fn fetch(change: impl FnOnce(&mut NatsOptions)) -> Result<String, NatsFailure> {
     let mut options = Options::default();
     change(&mut options.nats);
@@ -28,7 +27,6 @@ fn data(text: &str) -> String {
     format!("data:;base64,{}", Base64::encode_string(text.as_bytes()))
 }
 
-/// A file of a directory.
 fn file(directory: &Path, name: &str, text: &str) -> PathBuf {
     let path = directory.join(name);
     fs::write(&path, text).unwrap();
@@ -36,7 +34,7 @@ fn file(directory: &Path, name: &str, text: &str) -> PathBuf {
 }
 
 #[test]
-fn a_seed_is_found_in_all_forms_of_its_file() {
+fn accepts_every_seed_file_format() {
     let user = KeyPair::new_user();
     let (seed, public) = (user.seed().unwrap(), user.public_key());
     let configuration = format!("{STORE}authorization {{ users: [ {{ nkey: {public} }} ] }}\n");
@@ -70,7 +68,7 @@ fn a_seed_is_found_in_all_forms_of_its_file() {
     assert!(!shown.contains(&seed), "{shown}");
 }
 
-/// A JWT of NATS (nats-io/jwt, version 2).
+/// Builds a JWT in the format of nats-io/jwt version 2.
 fn jwt(signer: &KeyPair, subject: &str, kind: &str, claims: &str) -> String {
     let encode = |text: &str| Base64UrlUnpadded::encode_string(text.as_bytes());
     let head = encode(r#"{"typ":"JWT","alg":"ed25519-nkey"}"#);
@@ -84,13 +82,13 @@ fn jwt(signer: &KeyPair, subject: &str, kind: &str, claims: &str) -> String {
 }
 
 #[test]
-fn a_jwt_comes_with_its_seed_in_one_file_or_apart() {
+fn accepts_a_creds_file_or_a_separate_jwt_and_seed() {
     let (operator, account, user) =
         (KeyPair::new_operator(), KeyPair::new_account(), KeyPair::new_user());
     let limits = r#","limits":{"subs":-1,"data":-1,"payload":-1,"imports":-1,"exports":-1,"wildcards":true,"conn":-1,"leaf":-1,"mem_storage":-1,"disk_storage":-1,"streams":-1,"consumer":-1}"#;
     let operator_jwt = jwt(&operator, &operator.public_key(), "operator", "");
     let account_jwt = jwt(&operator, &account.public_key(), "account", limits);
-    // A store needs a system account, which has none itself.
+    // JetStream requires a system account without storage.
     let system = KeyPair::new_account().public_key();
     let system_jwt =
         jwt(&operator, &system, "account", &limits.replace("storage\":-1", "storage\":0"));
@@ -127,8 +125,8 @@ fn a_jwt_comes_with_its_seed_in_one_file_or_apart() {
 }
 
 #[test]
-fn a_reference_that_cannot_be_followed_is_not_shown() {
-    // Nobody gets as far as to ask it.
+fn reference_errors_hide_the_value() {
+    // Every case fails before connecting.
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("nats://{}", server.local_addr().unwrap());
     for (value, expected) in [

@@ -1,4 +1,4 @@
-//! A real `nats-server` on a free port with its store in a temporary directory, for one test.
+//! Runs a private `nats-server` on a free port, with temporary storage.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
@@ -18,14 +18,14 @@ pub(crate) struct NatsServer {
 }
 
 impl NatsServer {
-    /// Starts a server with this configuration; `{directory}` in it is its directory. `None` where there is no
-    /// `nats-server`, which is a failure in CI.
-    #[expect(clippy::print_stderr, reason = "whoever runs the tests should know what did not run")]
+    /// Replaces `{directory}` in the configuration with the temporary directory. If `nats-server`
+    /// is not installed, returns `None`, or fails in CI.
+    #[expect(clippy::print_stderr, reason = "reports a skipped test")]
     pub(crate) fn start(configuration: &str) -> Option<NatsServer> {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_str().unwrap();
         let file = directory.path().join("server.conf");
-        // The port -1 is a free one, which the server tells.
+        // Port -1 makes the server pick a free port and log it.
         let listen = "host: 127.0.0.1\nport: -1\n";
         let text = format!("{listen}{}", configuration.replace("{directory}", path));
         fs::write(&file, text).unwrap();
@@ -39,13 +39,13 @@ impl NatsServer {
             Err(error) => {
                 let needed = std::env::var("CI").as_deref() == Ok("true");
                 assert!(!needed, "nats-server is needed: {error}");
-                eprintln!("skipped: there is no nats-server");
+                eprintln!("skipped: `nats-server` is not installed");
                 None
             }
         }
     }
 
-    /// A server with a store, for everybody.
+    /// Starts a server with `JetStream` and no authentication.
     pub(crate) fn open() -> Option<NatsServer> {
         NatsServer::start("jetstream { store_dir: \"{directory}\" }\n")
     }
@@ -54,7 +54,7 @@ impl NatsServer {
         format!("nats://{}", self.address)
     }
 
-    /// Makes a bucket and puts keys into it; what has no value is put and deleted.
+    /// Creates a bucket with these keys. A key without a value is written and then deleted.
     pub(crate) fn fill(
         &self,
         options: ConnectOptions,
@@ -62,7 +62,7 @@ impl NatsServer {
         keys: &[(&str, Option<&str>)],
     ) {
         self.with_store(options, async |jetstream| {
-            // What a bucket is made of (ADR-8 of NATS); `create_key_value` needs a server from 2.10 on.
+            // Create the underlying stream (ADR-8), because `create_key_value` needs server 2.10.
             let config = stream::Config {
                 name: format!("KV_{bucket}"),
                 subjects: vec![format!("$KV.{bucket}.>")],
@@ -84,7 +84,6 @@ impl NatsServer {
         });
     }
 
-    /// Makes a stream of these subjects and publishes messages, each with its subject.
     pub(crate) fn publish(&self, stream: &str, subjects: &str, messages: &[(String, String)]) {
         self.with_store(ConnectOptions::new(), async |jetstream| {
             let config = stream::Config {
@@ -101,7 +100,7 @@ impl NatsServer {
         });
     }
 
-    fn with_store(&self, options: ConnectOptions, work: impl AsyncFnOnce(Context)) {
+    pub(crate) fn with_store(&self, options: ConnectOptions, work: impl AsyncFnOnce(Context)) {
         let runtime = Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(async {
             let client = options.connect(self.url()).await.unwrap();
@@ -112,16 +111,16 @@ impl NatsServer {
 
 impl Drop for NatsServer {
     fn drop(&mut self) {
-        // It is gone already when it could not start; the test has failed by then.
+        // Errors mean that the server never started, so the test has already failed.
         drop(self.process.kill());
         drop(self.process.wait());
     }
 }
 
-/// Reads what the server tells until it is ready.
+/// Reads the log until the server is ready.
 fn listening_at(process: &mut Child) -> String {
     let mut lines = BufReader::new(process.stderr.take().unwrap()).lines();
-    let mut told = String::new();
+    let mut log = String::new();
     let mut address = None;
     for line in lines.by_ref() {
         let line = line.unwrap();
@@ -129,12 +128,12 @@ fn listening_at(process: &mut Child) -> String {
             address = Some(at.trim().to_owned());
         }
         if line.contains("Server is ready") {
-            // Whoever writes to a closed pipe ends.
+            // Keep draining the log, because a closed pipe would kill the server.
             std::thread::spawn(move || lines.for_each(drop));
-            return address.expect("the address comes before");
+            return address.expect("the address is logged first");
         }
-        told.push_str(&line);
-        told.push('\n');
+        log.push_str(&line);
+        log.push('\n');
     }
-    panic!("nats-server did not start:\n{told}");
+    panic!("nats-server did not start:\n{log}");
 }

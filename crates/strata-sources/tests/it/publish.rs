@@ -1,4 +1,4 @@
-//! Files that appear complete or not at all.
+//! Atomic file creation and replacement.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
@@ -19,13 +19,13 @@ fn names(directory: &Path) -> Vec<String> {
     names
 }
 
-/// What the child process publishes: long enough to be caught in the middle.
+/// Large enough that a write can be interrupted.
 fn content() -> Vec<u8> {
     (0..4_000_000_u32).map(|n| (n.wrapping_mul(2_654_435_761) >> 24) as u8).collect()
 }
 
-/// Not a test of its own: the process that others start, to limit it or to kill it. It publishes files until one
-/// fails for want of space, or one file under the umask it is told; then its status is 0.
+/// The child process that other tests limit or kill. It publishes files until it runs out of space,
+/// or one file with the given umask, and then exits with status 0.
 #[test]
 #[ignore = "other tests start it"]
 fn child() {
@@ -49,7 +49,7 @@ fn child() {
     }
 }
 
-/// The command that runs [`child`], behind some words of another command.
+/// Builds a command that runs [`child`], prefixed with a wrapper command.
 fn child_command(before: &[&str], path: &Path) -> Command {
     let own = std::env::current_exe().unwrap();
     let words = before.iter().map(|word| (*word).into()).chain([own.into_os_string()]);
@@ -61,7 +61,7 @@ fn child_command(before: &[&str], path: &Path) -> Command {
 }
 
 #[test]
-fn a_file_is_there_with_mode_0600_whatever_the_umask() {
+fn mode_is_0600_regardless_of_umask() {
     let directory = tempfile::tempdir().unwrap();
     for umask in ["0000", "0022", "0777"] {
         let path = directory.path().join(umask);
@@ -74,7 +74,7 @@ fn a_file_is_there_with_mode_0600_whatever_the_umask() {
 }
 
 #[test]
-fn nothing_that_is_there_is_replaced() {
+fn never_overwrites() {
     let directory = tempfile::tempdir().unwrap();
     let at = |name: &str| directory.path().join(name);
     fs::write(at("file"), "precious").unwrap();
@@ -87,9 +87,7 @@ fn nothing_that_is_there_is_replaced() {
         let path = at(name).display().to_string();
         assert_eq!(
             error.to_string(),
-            format!(
-                "`{path}` already exists and is not overwritten; remove it, or name another file"
-            )
+            format!("`{path}` already exists; remove it, or choose a different name")
         );
     }
     assert_eq!(fs::read(at("file")).unwrap(), b"precious");
@@ -110,9 +108,9 @@ fn only_content_that_was_read_is_replaced() {
     assert_eq!(names(directory.path()), ["a"]);
 }
 
-/// Whether it comes before the replacement, after it or during it: an edit is there in the end.
+/// An edit survives whether it is saved before, during or after the replacement.
 #[test]
-fn an_edit_that_is_saved_at_any_time_survives() {
+fn concurrent_edits_survive() {
     let directory = tempfile::tempdir().unwrap();
     let (path, edit) = (directory.path().join("a"), directory.path().join("edit"));
     for round in 0..300 {
@@ -132,7 +130,7 @@ fn an_edit_that_is_saved_at_any_time_survives() {
 }
 
 #[test]
-fn a_directory_that_is_not_there_is_told_of_with_the_file() {
+fn missing_directory_error_names_the_file() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("nowhere/e.bundle");
     let error = create_new(&path, b"new").unwrap_err();
@@ -152,7 +150,7 @@ fn threads_publish_into_one_directory() {
     let publish =
         |number: usize| publisher.create_new(number.to_string().as_ref(), &[1; 1000]).is_ok();
     let done: usize = thread::scope(|scope| {
-        // Each number is asked for twice, and one of the two gets it.
+        // Two threads compete for each name, and exactly one wins.
         let threads = [0, 1, 2, 3].map(|half| {
             scope.spawn(move || (0..50).filter(|n| publish(n + (half / 2) * 50)).count())
         });
@@ -162,9 +160,9 @@ fn threads_publish_into_one_directory() {
     assert_eq!((done, names(directory.path()).len()), (100, 100));
 }
 
-/// The writer is killed at any moment: each name has a whole file or none.
+/// Whenever the writer is killed, each file is either complete or absent.
 #[test]
-fn a_writer_that_is_killed_leaves_whole_files_only() {
+fn killed_writer_leaves_no_partial_files() {
     let directory = tempfile::tempdir().unwrap();
     let content = content();
     let (mut whole, mut rounds) = (0, 0);
@@ -176,9 +174,9 @@ fn a_writer_that_is_killed_leaves_whole_files_only() {
         rounds += 1;
         for name in names(directory.path()) {
             let path = directory.path().join(&name);
-            // What the file system cannot hold without a name has a temporary one.
+            // Without `O_TMPFILE`, temporary files may remain.
             if name.starts_with('a') {
-                assert!(fs::read(&path).unwrap() == content, "round {round}: {name} is not whole");
+                assert!(fs::read(&path).unwrap() == content, "round {round}: {name} is incomplete");
                 whole += 1;
             } else {
                 assert!(name.starts_with(".tmp"), "{name}");
@@ -186,11 +184,10 @@ fn a_writer_that_is_killed_leaves_whole_files_only() {
             fs::remove_file(path).unwrap();
         }
     }
-    assert!(whole > 0 && rounds == 40, "a writer must have come to its end once");
+    assert!(whole > 0 && rounds == 40, "at least one write must finish");
 }
 
-/// A write that fails in the middle: the shell limits the size of files, and has the signal ignored that would
-/// end the process.
+/// The shell limits the file size and ignores `SIGXFSZ`, so the write fails partway.
 #[test]
 fn a_write_that_fails_leaves_nothing() {
     let directory = tempfile::tempdir().unwrap();
@@ -200,10 +197,10 @@ fn a_write_that_fails_leaves_nothing() {
     assert!(names(directory.path()).is_empty());
 }
 
-/// A full disk, where this user may mount a small one (in a name space of its own).
+/// Fills a small tmpfs, if this user can mount one in a private namespace.
 #[test]
-#[expect(clippy::print_stderr, reason = "a skipped test must say so")]
-fn a_full_disk_leaves_whole_files_only() {
+#[expect(clippy::print_stderr, reason = "reports a skipped test")]
+fn full_disk_leaves_no_partial_files() {
     let directory = tempfile::tempdir().unwrap();
     let disk = directory.path().join("disk");
     fs::create_dir(&disk).unwrap();
@@ -215,8 +212,8 @@ fn a_full_disk_leaves_whole_files_only() {
     let mounting = ["unshare", "--mount", "--map-root-user", "sh", "-c", script.as_str()];
     let status = child_command(&mounting, &disk.join("a")).status();
     match status.ok().and_then(|status| status.code()) {
-        // Two files have a place and the third has none.
+        // Two files fit, but the third does not.
         Some(0) => assert_eq!(names(directory.path()), ["a", "a.1", "disk"]),
-        other => eprintln!("skipped: no small disk can be mounted here ({other:?})"),
+        other => eprintln!("skipped: cannot mount a tmpfs ({other:?})"),
     }
 }

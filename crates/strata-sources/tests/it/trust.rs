@@ -1,4 +1,4 @@
-//! Which certificates of web servers count.
+//! Server certificate verification.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use strata_sources::{Document, FetchError, Fetcher, HttpFailure, Options};
 
 use crate::web::{Web, answer};
 
-/// A server that shows a certificate as `openssl req -x509` makes it: one of an authority, signed by itself.
+/// Serves a self-signed CA certificate, like those from `openssl req -x509`.
 fn server(change: impl FnOnce(&mut CertificateParams)) -> Web {
     let mut parameters = CertificateParams::new(["localhost".to_owned()]).unwrap();
     parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -17,7 +17,6 @@ fn server(change: impl FnOnce(&mut CertificateParams)) -> Web {
     Web::with_certificate(&certificate, &key, |_| answer(200, &[], "secure"))
 }
 
-/// What a client gets that trusts the certificate in a file.
 fn fetch(web: &Web, host: &str, pem: &str) -> Result<Document, FetchError> {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("ca.pem");
@@ -28,7 +27,7 @@ fn fetch(web: &Web, host: &str, pem: &str) -> Result<Document, FetchError> {
 }
 
 #[test]
-fn a_server_may_show_the_very_certificate_that_is_trusted() {
+fn accepts_a_directly_trusted_certificate() {
     let web = server(|_| {});
     let pem = web.certificate.clone().unwrap();
     assert_eq!(&*fetch(&web, "localhost", &pem).unwrap().text, "secure");

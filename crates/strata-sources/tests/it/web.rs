@@ -1,4 +1,4 @@
-//! A real web server (hyper) on a free port, plain or with TLS, for one test.
+//! Runs a private HTTP or HTTPS server (hyper) on a free port.
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
@@ -19,7 +19,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 
-/// What the server was asked: path with query, and the headers that matter.
+/// A recorded request. `path` includes the query.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Asked {
     pub path: String,
@@ -27,32 +27,30 @@ pub(crate) struct Asked {
     pub if_none_match: Option<String>,
 }
 
-/// An answer; `None` never comes.
+/// A response, or `None` to hang forever.
 pub(crate) type Answer = Option<Response<Full<Bytes>>>;
 
 /// A server that runs until it is dropped.
 pub(crate) struct Web {
     pub address: SocketAddr,
-    /// The certificate in PEM, when it speaks TLS.
+    /// The PEM certificate, if the server uses TLS.
     pub certificate: Option<String>,
     asked: Arc<Mutex<Vec<Asked>>>,
-    /// Dropping it ends the server.
+    /// Dropping this stops the server.
     _running: oneshot::Sender<()>,
 }
 
 impl Web {
-    /// A plain server that answers by `answer`.
     pub(crate) fn plain(answer: impl Fn(&Asked) -> Answer + Send + Sync + 'static) -> Web {
         start(None, answer)
     }
 
-    /// A server with a certificate of its own for `localhost`.
+    /// Uses a self-signed certificate for `localhost`.
     pub(crate) fn encrypted(answer: impl Fn(&Asked) -> Answer + Send + Sync + 'static) -> Web {
         let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
         Web::with_certificate(&made.cert, &made.signing_key, answer)
     }
 
-    /// A server that shows a certificate.
     pub(crate) fn with_certificate(
         certificate: &rcgen::Certificate,
         key: &rcgen::KeyPair,
@@ -67,24 +65,20 @@ impl Web {
         Web { certificate: Some(certificate.pem()), ..web }
     }
 
-    /// `http://127.0.0.1:PORT` and the path.
     pub(crate) fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.address)
     }
 
-    /// The same with user info.
     pub(crate) fn url_as(&self, user_info: &str, path: &str) -> String {
         format!("http://{user_info}@{}{path}", self.address)
     }
 
-    /// Everything that was asked until now.
     pub(crate) fn asked(&self) -> Vec<Asked> {
         self.asked.lock().unwrap().clone()
     }
 }
 
-/// An answer of this status, headers and body.
-#[expect(clippy::unnecessary_wraps, reason = "what a server is made of gives an answer or none")]
+#[expect(clippy::unnecessary_wraps, reason = "handlers return an optional response")]
 pub(crate) fn answer(status: u16, headers: &[(&str, &str)], body: impl Into<Bytes>) -> Answer {
     let mut response = Response::builder().status(status);
     for (name, value) in headers {
@@ -103,9 +97,9 @@ fn start(
     let (running, ended) = oneshot::channel::<()>();
     let asked = Arc::new(Mutex::new(Vec::new()));
     let log = Arc::clone(&asked);
-    let answer: Arc<dyn Fn(&Asked) -> Answer + Send + Sync> = Arc::new(move |question| {
-        log.lock().unwrap().push(question.clone());
-        answer(question)
+    let answer: Arc<dyn Fn(&Asked) -> Answer + Send + Sync> = Arc::new(move |request| {
+        log.lock().unwrap().push(request.clone());
+        answer(request)
     });
     thread::spawn(move || {
         runtime.block_on(async {
@@ -129,7 +123,7 @@ async fn accept(
         tokio::spawn(async move {
             match tls {
                 None => serve(stream, answer).await,
-                // A client that does not trust the certificate goes away.
+                // The handshake fails if the client rejects the certificate.
                 Some(tls) => {
                     if let Ok(stream) = tls.accept(stream).await {
                         serve(stream, answer).await;
@@ -145,7 +139,7 @@ async fn serve(
     answer: Arc<dyn Fn(&Asked) -> Answer + Send + Sync>,
 ) {
     let service = service_fn(move |request: Request<Incoming>| {
-        let response = answer(&question(&request));
+        let response = answer(&record(&request));
         async move {
             match response {
                 Some(response) => Ok::<_, Infallible>(response),
@@ -157,7 +151,7 @@ async fn serve(
     drop(http1::Builder::new().serve_connection(TokioIo::new(stream), service).await);
 }
 
-fn question(request: &Request<Incoming>) -> Asked {
+fn record(request: &Request<Incoming>) -> Asked {
     let header = |name| request.headers().get(name).map(|value| value.to_str().unwrap().to_owned());
     Asked {
         path: request.uri().to_string(),

@@ -1,4 +1,4 @@
-//! Decryption for Hiera trees: eyaml as `strata-hiera` asks for it.
+//! Implements [`Decrypt`] for Hiera's eyaml levels.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -8,25 +8,23 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::is_key_material;
-use strata_hiera::{Decrypt, DecryptError};
+use strata_files::{Decrypt, DecryptError};
 use strata_value::{Key, Map};
 
 use crate::eyaml::{
     EyamlError, KeySources, Keys, decrypt_text_with, is_encrypted, load_keys_with_base64,
 };
 
-/// Decrypts the texts of eyaml levels.
+/// Decrypts the values in eyaml levels.
 ///
-/// The private key is read when the first encrypted text is met and kept for as long as this lives, one for each
-/// set of options. The options are `pkcs7_private_key`, the path of a file (relative to the directory of
-/// `hiera.yaml`) or the PEM text itself, and `pkcs7_private_key_env_var` and `pkcs7_b64_private_key_env_var`, the
-/// names of environment variables. Those of the public key are not needed.
+/// Each private key is loaded on first use and cached. The option `pkcs7_private_key` is a path
+/// relative to the directory of `hiera.yaml`, or the PEM key itself. `pkcs7_private_key_env_var`
+/// and `pkcs7_b64_private_key_env_var` name environment variables. Public key options are ignored.
 #[derive(Default)]
 pub struct HieraEyaml {
     keys: Mutex<BTreeMap<KeyOptions, Arc<Keys>>>,
 }
 
-/// The options that say where the private key is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct KeyOptions {
     /// A path or the PEM text.
@@ -36,18 +34,18 @@ struct KeyOptions {
 }
 
 impl HieraEyaml {
-    /// No key is read yet.
+    /// Creates a decrypter with no keys loaded.
     pub fn new() -> Self {
         Self::default()
     }
 
     fn keys(&self, options: &KeyOptions) -> Result<Arc<Keys>, EyamlError> {
-        let mut known = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(keys) = known.get(options) {
+        let mut cache = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(keys) = cache.get(options) {
             return Ok(Arc::clone(keys));
         }
         let keys = Arc::new(options.load()?);
-        known.insert(options.clone(), Arc::clone(&keys));
+        cache.insert(options.clone(), Arc::clone(&keys));
         Ok(keys)
     }
 }
@@ -63,7 +61,7 @@ impl Decrypt for HieraEyaml {
         if strict && !is_encrypted(text) {
             return Ok(None);
         }
-        let options = KeyOptions::of(options, root);
+        let options = KeyOptions::new(options, root);
         let keys: OnceCell<Arc<Keys>> = OnceCell::new();
         let plain = decrypt_text_with(text, || {
             if let Some(keys) = keys.get() {
@@ -73,10 +71,10 @@ impl Decrypt for HieraEyaml {
             Ok(keys.get_or_init(|| loaded).as_ref())
         })
         .map_err(|error| DecryptError {
-            message: error.problem(),
-            hint: error.hint().map(Cow::into_owned),
+            message: error.message(),
+            hint: error.help().map(Cow::into_owned),
         })?;
-        // A text without an encrypted block comes back as it is.
+        // An unchanged string had no encrypted blocks.
         Ok((plain.expose_bytes() != text.as_bytes()).then(|| plain.expose_bytes().to_vec()))
     }
 }
@@ -88,7 +86,7 @@ impl fmt::Debug for HieraEyaml {
 }
 
 impl KeyOptions {
-    fn of(options: &Map, root: &str) -> Self {
+    fn new(options: &Map, root: &str) -> Self {
         let text = |name: &str| options.get(Key::new(name))?.as_str().map(str::to_owned);
         let key = text("pkcs7_private_key").map(|key| {
             let path = Path::new(root).join(&key);

@@ -1,0 +1,91 @@
+//! One request and its response. `ureq-proto` does the parsing and framing; this moves the bytes.
+
+use std::io::{self, Read as _};
+
+use ureq_proto::BodyMode;
+use ureq_proto::client::state::RecvBody;
+use ureq_proto::client::{Call, RecvResponseResult, SendRequestResult};
+use ureq_proto::http::{HeaderMap, StatusCode, header, request};
+
+use crate::net::{Stream, closed, invalid};
+
+/// Limits input that the parser cannot consume yet, such as incomplete headers.
+const MAX_PENDING_BYTES: usize = 512 * 1024;
+
+/// Fits the longest URL that the `http` crate accepts.
+const BUFFER_BYTES: usize = 128 * 1024;
+
+/// A response whose body has not been read yet.
+pub(super) struct Response {
+    pub status: StatusCode,
+    pub headers: HeaderMap,
+    pub stream: Stream,
+    pending: Vec<u8>,
+    body: Option<Call<RecvBody>>,
+}
+
+/// Sends a request without a body. `absolute_form` puts the full URL in the request line, for a proxy.
+pub(super) fn exchange(
+    mut stream: Stream,
+    request: request::Builder,
+    absolute_form: bool,
+) -> io::Result<Response> {
+    let request = request.header(header::USER_AGENT, concat!("strata/", env!("CARGO_PKG_VERSION")));
+    let mut call = Call::new(request.body(()).map_err(invalid)?).map_err(invalid)?;
+    call.absolute_form(absolute_form);
+    let mut call = call.proceed();
+    let mut buffer = vec![0; BUFFER_BYTES];
+    while !call.can_proceed() {
+        let length = call.write(&mut buffer).map_err(invalid)?;
+        stream.send(&buffer[..length])?;
+    }
+    let Some(SendRequestResult::RecvResponse(mut call)) = call.proceed().map_err(invalid)? else {
+        return Err(invalid("the request needs a body"));
+    };
+    let mut pending = Vec::new();
+    let head = loop {
+        let (consumed, response) = call.try_response(&pending, false).map_err(invalid)?;
+        pending.drain(..consumed);
+        if let Some(response) = response {
+            break response.into_parts().0;
+        }
+        if consumed == 0 && !fill(&mut stream, &mut pending)? {
+            return Err(closed());
+        }
+    };
+    let body = match call.proceed() {
+        Some(RecvResponseResult::RecvBody(body)) => Some(body),
+        _ => None,
+    };
+    Ok(Response { status: head.status, headers: head.headers, stream, pending, body })
+}
+
+impl Response {
+    /// Reads the body, stopping as soon as it exceeds `limit` bytes.
+    pub(super) fn read_body(&mut self, limit: u64) -> io::Result<Vec<u8>> {
+        let mut body = Vec::new();
+        let Some(mut call) = self.body.take() else { return Ok(body) };
+        let until_close = matches!(call.body_mode(), BodyMode::CloseDelimited);
+        let mut buffer = vec![0; BUFFER_BYTES];
+        while body.len() as u64 <= limit && (until_close || !call.can_proceed()) {
+            let (consumed, produced) = call.read(&self.pending, &mut buffer).map_err(invalid)?;
+            self.pending.drain(..consumed);
+            body.extend_from_slice(&buffer[..produced]);
+            if consumed == 0 && !fill(&mut self.stream, &mut self.pending)? {
+                return if until_close { Ok(body) } else { Err(closed()) };
+            }
+        }
+        Ok(body)
+    }
+}
+
+/// Reads more input. Returns `false` at the end of the stream.
+fn fill(stream: &mut Stream, pending: &mut Vec<u8>) -> io::Result<bool> {
+    if pending.len() > MAX_PENDING_BYTES {
+        return Err(invalid("the headers are too large"));
+    }
+    let mut buffer = [0; 16 * 1024];
+    let length = stream.read(&mut buffer)?;
+    pending.extend_from_slice(&buffer[..length]);
+    Ok(length > 0)
+}
