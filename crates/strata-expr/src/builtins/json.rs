@@ -1,11 +1,15 @@
 //! JSON functions.
 
-use serde_json::Value as Json;
-use strata_value::{Key, Map, Value};
+use strata_value::json::grammar::{self, Builder, Extensions, SyntaxError};
+use strata_value::{Entry, Map, Origin, Value};
 
 use super::check::{Check, Param};
 use super::{Access, Builtin, Context, Outcome, text};
+use crate::evaluate::Budget;
 use crate::value::json_within;
+
+/// The maximum nesting depth that `fromJSON` accepts.
+const MAX_DEPTH: usize = 127;
 
 pub(super) const TABLE: &[Builtin] = &[
     Builtin {
@@ -25,31 +29,46 @@ pub(super) const TABLE: &[Builtin] = &[
 fn from_json(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     let text = text("fromJSON", &arguments[0])?;
     cx.budget.text(text.len())?;
-    let json = serde_json::from_str(text).map_err(|error: serde_json::Error| {
-        // Report only the location: the string may be a secret.
-        format!("invalid JSON at line {}, column {}", error.line(), error.column())
-    })?;
-    value(json, cx)
+    grammar::parse(text, Extensions::default(), MAX_DEPTH, &mut Decoder { text, budget: cx.budget })
 }
 
-/// Converts parsed JSON, which is at most 128 levels deep. All numbers become floats.
-fn value(json: Json, cx: &mut Context<'_>) -> Outcome {
-    cx.budget.elements(1)?;
-    Ok(match json {
-        Json::Null => Value::NULL,
-        Json::Bool(truth) => Value::bool(truth),
-        Json::Number(n) => {
-            Value::float(n.as_f64().ok_or("a number does not fit in a 64-bit float")?)
-        }
-        Json::String(text) => Value::string(text),
-        Json::Array(elements) => {
-            let elements: Result<Vec<_>, _> =
-                elements.into_iter().map(|element| value(element, cx)).collect();
-            Value::list(elements?)
-        }
-        Json::Object(entries) => {
-            let entry = |(name, json): (String, Json)| Ok((Key::new(&name), value(json, cx)?));
-            Value::map(entries.into_iter().map(entry).collect::<Result<Map, String>>()?)
-        }
-    })
+/// Builds values as Go does: every number is a float, and the last duplicate key wins.
+struct Decoder<'a> {
+    text: &'a str,
+    budget: &'a mut Budget,
+}
+
+impl Decoder<'_> {
+    /// Reports only the location, because the string may be a secret.
+    fn invalid(&self, at: usize) -> String {
+        let (line, column) =
+            self.text.bytes().take(at).fold((1usize, 1usize), |(line, column), byte| {
+                if byte == b'\n' { (line + 1, 1) } else { (line, column + 1) }
+            });
+        format!("invalid JSON at line {line}, column {column}")
+    }
+}
+
+impl Builder for Decoder<'_> {
+    type Error = String;
+
+    fn error(&self, error: SyntaxError) -> String {
+        self.invalid(error.offset)
+    }
+
+    fn origin(&self, _: usize) -> Origin {
+        Origin::NONE
+    }
+
+    fn number(&mut self, literal: &str, _: bool, at: usize) -> Outcome {
+        strata_go::strconv::parse_float(literal).map(Value::float).ok_or_else(|| self.invalid(at))
+    }
+
+    fn object(&mut self, entries: Vec<Entry>) -> Outcome {
+        Ok(Value::map(Map::new(entries)))
+    }
+
+    fn on_value(&mut self, _: usize) -> Result<(), String> {
+        self.budget.elements(1)
+    }
 }

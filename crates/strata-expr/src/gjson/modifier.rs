@@ -1,5 +1,7 @@
 //! Modifiers: `@reverse`, `@flatten:{"deep":true}`.
 
+use strata_value::json;
+
 use super::limits::{Budget, Limit};
 use super::node::{JsonNode, Shape};
 use super::options::{Layout, switch};
@@ -8,7 +10,6 @@ use super::pretty::{compact, pretty};
 use super::render::render;
 use super::reshape;
 use super::scalar;
-use super::scan::is_json;
 use super::search::Search;
 
 #[derive(Clone, Debug)]
@@ -89,7 +90,7 @@ impl Modifier {
 /// `@valid`. Only raw text can be invalid.
 fn valid(node: JsonNode<'_>) -> JsonNode<'_> {
     match &node {
-        JsonNode::Text(raw) if !is_json(raw.as_str()) => JsonNode::Missing,
+        JsonNode::Text(raw) if !json::is_valid(raw.as_str()) => JsonNode::Missing,
         _ => node,
     }
 }

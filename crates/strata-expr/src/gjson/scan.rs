@@ -170,10 +170,6 @@ pub(super) fn leading_value(text: &str) -> Option<(Token, Range<usize>)> {
     Some((token, at..end))
 }
 
-pub(super) fn is_json(text: &str) -> bool {
-    serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
-}
-
 /// JSON text, either borrowed from the document or path, or produced by a modifier.
 #[derive(Clone)]
 pub(super) enum Raw<'a> {

@@ -2,8 +2,9 @@
 
 use std::ops::Range;
 
+use strata_value::json;
+
 use super::scalar::quoted;
-use super::scan::is_json;
 
 /// One entry of a multipath, as ranges of the source.
 #[derive(Debug, PartialEq, Eq)]
@@ -57,7 +58,7 @@ impl Selected {
     /// Returns the quoted output key: the explicit name, or else the path's last component.
     pub(super) fn key(&self, path: &str) -> String {
         let name = &path[self.name.clone()];
-        if name.starts_with('"') && is_json(name) {
+        if name.starts_with('"') && json::is_valid(name) {
             return name.to_owned();
         }
         if !name.is_empty() {

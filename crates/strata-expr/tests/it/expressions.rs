@@ -119,3 +119,22 @@ fn times_use_their_zones() {
     );
     is("date('2024-03-01') - date('2024-02-01') == duration('696h')", "true");
 }
+
+#[test]
+fn conversions_follow_go() {
+    for (text, expected) in [
+        (r#"fromJSON('{"a": 1, "b": [-0, 1000000], "a": 2}')"#, "map[a:2 b:[-0 1e+06]]"),
+        ("len(fromJSON(repeat('[', 127) + repeat(']', 127)))", "1"),
+        ("[float('0x1p-2'), float('1_000')]", "[0.25 1000]"),
+        ("2 ** -25", "2.9802322387695312e-08"),
+        (r"'\xe9\351\u00e9\u{e9}\U000000e9\ud800\''", "ééééé\u{fffd}'"),
+        (r"b'\xff\101\n'", "[255 65 10]"),
+    ] {
+        let value = crate::evaluated(&format!("string({text})"), &facts());
+        assert_eq!(value.as_str(), Some(expected), "{text}");
+    }
+    fails(r"fromJSON('[1,\n x]')", Stage::Runtime, "line 2, column 2", "fromJSON");
+    for json in ["'1e400'", "'[1,]'", "repeat('[', 128) + repeat(']', 128)"] {
+        fails(&format!("fromJSON({json})"), Stage::Runtime, "invalid JSON", "fromJSON");
+    }
+}
