@@ -91,11 +91,11 @@ fn aliased_strings_count_on_every_use() {
 #[test]
 fn depth_and_layers_are_counted() {
     let deep = |depth: usize| format!("l: {}{}\n", "[".repeat(depth), "]".repeat(depth));
-    exceeds(&[layers(&["a"]), ("a", deep(128))], "128 deep");
-    exceeds(&[layers(&["a"]), ("a", deep(100_000))], "128 deep");
+    exceeds(&[layers(&["a"]), ("a", deep(128))], "128 levels deep");
+    exceeds(&[layers(&["a"]), ("a", deep(100_000))], "128 levels deep");
     exceeds(
         &[layers(&["a.json"]), ("a.json", format!("{{\"l\": {}}}", "[".repeat(100_000)))],
-        "128 deep",
+        "128 levels deep",
     );
     assert_eq!(error(&[layers(&vec!["a"; 1024]), ("a", "{}".to_owned())]), None);
     exceeds(&[layers(&vec!["a"; 1025]), ("a", "{}".to_owned())], "at most 1024");
