@@ -28,7 +28,7 @@ impl Deadline {
         Self(Instant::now() + timeout.min(MAX_TIMEOUT))
     }
 
-    fn remaining(self) -> io::Result<Duration> {
+    pub(crate) fn remaining(self) -> io::Result<Duration> {
         let remaining = self.0.saturating_duration_since(Instant::now());
         if remaining.is_zero() { Err(ErrorKind::TimedOut.into()) } else { Ok(remaining) }
     }
@@ -52,11 +52,11 @@ pub(crate) enum Stream {
 }
 
 impl Stream {
-    /// Connects to whichever of the host's addresses accepts first.
-    pub(crate) fn connect(host: &str, port: u16, deadline: Deadline) -> io::Result<Self> {
+    /// Connects to whichever address accepts first.
+    pub(crate) fn connect(addresses: &[SocketAddr], deadline: Deadline) -> io::Result<Self> {
         let (sender, attempts) = mpsc::channel();
         let mut result = Err(io::Error::other(Unresolved));
-        for address in resolve(host, port, deadline)? {
+        for &address in addresses {
             let (sender, timeout) = (sender.clone(), deadline.remaining()?);
             thread::Builder::new()
                 .spawn(move || sender.send(TcpStream::connect_timeout(&address, timeout)))?;
@@ -188,4 +188,21 @@ pub(crate) fn invalid(reason: impl Into<Box<dyn Error + Send + Sync>>) -> io::Er
 
 pub(crate) fn closed() -> io::Error {
     io::Error::new(ErrorKind::UnexpectedEof, "the server closed the connection early")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use super::*;
+
+    #[test]
+    fn skips_addresses_that_refuse() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let up = listener.local_addr().unwrap();
+        let down = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let connect = |addresses: &[_]| Stream::connect(addresses, Deadline::after(MAX_TIMEOUT));
+        assert!(connect(&[down, up, down]).is_ok());
+        assert!(matches!(classify(&connect(&[down, down]).err().unwrap()), ErrorClass::Refused));
+    }
 }

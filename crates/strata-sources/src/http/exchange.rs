@@ -5,7 +5,7 @@ use std::io::{self, Read as _};
 use ureq_proto::BodyMode;
 use ureq_proto::client::state::RecvBody;
 use ureq_proto::client::{Call, RecvResponseResult, SendRequestResult};
-use ureq_proto::http::{HeaderMap, StatusCode, header, request};
+use ureq_proto::http::{HeaderMap, StatusCode, Version, header, request};
 
 use crate::net::{Stream, closed, invalid};
 
@@ -43,6 +43,7 @@ pub(super) fn exchange(
         return Err(invalid("the request needs a body"));
     };
     let mut pending = Vec::new();
+    // The parser consumes 1xx responses without returning them (RFC 9110, section 15.2).
     let head = loop {
         let (consumed, response) = call.try_response(&pending, false).map_err(invalid)?;
         pending.drain(..consumed);
@@ -57,17 +58,28 @@ pub(super) fn exchange(
         Some(RecvResponseResult::RecvBody(body)) => Some(body),
         _ => None,
     };
+    // RFC 9112, section 6.1. The parser would return the chunk sizes as part of the document.
+    if head.version == Version::HTTP_10
+        && head.headers.contains_key(header::TRANSFER_ENCODING)
+        && body.is_some()
+    {
+        return Err(invalid("HTTP/1.0 does not allow `Transfer-Encoding`"));
+    }
     Ok(Response { status: head.status, headers: head.headers, stream, pending, body })
 }
 
 impl Response {
-    /// Reads the body, stopping as soon as it exceeds `limit` bytes.
+    /// Reads the body (RFC 9112, section 6.3), stopping as soon as it exceeds `limit` bytes.
     pub(super) fn read_body(&mut self, limit: u64) -> io::Result<Vec<u8>> {
         let mut body = Vec::new();
         let Some(mut call) = self.body.take() else { return Ok(body) };
         let until_close = matches!(call.body_mode(), BodyMode::CloseDelimited);
         let mut buffer = vec![0; BUFFER_BYTES];
+        call.stop_on_chunk_boundary(true);
         while body.len() as u64 <= limit && (until_close || !call.can_proceed()) {
+            if call.is_on_chunk_boundary() {
+                strip_chunk_extensions(&mut self.pending);
+            }
             let (consumed, produced) = call.read(&self.pending, &mut buffer).map_err(invalid)?;
             self.pending.drain(..consumed);
             body.extend_from_slice(&buffer[..produced]);
@@ -76,6 +88,15 @@ impl Response {
             }
         }
         Ok(body)
+    }
+}
+
+/// Clients must ignore extensions (RFC 9112, section 7.1.1), but the parser rejects lines over 20 bytes.
+fn strip_chunk_extensions(pending: &mut Vec<u8>) {
+    if let Some(end) = pending.iter().position(|byte| b"\r\n".contains(byte))
+        && let Some(start) = pending[..end].iter().position(|byte| *byte == b';')
+    {
+        pending.drain(start..end);
     }
 }
 

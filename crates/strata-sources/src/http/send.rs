@@ -14,7 +14,7 @@ use super::failure::HttpFailure;
 use super::proxy::proxy;
 use super::{body, socks};
 use crate::fetch::Options;
-use crate::net::{Deadline, Stream, host};
+use crate::net::{Deadline, Stream, host, resolve};
 use crate::tls;
 
 /// The state that all requests of one fetch share.
@@ -94,9 +94,10 @@ impl<'a> Client<'a> {
     }
 
     fn connect(&self, url: &Url, deadline: Deadline) -> io::Result<Stream> {
-        self.secure(Stream::connect(host(url), port(url), deadline)?, url)
+        self.secure(Stream::connect(&resolve(host(url), port(url), deadline)?, deadline)?, url)
     }
 
+    /// Opens a tunnel with SOCKS or with CONNECT (RFC 9110, section 9.3.6).
     fn tunnel(&self, proxy: &Url, url: &Url, deadline: Deadline) -> io::Result<Stream> {
         let mut stream = self.connect(proxy, deadline)?;
         if is_socks(proxy) {
@@ -145,6 +146,7 @@ pub(super) fn credentials(url: &Url) -> Option<[Vec<u8>; 2]> {
     (parts != ["", ""]).then(|| parts.map(|part| percent_decode_str(part).collect()))
 }
 
+/// RFC 7617, section 2.
 fn basic_auth(url: &Url) -> Option<String> {
     Some(format!("Basic {}", Base64::encode_string(&credentials(url)?.join(&b':'))))
 }

@@ -38,6 +38,7 @@ pub(super) fn connect(
         None => (DOMAIN, length_prefixed(host.as_bytes())?),
     };
     log_in(stream, proxy)?;
+    // RFC 1928, sections 4 to 6.
     stream.send(&[&[VERSION, CONNECT, 0, kind], &address[..], &port.to_be_bytes()].concat())?;
     let address_length = match receive(stream)? {
         [VERSION, SUCCESS, _, IPV4] => 4,
@@ -51,6 +52,7 @@ pub(super) fn connect(
     stream.read_exact(&mut vec![0; usize::from(address_length) + 2])
 }
 
+/// RFC 1928, section 3, and RFC 1929, section 2.
 fn log_in(stream: &mut Stream, proxy: &Url) -> io::Result<()> {
     let credentials = credentials(proxy);
     stream.send(match credentials {

@@ -1,6 +1,6 @@
-//! Requests and subscriptions on an established connection.
+//! Requests and subscriptions (client protocol, "PUB", "SUB", "UNSUB" and "PING/PONG").
 
-use std::io::{self, BufReader};
+use std::io::{self, BufRead as _, BufReader};
 use std::time::Duration;
 
 use ring::rand::{SystemRandom, generate};
@@ -13,6 +13,7 @@ use crate::net::{Deadline, Stream};
 pub(super) struct Connection {
     stream: BufReader<Stream>,
     timeout: Duration,
+    deadline: Deadline,
     api_prefix: String,
     inbox_prefix: String,
     /// Replies arrive on `{inbox}.{id}`.
@@ -34,21 +35,24 @@ impl Connection {
         let inbox_prefix = options.inbox_prefix.as_deref().unwrap_or("_INBOX").to_owned();
         let inbox = unique_subject(&inbox_prefix)?;
         let replies = format!("{inbox}.*");
-        let mut connection = Self { stream, timeout, api_prefix, inbox_prefix, inbox, last_id: 0 };
-        connection.restart_timer();
+        let deadline = Deadline::after(timeout);
+        let mut connection =
+            Self { stream, timeout, deadline, api_prefix, inbox_prefix, inbox, last_id: 0 };
+        connection.set_deadline(deadline);
         connection.subscribe(&replies)?;
         Ok(connection)
     }
 
-    pub(super) fn restart_timer(&mut self) {
-        self.stream.get_mut().set_deadline(Deadline::after(self.timeout));
+    pub(super) fn set_deadline(&mut self, deadline: Deadline) {
+        self.deadline = deadline;
+        self.stream.get_mut().set_deadline(deadline);
     }
 
     /// Calls a `JetStream` API endpoint and waits for the reply.
     pub(super) fn request(&mut self, endpoint: &str, body: &str) -> Result<Message, NatsFailure> {
         let reply_to = self.start_request(endpoint, body)?;
         loop {
-            let message = self.next_message()?;
+            let message = self.next_message(Duration::MAX)?;
             if message.subject == reply_to {
                 return Ok(message);
             }
@@ -87,12 +91,21 @@ impl Connection {
         self.send(&format!("UNSUB {subscription}\r\n"))
     }
 
-    pub(super) fn next_message(&mut self) -> Result<Message, NatsFailure> {
+    /// Treats the connection as broken if no message starts to arrive within `max_silence`.
+    pub(super) fn next_message(&mut self, max_silence: Duration) -> Result<Message, NatsFailure> {
+        let expected_by = Deadline::after(max_silence);
         loop {
+            if expected_by < self.deadline {
+                self.stream.get_mut().set_deadline(expected_by);
+                self.stream
+                    .fill_buf()
+                    .map_err(|error| NatsFailure::from_io(&error, interrupted()))?;
+                self.stream.get_mut().set_deadline(self.deadline);
+            }
             match read_frame(&mut self.stream).map_err(|error| self.failure(&error))? {
                 Frame::Message(message) => return Ok(message),
                 Frame::Ping => self.send("PONG\r\n")?,
-                Frame::Info(_) | Frame::Pong | Frame::Ok => {}
+                Frame::Info(_) | Frame::Pong | Frame::Ok | Frame::FlowControlDenied => {}
                 Frame::AuthorizationViolation => return Err(NatsFailure::CredentialsRefused),
                 Frame::PermissionsViolation => return Err(NatsFailure::NoAnswer),
             }
@@ -106,6 +119,10 @@ impl Connection {
     fn failure(&self, error: &io::Error) -> NatsFailure {
         NatsFailure::from_io(error, NatsFailure::TimedOut(self.timeout))
     }
+}
+
+pub(super) fn interrupted() -> NatsFailure {
+    NatsFailure::Connection("the download was interrupted".to_owned())
 }
 
 fn checked(subject: &str) -> Result<&str, NatsFailure> {

@@ -13,7 +13,7 @@ const STATUS_NO_RESPONDERS: u16 = 503;
 
 const MESSAGE_NOT_FOUND: u64 = 10037;
 const NOT_ENABLED_FOR_ACCOUNT: u64 = 10039;
-const STREAM_NOT_FOUND: u64 = 10059;
+pub(super) const STREAM_NOT_FOUND: u64 = 10059;
 const NOT_ENABLED: u64 = 10076;
 
 /// The header on the tombstone that the server leaves for a removed entry (ADR-43).
@@ -85,7 +85,10 @@ impl Connection {
         if !is_subject(stream) || stream.contains(['.', '*', '>']) {
             return Ok(None);
         }
-        parse_reply(&self.request(&format!("STREAM.INFO.{stream}"), &query.to_string())?)
+        parse_reply(
+            &self.request(&format!("STREAM.INFO.{stream}"), &query.to_string())?,
+            STREAM_NOT_FOUND,
+        )
     }
 
     /// Uses a direct get if the stream allows it. The official clients do, so permissions are written for it.
@@ -113,7 +116,7 @@ impl Connection {
     ) -> Result<Option<Message>, NatsFailure> {
         let query = json!({ "last_by_subj": subject }).to_string();
         let reply = self.request(&format!("STREAM.MSG.GET.{stream}"), &query)?;
-        let Some(reply) = parse_reply(&reply)? else { return Ok(None) };
+        let Some(reply) = parse_reply(&reply, MESSAGE_NOT_FOUND)? else { return Ok(None) };
         let stored = reply.get("message").ok_or_else(invalid_reply)?;
         let field = |name: &str| {
             Base64::decode_vec(stored[name].as_str().unwrap_or_default())
@@ -124,15 +127,15 @@ impl Connection {
     }
 }
 
-/// Parses an API reply. Returns `None` if the stream or message does not exist.
-pub(super) fn parse_reply(reply: &Message) -> Result<Option<Value>, NatsFailure> {
+/// Parses an API reply (ADR-1). Returns `None` for the error code `not_found` (ADR-7).
+pub(super) fn parse_reply(reply: &Message, not_found: u64) -> Result<Option<Value>, NatsFailure> {
     if reply.status() == Some(STATUS_NO_RESPONDERS) {
         return Err(NatsFailure::NoJetStream);
     }
     let reply: Value = serde_json::from_slice(&reply.payload).map_err(|_| invalid_reply())?;
     let Some(error) = reply.get("error") else { return Ok(Some(reply)) };
     match (error["err_code"].as_u64(), error["description"].as_str()) {
-        (Some(STREAM_NOT_FOUND | MESSAGE_NOT_FOUND), _) => Ok(None),
+        (Some(code), _) if code == not_found => Ok(None),
         (Some(NOT_ENABLED | NOT_ENABLED_FOR_ACCOUNT), _) => Err(NatsFailure::NoJetStream),
         (_, Some(description)) => Err(NatsFailure::Server(description.to_owned())),
         (_, None) => Err(invalid_reply()),
@@ -143,7 +146,7 @@ pub(super) fn invalid_reply() -> NatsFailure {
     NatsFailure::Server("invalid JetStream reply".to_owned())
 }
 
-pub(super) fn unexpected_status(status: u16) -> NatsFailure {
+fn unexpected_status(status: u16) -> NatsFailure {
     NatsFailure::Server(format!("unexpected status {status}"))
 }
 

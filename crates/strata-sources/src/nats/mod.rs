@@ -2,7 +2,10 @@
 //!
 //! Strata makes a few read-only requests, one at a time. The official client, `async-nats`, would add an
 //! async runtime and dozens of crates to every build. The tests use it to write the data that this client
-//! reads back from a real server. ADR numbers refer to nats-io/nats-architecture-and-design.
+//! reads back from a real server.
+//!
+//! ADR numbers refer to nats-io/nats-architecture-and-design, and "client protocol" to
+//! <https://docs.nats.io/reference/reference-protocols/nats-protocol>.
 
 mod connect;
 mod connection;
@@ -22,8 +25,9 @@ use std::time::Duration;
 use jiff::SignedDuration;
 
 use crate::fetch::Options;
+use crate::net::Deadline;
 
-use connect::connect;
+use connect::Connector;
 use connection::Connection;
 pub use failure::NatsFailure;
 pub use options::NatsOptions;
@@ -32,6 +36,9 @@ use options::redact_servers;
 /// Values of `NATS_SOCKS_PROXY` that disable the proxy (`WithSocksProxy` in nats-io/jsm.go).
 const NO_PROXY: [&str; 3] = ["none", "NONE", "-"];
 
+/// How often a read starts over after losing its connection.
+const MAX_RETRIES: u32 = 3;
+
 /// Connects on first use and reuses the connection.
 pub(crate) struct Client {
     options: NatsOptions,
@@ -39,7 +46,13 @@ pub(crate) struct Client {
     whole_limit: Duration,
     /// The options merged with the context.
     complete: OnceLock<NatsOptions>,
-    connection: Mutex<Option<Connection>>,
+    /// Set once a server has accepted a connection.
+    session: Mutex<Option<Session>>,
+}
+
+struct Session {
+    connector: Connector,
+    idle: Option<Connection>,
 }
 
 impl Client {
@@ -51,7 +64,7 @@ impl Client {
             connect_limit: options.connect_limit,
             whole_limit: options.whole_limit,
             complete: OnceLock::new(),
-            connection: Mutex::new(None),
+            session: Mutex::new(None),
         }
     }
 
@@ -84,18 +97,30 @@ impl Client {
     ) -> Result<T, NatsFailure> {
         let options = self.complete()?;
         let timeout = self.timeout(options)?;
-        let mut idle = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
+        let Session { connector, idle } = match &mut *session {
+            Some(session) => session,
+            none => {
+                let mut connector = Connector::new(options, self.connect_limit)?;
+                let stream = connector.connect(Deadline::after(Duration::MAX))?;
+                none.insert(Session {
+                    connector,
+                    idle: Some(Connection::new(stream, options, timeout)?),
+                })
+            }
+        };
+        let deadline = Deadline::after(timeout);
+        let mut retries = 0..MAX_RETRIES;
         loop {
-            let is_reused = idle.is_some();
             let mut connection = match idle.take() {
                 Some(connection) => connection,
-                None => Connection::new(connect(options, self.connect_limit)?, options, timeout)?,
+                None => Connection::new(connector.reconnect(deadline)?, options, timeout)?,
             };
-            connection.restart_timer();
+            connection.set_deadline(deadline);
             let result = operation(&mut connection);
             match result {
-                // Servers drop idle clients that miss their pings. Reads are safe to repeat.
-                Err(NatsFailure::Connection(_)) if is_reused => continue,
+                // Servers restart, and drop idle clients that miss their pings. Reads are safe to repeat.
+                Err(NatsFailure::Connection(_)) if retries.next().is_some() => continue,
                 Ok(_) | Err(NatsFailure::NoKey | NatsFailure::Deleted) => *idle = Some(connection),
                 // The connection may have stopped in the middle of a frame.
                 Err(_) => {}

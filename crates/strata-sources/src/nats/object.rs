@@ -1,18 +1,24 @@
 //! Reads object stores (ADR-20), where an object is one metadata message and a series of chunks.
 
+use std::time::Duration;
+
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding as _};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use super::connection::Connection;
+use super::connection::{Connection, interrupted};
 use super::failure::NatsFailure;
-use super::jetstream::{invalid_reply, is_bucket_name, parse_reply, unexpected_status};
+use super::jetstream::{STREAM_NOT_FOUND, invalid_reply, is_bucket_name, parse_reply};
+use super::wire::Message;
 use crate::limits::MAX_REDIRECTS;
 
-/// Marks a heartbeat or a flow control request.
+/// Marks a heartbeat or a flow control request (ADR-9).
 const STATUS_CONTROL: u16 = 100;
 
 const HEARTBEAT_NANOS: u64 = 5_000_000_000;
+
+/// After two missed heartbeats the consumer is gone, probably with the cluster member that ran it.
+const MAX_SILENCE: Duration = Duration::from_nanos(2 * HEARTBEAT_NANOS);
 
 impl Connection {
     /// Reads an object, following links. Stops as soon as it exceeds `limit` bytes.
@@ -57,10 +63,13 @@ impl Connection {
         limit: u64,
     ) -> Result<Vec<u8>, NatsFailure> {
         let (id, size) =
-            metadata["nuid"].as_str().zip(metadata["size"].as_u64()).ok_or_else(invalid_reply)?;
-        let content = self.chunks(bucket, id, size.min(limit.saturating_add(1)))?;
+            (metadata["nuid"].as_str().ok_or_else(invalid_reply)?, metadata["size"].as_u64());
+        let content = if size == Some(0) { Vec::new() } else { self.chunks(bucket, id, limit)? };
         if content.len() as u64 > limit {
             return Ok(content);
+        }
+        if size.is_some_and(|size| size > content.len() as u64) {
+            return Err(NatsFailure::Server("the object is missing chunks".to_owned()));
         }
         let actual =
             format!("SHA-256={}", Base64UrlUnpadded::encode_string(&Sha256::digest(&content)));
@@ -71,8 +80,8 @@ impl Connection {
         Ok(content)
     }
 
-    /// Reads at least `size` bytes through an ephemeral push consumer, which the server removes afterwards.
-    fn chunks(&mut self, bucket: &str, id: &str, size: u64) -> Result<Vec<u8>, NatsFailure> {
+    /// Reads the chunks through an ordered consumer (ADR-17), which the server removes afterwards.
+    fn chunks(&mut self, bucket: &str, id: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
         let inbox = self.new_inbox()?;
         let subscription = self.subscribe(&inbox)?;
         let consumer = json!({
@@ -91,27 +100,50 @@ impl Connection {
         // Chunks can arrive before the reply, so one loop handles both.
         let reply_to =
             self.start_request(&format!("CONSUMER.CREATE.OBJ_{bucket}"), &consumer.to_string())?;
-        let mut content = Vec::new();
-        while (content.len() as u64) < size {
-            let message = self.next_message()?;
+        let (mut content, mut received, mut done) = (Vec::new(), 0, false);
+        while !done && content.len() as u64 <= limit {
+            let message = self.next_message(MAX_SILENCE)?;
             if message.subject == reply_to {
-                parse_reply(&message)?.ok_or(NatsFailure::NoObject)?;
+                parse_reply(&message, STREAM_NOT_FOUND)?.ok_or(NatsFailure::NoObject)?;
             }
             if message.subscription != subscription {
                 continue;
             }
-            match message.status() {
-                None => content.extend_from_slice(&message.payload),
-                Some(STATUS_CONTROL) => {
-                    let stalled = message.header("Nats-Consumer-Stalled");
-                    if let Some(subject) = message.reply_to.as_deref().or(stalled) {
-                        self.acknowledge(subject)?;
-                    }
+            let stalled = message.header("Nats-Consumer-Stalled");
+            let (sent, pending) = match (message.status(), message.reply_to.as_deref().or(stalled))
+            {
+                (None, _) => {
+                    content.extend_from_slice(&message.payload);
+                    received += 1;
+                    progress(&message).ok_or_else(invalid_reply)?
                 }
-                Some(status) => return Err(unexpected_status(status)),
+                (Some(STATUS_CONTROL), Some(subject)) => {
+                    self.acknowledge(subject)?;
+                    continue;
+                }
+                // A consumer that is idle but not stalled has nothing left to send.
+                (Some(STATUS_CONTROL), None) => {
+                    let sent =
+                        message.header("Nats-Last-Consumer").and_then(|sent| sent.parse().ok());
+                    (sent.ok_or_else(invalid_reply)?, 0)
+                }
+                (Some(_), _) => return Err(interrupted()),
+            };
+            // Chunks get lost when a link between two servers breaks.
+            if sent != received {
+                return Err(interrupted());
             }
+            done = pending == 0;
         }
         self.unsubscribe(&subscription)?;
         Ok(content)
     }
+}
+
+/// Returns the numbers of sent and pending chunks from either form of the `$JS.ACK` subject (ADR-15).
+fn progress(chunk: &Message) -> Option<(u64, u64)> {
+    let tokens: Vec<&str> = chunk.reply_to.as_ref()?.split('.').collect();
+    let start = if tokens.len() == 9 { 6 } else { 8 };
+    let [sent, _timestamp, pending] = tokens.get(start..)?.first_chunk()?;
+    sent.parse().ok().zip(pending.parse().ok())
 }

@@ -1,6 +1,6 @@
 //! The NATS client protocol: text control lines, some followed by a payload.
 //!
-//! See <https://docs.nats.io/reference/reference-protocols/nats-protocol>, and ADR-4 for headers.
+//! See its sections "Protocol conventions", "MSG", "HMSG" and "+OK/ERR", and ADR-4 for headers.
 
 use std::io::{self, BufRead, Read as _};
 
@@ -21,6 +21,8 @@ pub(super) enum Frame {
     Ok,
     AuthorizationViolation,
     PermissionsViolation,
+    /// Not fatal: the rest of the object may fit in the current flow control window.
+    FlowControlDenied,
 }
 
 #[derive(Default)]
@@ -62,6 +64,9 @@ pub(super) fn read_frame(input: &mut impl BufRead) -> io::Result<Frame> {
         // The protocol has no error codes. Its specification defines these strings instead.
         "-ERR" => match rest.trim_matches([' ', '\'']).to_lowercase().as_str() {
             "authorization violation" => Ok(Frame::AuthorizationViolation),
+            error if error.starts_with("permissions violation for publish to \"$js.fc.") => {
+                Ok(Frame::FlowControlDenied)
+            }
             error if error.starts_with("permissions violation") => Ok(Frame::PermissionsViolation),
             error => Err(io::Error::other(error.replace(char::is_control, ""))),
         },

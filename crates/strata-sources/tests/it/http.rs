@@ -157,6 +157,37 @@ fn credentials_do_not_follow_to_another_host() {
 }
 
 #[test]
+fn credentials_follow_to_https_but_not_back_to_http() {
+    let redirect = |scheme: &str, to: &Web| {
+        let target = format!("{scheme}://localhost:{}/", to.address.port());
+        move |_: &Asked| answer(307, &[("Location", &target)], "")
+    };
+    let last = Web::plain(|_| answer(200, &[], "last"));
+    let secure = Web::encrypted(redirect("http", &last));
+    let first = Web::plain(redirect("https", &secure));
+    let ca = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&ca, secure.certificate.as_ref().unwrap()).unwrap();
+    let trusting = options(|options| options.ca_file = Some(ca.path().into()));
+    fetch_with(trusting, &format!("http://me:x@localhost:{}/", first.address.port())).unwrap();
+    let sent = [first, secure, last].map(|web| web.asked()[0].authorization.is_some());
+    assert_eq!(sent, [true, true, false]);
+}
+
+#[test]
+fn redirects_share_one_timeout() {
+    let web = Web::plain(|_| {
+        std::thread::sleep(Duration::from_millis(100));
+        answer(302, &[("Location", "/")], "")
+    });
+    let hasty = options(|options| options.whole_limit = Duration::from_millis(500));
+    let error = fetch_with(hasty, &web.url("/")).unwrap_err();
+    assert!(
+        matches!(error, FetchError::Http { failure: HttpFailure::TimedOut(_), .. }),
+        "{error:?}"
+    );
+}
+
+#[test]
 fn silent_server_times_out() {
     let web = site();
     let hasty = options(|options| options.whole_limit = Duration::from_millis(200));

@@ -16,7 +16,11 @@ mod nats;
 #[cfg(feature = "nats")]
 mod nats_credentials;
 #[cfg(feature = "nats")]
+mod nats_objects;
+#[cfg(feature = "nats")]
 mod nats_protocol;
+#[cfg(feature = "nats")]
+mod nats_recovery;
 #[cfg(feature = "nats")]
 mod nats_server;
 #[cfg(feature = "http")]

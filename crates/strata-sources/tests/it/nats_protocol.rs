@@ -1,22 +1,22 @@
-//! Object stores, permissions, failover and TLS against a real `nats-server`.
+//! Buckets, domains, permissions and TLS against a real `nats-server`.
 
+use std::fs;
 use std::net::TcpListener;
-use std::time::Duration;
-use std::{fs, thread};
 
 use async_nats::ConnectOptions;
-use async_nats::jetstream::{object_store, stream};
+use async_nats::jetstream::{Context, stream};
+use serde_json::{Value, json};
 use strata_sources::{FetchError, Fetcher, NatsFailure, Options};
 
-use crate::nats_server::NatsServer;
+use crate::nats_server::{NatsServer, free_address, is_at_least, wait_until};
 
-fn start(extra: &str) -> Option<NatsServer> {
+pub(crate) fn start(extra: &str) -> Option<NatsServer> {
     NatsServer::start(&format!(
         "jetstream {{ store_dir: \"{{directory}}\", domain: hub }}\n{extra}\n"
     ))
 }
 
-fn client(server: &NatsServer, change: impl FnOnce(&mut Options)) -> Fetcher {
+pub(crate) fn client(server: &NatsServer, change: impl FnOnce(&mut Options)) -> Fetcher {
     let mut options = Options::default();
     options.nats.server = Some(server.url());
     change(&mut options);
@@ -24,76 +24,118 @@ fn client(server: &NatsServer, change: impl FnOnce(&mut Options)) -> Fetcher {
 }
 
 #[track_caller]
-fn failure<T>(result: Result<T, FetchError>) -> NatsFailure {
+pub(crate) fn failure<T>(result: Result<T, FetchError>) -> NatsFailure {
     match result.err() {
         Some(FetchError::Nats { failure, .. }) => failure,
         other => panic!("{other:?}"),
     }
 }
 
-#[test]
-fn reads_objects() {
-    let Some(server) = start("") else { return };
-    // Large enough to trigger flow control.
-    let large = b"0123456".repeat(1 << 20);
-    server.with_store(ConnectOptions::new(), async |jetstream| {
-        let config = object_store::Config { bucket: "B".into(), ..Default::default() };
-        let store = jetstream.create_object_store(config).await.unwrap();
-        for (name, mut bytes) in [("large", &large[..]), ("empty", b""), ("gone", b"x")] {
-            store.put(name, &mut bytes).await.unwrap();
-        }
-        store.delete("gone").await.unwrap();
-        let mut small = store.put("small", &mut &b"hello"[..]).await.unwrap();
-        store.add_link("link", &small).await.unwrap();
-        // `YmFk` is `bad` in Base64.
-        small.digest = Some("SHA-256=AAAA".into());
-        let metadata = serde_json::to_vec(&small).unwrap().into();
-        jetstream.publish("$O.B.M.YmFk", metadata).await.unwrap().await.unwrap();
-    });
-    let fetcher = client(&server, |_| ());
-    let get = |name| fetcher.archive(&format!("obj://B/{name}"));
-    assert!(get("large").unwrap().read("large").is_some_and(|bytes| bytes == large));
-    assert!(matches!(get("empty"), Err(FetchError::Empty { .. })));
-    assert_eq!(get("link").unwrap().read("link").unwrap(), b"hello");
-    assert_eq!(failure(get("bad")).message(), "NATS error: the object does not match its digest");
-    assert!(matches!(failure(get("gone")), NatsFailure::NoObject));
-    assert!(matches!(failure(get("missing")), NatsFailure::NoObject));
-    assert!(matches!(failure(fetcher.archive("obj://C/x")), NatsFailure::NoObjectBucket { .. }));
-
-    let limited = client(&server, |options| options.max_bytes = 5);
-    assert!(matches!(limited.archive("obj://B/large"), Err(FetchError::TooLarge { .. })));
-    // Chunks of the abandoned download are still arriving.
-    assert_eq!(limited.archive("obj://B/small").unwrap().read("small").unwrap(), b"hello");
+async fn create_stream(jetstream: &Context, config: Value) {
+    let endpoint = format!("STREAM.CREATE.{}", config["name"].as_str().unwrap());
+    let reply: Value = jetstream.request(endpoint, &config).await.unwrap();
+    assert!(reply["error"].is_null(), "{reply}");
 }
 
 #[test]
-fn reads_buckets_without_direct_get() {
+fn reads_markers_with_and_without_direct_get() {
     let Some(server) = start("") else { return };
-    server.fill(ConnectOptions::new(), "B", &[("a", Some("1")), ("gone", None)]);
-    server.with_store(ConnectOptions::new(), async |jetstream| {
-        let config = jetstream.get_stream("KV_B").await.unwrap().cached_info().config.clone();
-        let updated =
-            jetstream.update_stream(stream::Config { allow_direct: false, ..config }).await;
-        assert!(!updated.unwrap().config.allow_direct);
-    });
-    let fetcher = client(&server, |_| ());
-    assert_eq!(&*fetcher.key_value("B", "a").unwrap().text, "1");
-    assert!(matches!(failure(fetcher.key_value("B", "gone")), NatsFailure::Deleted));
-    assert!(matches!(failure(fetcher.key_value("B", "b")), NatsFailure::NoKey));
+    server.fill(ConnectOptions::new(), "B", &[("a", None), ("a", Some("1")), ("deleted", None)]);
+    for allow_direct in [true, false] {
+        server.with_store(ConnectOptions::new(), async |jetstream| {
+            let store = jetstream.get_key_value("B").await.unwrap();
+            store.purge("purged").await.unwrap();
+            let config =
+                stream::Config { allow_direct, ..store.stream.cached_info().config.clone() };
+            assert_eq!(
+                jetstream.update_stream(config).await.unwrap().config.allow_direct,
+                allow_direct
+            );
+        });
+        let fetcher = client(&server, |_| ());
+        assert_eq!(&*fetcher.key_value("B", "a").unwrap().text, "1");
+        assert!(matches!(failure(fetcher.key_value("B", "deleted")), NatsFailure::Deleted));
+        assert!(matches!(failure(fetcher.key_value("B", "purged")), NatsFailure::Deleted));
+        assert!(matches!(failure(fetcher.key_value("B", "b")), NatsFailure::NoKey));
+    }
 }
 
 #[test]
-fn fails_over_and_reconnects() {
-    let Some(server) = start("ping_interval: \"500ms\"\nping_max: 1") else { return };
-    server.fill(ConnectOptions::new(), "B", &[("a", Some("1"))]);
-    let broken = TcpListener::bind("127.0.0.1:0").unwrap();
-    let servers = format!("{}, {}", broken.local_addr().unwrap(), server.url());
-    thread::spawn(move || broken.incoming().for_each(drop));
-    let fetcher = client(&server, |options| options.nats.server = Some(servers));
-    fetcher.key_value("B", "a").unwrap();
-    // Long enough for the server to drop the idle connection.
-    thread::sleep(Duration::from_secs(3));
-    fetcher.key_value("B", "a").unwrap();
+fn expired_entries_count_as_deleted() {
+    let Some(server) = start("").filter(|_| is_at_least(11)) else { return };
+    let fetcher = client(&server, |_| ());
+    for (bucket, direct) in [("A", true), ("B", false)] {
+        let config = json!({
+            "name": format!("KV_{bucket}"), "subjects": [format!("$KV.{bucket}.>")],
+            "max_msgs_per_subject": 1, "allow_direct": direct, "allow_msg_ttl": true,
+            "max_age": 1_000_000_000, "subject_delete_marker_ttl": 60_000_000_000_u64,
+        });
+        server.with_store(ConnectOptions::new(), async |jetstream| {
+            create_stream(&jetstream, config).await;
+            jetstream.get_key_value(bucket).await.unwrap().put("a", "1".into()).await.unwrap();
+        });
+        wait_until(|| {
+            matches!(
+                fetcher.key_value(bucket, "a"),
+                Err(FetchError::Nats { failure: NatsFailure::Deleted, .. })
+            )
+        });
+        assert!(fetcher.latest_messages(&format!("KV_{bucket}"), ">").unwrap().is_empty());
+    }
+}
+
+#[test]
+fn reads_other_domains_and_mirrors_from_a_leaf_node() {
+    let link = free_address();
+    let Some(hub) = start(&format!("leafnodes {{ listen: \"{link}\" }}")) else { return };
+    hub.fill(ConnectOptions::new(), "B", &[("a", Some("1"))]);
+    let object = crate::nats_objects::put(&hub, 3 << 20);
+    let leaf = NatsServer::start(&format!(
+        "jetstream {{ store_dir: \"{{directory}}\", domain: leaf }}\n\
+         leafnodes {{ remotes: [{{ url: \"nats://{link}\" }}] }}"
+    ))
+    .unwrap();
+    for fetcher in [
+        client(&leaf, |options| options.nats.js_domain = Some("hub".into())),
+        client(&leaf, |options| options.nats.js_api_prefix = Some("$JS.hub.API".into())),
+    ] {
+        wait_until(|| fetcher.key_value("B", "a").is_ok());
+        assert!(crate::nats_objects::get(&fetcher).unwrap() == object);
+    }
+    let mirror = json!({ "name": "KV_B", "external": { "api": "$JS.hub.API" } });
+    let config = json!({ "name": "KV_M", "max_msgs_per_subject": 1, "allow_direct": true, "mirror": mirror });
+    leaf.with_store(ConnectOptions::new(), async |jetstream| {
+        create_stream(&jetstream, config).await;
+    });
+    let fetcher = client(&leaf, |_| ());
+    wait_until(|| fetcher.key_value("M", "a").is_ok_and(|found| &*found.text == "1"));
+}
+
+#[test]
+fn reads_subjects_up_to_the_limit() {
+    use strata_sources::limits::MAX_SUBJECTS;
+    let Some(server) = start("") else { return };
+    let mut messages: Vec<_> =
+        (0..MAX_SUBJECTS).map(|n| (format!("r.a.{n:05}"), n.to_string())).collect();
+    let expected: Vec<_> = messages.iter().map(|(_, text)| text.clone().into_bytes()).collect();
+    messages.push(("r.b".into(), "extra".into()));
+    server.publish("R", "r.>", &messages);
+    let fetcher = client(&server, |options| options.whole_limit *= 10);
+    assert!(fetcher.latest_messages("R", "r.a.*").unwrap() == expected);
+    assert!(matches!(failure(fetcher.latest_messages("R", "r.>")), NatsFailure::TooManySubjects));
+}
+
+#[test]
+fn connects_over_ipv6() {
+    let Some(server) = TcpListener::bind("[::1]:0").ok().and_then(|_| start("host: \"::1\""))
+    else {
+        return;
+    };
+    assert!(server.address.starts_with("[::1]"));
+    assert!(matches!(
+        failure(client(&server, |_| ()).fetch("kv://B/a")),
+        NatsFailure::NoBucket { .. }
+    ));
 }
 
 #[test]
@@ -130,15 +172,30 @@ fn needs_only_read_permissions() {
 
 #[test]
 fn presents_a_client_certificate() {
+    check_mutual_tls(false);
+}
+
+#[test]
+fn starts_tls_before_the_greeting() {
+    if is_at_least(10) {
+        check_mutual_tls(true);
+    }
+}
+
+#[expect(clippy::unnecessary_debug_formatting, reason = "quotes the paths")]
+fn check_mutual_tls(tls_first: bool) {
+    let first = if tls_first { ", handshake_first: true" } else { "" };
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
     let directory = tempfile::tempdir().unwrap();
     let pem = directory.path().join("both.pem");
     fs::write(&pem, made.cert.pem() + &made.signing_key.serialize_pem()).unwrap();
-    let tls =
-        format!("tls {{ cert_file: {pem:?}, key_file: {pem:?}, ca_file: {pem:?}, verify: true }}");
+    let tls = format!(
+        "tls {{ cert_file: {pem:?}, key_file: {pem:?}, ca_file: {pem:?}, verify: true{first} }}"
+    );
     let Some(server) = start(&tls) else { return };
     let get = |certificate| {
         let fetcher = client(&server, |options| {
+            options.nats.tls_first = tls_first;
             options.ca_file = Some(pem.clone());
             (options.nats.tls_cert, options.nats.tls_key) = (certificate, Some(pem.clone()));
         });

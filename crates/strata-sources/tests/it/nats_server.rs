@@ -2,7 +2,9 @@
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
+use std::net::{SocketAddr, TcpListener};
 use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use async_nats::ConnectOptions;
 use async_nats::jetstream::{self, Context, stream};
@@ -14,7 +16,7 @@ pub(crate) struct NatsServer {
     process: Child,
     /// `HOST:PORT`.
     pub address: String,
-    _directory: TempDir,
+    directory: TempDir,
 }
 
 impl NatsServer {
@@ -34,7 +36,7 @@ impl NatsServer {
         match started {
             Ok(mut process) => {
                 let address = listening_at(&mut process);
-                Some(NatsServer { process, address, _directory: directory })
+                Some(NatsServer { process, address, directory })
             }
             Err(error) => {
                 let needed = std::env::var("CI").as_deref() == Ok("true");
@@ -48,6 +50,21 @@ impl NatsServer {
     /// Starts a server with `JetStream` and no authentication.
     pub(crate) fn open() -> Option<NatsServer> {
         NatsServer::start("jetstream { store_dir: \"{directory}\" }\n")
+    }
+
+    pub(crate) fn stop(&mut self) {
+        // Errors mean that the server is not running.
+        drop(self.process.kill());
+        drop(self.process.wait());
+    }
+
+    /// Starts a stopped server again, with the same port and storage.
+    pub(crate) fn resume(&mut self) {
+        let port = self.address.rsplit(':').next().unwrap();
+        let mut command = Command::new("nats-server");
+        command.args(["-c", "server.conf", "-p", port]).current_dir(&self.directory);
+        self.process = command.stderr(Stdio::piped()).spawn().unwrap();
+        listening_at(&mut self.process);
     }
 
     pub(crate) fn url(&self) -> String {
@@ -100,20 +117,47 @@ impl NatsServer {
         });
     }
 
-    pub(crate) fn with_store(&self, options: ConnectOptions, work: impl AsyncFnOnce(Context)) {
+    pub(crate) fn with_store<T>(
+        &self,
+        options: ConnectOptions,
+        work: impl AsyncFnOnce(Context) -> T,
+    ) -> T {
         let runtime = Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(async {
             let client = options.connect(self.url()).await.unwrap();
-            work(jetstream::new(client)).await;
-        });
+            work(jetstream::new(client)).await
+        })
     }
 }
 
 impl Drop for NatsServer {
     fn drop(&mut self) {
-        // Errors mean that the server never started, so the test has already failed.
-        drop(self.process.kill());
-        drop(self.process.wait());
+        self.stop();
+    }
+}
+
+/// Whether the installed server is version `2.{minor}` or later.
+#[expect(clippy::print_stderr, reason = "reports a skipped test")]
+pub(crate) fn is_at_least(minor: u32) -> bool {
+    let Ok(output) = Command::new("nats-server").arg("-v").output() else { return false };
+    let version = String::from_utf8(output.stdout).unwrap();
+    let installed: u32 = version.split('.').nth(1).unwrap().parse().unwrap();
+    if installed < minor {
+        eprintln!("skipped: needs nats-server 2.{minor}");
+    }
+    installed >= minor
+}
+
+pub(crate) fn free_address() -> SocketAddr {
+    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
+}
+
+#[track_caller]
+pub(crate) fn wait_until(mut condition: impl FnMut() -> bool) {
+    let start = Instant::now();
+    while !condition() {
+        assert!(start.elapsed() < Duration::from_secs(90), "timed out");
+        std::thread::sleep(Duration::from_millis(100));
     }
 }
 

@@ -106,6 +106,16 @@ fn forwards_http_with_the_full_url() {
 }
 
 #[test]
+fn reports_rejected_proxy_credentials() {
+    let (_target, port) = target();
+    let script = [Headers(true), Send(b"HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n")];
+    for scheme in ["http", "https"] {
+        let error = fetch("http", &format!("{scheme}://localhost:{port}/a"), &script);
+        assert!(error.contains("(407") && !error.contains('@'), "{error}");
+    }
+}
+
+#[test]
 fn tunnels_https() {
     let (_target, port) = target();
     let url = format!("https://localhost:{port}/a");

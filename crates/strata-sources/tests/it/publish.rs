@@ -165,13 +165,14 @@ fn threads_publish_into_one_directory() {
 fn killed_writer_leaves_no_partial_files() {
     let directory = tempfile::tempdir().unwrap();
     let content = content();
-    let (mut whole, mut rounds) = (0, 0);
+    let mut whole = 0;
     for round in 0..40_u64 {
         let mut child = child_command(&["env"], &directory.path().join("a")).spawn().unwrap();
-        thread::sleep(Duration::from_millis(10 + round * 37 % 150));
+        // On a busy machine, wait longer until a write has finished.
+        let extra = if whole == 0 { round * 50 } else { 0 };
+        thread::sleep(Duration::from_millis(10 + round * 37 % 150 + extra));
         child.kill().unwrap();
         child.wait().unwrap();
-        rounds += 1;
         for name in names(directory.path()) {
             let path = directory.path().join(&name);
             // Without `O_TMPFILE`, temporary files may remain.
@@ -184,7 +185,7 @@ fn killed_writer_leaves_no_partial_files() {
             fs::remove_file(path).unwrap();
         }
     }
-    assert!(whole > 0 && rounds == 40, "at least one write must finish");
+    assert!(whole > 0, "at least one write must finish");
 }
 
 /// The shell limits the file size and ignores `SIGXFSZ`, so the write fails partway.
