@@ -13,7 +13,7 @@ use strata_ccm::document::Document;
 use strata_ccm::environment::Environment;
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::{SourceFile, SourceMap};
-use strata_hiera::{Dialect, MapScope, Node, Query, Tree};
+use strata_hiera::{Dialect, Host, MapScope, Query, Tree};
 use strata_merge::{NoLog, Strategy};
 use strata_value::Value;
 
@@ -40,7 +40,7 @@ fn parse_100_kb(file: Arc<SourceFile>) -> usize {
 
 /// A host that has looked up every key, so its caches are warm.
 struct Warm {
-    node: Node<'static>,
+    node: Host<'static>,
     keys: Vec<String>,
 }
 
@@ -49,7 +49,7 @@ fn warm() -> Warm {
     // The host borrows the tree, and both must outlive this function.
     let tree: &'static Tree = Box::leak(Box::new(fleet.tree()));
     let scope: &'static MapScope = Box::leak(Box::new(fleet.hosts[0].scope()));
-    let warm = Warm { node: Node::new(tree, scope, Dialect::Puppet8), keys: fleet.keys };
+    let warm = Warm { node: Host::new(tree, scope, Dialect::Puppet8), keys: fleet.keys };
     assert_eq!(ask(&warm), 500);
     warm
 }
@@ -65,7 +65,7 @@ fn lookup_1000_warm(warm: Warm) -> usize {
 
 fn ask(warm: &Warm) -> usize {
     let ask = |key: &String| {
-        let answer = warm.node.lookup(&[key], &Query::default()).expect("a valid tree");
+        let answer = warm.node.query(&[key], &Query::default()).expect("a valid tree");
         usize::from(black_box(answer).is_some())
     };
     warm.keys.iter().map(ask).sum()

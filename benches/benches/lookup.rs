@@ -5,7 +5,7 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use strata_bench::{Digest, Fleet, Shape};
-use strata_hiera::{Dialect, LookupKey, MapScope, Node, Query, Tree};
+use strata_hiera::{Dialect, Host, LookupKey, MapScope, Query, Tree};
 use strata_value::Value;
 
 /// Digests of Puppet 7.23's results for the first host, verified by `benches/peers/puppet.sh`.
@@ -41,14 +41,14 @@ fn warm_options(bencher: Bencher<'_, '_>) {
 fn all_of_a_host(bencher: Bencher<'_, '_>) {
     let fleet = fleet(1);
     let (tree, scope) = (fleet.tree(), fleet.hosts[0].scope());
-    let node = Node::new(&tree, &scope, Dialect::Puppet8);
+    let node = Host::new(&tree, &scope, Dialect::Puppet8);
     let mut wanted = keys(&fleet);
     assert_eq!(digest(&node, &wanted, None), OPTIONS, "the values differ from Puppet's");
     wanted.sort_unstable();
     let all = node.keys().expect("a valid tree");
     assert_eq!(all.iter().map(LookupKey::as_str).collect::<Vec<_>>(), wanted);
     bencher.counter(ItemsCount::new(500_usize)).bench_local(|| {
-        let node = Node::new(&tree, &scope, Dialect::Puppet8);
+        let node = Host::new(&tree, &scope, Dialect::Puppet8);
         let keys = node.keys().expect("a valid tree");
         let names: Vec<&str> = keys.iter().map(LookupKey::as_str).collect();
         assert_eq!(count(&node, &names, None), 500);
@@ -62,7 +62,7 @@ fn cold_first_lookup(bencher: Bencher<'_, '_>) {
     let scope = fleet.hosts[0].scope();
     let key = fleet.collections()[3];
     bencher.with_inputs(|| fleet.tree()).bench_local_values(|tree| {
-        assert_eq!(count(&Node::new(&tree, &scope, Dialect::Puppet8), &[key], None), 1);
+        assert_eq!(count(&Host::new(&tree, &scope, Dialect::Puppet8), &[key], None), 1);
         tree
     });
 }
@@ -75,7 +75,7 @@ fn fleet_of_1000(bencher: Bencher<'_, '_>) {
         let mut found = 0;
         for host in &fleet.hosts {
             let scope = host.scope();
-            let node = Node::new(&tree, &scope, Dialect::Puppet8);
+            let node = Host::new(&tree, &scope, Dialect::Puppet8);
             let keys: Vec<&str> = host.keys.iter().map(String::as_str).collect();
             found += count(&node, &keys, None);
         }
@@ -98,7 +98,7 @@ fn keys(fleet: &Fleet) -> Vec<&str> {
 
 fn warm(bencher: Bencher<'_, '_>, fleet: &Fleet, keys: &[&str], merge: Option<&str>, wanted: u64) {
     let (tree, scope): (Tree, MapScope) = (fleet.tree(), fleet.hosts[0].scope());
-    let node = Node::new(&tree, &scope, Dialect::Puppet8);
+    let node = Host::new(&tree, &scope, Dialect::Puppet8);
     let found = digest(&node, keys, merge);
     assert_eq!(found, wanted, "the values differ from Puppet's: 0x{found:016X}");
     bencher
@@ -106,23 +106,23 @@ fn warm(bencher: Bencher<'_, '_>, fleet: &Fleet, keys: &[&str], merge: Option<&s
         .bench_local(|| assert_eq!(count(&node, keys, merge), keys.len()));
 }
 
-fn digest(node: &Node<'_>, keys: &[&str], merge: Option<&str>) -> u64 {
+fn digest(node: &Host<'_>, keys: &[&str], merge: Option<&str>) -> u64 {
     let mut digest = Digest::default();
     ask(node, keys, merge, |value| digest.add(value.as_ref()));
     digest.get()
 }
 
-fn count(node: &Node<'_>, keys: &[&str], merge: Option<&str>) -> usize {
+fn count(node: &Host<'_>, keys: &[&str], merge: Option<&str>) -> usize {
     let mut found = 0;
     ask(node, keys, merge, |value| found += usize::from(divan::black_box(value).is_some()));
     found
 }
 
-fn ask(node: &Node<'_>, keys: &[&str], merge: Option<&str>, mut answer: impl FnMut(Option<Value>)) {
+fn ask(node: &Host<'_>, keys: &[&str], merge: Option<&str>, mut answer: impl FnMut(Option<Value>)) {
     let merge = merge.map(Value::string);
     let query = Query { merge: merge.as_ref(), ..Query::default() };
     for key in keys {
-        let found = node.lookup(&[key], &query).expect("a valid tree");
+        let found = node.query(&[key], &query).expect("a valid tree");
         answer(found.map(|answer| answer.value));
     }
 }

@@ -15,11 +15,12 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
+use strata_files::Memory;
 use strata_hiera::{Layout, Tree};
 use strata_value::{Key, Map, Value};
 
+use crate::FleetHost;
 use crate::random::{Random, WORDS};
-use crate::{Host, MemoryFiles};
 
 /// The size of a fleet.
 #[derive(Clone, Copy, Debug)]
@@ -44,7 +45,7 @@ pub struct Fleet {
     /// Relative paths and file contents.
     pub files: Vec<(String, String)>,
     /// The hosts.
-    pub hosts: Vec<Host>,
+    pub hosts: Vec<FleetHost>,
     /// Every key of the tree.
     pub keys: Vec<String>,
 }
@@ -93,19 +94,19 @@ impl Fleet {
         }
         let lines = |all: Vec<String>| all.join("\n") + "\n";
         fs::write(directory.join("keys.txt"), lines(self.keys.clone()))?;
-        let hosts = self.hosts.iter().map(Host::to_json).collect();
+        let hosts = self.hosts.iter().map(FleetHost::to_json).collect();
         fs::write(directory.join("nodes.jsonl"), lines(hosts))
     }
 
     /// Returns an in-memory tree with cold caches.
     pub fn tree(&self) -> Tree {
-        Tree::new(layout("/site"), self.memory())
+        Tree::from_layout(layout("/site"), self.memory())
     }
 
     /// Returns the in-memory files, under `/site`.
-    pub fn memory(&self) -> Arc<MemoryFiles> {
+    pub fn memory(&self) -> Arc<Memory> {
         let below = |(name, text): &(String, String)| (format!("/site/{name}"), text.clone());
-        Arc::new(MemoryFiles::new(self.files.iter().map(below)))
+        Arc::new(self.files.iter().map(below).collect())
     }
 
     /// Returns the keys whose values are maps or lists.
@@ -181,7 +182,7 @@ fn data(keys: &[usize], all: usize, random: &mut Random) -> String {
     out
 }
 
-fn host(number: usize, dimensions: &[usize], keys: usize, random: &mut Random) -> Host {
+fn host(number: usize, dimensions: &[usize], keys: usize, random: &mut Random) -> FleetHost {
     let certname = format!("node{number:05}.example.net");
     let map = |entries: Vec<(String, Value)>| {
         entries.into_iter().map(|(name, value)| (Key::new(&name), value)).collect::<Map>()
@@ -215,5 +216,5 @@ fn host(number: usize, dimensions: &[usize], keys: usize, random: &mut Random) -
         ("extensions", named(Vec::new())),
     ]);
     let keys = random.sample(keys, 50).into_iter().map(key_name).collect();
-    Host { certname, facts: map(facts), trusted, keys }
+    FleetHost { certname, facts: map(facts), trusted, keys }
 }

@@ -5,7 +5,7 @@ use strata_value::{Key, Map, Value, json};
 
 /// A host and the keys it looks up.
 #[derive(Clone, Debug)]
-pub struct Host {
+pub struct FleetHost {
     /// The host's certificate name.
     pub certname: String,
     /// The facts.
@@ -16,7 +16,7 @@ pub struct Host {
     pub keys: Vec<String>,
 }
 
-impl Host {
+impl FleetHost {
     /// Returns the top-scope variables that Puppet would set.
     pub fn scope(&self) -> MapScope {
         let trusted = Some(self.trusted.clone());

@@ -12,7 +12,6 @@ mod fleet;
 mod hcl;
 mod host;
 mod manifest;
-mod memory;
 mod random;
 mod single_document;
 
@@ -22,7 +21,6 @@ pub use document::document;
 pub use expressions::{Expressions, expressions, variables, variables_of_json};
 pub use fleet::{Fleet, Shape};
 pub use hcl::hcl;
-pub use host::Host;
+pub use host::FleetHost;
 pub use manifest::manifest;
-pub use memory::MemoryFiles;
 pub use single_document::SingleDocument;

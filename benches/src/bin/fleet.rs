@@ -12,9 +12,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{env, fs};
 
-use strata_bench::{Fleet, Host, Shape, Stopwatch, peak_memory};
-use strata_hiera::{Dialect, Layout, LookupKey, Node, Query, Tree};
-use strata_sources::Files;
+use strata_bench::{Fleet, FleetHost, Shape, Stopwatch, peak_memory};
+use strata_files::Disk;
+use strata_hiera::{Dialect, Host, Layout, LookupKey, Query, Tree};
 use strata_value::{Key, Map, Value, json};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
@@ -47,7 +47,8 @@ fn generate(directory: &str, shape: Shape) -> Result<()> {
 
 fn measure(directory: &str, values: Option<&str>) -> Result<()> {
     let lines = fs::read_to_string(format!("{directory}/nodes.jsonl"))?;
-    let hosts = lines.lines().map(Host::from_json).collect::<std::result::Result<Vec<_>, _>>()?;
+    let hosts =
+        lines.lines().map(FleetHost::from_json).collect::<std::result::Result<Vec<_>, _>>()?;
     let first = hosts.first().ok_or("the fleet has no hosts")?;
 
     let (wall, cpu) = (Instant::now(), Stopwatch::start());
@@ -72,17 +73,17 @@ fn tree(directory: &str) -> Tree {
         module_path: vec![format!("{directory}/modules")],
         ..Layout::default()
     };
-    Tree::new(layout, Arc::new(Files::unconfined()))
+    Tree::from_layout(layout, Arc::new(Disk::unconfined()))
 }
 
 /// Looks up every host's keys and returns how many were found.
-fn compile(tree: &Tree, hosts: &[Host]) -> Result<usize> {
+fn compile(tree: &Tree, hosts: &[FleetHost]) -> Result<usize> {
     let mut found = 0;
     for host in hosts {
         let scope = host.scope();
-        let node = Node::new(tree, &scope, Dialect::Puppet8);
+        let node = Host::new(tree, &scope, Dialect::Puppet8);
         for key in &host.keys {
-            let answer = node.lookup(&[key], &Query::default()).map_err(|f| format!("{f:?}"))?;
+            let answer = node.query(&[key], &Query::default()).map_err(|f| format!("{f:?}"))?;
             found += usize::from(answer.is_some());
         }
     }
@@ -90,9 +91,9 @@ fn compile(tree: &Tree, hosts: &[Host]) -> Result<usize> {
 }
 
 /// Repeats the same lookups on one host.
-fn warm(tree: &Tree, host: &Host, values: Option<&str>) -> Result<()> {
+fn warm(tree: &Tree, host: &FleetHost, values: Option<&str>) -> Result<()> {
     let scope = host.scope();
-    let node = Node::new(tree, &scope, Dialect::Puppet8);
+    let node = Host::new(tree, &scope, Dialect::Puppet8);
     let all = node.keys().map_err(|f| format!("{f:?}"))?;
     let mut given = Vec::new();
     for (way, merge) in WAYS {
@@ -100,7 +101,7 @@ fn warm(tree: &Tree, host: &Host, values: Option<&str>) -> Result<()> {
         let query = Query { merge: merge.as_ref(), ..Query::default() };
         let is_asked = |key: &&str| way != "deep" || key.ends_with("map") || key.ends_with("list");
         let keys: Vec<&str> = all.iter().map(LookupKey::as_str).filter(is_asked).collect();
-        let ask = |key: &&str| node.lookup(&[key], &query).map_err(|f| format!("{f:?}"));
+        let ask = |key: &&str| node.query(&[key], &query).map_err(|f| format!("{f:?}"));
 
         let mut answers = Vec::with_capacity(keys.len());
         for key in &keys {

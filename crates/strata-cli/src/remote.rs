@@ -52,7 +52,9 @@ impl Args {
         match Address::parse(source) {
             Ok(Address::File(path)) => input::source(Path::new(&path), sources),
             Ok(_) => self.fetch(source, sources, warnings),
-            Err(error) => Err(Diagnostic::error("usage", error.to_string()).into()),
+            Err(error) => {
+                Err(Diagnostic::error("usage", error.message()).hint(error.help()).into())
+            }
         }
     }
 
@@ -115,14 +117,14 @@ impl Args {
 }
 
 pub(crate) fn not_kept(why: &FetchError) -> Diagnostic {
-    Diagnostic::warning(FETCH, why.to_string())
+    Diagnostic::warning(FETCH, why.message()).hint(why.help())
 }
 
 pub(crate) fn diagnostic(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
     let code = if error.is_operational() { FETCH } else { "usage" };
-    let mut diagnostic = Diagnostic::error(code, error.to_string());
-    if let Some(remark) = fetcher.remark() {
-        diagnostic = diagnostic.note(format!("the server says: {remark}"));
+    let mut diagnostic = Diagnostic::error(code, error.message()).hint(error.help());
+    if let Some(message) = fetcher.server_message() {
+        diagnostic = diagnostic.note(format!("the server says: {message}"));
     }
     diagnostic.into()
 }

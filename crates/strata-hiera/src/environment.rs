@@ -78,6 +78,7 @@ impl Settings {
     fn find_codedir(&self, environment: &Path) -> Option<PathBuf> {
         self.codedir.clone().or_else(|| self.environmentpath.as_deref().map(parent)).or_else(|| {
             let absolute = self.working_directory.clone().unwrap_or_default().join(environment);
+            let absolute = PathBuf::from(strata_go::path::clean(&absolute.to_string_lossy()));
             is_in_environments(&absolute).then(|| parent(&parent(environment)))
         })
     }

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_manifest::layers::{self, Cause};
-use strata_manifest::{Catalog, bundle};
+use strata_manifest::{self as manifest, Catalog, Cause, bundle};
 use strata_sources::publish::{self, PublishError, Publisher};
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
@@ -98,7 +97,7 @@ impl Args {
         &self,
         facts: &Path,
         sources: &Arc<SourceMap>,
-    ) -> Result<Vec<u8>, layers::Failure> {
+    ) -> Result<Vec<u8>, manifest::Failure> {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
         encoded(&project.compile(&self.host.one(facts, sources)?.facts(sources)?)?)
     }
@@ -110,7 +109,7 @@ impl Args {
         sources: &Arc<SourceMap>,
         global: Global,
         report: &Report,
-    ) -> Result<Status, layers::Failure> {
+    ) -> Result<Status, manifest::Failure> {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
@@ -132,7 +131,7 @@ impl Args {
 }
 
 /// Opens the output directory, creating its last component if needed.
-fn directory_of_bundles(out: &Path) -> Result<Publisher, layers::Failure> {
+fn directory_of_bundles(out: &Path) -> Result<Publisher, manifest::Failure> {
     if let Err(error) = fs::create_dir(out)
         && error.kind() != io::ErrorKind::AlreadyExists
     {
@@ -143,15 +142,15 @@ fn directory_of_bundles(out: &Path) -> Result<Publisher, layers::Failure> {
     Publisher::open(out).map_err(|error| write_error(&error))
 }
 
-fn encoded(catalog: &Catalog) -> Result<Vec<u8>, layers::Failure> {
-    bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| layers::Failure {
+fn encoded(catalog: &Catalog) -> Result<Vec<u8>, manifest::Failure> {
+    bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| manifest::Failure {
         diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
         cause: Cause::Configuration,
     })
 }
 
 /// Unlike for other output, a closed pipe is an error: half a bundle is useless.
-fn write_out(bundle: &[u8]) -> Result<(), layers::Failure> {
+fn write_out(bundle: &[u8]) -> Result<(), manifest::Failure> {
     let mut output = io::stdout().lock();
     output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
         let message = format!("cannot write the bundle to standard output: {error}");
@@ -159,7 +158,7 @@ fn write_out(bundle: &[u8]) -> Result<(), layers::Failure> {
     })
 }
 
-fn write_error(error: &PublishError) -> layers::Failure {
+fn write_error(error: &PublishError) -> manifest::Failure {
     let (message, hint) = match error {
         PublishError::Exists { path } => {
             (format!("`{}` already exists", path.display()), "remove it, or choose another name")
@@ -168,11 +167,11 @@ fn write_error(error: &PublishError) -> layers::Failure {
             format!("cannot write `{}`: {source}", path.display()),
             "check that its directory exists, is writable and has free space",
         ),
-        other => (other.to_string(), "choose another name"),
+        other => (other.message(), "choose another name"),
     };
     operational(Diagnostic::error("bundle-write", message).hint(hint))
 }
 
-fn operational(error: Diagnostic) -> layers::Failure {
-    layers::Failure { diagnostics: vec![error], cause: Cause::Operation }
+fn operational(error: Diagnostic) -> manifest::Failure {
+    manifest::Failure { diagnostics: vec![error], cause: Cause::Operation }
 }

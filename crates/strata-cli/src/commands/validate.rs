@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_manifest::layers::{self, Explanation};
+use strata_manifest::{self as manifest, Explanation};
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
@@ -103,7 +103,7 @@ impl Args {
         project: &Project<'_>,
         sources: &SourceMap,
         global: Global,
-    ) -> Result<Result<(), layers::Failure>, Failure> {
+    ) -> Result<Result<(), manifest::Failure>, Failure> {
         let facts = match self.host.one(facts, sources).and_then(|host| host.facts(sources)) {
             Ok(facts) => facts,
             Err(failure) => return Ok(Err(failure)),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_manifest::layers::{Cause, Failure};
+use strata_manifest::{Cause, Failure};
 
 use crate::report::{Report, Status};
 

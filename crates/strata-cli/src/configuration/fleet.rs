@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::{env, thread};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_manifest::layers::{Cause, Failure};
+use strata_manifest::{Cause, Failure};
 use strata_value::Value;
 
 use super::failures::Failures;

@@ -5,7 +5,7 @@ use std::path::Path;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
-use strata_manifest::layers::{Failure, check_facts, limits};
+use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Map, Value};
 
 use super::HostArgs;

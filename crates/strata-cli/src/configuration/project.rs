@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::{Diagnostic, SourceMap};
-use strata_manifest::layers::{Cause, Explanation, Failure, FileError, Inputs, limits};
-use strata_manifest::{Catalog, Configuration, ModuleFiles};
+use strata_files::{Contents, Entries, FileError, Files};
+use strata_manifest::{Catalog, Cause, Configuration, Explanation, Failure, Inputs, limits};
 use strata_secrets::sops::Sops;
 use strata_sources::{ConfigurationFiles, DecryptSops, ManifestFiles};
 use strata_value::Value;
@@ -32,7 +32,7 @@ impl<'s> Project<'s> {
         let files = ConfigurationFiles::open(&args.directory)
             .map_err(|error| cannot_open(&args.directory, &error))?;
         let files = RecordedFiles { files, sources: Arc::clone(sources) };
-        let configuration = Configuration::load(sources, Arc::new(files))?;
+        let configuration = Configuration::new(sources, Arc::new(files))?;
         let read = |path: &Path| read::text(path, limits::MAX_READ);
         let manifest = args
             .data_hierarchy
@@ -46,14 +46,16 @@ impl<'s> Project<'s> {
         let directory =
             args.data_hierarchy.as_deref().and_then(Path::parent).unwrap_or(Path::new(""));
         let layers = ManifestFiles::open(directory, sops(interrupt))
+            .map(Arc::new)
             .map_err(|error| cannot_open(directory, &error))?;
-        let inputs = Inputs::read(
+        let inputs = Inputs::new(
             sources,
             manifest.as_deref(),
             vars_file.as_deref(),
             configuration.variables(),
-            Arc::new(layers),
-        )?;
+            layers.clone(),
+        )?
+        .with_sops(layers);
         Ok(Self { configuration, inputs, interrupt })
     }
 
@@ -88,25 +90,21 @@ struct RecordedFiles {
     sources: Arc<SourceMap>,
 }
 
-impl ModuleFiles for RecordedFiles {
-    fn list(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
-        self.files.list(directory)
-    }
-
-    fn directories(&self, directory: &str) -> Result<Option<Vec<String>>, FileError> {
-        self.files.directories(directory)
-    }
-
-    fn read(&self, path: &str) -> Result<Option<Arc<[u8]>>, FileError> {
-        let content = self.files.read(path)?;
-        if content.is_some() {
-            self.sources.add_name(self.files.shown(path));
+impl Files for RecordedFiles {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
+        let contents = self.files.read(path, limit)?;
+        if contents.is_some() {
+            self.sources.add_name(self.display(path));
         }
-        Ok(content)
+        Ok(contents)
     }
 
-    fn shown(&self, path: &str) -> String {
-        self.files.shown(path)
+    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        self.files.list(directory, entries)
+    }
+
+    fn display(&self, path: &str) -> String {
+        self.files.display(path)
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
-use strata_manifest::layers::{Cause, Failure};
+use strata_manifest::{Cause, Failure};
 
 pub(super) fn text(path: &Path, limit: u64) -> Result<Arc<str>, Failure> {
     let name = path.display().to_string();

@@ -1,24 +1,21 @@
 //! Evaluates whole HCL files.
 
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::Diagnostics;
 use strata_edit::convert::body_to_data;
 use strata_eval::{Compiler, Program, Scope};
 use strata_syntax::ast::{Body, Expression, Item};
 use strata_syntax::json::Document;
-use strata_syntax::{Tree, schema};
+use strata_syntax::{Parsed, Tree, schema};
 use strata_value::{Key, Map, Value};
 
 use super::run;
 
 /// Returns an object of the attributes, with blocks nested under their types and labels.
-pub(crate) fn native_body(
-    tree: &Tree,
-    file: &SourceFile,
-    scope: &Scope<'_>,
-) -> Result<Value, Diagnostics> {
+pub(crate) fn native_body(tree: &Parsed, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
     if !tree.errors().is_empty() {
-        return Err(tree.diagnostics(file));
+        return Err(tree.diagnostics());
     }
+    let file = tree.file();
     let mut value = |expression: Expression<'_>| run(&Program::of_native(expression, file), scope);
     match Body::cast(tree.root()) {
         Some(body) => body_to_data(body, file, &mut value),
@@ -41,14 +38,14 @@ pub(crate) fn begins_body(tree: &Tree) -> bool {
 
 /// Evaluates a JSON body. Its strings are literal unless `templates` is set.
 pub(crate) fn json_body(
-    document: &Document,
-    file: &SourceFile,
+    document: &Parsed<Document>,
     templates: bool,
     scope: &Scope<'_>,
 ) -> Result<Value, Diagnostics> {
     if !document.errors().is_empty() {
-        return Err(document.diagnostics(file));
+        return Err(document.diagnostics());
     }
+    let file = document.file();
     let (attributes, found) = schema::Body::of_json(document).just_attributes();
     let mut errors = Diagnostics::new();
     errors.extend(found.iter().map(|error| error.diagnostic(file)));

@@ -5,7 +5,7 @@ use std::path::Path;
 use strata_codec::{Limits, decode, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_eval::{DataError, of_data};
-use strata_syntax::{json, parse_body};
+use strata_syntax::{Parsed, json, parse_body};
 use strata_value::{Map, Value};
 
 use super::{begins_body, json_body, native_body};
@@ -20,8 +20,8 @@ pub(super) fn variables(path: &Path, sources: &SourceMap) -> Result<Map, Diagnos
     let text = file.text().as_ref();
     let scope = super::functions_alone();
     let value = match Notation::of_path(path).unwrap_or_else(|| notation_of(text)) {
-        Notation::Hcl => native_body(&parse_body(text), &file, &scope)?,
-        Notation::Json => json_body(&json::parse(text), &file, false, &scope)?,
+        Notation::Hcl => native_body(&Parsed::body(file), &scope)?,
+        Notation::Json => json_body(&Parsed::json(file), false, &scope)?,
         Notation::Yaml => yaml(&file)?,
     };
     Ok(value.as_map().cloned().unwrap_or_default())

@@ -4,9 +4,11 @@ mod body;
 mod file;
 mod variables;
 
-use strata_diagnostics::{Diagnostics, SourceFile};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_eval::{Program, Scope, functions};
-use strata_syntax::{Tree, parse_expression, parse_template};
+use strata_syntax::{Parsed, Tree, parse_expression, parse_template};
 use strata_value::{Map, Value};
 
 pub(crate) use body::{begins_body, json_body, native_body};
@@ -48,12 +50,9 @@ pub(crate) fn evaluate(
     run(&Program::of_tree(tree, file), scope)
 }
 
-pub(crate) fn render(file: &SourceFile, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-    let tree = parse_template(file.text().as_ref());
-    if !tree.errors().is_empty() {
-        return Err(tree.diagnostics(file));
-    }
-    run(&Program::of_template_file(&tree, file), scope)
+pub(crate) fn render(file: &Arc<SourceFile>, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
+    let tree = Parsed::template(Arc::clone(file)).check().map_err(Report::into_diagnostics)?;
+    run(&Program::from_template(&tree), scope)
 }
 
 fn run(program: &Program, scope: &Scope<'_>) -> Result<Value, Diagnostics> {

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_codec::{Limits, decode, json, yaml};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
-use strata_edit::convert::{Options, hcl_to_data, json_to_data};
-use strata_syntax::parse_body;
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, Span};
+use strata_edit::convert::{Options, from_hcl, from_json};
+use strata_syntax::Parsed;
 use strata_value::Value;
 
 use crate::input::{self, Notation};
@@ -29,15 +29,15 @@ pub(super) fn value(
     let limits = Limits::default();
     let mut document = match from {
         Notation::Hcl => {
-            let tree = parse_body(Arc::clone(file.text()));
-            let value = hcl_to_data(&tree, &file, options.texts)?;
+            let tree = Parsed::body(Arc::clone(&file));
+            let value = from_hcl(&tree, options.texts).map_err(Report::into_diagnostics)?;
             let comments = tree.leaves().filter(|leaf| leaf.kind().is_comment());
             let warnings = no_comments(comments.map(|comment| file.span(comment.range())));
             return Ok(Document { value, warnings });
         }
         Notation::Json if to == Notation::Hcl => {
-            let document = strata_syntax::json::parse(Arc::clone(file.text()));
-            let value = json_to_data(&document, &file, options)?;
+            let value =
+                from_json(&Parsed::json(file), options).map_err(Report::into_diagnostics)?;
             return Ok(Document { value, warnings: Diagnostics::new() });
         }
         Notation::Json => json::read(&file, json::Mode::Strict, &limits)?,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use strata_codec::decode;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_eval::Scope;
-use strata_syntax::{json, parse_body};
+use strata_syntax::Parsed;
 use strata_value::Value;
 
 use super::Args;
@@ -57,13 +57,13 @@ impl Input {
     fn evaluated(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
         let source = self.file.text();
         if self.notation == Some(Notation::Json) {
-            return json_body(&json::parse(Arc::clone(source)), &self.file, true, scope);
+            return json_body(&Parsed::json(Arc::clone(&self.file)), true, scope);
         }
         let tree = self.text.parse(source);
         if self.text == Text::Expression && !tree.errors().is_empty() {
-            let body = parse_body(Arc::clone(source));
+            let body = Parsed::body(Arc::clone(&self.file));
             if self.notation == Some(Notation::Hcl) || begins_body(&body) {
-                return native_body(&body, &self.file, scope);
+                return native_body(&body, scope);
             }
         }
         evaluate(&tree, &self.file, scope)

@@ -1,7 +1,7 @@
 //! `--all`: every key of a host.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_hiera::{Node, Query, UnknownLevel};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, Span};
+use strata_hiera::{Host, Query, UnknownLevel};
 use strata_value::{Key, Value};
 
 use super::{Command, status_of};
@@ -10,11 +10,11 @@ use crate::report::{Failure, Status};
 impl Command<'_> {
     /// Prints every value or explanation. A key that fails does not stop the others, and keys that
     /// depend on unknown levels share one error.
-    pub(super) fn all(&self, node: &Node<'_>, query: &Query<'_>) -> Result<Status, Failure> {
-        let (keys, unknown) = match node.keys().and_then(|keys| Ok((keys, node.unknown_levels()?)))
+    pub(super) fn all(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
+        let (keys, unknown) = match host.keys().and_then(|keys| Ok((keys, host.unknown_levels()?)))
         {
             Ok(all) => all,
-            Err(errors) => return Ok(self.failed(&errors)),
+            Err(errors) => return Ok(self.failed(errors.diagnostics())),
         };
         let is_of_unknown = |error: &Diagnostic| {
             let location = error.primary.as_ref().map(|label| label.span);
@@ -27,9 +27,9 @@ impl Command<'_> {
         let mut values = Vec::new();
         for key in &keys {
             let answer = match self.args.explain {
-                None => node.lookup_key(key, query),
+                None => host.query_key(key, query).map_err(Report::into_diagnostics),
                 Some(detail) => {
-                    let explanation = node.explain(key, query);
+                    let explanation = host.explain(key, query);
                     self.add_explanation(&explanation, detail.into(), &mut text, &mut values);
                     explanation.result
                 }

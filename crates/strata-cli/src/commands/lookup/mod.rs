@@ -3,21 +3,16 @@
 mod all;
 mod args;
 mod facts;
-mod layout;
-mod modules;
 mod options;
+mod tree;
 
 use std::io::{self, Write as _};
-use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
 use strata_hiera::{
-    DECRYPTED, Detail, Explanation, Kind, LookupKey, MapScope, Node, Query, Tree, UnknownLevel,
-    code,
+    DECRYPTED, Detail, Explanation, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
 };
-use strata_secrets::HieraEyaml;
-use strata_sources::Files;
 use strata_value::{Marks, Value};
 
 pub(crate) use args::{Args, DialectName};
@@ -28,13 +23,14 @@ use crate::report::{Failure, Report, Status};
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
+    let failed = |errors: Diagnostics| {
+        report.show(&errors, &sources);
+        Ok(status_of(&errors))
+    };
     let mut warnings = Diagnostics::new();
-    let (scope, environment) = match facts::scope(args, &sources, &mut warnings) {
-        Ok(scope) => scope,
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(status_of(&errors));
-        }
+    let facts = match facts::read(args, &sources, &mut warnings) {
+        Ok(facts) => facts,
+        Err(errors) => return failed(errors),
     };
     if args.strict() {
         warnings.deny_warnings();
@@ -43,20 +39,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    let layout = layout::layout(args, environment.as_deref())?;
-    let tree = Tree::new(layout, Arc::new(Files::unconfined()))
-        .with_sources(Arc::clone(&sources))
-        .with_decrypt(Arc::new(HieraEyaml::new()))
-        .with_assumed_missing(args.assume_missing.iter().cloned());
-    let tree = match &args.datadir {
-        Some(directory) if directory.is_dir() => tree.with_datadir(layout::text(directory)),
-        Some(directory) => return Err(no_directory(directory).into()),
-        None => tree,
-    };
-    check_assumed(args, &tree)?;
-    let command = Command { args, global, report, tree: &tree, scope: &scope };
-    let status = command.run()?;
-    Ok(status)
+    match tree::open(args, &facts, &sources) {
+        Ok(tree) => Command { args, global, report, tree: &tree }.run(&tree.host(facts)),
+        Err(errors) => failed(errors),
+    }
 }
 
 struct Command<'a> {
@@ -64,12 +50,10 @@ struct Command<'a> {
     global: Global,
     report: &'a Report,
     tree: &'a Tree,
-    scope: &'a MapScope,
 }
 
 impl Command<'_> {
-    fn run(&self) -> Result<Status, Failure> {
-        let node = Node::new(self.tree, self.scope, self.args.dialect());
+    fn run(&self, host: &Host<'_>) -> Result<Status, Failure> {
         let merge = self.args.merge_option()?;
         let default = self.args.default.as_deref().map(Value::string);
         let query = Query {
@@ -79,13 +63,13 @@ impl Command<'_> {
             ..Query::default()
         };
         let outcome = if self.args.all {
-            self.all(&node, &query)
+            self.all(host, &query)
         } else if self.args.explain.is_some() || self.args.explain_options {
-            self.explain(&node, &query)
+            self.explain(host, &query)
         } else {
-            self.value(&node, &query)
+            self.value(host, &query)
         }?;
-        let warnings = self.warnings(&node);
+        let warnings = self.warnings(host);
         self.report.show(&warnings, self.tree.sources());
         let is_verbose = self.global.verbose || self.args.debug;
         self.report.list_files(is_verbose, self.tree.sources());
@@ -96,29 +80,29 @@ impl Command<'_> {
         })
     }
 
-    fn warnings(&self, node: &Node<'_>) -> Diagnostics {
-        let mut warnings = node.take_warnings();
+    fn warnings(&self, host: &Host<'_>) -> Diagnostics {
+        let mut warnings = host.take_warnings().into_diagnostics();
         if self.args.strict() {
             warnings.deny_warnings();
         }
         warnings
     }
 
-    fn value(&self, node: &Node<'_>, query: &Query<'_>) -> Result<Status, Failure> {
+    fn value(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let answer = match node.lookup(&keys, query) {
+        let answer = match host.query(&keys, query) {
             Ok(answer) => answer,
-            Err(errors) => return Ok(self.failed(&errors)),
+            Err(errors) => return Ok(self.failed(errors.diagnostics())),
         };
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
-            self.report.show(&self.warnings(node), self.tree.sources());
-            self.report.show(&not_found(node, &keys).into(), self.tree.sources());
+            self.report.show(&self.warnings(host), self.tree.sources());
+            self.report.show(&not_found(host, &keys).into(), self.tree.sources());
             return Ok(Status::NotFound);
         };
         if self.args.strict() {
             // In strict mode a warning suppresses the value.
-            let warnings = self.warnings(node);
+            let warnings = self.warnings(host);
             if warnings.has_errors() {
                 return Ok(self.failed(&warnings));
             }
@@ -132,9 +116,9 @@ impl Command<'_> {
         output::print(&output::redacted(value, revealed), self.args.format(), self.global)
     }
 
-    fn explain(&self, node: &Node<'_>, query: &Query<'_>) -> Result<Status, Failure> {
+    fn explain(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let parsed = keys.iter().map(|key| LookupKey::parse(key, node.dialect()));
+        let parsed = keys.iter().map(|key| LookupKey::parse(key, host.dialect()));
         let keys = match parsed.collect::<Result<Vec<_>, _>>() {
             Ok(keys) => keys,
             Err(error) => return Ok(self.failed(&(*error).into())),
@@ -144,19 +128,19 @@ impl Command<'_> {
         let mut status = Status::NotFound;
         if self.args.explain_options {
             status = Status::Success;
-            match options::explain(node, keys.first(), self.tree.sources()) {
+            match options::explain(host, keys.first(), self.tree.sources()) {
                 Ok((text, value)) => {
                     out.push_str(&text);
                     values.push(value);
                 }
-                Err(errors) => return Ok(self.failed(&errors)),
+                Err(errors) => return Ok(self.failed(errors.diagnostics())),
             }
         }
         let mut errors = Diagnostics::new();
         if let Some(detail) = self.args.explain {
             // Stop at the first key found, as the lookup does.
             for key in &keys {
-                let explanation = node.explain(key, query);
+                let explanation = host.explain(key, query);
                 status = status_of_explanation(&explanation);
                 self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
                 if let Err(more) = &explanation.result {
@@ -212,31 +196,6 @@ impl Command<'_> {
     }
 }
 
-fn no_directory(path: &Path) -> Diagnostics {
-    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.display()))
-        .hint("check `--datadir`")
-        .into()
-}
-
-/// Rejects an `--assume-missing` that would have no effect.
-fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
-    if args.assume_missing.is_empty() {
-        return Ok(());
-    }
-    let unknown = tree.unknown_levels();
-    let Some(wrong) = args.assume_missing.iter().find(|name| !unknown.contains(name)) else {
-        return Ok(());
-    };
-    let message = format!("no level `{wrong}` has a function that Strata cannot run");
-    let error = Diagnostic::error("usage", message);
-    let error = match did_you_mean(wrong, unknown.iter().map(String::as_str)) {
-        Some(close) => error.hint(format!("did you mean `{close}`?")),
-        None if unknown.is_empty() => error.hint("remove `--assume-missing`"),
-        None => error.hint(format!("the levels are `{}`", unknown.join("`, `"))),
-    };
-    Err(error.into())
-}
-
 /// Read errors, decryption errors and unknown levels are operational. Anything else is invalid
 /// input.
 fn status_of(errors: &Diagnostics) -> Status {
@@ -251,7 +210,7 @@ fn status_of_explanation(explanation: &Explanation) -> Status {
     }
 }
 
-fn not_found(node: &Node<'_>, keys: &[&str]) -> Diagnostic {
+fn not_found(host: &Host<'_>, keys: &[&str]) -> Diagnostic {
     let quoted: Vec<String> = keys.iter().map(|key| format!("`{key}`")).collect();
     let message = match quoted.as_slice() {
         [key] => format!("the key {key} was not found"),
@@ -260,8 +219,8 @@ fn not_found(node: &Node<'_>, keys: &[&str]) -> Diagnostic {
     let found = Diagnostic::error("hiera-not-found", message);
     let first = keys.first().copied().unwrap_or_default();
     let key =
-        LookupKey::parse(first, node.dialect()).unwrap_or_else(|_| LookupKey::root_only(first));
-    let names = node.keys_beside(&key).unwrap_or_default();
+        LookupKey::parse(first, host.dialect()).unwrap_or_else(|_| LookupKey::root_only(first));
+    let names = host.sibling_keys(&key).unwrap_or_default();
     let root = key.root().to_string();
     if names.iter().any(|name| name.as_str() == root) {
         return found.hint(format!(

@@ -2,19 +2,19 @@
 
 use std::fmt::Write as _;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_hiera::{LookupKey, Node};
+use strata_diagnostics::{Report, SourceMap};
+use strata_hiera::{Host, LookupKey};
 use strata_value::{Key, Map, Origin, Value, json};
 
 /// Returns the options as text and as data. Without a key, module options are omitted.
 pub(super) fn explain(
-    node: &Node<'_>,
+    host: &Host<'_>,
     key: Option<&LookupKey>,
     sources: &SourceMap,
-) -> Result<(String, Value), Diagnostics> {
+) -> Result<(String, Value), Report> {
     let of_no_module = LookupKey::root_only("");
-    let options = node.lookup_options(key.unwrap_or(&of_no_module))?;
-    let applies = key.map(|key| node.options_entry(key)).transpose()?.flatten();
+    let options = host.lookup_options(key.unwrap_or(&of_no_module))?;
+    let applies = key.map(|key| host.options_entry(key)).transpose()?.flatten();
     let mut text = String::from("lookup_options");
     let _ = match (key, applies) {
         (Some(key), Some(entry)) => writeln!(text, ": `{entry}` applies to {}", key.as_str()),

@@ -10,9 +10,9 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ccm::document::manifest::{Inputs, Manifest, Rendered};
 use strata_ccm::document::{Document, put_over, read_data_with_warnings};
 use strata_ccm::environment::Environment;
+use strata_ccm::manifest::{Inputs, Manifest, Rendered};
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_merge::NoLog;
 use strata_value::{Map, Marks, Value};

@@ -1,0 +1,140 @@
+//! Opens the tree that the arguments describe.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, did_you_mean};
+use strata_files::Disk;
+use strata_hiera::{Facts, Layout, Settings, Tree};
+use strata_secrets::HieraEyaml;
+
+use super::args::Args;
+
+pub(super) fn open(
+    args: &Args,
+    facts: &Facts,
+    sources: &Arc<SourceMap>,
+) -> Result<Tree, Diagnostics> {
+    let environment = environment_name(args, facts.environment.as_deref());
+    let layout = layout(args, environment.as_deref())?;
+    let mut tree = Tree::from_layout(layout, Arc::new(Disk::unconfined()))
+        .with_sources(Arc::clone(sources))
+        .with_dialect(args.dialect())
+        .with_decrypt(Arc::new(HieraEyaml::new()))
+        .with_assumed_missing(args.assume_missing.iter().cloned());
+    if let Some(name) = environment {
+        tree = tree.with_environment(name);
+    }
+    if let Some(directory) = &args.datadir {
+        if !directory.is_dir() {
+            return Err(no_directory(directory));
+        }
+        tree = tree.with_datadir(text(directory));
+    }
+    check_assumed(args, &tree)?;
+    Ok(tree)
+}
+
+/// Keeps paths as they were given, so that messages name files as the user does.
+fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, Diagnostics> {
+    let environment = environment_config(args, environment)?;
+    let global = global_config(args);
+    if let Some(global) = &global
+        && !global.is_file()
+    {
+        let flag = if args.global_config.is_some() { "--global-config" } else { "--confdir" };
+        return Err(no_config(global, flag));
+    }
+    let mut settings = Settings::default();
+    settings.modulepath.clone_from(&args.modulepath);
+    settings.basemodulepath.clone_from(&args.basemodulepath);
+    settings.codedir.clone_from(&args.codedir);
+    settings.confdir.clone_from(&args.confdir);
+    settings.environmentpath.clone_from(&args.environmentpath);
+    settings.working_directory = std::env::current_dir().ok();
+    let module_path = settings.module_path(environment.as_deref(), &Disk::unconfined());
+    Ok(Layout {
+        global: global.as_deref().map(text),
+        module_path: module_path.map_err(Report::into_diagnostics)?,
+        environment: environment.as_deref().map(text),
+    })
+}
+
+/// `--environment` wins. Otherwise the host chooses among several environments, or the name comes
+/// from a path like `environments/production/hiera.yaml`.
+fn environment_name(args: &Args, of_host: Option<&str>) -> Option<String> {
+    if let Some(name) = &args.environment {
+        return Some(name.clone());
+    }
+    if args.environmentpath.is_some() || args.codedir.is_some() {
+        return Some(of_host.unwrap_or("production").to_owned());
+    }
+    strata_hiera::environment_name(&config_file(args.config.as_deref()?)).map(str::to_owned)
+}
+
+fn config_file(given: &Path) -> PathBuf {
+    if given.is_dir() { given.join("hiera.yaml") } else { given.to_owned() }
+}
+
+fn global_config(args: &Args) -> Option<PathBuf> {
+    let of_puppet = || args.confdir.as_ref().map(|directory| directory.join("hiera.yaml"));
+    args.global_config.clone().or_else(of_puppet)
+}
+
+fn environment_config(args: &Args, name: Option<&str>) -> Result<Option<PathBuf>, Diagnostics> {
+    let environments = args.codedir.as_ref().map(|directory| directory.join("environments"));
+    if let Some(base) = args.environmentpath.as_ref().or(environments.as_ref()) {
+        let name = name.unwrap_or("production");
+        let directory = base.join(name);
+        if !directory.is_dir() {
+            let message = format!("cannot find the environment `{name}` in `{}`", base.display());
+            return Err(Diagnostic::error("usage", message).hint("check `--environment`").into());
+        }
+        return Ok(Some(directory.join("hiera.yaml")));
+    }
+    match &args.config {
+        Some(given) => {
+            let config = config_file(given);
+            if config.is_file() { Ok(Some(config)) } else { Err(no_config(&config, "--config")) }
+        }
+        None if Path::new("hiera.yaml").is_file() => Ok(Some(PathBuf::from("hiera.yaml"))),
+        None if global_config(args).is_some() => Ok(None),
+        None => Err(no_config(Path::new("hiera.yaml"), "--config")),
+    }
+}
+
+fn no_config(path: &Path, flag: &str) -> Diagnostics {
+    let of = if flag == "--config" { "the environment" } else { "the global layer" };
+    Diagnostic::error("usage", format!("cannot find `{}`", path.display()))
+        .hint(format!("pass {of}'s hiera.yaml with `{flag}`"))
+        .into()
+}
+
+fn text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
+}
+
+fn no_directory(path: &Path) -> Diagnostics {
+    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.display()))
+        .hint("check `--datadir`")
+        .into()
+}
+
+/// Rejects an `--assume-missing` that would have no effect.
+fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
+    if args.assume_missing.is_empty() {
+        return Ok(());
+    }
+    let unknown = tree.unknown_levels();
+    let Some(wrong) = args.assume_missing.iter().find(|name| !unknown.contains(name)) else {
+        return Ok(());
+    };
+    let message = format!("no level `{wrong}` has a function that Strata cannot run");
+    let error = Diagnostic::error("usage", message);
+    let error = match did_you_mean(wrong, unknown.iter().map(String::as_str)) {
+        Some(close) => error.hint(format!("did you mean `{close}`?")),
+        None if unknown.is_empty() => error.hint("remove `--assume-missing`"),
+        None => error.hint(format!("the levels are `{}`", unknown.join("`, `"))),
+    };
+    Err(error.into())
+}
