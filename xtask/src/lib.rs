@@ -2,3 +2,8 @@
 
 pub mod compare;
 pub mod conformance;
+
+/// Compiles and runs the examples in the library manual.
+#[cfg(doctest)]
+#[doc = include_str!("../../docs/library.md")]
+struct LibraryManual;
