@@ -108,7 +108,7 @@ fn a_file_that_is_too_large_is_not_read() {
     let file = fs::File::create(directory.path().join("a.tf")).expect("created");
     file.set_len((256 << 20) + 1).expect("set");
     let output = strata(directory.path(), &["--message-format", "concise"], b"");
-    let message = "error[limit-bytes]: `a.tf` has more than 268435456 bytes";
+    let message = "error[limit-bytes]: `a.tf` is larger than 268435456 bytes";
     assert!(String::from_utf8_lossy(&output.stderr).starts_with(message));
     assert_eq!(output.status.code(), Some(2));
 }

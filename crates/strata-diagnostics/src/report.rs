@@ -15,7 +15,7 @@ use crate::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span, concise};
 ///
 /// let sources = SourceMap::default();
 /// let file = sources.add("app.yaml", "port: http\n".into());
-/// let error = Diagnostic::error("type", "expected a number")
+/// let error = Diagnostic::error("expr-type", "expected a number")
 ///     .at(file.span(6..10), "")
 ///     .hint("use a port number");
 ///

@@ -102,7 +102,7 @@ impl Found {
 {global}
 
 # Where modules are. The default comes from environment.conf, or is "modules".
-# modulepath = ["site-modules", "modules"]
+# modulepath = ["site", "modules"]
 
 # A facts file, or a directory with one file per host. Choose a host with --node.
 {facts}

@@ -37,19 +37,24 @@ pub(super) fn file(
     wanted: Option<&str>,
     environment: Option<&str>,
 ) -> Result<HostFile, Diagnostics> {
-    let files = listed(directory)?;
+    let mut files = listed(directory)?;
     let mut names: Vec<&str> = files.iter().map(|file| file.name.as_str()).collect();
     names.dedup();
-    let wanted = wanted.or((names.len() == 1).then_some(names[0]));
     strata_facts::choose(&names, wanted, &directory.display().to_string())
         .map_err(|error| Diagnostics::from(*error))?;
-    let files: Vec<_> = files.iter().filter(|file| Some(file.name.as_str()) == wanted).collect();
+    files.retain(|file| Some(file.name.as_str()) == wanted);
     let of = |environment| files.iter().find(|file| file.environment.as_deref() == environment);
     match (of(environment).or_else(|| of(None)), files.as_slice()) {
-        (Some(&file), _) => Ok(file.clone()),
+        (Some(file), _) => Ok(file.clone()),
         (None, [one, other, ..]) => Err(two_files(one, other, "pass one of them with `--facts`")),
         (None, _) => Ok(files[0].clone()),
     }
+}
+
+/// Returns the host's name if `path` is a directory with exactly one.
+pub(crate) fn only_host(path: &Path) -> Option<String> {
+    let [file] = <[HostFile; 1]>::try_from(files(path).ok()?).ok()?;
+    Some(file.name)
 }
 
 fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {

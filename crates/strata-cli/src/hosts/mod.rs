@@ -12,7 +12,7 @@ pub(crate) use strata_facts::Host;
 use strata_facts::{Hosts, merged};
 use strata_value::{Key, Map, Value};
 
-pub(crate) use directory::{HostFile, files};
+pub(crate) use directory::{HostFile, files, only_host};
 
 use crate::input;
 

@@ -11,7 +11,7 @@ use crate::document::File;
 
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
-const NO_EXAMPLE: [&str; 44] = [
+const NO_EXAMPLE: [&str; 51] = [
     "bundle-value",
     "config-file-encoding",
     "config-file-refused",
@@ -34,10 +34,17 @@ const NO_EXAMPLE: [&str; 44] = [
     "fmt-encoding",
     "fmt-write",
     "hcl-decode",
+    "hcl-encoding",
+    "hcl-extra-characters",
+    "hcl-function-disabled",
     "hcl-functions-not-allowed",
     "hcl-interrupted",
     "hcl-limit",
+    "hcl-limit-depth",
+    "hcl-limit-size",
     "hcl-splat-types",
+    "hcl-template",
+    "hcl-traversal",
     "hcl-variables-not-allowed",
     "hiera-warnings",
     "internal",
@@ -75,15 +82,15 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     let codes: BTreeSet<String> = listed.iter().cloned().collect();
     assert_eq!(listed.len(), codes.len(), "a code has two pages");
     let mut found: BTreeSet<String> = sources.iter().flat_map(|text| codes_of(text)).collect();
-    for known in ["usage", "hcl-single-quote", "expr-type"] {
-        assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
-    }
     // Also catch codes in other positions, by the prefix of their family.
     let family = |code: &String| Some(format!("\"{}-", code.split_once('-')?.0));
     let families: BTreeSet<String> = found.union(&codes).filter_map(family).collect();
     for (text, family) in sources.iter().flat_map(|text| families.iter().map(move |f| (text, f))) {
         let matches = text.match_indices(family.as_str());
         found.extend(matches.filter_map(|(at, _)| code(&text[at + 1..])));
+    }
+    for known in ["usage", "hcl-single-quote", "expr-type"] {
+        assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
     let missing: Vec<&String> = found.difference(&codes).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }

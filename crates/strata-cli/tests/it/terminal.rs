@@ -249,7 +249,7 @@ fn leave(home: &Home) -> Result<(), Failed> {
 fn error(home: &Home) -> Result<(), Failed> {
     let mut console = home.console(&["--vars", "vars.yaml"])?;
     console.press("1 + servce\r")?;
-    console.shows("there is no variable `servce`")?;
+    console.shows("unknown variable `servce`")?;
     console.shows("^^^^^^")?;
     console.answers("did you mean `service`?")?;
     console.ask("]", "[hcl-")?;

@@ -11,7 +11,7 @@ fn operators(cx: &Context<'_>) -> Option<Wording> {
     Some(match cx.error.kind {
         E::ExpressionExpected => expression_expected(cx),
         E::ExpressionAtEnd => Wording::new("expected a value, found the end of the file")
-            .other("this is not closed")
+            .other("opened here, but not closed")
             .hint("add a value, for example `name = \"text\"`"),
         E::ExtraCharacters => {
             Wording::new(format!("expected the end of the expression, found {}", cx.found()))

@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{Detail, Dialect};
 use strata_value::{Key, Map, Value};
 
-use crate::hosts::{FactOptions, is_fleet};
+use crate::hosts::{FactOptions, is_fleet, only_host};
 use crate::output::Format;
 use crate::site::Site;
 
@@ -192,6 +192,7 @@ impl Args {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
             let is_ad_hoc = self.node.is_none() && (self.scope.is_some() || self.fact.is_given());
             self.facts = site.existing_facts()?.filter(|facts| !(is_ad_hoc && is_fleet(facts)));
+            self.node = self.node.or_else(|| only_host(self.facts.as_deref()?));
         }
         self.environment = self.environment.or_else(|| site.environment.clone());
         self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());

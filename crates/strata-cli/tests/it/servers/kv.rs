@@ -56,8 +56,8 @@ fn resolved() -> Result<(), Failed> {
         r#"$ strata resolve kv://CFG/site env=prod --nats-server nats://[HOST]
 {"port":443}
 $ NATS_URL=nats://[HOST] strata resolve kv://CFG/site --explain
-levels, the lowest first
-  1 env:{{ lookup('facts.env') }}: skipped, its expressions give nothing
+levels, lowest first
+  1 env:{{ lookup('facts.env') }}: skipped, its expressions are empty
 values
   port = 80  (kv://CFG/site:2, data)
 "#,
@@ -68,7 +68,8 @@ values
 {"port":80}
 $ strata resolve kv://CFG/site --nats-server nats://[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/site`: the NATS server refused the connection; check the port, and that it runs
+error[fetch]: cannot fetch `kv://CFG/site`: the NATS server refused the connection
+ = help: check the port and that the server is running
 [exit 1]
 "#,
     )
@@ -79,37 +80,43 @@ fn failures() -> Result<(), Failed> {
     client.check(
         r"$ strata resolve kv://CFG/none --nats-server nats://[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/none`: the bucket has no such key; `nats kv ls BUCKET` shows those there are
+error[fetch]: cannot fetch `kv://CFG/none`: key not found
+ = help: list keys with `nats kv ls BUCKET`
 [exit 1]
 $ strata resolve kv://CFG/gone --nats-server nats://[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/gone`: the key was deleted; `nats kv history BUCKET KEY` shows by when
+error[fetch]: cannot fetch `kv://CFG/gone`: the key was deleted
+ = help: see `nats kv history BUCKET KEY`
 [exit 1]
 $ strata resolve kv://CFG/empty --nats-server nats://[HOST]
 [stderr]
-error[fetch]: `kv://CFG/empty` is empty; put a document there, or name another
+error[fetch]: `kv://CFG/empty` is empty
+ = help: check the address, or upload the document
 [exit 1]
 $ strata resolve kv://NONE/site --nats-server nats://[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://NONE/site`: there is no bucket `NONE`; `nats kv ls` shows those there are
+error[fetch]: cannot fetch `kv://NONE/site`: bucket `NONE` not found
+ = help: list buckets with `nats kv ls`
 [exit 1]
 $ strata resolve kv://CFG/package --nats-server nats://[HOST]
 [stderr]
-error[document-structure]: a document is a map, this is a string
+error[document-structure]: a document must be a map, found a string
  --> kv://CFG/package:1:1
   |
 1 | …
   | ^
   |
-  = help: write the values below `data:`
+  = help: put the values under `data:`
 [exit 2]
 $ strata resolve kv://CFG --nats-server nats://[HOST]
 [stderr]
-error[usage]: `kv://CFG` names no key; write `kv://BUCKET/KEY`
+error[usage]: `kv://CFG` has no key
+ = help: use `kv://BUCKET/KEY`
 [exit 2]
 $ strata resolve kv://CFG/site
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/site`: no NATS server is named; set `NATS_URL`, or select a context of the program `nats`
+error[fetch]: cannot fetch `kv://CFG/site`: no NATS server is configured
+ = help: set `NATS_URL`, or run `nats context select`
 [exit 1]
 ",
     )
@@ -126,11 +133,13 @@ fn password() -> Result<(), Failed> {
 {"port":80}
 $ strata resolve kv://CFG/none --nats-server nats://ann:s3cret@[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/none`: the bucket has no such key; `nats kv ls BUCKET` shows those there are
+error[fetch]: cannot fetch `kv://CFG/none`: key not found
+ = help: list keys with `nats kv ls BUCKET`
 [exit 1]
 $ strata resolve kv://CFG/site --nats-server nats://ann:wr0ng@[HOST]
 [stderr]
-error[fetch]: cannot fetch `kv://CFG/site`: the NATS server did not accept the credentials, or asks for some; check user, creds, nkey or token
+error[fetch]: cannot fetch `kv://CFG/site`: the NATS server did not accept the credentials, or none were given
+ = help: check `user`, `creds`, `nkey` or `token`
 [exit 1]
 "#,
     )
@@ -172,7 +181,7 @@ server 10.0.0.1:80 weight 236
 server 10.0.0.2:80 weight 246
 $ strata render backends.jet --nats-server nats://[HOST] --registration NONE
 [stderr]
-error[jet-function]: cannot fetch `nats stream NONE`: there is no stream `NONE`; `nats stream ls` shows those there are
+error[jet-function]: cannot fetch `nats stream NONE`: stream `NONE` not found; list streams with `nats stream ls`
  --> backends.jet:1:20
   |
 1 | [[ range _, one := registrations("prod", "http", "web", "*") -]]
@@ -180,7 +189,7 @@ error[jet-function]: cannot fetch `nats stream NONE`: there is no stream `NONE`;
 [exit 1]
 $ strata render site.yaml
 [stderr]
-error[expr-evaluation]: cannot fetch `kv://CFG/package`: no NATS server is named; set `NATS_URL`, or select a context of the program `nats`
+error[expr-evaluation]: cannot fetch `kv://CFG/package`: no NATS server is configured; set `NATS_URL`, or run `nats context select`
  --> site.yaml:6:14
   |
 6 |         - ${ kvGet('CFG', 'package') }…
@@ -188,7 +197,7 @@ error[expr-evaluation]: cannot fetch `kv://CFG/package`: no NATS server is named
   |
   = note: at `ccm.resources[0].package.${ kvGet('CFG', 'package') }.name`
 
-error[expr-evaluation]: cannot fetch `nats stream REGISTRATION`: no NATS server is named; set `NATS_URL`, or select a context of the program `nats`
+error[expr-evaluation]: cannot fetch `nats stream REGISTRATION`: no NATS server is configured; set `NATS_URL`, or run `nats context select`
  --> site.yaml:9:28
   |
 9 |             alias: "{{ len(registrations('prod', '*', 'web', '*')) }}…

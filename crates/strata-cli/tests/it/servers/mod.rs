@@ -4,6 +4,7 @@
 //! address.
 
 mod kv;
+#[expect(dead_code, reason = "shared with the tests of strata-sources")]
 #[path = "../../../../strata-sources/tests/it/nats_server.rs"]
 mod nats_server;
 mod planted;

@@ -41,12 +41,14 @@ $ ALL_PROXY=[HOST] strata resolve http://config.invalid/old.yaml
 {"port":80}
 $ http_proxy=http://ann:s3cret@[HOST] strata resolve http://config.invalid/private.yaml
 [stderr]
-error[fetch]: cannot fetch `http://config.invalid/private.yaml`: the proxy asks who you are (407); write `USER:PASSWORD@` before its host
+error[fetch]: cannot fetch `http://config.invalid/private.yaml`: proxy authentication required (407)
+ = help: add `USER:PASSWORD@` before the proxy's host
 [exit 1]
 $ http_proxy=http://ann:s3cret@[HOST] strata resolve http://config.invalid/other.yaml
 [stderr]
-error[fetch]: cannot fetch `http://config.invalid/other.yaml`: the server forbids it (403); ask its owner for access
+error[fetch]: cannot fetch `http://config.invalid/other.yaml`: access denied (403)
  = note: the server says: not allowed
+ = help: ask the server's administrator for access
 [exit 1]
 "#,
     )
@@ -73,11 +75,13 @@ fn refused() -> Result<(), Failed> {
     client(&web)?.check(
         r"$ https_proxy=http://ann:s3cret@[HOST] strata resolve https://config.invalid/site.yaml
 [stderr]
-error[fetch]: cannot fetch `https://config.invalid/site.yaml`: no connection through the proxy `http://[HOST]`: it did not connect to the host (tunnel error: unsuccessful); check `https_proxy` and `NO_PROXY`
+error[fetch]: cannot fetch `https://config.invalid/site.yaml`: cannot connect through the proxy `http://[HOST]`: it refused the tunnel (403 Forbidden)
+ = help: check `https_proxy` and `NO_PROXY`
 [exit 1]
 $ HTTP_PROXY=quic://ann:s3cret@proxy strata resolve http://config.invalid/site.yaml
 [stderr]
-error[fetch]: cannot fetch `http://config.invalid/site.yaml`: `HTTP_PROXY` names no proxy that can be used; write `http://HOST:PORT`, or begin with `https` or `socks5`
+error[fetch]: cannot fetch `http://config.invalid/site.yaml`: `HTTP_PROXY` is not a valid proxy address
+ = help: use `http://HOST:PORT`, `https://HOST:PORT` or `socks5://HOST:PORT`
 [exit 1]
 ",
     )?;
@@ -85,7 +89,8 @@ error[fetch]: cannot fetch `http://config.invalid/site.yaml`: `HTTP_PROXY` names
     let expected = format!(
         r"$ NO_PROXY= ALL_PROXY=socks://ann:s3cret@{free} strata resolve http://[HOST]/site.yaml
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/site.yaml`: no connection through the proxy `socks5h://{free}`: it did not connect to the host (SOCKS error: failed to create underlying connection); check `ALL_PROXY` and `NO_PROXY`
+error[fetch]: cannot fetch `http://[HOST]/site.yaml`: cannot connect through the proxy `socks5h://{free}`: Connection refused (os error 111)
+ = help: check `ALL_PROXY` and `NO_PROXY`
 [exit 1]
 "
     );

@@ -63,10 +63,10 @@ error[document-rule]: key "port" failed validation "isInt(value)"
  --> http://[HOST]/site.yaml:3:3
   |
 3 |   port: … # @validate isInt(value)
-  |   ^^^^    ------------------------ the rule
+  |   ^^^^    ------------------------ rule declared here
   |
   = note: at `port`
-  = help: change the value, or the rule
+  = help: change the value or the rule
 [exit 2]
 "#,
     )
@@ -78,26 +78,29 @@ fn credentials() -> Result<(), Failed> {
         r#"$ strata resolve http://ann:s3cret@[HOST]/private.yaml
 {"port":80}
 $ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret --explain
-levels, the lowest first
-  1 env:{{ lookup('facts.env') }}: skipped, its expressions give nothing
+levels, lowest first
+  1 env:{{ lookup('facts.env') }}: skipped, its expressions are empty
 values
   port = 80  (http://REDACTED@[HOST]/private.yaml?REDACTED:3, data)
 $ strata resolve http://ann:s3cr3t@[HOST]/private.yaml
 [stderr]
-error[fetch]: cannot fetch `http://REDACTED@[HOST]/private.yaml`: the server does not know this user and password (401); check both, and percent-encode what is special in them
+error[fetch]: cannot fetch `http://REDACTED@[HOST]/private.yaml`: the server rejected the user name or password (401)
+ = help: check both, and percent-encode any special characters
 [exit 1]
 $ strata resolve http://ann:s3cret@[HOST]/private.yaml?token=s3cret -D port=x --message-format concise
 [stderr]
-http://REDACTED@[HOST]/private.yaml?REDACTED:3:3: error[document-rule]: key "port" failed validation "isInt(value)" (at `port`; help: change the value, or the rule)
+http://REDACTED@[HOST]/private.yaml?REDACTED:3:3: error[document-rule]: key "port" failed validation "isInt(value)" (at `port`; help: change the value or the rule)
 [exit 2]
 $ strata resolve http://ann:s3cret@[HOST]/none.yaml
 [stderr]
-error[fetch]: cannot fetch `http://REDACTED@[HOST]/none.yaml`: there is no such document (404); check the path
+error[fetch]: cannot fetch `http://REDACTED@[HOST]/none.yaml`: not found (404)
  = note: the server says: none
+ = help: check the path
 [exit 1]
 $ strata resolve http://[HOST]/private.yaml
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/private.yaml`: the server asks who you are (401); write `USER:PASSWORD@` before the host
+error[fetch]: cannot fetch `http://[HOST]/private.yaml`: authentication required (401)
+ = help: add `USER:PASSWORD@` before the host
 [exit 1]
 "#,
     )
@@ -108,17 +111,20 @@ fn failures() -> Result<(), Failed> {
     client(&web)?.check(
         r"$ strata resolve http://[HOST]/none.yaml
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/none.yaml`: there is no such document (404); check the path
+error[fetch]: cannot fetch `http://[HOST]/none.yaml`: not found (404)
  = note: the server says: none
+ = help: check the path
 [exit 1]
 $ strata resolve http://[HOST]/broken
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/broken`: the server failed (503 Service Unavailable); try again later, or ask its owner
+error[fetch]: cannot fetch `http://[HOST]/broken`: server error (503 Service Unavailable)
  = note: the server says: no
+ = help: try again later, or contact the server's administrator
 [exit 1]
 $ strata resolve ftp://[HOST]/site.yaml
 [stderr]
-error[usage]: no source serves `ftp://[HOST]/site.yaml`; give a file (`./` before a name with a colon), `http(s)://…` or `kv://BUCKET/KEY`
+error[usage]: unsupported scheme in `ftp://[HOST]/site.yaml`
+ = help: use `http(s)://…` or `kv://BUCKET/KEY`, or put `./` before a file name
 [exit 2]
 ",
     )?;
@@ -127,7 +133,8 @@ error[usage]: no source serves `ftp://[HOST]/site.yaml`; give a file (`./` befor
     Client::new(&free, &[])?.check(
         r"$ strata resolve http://[HOST]/site.yaml
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/site.yaml`: the connection was refused; check the port, and that the server runs
+error[fetch]: cannot fetch `http://[HOST]/site.yaml`: the connection was refused
+ = help: check the port and that the server is running
 [exit 1]
 ",
     )
@@ -138,11 +145,13 @@ fn invalid_documents() -> Result<(), Failed> {
     client(&web)?.check(
         r"$ strata resolve http://[HOST]/empty.yaml
 [stderr]
-error[fetch]: `http://[HOST]/empty.yaml` is empty; put a document there, or name another
+error[fetch]: `http://[HOST]/empty.yaml` is empty
+ = help: check the address, or upload the document
 [exit 1]
 $ strata resolve http://[HOST]/large.yaml
 [stderr]
-error[fetch]: `http://[HOST]/large.yaml` has more than 67108864 bytes, the most that are fetched; split the document
+error[fetch]: `http://[HOST]/large.yaml` exceeds the limit of 67108864 bytes
+ = help: split the document
 [exit 1]
 $ strata resolve http://[HOST]/page.yaml
 [stderr]
@@ -182,7 +191,8 @@ fn cached() -> Result<(), Failed> {
 {"port":8080}
 $ strata resolve http://[HOST]/other.yaml --offline
 [stderr]
-error[fetch]: `http://[HOST]/other.yaml` is not in the cache, and offline no server is asked; fetch it once online
+error[fetch]: `http://[HOST]/other.yaml` is not in the offline cache
+ = help: fetch it once while online
 [exit 1]
 "#,
     )
@@ -195,8 +205,9 @@ fn rendered() -> Result<(), Failed> {
 port 443
 $ strata render motd.txt --hiera http://[HOST]/none.yaml
 [stderr]
-error[fetch]: cannot fetch `http://[HOST]/none.yaml`: there is no such document (404); check the path
+error[fetch]: cannot fetch `http://[HOST]/none.yaml`: not found (404)
  = note: the server says: none
+ = help: check the path
 [exit 1]
 ",
     )
