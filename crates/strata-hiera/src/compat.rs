@@ -23,6 +23,9 @@ impl Tree {
 #[doc(hidden)]
 pub struct Node<'t>(Host<'t>);
 
+// `Host` is not `Unpin` because it can own its facts. A `Node` only borrows them.
+impl Unpin for Node<'_> {}
+
 impl<'t> Node<'t> {
     pub fn new(tree: &'t Tree, scope: &'t dyn Scope, dialect: Dialect) -> Self {
         Self(Host::new(tree, scope, dialect))
