@@ -34,13 +34,13 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
+    Lookup(Box<commands::lookup::Args>),
     Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
     Eval(commands::eval::Args),
     Console(commands::console::Args),
     Explain(commands::explain::Args),
-    Lookup(Box<commands::lookup::Args>),
     Resolve(Box<commands::resolve::Args>),
     Facts(commands::facts::Args),
     Render(Box<commands::render::Args>),

@@ -101,6 +101,8 @@ fn syntax_error(error: &toml_span::Error, file: &SourceFile) -> Diagnostic {
     let hint = match error.kind {
         ErrorKind::DuplicateKey { .. } | ErrorKind::DuplicateTable { .. } => "keep only one",
         ErrorKind::InvalidEscape(_) | ErrorKind::InvalidHexEscape(_) => "use `/` in paths",
+        ErrorKind::Unexpected('\r') => "save the file with LF or CRLF line endings",
+        ErrorKind::Unexpected(c) if !c.is_ascii() => "retype it with plain spaces and quotes",
         _ => "write one setting per line, for example `facts = \"facts\"`",
     };
     Diagnostic::error("site-syntax", error.to_string())

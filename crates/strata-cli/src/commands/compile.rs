@@ -24,7 +24,7 @@ use crate::site::Site;
 /// With `--hosts`, Strata compiles the hosts in parallel, each to `OUT/HOST.bundle`. A host that
 /// fails does not stop the others.
 #[derive(clap::Args, Debug)]
-#[command(after_help = EXAMPLES)]
+#[command(after_help = EXAMPLES, group(clap::ArgGroup::new("destination").required(true)))]
 pub(crate) struct Args {
     #[command(flatten)]
     project: ProjectArgs,
@@ -34,7 +34,7 @@ pub(crate) struct Args {
     #[arg(
         long,
         value_name = "FILE",
-        required_unless_present_any = ["hosts", "out_dir"],
+        group = "destination",
         conflicts_with = "hosts",
         help_heading = "Result"
     )]
@@ -43,8 +43,8 @@ pub(crate) struct Args {
     #[arg(
         long,
         value_name = "OUT",
-        conflicts_with_all = ["facts", "node", "out"],
-        required_unless_present_any = ["facts", "node", "out"],
+        conflicts_with_all = ["facts", "node"],
+        group = "destination",
         help_heading = "Result"
     )]
     out_dir: Option<PathBuf>,
