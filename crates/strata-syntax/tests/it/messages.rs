@@ -238,11 +238,11 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "a = \"${",
-        "1:8: hcl-expression-expected: expected a value, found the end of the file [1:6 this is not closed] -> add a value, for example `name = \"text\"`",
+        "1:8: hcl-expression-expected: expected a value, found the end of the file [1:6 opened here, but not closed] -> add a value, for example `name = \"text\"`",
     ),
     (
         "a = [f(1, [",
-        "1:12: hcl-expression-expected: expected a value, found the end of the file [1:11 this is not closed] -> add a value, for example `name = \"text\"`",
+        "1:12: hcl-expression-expected: expected a value, found the end of the file [1:11 opened here, but not closed] -> add a value, for example `name = \"text\"`",
     ),
     (
         "a = [1, 2\n",
@@ -254,7 +254,7 @@ const FILES: &[(&str, &str)] = &[
     ),
     (
         "a = { b = 1\n",
-        "2:1: hcl-expression-expected: expected a value, found the end of the file [1:5 this is not closed] -> add a value, for example `name = \"text\"`",
+        "2:1: hcl-expression-expected: expected a value, found the end of the file [1:5 opened here, but not closed] -> add a value, for example `name = \"text\"`",
     ),
     (
         "a = { b = 1 c = 2 }\n",
