@@ -1,55 +1,74 @@
 //! The page that explains each message code.
 //!
 //! The Markdown files beside this one are both the manual and the output of `strata explain`.
-//! They are split into pages at compile time.
+//! `build.rs` turns each into a constant.
 
-mod page;
+include!(concat!(env!("OUT_DIR"), "/families.rs"));
 
-pub use page::Page;
-
-macro_rules! families {
-    ($($name:ident: $file:literal,)*) => {
-        $(
-            #[doc = concat!("The pages of `docs/messages/", $file, "`.")]
-            pub const $name: &[Page] = {
-                const MARKDOWN: &str = include_str!($file);
-                &page::parse::<{ page::count(MARKDOWN) }>(MARKDOWN)
-            };
-        )*
-
-        /// Returns all pages, family by family.
-        pub fn pages() -> impl Iterator<Item = &'static Page> {
-            [$($name),*].into_iter().flatten()
-        }
-    };
-}
-
-families! {
-    HCL_SYNTAX: "hcl-syntax.md",
-    HCL_JSON: "hcl-json.md",
-    HCL_SCHEMA: "hcl-schema.md",
-    HCL_EVALUATION: "hcl-evaluation.md",
-    HCL_DYNAMIC: "hcl-dynamic.md",
-    HCL_DECODING: "hcl-decoding.md",
-    HCL_STATIC: "hcl-static.md",
-    HCL_TYPES: "hcl-types.md",
-    HCL_FUNCTIONS: "hcl-functions.md",
-    CONVERT: "convert.md",
-    DATA: "data.md",
-    MERGE: "merge.md",
-    HIERA: "hiera.md",
-    FACTS: "facts.md",
-    EXPR: "expr.md",
-    JET: "jet.md",
-    DOCUMENTS: "documents.md",
-    CCM_MANIFESTS: "ccm-manifests.md",
-    LAYERS: "layers.md",
-    CONFIGURATIONS: "configurations.md",
-    BUNDLES: "bundles.md",
-    COMMANDS: "commands.md",
+/// Returns all pages, family by family.
+pub fn pages() -> impl Iterator<Item = &'static Page> {
+    FAMILIES.iter().copied().flatten()
 }
 
 /// Returns the page for a code.
 pub fn page(code: &str) -> Option<&'static Page> {
     pages().find(|page| page.code == code)
+}
+
+/// The explanation of a message code, with a wrong and a right example.
+///
+/// An example is the text of one file. With several files, each starts with `==> NAME <==`, and
+/// the last line is the command to run, after `$ `.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Page {
+    /// The code, for example `hcl-single-quote`.
+    pub code: &'static str,
+    /// A one-sentence summary.
+    pub title: &'static str,
+    /// The cause and the fix.
+    pub text: &'static str,
+    /// An example that triggers the message, or empty if no short one exists.
+    pub wrong: &'static str,
+    /// The corrected example.
+    pub right: &'static str,
+}
+
+impl Page {
+    /// Renders the page with indented examples, which also read well in a terminal.
+    pub fn markdown(&self) -> String {
+        let Self { code, title, text, .. } = self;
+        let mut page = format!("# {code}\n\n{title}\n\n{text}\n");
+        for (heading, example) in [("Wrong", self.wrong), ("Right", self.right)] {
+            if !example.is_empty() {
+                page.extend(["\n", heading, ":\n\n"]);
+                for line in example.lines() {
+                    page.extend(["    ", line, "\n"]);
+                }
+            }
+        }
+        page
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Page, page};
+
+    #[test]
+    fn a_page_has_the_parts_of_its_markdown() {
+        let io = page("io").unwrap();
+        assert_eq!(io.title, "A file cannot be read.");
+        assert!(io.text.starts_with("The path") && io.text.ends_with("status is 1."));
+        assert_eq!(io.wrong, "$ strata convert missing.hcl --to json\n");
+        assert_eq!(io.right, "==> main.hcl <==\na = 1\n$ strata convert main.hcl --to json\n");
+    }
+
+    #[test]
+    fn examples_are_indented_and_empty_ones_omitted() {
+        let mut page = Page { code: "c", title: "T.", text: "X.", wrong: "a\nb", right: "b" };
+        let both = "# c\n\nT.\n\nX.\n\nWrong:\n\n    a\n    b\n\nRight:\n\n    b\n";
+        assert_eq!(page.markdown(), both);
+        (page.wrong, page.right) = ("", "");
+        assert_eq!(page.markdown(), "# c\n\nT.\n\nX.\n");
+    }
 }
