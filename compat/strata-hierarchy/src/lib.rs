@@ -1,4 +1,4 @@
-//! A former crate name. New programs depend on `strata-hiera` or `strata-manifest` or `strata-ccm`.
+//! A former crate name. New programs depend on `strata-hiera`, `strata-manifest` or `strata-ccm`.
 
 pub mod document;
 pub mod hiera5;
