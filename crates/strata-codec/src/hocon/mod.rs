@@ -26,19 +26,34 @@ const SUBSTITUTION: &str = "hocon-substitution";
 /// Errors have the code `hocon-syntax`, `hocon-substitution` or `limit-…`. Duplicate keys are
 /// allowed: later values override earlier ones.
 pub fn read(file: &SourceFile, limits: &Limits) -> Result<Document, Diagnostics> {
-    document(Source::new(file), limits).map_err(|error| explain_line_endings(*error, file).into())
+    let read = document(Source::new(file), limits);
+    let text = file.text().trim_ascii();
+    if text.contains('\r') && !text.contains('\n') {
+        return explain_cr_line_endings(read, file);
+    }
+    read.map_err(|error| (*error).into())
 }
 
-/// HOCON treats CR as a space. A file with CR line endings is therefore one long line, and the parser
-/// fails at a token that looks correct in an editor.
-fn explain_line_endings(error: Diagnostic, file: &SourceFile) -> Diagnostic {
-    let text = file.text().trim_ascii();
-    if error.code != SYNTAX || !text.contains('\r') || text.contains('\n') {
-        return error;
-    }
-    let note = format!("reading the file as one line fails: {}", error.message);
+/// HOCON treats CR as a space, so such a file is one long line. The parser fails at a token that
+/// looks correct in an editor, or the first comment hides the rest.
+fn explain_cr_line_endings(
+    read: Result<Document, ReadError>,
+    file: &SourceFile,
+) -> Result<Document, Diagnostics> {
     let message = "the file has CR line endings, which HOCON does not recognize".to_owned();
-    Diagnostic { message, ..error }.note(note).hint("convert the line endings to LF or CRLF")
+    let hint = "convert the line endings to LF or CRLF";
+    match read {
+        Ok(mut document) => {
+            let warning = Diagnostic::warning(SYNTAX, message).at(file.span(0..0), "");
+            document.warnings.push(warning.note("it is read as one line").hint(hint));
+            Ok(document)
+        }
+        Err(error) if error.code == SYNTAX => {
+            let note = format!("reading the file as one line fails: {}", error.message);
+            Err(Diagnostic { message, ..*error }.note(note).hint(hint).into())
+        }
+        Err(error) => Err((*error).into()),
+    }
 }
 
 fn document(source: Source<'_>, limits: &Limits) -> Result<Document, ReadError> {
