@@ -1,12 +1,13 @@
 //! Diagnostics for type expressions.
 
+use std::collections::BTreeMap;
+
 use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_value::{ConvertError, Key};
 
 pub(super) enum ErrorKind {
     NotAType,
     UnknownType(String),
-    UnknownConstructor(String),
     AnyInExact,
     /// A primitive type used as a call, such as `string(…)`.
     NeedsNoArguments(String),
@@ -26,8 +27,7 @@ pub(super) enum ErrorKind {
 }
 
 /// Each type name with an example of its use.
-const TYPES: [(&str, &str); 9] = [
-    ("any", "any"),
+const TYPES: [(&str, &str); 8] = [
     ("bool", "bool"),
     ("list", "list(string)"),
     ("map", "map(string)"),
@@ -38,19 +38,14 @@ const TYPES: [(&str, &str); 9] = [
     ("tuple", "tuple([string, number])"),
 ];
 
-pub(super) fn diagnostic(kind: ErrorKind, at: Span) -> Diagnostic {
+pub(super) fn diagnostic(kind: ErrorKind, at: Span, own_type: (&str, &str)) -> Diagnostic {
     let invalid = |message: String| Diagnostic::error("hcl-type-invalid", message).at(at, "");
     match kind {
         ErrorKind::NotAType => invalid("expected a type".to_owned()).hint(
             "write a type such as `string`, `number`, `bool`, `list(string)` or `object({ name = string })`, with no surrounding quotes or parentheses",
         ),
-        ErrorKind::UnknownType(name) | ErrorKind::UnknownConstructor(name) => {
-            let names = TYPES.map(|(name, _)| name);
-            let hint = match did_you_mean(&name, names).or_else(|| other_name(&name)) {
-                Some(close) => format!("did you mean `{}`?", usage(close)),
-                None => format!("available types: {}", names.map(|name| format!("`{name}`")).join(", ")),
-            };
-            invalid(format!("unknown type `{name}`")).hint(hint)
+        ErrorKind::UnknownType(name) => {
+            invalid(format!("unknown type `{name}`")).hint(suggestion(&name, own_type))
         }
         ErrorKind::AnyInExact => invalid("`any` is not allowed in an exact type".to_owned())
             .hint("use a concrete type such as `string` or `list(number)`"),
@@ -105,6 +100,16 @@ pub(super) fn diagnostic(kind: ErrorKind, at: Span) -> Diagnostic {
             diagnostic.hint = error.problem().hint();
             diagnostic
         }
+    }
+}
+
+fn suggestion(name: &str, own_type: (&str, &str)) -> String {
+    let types: BTreeMap<&str, &str> = TYPES.into_iter().chain([own_type]).collect();
+    let names: Vec<&str> = types.keys().copied().collect();
+    let meant = other_name(name).or_else(|| did_you_mean(name, names.iter().copied()));
+    match meant.and_then(|meant| types.get(meant)) {
+        Some(usage) => format!("did you mean `{usage}`?"),
+        None => format!("available types: `{}`", names.join("`, `")),
     }
 }
 

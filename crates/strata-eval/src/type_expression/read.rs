@@ -1,72 +1,36 @@
-//! Reading a type expression.
+//! The grammar of type expressions, shared by all dialects.
 
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::marker::PhantomData;
 use std::ops::Range;
 
-use strata_diagnostics::{Diagnostic, SourceFile, Span};
-use strata_syntax::ast::{Call, Expression};
+use strata_diagnostics::{Diagnostic, SourceFile, SourceMap, Span};
+use strata_syntax::ast::{Call, Expression, Object};
 use strata_syntax::{parse_expression, schema};
-use strata_value::Type;
+use strata_value::{Key, Value};
+use unicode_normalization::{UnicodeNormalization, is_nfc};
 
-use super::Defaults;
 use super::message::{self, ErrorKind};
+use super::{Dialect, Field, Mode, Shape};
+use crate::message::relocate;
+use crate::{Program, Scope};
 
-/// The constructs that a type expression may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
-    /// An exact type, without `any` or `optional`.
-    Exact,
-    /// A constraint, which allows `any` and `optional(type)`.
-    Constraint,
-    /// A constraint that also allows `optional(type, default)`.
-    Defaults,
-}
-
-/// A type with its defaults.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TypeExpression {
-    /// The type, including which attributes are optional.
-    pub ty: Type,
-    /// The defaults for optional attributes, if any.
-    pub defaults: Option<Defaults>,
-}
-
-/// Reads an expression from `file` as a type. All errors are reported together.
-///
-/// In JSON, the type is a string in native syntax. Defaults cannot use variables or functions.
-///
-/// ```
-/// use strata_diagnostics::SourceMap;
-/// use strata_eval::type_expression::{Mode, read, type_string};
-/// use strata_syntax::{parse_body, schema::{Body, Schema}};
-///
-/// let tree = parse_body("type = object({ port = optional(number, 80) })\n");
-/// let file = SourceMap::default().add("main.hcl", tree.text().clone());
-/// let (content, _) = Body::of_tree(&tree).content(&Schema::new().required("type"));
-/// let expression = content.attributes[0].expression.unwrap();
-///
-/// let read_type = read(expression, Mode::Defaults, &file).unwrap();
-/// assert_eq!(type_string(&read_type.ty), "object({port=number})");
-/// assert_eq!(read_type.defaults.unwrap().values().len(), 1);
-///
-/// let errors = read(expression, Mode::Exact, &file).unwrap_err();
-/// assert_eq!(errors[0].code, "hcl-type-invalid");
-/// ```
-pub fn read(
+/// Like [`read`](super::read()), for a type language of your own.
+pub fn read_dialect<D: Dialect>(
     expression: schema::Expression<'_>,
     mode: Mode,
     file: &SourceFile,
-) -> Result<TypeExpression, Vec<Diagnostic>> {
-    with_native(expression, file, |native, locate| read_native(native, mode, locate))
+) -> Result<D::Type, Vec<Diagnostic>> {
+    with_native(expression, file, |native, locate| Reader::<D>::read(native, mode, locate))
         .unwrap_or_else(|| {
-            Err(vec![message::diagnostic(ErrorKind::NotAType, file.span(expression.range()))])
+            let span = file.span(expression.range());
+            Err(vec![message::diagnostic(ErrorKind::NotAType, span, D::OWN_TYPE)])
         })
 }
 
-/// Calls `read` with an expression in native syntax, and a function that locates its byte ranges.
-///
-/// Use this to read a type grammar of your own from either syntax. Returns `None` for JSON that is
-/// not a string containing a valid expression.
-pub fn with_native<T>(
+/// Returns `None` for JSON that is not a string containing a valid expression.
+fn with_native<T>(
     expression: schema::Expression<'_>,
     file: &SourceFile,
     read: impl FnOnce(Expression<'_>, Locate<'_>) -> T,
@@ -83,49 +47,62 @@ pub fn with_native<T>(
     tree.errors().is_empty().then(|| read(native, &locate))
 }
 
-pub(crate) fn read_native(
-    expression: Expression<'_>,
-    mode: Mode,
-    locate: Locate<'_>,
-) -> Result<TypeExpression, Vec<Diagnostic>> {
-    let mut reader = Reader { mode, locate, found: Vec::new() };
-    let read = reader.expression(expression);
-    if reader.found.is_empty() { Ok(read) } else { Err(reader.found) }
-}
-
 /// Maps a byte range in the expression's source to a location.
 pub(super) type Locate<'r> = &'r dyn Fn(Range<usize>) -> Span;
 
-pub(super) struct Reader<'r> {
-    pub(super) mode: Mode,
-    pub(super) locate: Locate<'r>,
-    pub(super) found: Vec<Diagnostic>,
+/// A shape, or `None` if an inner type has reported an error.
+type Outcome<T> = Result<Option<Shape<T>>, (ErrorKind, Range<usize>)>;
+
+pub(super) struct Reader<'r, D> {
+    mode: Mode,
+    locate: Locate<'r>,
+    errors: Vec<Diagnostic>,
+    dialect: PhantomData<D>,
 }
 
-impl Reader<'_> {
-    /// On an error, records it and returns `any`.
-    pub(super) fn expression(&mut self, expression: Expression<'_>) -> TypeExpression {
+impl<'r, D: Dialect> Reader<'r, D> {
+    pub(super) fn read(
+        expression: Expression<'_>,
+        mode: Mode,
+        locate: Locate<'r>,
+    ) -> Result<D::Type, Vec<Diagnostic>> {
+        let mut reader = Self { mode, locate, errors: Vec::new(), dialect: PhantomData };
+        let ty = reader.ty(expression, 1);
+        ty.filter(|_| reader.errors.is_empty()).ok_or(reader.errors)
+    }
+
+    fn ty(&mut self, expression: Expression<'_>, depth: u32) -> Option<D::Type> {
         let range = expression.range();
-        let wrong = match expression {
-            Expression::Variable(name) => match keyword(name.name(), self.mode) {
-                Ok(ty) => return TypeExpression { ty, defaults: None },
-                Err(kind) => kind,
+        let span = (self.locate)(range.clone());
+        if let Some(own) = D::intercept(expression, span, depth) {
+            return own.map_err(|error| self.errors.push(error)).ok();
+        }
+        let before = self.errors.len();
+        let shape = match expression {
+            Expression::Variable(name) => match D::any() {
+                Some(any) if name.name() == "any" && self.mode != Mode::Exact => return Some(any),
+                _ => keyword(name.name()).map(Some).map_err(|kind| (kind, range)),
             },
             Expression::Literal(literal)
                 if literal.node().text().starts_with(char::is_alphabetic) =>
             {
-                ErrorKind::UnknownType(literal.node().text().to_owned())
+                Err((ErrorKind::UnknownType(literal.node().text().to_owned()), range))
             }
-            Expression::Call(call) => match self.call(call) {
-                Ok(read) => return read,
-                Err((kind, range)) => return self.no_type(kind, range),
-            },
-            _ => ErrorKind::NotAType,
+            Expression::Call(call) => self.call(call, depth + 1),
+            _ => Err((ErrorKind::NotAType, range)),
         };
-        self.no_type(wrong, range)
+        match shape {
+            // Parts of the type are missing, so checking a default against it would mislead.
+            Ok(_) if self.errors.len() > before && D::any().is_none() => None,
+            Ok(shape) => Some(D::build(shape?, span)),
+            Err((kind, range)) => {
+                self.report(kind, range);
+                D::any()
+            }
+        }
     }
 
-    fn call(&mut self, call: Call<'_>) -> Result<TypeExpression, (ErrorKind, Range<usize>)> {
+    fn call(&mut self, call: Call<'_>, depth: u32) -> Outcome<D::Type> {
         let name = call.name();
         let arguments: Vec<Expression<'_>> = call.arguments().collect();
         let argument = match (&*name, &*arguments) {
@@ -144,58 +121,112 @@ impl Reader<'_> {
                 return Err((ErrorKind::NeedsArgument(name.into_owned()), range));
             }
             ("optional", _) => return Err((ErrorKind::OptionalElsewhere, call.name_range())),
-            _ => return Err((ErrorKind::UnknownConstructor(name.into_owned()), call.range())),
+            _ => return Err((ErrorKind::UnknownType(name.into_owned()), call.range())),
         };
-        Ok(match &*name {
-            "list" => self.collection(argument, Type::List),
-            "set" => self.collection(argument, Type::Set),
-            "map" => self.collection(argument, Type::Map),
-            "tuple" => self.tuple(argument)?,
-            _ => self.object(argument)?,
+        Ok(match (&*name, argument) {
+            ("list", _) => self.ty(argument, depth).map(Shape::List),
+            ("set", _) => self.ty(argument, depth).map(Shape::Set),
+            ("map", _) => self.ty(argument, depth).map(Shape::Map),
+            ("tuple", Expression::Tuple(tuple)) => {
+                Some(Shape::Tuple(tuple.elements().filter_map(|ty| self.ty(ty, depth)).collect()))
+            }
+            ("tuple", _) => return Err((ErrorKind::NoElementTypes, argument.range())),
+            (_, Expression::Object(object)) => Some(Shape::Object(self.fields(object, depth))),
+            _ => return Err((ErrorKind::NoAttributeTypes, argument.range())),
         })
     }
 
-    fn collection(
-        &mut self,
-        argument: Expression<'_>,
-        collection: fn(std::sync::Arc<Type>) -> Type,
-    ) -> TypeExpression {
-        let element = self.expression(argument);
-        let defaults = element.defaults.map(Defaults::of_each);
-        TypeExpression { ty: collection(element.ty.into()), defaults }
+    fn fields(&mut self, object: Object<'_>, depth: u32) -> Vec<Field<D::Type>> {
+        let mut fields = Vec::new();
+        let mut declared: HashMap<Key, Span> = HashMap::new();
+        for item in object.items() {
+            let (Some(key), Some(value)) = (item.key(), item.value()) else { continue };
+            let name = match key {
+                Expression::Template(template) if D::QUOTED_NAMES => template.literal(),
+                _ => item.key_name().map(Cow::Borrowed),
+            };
+            let Some(name) = name.map(|name| Key::new(&normalize(&name))) else {
+                self.report(ErrorKind::InvalidName, key.range());
+                continue;
+            };
+            if let Some(&first) = declared.get(&name) {
+                self.report(ErrorKind::Duplicate(name, first), key.range());
+            } else if let Some(field) = self.field(name, value, depth) {
+                declared.insert(name, (self.locate)(key.range()));
+                fields.push(field);
+            }
+        }
+        fields
     }
 
-    fn tuple(
-        &mut self,
-        argument: Expression<'_>,
-    ) -> Result<TypeExpression, (ErrorKind, Range<usize>)> {
-        let Expression::Tuple(tuple) = argument else {
-            return Err((ErrorKind::NoElementTypes, argument.range()));
+    fn field(&mut self, name: Key, value: Expression<'_>, depth: u32) -> Option<Field<D::Type>> {
+        let call = match value {
+            Expression::Call(call) if call.name() == "optional" => call,
+            _ => {
+                return Some(Field {
+                    name,
+                    ty: self.ty(value, depth)?,
+                    optional: false,
+                    default: None,
+                });
+            }
         };
-        let elements: Vec<TypeExpression> =
-            tuple.elements().map(|element| self.expression(element)).collect();
-        let (types, defaults): (Vec<Type>, Vec<Option<Defaults>>) =
-            elements.into_iter().map(|element| (element.ty, element.defaults)).unzip();
-        Ok(TypeExpression { ty: Type::tuple(types), defaults: Defaults::of_elements(defaults) })
+        let arguments: Vec<Expression<'_>> = call.arguments().collect();
+        let Some(ty) = arguments.first() else {
+            self.report(ErrorKind::OptionalWithoutType, arguments_range(call));
+            return None;
+        };
+        // Go HCL evaluates the default before it reads the type.
+        let (optional, default) = self.modifier(call, &arguments);
+        let ty = self.ty(*ty, depth)?;
+        let default = default.and_then(|(range, default)| {
+            let checked = D::check_default(&default, &ty, (self.locate)(range));
+            checked.map_err(|errors| self.errors.extend(errors)).ok()
+        });
+        Some(Field { name, ty, optional, default })
     }
 
-    /// Records an error and returns `any` as a placeholder.
-    fn no_type(&mut self, kind: ErrorKind, range: Range<usize>) -> TypeExpression {
-        self.report(kind, range);
-        TypeExpression { ty: Type::Dynamic, defaults: None }
+    /// Returns whether the attribute is optional, and its default.
+    fn modifier(
+        &mut self,
+        call: Call<'_>,
+        arguments: &[Expression<'_>],
+    ) -> (bool, Option<(Range<usize>, Value)>) {
+        match (self.mode, arguments) {
+            (Mode::Exact, _) => {
+                self.report(ErrorKind::OptionalInExact, call.name_range());
+                (false, None)
+            }
+            (_, [_]) => (true, None),
+            (Mode::Defaults, [_, default]) => match constant(*default, self.locate) {
+                Ok(value) => (true, Some((default.range(), value))),
+                Err(errors) => {
+                    self.errors.extend(errors);
+                    (false, None)
+                }
+            },
+            (mode, _) => {
+                let kind = if mode == Mode::Defaults {
+                    ErrorKind::OptionalWithTooMany
+                } else {
+                    ErrorKind::DefaultInConstraint
+                };
+                self.report(kind, arguments_range(call));
+                (false, None)
+            }
+        }
     }
 
-    pub(super) fn report(&mut self, kind: ErrorKind, range: Range<usize>) {
-        self.found.push(message::diagnostic(kind, (self.locate)(range)));
+    fn report(&mut self, kind: ErrorKind, range: Range<usize>) {
+        self.errors.push(message::diagnostic(kind, (self.locate)(range), D::OWN_TYPE));
     }
 }
 
-fn keyword(name: &str, mode: Mode) -> Result<Type, ErrorKind> {
+fn keyword<T>(name: &str) -> Result<Shape<T>, ErrorKind> {
     match name {
-        "bool" => Ok(Type::Bool),
-        "string" => Ok(Type::String),
-        "number" => Ok(Type::Number),
-        "any" if mode != Mode::Exact => Ok(Type::Dynamic),
+        "bool" => Ok(Shape::Bool),
+        "string" => Ok(Shape::String),
+        "number" => Ok(Shape::Number),
         "any" => Err(ErrorKind::AnyInExact),
         "list" | "set" | "map" | "object" | "tuple" => {
             Err(ErrorKind::NeedsArgument(name.to_owned()))
@@ -205,8 +236,20 @@ fn keyword(name: &str, mode: Mode) -> Result<Type, ErrorKind> {
 }
 
 /// The range includes the parentheses.
-pub(super) fn arguments_range(call: Call<'_>) -> Range<usize> {
+fn arguments_range(call: Call<'_>) -> Range<usize> {
     let whole = call.range();
     let start = call.open_range().map_or(whole.start, |open| open.start);
     start..call.close_range().map_or(whole.end, |close| close.end)
+}
+
+fn normalize(name: &str) -> Cow<'_, str> {
+    if is_nfc(name) { name.into() } else { name.nfc().collect::<String>().into() }
+}
+
+/// Evaluates a default, which cannot use variables or functions.
+fn constant(expression: Expression<'_>, locate: Locate<'_>) -> Result<Value, Vec<Diagnostic>> {
+    let alone = SourceMap::default().add("", expression.node().tree().text().clone());
+    let value = Program::of_native(expression, &alone).evaluate(&Scope::new());
+    value
+        .map_err(|errors| errors.into_iter().map(|error| relocate(error, &alone, locate)).collect())
 }

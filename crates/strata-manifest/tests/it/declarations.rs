@@ -10,18 +10,18 @@ fn variable(body: &str) -> String {
 fn variable_declarations_are_checked() {
     for (body, expected) in [
         ("default = 1", "`type`"),
-        ("type = integer", "there is no type `integer`"),
-        ("type = any", "there is no type `any`"),
+        ("type = integer", "unknown type `integer`"),
+        ("type = any", "`any` is not allowed"),
         ("type = list", "`list` takes one argument"),
         ("type = list(string, bool)", "`list` takes one argument"),
         ("type = string(5)", "the type `string` takes no arguments"),
-        ("type = optional(string)", "only members of an object can be `optional`"),
-        ("type = list(optional(string))", "only members of an object can be `optional`"),
-        ("type = \"string\"", "this is not a type"),
-        ("type = object({ a = string, a = number })", "the member `a` is declared twice"),
-        ("type = object({ a = optional() })", "`optional` takes a type"),
+        ("type = optional(string)", "only object attributes can be `optional`"),
+        ("type = list(optional(string))", "only object attributes can be `optional`"),
+        ("type = \"string\"", "expected a type"),
+        ("type = object({ a = string, a = number })", "the attribute `a` is declared twice"),
+        ("type = object({ a = optional() })", "`optional` requires a type"),
         ("type = resource(file)", "`resource` takes one argument"),
-        ("type = tuple(string)", "`tuple` takes one argument"),
+        ("type = tuple(string)", "`tuple` takes a list of types"),
         ("type = string\nnullable = \"false\"", "`nullable` must be true or false"),
         ("type = string\nsensitive = facts.x", "variables are not allowed here"),
         ("type = string\ndescription = 5", "`description` must be a quoted string"),
@@ -38,7 +38,7 @@ fn variable_declarations_are_checked() {
 fn errors_are_reported_together_in_source_order() {
     check(
         "variable \"a\" {\n  type = strin\n}\nvariable \"b\" {\n  type = object({ x = lst(string), y = map() })\n}\noutput \"o\" { valu = var.c }\nlocals { l = var.nope }\n",
-        "main.hcl:2:10: error[config-type]: there is no type `strin`\nmain.hcl:5:23: error[config-type]: there is no type `lst`\nmain.hcl:5:40: error[config-type]: `map` takes one argument: the type of its elements\nmain.hcl:7:14: error[hcl-missing-argument]: the argument `value` is missing\nmain.hcl:7:14: error[hcl-unsupported-argument]: unsupported argument `valu`\nmain.hcl:8:17: error[config-reference]: there is no variable `nope`",
+        "main.hcl:2:10: error[config-type]: unknown type `strin`\nmain.hcl:5:23: error[config-type]: unknown type `lst`\nmain.hcl:5:43: error[config-type]: `map` takes one argument: the type of its elements\nmain.hcl:7:14: error[hcl-missing-argument]: the argument `value` is missing\nmain.hcl:7:14: error[hcl-unsupported-argument]: unsupported argument `valu`\nmain.hcl:8:17: error[config-reference]: there is no variable `nope`",
     );
 }
 
@@ -99,9 +99,9 @@ fn outputs_may_have_a_type() {
 #[test]
 fn type_errors_in_json_point_into_the_string() {
     for (ty, expected) in [
-        ("5", ["this is not a type", "json:2:1"]),
-        (r#""list(""#, ["this is not a type", "json:2:1"]),
-        (r#""list(any)""#, ["there is no type `any`", "json:2:7"]),
+        ("5", ["expected a type", "json:2:1"]),
+        (r#""list(""#, ["expected a type", "json:2:1"]),
+        (r#""list(any)""#, ["`any` is not allowed", "json:2:7"]),
         (r#""object({a = optional(bool, x)})""#, ["hcl-variables-not-allowed", "json:2:29"]),
     ] {
         let json = format!("{{\"variable\": {{\"v\": {{\"type\":\n{ty}}}}}}}");
