@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 const ARCHITECTURE: &str = include_str!("../../ARCHITECTURE.md");
 
 /// From the bottom up.
-const ROWS: [&str; 6] = ["ground", "language", "product", "I/O", "program", "compat"];
+const ROWS: [&str; 7] = ["ground", "language", "product", "I/O", "engine", "program", "compat"];
 
 #[test]
 fn the_crate_map_matches_cargo_metadata() {

@@ -7,7 +7,7 @@ const SECOND: f64 = 1e9;
 const DAY: f64 = 24.0 * 3600.0 * SECOND;
 
 /// Parses `0`, or sums every number and unit found in `text`.
-pub(crate) fn nanoseconds(text: &str) -> Option<i64> {
+pub fn nanoseconds(text: &str) -> Option<i64> {
     if text == "0" {
         return Some(0);
     }

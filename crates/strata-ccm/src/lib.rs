@@ -38,13 +38,14 @@
 //! never show secrets. The vectors in `conformance/ccm`, recorded from CCM, define the behavior.
 
 pub mod document;
-mod duration;
+pub mod duration;
 pub mod environment;
 mod functions;
 pub mod interpolate;
 pub mod jet;
 pub mod manifest;
 mod message;
+pub mod words;
 
 pub use document::Document;
 pub use environment::Environment;

@@ -47,6 +47,8 @@ enum Command {
     Validate(commands::validate::Args),
     Compile(commands::compile::Args),
     Bundle(commands::bundle::Args),
+    Plan(Box<commands::apply::PlanArgs>),
+    Apply(Box<commands::apply::ApplyArgs>),
 }
 
 fn arguments() -> Cli {
@@ -68,8 +70,11 @@ fn main() -> ExitCode {
 fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let site = match command {
-        // These two help with a broken site file, so it must not stop them.
-        Command::Init(_) | Command::Explain(_) => Ok(Site::default()),
+        // The first two help with a broken site file, so it must not stop them. The others work on
+        // the real host, so a site's facts must not reach them.
+        Command::Init(_) | Command::Explain(_) | Command::Plan(_) | Command::Apply(_) => {
+            Ok(Site::default())
+        }
         _ => Site::load(&sources),
     };
     let site = match site {
@@ -94,5 +99,7 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Validate(args) => commands::validate::run(&args.in_site(&site)?, global, report),
         Command::Compile(args) => commands::compile::run(&args.in_site(&site)?, global, report),
         Command::Bundle(args) => commands::bundle::run(&args, global, report),
+        Command::Plan(args) => commands::apply::plan(&args, global, report),
+        Command::Apply(args) => commands::apply::apply(&args, global, report),
     }
 }

@@ -1,5 +1,6 @@
 //! The subcommands, one file or folder each.
 
+pub(crate) mod apply;
 pub(crate) mod bundle;
 pub(crate) mod compile;
 pub(crate) mod console;

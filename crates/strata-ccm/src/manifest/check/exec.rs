@@ -16,7 +16,7 @@ pub(super) fn check(fields: Properties<'_>, checker: &mut Checker) {
             .hint("write `30s`, `5m` or `1h30m`")
     });
     let name = fields.text("name");
-    if let Err(reason) = check_words(name.as_str()) {
+    if let Err(reason) = crate::words::split(name.as_str()) {
         checker.push(
             fields.error("name", format!("{} is not a valid command: {reason}", name.shown())),
         );
@@ -63,52 +63,6 @@ fn check_variable(fields: Properties<'_>, variable: &Unmarked, checker: &mut Che
             checker.require_by_schema(has_template || is_name, || {
                 error("the name must use letters, digits and `_`, and not start with a digit")
             });
-        }
-    }
-}
-
-/// Checks that a shell would find at least one word and no unclosed quote.
-fn check_words(command: &str) -> Result<(), &'static str> {
-    let mut chars = command.chars();
-    let mut has_word = false;
-    while let Some(c) = chars.next() {
-        match c {
-            ' ' | '\t' | '\n' => continue,
-            '\\' => match chars.next() {
-                // A line continuation is not a word.
-                Some('\n') => continue,
-                Some(_) => {}
-                None => return Err("it ends with a `\\`"),
-            },
-            '\'' if !chars.any(|c| c == '\'') => return Err("unclosed `'`"),
-            '"' => loop {
-                match chars.next() {
-                    Some('"') => break,
-                    Some('\\') => {
-                        chars.next();
-                    }
-                    Some(_) => {}
-                    None => return Err("unclosed `\"`"),
-                }
-            },
-            _ => {}
-        }
-        has_word = true;
-    }
-    if has_word { Ok(()) } else { Err("it is empty") }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::check_words;
-
-    #[test]
-    fn valid_and_invalid_commands() {
-        for command in ["/bin/x", "sh -c 'a \" b'", r#"echo "a \" b""#, r"a\ b", "''"] {
-            assert_eq!(check_words(command), Ok(()), "{command}");
-        }
-        for command in ["", "  ", "echo 'a", "echo \"a", r"a\", "\\\n"] {
-            assert!(check_words(command).is_err(), "{command}");
         }
     }
 }

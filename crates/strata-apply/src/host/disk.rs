@@ -1,0 +1,214 @@
+//! Changes the file system, atomically and durably.
+//!
+//! Every function takes a resolved path and opens it one directory at a time, without following
+//! links. A user who swaps a directory for a link after the check causes an error, not a write
+//! somewhere else.
+
+use std::ffi::{OsStr, OsString};
+use std::fs::{File, Permissions};
+use std::io;
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::ffi::OsStrExt as _;
+use std::os::unix::fs::{PermissionsExt as _, fchown};
+use std::path::{Path, PathBuf};
+
+use rustix::fs::{self, AtFlags, FileType, Mode, OFlags, XattrFlags};
+use rustix::io::Errno;
+
+use super::{Attributes, Files};
+
+const MARKER: &str = ".strata-";
+const RANDOM_BYTES: usize = 6;
+
+/// Keeps temporary names within `NAME_MAX`.
+const MAX_NAME_BYTES: usize = 255 - 1 - MARKER.len() - RANDOM_BYTES;
+
+/// The limit of Linux for a value, and for the list of names (`xattr(7)`).
+const MAX_XATTR_BYTES: usize = 1 << 16;
+
+const ACL: &str = "system.posix_acl_access";
+
+/// Opens a directory that this user may enter but not list.
+#[cfg(target_os = "linux")]
+const SEARCH: OFlags = OFlags::PATH;
+#[cfg(not(target_os = "linux"))]
+const SEARCH: OFlags = OFlags::RDONLY;
+
+/// A file, directory or link under the name `.NAME.strata-XXXXXX`. Dropping it removes it.
+pub(crate) struct Temporary {
+    directory: File,
+    name: OsString,
+    destination: PathBuf,
+}
+
+impl Temporary {
+    /// Creates a file with mode 0600 next to `destination`.
+    pub(crate) fn file(files: &Files, destination: &Path) -> io::Result<(Self, File)> {
+        let new = Self::beside(files, destination)?;
+        let file =
+            open_at(&new.directory, &new.name, OFlags::RDWR | OFlags::CREATE | OFlags::EXCL)?;
+        Ok((new, file.into()))
+    }
+
+    /// Creates a directory with mode 0700 next to `destination`.
+    pub(crate) fn directory(files: &Files, destination: &Path) -> io::Result<(Self, File)> {
+        let new = Self::beside(files, destination)?;
+        fs::mkdirat(&new.directory, &new.name, Mode::RWXU)?;
+        let directory = open_at(&new.directory, &new.name, OFlags::DIRECTORY)?;
+        Ok((new, directory.into()))
+    }
+
+    pub(crate) fn link(files: &Files, destination: &Path, target: &Path) -> io::Result<Self> {
+        let new = Self::beside(files, destination)?;
+        fs::symlinkat(target, &new.directory, &new.name)?;
+        Ok(new)
+    }
+
+    pub(crate) fn path(&self) -> PathBuf {
+        self.destination.with_file_name(&self.name)
+    }
+
+    /// Gives it its name, and syncs the directory. Sync the content first.
+    pub(crate) fn commit(self) -> io::Result<()> {
+        fs::renameat(&self.directory, &self.name, &self.directory, file_name(&self.destination))?;
+        self.directory.sync_all()
+    }
+
+    /// Returns how the temporary names for `destination` start.
+    pub(crate) fn prefix(destination: &Path) -> OsString {
+        let name = file_name(destination).as_bytes();
+        let name = OsStr::from_bytes(&name[..name.len().min(MAX_NAME_BYTES)]);
+        [OsStr::new("."), name, OsStr::new(MARKER)].into_iter().collect()
+    }
+
+    /// Returns the prefix of `name`, if it is a temporary name.
+    pub(crate) fn prefix_in(name: &OsStr) -> Option<&OsStr> {
+        let (prefix, random) = name.as_bytes().split_last_chunk::<RANDOM_BYTES>()?;
+        let is_temporary = prefix.starts_with(b".")
+            && prefix.ends_with(MARKER.as_bytes())
+            && random.iter().all(u8::is_ascii_alphanumeric);
+        is_temporary.then(|| OsStr::from_bytes(prefix))
+    }
+
+    fn beside(files: &Files, destination: &Path) -> io::Result<Self> {
+        let mut name = Self::prefix(destination);
+        name.push((0..RANDOM_BYTES).map(|_| fastrand::alphanumeric()).collect::<String>());
+        Ok(Self {
+            directory: open_parent(files, destination)?,
+            name,
+            destination: destination.into(),
+        })
+    }
+}
+
+impl Drop for Temporary {
+    fn drop(&mut self) {
+        // After a commit, nothing has this name. If removing fails, the next run tries again.
+        let _ = remove_at(&self.directory, &self.name, true);
+    }
+}
+
+pub(crate) fn open(files: &Files, path: &Path, flags: OFlags) -> io::Result<File> {
+    let root = files.on_disk(Path::new("/"));
+    let mut directory = fs::open(root, SEARCH | OFlags::CLOEXEC, Mode::empty())?;
+    for name in path.parent().into_iter().flatten().skip(1) {
+        directory = open_at(directory, name, SEARCH | OFlags::DIRECTORY)?;
+    }
+    Ok(open_at(directory, file_name(path), flags)?.into())
+}
+
+pub(crate) fn open_parent(files: &Files, path: &Path) -> io::Result<File> {
+    open(files, path.parent().unwrap_or(path), OFlags::DIRECTORY)
+}
+
+/// Removes a file, link or directory. It never enters a link or another file system.
+pub(crate) fn remove(files: &Files, path: &Path, with_contents: bool) -> io::Result<()> {
+    let directory = open_parent(files, path)?;
+    remove_at(&directory, file_name(path), with_contents)?;
+    directory.sync_all()
+}
+
+pub(crate) fn set_attributes(file: &File, new: Attributes) -> io::Result<()> {
+    let old = Attributes::of(&file.metadata()?);
+    if (old.uid, old.gid) != (new.uid, new.gid) {
+        // The new owners must not get the old permissions, even for a moment.
+        file.set_permissions(Permissions::from_mode(old.mode & new.mode))?;
+        fchown(file, Some(new.uid), Some(new.gid))?;
+    } else if old.mode == new.mode {
+        return Ok(());
+    }
+    // Last, because `chown` clears setuid and setgid.
+    file.set_permissions(Permissions::from_mode(new.mode))
+}
+
+/// Copies extended attributes, which include the ACL and the `SELinux` label.
+pub(crate) fn copy_extended_attributes(from: &File, to: &File) -> io::Result<()> {
+    let (mut names, mut value) = (vec![0; MAX_XATTR_BYTES], vec![0; MAX_XATTR_BYTES]);
+    let length = match fs::flistxattr(from, &mut names[..]) {
+        Err(Errno::NOTSUP) => return Ok(()),
+        result => result?,
+    };
+    // The directory's default ACL must not give anyone new access.
+    if fs::fgetxattr(to, ACL, &mut value[..]).is_ok() {
+        fs::fremovexattr(to, ACL)?;
+    }
+    for name in names[..length].split(|byte| *byte == 0) {
+        // The kernel derives the last two from the content.
+        if !matches!(name, b"" | b"security.ima" | b"security.evm") {
+            let length = fs::fgetxattr(from, name, &mut value[..])?;
+            fs::fsetxattr(to, name, &value[..length], XattrFlags::empty())?;
+        }
+    }
+    Ok(())
+}
+
+/// Whether a path of this process has an ACL, which can deny what the mode allows (`acl(5)`).
+pub(super) fn has_acl(on_disk: &Path) -> bool {
+    fs::lgetxattr(on_disk, ACL, &mut [0_u8; 0]).is_ok()
+}
+
+pub(crate) fn is_mount_point(files: &Files, path: &Path) -> bool {
+    is_mount_at(fs::CWD, files.on_disk(path).as_os_str())
+}
+
+/// `STATX_ATTR_MOUNT_ROOT` (`statx(2)`, Linux 5.8) also recognizes bind mounts.
+#[cfg(target_os = "linux")]
+fn is_mount_at(directory: impl AsFd, name: &OsStr) -> bool {
+    fs::statx(directory, name, AtFlags::SYMLINK_NOFOLLOW, fs::StatxFlags::empty())
+        .is_ok_and(|found| found.stx_attributes.contains(fs::StatxAttributes::MOUNT_ROOT))
+}
+
+#[cfg(not(target_os = "linux"))]
+fn is_mount_at(_: impl AsFd, _: &OsStr) -> bool {
+    false
+}
+
+fn remove_at(directory: &File, name: &OsStr, with_contents: bool) -> io::Result<()> {
+    let found = fs::statat(directory, name, AtFlags::SYMLINK_NOFOLLOW)?;
+    if FileType::from_raw_mode(found.st_mode) != FileType::Directory {
+        return Ok(fs::unlinkat(directory, name, AtFlags::empty())?);
+    }
+    if with_contents {
+        if is_mount_at(directory, name) || found.st_dev != fs::fstat(directory)?.st_dev {
+            return Err(io::Error::other(format!("`{}` is a mount point", name.display())));
+        }
+        let inner = File::from(open_at(directory, name, OFlags::DIRECTORY)?);
+        for entry in fs::Dir::read_from(&inner)?.collect::<Result<Vec<_>, _>>()? {
+            let name = OsStr::from_bytes(entry.file_name().to_bytes());
+            if name != "." && name != ".." {
+                remove_at(&inner, name, true)?;
+            }
+        }
+    }
+    Ok(fs::unlinkat(directory, name, AtFlags::REMOVEDIR)?)
+}
+
+fn open_at(directory: impl AsFd, name: &OsStr, flags: OFlags) -> io::Result<OwnedFd> {
+    // Without `NONBLOCK`, a pipe at the path would stop the run.
+    let flags = flags | OFlags::NOFOLLOW | OFlags::CLOEXEC | OFlags::NONBLOCK;
+    Ok(fs::openat(directory, name, flags, Mode::RUSR | Mode::WUSR)?)
+}
+
+fn file_name(path: &Path) -> &OsStr {
+    path.file_name().unwrap_or(OsStr::new("."))
+}

@@ -1,0 +1,295 @@
+//! Reads the file system below the root, with a plan's changes laid over it.
+//!
+//! Paths are those of the host, without the root. Strata resolves symbolic links itself, as
+//! `path_resolution(7)` describes, so that they stay inside the root and may be planned ones.
+//! A *resolved* path has no link among its directories.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io::{self, Cursor, ErrorKind, Read};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
+
+use rustix::fs::{Access, OFlags};
+use rustix::io::Errno;
+
+use super::disk;
+use crate::change::{Context as _, Problem, Result};
+
+/// The limit of Linux.
+const MAX_LINKS: usize = 40;
+
+/// The largest file that is read into memory.
+const MAX_FILE_BYTES: u64 = 1 << 30;
+
+#[derive(Clone)]
+pub(crate) struct Files {
+    root: PathBuf,
+    /// By resolved path.
+    planned: BTreeMap<PathBuf, Planned>,
+}
+
+/// A resolved path, and what is there.
+#[derive(Clone)]
+pub(crate) struct Entry {
+    pub(crate) path: PathBuf,
+    pub(crate) metadata: Option<Metadata>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Metadata {
+    pub(crate) kind: FileKind,
+    pub(crate) attributes: Attributes,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum FileKind {
+    File,
+    Directory,
+    Link(PathBuf),
+    /// A device, socket or pipe.
+    Special,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Attributes {
+    pub(crate) uid: u32,
+    pub(crate) gid: u32,
+    /// The permissions, with setuid, setgid and sticky.
+    pub(crate) mode: u32,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Content {
+    pub(crate) bytes: Arc<[u8]>,
+    pub(crate) is_secret: bool,
+}
+
+#[derive(Clone)]
+enum Planned {
+    /// Hides what is on disk, at the path and below.
+    Replaced(Option<Metadata>, Content),
+    Modified(Attributes),
+}
+
+impl Entry {
+    pub(crate) fn kind(&self) -> Option<&FileKind> {
+        self.metadata.as_ref().map(|metadata| &metadata.kind)
+    }
+
+    pub(crate) fn attributes(&self) -> Option<Attributes> {
+        self.metadata.as_ref().map(|metadata| metadata.attributes)
+    }
+
+    pub(crate) fn exists(&self) -> bool {
+        self.metadata.is_some()
+    }
+
+    pub(crate) fn is_directory(&self) -> bool {
+        self.kind() == Some(&FileKind::Directory)
+    }
+
+    pub(crate) fn is_link(&self) -> bool {
+        matches!(self.kind(), Some(FileKind::Link(_)))
+    }
+
+    pub(crate) fn parent(&self) -> &Path {
+        self.path.parent().unwrap_or(&self.path)
+    }
+
+    /// Says that the entry is not what a resource needs, such as "a file".
+    pub(crate) fn is_not(&self, wanted: &str) -> Problem {
+        let path = self.path.display();
+        let found = match self.kind() {
+            None => return Problem::new(format!("`{path}` does not exist")),
+            Some(FileKind::File) => "a file",
+            Some(FileKind::Directory) => "a directory",
+            Some(FileKind::Link(_)) => "a symbolic link",
+            Some(FileKind::Special) => "a device, socket or pipe",
+        };
+        Problem::new(format!("`{path}` is {found}, not {wanted}"))
+    }
+}
+
+impl Attributes {
+    /// The attributes of a new file of the user who runs Strata.
+    pub(crate) fn own(mode: u32) -> Self {
+        let (uid, gid) = (rustix::process::geteuid(), rustix::process::getegid());
+        Self { uid: uid.as_raw(), gid: gid.as_raw(), mode }
+    }
+
+    pub(crate) fn of(metadata: &fs::Metadata) -> Self {
+        Self { uid: metadata.uid(), gid: metadata.gid(), mode: metadata.mode() & 0o7777 }
+    }
+}
+
+impl Files {
+    pub(crate) fn new(root: PathBuf) -> Self {
+        Self { root, planned: BTreeMap::new() }
+    }
+
+    /// Looks up a path. A link at its end is not followed.
+    pub(crate) fn entry(&self, path: &Path) -> Result<Entry> {
+        self.resolve(path, false, &mut 0).or_cannot("read", path)
+    }
+
+    /// Looks up a path, following all links.
+    pub(crate) fn target(&self, path: &Path) -> Result<Entry> {
+        self.resolve(path, true, &mut 0).or_cannot("read", path)
+    }
+
+    pub(crate) fn open(&self, file: &Entry) -> Result<Box<dyn Read>> {
+        if file.kind() != Some(&FileKind::File) {
+            return Err(file.is_not("a file"));
+        }
+        Ok(match self.planned.get(&file.path) {
+            Some(Planned::Replaced(_, content)) => Box::new(Cursor::new(content.bytes.clone())),
+            _ => Box::new(
+                disk::open(self, &file.path, OFlags::RDONLY).or_cannot("read", &file.path)?,
+            ),
+        })
+    }
+
+    /// Reads a whole file, following links.
+    pub(crate) fn read(&self, path: &Path) -> Result<Vec<u8>> {
+        let bytes = self.read_start(&self.target(path)?, MAX_FILE_BYTES + 1)?;
+        if bytes.len() as u64 > MAX_FILE_BYTES {
+            return Err(Problem::new(format!("`{}` is larger than 1 GiB", path.display())));
+        }
+        Ok(bytes)
+    }
+
+    pub(crate) fn read_start(&self, file: &Entry, limit: u64) -> Result<Vec<u8>> {
+        let mut bytes = Vec::with_capacity(limit.min(1 << 16) as usize);
+        self.open(file)?.take(limit).read_to_end(&mut bytes).or_cannot("read", &file.path)?;
+        Ok(bytes)
+    }
+
+    /// Lists a resolved directory, sorted by name.
+    pub(crate) fn list(&self, directory: &Path) -> Result<Vec<Entry>> {
+        let planned = self.planned_in(directory).filter(|path| path.parent() == Some(directory));
+        let mut paths: BTreeSet<PathBuf> = planned.map(Path::to_owned).collect();
+        if self.is_on_disk(directory) {
+            for entry in fs::read_dir(self.on_disk(directory)).or_cannot("list", directory)? {
+                paths.insert(directory.join(entry.or_cannot("list", directory)?.file_name()));
+            }
+        }
+        let mut entries = Vec::new();
+        for path in paths {
+            let metadata = self.metadata(&path).or_cannot("read", &path)?;
+            entries.extend(Some(Entry { path, metadata }).filter(Entry::exists));
+        }
+        Ok(entries)
+    }
+
+    /// Whether every user can read a resolved path, both today and as planned so far.
+    pub(crate) fn is_public(&self, path: &Path) -> bool {
+        path.ancestors().all(|part| {
+            let needed = if part == path { 0o444 } else { 0o111 };
+            let allows = |found: io::Result<Option<Metadata>>| {
+                found.is_ok_and(|found| found.is_none_or(|m| m.attributes.mode & needed == needed))
+            };
+            // The directory that holds an image is not part of the host that boots from it.
+            part.parent().is_none()
+                || allows(self.metadata(part))
+                    && allows(self.disk_metadata(part))
+                    && !disk::has_acl(&self.on_disk(part))
+        })
+    }
+
+    /// Fails if a resolved path is on a read-only file system, or this user may not write to it.
+    pub(crate) fn require_writable(&self, path: &Path) -> Result<()> {
+        if self.planned.contains_key(path) {
+            return Ok(());
+        }
+        rustix::fs::access(self.on_disk(path), Access::WRITE_OK).or_cannot("write to", path)
+    }
+
+    /// Returns the name that this process has for a resolved path.
+    pub(crate) fn on_disk(&self, path: &Path) -> PathBuf {
+        self.root.join(path.strip_prefix("/").unwrap_or(path))
+    }
+
+    /// Returns the paths that the plan has changed so far, at or below a resolved directory.
+    pub(crate) fn planned_in<'a>(&'a self, directory: &'a Path) -> impl Iterator<Item = &'a Path> {
+        let from = self.planned.range(directory.to_owned()..).map(|(path, _)| path.as_path());
+        from.take_while(move |path| path.starts_with(directory))
+    }
+
+    /// Plans to replace or remove a resolved path, and everything below it.
+    pub(crate) fn assume(&mut self, path: &Path, metadata: Option<Metadata>, content: Content) {
+        for below in self.planned_in(path).map(Path::to_owned).collect::<Vec<_>>() {
+            self.planned.remove(&below);
+        }
+        self.planned.insert(path.to_owned(), Planned::Replaced(metadata, content));
+    }
+
+    pub(crate) fn assume_attributes(&mut self, path: &Path, attributes: Attributes) {
+        if let Some(Planned::Replaced(Some(metadata), _)) = self.planned.get_mut(path) {
+            metadata.attributes = attributes;
+        } else {
+            self.planned.insert(path.to_owned(), Planned::Modified(attributes));
+        }
+    }
+
+    fn resolve(&self, path: &Path, follows: bool, links: &mut usize) -> io::Result<Entry> {
+        let mut entry = Entry { path: "/".into(), metadata: None };
+        let mut components = path.components().peekable();
+        while let Some(component) = components.next() {
+            let is_last = components.peek().is_none();
+            match component {
+                Component::Normal(name) => entry.path.push(name),
+                Component::ParentDir => _ = entry.path.pop(),
+                _ if is_last => {}
+                _ => continue,
+            }
+            entry.metadata = self.metadata(&entry.path)?;
+            if let Some(FileKind::Link(target)) = entry.kind()
+                && (follows || !is_last)
+            {
+                *links += 1;
+                if *links > MAX_LINKS {
+                    return Err(Errno::LOOP.into());
+                }
+                entry = self.resolve(&entry.parent().join(target), true, links)?;
+            }
+        }
+        Ok(entry)
+    }
+
+    fn metadata(&self, path: &Path) -> io::Result<Option<Metadata>> {
+        Ok(match self.planned.get(path) {
+            Some(Planned::Replaced(metadata, _)) => metadata.clone(),
+            Some(&Planned::Modified(attributes)) => {
+                self.disk_metadata(path)?.map(|metadata| Metadata { attributes, ..metadata })
+            }
+            None if self.is_on_disk(path) => self.disk_metadata(path)?,
+            None => None,
+        })
+    }
+
+    fn is_on_disk(&self, path: &Path) -> bool {
+        let is_replaced = |path| matches!(self.planned.get(path), Some(Planned::Replaced(..)));
+        self.planned.is_empty() || !path.ancestors().any(is_replaced)
+    }
+
+    fn disk_metadata(&self, path: &Path) -> io::Result<Option<Metadata>> {
+        let path = self.on_disk(path);
+        let metadata = match path.symlink_metadata() {
+            Err(error)
+                if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) =>
+            {
+                return Ok(None);
+            }
+            result => result?,
+        };
+        let kind = match metadata.file_type() {
+            kind if kind.is_file() => FileKind::File,
+            kind if kind.is_dir() => FileKind::Directory,
+            kind if kind.is_symlink() => FileKind::Link(path.read_link()?),
+            _ => FileKind::Special,
+        };
+        Ok(Some(Metadata { kind, attributes: Attributes::of(&metadata) }))
+    }
+}

@@ -1,0 +1,94 @@
+//! The host that a run works on: as it is or, in a plan, as earlier resources will leave it.
+
+pub(crate) mod accounts;
+pub(crate) mod disk;
+mod files;
+mod pending;
+mod process;
+
+use std::collections::{HashMap, HashSet};
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use crate::secret::Secrets;
+use crate::types::{package::Packages, service::Units};
+use crate::{Mode, Options};
+
+use accounts::Accounts;
+pub(crate) use files::{Attributes, Content, Entry, FileKind, Files, Metadata};
+pub(crate) use pending::Pending;
+pub(crate) use process::{Command, Output};
+
+#[derive(Clone)]
+pub(crate) struct Host {
+    pub(crate) options: Options,
+    pub(crate) files: Files,
+    pub(crate) accounts: Accounts,
+    pub(crate) packages: Packages,
+    pub(crate) units: Units,
+    pub(crate) pending: Pending,
+    /// Counts the steps performed. An answer cached at an earlier count is stale.
+    pub(crate) generation: u64,
+    /// The paths of all resources, by file name.
+    pub(crate) managed: HashMap<OsString, Vec<PathBuf>>,
+    /// The secrets of all resources, to hide in the output of programs.
+    pub(crate) secrets: Secrets,
+    /// The resolved paths that earlier resources gave sensitive content.
+    pub(crate) secret_files: HashSet<PathBuf>,
+    /// Messages about the current resource.
+    pub(crate) notes: Vec<String>,
+}
+
+impl Host {
+    pub(crate) fn new(options: Options) -> Self {
+        Self {
+            files: Files::new(options.root.clone().unwrap_or_else(|| "/".into())),
+            options,
+            accounts: Accounts::default(),
+            packages: Packages::default(),
+            units: Units::default(),
+            pending: Pending::default(),
+            generation: 0,
+            managed: HashMap::new(),
+            secrets: Secrets::default(),
+            secret_files: HashSet::new(),
+            notes: Vec::new(),
+        }
+    }
+
+    pub(crate) fn is_plan(&self) -> bool {
+        self.options.mode == Mode::Plan
+    }
+
+    /// Whether the run works on an image instead of the running system.
+    pub(crate) fn is_image(&self) -> bool {
+        self.options.root.is_some()
+    }
+
+    /// Whether any resource manages this resolved path, however it spells it.
+    pub(crate) fn manages(&self, path: &Path) -> bool {
+        let mut alike =
+            path.file_name().and_then(|name| self.managed.get(name)).into_iter().flatten();
+        alike.any(|managed| self.files.entry(managed).is_ok_and(|entry| entry.path == path))
+    }
+
+    /// Records that the current resource is likely to change a path, or the target of a link there.
+    pub(crate) fn may_change(&mut self, path: &Path) {
+        for entry in [self.files.entry(path), self.files.target(path)].into_iter().flatten() {
+            self.pending.may_change(entry.path);
+        }
+    }
+
+    /// Adds a message to the current resource's event.
+    pub(crate) fn note(&mut self, message: impl Into<String>) {
+        self.notes.push(message.into());
+    }
+
+    /// Adds lines that a program printed.
+    pub(crate) fn note_output(&mut self, lines: Vec<String>) {
+        for mut line in lines {
+            self.secrets.hide(&mut line);
+            self.note(format!("| {line}"));
+        }
+    }
+}

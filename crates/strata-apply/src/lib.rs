@@ -1,0 +1,47 @@
+//! Brings a host to the state that a bundle or a Choria CCM manifest describes.
+//!
+//! Load the [`Resources`], then iterate over a [`Run`]. It yields one [`Event`] per resource.
+//!
+//! Each resource type has one `check`, which compares the resource with the host and returns the
+//! steps that remove the difference. Applying performs the steps and checks again. Planning only
+//! records their effects, so that later checks see the host as it will be.
+//!
+//! ```
+//! use strata_apply::{Mode, Options, Outcome, Resources, Run};
+//! use strata_manifest::{Catalog, Resource};
+//! use strata_value::{Key, Map, Value};
+//!
+//! let directory = Resource {
+//!     id: "directory.www".into(),
+//!     ty: Key::new("directory"),
+//!     name: Key::new("www"),
+//!     key: None,
+//!     module: [].into(),
+//!     attributes: Map::from_iter([(Key::new("path"), Value::text("/srv/www"))]),
+//!     depends_on: Vec::new(),
+//! };
+//! let catalog = Catalog { resources: vec![directory], ..Catalog::default() };
+//! let resources = Resources::of_catalog(&catalog, false).unwrap();
+//!
+//! let image = tempfile::tempdir().unwrap();
+//! let mut options = Options::new(Mode::Plan);
+//! options.root = Some(image.path().into());
+//! let events: Vec<_> = Run::start(&resources, &options).unwrap().collect();
+//! assert_eq!(events[0].outcome, Outcome::Created);
+//! ```
+
+mod change;
+mod diff;
+mod health;
+mod host;
+mod options;
+mod properties;
+mod run;
+mod secret;
+mod source;
+mod types;
+
+pub use options::{Diffs, Mode, Options};
+pub use run::{Event, Outcome, Run};
+pub use source::*;
+pub use strata_diagnostics::messages::APPLY as PAGES;

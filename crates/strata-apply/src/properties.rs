@@ -1,0 +1,291 @@
+//! Reads a resource's properties.
+//!
+//! A type's `read` function is its schema: the properties it asks for are the known ones, and the
+//! methods it calls give their types. So `read` must ask for every property on every path. A method
+//! that finds an invalid value records an error and returns `None`. Errors never quote a value.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, did_you_mean};
+use strata_manifest::Asset;
+use strata_value::{Entry, Kind, Map, Marks, Value};
+
+use crate::diff::hex;
+use crate::host::Content;
+use crate::secret::{Secrets, Text};
+
+const UNKNOWN: Code = "resource-property";
+const INVALID: Code = "resource-value";
+
+/// The kind of file that declares a resource.
+#[derive(Clone, Copy)]
+pub(crate) enum Dialect<'a> {
+    Bundle { assets: &'a BTreeMap<[u8; 32], Asset> },
+    Manifest,
+}
+
+pub(crate) struct Properties<'a> {
+    pub(crate) dialect: Dialect<'a>,
+    /// The default for `name`.
+    pub(crate) label: &'a str,
+    /// The marked values that were read as plain strings or numbers.
+    pub(crate) secrets: Secrets,
+    ty: &'a str,
+    /// The location of the resource.
+    pub(crate) span: Span,
+    map: &'a Map,
+    known: Vec<&'static str>,
+    replaced: Vec<(&'static str, &'static str)>,
+    errors: Diagnostics,
+}
+
+impl<'a> Properties<'a> {
+    pub(crate) fn new(
+        ty: &'a str,
+        label: &'a str,
+        map: &'a Map,
+        span: Span,
+        dialect: Dialect<'a>,
+    ) -> Self {
+        let (known, replaced, secrets, errors) = Default::default();
+        Self { dialect, label, secrets, ty, span, map, known, replaced, errors }
+    }
+
+    pub(crate) fn is_manifest(&self) -> bool {
+        matches!(self.dialect, Dialect::Manifest)
+    }
+
+    /// Whether the property is set. Null is the same as leaving it out.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.entry(name).is_some_and(|entry| !entry.value.unmark().0.is_null())
+    }
+
+    pub(crate) fn is_secret(&self, name: &str) -> bool {
+        self.entry(name).is_some_and(|entry| entry.value.contains_marks())
+    }
+
+    /// Returns a value without its marks. Ask [`Self::is_secret`] before showing it.
+    pub(crate) fn value(&mut self, name: &'static str) -> Option<Value> {
+        self.known.push(name);
+        Some(self.entry(name)?.value.unmark_deep().0).filter(|value| !value.is_null())
+    }
+
+    /// Reads a value with `convert`, which returns `None` if it is not `expected`.
+    pub(crate) fn parse<T>(
+        &mut self,
+        name: &'static str,
+        expected: &str,
+        convert: impl FnOnce(&Value) -> Option<T>,
+    ) -> Option<T> {
+        let converted = convert(&self.value(name)?);
+        if converted.is_none() {
+            self.errors.push(self.error(INVALID, name, format!("`{name}` must be {expected}")));
+        }
+        converted
+    }
+
+    /// Reads a string that may be a secret. Integers and booleans convert, as they do in HCL.
+    pub(crate) fn text(&mut self, name: &'static str) -> Option<Text> {
+        let text = self.parse(name, "a string", scalar)?;
+        Some(Text::new(text, self.is_secret(name)))
+    }
+
+    /// Reads a string that messages may quote. If it is marked, events hide it.
+    pub(crate) fn string(&mut self, name: &'static str) -> Option<String> {
+        let text = self.text(name)?;
+        if text.is_secret {
+            self.secrets.add(text.reveal());
+        }
+        Some(text.reveal().to_owned())
+    }
+
+    pub(crate) fn strings(&mut self, name: &'static str) -> Option<Vec<String>> {
+        self.parse(name, "a list of strings", |value| value.as_seq()?.iter().map(scalar).collect())
+    }
+
+    pub(crate) fn bool(&mut self, name: &'static str) -> Option<bool> {
+        self.parse(name, "true or false", Value::as_bool)
+    }
+
+    /// Reads a boolean that defaults to false.
+    pub(crate) fn flag(&mut self, name: &'static str) -> bool {
+        self.bool(name).unwrap_or(false)
+    }
+
+    pub(crate) fn number(&mut self, name: &'static str) -> Option<u32> {
+        self.parse(name, "a whole number, 0 or greater", |value| scalar(value)?.parse().ok())
+    }
+
+    pub(crate) fn choice<T: Copy>(
+        &mut self,
+        name: &'static str,
+        choices: &[(&str, T)],
+    ) -> Option<T> {
+        let value = self.value(name)?;
+        let word = value.as_str().unwrap_or_default();
+        if let Some((_, choice)) = choices.iter().find(|(known, _)| *known == word) {
+            return Some(*choice);
+        }
+        let words = || choices.iter().map(|(word, _)| *word);
+        let mut error = self.error(INVALID, name, format!("`{name}` must be {}", one_of(words())));
+        error.hint = suggestion(word, words()).filter(|_| !self.is_secret(name));
+        self.errors.push(error);
+        None
+    }
+
+    /// Reads `ensure` as `present`, the default, or `absent`.
+    pub(crate) fn is_present(&mut self) -> bool {
+        self.choice("ensure", &[("present", true), ("absent", false)]).unwrap_or(true)
+    }
+
+    /// Reads an absolute path in any spelling.
+    pub(crate) fn absolute_path(&mut self, name: &'static str) -> Option<PathBuf> {
+        let path = self.parse(name, "an absolute path", |value| {
+            scalar(value).map(PathBuf::from).filter(|path| path.is_absolute())
+        })?;
+        if self.is_secret(name) {
+            self.secrets.add_path(&path);
+        }
+        Some(path)
+    }
+
+    /// Reads the path that a resource manages. In a manifest, that is its name.
+    pub(crate) fn managed_path(&mut self) -> PathBuf {
+        let name = if self.is_manifest() { "name" } else { "path" };
+        self.require(name);
+        let path = self.absolute_path(name).unwrap_or_default();
+        if path.to_string_lossy().split('/').skip(1).any(|part| matches!(part, "" | "." | "..")) {
+            let help = "write it without `.`, `..`, `//` or a trailing `/`";
+            self.invalid(name, "the path is not in its shortest form", help);
+        }
+        path
+    }
+
+    pub(crate) fn duration(&mut self, name: &'static str) -> Option<Duration> {
+        self.parse(name, "a duration, such as \"30s\" or \"1h30m\"", |value| {
+            // Choria's parser skips what it does not understand, and would read `1m30` as `1m`.
+            let text = value.as_str()?.replace(' ', "");
+            let is_whole = text.starts_with(|c: char| c.is_ascii_digit())
+                && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '.')
+                && (text == "0" || text.ends_with(char::is_alphabetic));
+            let nanoseconds = strata_ccm::duration::nanoseconds(&text).filter(|_| is_whole)?;
+            nanoseconds.try_into().ok().map(Duration::from_nanos)
+        })
+    }
+
+    /// Reads the result of `asset(…)`.
+    pub(crate) fn asset(&mut self, name: &'static str) -> Option<Content> {
+        let Dialect::Bundle { assets } = self.dialect else { return None };
+        let bytes = self.parse(name, "a file in the bundle: `asset(\"PATH\")`", |value| {
+            let digest = value.as_map()?.get(strata_value::Key::new("sha256"))?.as_str()?;
+            let mut key = [0; 32];
+            for (at, byte) in key.iter_mut().enumerate() {
+                *byte = u8::from_str_radix(digest.get(2 * at..2 * at + 2)?, 16).ok()?;
+            }
+            Some(assets.get(&key).filter(|_| hex(&key) == digest)?.content.clone())
+        })?;
+        Some(Content { bytes, is_secret: self.is_secret(name) })
+    }
+
+    /// Reads nested blocks, or a list of maps.
+    pub(crate) fn blocks<T>(
+        &mut self,
+        name: &'static str,
+        read: impl Fn(&mut Properties<'_>) -> T,
+    ) -> Vec<T> {
+        let expected = if self.is_manifest() { "a list of maps" } else { "a block" };
+        let maps: Option<Vec<Map>> = self.parse(name, expected, |value| {
+            value.as_seq()?.iter().map(|block| block.as_map().cloned()).collect()
+        });
+        let marks = if self.is_secret(name) { Marks::SENSITIVE } else { Marks::NONE };
+        let read = |map: Map| {
+            let map = map.map_values(|_, entry| entry.value.clone().marked(marks));
+            let mut block = Properties::new(name, "", &map, self.span_of(name), self.dialect);
+            let result = read(&mut block);
+            self.secrets.extend(&block.secrets);
+            self.errors.extend(block.finish());
+            result
+        };
+        maps.into_iter().flatten().map(read).collect()
+    }
+
+    pub(crate) fn require(&mut self, name: &str) {
+        if !self.has(name) {
+            let message = format!("`{}` needs the property `{name}`", self.ty);
+            self.errors.push(self.error(INVALID, name, message));
+        }
+    }
+
+    /// Refuses a marked value for a property that Strata passes to a program as an argument.
+    pub(crate) fn require_public(&mut self, name: &str) {
+        if self.is_secret(name) {
+            let message = format!("`{name}` cannot be sensitive, because other users can see it");
+            self.invalid(name, message, "wrap it in `nonsensitive(…)` if it is not a secret");
+        }
+    }
+
+    /// Gives advice for a property that people expect but the type does not have.
+    pub(crate) fn instead_of(&mut self, name: &'static str, help: &'static str) {
+        self.replaced.push((name, help));
+    }
+
+    pub(crate) fn invalid(&mut self, name: &str, message: impl Into<String>, help: &str) {
+        self.errors.push(self.error(INVALID, name, message.into()).hint(help));
+    }
+
+    /// Returns all errors, including one for each property that was not read.
+    pub(crate) fn finish(mut self) -> Diagnostics {
+        for name in self.map.iter().filter_map(|entry| entry.key.as_str()) {
+            if self.known.contains(&name) {
+                continue;
+            }
+            self.known.sort_unstable();
+            self.known.dedup();
+            let known = || self.known.iter().copied();
+            let replaced = self.replaced.iter().find(|(old, _)| *old == name);
+            let help = (replaced.map(|(_, help)| (*help).to_owned()))
+                .or_else(|| suggestion(name, known()))
+                .unwrap_or_else(|| format!("use {}", one_of(known())));
+            let message = format!("`{}` has no property `{name}`", self.ty);
+            self.errors.push(self.error(UNKNOWN, name, message).hint(help));
+        }
+        self.errors
+    }
+
+    fn entry(&self, name: &str) -> Option<&'a Entry> {
+        self.map.iter().find(|entry| entry.key.as_str() == Some(name))
+    }
+
+    /// Points at the key, because the value may come from a file with secrets.
+    fn span_of(&self, name: &str) -> Span {
+        self.entry(name).and_then(|entry| entry.key_origin.address()).map_or(self.span, Span::at)
+    }
+
+    fn error(&self, code: Code, name: &str, message: String) -> Diagnostic {
+        let error = Diagnostic::error(code, message).at(self.span_of(name), "");
+        if self.is_secret(name) || name == "password" { error.hide_source() } else { error }
+    }
+}
+
+/// Converts a value to a string that can be a path or an argument, so one without NUL.
+pub(crate) fn scalar(value: &Value) -> Option<String> {
+    match value.kind() {
+        Kind::String(text) if !text.contains('\0') => Some(text.to_string()),
+        Kind::Int(number) => Some(number.to_string()),
+        Kind::Bool(flag) => Some(flag.to_string()),
+        _ => None,
+    }
+}
+
+pub(crate) fn suggestion<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<String> {
+    did_you_mean(word, known).map(|close| format!("did you mean `{close}`?"))
+}
+
+/// Joins words as `` `a`, `b` or `c` ``.
+pub(crate) fn one_of<'a>(words: impl Iterator<Item = &'a str>) -> String {
+    let mut words: Vec<String> = words.map(|word| format!("`{word}`")).collect();
+    let last = words.pop().unwrap_or_default();
+    if words.is_empty() { last } else { format!("{} or {last}", words.join(", ")) }
+}

@@ -1,0 +1,83 @@
+//! The report on one resource.
+
+use std::time::Duration;
+
+/// The result for one resource. It contains no secrets, but may contain control characters.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Event {
+    /// The id, such as `file.motd` or `file#/etc/motd`.
+    pub resource: String,
+    /// The path or name that the resource manages.
+    pub subject: Option<String>,
+    /// What happened or, in a plan, what will happen.
+    pub outcome: Outcome,
+    /// Whether the host changes. This is also true if a health check fails after the change.
+    pub changed: bool,
+    /// Whether the resource is in a child manifest with `noop`, whose changes are only reported.
+    pub noop: bool,
+    /// The differences, such as `mode 0644 -> 0600`.
+    pub actions: Vec<String>,
+    /// Why the resource failed, was skipped or is unknown.
+    pub reason: Option<String>,
+    /// Warnings, help and the output of programs, one line each.
+    pub messages: Vec<String>,
+    /// The ids of the resources that cause a refresh or a skip.
+    pub because: Vec<String>,
+    /// Whether an earlier run left this refresh undone.
+    pub owed: bool,
+    /// A unified diff, or the sizes and digests of a binary file.
+    pub diff: Option<String>,
+    /// The time that the resource took.
+    pub duration: Duration,
+}
+
+/// What happens to a resource.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Outcome {
+    /// There is nothing to do.
+    #[default]
+    AsDesired,
+    /// It did not exist.
+    Created,
+    /// It differed, or it is a command that runs.
+    Changed,
+    /// It existed, and must not.
+    Removed,
+    /// It restarts, reloads or runs because another resource changed.
+    Refreshed,
+    /// A plan cannot tell.
+    Unknown,
+    /// It cannot reach its state.
+    Failed,
+    /// Its gate left it out, or a dependency failed.
+    Skipped,
+}
+
+impl Event {
+    pub(super) fn end(&mut self, outcome: Outcome, reason: impl Into<String>) {
+        (self.outcome, self.reason) = (outcome, Some(reason.into()));
+    }
+
+    /// Takes over the report of a group's part.
+    pub(super) fn absorb(&mut self, part: Self) {
+        let name = part.subject.unwrap_or(part.resource);
+        match part.outcome {
+            Outcome::Created => self.actions.push(format!("creates {name}")),
+            Outcome::Removed => self.actions.push(format!("removes {name}")),
+            Outcome::Changed if part.actions.is_empty() => {
+                self.actions.push(format!("changes {name}"));
+            }
+            Outcome::Changed => {
+                self.actions.push(format!("changes {name} ({})", part.actions.join(", ")));
+            }
+            Outcome::Failed | Outcome::Unknown => self.messages.extend(part.reason),
+            Outcome::AsDesired | Outcome::Refreshed | Outcome::Skipped => {}
+        }
+        self.messages.extend(part.messages);
+        if let Some(diff) = part.diff {
+            self.diff.get_or_insert_default().extend(["+++ ", &name, "\n", &diff]);
+        }
+        self.duration += part.duration;
+    }
+}

@@ -1,0 +1,199 @@
+//! Starts a run and takes its resources in order.
+
+mod event;
+mod owed;
+mod select;
+mod state;
+mod subscriptions;
+mod turn;
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics};
+
+use crate::change::Problem;
+use crate::host::Host;
+use crate::source::{Body, Resource, Resources};
+use crate::{Mode, Options};
+
+pub use event::{Event, Outcome};
+use owed::Owed;
+use subscriptions::Subscriptions;
+use turn::{Record, Turn};
+
+const LOCKED: Code = "apply-locked";
+const STATE: Code = "apply-state";
+
+/// A plan or an application in progress. Each call of `next` handles one resource.
+///
+/// An application holds the host's lock until it is dropped. It may be dropped at any time.
+pub struct Run<'a> {
+    list: &'a [Resource<'a>],
+    selected: Vec<bool>,
+    subscriptions: Subscriptions<'a>,
+    host: Host,
+    owed: Owed,
+    /// The copy that resources with `noop` work on.
+    rehearsal: Option<(Host, Owed)>,
+    records: Vec<Option<Record>>,
+    next: usize,
+    _lock: Option<File>,
+}
+
+impl<'a> Run<'a> {
+    /// The codes of the errors of [`Self::start`] that do not mean invalid input.
+    pub const OPERATIONAL: &'static [Code] = &[LOCKED, STATE];
+
+    /// Checks that the host has what the resources need, and takes the lock for [`Mode::Apply`].
+    ///
+    /// Sets the umask of the process to 022, so that commands do the same for every caller.
+    pub fn start(resources: &'a Resources<'a>, options: &Options) -> Result<Self, Diagnostics> {
+        let list = &resources.list;
+        let selected = select::select(list, &options.only)?;
+        let root = options.root.as_deref().map(resolve_root).transpose()?;
+        let mut host = Host::new(Options { root, ..options.clone() });
+        host.secrets = resources.secrets.clone();
+        prepare(
+            &mut host,
+            list.iter().zip(&selected).filter_map(|(resource, is)| is.then_some(resource)),
+        )?;
+        rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
+        let (owed, lock) = match options.mode {
+            Mode::Monitor => (Owed::default(), None),
+            Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
+        };
+        Ok(Self {
+            list,
+            selected,
+            subscriptions: Subscriptions::new(resources),
+            host,
+            owed,
+            rehearsal: None,
+            records: vec![None; list.len()],
+            next: 0,
+            _lock: lock,
+        })
+    }
+
+    /// Returns the ids of the selected resources that have had no turn.
+    pub fn not_reached(&self) -> Vec<&str> {
+        self.ids(|index| self.selected[index] && self.records[index].is_none())
+    }
+
+    /// Returns the ids of the subscribers whose refresh is left for a later run.
+    pub fn owed(&self) -> Vec<&str> {
+        self.ids(|index| !self.subscriptions.debts(index, &self.owed).is_empty())
+    }
+
+    fn ids(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<&str> {
+        let indices = (0..self.list.len()).filter(|&at| !self.list[at].is_part && is_wanted(at));
+        indices.map(|index| &*self.list[index].id).collect()
+    }
+
+    fn take_turn(&mut self, index: usize) -> Event {
+        let resource = &self.list[index];
+        let noop = resource.mode == Mode::Plan && self.host.options.mode != Mode::Monitor;
+        let (host, owed) = if noop {
+            let (host, owed) =
+                self.rehearsal.get_or_insert_with(|| (self.host.clone(), self.owed.clone()));
+            host.options.mode = Mode::Plan;
+            (host, owed)
+        } else {
+            self.rehearsal = None;
+            (&mut self.host, &mut self.owed)
+        };
+        let event = Event { resource: resource.id.to_string(), noop, ..Event::default() };
+        let (subscriptions, records) = (&self.subscriptions, &self.records);
+        let (event, record) = Turn {
+            index,
+            resource,
+            host,
+            owed,
+            subscriptions,
+            records,
+            event,
+            record: Record::default(),
+        }
+        .take();
+        self.records[index] = Some(record);
+        if event.outcome == Outcome::Failed {
+            self.next = resource.after_failure.unwrap_or(self.next);
+        }
+        event
+    }
+}
+
+impl Iterator for Run<'_> {
+    type Item = Event;
+
+    fn next(&mut self) -> Option<Event> {
+        if self.host.options.is_interrupted() {
+            return None;
+        }
+        let mut parts = Vec::new();
+        loop {
+            let index = (self.next..self.list.len()).find(|&index| self.selected[index])?;
+            self.next = index + 1;
+            let mut event = self.take_turn(index);
+            if self.list[index].is_part {
+                parts.push(event);
+                continue;
+            }
+            if matches!(self.list[index].body, Body::Group(_)) {
+                for part in parts {
+                    event.absorb(part);
+                }
+            }
+            return Some(event);
+        }
+    }
+}
+
+fn resolve_root(root: &Path) -> Result<PathBuf, Diagnostics> {
+    root.canonicalize().ok().filter(|root| root.is_dir()).ok_or_else(|| {
+        Diagnostic::error("usage", format!("the root `{}` is not a directory", root.display()))
+            .hint("create it, or check the path")
+            .into()
+    })
+}
+
+fn prepare<'a>(
+    host: &mut Host,
+    resources: impl Iterator<Item = &'a Resource<'a>>,
+) -> Result<(), Diagnostics> {
+    let mut errors = Diagnostics::new();
+    for resource in resources {
+        let desired = resource.desired().filter(|_| host.options.mode != Mode::Monitor);
+        let prepared = (desired.map_or(Ok(()), |desired| desired.prepare(host)))
+            .and_then(|()| resource.health_checks.iter().try_for_each(|check| check.prepare(host)));
+        // A gate may yet leave the resource out. Otherwise its check reports the problem.
+        if let (Err(problem), true) = (prepared, resource.gates.is_empty()) {
+            errors.push(
+                problem.diagnostic("resource-provider").at(resource.span, "").path(&*resource.id),
+            );
+        }
+    }
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
+fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<(Owed, Option<File>), Diagnostics> {
+    let failed = |problem: Problem| problem.diagnostic(STATE);
+    let directory = state::directory(host).map_err(failed)?;
+    let lock = if host.is_plan() {
+        state::assume_directory(host, &directory);
+        None
+    } else {
+        // The run that held the lock may have changed anything.
+        host.generation += 1;
+        Some(state::lock(host, &directory)?)
+    };
+    let record = directory.join("owed.json");
+    let own = [record.clone(), directory.join("lock")];
+    let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();
+    state::remove_leftovers(host, &paths).map_err(failed)?;
+    for path in paths {
+        host.managed.entry(path.file_name().unwrap_or_default().into()).or_default().push(path);
+    }
+    Ok((Owed::load(host, record).map_err(failed)?, lock))
+}

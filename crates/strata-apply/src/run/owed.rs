@@ -1,0 +1,125 @@
+//! The record of owed refreshes, `owed.json`.
+//!
+//! A refresh is on disk before the change that causes it, and leaves after it succeeds. So a run
+//! that ends at any moment may cause one refresh too many, but never one too few.
+
+use std::collections::BTreeMap;
+use std::io::Write as _;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use rustix::time::{ClockId, clock_gettime};
+use serde_json::{Value as Json, json};
+
+use crate::change::{Context as _, Problem, Result};
+use crate::host::Host;
+use crate::host::disk::{self, Temporary};
+
+const FORMAT: &str = "strata-owed/1";
+
+#[derive(Clone, Default)]
+pub(super) struct Owed {
+    path: PathBuf,
+    /// Tells whether times in the file are of this boot (`random(4)`).
+    boot: Option<String>,
+    /// By subscriber, then by the id of the resource that changed.
+    debts: BTreeMap<String, BTreeMap<String, Debt>>,
+    is_dirty: bool,
+}
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct Debt {
+    /// When the change ended, on `CLOCK_MONOTONIC`, which setting the clock does not affect.
+    pub(super) changed_at: Option<Duration>,
+    /// Whether an earlier run recorded it.
+    pub(super) is_old: bool,
+}
+
+impl Owed {
+    pub(super) fn load(host: &Host, path: PathBuf) -> Result<Self> {
+        let boot = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok();
+        let mut owed = Self { path, boot: boot.map(|id| id.trim().to_owned()), ..Self::default() };
+        if host.files.target(&owed.path)?.exists()
+            && owed.parse(&host.files.read(&owed.path)?).is_none()
+        {
+            let path = host.files.on_disk(&owed.path);
+            return Err(Problem::new(format!(
+                "`{}` is not in the format `{FORMAT}`",
+                path.display()
+            ))
+            .help("restart the services that may need it, then delete the file"));
+        }
+        Ok(owed)
+    }
+
+    pub(super) fn of(&self, subscriber: &str) -> impl Iterator<Item = (&String, &Debt)> {
+        self.debts.get(subscriber).into_iter().flatten()
+    }
+
+    /// Records or clears a debt in memory, and returns the previous one.
+    pub(super) fn set(
+        &mut self,
+        subscriber: &str,
+        cause: &str,
+        debt: Option<Debt>,
+    ) -> Option<Debt> {
+        self.is_dirty = true;
+        let debts = self.debts.entry(subscriber.to_owned()).or_default();
+        match debt {
+            Some(debt) => debts.insert(cause.to_owned(), debt),
+            None => debts.remove(cause),
+        }
+    }
+
+    /// Makes the record durable, except in a plan. There is no file while nothing is owed.
+    pub(super) fn save(&mut self, host: &Host) -> Result<()> {
+        if !self.is_dirty || host.is_plan() {
+            return Ok(());
+        }
+        let entries = self.debts.iter().flat_map(|(subscriber, debts)| {
+            debts.iter().map(move |(cause, debt)| {
+                let changed_at = debt.changed_at.map(|time| time.as_micros() as u64);
+                json!({"subscriber": subscriber, "because": cause, "changed_at": changed_at})
+            })
+        });
+        let entries: Vec<_> = entries.collect();
+        if !entries.is_empty() {
+            let text =
+                format!("{:#}\n", json!({"format": FORMAT, "boot": self.boot, "owed": entries}));
+            let written = Temporary::file(&host.files, &self.path).and_then(|(new, mut file)| {
+                file.write_all(text.as_bytes())?;
+                file.sync_all()?;
+                new.commit()
+            });
+            written.or_cannot("write", &self.path)?;
+        } else if host.files.entry(&self.path)?.exists() {
+            disk::remove(&host.files, &self.path, false).or_cannot("remove", &self.path)?;
+        }
+        self.is_dirty = false;
+        Ok(())
+    }
+
+    fn parse(&mut self, bytes: &[u8]) -> Option<()> {
+        let record =
+            serde_json::from_slice::<Json>(bytes).ok().filter(|json| json["format"] == FORMAT)?;
+        for entry in record["owed"].as_array()? {
+            let changed_at = match (record["boot"].as_str(), &self.boot) {
+                (Some(then), Some(now)) if then == now => {
+                    entry["changed_at"].as_u64().map(Duration::from_micros)
+                }
+                (Some(_), Some(_)) => Some(Duration::ZERO),
+                _ => None,
+            };
+            let debts = self.debts.entry(entry["subscriber"].as_str()?.to_owned()).or_default();
+            debts.insert(entry["because"].as_str()?.to_owned(), Debt { changed_at, is_old: true });
+        }
+        Some(())
+    }
+}
+
+impl Debt {
+    /// The debt for a change that has just ended.
+    pub(super) fn now() -> Self {
+        Self { changed_at: clock_gettime(ClockId::Monotonic).try_into().ok(), is_old: false }
+    }
+}

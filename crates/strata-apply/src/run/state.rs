@@ -1,0 +1,115 @@
+//! The state directory, its lock, and the leftovers of a killed run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, TryLockError};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+use std::{env, thread};
+
+use rustix::fs::OFlags;
+use strata_diagnostics::Diagnostics;
+
+use super::{LOCKED, STATE};
+use crate::change::{Context as _, Problem, Result, Step as _};
+use crate::host::Host;
+use crate::host::disk::{self, Temporary};
+use crate::types::path::{PathStep, missing_directories};
+
+const SYSTEM: &str = "/var/lib/strata";
+const LOCK_POLL: Duration = Duration::from_millis(50);
+
+/// Returns the resolved state directory.
+///
+/// An image keeps its own state. Root can set `XDG_STATE_HOME` for a trial, but only until the host
+/// has a system state: from then on, all of root's runs must share one lock.
+pub(super) fn directory(host: &Host) -> Result<PathBuf> {
+    // XDG Base Directory Specification, "Basics": relative paths are invalid.
+    let xdg = env::var_os("XDG_STATE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
+    let is_root = rustix::process::geteuid().is_root();
+    let path = if host.is_image() || is_root && (xdg.is_none() || Path::new(SYSTEM).exists()) {
+        SYSTEM.into()
+    } else {
+        let home = xdg.or_else(|| Some(env::home_dir()?.join(".local/state")));
+        let missing =
+            || Problem::new("this user has no home directory").help("set `XDG_STATE_HOME`");
+        home.ok_or_else(missing)?.join("strata")
+    };
+    Ok(host.files.target(&path)?.path)
+}
+
+/// Plans the directories that taking the lock creates.
+pub(super) fn assume_directory(host: &mut Host, directory: &Path) {
+    // A user who may not create them can still plan.
+    for (path, attributes) in missing_directories(host, directory).unwrap_or_default() {
+        PathStep::CreateDirectory(path, attributes).assume(host);
+    }
+}
+
+/// Takes the lock. The kernel releases it when the process ends (`flock(2)`).
+pub(super) fn lock(host: &Host, directory: &Path) -> Result<File, Diagnostics> {
+    let path = directory.join("lock");
+    let failed = |problem: Problem| problem.diagnostic(STATE);
+    let mut file = open_lock(host, directory, &path).map_err(failed)?;
+    let start = Instant::now();
+    let locked = loop {
+        match file.try_lock() {
+            Err(TryLockError::WouldBlock) => {}
+            result => break result.map_err(io::Error::from),
+        }
+        // Also gives the other run time to write its process id.
+        thread::sleep(LOCK_POLL);
+        if start.elapsed() >= host.options.wait + 2 * LOCK_POLL || host.options.is_interrupted() {
+            let holder =
+                io::read_to_string(&file).ok().and_then(|pid| pid.trim().parse::<u32>().ok());
+            let holder = holder.map(|pid| format!(" (process {pid})")).unwrap_or_default();
+            let message =
+                format!("another run{holder} holds `{}`", host.files.on_disk(&path).display());
+            let problem =
+                Problem::new(message).help("try again later, or wait with `--wait SECONDS`");
+            return Err(problem.diagnostic(LOCKED).into());
+        }
+    };
+    let signed = locked
+        .and_then(|()| file.set_len(0))
+        .and_then(|()| writeln!(file, "{}", std::process::id()));
+    signed.or_cannot("lock", &path).map_err(failed)?;
+    Ok(file)
+}
+
+fn open_lock(host: &Host, directory: &Path, path: &Path) -> Result<File> {
+    for (missing, _) in missing_directories(host, directory)? {
+        // Not through a temporary name: two first runs would replace each other's directory.
+        fs::create_dir_all(host.files.on_disk(&missing))
+            .and_then(|()| disk::open_parent(&host.files, &missing)?.sync_all())
+            .or_cannot("create", &missing)?;
+    }
+    disk::open(&host.files, path, OFlags::RDWR | OFlags::CREATE).or_cannot("open", path)
+}
+
+/// Removes the temporary files that a killed run left for these paths or their directories.
+pub(super) fn remove_leftovers(host: &mut Host, paths: &[PathBuf]) -> Result<()> {
+    let mut prefixes: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for path in paths {
+        for (path, parent) in path.ancestors().zip(path.ancestors().skip(1)) {
+            if !prefixes.entry(parent.as_os_str()).or_default().insert(Temporary::prefix(path)) {
+                break;
+            }
+        }
+    }
+    for (directory, prefixes) in prefixes {
+        // The resources in an unreadable directory report that themselves.
+        let Ok(directory) = host.files.target(Path::new(directory)) else { continue };
+        for entry in
+            fs::read_dir(host.files.on_disk(&directory.path)).into_iter().flatten().flatten()
+        {
+            let name = entry.file_name();
+            if Temporary::prefix_in(&name).is_some_and(|prefix| prefixes.contains(prefix)) {
+                let step =
+                    PathStep::Remove { path: directory.path.join(name), with_contents: true };
+                if host.is_plan() { step.assume(host) } else { step.perform(host)? }
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,70 @@
+//! Who is refreshed by whom, under the names that the record of owed refreshes uses.
+
+use std::collections::{BTreeSet, HashMap};
+
+use super::owed::{Debt, Owed};
+use crate::source::Resources;
+use crate::types::Subscriber;
+
+/// Lists are indexed by resource.
+pub(super) struct Subscriptions<'a> {
+    subscribers: Vec<Option<Subscription<'a>>>,
+    /// The names of each resource's subscribers.
+    listeners: Vec<BTreeSet<String>>,
+    /// The causes that any resource with a name subscribes to.
+    claimed: HashMap<String, BTreeSet<&'a str>>,
+}
+
+struct Subscription<'a> {
+    name: String,
+    causes: BTreeSet<&'a str>,
+    /// Whether the name means the same in every source. If so, it also pays for causes that were
+    /// renamed or removed. Otherwise those belong to another manifest.
+    is_global: bool,
+}
+
+impl<'a> Subscriptions<'a> {
+    pub(super) fn new(resources: &'a Resources<'_>) -> Self {
+        let list = &resources.list;
+        let mut listeners = vec![BTreeSet::new(); list.len()];
+        let mut claimed: HashMap<String, BTreeSet<&str>> = HashMap::new();
+        let mut occurrences: HashMap<&str, usize> = HashMap::new();
+        let subscribers = list.iter().map(|resource| {
+            let (name, is_global) = match resource.desired()?.subscriber()? {
+                Subscriber::Unit(unit) => (format!("service#{unit}"), true),
+                Subscriber::Command => {
+                    let count =
+                        occurrences.entry(&resource.id).and_modify(|n| *n += 1).or_insert(1);
+                    let suffix = if *count > 1 { format!(" ({count})") } else { String::new() };
+                    (format!("{}{suffix}", resource.id), resources.is_whole_host)
+                }
+            };
+            for &cause in &resource.subscribes {
+                listeners[cause].insert(name.clone());
+            }
+            let causes: BTreeSet<_> = resource.subscribes.iter().map(|&at| &*list[at].id).collect();
+            claimed.entry(name.clone()).or_default().extend(&causes);
+            Some(Subscription { name, causes, is_global })
+        });
+        Self { subscribers: subscribers.collect(), listeners, claimed }
+    }
+
+    /// The name under which a resource owes refreshes, if its type has them.
+    pub(super) fn name(&self, index: usize) -> Option<&str> {
+        self.subscribers[index].as_ref().map(|subscription| subscription.name.as_str())
+    }
+
+    pub(super) fn listeners(&self, index: usize) -> impl Iterator<Item = &String> {
+        self.listeners[index].iter()
+    }
+
+    /// Returns the debts that a resource has to pay, by cause.
+    pub(super) fn debts(&self, index: usize, owed: &Owed) -> Vec<(String, Debt)> {
+        let Some(own) = &self.subscribers[index] else { return Vec::new() };
+        let is_own = |cause: &str| {
+            own.causes.contains(cause) || own.is_global && !self.claimed[&own.name].contains(cause)
+        };
+        let debts = owed.of(&own.name).filter(|(cause, _)| is_own(cause));
+        debts.map(|(cause, debt)| (cause.clone(), *debt)).collect()
+    }
+}

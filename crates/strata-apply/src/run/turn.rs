@@ -1,0 +1,232 @@
+//! One resource's turn: dependencies, gates, check, change, refreshes and health.
+
+use std::mem;
+use std::ops::Range;
+use std::rc::Rc;
+use std::time::Instant;
+
+use super::owed::{Debt, Owed};
+use super::subscriptions::Subscriptions;
+use super::{Event, Outcome};
+use crate::Mode;
+use crate::change::{Problem, ProblemKind, Result, Step};
+use crate::host::Host;
+use crate::source::{Body, Resource};
+use crate::types::{Desired, Refresh};
+
+/// What later resources need to know about a turn.
+#[derive(Clone, Default)]
+pub(super) struct Record {
+    id: Rc<str>,
+    outcome: Outcome,
+    changed: bool,
+    /// The failed resource that makes dependents skip: this one, or one that it depends on.
+    failure: Option<Rc<str>>,
+    /// Whether its change failed halfway. Subscribers must not pick up that state.
+    is_broken: bool,
+    /// See [`Pending::package`](crate::host::Pending::package).
+    package: Option<Rc<str>>,
+}
+
+pub(super) struct Turn<'r> {
+    pub(super) index: usize,
+    pub(super) resource: &'r Resource<'r>,
+    pub(super) host: &'r mut Host,
+    pub(super) owed: &'r mut Owed,
+    pub(super) subscriptions: &'r Subscriptions<'r>,
+    pub(super) records: &'r [Option<Record>],
+    pub(super) event: Event,
+    pub(super) record: Record,
+}
+
+impl<'r> Turn<'r> {
+    pub(super) fn take(mut self) -> (Event, Record) {
+        let (start, resource) = (Instant::now(), self.resource);
+        self.host.pending.current = resource.id.clone();
+        self.host.pending.package =
+            self.earlier(resource.dependencies()).find_map(|r| r.package.clone());
+        self.event.subject = resource.desired().and_then(Desired::subject);
+        let result = self.run();
+        if let Err(problem) = result.and(self.owed.save(self.host)) {
+            self.report(problem);
+        }
+        let Self { host, mut event, record, .. } = self;
+        event.messages = mem::take(&mut host.notes);
+        let texts = event.actions.iter_mut().chain(&mut event.messages);
+        for text in texts.chain(&mut event.subject).chain(&mut event.reason) {
+            resource.secrets.hide(text);
+        }
+        event.duration = start.elapsed();
+        let (id, package) = (resource.id.clone(), host.pending.package.take());
+        let record =
+            Record { id, outcome: event.outcome, changed: event.changed, package, ..record };
+        (event, record)
+    }
+
+    fn run(&mut self) -> Result<()> {
+        let resource = self.resource;
+        if !self.is_managed()? {
+            return Ok(());
+        }
+        match &resource.body {
+            Body::Group(members) => self.sum_up(members.clone())?,
+            _ if [resource.mode, self.host.options.mode].contains(&Mode::Monitor) => {}
+            _ => resource.desired().map_or(Ok(()), |desired| self.converge(desired))?,
+        }
+        if self.host.is_plan() {
+            return Ok(());
+        }
+        resource.health_checks.iter().try_for_each(|check| check.run(self.host))
+    }
+
+    fn is_managed(&mut self) -> Result<bool> {
+        let mut required = self.earlier(self.resource.requires.iter().copied());
+        self.record.failure = required.find_map(|record| record.failure.clone());
+        if let Some(failed) = &self.record.failure {
+            self.event.because.push(failed.to_string());
+            let verb = if self.host.is_plan() { "will fail" } else { "failed" };
+            self.event.end(Outcome::Skipped, format!("{failed} {verb}"));
+            return Ok(false);
+        }
+        if let Body::LeftOut(reason, _) = &self.resource.body {
+            self.event.end(Outcome::Skipped, reason);
+            return Ok(false);
+        }
+        for gate in &self.resource.gates {
+            if !gate(self.host)? {
+                self.event.end(Outcome::Skipped, "left out by `control`");
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn converge(&mut self, desired: &dyn Desired) -> Result<()> {
+        let causes: Vec<_> = self.earlier(self.resource.subscribes.iter().copied()).collect();
+        let mut debts = self.subscriptions.debts(self.index, self.owed);
+        for broken in causes.iter().filter(|cause| cause.is_broken) {
+            debts.retain(|(cause, _)| **cause != *broken.id);
+        }
+        let change = desired.check(self.host, refresh(&debts))?;
+        if change.steps.is_empty() {
+            if let Some(cause) = causes.iter().find(|cause| cause.outcome == Outcome::Unknown)
+                && self.would_change(desired, Some(Refresh { changed_at: None }))?.is_some()
+                && self.host.is_plan()
+            {
+                self.event.because.push(cause.id.to_string());
+                return Err(Problem::unknown(format!("will be refreshed if {} changes", cause.id)));
+            }
+        } else {
+            if change.outcome == Outcome::Refreshed {
+                self.event.because = debts.iter().map(|(cause, _)| cause.clone()).collect();
+                self.event.owed = debts.iter().all(|(_, debt)| debt.is_old);
+            }
+            (self.event.actions, self.event.diff) = (change.actions, change.diff);
+            self.make(&change.steps)?;
+            (self.event.outcome, self.event.changed) = (change.outcome, true);
+            if !self.host.is_plan()
+                && desired.converges()
+                && let Some(rest) = self.would_change(desired, None)?
+            {
+                self.host.notes.extend(rest.iter().map(|action| format!("still to do: {action}")));
+                return Err(Problem::new("it still differs after the change"));
+            }
+        }
+        if let Some(name) = self.subscriptions.name(self.index) {
+            for (cause, _) in &debts {
+                self.owed.set(name, cause, None);
+            }
+        }
+        self.owed.save(self.host)
+    }
+
+    /// Checks again without repeating notes. Returns the actions if there is a difference.
+    fn would_change(
+        &mut self,
+        desired: &dyn Desired,
+        refresh: Option<Refresh>,
+    ) -> Result<Option<Vec<String>>> {
+        let notes = self.host.notes.len();
+        let change = desired.check(self.host, refresh);
+        self.host.notes.truncate(notes);
+        change.map(|change| (!change.steps.is_empty()).then_some(change.actions))
+    }
+
+    /// Records the refreshes that a change causes, then performs or assumes its steps.
+    fn make(&mut self, steps: &[Box<dyn Step>]) -> Result<()> {
+        let id = &self.resource.id;
+        let listeners = self.subscriptions.listeners(self.index);
+        let previous: Vec<_> =
+            listeners.map(|name| (name, self.owed.set(name, id, Some(Debt::default())))).collect();
+        if self.host.is_plan() {
+            for step in steps {
+                step.assume(self.host);
+            }
+            self.host.pending.change = Some(id.clone());
+            return Ok(());
+        }
+        let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
+            steps.iter().enumerate().try_for_each(|(done, step)| {
+                let result = step.perform(self.host);
+                self.host.generation += 1;
+                result.map_err(|problem| Problem {
+                    is_harmless: problem.is_harmless && done == 0,
+                    ..problem
+                })
+            })
+        });
+        let is_untouched = result.as_ref().is_err_and(|problem| problem.is_harmless);
+        self.record.is_broken = result.is_err() && !is_untouched;
+        for (name, previous) in previous {
+            self.owed.set(name, id, if is_untouched { previous } else { Some(Debt::now()) });
+        }
+        result
+    }
+
+    fn sum_up(&mut self, members: Range<usize>) -> Result<()> {
+        let members: Vec<_> = self.earlier(members).collect();
+        let has = |outcome| members.iter().any(|member| member.outcome == outcome);
+        self.event.changed = members.iter().any(|member| member.changed);
+        if has(Outcome::Failed) {
+            return Err(Problem::certain("a part of it cannot reach its state"));
+        }
+        if self.event.changed {
+            self.event.outcome = Outcome::Changed;
+        } else if has(Outcome::Unknown) {
+            self.event.end(Outcome::Unknown, "a part of it may change");
+        }
+        Ok(())
+    }
+
+    fn report(&mut self, problem: Problem) {
+        let reason = match (problem.kind, &self.host.pending.opaque) {
+            (ProblemKind::Unknown, _) if self.host.is_plan() => problem.message,
+            (ProblemKind::Host, Some(id)) => format!("{}, but {id} may fix that", problem.message),
+            _ => {
+                self.record.failure = Some(self.resource.id.clone());
+                self.host.note_output(problem.output);
+                self.host.notes.extend(problem.help.map(|help| format!("help: {help}")));
+                return self.event.end(Outcome::Failed, problem.message);
+            }
+        };
+        self.event.end(Outcome::Unknown, reason);
+        self.host.pending.change = Some(self.resource.id.clone());
+        if let Some(desired) = self.resource.desired() {
+            desired.assume_unknown(self.host);
+        }
+    }
+
+    fn earlier<I: Iterator<Item = usize>>(
+        &self,
+        indices: I,
+    ) -> impl Iterator<Item = &'r Record> + use<'r, I> {
+        let records = self.records;
+        indices.filter_map(|index| records[index].as_ref())
+    }
+}
+
+fn refresh(debts: &[(String, Debt)]) -> Option<Refresh> {
+    let times = debts.iter().map(|(_, debt)| debt.changed_at.filter(|_| debt.is_old));
+    let changed_at = times.reduce(|a, b| Some(a?.max(b?)))?;
+    Some(Refresh { changed_at })
+}

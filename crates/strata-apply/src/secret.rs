@@ -1,0 +1,112 @@
+//! Keeps secrets out of events.
+//!
+//! Properties that usually hold secrets are read as [`Text`], and their types leave them out of
+//! every message. Any other property may be marked too, and any program may print a secret that it
+//! finds on the host. [`Secrets`] covers those two cases by replacing known secrets in finished text.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::path::Path;
+
+use strata_value::Value;
+
+pub(crate) const HIDDEN: &str = "(sensitive)";
+
+/// Shorter lines of a secret, such as `}`, occur in any output.
+const MIN_LINE_BYTES: usize = 8;
+
+/// A string that may be a secret. It displays as `(sensitive)` if it is.
+#[derive(Clone)]
+pub(crate) struct Text {
+    value: String,
+    pub(crate) is_secret: bool,
+}
+
+impl Text {
+    pub(crate) fn new(value: impl Into<String>, is_secret: bool) -> Self {
+        Self { value: value.into(), is_secret }
+    }
+
+    pub(crate) fn reveal(&self) -> &str {
+        &self.value
+    }
+}
+
+impl fmt::Display for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.is_secret { HIDDEN } else { &self.value })
+    }
+}
+
+/// Strings that must not be shown.
+#[derive(Clone, Default)]
+pub(crate) struct Secrets(BTreeSet<String>);
+
+impl Secrets {
+    pub(crate) fn add(&mut self, secret: &str) {
+        let secret = secret.trim();
+        let lines = secret.lines().map(str::trim).filter(|line| line.len() >= MIN_LINE_BYTES);
+        self.0.extend(lines.chain([secret]).filter(|text| !text.is_empty()).map(str::to_owned));
+    }
+
+    /// Also adds the directories above, since messages name them.
+    pub(crate) fn add_path(&mut self, path: &Path) {
+        for path in path.ancestors().filter(|path| path.parent().is_some()) {
+            self.add(&path.to_string_lossy());
+        }
+    }
+
+    /// Adds the marked strings in `value`, at any depth.
+    pub(crate) fn add_marked(&mut self, value: &Value) {
+        if !value.contains_marks() {
+            return;
+        }
+        let (value, marks) = value.unmark();
+        if let Some(text) = value.as_str() {
+            self.add(text);
+        }
+        let elements = value.as_seq().into_iter().flat_map(|list| list.iter());
+        let members = value.as_map().into_iter().flat_map(|map| map.iter().map(|e| &e.value));
+        for part in elements.chain(members) {
+            self.add_marked(&part.clone().marked(marks));
+        }
+    }
+
+    pub(crate) fn extend(&mut self, other: &Self) {
+        self.0.extend(other.0.iter().cloned());
+    }
+
+    /// Replaces every secret in `text`. Secrets that overlap become one replacement.
+    pub(crate) fn hide(&self, text: &mut String) {
+        let found = self.0.iter().flat_map(|secret| text.match_indices(secret.as_str()));
+        let mut ranges: Vec<_> = found.map(|(at, secret)| (at, at + secret.len())).collect();
+        if ranges.is_empty() {
+            return;
+        }
+        ranges.sort_unstable();
+        let (mut shown, mut done) = (String::new(), 0);
+        for (start, end) in ranges {
+            if start >= done {
+                shown.extend([&text[done..start], HIDDEN]);
+            }
+            done = done.max(end);
+        }
+        *text = shown + &text[done..];
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Secrets;
+
+    #[test]
+    fn overlapping_secrets_leave_no_part() {
+        let mut secrets = Secrets::default();
+        for secret in ["abcd", "cdef", "bc", "", "{\n  token = 12345\n}\n"] {
+            secrets.add(secret);
+        }
+        let mut text = "x abcdef { token = 12345 }".to_owned();
+        secrets.hide(&mut text);
+        assert_eq!(text, "x (sensitive) { (sensitive) }");
+    }
+}

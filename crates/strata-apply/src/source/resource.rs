@@ -1,0 +1,117 @@
+//! Resources as a run sees them, whichever file declared them.
+
+use std::ops::Range;
+use std::rc::Rc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+
+use crate::Mode;
+use crate::change::Result;
+use crate::health::HealthCheck;
+use crate::host::Host;
+use crate::properties::{Properties, one_of, suggestion};
+use crate::secret::Secrets;
+use crate::types::{Desired, Reader};
+
+/// Validated resources, in the order in which they run.
+#[derive(Default)]
+pub struct Resources<'a> {
+    pub(crate) list: Vec<Resource<'a>>,
+    /// Every secret of the source.
+    pub(crate) secrets: Secrets,
+    /// A host has one bundle, but may apply many manifests that reuse each other's names.
+    pub(crate) is_whole_host: bool,
+}
+
+/// Decides, when a resource is due, whether it is managed.
+pub(crate) type Gate<'a> = Rc<dyn Fn(&mut Host) -> Result<bool> + 'a>;
+
+/// Indices refer to earlier resources in the list.
+pub(crate) struct Resource<'a> {
+    pub(crate) id: Rc<str>,
+    /// The id by name, if `id` is an alias.
+    pub(crate) other_id: Option<String>,
+    pub(crate) span: Span,
+    pub(crate) body: Body<'a>,
+    pub(crate) gates: Vec<Gate<'a>>,
+    pub(crate) requires: Vec<usize>,
+    /// A subscription to a group lists its members.
+    pub(crate) subscribes: Vec<usize>,
+    pub(crate) health_checks: Vec<HealthCheck>,
+    /// The most that a run may do with this resource. A child manifest can lower it.
+    pub(crate) mode: Mode,
+    /// The index at which the run continues after a failure, if not the next one.
+    pub(crate) after_failure: Option<usize>,
+    /// Whether its group reports for it.
+    pub(crate) is_part: bool,
+    /// Marked values that its messages may quote.
+    pub(crate) secrets: Secrets,
+}
+
+pub(crate) enum Body<'a> {
+    Single(Box<dyn Desired + 'a>),
+    /// Sums up the resources just before it: a child manifest or a scaffold.
+    Group(Range<usize>),
+    /// Not managed, for this reason. It counts as met, and `purge` spares its paths.
+    LeftOut(String, Vec<std::path::PathBuf>),
+}
+
+impl<'a> Resource<'a> {
+    pub(crate) fn new(id: &str, body: Body<'a>) -> Self {
+        Self {
+            id: id.into(),
+            other_id: None,
+            span: Span::NONE,
+            body,
+            gates: Vec::new(),
+            requires: Vec::new(),
+            subscribes: Vec::new(),
+            health_checks: Vec::new(),
+            mode: Mode::Apply,
+            after_failure: None,
+            is_part: false,
+            secrets: Secrets::default(),
+        }
+    }
+
+    /// Reads the type's properties and the health checks. The caller has read the references.
+    pub(crate) fn read(id: &str, read: Reader, mut p: Properties<'_>) -> Result<Self, Diagnostics> {
+        let body = Body::Single(read(&mut p));
+        let health_checks = HealthCheck::read_all(&mut p);
+        let (secrets, span) = (std::mem::take(&mut p.secrets), p.span);
+        let mut errors = Diagnostics::new();
+        errors.extend(p.finish().into_iter().map(|error| error.path(id)));
+        if !errors.is_empty() {
+            return Err(errors);
+        }
+        Ok(Self { span, health_checks, secrets, ..Self::new(id, body) })
+    }
+
+    pub(crate) fn desired(&self) -> Option<&dyn Desired> {
+        match &self.body {
+            Body::Single(desired) => Some(desired.as_ref()),
+            Body::Group(_) | Body::LeftOut(..) => None,
+        }
+    }
+
+    pub(crate) fn paths(&self) -> Vec<std::path::PathBuf> {
+        match &self.body {
+            Body::Single(desired) => desired.paths(),
+            Body::Group(_) => Vec::new(),
+            Body::LeftOut(_, paths) => paths.clone(),
+        }
+    }
+
+    /// Returns the resources that must run before this one.
+    pub(crate) fn dependencies(&self) -> impl Iterator<Item = usize> {
+        let members = if let Body::Group(members) = &self.body { members.clone() } else { 0..0 };
+        self.requires.iter().chain(&self.subscribes).copied().chain(members)
+    }
+}
+
+pub(crate) fn unknown_type(ty: &str, known: &[&str]) -> Diagnostic {
+    let skip = || "pass `--skip-unknown` to apply the other resources".to_owned();
+    Diagnostic::error("resource-type", format!("unknown resource type `{ty}`"))
+        .note(format!("expected {}", one_of(known.iter().copied())))
+        .hint(suggestion(ty, known.iter().copied()).unwrap_or_else(skip))
+}

@@ -1,0 +1,92 @@
+//! The `directory` type.
+
+use std::path::{Path, PathBuf};
+
+use super::path::{self, Absent, Access, PathStep, SETGID};
+use super::{Desired, Refresh};
+use crate::Outcome;
+use crate::change::{Change, Result};
+use crate::host::{Attributes, FileKind, Host};
+use crate::properties::Properties;
+
+struct Directory {
+    path: PathBuf,
+    access: Access,
+    purge: bool,
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let directory =
+        Directory { path: p.managed_path(), access: Access::read(p), purge: p.flag("purge") };
+    Absent::read(p, &directory.path).unwrap_or_else(|| Box::new(directory))
+}
+
+impl Desired for Directory {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let target = host.files.target(&self.path)?;
+        let Some(old) = target.attributes().filter(|_| target.is_directory()) else {
+            return self.create(host);
+        };
+        host.pending.require_known(&target.path)?;
+        let (entry, new) = (host.files.entry(&self.path)?, self.attributes(host, old)?);
+        let change = path::check_attributes(host, &entry, &target, new)?;
+        match (self.purge, entry.is_link()) {
+            (false, _) => Ok(change),
+            (true, false) => purge(host, &target.path, change),
+            (true, true) => {
+                Err(entry.is_not("a directory").help("set `purge` on the link's target instead"))
+            }
+        }
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        vec![self.path.clone()]
+    }
+}
+
+impl Directory {
+    fn create(&self, host: &mut Host) -> Result<Change> {
+        let mut missing = path::missing_directories(host, &self.path)?;
+        let mut change = Change::new(Outcome::Created);
+        if let Some(((_, attributes), parents)) = missing.split_last_mut() {
+            *attributes = self.attributes(host, *attributes)?;
+            change.actions = path::attribute_actions(host, None, *attributes)?;
+            let highest =
+                parents.first().map(|(path, _)| format!("also creates {}", path.display()));
+            change.actions.extend(highest);
+        }
+        let steps = missing.into_iter().map(|(path, new)| PathStep::CreateDirectory(path, new));
+        Ok(steps.fold(change, Change::step))
+    }
+
+    fn attributes(&self, host: &mut Host, base: Attributes) -> Result<Attributes> {
+        let mut new = self.access.over(base, host)?;
+        if let Some(mode) = self.access.mode {
+            let search = (mode & 0o444) >> 2 | (mode & 0o222) >> 1;
+            // A mode with special bits gives all of them (vector `file/directory-setgid`).
+            let kept = if mode > 0o777 { 0 } else { base.mode & SETGID };
+            new.mode = mode | search | kept;
+        }
+        Ok(new)
+    }
+}
+
+/// Adds the removal of the unmanaged files and links in a resolved directory.
+pub(crate) fn purge(host: &Host, directory: &Path, mut change: Change) -> Result<Change> {
+    for entry in host.files.list(directory)? {
+        if matches!(entry.kind(), Some(FileKind::File | FileKind::Link(_)))
+            && !host.manages(&entry.path)
+        {
+            host.files.require_writable(directory)?;
+            change.outcome = Outcome::Changed;
+            change = change
+                .action(format!("removes {}", entry.path.display()))
+                .step(PathStep::Remove { path: entry.path, with_contents: false });
+        }
+    }
+    if change.steps.is_empty() {
+        host.pending.require_no_opaque("add files to purge")?;
+    }
+    Ok(change)
+}

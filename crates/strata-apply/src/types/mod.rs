@@ -1,0 +1,95 @@
+//! The resource types.
+
+mod archive;
+pub(crate) mod directory;
+mod exec;
+mod file;
+mod group;
+pub(crate) mod package;
+pub(crate) mod path;
+pub(crate) mod service;
+mod symlink;
+mod user;
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use crate::change::{Change, Result};
+use crate::host::Host;
+use crate::properties::Properties;
+
+/// Reads a resource. If it records an error, its result is discarded.
+pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
+
+pub(crate) const TYPES: [(&str, Reader); 9] = [
+    ("archive", archive::read),
+    ("directory", directory::read),
+    ("exec", exec::read),
+    ("file", file::read),
+    ("group", group::read),
+    ("package", package::read),
+    ("service", service::read),
+    ("symlink", symlink::read),
+    ("user", user::read),
+];
+
+pub(crate) fn reader(ty: &str) -> Option<Reader> {
+    TYPES.iter().find(|(name, _)| *name == ty).map(|(_, read)| *read)
+}
+
+/// The state that one resource describes.
+pub(crate) trait Desired {
+    /// Compares the resource with the host, and changes nothing.
+    fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change>;
+
+    /// Runs for all resources before the first check. An error refuses the whole run.
+    fn prepare(&self, _host: &mut Host) -> Result<()> {
+        Ok(())
+    }
+
+    /// Records what the resource may change, after a plan could not check it.
+    fn assume_unknown(&self, host: &mut Host) {
+        if host.pending.opaque.is_none() {
+            host.pending.may_change_anything();
+        }
+        for path in self.paths() {
+            host.may_change(&path);
+        }
+    }
+
+    /// The path or name to show next to the id.
+    fn subject(&self) -> Option<String> {
+        self.paths().first().map(|path| path.display().to_string())
+    }
+
+    /// The paths that `purge` spares, and whose leftover temporary files a run removes.
+    fn paths(&self) -> Vec<PathBuf> {
+        Vec::new()
+    }
+
+    /// Returns `None` if a refresh means nothing to the type.
+    fn subscriber(&self) -> Option<Subscriber> {
+        None
+    }
+
+    /// Whether a second check must find nothing to do.
+    fn converges(&self) -> bool {
+        true
+    }
+}
+
+/// The thing that a refresh acts on.
+pub(crate) enum Subscriber {
+    /// Each declaration is refreshed by itself.
+    Command,
+    /// A service, by its canonical name. All declarations of it share their refreshes.
+    Unit(String),
+}
+
+/// A request to refresh a subscriber.
+#[derive(Clone, Copy)]
+pub(crate) struct Refresh {
+    /// If earlier runs completed all the changes: when the last one ended, on `CLOCK_MONOTONIC`, or
+    /// zero if that was before this boot. A service that started later owes nothing.
+    pub(crate) changed_at: Option<Duration>,
+}

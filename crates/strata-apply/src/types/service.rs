@@ -1,0 +1,12 @@
+//! The `service` type.
+
+use super::Desired;
+use crate::properties::Properties;
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.invalid("", "`service` is not supported yet", "leave it out");
+    super::symlink::read(p)
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Units {}

@@ -1,0 +1,55 @@
+//! The `symlink` type.
+
+use std::path::PathBuf;
+
+use super::path::{self, Absent, PathStep};
+use super::{Desired, Refresh};
+use crate::Outcome;
+use crate::change::{Change, Result};
+use crate::host::{FileKind, Host};
+use crate::properties::Properties;
+
+struct Symlink {
+    path: PathBuf,
+    /// `None` if the link is to be absent.
+    target: Option<String>,
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let (path, target, is_present) = (p.managed_path(), p.string("target"), p.is_present());
+    if is_present {
+        p.require("target");
+    }
+    if target.as_deref() == Some("") {
+        p.invalid("target", "`target` is empty", "give the path that the link points to");
+    }
+    Box::new(Symlink { path, target: target.filter(|_| is_present) })
+}
+
+impl Desired for Symlink {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let entry = host.files.entry(&self.path)?;
+        host.pending.require_known(&entry.path)?;
+        let old = match entry.kind() {
+            None => None,
+            Some(FileKind::Link(old)) => Some(old.as_os_str()),
+            Some(_) => return Err(path::in_the_way(&entry, "a symbolic link")),
+        };
+        let Some(target) = &self.target else {
+            return Absent { path: entry.path, force: false }.check(host, None);
+        };
+        let change = match old {
+            Some(old) if old == target.as_str() => return Ok(Change::none()),
+            Some(old) => Change::new(Outcome::Changed)
+                .action(format!("target {} -> {target}", old.display())),
+            None => Change::new(Outcome::Created).action(format!("target {target}")),
+        };
+        path::require_parent(host, &entry)?;
+        Ok(change.step(PathStep::Link { path: entry.path, target: target.into() }))
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        vec![self.path.clone()]
+    }
+}
