@@ -16,6 +16,8 @@ pub(crate) struct Change {
     /// Short phrases for the resource's line, such as `mode 0644 -> 0600`.
     pub(crate) actions: Vec<String>,
     pub(crate) diff: Option<String>,
+    /// The [keys](crate::types::Desired::key) of other things that the steps change on the side.
+    pub(crate) also: Vec<String>,
     pub(crate) steps: Vec<Box<dyn Step>>,
 }
 
@@ -25,7 +27,7 @@ impl Change {
     }
 
     pub(crate) fn new(outcome: Outcome) -> Self {
-        Self { outcome, actions: Vec::new(), diff: None, steps: Vec::new() }
+        Self { outcome, actions: Vec::new(), diff: None, also: Vec::new(), steps: Vec::new() }
     }
 
     pub(crate) fn action(mut self, action: impl Into<String>) -> Self {

@@ -12,7 +12,6 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, did_you_mean};
 use strata_manifest::Asset;
 use strata_value::{Entry, Kind, Map, Marks, Value};
 
-use crate::diff::hex;
 use crate::host::Content;
 use crate::secret::{Secrets, Text};
 
@@ -184,7 +183,7 @@ impl<'a> Properties<'a> {
             for (at, byte) in key.iter_mut().enumerate() {
                 *byte = u8::from_str_radix(digest.get(2 * at..2 * at + 2)?, 16).ok()?;
             }
-            Some(assets.get(&key).filter(|_| hex(&key) == digest)?.content.clone())
+            Some(assets.get(&key)?.content.clone())
         })?;
         Some(Content { bytes, is_secret: self.is_secret(name) })
     }

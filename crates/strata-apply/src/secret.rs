@@ -76,6 +76,15 @@ impl Secrets {
         self.0.extend(other.0.iter().cloned());
     }
 
+    /// Replaces the secrets in the removed lines of a diff. Old content carries no marks.
+    pub(crate) fn hide_in_diff(&self, diff: &str) -> String {
+        let mut lines: Vec<_> = diff.split_inclusive('\n').map(str::to_owned).collect();
+        for line in lines.iter_mut().filter(|line| line.starts_with('-')) {
+            self.hide(line);
+        }
+        lines.concat()
+    }
+
     /// Replaces every secret in `text`. Secrets that overlap become one replacement.
     pub(crate) fn hide(&self, text: &mut String) {
         let found = self.0.iter().flat_map(|secret| text.match_indices(secret.as_str()));

@@ -141,7 +141,7 @@ pub(crate) fn set_attributes(file: &File, new: Attributes) -> io::Result<()> {
     file.set_permissions(Permissions::from_mode(new.mode))
 }
 
-/// Copies extended attributes, which include the ACL and the `SELinux` label.
+/// Copies extended attributes, which include the ACL and the `SELinux` label. Set the mode afterwards.
 pub(crate) fn copy_extended_attributes(from: &File, to: &File) -> io::Result<()> {
     let (mut names, mut value) = (vec![0; MAX_XATTR_BYTES], vec![0; MAX_XATTR_BYTES]);
     let length = match fs::flistxattr(from, &mut names[..]) {
@@ -156,10 +156,25 @@ pub(crate) fn copy_extended_attributes(from: &File, to: &File) -> io::Result<()>
         // The kernel derives the last two from the content.
         if !matches!(name, b"" | b"security.ima" | b"security.evm") {
             let length = fs::fgetxattr(from, name, &mut value[..])?;
+            if name == ACL.as_bytes() {
+                close_acl(&mut value[..length]);
+            }
             fs::fsetxattr(to, name, &value[..length], XattrFlags::empty())?;
         }
     }
     Ok(())
+}
+
+/// Setting an ACL also sets the mode, which may be too open for the new content. This clears the
+/// two entries that `chmod` will fill in. The layout is that of `linux/posix_acl_xattr.h`.
+fn close_acl(acl: &mut [u8]) {
+    const MASK: u8 = 0x10;
+    const OTHER: u8 = 0x20;
+    for entry in acl.as_rchunks_mut::<8>().1 {
+        if let [MASK | OTHER, 0, permissions, ..] = entry {
+            *permissions = 0;
+        }
+    }
 }
 
 /// Whether a path of this process has an ACL, which can deny what the mode allows (`acl(5)`).

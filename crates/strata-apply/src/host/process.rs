@@ -25,6 +25,9 @@ use crate::secret::{HIDDEN, Text};
 /// The search path of `ccm` (vector `exec/environment-inherited`).
 const PATH: &str = "/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin";
 
+/// The id of the user and group `nobody`.
+const NOBODY: u32 = 65534;
+
 /// The number of lines shown after a failure.
 const FAILURE_LINES: usize = 20;
 
@@ -40,6 +43,8 @@ pub(crate) struct Command {
     /// Zero is no timeout, as in `ccm`.
     pub(crate) timeout: Option<Duration>,
     pub(crate) hides_output: bool,
+    /// Whether root runs it as `nobody`, so that it cannot write to the host.
+    pub(crate) unprivileged: bool,
     /// The command as the source has it. Strata's own commands have none, and inherit its environment.
     pub(crate) written: Option<Text>,
     input: Option<Vec<u8>>,
@@ -213,11 +218,14 @@ impl Host {
         let (program, directory) = (self.locate(command)?, command.working_directory());
         let mut process;
         if let Some(root) = &self.options.root {
-            process = chroot(root, directory)?;
+            process = chroot(root, command)?;
             process.arg(program);
         } else {
             process = process::Command::new(program);
             process.arg0(command.program()).current_dir(directory);
+            if command.unprivileged && geteuid().is_root() {
+                process.uid(NOBODY).gid(NOBODY);
+            }
         }
         if command.written.is_some() {
             let home = env::home_dir().filter(|_| !geteuid().is_root());
@@ -235,7 +243,7 @@ impl Host {
 }
 
 /// Calling `chroot(2)` in the child would take `unsafe` code, so this uses the program.
-fn chroot(root: &Path, directory: &Path) -> Result<process::Command> {
+fn chroot(root: &Path, command: &Command) -> Result<process::Command> {
     if !geteuid().is_root() {
         return Err(
             Problem::certain("only root can run programs in `--root`").help("run Strata as root")
@@ -244,7 +252,9 @@ fn chroot(root: &Path, directory: &Path) -> Result<process::Command> {
     let program = find(&Files::new("/".into()), "chroot", &extended_path(), Path::new("/"));
     let program = program.ok_or_else(|| Problem::certain("`--root` needs the program `chroot`"))?;
     let mut process = process::Command::new(program);
+    process.args(command.unprivileged.then(|| format!("--userspec={NOBODY}:{NOBODY}")));
     process.arg(root).env_remove("TMPDIR");
+    let directory = command.working_directory();
     if directory != Path::new("/") {
         process.args(["/bin/sh", "-c", "cd \"$0\" && exec \"$@\""]).arg(directory);
     }

@@ -83,7 +83,12 @@ impl<'a> Run<'a> {
 
     /// Returns the ids of the subscribers whose refresh is left for a later run.
     pub fn owed(&self) -> Vec<&str> {
-        self.ids(|index| !self.subscriptions.debts(index, &self.owed).is_empty())
+        let is_unknown = |index: usize| {
+            self.records[index].as_ref().is_some_and(|record| record.outcome == Outcome::Unknown)
+        };
+        self.ids(|index| {
+            !is_unknown(index) && !self.subscriptions.debts(index, &self.owed).is_empty()
+        })
     }
 
     fn ids(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<&str> {

@@ -4,13 +4,14 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::owed::{Debt, Owed};
 use crate::source::Resources;
-use crate::types::Subscriber;
+use crate::types::{Desired, Subscriber};
 
 /// Lists are indexed by resource.
 pub(super) struct Subscriptions<'a> {
     subscribers: Vec<Option<Subscription<'a>>>,
-    /// The names of each resource's subscribers.
-    listeners: Vec<BTreeSet<String>>,
+    /// The names of each resource's subscribers, each with the resource's id.
+    listeners: Vec<Vec<(String, &'a str)>>,
+    by_key: HashMap<String, Vec<usize>>,
     /// The causes that any resource with a name subscribes to.
     claimed: HashMap<String, BTreeSet<&'a str>>,
 }
@@ -26,7 +27,7 @@ struct Subscription<'a> {
 impl<'a> Subscriptions<'a> {
     pub(super) fn new(resources: &'a Resources<'_>) -> Self {
         let list = &resources.list;
-        let mut listeners = vec![BTreeSet::new(); list.len()];
+        let mut listeners = vec![Vec::new(); list.len()];
         let mut claimed: HashMap<String, BTreeSet<&str>> = HashMap::new();
         let mut occurrences: HashMap<&str, usize> = HashMap::new();
         let subscribers = list.iter().map(|resource| {
@@ -40,13 +41,19 @@ impl<'a> Subscriptions<'a> {
                 }
             };
             for &cause in &resource.subscribes {
-                listeners[cause].insert(name.clone());
+                listeners[cause].push((name.clone(), &*list[cause].id));
             }
             let causes: BTreeSet<_> = resource.subscribes.iter().map(|&at| &*list[at].id).collect();
             claimed.entry(name.clone()).or_default().extend(&causes);
             Some(Subscription { name, causes, is_global })
         });
-        Self { subscribers: subscribers.collect(), listeners, claimed }
+        let mut by_key: HashMap<_, Vec<_>> = HashMap::new();
+        for (index, resource) in list.iter().enumerate() {
+            if let Some(key) = resource.desired().and_then(Desired::key) {
+                by_key.entry(key).or_default().push(index);
+            }
+        }
+        Self { subscribers: subscribers.collect(), listeners, by_key, claimed }
     }
 
     /// The name under which a resource owes refreshes, if its type has them.
@@ -54,8 +61,14 @@ impl<'a> Subscriptions<'a> {
         self.subscribers[index].as_ref().map(|subscription| subscription.name.as_str())
     }
 
-    pub(super) fn listeners(&self, index: usize) -> impl Iterator<Item = &String> {
-        self.listeners[index].iter()
+    /// Returns the refreshes, as subscriber and cause, for a change to a resource and to the
+    /// things with the keys in `also`.
+    pub(super) fn consequences(&self, index: usize, also: &[String]) -> BTreeSet<(&str, &str)> {
+        let changed = also.iter().filter_map(|key| self.by_key.get(key)).flatten().chain([&index]);
+        changed
+            .flat_map(|&at| &self.listeners[at])
+            .map(|(name, cause)| (name.as_str(), *cause))
+            .collect()
     }
 
     /// Returns the debts that a resource has to pay, by cause.

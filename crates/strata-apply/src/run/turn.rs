@@ -18,7 +18,7 @@ use crate::types::{Desired, Refresh};
 #[derive(Clone, Default)]
 pub(super) struct Record {
     id: Rc<str>,
-    outcome: Outcome,
+    pub(super) outcome: Outcome,
     changed: bool,
     /// The failed resource that makes dependents skip: this one, or one that it depends on.
     failure: Option<Rc<str>>,
@@ -122,7 +122,7 @@ impl<'r> Turn<'r> {
                 self.event.owed = debts.iter().all(|(_, debt)| debt.is_old);
             }
             (self.event.actions, self.event.diff) = (change.actions, change.diff);
-            self.make(&change.steps)?;
+            self.make(&change.steps, &change.also)?;
             (self.event.outcome, self.event.changed) = (change.outcome, true);
             if !self.host.is_plan()
                 && desired.converges()
@@ -153,16 +153,15 @@ impl<'r> Turn<'r> {
     }
 
     /// Records the refreshes that a change causes, then performs or assumes its steps.
-    fn make(&mut self, steps: &[Box<dyn Step>]) -> Result<()> {
-        let id = &self.resource.id;
-        let listeners = self.subscriptions.listeners(self.index);
-        let previous: Vec<_> =
-            listeners.map(|name| (name, self.owed.set(name, id, Some(Debt::default())))).collect();
+    fn make(&mut self, steps: &[Box<dyn Step>], also: &[String]) -> Result<()> {
+        let refreshes = self.subscriptions.consequences(self.index, also);
+        let owe = |&(name, cause): &(&str, &str)| self.owed.set(name, cause, Some(Debt::default()));
+        let previous: Vec<_> = refreshes.iter().map(owe).collect();
         if self.host.is_plan() {
             for step in steps {
                 step.assume(self.host);
             }
-            self.host.pending.change = Some(id.clone());
+            self.host.pending.change = Some(self.resource.id.clone());
             return Ok(());
         }
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
@@ -177,8 +176,8 @@ impl<'r> Turn<'r> {
         });
         let is_untouched = result.as_ref().is_err_and(|problem| problem.is_harmless);
         self.record.is_broken = result.is_err() && !is_untouched;
-        for (name, previous) in previous {
-            self.owed.set(name, id, if is_untouched { previous } else { Some(Debt::now()) });
+        for ((name, cause), previous) in refreshes.into_iter().zip(previous) {
+            self.owed.set(name, cause, if is_untouched { previous } else { Some(Debt::now()) });
         }
         result
     }

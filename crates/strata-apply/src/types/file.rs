@@ -199,7 +199,7 @@ impl Write {
                 let before =
                     if old.exists() { host.files.open(old)? } else { Box::new(io::empty()) };
                 let diff = diff::describe(before, &self.content.bytes);
-                change.diff = Some(diff.or_cannot("read", &old.path)?);
+                change.diff = Some(host.secrets.hide_in_diff(&diff.or_cannot("read", &old.path)?));
             }
         }
         Ok(change.step(self))

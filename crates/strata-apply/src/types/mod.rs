@@ -72,6 +72,11 @@ pub(crate) trait Desired {
         None
     }
 
+    /// Names the managed thing, if another resource's change can alter it too.
+    fn key(&self) -> Option<String> {
+        None
+    }
+
     /// Whether a second check must find nothing to do.
     fn converges(&self) -> bool {
         true
