@@ -184,14 +184,13 @@ impl<'r> Turn<'r> {
 
     fn sum_up(&mut self, members: Range<usize>) -> Result<()> {
         let members: Vec<_> = self.earlier(members).collect();
-        let has = |outcome| members.iter().any(|member| member.outcome == outcome);
         self.event.changed = members.iter().any(|member| member.changed);
-        if has(Outcome::Failed) {
+        if members.iter().any(|member| member.failure.is_some()) {
             return Err(Problem::certain("a part of it cannot reach its state"));
         }
         if self.event.changed {
             self.event.outcome = Outcome::Changed;
-        } else if has(Outcome::Unknown) {
+        } else if members.iter().any(|member| member.outcome == Outcome::Unknown) {
             self.event.end(Outcome::Unknown, "a part of it may change");
         }
         Ok(())

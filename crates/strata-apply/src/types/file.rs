@@ -96,6 +96,7 @@ impl Desired for File {
         // A directory that is still to come with a package may be private.
         let is_public = is_public(host)
             && host.files.is_public(&old.path)
+            && self.has_public_source(host)?
             && host.files.entry(entry.parent())?.exists();
         let write = Write {
             in_place: self.in_place && entry.kind() == Some(&FileKind::File),
@@ -125,6 +126,11 @@ impl File {
                 Some(Content { bytes: host.files.read(&path)?.into(), is_secret })
             }
         })
+    }
+
+    fn has_public_source(&self, host: &Host) -> Result<bool> {
+        let Some(Source::Copy(path)) = &self.source else { return Ok(true) };
+        Ok(host.files.is_public(&host.files.target(path)?.path))
     }
 
     fn attributes(

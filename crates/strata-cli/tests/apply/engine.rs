@@ -1,1 +1,152 @@
-//! Engine.
+//! Order, owed refreshes, the lock, signals and the limits of a plan.
+
+use std::process::{Child, Command};
+
+use crate::harness::{Host, Run, wait_until};
+
+const RELOAD: &str = r#"
+resource "file" "conf" { path = "/srv/t/conf" }
+resource "exec" "reload" {
+  command     = "test ! -e /srv/t/broken && echo reloaded >> /srv/t/log"
+  provider    = "shell"
+  refreshonly = true
+  subscribe   = [resource.file.conf]
+}"#;
+
+/// Starts a run that stays in its first resource until `/srv/t/go` exists.
+fn start_blocked(host: &Host) -> Child {
+    host.hcl(
+        r#"
+        resource "exec" "slow" {
+          command  = "touch started; until test -e go; do sleep 0.02; done; touch finished"
+          provider = "shell"
+          cwd      = "/srv/t"
+          creates  = "/srv/t/finished"
+        }
+        resource "file" "later" { path = "/srv/t/later" }"#,
+    );
+    let child = host.command(&["apply", "source"]).spawn().unwrap();
+    wait_until(|| host.exists("/srv/t/started"));
+    child
+}
+
+#[test]
+fn a_refresh_is_owed_until_it_succeeds() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(RELOAD);
+    let only = host.strata(&["apply", "source", "--only", "file.conf"]);
+    only.exits(0).says("left for the next run to refresh: exec.reload");
+    host.write("/srv/t/broken", "");
+    assert_eq!(host.apply().exits(1).ids("failed"), ["exec.reload"]);
+    host.sh("rm /srv/t/broken");
+    // Renaming the file's resource must not lose the refresh.
+    host.hcl(&RELOAD.replace("\"conf\"", "\"new\"").replace("file.conf", "file.new"));
+    host.strata(&["plan", "source"]).exits(4).says("file.conf changed in an earlier run");
+    host.apply().exits(0);
+    host.apply().exits(0);
+    assert_eq!(host.read("/srv/t/log"), "reloaded\n");
+    assert!(!host.exists("/var/lib/strata/owed.json"));
+}
+
+#[test]
+fn a_damaged_record_stops_the_run() {
+    let host = Host::folder();
+    host.hcl(RELOAD);
+    host.write("/var/lib/strata/owed.json", "{");
+    host.apply().exits(1).says("apply-state");
+    assert!(!host.exists("/srv/t/conf"));
+}
+
+#[test]
+fn only_includes_dependencies_and_refuses_a_typo() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(&format!("{RELOAD}\nresource \"file\" \"other\" {{ path = \"/srv/t/other\" }}"));
+    host.strata(&["apply", "source", "--only", "exec.relaod"]).exits(2).says("`exec.reload`?");
+    host.strata(&["apply", "source", "--only", "exec.*"]).exits(0);
+    assert_eq!(host.sh("ls /srv/t").trim(), "conf\nlog");
+}
+
+#[test]
+fn a_second_run_names_the_first_or_waits() {
+    let Some(host) = Host::system() else { return };
+    let first = start_blocked(&host);
+    let waiting = host.command(&["apply", "source", "--wait", "60"]).spawn().unwrap();
+    host.apply().exits(1).says(&format!("process {}", first.id()));
+    host.plan().exits(4);
+    host.write("/srv/t/go", "");
+    Run::wait(first).exits(0);
+    Run::wait(waiting).exits(0).says("no changes");
+}
+
+#[test]
+fn a_signal_lets_the_current_resource_finish() {
+    let Some(host) = Host::system() else { return };
+    let run = start_blocked(&host);
+    let kill = Command::new("sh").args(["-c", &format!("kill {}", run.id())]).status();
+    assert!(kill.unwrap().success());
+    host.write("/srv/t/go", "");
+    Run::wait(run).exits(1).says("not reached: file.later");
+    assert!(host.exists("/srv/t/finished") && !host.exists("/srv/t/later"));
+}
+
+#[test]
+fn a_closed_output_does_not_stop_the_run() {
+    let Some(host) = Host::system() else { return };
+    let mut run = start_blocked(&host);
+    drop(run.stdout.take());
+    host.write("/srv/t/go", "");
+    Run::wait(run).exits(0);
+    assert!(host.exists("/srv/t/later"));
+}
+
+#[test]
+fn a_timeout_kills_the_children_too_and_shows_the_last_lines() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(
+        r#"resource "exec" "hang" {
+          command  = "seq 30; flock /srv/t/held sleep 600 & wait"
+          provider = "shell"
+          timeout  = "2s"
+        }"#,
+    );
+    host.strata(&["apply", "source"]).exits(1).says("timed out after 2s\n    | 11\n");
+    host.sh("test -e /srv/t/held && flock -w 30 /srv/t/held true");
+}
+
+#[test]
+fn a_plan_admits_what_a_command_may_change() {
+    let Some(host) = Host::system() else { return };
+    host.sh("touch /srv/t/conf /srv/t/apart");
+    let resources = r#"
+        resource "exec" "build" { command = "rm /srv/t/conf" }
+        resource "exec" "guarded" {
+          command = "true"
+          onlyif  = "false"
+        }
+        resource "file" "apart" { path = "/srv/t/apart" }
+        resource "file" "orphan" { path = "/srv/t/new/a" }"#;
+    host.hcl(&[resources, RELOAD].concat());
+    let plan = host.plan().exits(4).says("`onlyif` may depend on exec.build");
+    assert_eq!(plan.ids("unknown"), ["exec.guarded", "file.conf", "exec.reload", "file.orphan"]);
+    let only = ["plan", "source", "--only", "exec.guarded", "--no-guards"];
+    host.strata(&only[..4]).exits(0);
+    host.strata(&only).exits(4).says("? exec.guarded");
+}
+
+#[test]
+fn commands_run_inside_an_image() {
+    let Some(host) = Host::system() else { return };
+    host.hcl("resource \"exec\" \"a\" {\ncommand = \"touch made\"\ncwd = \"/srv/t\"\n}");
+    host.image().apply().exits(0);
+    assert!(host.exists("/srv/t/made"));
+}
+
+#[test]
+fn an_unknown_type_refuses_the_run_unless_skipped() {
+    let host = Host::folder();
+    host.hcl("resource \"cron\" \"a\" {}\nresource \"file\" \"b\" {\npath = \"/b\"\ndepends_on = [resource.cron.a]\n}");
+    host.apply().exits(2).says("`symlink` or `user`");
+    assert!(!host.exists("/b"));
+    host.strata(&["apply", "source", "--skip-unknown"]).exits(0).says("cron.a  skipped");
+    assert!(host.exists("/b"));
+}

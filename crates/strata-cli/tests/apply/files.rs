@@ -1,1 +1,131 @@
-//! Files.
+//! Files, directories and links, beyond what the vectors cover.
+
+use crate::harness::Host;
+
+fn resource(ty: &str, name: &str, properties: &[&str]) -> String {
+    let properties = properties.join("\n");
+    format!("resource \"{ty}\" \"{name}\" {{\npath = \"/srv/t/{name}\"\n{properties}\n}}\n")
+}
+
+#[test]
+fn a_plan_shows_a_diff_and_a_run_only_on_request() {
+    let host = Host::folder();
+    host.sh("printf 'one\\ntwo\\n' > srv/t/a");
+    host.hcl(&resource("file", "a", &[r#"content = "one\n\u001b[2K2\r\n""#]));
+    let expected = "~ file.a  /srv/t/a\n    @@ -2 +2 @@\n    -two\n    +\\u{1b}[2K2\\r\n1 to change; 0 as desired\n";
+    assert_eq!(host.strata(&["plan", "source"]).exits(4).stdout, expected);
+    assert_eq!(host.strata(&["apply", "source", "--noop"]).exits(4).stdout, expected);
+    let run = host.strata(&["apply", "source"]).exits(0);
+    assert_eq!(run.stdout, "~ file.a  /srv/t/a  content\n1 changed; 0 as desired\n");
+    host.write("/srv/t/a", b"\xff\0");
+    host.strata(&["apply", "source", "--diff"]).exits(0).says("-2 bytes, sha256:");
+}
+
+#[test]
+fn a_diff_needs_a_file_that_everyone_can_read_before_and_after() {
+    for (before, mode) in [("600 srv/t/a", "644"), ("644 srv/t/a", "640"), ("750 srv", "644")] {
+        let host = Host::folder();
+        host.sh(&format!("echo yesterday > srv/t/a; chmod {before}"));
+        host.hcl(&resource("file", "a", &["content = \"today\"", &format!("mode = \"{mode}\"")]));
+        let plan = host.strata(&["plan", "source"]).says("not world-readable");
+        assert!(!plan.stdout.contains("day"), "{}", plan.stdout);
+        host.strata(&["plan", "source", "--diff", "all"]).says("-yesterday").says("+today");
+    }
+}
+
+#[test]
+fn new_sensitive_content_is_private_unless_the_mode_says_otherwise() {
+    let host = Host::folder();
+    let content = "content = sensitive(\"hunter2\")";
+    host.hcl(
+        &(resource("file", "a", &[content]) + &resource("file", "b", &[content, "mode = \"644\""])),
+    );
+    let run = host.apply().exits(0);
+    assert!(host.stat("/srv/t/a").starts_with("0600"));
+    assert!(run.event("file.b")["messages"].to_string().contains("every user can read"));
+}
+
+#[test]
+fn links_stay_inside_the_root() {
+    let host = Host::folder();
+    host.sh("mkdir strata-real; ln -s /../../strata-real srv/t/link");
+    host.hcl("resource \"file\" \"a\" { path = \"/srv/t/link/a\" }");
+    host.apply().exits(0);
+    assert!(host.exists("/strata-real/a"));
+}
+
+#[test]
+fn a_symlink_replaces_only_a_link() {
+    let host = Host::folder();
+    host.sh("cd srv/t; ln -s old a; echo kept > b");
+    host.hcl(&["a", "b"].map(|name| resource("symlink", name, &["target = \"new\""])).concat());
+    assert_eq!(host.apply().exits(1).ids("failed"), ["symlink.b"]);
+    assert_eq!(host.sh("cd srv/t; readlink a; cat b").trim(), "new\nkept");
+}
+
+#[test]
+fn purge_spares_directories_and_files_outside_the_selection() {
+    let host = Host::folder();
+    host.sh("cd srv/t; mkdir -p d/sub; touch d/mine d/stray d/sub/deep; ln -s d alias");
+    let file = "resource \"file\" \"mine\" { path = \"/srv/t/alias/mine\" }";
+    host.hcl(&(resource("directory", "d", &["purge = true"]) + file));
+    host.plan().exits(4).says("removes /srv/t/d/stray");
+    host.strata(&["apply", "source", "--only", "directory.*"]).exits(0);
+    assert_eq!(host.sh("cd srv/t/d; find . -type f | sort").trim(), "./mine\n./sub/deep");
+}
+
+#[test]
+fn only_leftovers_of_strata_are_removed() {
+    let host = Host::folder();
+    host.sh("cd srv/t; touch a .a.strata-Ab12Cd .a.strata-notes.txt a~");
+    host.hcl(&resource("file", "a", &[]));
+    host.plan().exits(0);
+    assert!(host.exists("/srv/t/.a.strata-Ab12Cd"));
+    host.apply().exits(0);
+    assert_eq!(host.sh("LC_ALL=C ls -A srv/t").trim(), ".a.strata-notes.txt\na\na~");
+}
+
+#[test]
+fn a_rejected_file_leaves_the_old_one_and_owes_nothing() {
+    let Some(host) = Host::system() else { return };
+    host.write("/srv/t/a", "good");
+    let declare = |content| {
+        let reload = "resource \"exec\" \"reload\" {\ncommand = \"true\"\nrefreshonly = true\nsubscribe = [resource.file.a]\n}";
+        host.hcl(&(resource("file", "a", &[content, "validate = \"grep good %\""]) + reload));
+    };
+    declare("content = \"bad\"");
+    host.apply().exits(1).says("`validate` rejected");
+    assert_eq!(host.sh("ls -A /srv/t; cat /srv/t/a").trim(), "a\ngood");
+    declare("content = \"good\"");
+    host.plan().exits(0);
+    declare("content = \"very good\"");
+    assert_eq!(host.apply().exits(0).ids("refreshed"), ["exec.reload"]);
+}
+
+#[test]
+fn mount_points_need_in_place_and_are_never_emptied() {
+    let Some(host) = Host::system() else { return };
+    host.sh("cd /srv/t; echo old > ../real; touch a; mount --bind ../real a");
+    host.hcl(&resource("file", "a", &["content = \"new\""]));
+    host.plan().exits(1).says("set `in_place`");
+    host.hcl(&resource("file", "a", &["content = \"new\"", "in_place = true"]));
+    host.apply().exits(0);
+    assert_eq!(host.read("/srv/real"), "new");
+
+    host.sh("cd /srv; mkdir -p data t/d/m; touch data/kept; mount --bind data t/d/m");
+    host.hcl(&resource("directory", "d", &["ensure = \"absent\"", "force = true"]));
+    host.apply().exits(1).says("mount point");
+    assert!(host.exists("/srv/data/kept"));
+}
+
+#[test]
+fn new_content_keeps_owner_mode_acl_and_extended_attributes() {
+    let Some(host) = Host::system_with("acl") else { return };
+    host.sh("cd /srv/t; touch a; chown app:app a; chmod 4754 a; setfacl -m u:daemon:rw a");
+    host.sh("setfattr -n trusted.note -v kept /srv/t/a");
+    let describe = || host.sh("getfacl /srv/t/a; getfattr -n trusted.note /srv/t/a");
+    let before = describe();
+    host.hcl(&resource("file", "a", &["content = \"new\""]));
+    assert_eq!(host.apply().exits(0).ids("changed"), ["file.a"]);
+    assert_eq!(describe(), before);
+}
