@@ -1,5 +1,6 @@
 //! Fetches documents from servers.
 
+use std::borrow::Borrow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -49,26 +50,7 @@ impl Args {
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Arc<SourceFile>, Diagnostics> {
-        match Address::parse(source) {
-            Ok(Address::File(path)) => input::source(Path::new(&path), sources),
-            Ok(_) => self.fetch(source, sources, warnings),
-            Err(error) => {
-                Err(Diagnostic::error("usage", error.message()).hint(error.help()).into())
-            }
-        }
-    }
-
-    /// A failure to cache the document is only a warning.
-    fn fetch(
-        &self,
-        address: &str,
-        sources: &SourceMap,
-        warnings: &mut Diagnostics,
-    ) -> Result<Arc<SourceFile>, Diagnostics> {
-        let fetcher = self.fetcher();
-        let document = fetcher.fetch(address).map_err(|error| diagnostic(&error, &fetcher))?;
-        warnings.extend(document.not_kept.as_deref().map(not_kept));
-        Ok(sources.add(&*document.name, document.text))
+        read(source, || self.fetcher(), sources, warnings)
     }
 
     /// The fetcher connects on first use.
@@ -78,7 +60,7 @@ impl Args {
         Fetcher::new(self.options())
     }
 
-    fn options(&self) -> Options {
+    pub(crate) fn options(&self) -> Options {
         let mut options = Options::default();
         options.offline = self.offline;
         options.cache = cache();
@@ -114,6 +96,25 @@ impl Args {
         nats.context = self.context.clone().or(nats.context);
         nats
     }
+}
+
+/// Like [`Args::read`], with the caller's fetcher. A failure to cache the document is only a warning.
+pub(crate) fn read<F: Borrow<Fetcher>>(
+    source: &str,
+    fetcher: impl FnOnce() -> F,
+    sources: &SourceMap,
+    warnings: &mut Diagnostics,
+) -> Result<Arc<SourceFile>, Diagnostics> {
+    let address = Address::parse(source)
+        .map_err(|error| Diagnostic::error("usage", error.message()).hint(error.help()))?;
+    if let Address::File(path) = address {
+        return input::source(Path::new(&path), sources);
+    }
+    let fetcher = fetcher();
+    let fetcher = fetcher.borrow();
+    let document = fetcher.fetch(source).map_err(|error| diagnostic(&error, fetcher))?;
+    warnings.extend(document.not_kept.as_deref().map(not_kept));
+    Ok(sources.add(&*document.name, document.text))
 }
 
 pub(crate) fn not_kept(why: &FetchError) -> Diagnostic {

@@ -1,8 +1,10 @@
 //! Loads bundles and manifests into one list of validated resources.
 
 mod bundle;
+mod manifest;
 mod resource;
 
 pub use bundle::check_catalog;
+pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 pub use resource::Resources;
 pub(crate) use resource::{Body, Resource};

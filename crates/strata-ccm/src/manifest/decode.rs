@@ -48,7 +48,7 @@ pub(super) fn record<'f>(
     if errors.is_empty() { Ok(Map::new(decoded)) } else { Err(errors) }
 }
 
-fn decode(
+pub(super) fn decode(
     value: &Value,
     shape: Shape,
     below: Option<&Map>,

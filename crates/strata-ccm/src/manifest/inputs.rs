@@ -4,7 +4,7 @@ use strata_diagnostics::SourceMap;
 use strata_value::{Map, Value};
 
 use crate::document::Document;
-use crate::environment::World;
+use crate::environment::{Environment, World};
 
 /// The facts, extra data and options for [`Manifest::render`](super::Manifest::render).
 #[derive(Clone, Copy)]
@@ -73,6 +73,38 @@ impl<'a> Inputs<'a> {
     pub const fn at_time(mut self, now: i128) -> Self {
         self.now = Some(now);
         self
+    }
+
+    /// Replaces the provider of files and services.
+    #[must_use]
+    pub const fn in_world(mut self, world: &'a dyn World) -> Self {
+        self.world = world;
+        self
+    }
+
+    /// Returns the inputs of a child manifest, which gets the `given` data or else its `parent`'s.
+    ///
+    /// Data that was handed in to `self` still wins over `given`.
+    #[must_use]
+    pub fn for_child(self, parent: &'a Value, given: Option<&'a Value>) -> Self {
+        let external = self.external.or(given.and(self.handed_in));
+        Self { overriding: None, handed_in: given.or(Some(parent)), external, ..self }
+    }
+
+    /// Returns the source map that locations refer to.
+    pub const fn sources(&self) -> &'a SourceMap {
+        self.sources
+    }
+
+    /// Creates an environment in which templates see `data`.
+    pub fn environment(&self, data: &Value) -> Environment<'a> {
+        let data = data.as_map().cloned().unwrap_or_default();
+        let environ = self.environ.cloned().unwrap_or_default();
+        let environment = Environment::new(self.facts.clone(), data, environ, self.world);
+        match self.now {
+            Some(now) => environment.at_time(now),
+            None => environment,
+        }
     }
 
     /// Skips schema validation, like CCM's `NO_SCHEMA_VALIDATION=1`.

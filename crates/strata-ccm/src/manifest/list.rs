@@ -21,6 +21,14 @@ pub(super) struct Written {
 
 /// Reports all structure and type errors together.
 pub(super) fn read(list: &Value) -> Result<Vec<Written>, Diagnostics> {
+    read_with(list, of_kind)
+}
+
+/// Calls `of_kind` with each `KIND: …` and the path of its element.
+pub(super) fn read_with<T>(
+    list: &Value,
+    mut of_kind: impl FnMut(&Entry, &str) -> Result<Vec<T>, Diagnostics>,
+) -> Result<Vec<T>, Diagnostics> {
     let Some(elements) = list.as_seq() else {
         let found = list.kind_phrase();
         let message = format!("resources must be a list, found {found}");
@@ -66,7 +74,7 @@ fn of_kind(entry: &Entry, path: &str) -> Result<Vec<Written>, Diagnostics> {
             let map = match entry.value.as_map() {
                 Some(map) => map,
                 None if entry.value.is_null() => &empty,
-                None => return Err(not_a_map(entry, kind).path(path).into()),
+                None => return Err(not_a_map(entry, kind.name()).path(path).into()),
             };
             let origin = entry.value.origin().or(entry.key_origin);
             Ok(vec![Written::new(kind, map, None, None, origin, path)?])
@@ -76,6 +84,42 @@ fn of_kind(entry: &Entry, path: &str) -> Result<Vec<Written>, Diagnostics> {
 
 /// Reads `KIND: [NAME: {…}, …]`.
 fn named(kind: ResourceKind, list: &Seq, path: &str) -> Result<Vec<Written>, Diagnostics> {
+    let (defaults, entries, mut errors) = split_defaults(list, path);
+    let below = match defaults {
+        None => None,
+        Some(entry) => match fields_of(entry, kind.name(), path) {
+            Ok(map) => Some(decode::record(kind.fields(), &map, None, &format!("{path}.defaults"))),
+            Err(error) => Some(Err((*error).into())),
+        },
+    };
+    let below = match below.transpose() {
+        Ok(below) => below,
+        Err(failures) => {
+            errors.extend(failures);
+            return Err(errors);
+        }
+    };
+    let mut written = Vec::new();
+    for entry in entries {
+        let path = format!("{path}.{}", key_text(entry.key));
+        let resource = fields_of(entry, kind.name(), &path)
+            .map_err(|error| Diagnostics::from(*error))
+            .and_then(|map| {
+                Written::new(kind, &map, below.as_ref(), Some(entry), entry.key_origin, path)
+            });
+        match resource {
+            Ok(resource) => written.push(resource),
+            Err(failures) => errors.extend(failures),
+        }
+    }
+    if errors.is_empty() { Ok(written) } else { Err(errors) }
+}
+
+/// Returns the `defaults` entry, the other entries, and the errors of malformed elements.
+pub(super) fn split_defaults<'l>(
+    list: &'l Seq,
+    path: &str,
+) -> (Option<&'l Entry>, Vec<&'l Entry>, Diagnostics) {
     let mut defaults: Option<&Entry> = None;
     let mut entries = Vec::new();
     let mut errors = Diagnostics::new();
@@ -94,33 +138,7 @@ fn named(kind: ResourceKind, list: &Seq, path: &str) -> Result<Vec<Written>, Dia
             Err(error) => errors.push(error.path(format!("{path}[{at}]"))),
         }
     }
-    let below = match defaults {
-        None => None,
-        Some(entry) => match fields_of(entry, kind, path) {
-            Ok(map) => Some(decode::record(kind.fields(), &map, None, &format!("{path}.defaults"))),
-            Err(error) => Some(Err((*error).into())),
-        },
-    };
-    let below = match below.transpose() {
-        Ok(below) => below,
-        Err(failures) => {
-            errors.extend(failures);
-            return Err(errors);
-        }
-    };
-    let mut written = Vec::new();
-    for entry in entries {
-        let path = format!("{path}.{}", key_text(entry.key));
-        let resource =
-            fields_of(entry, kind, &path).map_err(|error| Diagnostics::from(*error)).and_then(
-                |map| Written::new(kind, &map, below.as_ref(), Some(entry), entry.key_origin, path),
-            );
-        match resource {
-            Ok(resource) => written.push(resource),
-            Err(failures) => errors.extend(failures),
-        }
-    }
-    if errors.is_empty() { Ok(written) } else { Err(errors) }
+    (defaults, entries, errors)
 }
 
 /// Reads `NAME: {…}`.
@@ -143,7 +161,7 @@ fn sole_entry(element: &Value) -> Result<&Entry, Box<Diagnostic>> {
 }
 
 /// Treats null as an empty map.
-fn fields_of(entry: &Entry, kind: ResourceKind, path: &str) -> Result<Map, Box<Diagnostic>> {
+pub(super) fn fields_of(entry: &Entry, kind: &str, path: &str) -> Result<Map, Box<Diagnostic>> {
     match entry.value.as_map() {
         Some(map) => Ok(map.clone()),
         None if entry.value.is_null() => Ok(Map::default()),
@@ -151,8 +169,8 @@ fn fields_of(entry: &Entry, kind: ResourceKind, path: &str) -> Result<Map, Box<D
     }
 }
 
-fn not_a_map(entry: &Entry, kind: ResourceKind) -> Diagnostic {
-    let (kind, found) = (kind.name(), entry.value.kind_phrase());
+fn not_a_map(entry: &Entry, kind: &str) -> Diagnostic {
+    let found = entry.value.kind_phrase();
     resource_error(format!("`{kind}` fields must be a map, found {found}"), entry.value.origin())
         .hint(format!("write `{kind}: {{name: NAME, …}}`, or `{kind}: [NAME: {{…}}, …]`"))
 }

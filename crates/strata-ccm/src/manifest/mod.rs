@@ -7,6 +7,8 @@
 //! evaluate `control.if` and `control.unless`, then [`Resource::settle`] to render those fields. A
 //! skipped resource never renders them. The `ccm/manifest` vectors define the behavior.
 //!
+//! [`Manifest::declare`] is for an engine that validates the properties itself.
+//!
 //! ```
 //! use strata_diagnostics::SourceMap;
 //! use strata_ccm::manifest::{Inputs, Manifest};
@@ -28,6 +30,8 @@
 //! ```
 
 mod check;
+mod declaration;
+mod declare;
 mod decode;
 mod field;
 mod inputs;
@@ -47,6 +51,8 @@ use strata_value::{Key, KeyName, Origin};
 
 use crate::message::span;
 
+pub use declaration::Declaration;
+pub use declare::Declared;
 pub use inputs::Inputs;
 pub use kind::ResourceKind;
 pub use read::Manifest;

@@ -41,13 +41,18 @@ impl Manifest {
     /// Fails if the document or its `ccm` section is malformed. Resources are validated during
     /// rendering. Unknown keys are ignored and reported in [`Document::warnings`].
     pub fn read(file: &SourceFile) -> Result<Self, Diagnostics> {
+        let mut manifest = Self::read_sections(file)?;
+        if let Some(resources) = &manifest.ccm.resources {
+            manifest.document.warn(lint::of_resources(resources, &manifest.locator));
+        }
+        Ok(manifest)
+    }
+
+    pub(super) fn read_sections(file: &SourceFile) -> Result<Self, Diagnostics> {
         let mut document = Document::read(file, Document::DATA_KEY)?;
         let (ccm, locator) = (Ccm::read(document.root())?, Locator::of(file));
         if let Some(section) = document.root().get(Key::new("ccm")).and_then(Value::as_map) {
             document.warn(lint::of_section(section));
-        }
-        if let Some(resources) = &ccm.resources {
-            document.warn(lint::of_resources(resources, &locator));
         }
         Ok(Self { document, locator, ccm })
     }

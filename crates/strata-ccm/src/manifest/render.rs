@@ -1,6 +1,8 @@
 //! Renders a manifest to data and resources.
 
-use strata_diagnostics::Diagnostics;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_merge::NoLog;
 use strata_value::{Key, Map, Value};
 
@@ -50,18 +52,7 @@ impl Manifest {
     ) -> Result<Rendered, Diagnostics> {
         let data = self.data(inputs)?;
         let environment = self.environment(inputs, &data);
-        let (list, file) = match (&self.ccm.resources, &self.ccm.jet_file) {
-            (Some(list), _) => (list.clone(), None),
-            (None, Some(path)) => {
-                let (list, file) = jet_file::resources(path, inputs, &environment, warnings)?;
-                (list, Some(file))
-            }
-            (None, None) => {
-                return Err(structure_error("`ccm` has no resources", self.ccm.origin)
-                    .hint("add a `ccm.resources` list, or set `resources_jet_file`")
-                    .into());
-            }
-        };
+        let (list, file) = self.list(inputs, &environment, warnings)?;
         let locator = file.as_deref().map_or_else(|| self.locator.clone(), Locator::of);
         let mut errors = Diagnostics::new();
         if file.is_some() {
@@ -92,9 +83,7 @@ impl Manifest {
             return Err(errors);
         }
         if resources.is_empty() {
-            return Err(structure_error("a manifest needs at least one resource", list.origin())
-                .hint("add one to `ccm.resources`, for example `- package: {name: zsh, ensure: present}`")
-                .into());
+            return Err(no_resources(&list));
         }
         let fail_on_error = self.ccm.fail_on_error;
         Ok(Rendered { data, resources, fail_on_error, pre_message, post_message })
@@ -103,17 +92,32 @@ impl Manifest {
     /// Creates the environment for [`Resource::is_managed`] and [`Resource::settle`]. Create a new
     /// one for each resource.
     pub fn environment<'a>(&self, inputs: &Inputs<'a>, data: &Value) -> Environment<'a> {
-        let data = data.as_map().cloned().unwrap_or_default();
-        let environ = inputs.environ.cloned().unwrap_or_default();
-        let environment = Environment::new(inputs.facts.clone(), data, environ, inputs.world);
-        match inputs.now {
-            Some(now) => environment.at_time(now),
-            None => environment,
-        }
+        inputs.environment(data)
+    }
+
+    /// Returns the unrendered resources, and their source if a Jet file generates them.
+    pub(super) fn list(
+        &self,
+        inputs: &Inputs<'_>,
+        environment: &Environment<'_>,
+        warnings: &mut Diagnostics,
+    ) -> Result<(Value, Option<Arc<SourceFile>>), Diagnostics> {
+        Ok(match (&self.ccm.resources, &self.ccm.jet_file) {
+            (Some(list), _) => (list.clone(), None),
+            (None, Some(path)) => {
+                let (list, file) = jet_file::resources(path, inputs, environment, warnings)?;
+                (list, Some(file))
+            }
+            (None, None) => {
+                return Err(structure_error("`ccm` has no resources", self.ccm.origin)
+                    .hint("add a `ccm.resources` list, or set `resources_jet_file`")
+                    .into());
+            }
+        })
     }
 
     /// Resolves, merges and checks the data.
-    fn data(&self, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
+    pub(super) fn data(&self, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
         let mut data = resolve(&self.document, inputs)?;
         let mut violations = Diagnostics::new();
         if let Some(overriding) = inputs.overriding {
@@ -139,6 +143,12 @@ impl Manifest {
             None => Ok(data),
         }
     }
+}
+
+pub(super) fn no_resources(list: &Value) -> Diagnostics {
+    structure_error("a manifest needs at least one resource", list.origin())
+        .hint("add one to `ccm.resources`, for example `- package: {name: zsh, ensure: present}`")
+        .into()
 }
 
 fn resolve(document: &Document, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {

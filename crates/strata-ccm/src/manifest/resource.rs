@@ -1,6 +1,6 @@
 //! Resources, their `control` conditions and their deferred fields.
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_go::path::clean;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
@@ -8,8 +8,7 @@ use super::field::{Field, Phase, Presence, Shape};
 use super::kind::ResourceKind;
 use super::list::with;
 use super::template::Renderer;
-use crate::environment::{Environment, Scope};
-use crate::interpolate::{Condition, may_hold_expression};
+use crate::environment::Environment;
 use crate::message::{Locator, Unmarked};
 
 /// A resource in a rendered manifest. Its deferred fields are not rendered yet.
@@ -52,7 +51,8 @@ impl Resource {
         let Some(gates) = gates else { return Ok(true) };
         let mut errors = Diagnostics::new();
         let mut holds = |name: &str, otherwise: bool| {
-            self.gate(gates, name, environment)
+            Renderer { environment, locator: &self.locator }
+                .gate(gates, name, &self.path)
                 .unwrap_or_else(|error| {
                     errors.push(*error);
                     None
@@ -61,28 +61,6 @@ impl Resource {
         };
         let is_managed = holds("if", true) & !holds("unless", false);
         if errors.is_empty() { Ok(is_managed) } else { Err(errors) }
-    }
-
-    /// Returns `None` if the condition is missing or empty.
-    fn gate(
-        &self,
-        gates: &Map,
-        name: &str,
-        environment: &Environment<'_>,
-    ) -> Result<Option<bool>, Box<Diagnostic>> {
-        let Some(gate) = gates.get(Key::new(name)) else { return Ok(None) };
-        let Some(text) = gate.as_str().filter(|text| !text.is_empty()) else { return Ok(None) };
-        Condition::compile(text, Scope::Full)
-            .and_then(|condition| condition.holds(environment))
-            .map(Some)
-            .map_err(|error| {
-                let span = self.locator.within(gate.origin(), text, &error.range);
-                let diagnostic =
-                    error.diagnostic(span).path(format!("{}.control.{name}", self.path));
-                let is_template = may_hold_expression(text);
-                let hint = "write the condition without `{{ }}` or `${ }`";
-                Box::new(if is_template { diagnostic.hint(hint) } else { diagnostic })
-            })
     }
 
     /// Renders the deferred fields and returns all fields.

@@ -1,13 +1,13 @@
 //! Renders the templates in resource fields.
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_expr::ExprError;
 use strata_value::{Entry, Key, Map, Origin, Seq, Value};
 
 use super::field::{Field, Phase, Shape};
 use super::{key_text, resource_error};
 use crate::environment::{Environment, Scope};
-use crate::interpolate::{Expansion, Template};
+use crate::interpolate::{Condition, Expansion, Template, may_hold_expression};
 use crate::message::Locator;
 
 pub(super) struct Renderer<'r> {
@@ -62,7 +62,28 @@ impl Renderer<'_> {
         self.render(value, path, |template| template.text(self.environment))
     }
 
-    fn render(
+    /// Returns `None` if the condition is missing or empty.
+    pub(super) fn gate(
+        &self,
+        gates: &Map,
+        name: &str,
+        path: &str,
+    ) -> Result<Option<bool>, Box<Diagnostic>> {
+        let Some(gate) = gates.get(Key::new(name)) else { return Ok(None) };
+        let Some(text) = gate.as_str().filter(|text| !text.is_empty()) else { return Ok(None) };
+        Condition::compile(text, Scope::Full)
+            .and_then(|condition| condition.holds(self.environment))
+            .map(Some)
+            .map_err(|error| {
+                let span = self.locator.within(gate.origin(), text, &error.range);
+                let diagnostic = error.diagnostic(span).path(format!("{path}.control.{name}"));
+                let is_template = may_hold_expression(text);
+                let hint = "write the condition without `{{ }}` or `${ }`";
+                Box::new(if is_template { diagnostic.hint(hint) } else { diagnostic })
+            })
+    }
+
+    pub(super) fn render(
         &self,
         value: &Value,
         path: &str,
@@ -91,7 +112,7 @@ impl Renderer<'_> {
         Ok(Value::map(self.fields(fields, map, Phase::Early, path)?))
     }
 
-    fn each(
+    pub(super) fn each(
         value: &Value,
         path: &str,
         render: impl Fn(&Value, &str) -> Result<Value, Diagnostics>,
@@ -114,7 +135,12 @@ impl Renderer<'_> {
     }
 
     /// Renders a free-form map at every depth, keeping the types of results.
-    fn free(&self, value: &Value, renders_keys: bool, path: &str) -> Result<Value, Diagnostics> {
+    pub(super) fn free(
+        &self,
+        value: &Value,
+        renders_keys: bool,
+        path: &str,
+    ) -> Result<Value, Diagnostics> {
         let expanded = Expansion::compile(value.clone(), Scope::Full)
             .and_then(|expansion| expansion.expand(self.environment))
             .map_err(|error| {
@@ -134,7 +160,7 @@ impl Renderer<'_> {
     }
 
     /// Renders an entry's key. Keys cannot carry marks, so a secret is an error.
-    fn key(&self, entry: &Entry, path: &str) -> Result<Entry, Diagnostics> {
+    pub(super) fn key(&self, entry: &Entry, path: &str) -> Result<Entry, Diagnostics> {
         let path = format!("{path}.{}", key_text(entry.key));
         let written = Value::string(key_text(entry.key).into_owned()).at(entry.key_origin);
         let rendered = self.text(&written, &path)?;

@@ -34,6 +34,15 @@ impl Archive {
         self.files.get(&normalize(Path::new(path))?).map(Vec::as_slice)
     }
 
+    /// Returns the paths of the files below a directory, relative to it and sorted.
+    pub fn paths(&self, directory: &str) -> Vec<&Path> {
+        let Some(directory) = normalize(Path::new(directory)) else { return Vec::new() };
+        let all = self.files.keys().map(Path::new);
+        let mut paths: Vec<_> = all.filter_map(|path| path.strip_prefix(&directory).ok()).collect();
+        paths.sort_unstable();
+        paths
+    }
+
     /// Accepts a tar archive or a plain document, optionally gzipped. `limit` applies after
     /// decompression.
     pub(super) fn unpack(fetched: Fetched, limit: u64) -> Result<Archive, FetchError> {

@@ -1,39 +1,164 @@
 //! Reads the bundle or manifest to apply.
 
+use std::io::{self, Write as _};
 use std::path::PathBuf;
+use std::sync::Arc;
 
-use strata_apply::{Options, Resources};
-use strata_diagnostics::SourceMap;
+use strata_apply::{ManifestSource, Options, Resources};
+use strata_ccm::{Document, Manifest};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
+use strata_sources::Fetcher;
 
-use crate::global::Global;
-use crate::input;
+use crate::commands::render::{ContextArgs, Outside};
+use crate::global::{Global, MessageFormat};
+use crate::input::{self, Notation};
+use crate::remote;
 use crate::report::{Failure, Report, Status};
+
+/// A bundle is a tar archive, which starts with the name of its first member.
+const BUNDLE_START: &[u8] = b"catalog.json\0";
+
+const COMPILE: &str =
+    "compile the project with `strata compile DIR --out FILE`, then pass that file";
 
 #[derive(clap::Args, Debug)]
 #[group(skip)]
 pub(super) struct Args {
-    /// A bundle or a manifest; `-` is standard input
+    /// A bundle or a manifest; `-` is standard input. A manifest and its files can also be a
+    /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "SOURCE")]
     file: PathBuf,
     /// Skip resources of unknown types instead of refusing the source
     #[arg(long)]
     skip_unknown: bool,
+    #[command(flatten, next_help_heading = "Manifests")]
+    context: ContextArgs,
+}
+
+enum Source {
+    Bundle(Resources<'static>),
+    Manifest(Arc<SourceFile>),
 }
 
 impl Args {
     /// Validates the source and calls `run` with its resources.
     pub(super) fn load(
         &self,
-        options: Options,
-        _global: Global,
-        _report: &Report,
+        mut options: Options,
+        global: Global,
+        report: &Report,
         run: impl FnOnce(&Resources<'_>, &Options, &SourceMap) -> Result<Status, Failure>,
     ) -> Result<Status, Failure> {
-        let bytes = input::bytes(&self.file).map_err(|error| Failure::Usage((*error).into()))?;
-        let bundle = Bundle::read(&bytes)
-            .map_err(|damage| Failure::Usage(damage.diagnostic(&input::name(&self.file)).into()))?;
-        let resources = Resources::of_catalog(bundle.catalog(), self.skip_unknown)?;
-        run(&resources, &options, &SourceMap::default())
+        options.fetch = self.context.servers.options();
+        // Not `servers.fetcher()`, which would let a signal end the run in the middle of a resource.
+        let mut outside = self.context.outside(&self.file, Fetcher::new(options.fetch.clone()));
+        let (sources, mut warnings) = (SourceMap::default(), Diagnostics::new());
+        let refuse = |errors: &Diagnostics| {
+            report.show(errors, &sources);
+            Status::of_errors(errors, &["io", remote::FETCH])
+        };
+        let file = match self.read(&mut outside, &options, &sources) {
+            Ok(Source::Bundle(resources)) => return run(&resources, &options, &sources),
+            Ok(Source::Manifest(file)) => file,
+            Err(errors) => return Ok(refuse(&errors)),
+        };
+        let context = self.context.load(&sources, &outside, &mut warnings);
+        let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
+            let mut source = ManifestSource::new(context.inputs(&sources), &outside);
+            source.skip_unknown = self.skip_unknown;
+            source.load(&file, &options, &mut warnings)
+        });
+        warnings.extend(outside.warnings());
+        report.show(&warnings, &sources);
+        report.list_files(global.verbose, &sources);
+        let manifest = match loaded.map_err(|errors| refuse(&errors)) {
+            Ok(manifest) => manifest,
+            Err(_) if outside.has_server_failed() => return Ok(Status::Operational),
+            Err(status) => return Ok(status),
+        };
+        show_message(&manifest.pre_message, global, report);
+        let status = run(&manifest.resources, &options, &sources)?;
+        report.show(&outside.warnings(), &sources);
+        if status != Status::Invalid {
+            show_message(&manifest.post_message, global, report);
+        }
+        Ok(status)
     }
+
+    fn read(
+        &self,
+        outside: &mut Outside,
+        options: &Options,
+        sources: &SourceMap,
+    ) -> Result<Source, Diagnostics> {
+        if self.file.to_string_lossy().contains("://") {
+            return Ok(Source::Manifest(outside.main(&self.file, sources)?.0));
+        }
+        let name = input::name(&self.file);
+        let wrong = |what, help| {
+            Err(usage(format!("`{name}` is {what}, not a bundle or a manifest"), help))
+        };
+        if self.file.as_os_str() != "-" && self.file.is_dir() {
+            let has_manifest = self.file.join("manifest.yaml").exists();
+            return wrong(
+                "a directory",
+                if has_manifest { "pass the `manifest.yaml` in it" } else { COMPILE },
+            );
+        }
+        let bytes = input::bytes(&self.file).map_err(|error| *error)?;
+        if bytes.is_empty() {
+            return wrong("empty", "check the command that wrote it");
+        }
+        if bytes.starts_with(&[0x1f, 0x8b]) {
+            return wrong("compressed", "unpack it first");
+        }
+        if is_bundle(&bytes) {
+            return self.bundle(&bytes, options).map(Source::Bundle);
+        }
+        let file = sources.add(&name, strata_codec::decode(&name, bytes)?);
+        let is_manifest = || {
+            Document::read(&file, Document::DATA_KEY)
+                .is_ok_and(|document| Manifest::is_manifest(&document))
+        };
+        if Notation::of_path(&self.file) == Some(Notation::Hcl) && !is_manifest() {
+            return wrong("HCL", COMPILE);
+        }
+        Ok(Source::Manifest(file))
+    }
+
+    fn bundle(&self, bytes: &[u8], _options: &Options) -> Result<Resources<'static>, Diagnostics> {
+        let bundle =
+            Bundle::read(bytes).map_err(|damage| damage.diagnostic(&input::name(&self.file)))?;
+        if let Some(option) = self.context.rendering_option() {
+            let help = "remove it; a bundle gets its facts and data from `strata compile`";
+            return Err(usage(format!("`{option}` only applies to manifests"), help));
+        }
+        Resources::of_catalog(bundle.catalog(), self.skip_unknown)
+    }
+}
+
+/// Also recognizes a damaged bundle, whose secrets a YAML error would quote.
+fn is_bundle(bytes: &[u8]) -> bool {
+    // Tar pads its headers with zeros. Even UTF-32 text never has eight in a row.
+    bytes.iter().zip(BUNDLE_START).all(|(found, wanted)| found == wanted)
+        || bytes.windows(8).any(|run| run == [0; 8])
+}
+
+fn usage(message: String, help: &str) -> Diagnostics {
+    Diagnostic::error("usage", message).hint(help).into()
+}
+
+/// Writes to standard error, since standard output may be JSON.
+fn show_message(text: &str, global: Global, report: &Report) {
+    if text.is_empty() || global.quiet {
+        return;
+    }
+    if matches!(global.message_format, MessageFormat::Json) {
+        return report
+            .show(&Diagnostic::info("manifest-message", text).into(), &SourceMap::default());
+    }
+    let text = text.replace(|c: char| c.is_control() && !matches!(c, '\n' | '\t'), "");
+    // Nothing can be done if standard error is gone.
+    let _ = writeln!(io::stderr().lock(), "{}", text.trim_end());
 }

@@ -37,6 +37,16 @@ impl FactArgs {
         Ok(Self { facts: self.host.facts_in_site(self.facts, site)?, ..self })
     }
 
+    /// Returns each option, and whether it is given.
+    pub(in crate::commands) fn options(&self) -> impl Iterator<Item = (&'static str, bool)> {
+        let own = [
+            ("--facts", self.facts.is_some()),
+            ("--env-facts", self.env_facts),
+            ("--system-facts", self.system_facts),
+        ];
+        own.into_iter().chain(self.host.options())
+    }
+
     /// Returns the facts and any warnings.
     ///
     /// Later sources replace facts of the same name: the host, the environment, the file, then

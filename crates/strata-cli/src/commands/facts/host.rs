@@ -36,6 +36,10 @@ impl HostArgs {
         Ok(site.existing_facts()?.filter(|facts| self.node.is_some() || !is_fleet(facts)))
     }
 
+    pub(super) const fn options(&self) -> [(&'static str, bool); 2] {
+        [("--host-facts", self.is_given()), ("--node", self.node.is_some())]
+    }
+
     pub(in crate::commands) const fn is_given(&self) -> bool {
         self.host_facts.is_some()
     }

@@ -1,5 +1,6 @@
 //! `strata render`: renders a template or a CCM manifest.
 
+mod context;
 mod environ;
 mod registrations;
 mod template;
@@ -10,23 +11,24 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ccm::document::{Document, put_over, read_data_with_warnings};
+use strata_ccm::document::{Document, put_over};
 use strata_ccm::environment::Environment;
-use strata_ccm::manifest::{Inputs, Manifest, Rendered};
+use strata_ccm::manifest::Manifest;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_merge::NoLog;
-use strata_value::{Map, Marks, Value};
+use strata_value::{Marks, Value};
 
-use super::facts::FactArgs;
 use super::now;
 use crate::global::Global;
 use crate::output::{self, Format, redacted};
+use crate::remote;
 use crate::report::{Failure, Report, Status};
 use crate::site::Site;
-use crate::{input, remote};
 
+use context::Context;
+pub(super) use context::ContextArgs;
 use template::Engine;
-use world::Outside;
+pub(super) use world::Outside;
 
 /// Render a template or a Choria CCM manifest
 ///
@@ -41,38 +43,18 @@ pub(crate) struct Args {
     /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "FILE|-")]
     file: PathBuf,
-    /// A JSON or YAML file to merge over all other data
-    #[arg(long, value_name = "FILE")]
-    data: Option<PathBuf>,
-    /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
-    #[arg(long, value_name = "SOURCE")]
-    hiera: Option<String>,
-    /// A fact, for example `role=db`; overrides the host's facts, but not `--facts`
-    #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
-    fact: Vec<String>,
-    #[command(flatten)]
-    facts: FactArgs,
     /// The template language [default: jet for `*.jet`, hcl for `*.hcl` and `*.tmpl`, otherwise
     /// expr]
     #[arg(long, value_enum)]
     engine: Option<Engine>,
-    /// Override environment variables with `.env` in the working directory
-    #[arg(long, overrides_with = "no_read_env")]
-    read_env: bool,
-    /// Ignore `.env` (the default)
-    #[arg(long, hide = true, overrides_with = "read_env")]
-    no_read_env: bool,
     #[command(flatten)]
-    servers: remote::Args,
-    /// The NATS stream that `registrations` reads
-    #[arg(long, value_name = "STREAM", default_value = "REGISTRATION", help_heading = "Servers")]
-    registration: String,
+    context: ContextArgs,
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let mut warnings = Diagnostics::new();
-    let mut outside = Outside::of(&args.file, &args.servers, &args.registration);
+    let mut outside = args.context.outside(&args.file, args.context.servers.fetcher());
     let main = outside.main(&args.file, &sources);
     let rendering = main.and_then(|main| args.render(main, &sources, &outside, &mut warnings));
     let has_failed = outside.has_failed();
@@ -103,17 +85,9 @@ enum Rendering {
     Text(String),
 }
 
-/// The inputs of a template.
-struct Context<'o> {
-    facts: Map,
-    data: Option<Value>,
-    environ: Map,
-    outside: &'o Outside,
-}
-
 impl Args {
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.facts = self.facts.in_site(site)?;
+        self.context.facts = self.context.facts.in_site(site)?;
         Ok(self)
     }
 
@@ -125,22 +99,13 @@ impl Args {
         warnings: &mut Diagnostics,
     ) -> Result<Rendering, Diagnostics> {
         let manifest = self.manifest(&file, &path)?;
-        let document = self.document(sources, warnings)?;
-        let (facts, more) = self.facts.load_merged(&self.fact, sources)?;
-        warnings.extend(more);
-        let data = match &self.data {
-            Some(path) => Some(read_data_with_warnings(&*input::source(path, sources)?, warnings)?),
-            None => None,
-        };
-        let environ =
-            if self.read_env { environ::with_file(warnings)? } else { environ::of_process() };
-        let mut context = Context { facts, data, environ, outside };
+        let mut context = self.context.load(sources, outside, warnings)?;
         if let Some(manifest) = manifest {
             warnings.extend(manifest.document().warnings().clone());
-            let rendered = context.manifest(&manifest, document.as_ref(), sources, warnings)?;
+            let rendered = manifest.render_with_warnings(&context.inputs(sources), warnings)?;
             return Ok(Rendering::Manifest(redacted(&rendered.to_value(), Marks::NONE)));
         }
-        if let Some(document) = document {
+        if let Some(document) = context.document.take() {
             context.data = Some(context.data_over(&document)?);
         }
         let engine = self.engine.unwrap_or_else(|| {
@@ -150,20 +115,6 @@ impl Args {
         });
         let value = redacted(&engine.render(&file, &context)?, Marks::NONE);
         Ok(Rendering::Text(value.as_str().unwrap_or_default().to_owned()))
-    }
-
-    fn document(
-        &self,
-        sources: &SourceMap,
-        warnings: &mut Diagnostics,
-    ) -> Result<Option<Document>, Diagnostics> {
-        let of_environment =
-            || std::env::var("CCM_HIERA_DATA").ok().filter(|name| !name.is_empty());
-        let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
-        let file = self.servers.read(&source, sources, warnings)?;
-        let document = Document::read(&file, Document::DATA_KEY)?;
-        warnings.extend(document.warnings().clone());
-        Ok(Some(document))
     }
 
     /// Recognizes a manifest by its extension or, on standard input, by its content.
@@ -187,29 +138,6 @@ impl Args {
 }
 
 impl Context<'_> {
-    fn manifest(
-        &self,
-        manifest: &Manifest,
-        overriding: Option<&Document>,
-        sources: &SourceMap,
-        warnings: &mut Diagnostics,
-    ) -> Result<Rendered, Diagnostics> {
-        let mut inputs = Inputs::new(&self.facts, sources, self.outside).environ(&self.environ);
-        if let Some(now) = now() {
-            inputs = inputs.at_time(now);
-        }
-        if std::env::var_os("NO_SCHEMA_VALIDATION").is_some_and(|value| value == "1") {
-            inputs = inputs.without_schema();
-        }
-        if let Some(document) = overriding {
-            inputs = inputs.overriding(document);
-        }
-        if let Some(data) = &self.data {
-            inputs = inputs.handed_in(data);
-        }
-        manifest.render_with_warnings(&inputs, warnings)
-    }
-
     /// Resolves the document, merges `--data` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
         let mut data =

@@ -1,9 +1,12 @@
 //! Gives templates access to files and NATS.
 
 use std::cell::{Cell, RefCell};
+use std::fs::DirEntry;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use strata_apply::ManifestFiles;
 use strata_ccm::environment::World;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_expr::value::string_of_bytes;
@@ -15,31 +18,33 @@ use crate::input::{self, ReadError};
 use crate::remote;
 
 /// Relative paths start at the main file's directory, on disk or in its archive.
-pub(super) struct Outside {
+pub(in crate::commands) struct Outside {
     dir: PathBuf,
     archive: Option<Archive>,
-    fetcher: Fetcher,
+    pub(super) fetcher: Fetcher,
     /// The NATS stream with the registrations.
     stream: String,
     warnings: RefCell<Diagnostics>,
     has_failed: Cell<bool>,
+    has_server_failed: Cell<bool>,
 }
 
 impl Outside {
     /// For standard input, relative paths start at the working directory.
-    pub(super) fn of(file: &Path, servers: &remote::Args, stream: &str) -> Self {
+    pub(super) fn of(file: &Path, fetcher: Fetcher, stream: &str) -> Self {
         Self {
             dir: file.parent().unwrap_or(Path::new("")).to_owned(),
             archive: None,
-            fetcher: servers.fetcher(),
+            fetcher,
             stream: stream.to_owned(),
             warnings: RefCell::default(),
             has_failed: Cell::new(false),
+            has_server_failed: Cell::new(false),
         }
     }
 
     /// Reads or fetches the main file. The returned path's extension decides how to render it.
-    pub(super) fn main(
+    pub(in crate::commands) fn main(
         &mut self,
         file: &Path,
         sources: &SourceMap,
@@ -66,13 +71,43 @@ impl Outside {
         self.has_failed.get()
     }
 
+    pub(in crate::commands) fn has_server_failed(&self) -> bool {
+        self.has_server_failed.get()
+    }
+
+    fn server_failed<T>(&self, why: String) -> Result<T, String> {
+        self.has_server_failed.set(true);
+        self.failed(why)
+    }
+
     fn failed<T>(&self, why: String) -> Result<T, String> {
         self.has_failed.set(true);
         Err(why)
     }
 
-    pub(super) fn warnings(self) -> Diagnostics {
-        self.warnings.into_inner()
+    pub(in crate::commands) fn warnings(&self) -> Diagnostics {
+        self.warnings.take()
+    }
+}
+
+impl ManifestFiles for Outside {
+    fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>, String> {
+        let directory = Path::new(".").join(&self.dir).join(directory);
+        let failed = |why| format!("cannot list `{}`: {why}", directory.display());
+        let Some(archive) = &self.archive else {
+            let entry =
+                |entry: DirEntry| Ok((entry.file_name().into(), entry.file_type()?.is_dir()));
+            let entries = directory.read_dir().and_then(|all| all.map(|e| entry(e?)).collect());
+            return entries.map_err(failed);
+        };
+        let first_name = |path: &Path| {
+            let mut names = path.iter();
+            Some((names.next()?.into(), names.next().is_some()))
+        };
+        let paths = archive.paths(&directory.to_string_lossy());
+        let mut entries: Vec<_> = paths.into_iter().filter_map(first_name).collect();
+        entries.dedup();
+        if entries.is_empty() { Err(failed(ErrorKind::NotFound.into())) } else { Ok(entries) }
     }
 }
 
@@ -101,7 +136,7 @@ impl World for Outside {
     fn kv_get(&self, bucket: &str, key: &str) -> Result<Value, String> {
         let document = match self.fetcher.key_value(bucket, key) {
             Ok(document) => document,
-            Err(error) => return self.failed(error.to_string()),
+            Err(error) => return self.server_failed(error.to_string()),
         };
         self.warnings.borrow_mut().extend(document.not_kept.as_deref().map(remote::not_kept));
         Ok(Value::text(&document.text))
@@ -115,6 +150,6 @@ impl World for Outside {
         ip: &str,
     ) -> Result<Value, String> {
         let filter = filter([cluster, protocol, service, ip])?;
-        registrations(&self.fetcher, &self.stream, &filter).or_else(|why| self.failed(why))
+        registrations(&self.fetcher, &self.stream, &filter).or_else(|why| self.server_failed(why))
     }
 }

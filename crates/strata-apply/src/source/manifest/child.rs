@@ -1,0 +1,99 @@
+//! The `apply` type: a child manifest. It follows the page "Apply" of CCM's manual.
+
+use std::path::Path;
+
+use strata_ccm::Manifest;
+use strata_ccm::environment::World as _;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_expr::value::string_bytes;
+
+use super::late::Unavailable;
+use super::load::{Inherited, Item, Loader};
+use super::scope::Scope;
+use crate::Mode;
+use crate::change::Problem;
+use crate::source::{Body, Resource};
+
+const MAX_DEPTH: usize = 10;
+
+/// Loads the members, unless the resource is left out, and returns their group.
+pub(super) fn load<'a>(
+    loader: &mut Loader<'a>,
+    item: &Item<'a>,
+    members: Option<Inherited<'a>>,
+) -> Result<Resource<'a>, Diagnostics> {
+    let mut p = item.properties(item.declaration.properties());
+    p.choice("ensure", &[("present", ())]);
+    p.choice("provider", &[("ccmmanifest", ())]);
+    p.value("data");
+    if p.string("name").is_some_and(|name| name.contains("://")) {
+        p.invalid(
+            "name",
+            "`apply` takes a file, not a URL",
+            "use a path relative to this manifest",
+        );
+    }
+    let (is_noop, only_checks) = (p.flag("noop"), p.flag("health_check_only"));
+    let allows_apply = p.bool("allow_apply").unwrap_or(true);
+    let mut group = item.group(p)?;
+    let Some(mut members) = members.filter(|_| !loader.is_too_deep) else { return Ok(group) };
+    members.mode = match members.mode {
+        Mode::Apply if only_checks => Mode::Monitor,
+        Mode::Apply if is_noop => Mode::Plan,
+        mode => mode,
+    };
+    members.depth += 1;
+    if members.depth > MAX_DEPTH {
+        loader.is_too_deep = true;
+        let message = format!("manifests are nested more than {MAX_DEPTH} levels deep");
+        let error =
+            Diagnostic::error("manifest-structure", message).at(item.declaration.span(), "");
+        return Err(error.hint("check for a manifest that applies itself, directly or not").into());
+    }
+    group.body = expand(loader, item, &members, allows_apply)?;
+    if members.mode == Mode::Plan {
+        group.mode = Mode::Plan;
+    }
+    Ok(group)
+}
+
+fn expand<'a>(
+    loader: &mut Loader<'a>,
+    item: &Item<'a>,
+    members: &Inherited<'a>,
+    allows_apply: bool,
+) -> Result<Body<'a>, Diagnostics> {
+    let fail =
+        |why, help| Ok(Body::Single(Box::new(Unavailable(Problem::certain(why).help(help)))));
+    let (parent, inputs) = (&*item.scope, item.scope.source.inputs);
+    let (content, marks) = match parent.now().read_file(item.name.reveal()) {
+        Ok(content) => content.unmark(),
+        Err(why) => {
+            return fail(
+                why,
+                "the path is relative to the parent manifest, and must exist before the run",
+            );
+        }
+    };
+    let path = parent.directory.join(item.name.reveal());
+    let name = parent.directory.join(item.name.to_string()).display().to_string();
+    let text = strata_codec::decode(&name, string_bytes(&content).unwrap_or_default().to_vec())?;
+    let file = if marks.is_empty() {
+        inputs.sources().add(name, text)
+    } else {
+        inputs.sources().add_private(name, text)
+    };
+    let scope =
+        Scope { directory: path.parent().unwrap_or(Path::new("")).into(), ..parent.clone() };
+    let inputs = inputs.for_child(&parent.data, item.get("data"));
+    let declared = Manifest::declare(&file, &inputs.in_world(&scope.now()), &mut loader.warnings)?;
+    if !allows_apply && declared.resources.iter().any(|resource| resource.kind() == "apply") {
+        return fail(
+            "the manifest applies other manifests".into(),
+            "remove `allow_apply: false` if you trust it",
+        );
+    }
+    let start = loader.resources.list.len();
+    loader.manifest(declared, scope, members);
+    Ok(Body::Group(start..loader.resources.list.len()))
+}

@@ -1,0 +1,129 @@
+//! Loads the resources of a Choria CCM manifest.
+//!
+//! `strata-ccm` renders the properties, and the types' readers validate them. Child manifests and
+//! scaffolds expand into the same flat list.
+
+mod child;
+mod gate;
+mod late;
+mod load;
+mod scope;
+mod single;
+
+use std::path::{Path, PathBuf};
+
+use strata_ccm::Manifest;
+use strata_ccm::environment::World;
+use strata_ccm::manifest::Inputs;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_value::Value;
+
+use crate::host::Files;
+use crate::secret::HIDDEN;
+use crate::{Mode, Options, Resources};
+
+use load::{Inherited, Loader};
+use scope::Scope;
+
+/// Provides services, and the files that come with a manifest.
+///
+/// All paths are relative to the manifest's directory. Absolute ones are read from the host.
+pub trait ManifestFiles: World {
+    /// Returns the names in a directory, each with whether it is a directory itself.
+    fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>, String>;
+}
+
+/// Everything that a manifest needs besides its text.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct ManifestSource<'a> {
+    /// Whether resources of unknown types count as met.
+    pub skip_unknown: bool,
+    inputs: Inputs<'a>,
+    files: &'a dyn ManifestFiles,
+}
+
+/// A validated manifest.
+#[non_exhaustive]
+pub struct LoadedManifest<'a> {
+    /// Its resources, including those of child manifests.
+    pub resources: Resources<'a>,
+    /// The text to show before the run. May be empty.
+    pub pre_message: String,
+    /// The text to show afterwards. May be empty.
+    pub post_message: String,
+}
+
+impl<'a> ManifestSource<'a> {
+    /// `files` takes the place of the world in `inputs`.
+    pub fn new(inputs: Inputs<'a>, files: &'a dyn ManifestFiles) -> Self {
+        Self { skip_unknown: false, inputs, files }
+    }
+
+    /// Validates a manifest for a run with these options.
+    pub fn load(
+        self,
+        file: &SourceFile,
+        options: &Options,
+        warnings: &mut Diagnostics,
+    ) -> Result<LoadedManifest<'a>, Diagnostics> {
+        let mut loader = Loader::default();
+        let messages = self
+            .load_into(&mut loader, file, options)
+            .map_err(|errors| loader.errors.extend(errors));
+        warnings.extend(hide_credentials(loader.warnings, self.inputs.sources()));
+        match messages {
+            Ok([pre_message, post_message]) if loader.errors.is_empty() => {
+                Ok(LoadedManifest { resources: loader.resources, pre_message, post_message })
+            }
+            _ => Err(hide_credentials(loader.errors, self.inputs.sources())),
+        }
+    }
+
+    fn load_into(
+        self,
+        loader: &mut Loader<'a>,
+        file: &SourceFile,
+        options: &Options,
+    ) -> Result<[String; 2], Diagnostics> {
+        let host_files = Files::new(options.root.clone().unwrap_or_else(|| "/".into()));
+        let scope =
+            Scope { source: self, host_files, directory: PathBuf::new(), data: Value::NULL };
+        let declared =
+            Manifest::declare(file, &self.inputs.in_world(&scope.now()), &mut loader.warnings)?;
+        let messages = [&declared.pre_message, &declared.post_message]
+            .map(|text| text.as_str().unwrap_or(HIDDEN).to_owned());
+        let mode = if options.mode == Mode::Monitor { Mode::Monitor } else { Mode::Apply };
+        loader.manifest(
+            declared,
+            scope,
+            &Inherited { requires: Vec::new(), gates: Vec::new(), mode, depth: 0 },
+        );
+        Ok(messages)
+    }
+}
+
+/// Keeps messages from quoting any file with credentials. They may be on any line: in the data,
+/// behind an anchor, or next to a syntax error.
+fn hide_credentials(diagnostics: Diagnostics, sources: &SourceMap) -> Diagnostics {
+    let mut known = std::collections::HashMap::new();
+    let mut hidden = Diagnostics::new();
+    for diagnostic in diagnostics {
+        let labels = diagnostic.primary.iter().chain(&diagnostic.labels);
+        let mut files = labels.filter_map(|label| sources.file_at(label.span.start));
+        let hide_source = diagnostic.hide_source
+            || files.any(|file| {
+                *known.entry(file.base()).or_insert_with(|| has_credentials(file.text()))
+            });
+        hidden.push(Diagnostic { hide_source, ..diagnostic });
+    }
+    hidden
+}
+
+fn has_credentials(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    let mut urls = text.split("://").skip(1).filter_map(|rest| rest.lines().next());
+    // `username` and the short forms also catch a misspelled `password`.
+    ["passw", "username", "header", "secret", "token"].iter().any(|word| text.contains(word))
+        || urls.any(|url| url.contains(['@', '?']))
+}

@@ -1,0 +1,165 @@
+//! Renders the properties of a resource that the caller validates.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_value::{Entry, Key, Map, Origin, Value};
+
+use super::declare::must_be_quoted;
+use super::field::{Field, Phase, Shape};
+use super::template::Renderer;
+use super::{ResourceKind, key_text};
+use crate::document::REFERENCE;
+use crate::environment::Environment;
+use crate::interpolate::may_hold_expression;
+use crate::message::{Locator, Unmarked, span};
+
+/// A resource of any kind, with its defaults.
+#[derive(Clone, Debug)]
+pub struct Declaration {
+    pub(super) kind: String,
+    pub(super) properties: Map,
+    pub(super) origin: Origin,
+    pub(super) path: String,
+    pub(super) locator: Locator,
+}
+
+impl Declaration {
+    /// Returns the kind as written.
+    pub fn kind(&self) -> &str {
+        &self.kind
+    }
+
+    /// Returns the resource's location.
+    pub fn span(&self) -> Span {
+        span(self.origin)
+    }
+
+    /// Returns the properties, including `name`. All are rendered except [`Self::deferred`].
+    ///
+    /// Empty strings and lists become null, except in `content`. Numbers in `mode` and `ensure`
+    /// stay numbers. For an unknown kind, only `name` and `alias` are rendered.
+    pub const fn properties(&self) -> &Map {
+        &self.properties
+    }
+
+    /// Returns the properties whose templates are rendered only if the resource is managed.
+    pub fn deferred(&self) -> impl Iterator<Item = &Entry> {
+        self.properties.iter().filter(|entry| self.is_deferred(entry))
+    }
+
+    /// Evaluates `if` or `unless` in `control`. Returns `None` if it is missing or empty.
+    pub fn condition(
+        &self,
+        name: &str,
+        environment: &Environment<'_>,
+    ) -> Result<Option<bool>, Diagnostics> {
+        let gates = self.properties.get(Key::new("control")).and_then(Value::as_map);
+        let Some(gates) = gates else { return Ok(None) };
+        let renderer = Renderer { environment, locator: &self.locator };
+        renderer.gate(gates, name, &self.path).map_err(|error| (*error).into())
+    }
+
+    /// Renders one of the [`Self::deferred`] properties.
+    pub fn render(
+        &self,
+        property: &Entry,
+        environment: &Environment<'_>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Value, Diagnostics> {
+        let renderer = Renderer { environment, locator: &self.locator };
+        let (name, written) = (key_text(property.key), &property.value);
+        let path = format!("{}.{name}", self.path);
+        let value = match self.field(property).map(|field| field.shape) {
+            Some(Shape::Free { renders_keys }) => {
+                return renderer.free(written, renders_keys, &path);
+            }
+            _ if must_be_quoted(&name) => {
+                renderer.render(written, &path, |template| template.value(environment))?
+            }
+            _ => strings(&renderer, written, &path)?,
+        };
+        let is_nil = |text: &str| text.contains("<nil>");
+        if any_string(&value, is_nil) && !any_string(written, is_nil) {
+            let message = format!("a missing value in `{name}` is written as `<nil>`");
+            let hint = "check the name, or add a default with `?? \"\"`";
+            warnings.push(
+                Diagnostic::warning(REFERENCE, message).at(span(written.origin()), "").hint(hint),
+            );
+        }
+        Ok(match &*name {
+            "content" => value,
+            "health_checks" => {
+                Renderer::each(&value, &path, |check, _| Ok(without_empty_members(check)))?
+            }
+            _ => null_if_empty(&value),
+        })
+    }
+
+    pub(super) fn render_early(
+        self,
+        renderer: &Renderer<'_>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Self, Diagnostics> {
+        let mut errors = Diagnostics::new();
+        let properties = self.properties.map_values(|_, entry| {
+            if !self.is_early(entry) {
+                return null_if_empty(&entry.value);
+            }
+            self.render(entry, renderer.environment, warnings).unwrap_or_else(|more| {
+                errors.extend(more);
+                Value::NULL
+            })
+        });
+        if errors.is_empty() { Ok(Self { properties, ..self }) } else { Err(errors) }
+    }
+
+    fn is_early(&self, entry: &Entry) -> bool {
+        match (entry.key.as_str(), self.field(entry)) {
+            (Some("name" | "alias" | "require"), _) => true,
+            (_, Some(field)) => field.phase != Phase::Never && !self.is_deferred(entry),
+            (_, None) => ResourceKind::of_name(&self.kind).is_some(),
+        }
+    }
+
+    fn is_deferred(&self, entry: &Entry) -> bool {
+        any_string(&entry.value, may_hold_expression)
+            && self.field(entry).is_some_and(|field| field.phase == Phase::Deferred)
+    }
+
+    fn field(&self, entry: &Entry) -> Option<&'static Field> {
+        let name = entry.key.as_str()?;
+        ResourceKind::of_name(&self.kind)?.fields().find(|field| field.name == name)
+    }
+}
+
+/// Renders the strings at every depth. Keys count too, since `goss_rules` has paths there.
+fn strings(renderer: &Renderer<'_>, value: &Value, path: &str) -> Result<Value, Diagnostics> {
+    if value.as_seq().is_some() {
+        return Renderer::each(value, path, |element, path| strings(renderer, element, path));
+    }
+    let Some(map) = value.as_map() else { return renderer.text(value, path) };
+    let entries = map.iter().map(|entry| {
+        let value = strings(renderer, &entry.value, &format!("{path}.{}", key_text(entry.key)))?;
+        Ok(Entry { value, ..renderer.key(entry, path)? })
+    });
+    entries.collect::<Result<_, _>>().map(Map::new).map(Value::map)
+}
+
+fn any_string(value: &Value, holds: impl Fn(&str) -> bool) -> bool {
+    value
+        .as_seq()
+        .into_iter()
+        .flatten()
+        .chain([value])
+        .any(|text| holds(Unmarked::of(text).as_str()))
+}
+
+fn null_if_empty(value: &Value) -> Value {
+    let is_empty =
+        value.unmark().0.as_str() == Some("") || value.as_seq().is_some_and(|list| list.is_empty());
+    if is_empty { Value::NULL } else { value.clone() }
+}
+
+fn without_empty_members(value: &Value) -> Value {
+    let map = value.as_map().map(|map| map.map_values(|_, entry| null_if_empty(&entry.value)));
+    map.map_or_else(|| value.clone(), Value::map)
+}

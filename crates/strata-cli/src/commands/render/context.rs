@@ -1,0 +1,122 @@
+//! The facts, data and servers of a template or manifest, for `render`, `plan` and `apply`.
+
+use std::path::{Path, PathBuf};
+
+use strata_ccm::document::{Document, read_data_with_warnings};
+use strata_ccm::manifest::Inputs;
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_sources::Fetcher;
+use strata_value::{Map, Value};
+
+use super::{Outside, environ};
+use crate::commands::facts::FactArgs;
+use crate::commands::now;
+use crate::{input, remote};
+
+const STREAM: &str = "REGISTRATION";
+
+#[derive(clap::Args, Debug)]
+pub(in crate::commands) struct ContextArgs {
+    /// A JSON or YAML file to merge over all other data
+    #[arg(long, value_name = "FILE")]
+    data: Option<PathBuf>,
+    /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
+    #[arg(long, value_name = "SOURCE")]
+    hiera: Option<String>,
+    /// A fact, for example `role=db`; overrides the host's facts, but not `--facts`
+    #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
+    fact: Vec<String>,
+    #[command(flatten)]
+    pub(super) facts: FactArgs,
+    /// Override environment variables with `.env` in the working directory
+    #[arg(long, overrides_with = "no_read_env")]
+    read_env: bool,
+    /// Ignore `.env` (the default)
+    #[arg(long, hide = true, overrides_with = "read_env")]
+    no_read_env: bool,
+    #[command(flatten)]
+    pub(in crate::commands) servers: remote::Args,
+    /// The NATS stream that `registrations` reads
+    #[arg(long, value_name = "STREAM", default_value = STREAM, help_heading = "Servers")]
+    registration: String,
+}
+
+pub(in crate::commands) struct Context<'o> {
+    pub(super) facts: Map,
+    pub(super) data: Option<Value>,
+    pub(super) document: Option<Document>,
+    pub(super) environ: Map,
+    pub(super) outside: &'o Outside,
+}
+
+impl ContextArgs {
+    pub(in crate::commands) fn outside(&self, file: &Path, fetcher: Fetcher) -> Outside {
+        Outside::of(file, fetcher, &self.registration)
+    }
+
+    /// Returns the first given option that only affects rendering.
+    pub(in crate::commands) fn rendering_option(&self) -> Option<&'static str> {
+        let own = [
+            ("--data", self.data.is_some()),
+            ("--hiera", self.hiera.is_some()),
+            ("--fact", !self.fact.is_empty()),
+            ("--read-env", self.read_env),
+            ("--registration", self.registration != STREAM),
+        ];
+        own.into_iter()
+            .chain(self.facts.options())
+            .find_map(|(name, is_given)| is_given.then_some(name))
+    }
+
+    pub(in crate::commands) fn load<'o>(
+        &self,
+        sources: &SourceMap,
+        outside: &'o Outside,
+        warnings: &mut Diagnostics,
+    ) -> Result<Context<'o>, Diagnostics> {
+        let document = self.document(outside, sources, warnings)?;
+        let (facts, more) = self.facts.load_merged(&self.fact, sources)?;
+        warnings.extend(more);
+        let data = match &self.data {
+            Some(path) => Some(read_data_with_warnings(&*input::source(path, sources)?, warnings)?),
+            None => None,
+        };
+        let environ =
+            if self.read_env { environ::with_file(warnings)? } else { environ::of_process() };
+        Ok(Context { facts, data, document, environ, outside })
+    }
+
+    fn document(
+        &self,
+        outside: &Outside,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<Option<Document>, Diagnostics> {
+        let of_environment =
+            || std::env::var("CCM_HIERA_DATA").ok().filter(|name| !name.is_empty());
+        let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
+        let file = remote::read(&source, || &outside.fetcher, sources, warnings)?;
+        let document = Document::read(&file, Document::DATA_KEY)?;
+        warnings.extend(document.warnings().clone());
+        Ok(Some(document))
+    }
+}
+
+impl Context<'_> {
+    pub(in crate::commands) fn inputs<'a>(&'a self, sources: &'a SourceMap) -> Inputs<'a> {
+        let mut inputs = Inputs::new(&self.facts, sources, self.outside).environ(&self.environ);
+        if let Some(now) = now() {
+            inputs = inputs.at_time(now);
+        }
+        if std::env::var_os("NO_SCHEMA_VALIDATION").is_some_and(|value| value == "1") {
+            inputs = inputs.without_schema();
+        }
+        if let Some(document) = &self.document {
+            inputs = inputs.overriding(document);
+        }
+        if let Some(data) = &self.data {
+            inputs = inputs.handed_in(data);
+        }
+        inputs
+    }
+}
