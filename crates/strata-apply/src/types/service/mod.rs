@@ -1,0 +1,120 @@
+//! The `service` type.
+
+mod name;
+mod openrc;
+mod systemctl;
+mod systemd;
+mod unit;
+mod unit_files;
+mod units;
+
+use super::{Desired, Refresh, Subscriber};
+use crate::Outcome;
+use crate::change::{Change, Result};
+use crate::host::Host;
+use crate::properties::Properties;
+
+use name::Name;
+use unit::{Activity, Install, Unit, Verb};
+pub(crate) use units::Units;
+use units::{Job, Manager};
+
+struct Service {
+    name: Name,
+    provider: Option<Manager>,
+    runs: bool,
+    enable: Option<bool>,
+    refresh: Verb,
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.instead_of("running", "write `ensure = \"running\"` or `ensure = \"stopped\"`");
+    p.instead_of("enabled", "write `enable`");
+    let providers = [("systemd", Manager::Systemd), ("openrc", Manager::OpenRc)];
+    let refreshes = [("restart", Verb::Restart), ("reload", Verb::Reload)];
+    Box::new(Service {
+        name: Name::read(p),
+        provider: p.choice("provider", &providers),
+        runs: p.choice("ensure", &[("running", true), ("stopped", false)]).unwrap_or(true),
+        enable: p.bool("enable"),
+        refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
+    })
+}
+
+impl Desired for Service {
+    fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {
+        if host.is_image() {
+            let left_out = if self.runs { "started or restarted" } else { "stopped" };
+            host.note(format!("not {left_out}, because of `--root`"));
+        }
+        if !self.needs_manager(host) {
+            return Ok(Change::none());
+        }
+        let manager = self.provider.map_or_else(|| Manager::detect(host), Ok)?;
+        let unit = manager.unit(host, &self.name)?;
+        let now = if host.is_image() { None } else { self.verb_for_now(&unit, refresh) };
+        let mut change = Change::new(match now {
+            Some(Verb::Restart | Verb::Reload) => Outcome::Refreshed,
+            _ => Outcome::Changed,
+        });
+        for verb in now.into_iter().chain(self.verb_for_boot(host, &unit)) {
+            unit.require_able_to(verb)?;
+            change = change.action(verb.word()).step(Job { manager, verb, unit: unit.clone() });
+        }
+        if unit.install == Install::Missing && change.steps.is_empty() {
+            host.pending.require_no_opaque("install the service")?;
+        }
+        Ok(change)
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        if self.needs_manager(host) {
+            host.units.register(&self.name);
+        }
+        Ok(())
+    }
+
+    /// A service changes nothing that other types check.
+    fn assume_unknown(&self, _host: &mut Host) {}
+
+    fn subject(&self) -> Option<String> {
+        Some(self.name.to_string())
+    }
+
+    fn subscriber(&self) -> Option<Subscriber> {
+        Some(Subscriber::Unit(self.name.to_string()))
+    }
+}
+
+impl Service {
+    fn needs_manager(&self, host: &Host) -> bool {
+        !host.is_image() || self.enable.is_some()
+    }
+
+    /// `start` and `stop` wait for a unit that is already on its way.
+    fn verb_for_now(&self, unit: &Unit, refresh: Option<Refresh>) -> Option<Verb> {
+        if !self.runs {
+            return (unit.activity != Activity::Stopped).then_some(Verb::Stop);
+        }
+        let owes = refresh.is_some_and(|refresh| {
+            unit.started_at.zip(refresh.changed_at).is_none_or(|(start, change)| start <= change)
+        });
+        match unit.activity {
+            Activity::Running => owes.then_some(self.refresh),
+            // It may have read the old configuration, and cannot reload yet.
+            Activity::Starting if owes => Some(Verb::Restart),
+            Activity::Starting | Activity::Ending | Activity::Stopped => Some(Verb::Start),
+        }
+    }
+
+    fn verb_for_boot(&self, host: &mut Host, unit: &Unit) -> Option<Verb> {
+        match (self.enable?, &unit.install) {
+            (_, Install::Fixed(kind)) => {
+                host.note(format!("`enable` has no effect, because the unit is {kind}"));
+                None
+            }
+            (true, install) => (*install != Install::Enabled).then_some(Verb::Enable),
+            (false, install) => (*install == Install::Enabled).then_some(Verb::Disable),
+        }
+    }
+}

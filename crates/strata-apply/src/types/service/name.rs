@@ -1,0 +1,87 @@
+//! The names of units (`systemd.unit(5)`, "Description").
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use crate::properties::Properties;
+
+const KINDS: &str = "service socket device mount automount swap target path timer slice scope";
+
+const MAX_BYTES: usize = 255;
+
+/// `web` and `web.service` are the same name. It displays as `web`.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Name {
+    stem: String,
+    kind: &'static str,
+}
+
+impl Name {
+    pub(super) fn new(text: &str) -> Self {
+        let split = |kind| Some((text.strip_suffix(kind)?.strip_suffix('.')?, kind));
+        let (stem, kind) = KINDS.split(' ').find_map(split).unwrap_or((text, "service"));
+        Self { stem: stem.to_owned(), kind }
+    }
+
+    /// Refuses what a program would take for an option, a pattern or a path.
+    pub(super) fn read(p: &mut Properties<'_>) -> Self {
+        p.require_public("name");
+        let name = Self::new(p.string("name").as_deref().unwrap_or(p.label));
+        let full = name.full();
+        if full.starts_with(['-', '.', '@'])
+            || full.len() > MAX_BYTES
+            || !full.chars().all(|c| c.is_ascii_alphanumeric() || "._+:~-@\\".contains(c))
+        {
+            let help =
+                "use up to 255 letters, digits and `._+:~-@\\`; start with a letter or digit";
+            p.invalid("name", "`name` is not a valid service name", help);
+        } else if name.template().as_ref() == Some(&name) {
+            p.invalid("name", "`name` is a template", "name an instance, for example `web@1`");
+        }
+        name
+    }
+
+    pub(super) fn full(&self) -> String {
+        format!("{}.{}", self.stem, self.kind)
+    }
+
+    pub(super) fn is_service(&self) -> bool {
+        self.kind == "service"
+    }
+
+    /// Returns `web@` for `web@1`.
+    pub(super) fn template(&self) -> Option<Self> {
+        let (prefix, _) = self.stem.split_once('@')?;
+        Some(Self { stem: format!("{prefix}@"), ..*self })
+    }
+
+    /// Returns the name that this one stands for, given the name of its unit file.
+    pub(super) fn defined_by(&self, file_name: &str) -> Self {
+        let mut name = Self::new(file_name);
+        if name.stem.ends_with('@') {
+            name.stem.extend(self.stem.split_once('@').map(|(_, instance)| instance));
+        }
+        name
+    }
+
+    /// Returns the names of the directories with drop-ins, the most specific first.
+    pub(super) fn drop_in_directories(&self) -> Vec<String> {
+        let prefix = self.stem.split('@').next().unwrap_or_default();
+        let families = prefix.rmatch_indices('-').map(|(at, _)| &prefix[..=at]);
+        let mut names = vec![self.full()];
+        names.extend(self.template().map(|template| template.full()));
+        names.extend(families.map(|family| format!("{family}.{}", self.kind)));
+        names.push(self.kind.to_owned());
+        names.into_iter().map(|name| name + ".d").collect()
+    }
+
+    pub(super) fn init_script(&self) -> PathBuf {
+        Path::new("/etc/init.d").join(self.to_string())
+    }
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_service() { f.write_str(&self.stem) } else { f.write_str(&self.full()) }
+    }
+}

@@ -1,0 +1,114 @@
+//! The units of a host: as its service manager reports them, with a plan's jobs laid over that.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use super::openrc::{self, OpenRc};
+use super::systemd::{self, Systemd};
+use super::{Activity, Install, Name, Unit, Verb};
+use crate::change::{Problem, Result, Step};
+use crate::host::Host;
+
+#[derive(Clone, Default)]
+pub(crate) struct Units {
+    /// The names that a query asks for.
+    pub(super) names: BTreeSet<Name>,
+    pub(super) systemd: Systemd,
+    pub(super) openrc: OpenRc,
+    planned: BTreeMap<Name, Planned>,
+}
+
+#[derive(Clone, Default)]
+struct Planned {
+    activity: Option<Activity>,
+    install: Option<Install>,
+    /// The state that the job of another resource may leave the unit in, and that resource.
+    side_effect: Option<(Activity, Rc<str>)>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Manager {
+    Systemd,
+    OpenRc,
+}
+
+pub(super) struct Job {
+    pub(super) manager: Manager,
+    pub(super) verb: Verb,
+    pub(super) unit: Unit,
+}
+
+impl Units {
+    pub(super) fn register(&mut self, name: &Name) {
+        self.names.insert(name.clone());
+    }
+
+    fn plan(&mut self, name: &Name) -> &mut Planned {
+        self.planned.entry(name.clone()).or_default()
+    }
+}
+
+impl Manager {
+    pub(super) fn detect(host: &Host) -> Result<Self> {
+        let has_openrc = || host.has_program("rc-service");
+        if host.has_program("systemctl") && !(openrc::is_booted(host)? && has_openrc()) {
+            Ok(Self::Systemd)
+        } else if has_openrc() {
+            Ok(Self::OpenRc)
+        } else {
+            Err(Problem::new("cannot find `systemctl` or `rc-service`")
+                .help("install systemd or OpenRC first, or add its directory to `PATH`"))
+        }
+    }
+
+    pub(super) fn unit(self, host: &mut Host, name: &Name) -> Result<Unit> {
+        let mut unit = match self {
+            Self::Systemd => systemd::unit(host, name)?,
+            Self::OpenRc => openrc::unit(host, name)?,
+        };
+        let planned = host.units.plan(&unit.name).clone();
+        unit.activity = planned.activity.unwrap_or(unit.activity);
+        if matches!(unit.install, Install::Enabled | Install::Disabled) {
+            unit.install = planned.install.unwrap_or(unit.install);
+        }
+        match planned.side_effect.filter(|(activity, _)| *activity != unit.activity) {
+            Some((Activity::Running, id)) => Err(Problem::unknown(format!("{id} may start it"))),
+            Some((_, id)) => Err(Problem::unknown(format!("{id} may stop it"))),
+            None => Ok(unit),
+        }
+    }
+}
+
+impl Step for Job {
+    fn perform(&self, host: &mut Host) -> Result<()> {
+        match self.manager {
+            Manager::Systemd => systemd::perform(host, self.verb, &self.unit.name),
+            Manager::OpenRc => openrc::perform(host, self.verb, &self.unit.name),
+        }
+    }
+
+    fn assume(&self, host: &mut Host) {
+        let Unit { name, definition, dependents, .. } = &self.unit;
+        match self.verb {
+            Verb::Enable => host.units.plan(name).install = Some(Install::Enabled),
+            Verb::Disable => host.units.plan(name).install = Some(Install::Disabled),
+            Verb::Start | Verb::Restart => {
+                host.units.plan(name).activity = Some(Activity::Running);
+                may_leave(host, &definition.dependencies, Activity::Running);
+                may_leave(host, &definition.conflicts, Activity::Stopped);
+            }
+            Verb::Stop => {
+                host.units.plan(name).activity = Some(Activity::Stopped);
+                may_leave(host, dependents, Activity::Stopped);
+            }
+            Verb::Reload => {}
+        }
+        host.units.plan(name).side_effect = None;
+    }
+}
+
+fn may_leave(host: &mut Host, names: &[Name], activity: Activity) {
+    for name in names {
+        host.units.plan(name).side_effect = Some((activity, host.pending.current.clone()));
+    }
+}
