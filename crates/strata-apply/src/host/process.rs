@@ -25,9 +25,6 @@ use crate::secret::{HIDDEN, Text};
 /// The search path of `ccm` (vector `exec/environment-inherited`).
 const PATH: &str = "/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin";
 
-/// The id of the user and group `nobody`.
-const NOBODY: u32 = 65534;
-
 /// The number of lines shown after a failure.
 const FAILURE_LINES: usize = 20;
 
@@ -43,8 +40,6 @@ pub(crate) struct Command {
     /// Zero is no timeout, as in `ccm`.
     pub(crate) timeout: Option<Duration>,
     pub(crate) hides_output: bool,
-    /// Whether root runs it as `nobody`, so that it cannot write to the host.
-    pub(crate) unprivileged: bool,
     /// The command as the source has it. Strata's own commands have none, and inherit its environment.
     pub(crate) written: Option<Text>,
     input: Option<Vec<u8>>,
@@ -201,7 +196,16 @@ impl Host {
 
     /// Runs a program that only reports, and returns its whole output. There is no timeout.
     pub(crate) fn query(&self, command: &Command) -> Result<Output> {
-        let output = self.process(command)?.output().or_cannot("run", Path::new(command.name()))?;
+        self.query_with(command, |mut process| process.output())
+    }
+
+    /// Like [`Self::query`], but `run` starts the process.
+    pub(crate) fn query_with(
+        &self,
+        command: &Command,
+        run: impl FnOnce(process::Command) -> io::Result<process::Output>,
+    ) -> Result<Output> {
+        let output = run(self.process(command)?).or_cannot("run", Path::new(command.name()))?;
         command.finish(Some(output.status), &output.stdout, &output.stderr)
     }
 
@@ -223,9 +227,6 @@ impl Host {
         } else {
             process = process::Command::new(program);
             process.arg0(command.program()).current_dir(directory);
-            if command.unprivileged && geteuid().is_root() {
-                process.uid(NOBODY).gid(NOBODY);
-            }
         }
         if command.written.is_some() {
             let home = env::home_dir().filter(|_| !geteuid().is_root());
@@ -252,7 +253,6 @@ fn chroot(root: &Path, command: &Command) -> Result<process::Command> {
     let program = find(&Files::new("/".into()), "chroot", &extended_path(), Path::new("/"));
     let program = program.ok_or_else(|| Problem::certain("`--root` needs the program `chroot`"))?;
     let mut process = process::Command::new(program);
-    process.args(command.unprivileged.then(|| format!("--userspec={NOBODY}:{NOBODY}")));
     process.arg(root).env_remove("TMPDIR");
     let directory = command.working_directory();
     if directory != Path::new("/") {

@@ -1,0 +1,129 @@
+//! apk 2 and 3.
+
+use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
+use crate::change::{Problem, Result};
+use crate::host::{Command, Host, Output};
+
+const UPDATE: &str = "apk update";
+
+/// apk updates an index that is older than this many minutes (`apk(8)`, GLOBAL OPTIONS).
+const KEEP_INDEX: &str = "--cache-max-age=35000000";
+
+pub(super) struct Apk;
+
+impl Manager for Apk {
+    fn program(&self) -> &'static str {
+        "apk"
+    }
+
+    fn configuration(&self) -> &'static [&'static str] {
+        &["/etc/apk"]
+    }
+
+    /// Reads the database, because apk 2 lists no failed scripts. See its `apk_db_index_read`.
+    fn installed(&self, host: &Host, _: &Names) -> Result<ByName<Installed>> {
+        let database = host.files.read("/lib/apk/db/installed".as_ref())?;
+        let package = |record: &str| {
+            let field = |key| record.lines().find_map(|line| line.strip_prefix(key));
+            let is_broken = field("f:").is_some_and(|flags| flags.contains(['f', 's']));
+            let versions = vec![field("V:")?.to_owned()];
+            Some((field("P:")?.to_owned(), Installed { versions, is_broken, is_held: false }))
+        };
+        Ok(String::from_utf8_lossy(&database).split("\n\n").filter_map(package).collect())
+    }
+
+    /// Reads rows such as `demo-1.0-r0 < 2.0-r0` (`apk-version(8)`).
+    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
+        let output = query(host, Command::system("apk").args(["version"]).args(names))?;
+        let update = |line: &str| {
+            let (old, new) = line.split_once('<')?;
+            Some((old.rsplitn(3, '-').nth(2)?.into(), new.split_whitespace().next()?.into()))
+        };
+        Ok(output.text.lines().filter_map(update).collect())
+    }
+
+    /// `apk-policy(8)` lists versions in ascending order.
+    fn resolve(&self, host: &Host, name: &str, wanted: Option<&str>) -> Result<Option<String>> {
+        let output = query(host, Command::system("apk").args(["policy", name]))?;
+        let heading = format!("{name} policy:");
+        let rows = output.text.lines().skip_while(|line| *line != heading).skip(1);
+        let rows = rows.map_while(|line| line.strip_prefix("  "));
+        let mut versions: Vec<_> = rows.filter_map(|row| row.strip_suffix(':')).collect();
+        versions.reverse();
+        if versions.is_empty() {
+            return Err(manager::not_found(name, UPDATE));
+        }
+        wanted.map(|wanted| manager::choose(name, wanted, &versions, UPDATE)).transpose()
+    }
+
+    fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>> {
+        let command = apk(request).args(["--simulate"]);
+        let command = match request.goal {
+            Goal::Remove => command.args(manager::removals(planned)?),
+            _ if is_repair(request) => command,
+            _ => {
+                command.args(planned.iter().map(|Effect { verb, name, version, .. }| match verb {
+                    Verb::Remove => format!("!{name}"),
+                    _ => format!("{name}={version}"),
+                }))
+            }
+        };
+        let output = host.query(&command)?;
+        // The status also counts the packages that were broken before.
+        let effects: Vec<_> = output.text.lines().filter_map(effect).collect();
+        if !effects.iter().any(|effect| effect.concerns(&request.name)) {
+            let message = format!("`apk` would leave `{}` as it is", request.name);
+            return Err(Problem { message, ..output.failure() }
+                .help("look for a conflicting package or version in `/etc/apk/world`"));
+        }
+        Ok(effects)
+    }
+
+    fn perform(&self, host: &Host, request: &Request, _: bool) -> Result<()> {
+        host.run(&apk(request).args(["--wait=300"]))?.success().map(drop)
+    }
+}
+
+/// apk keeps a version as a constraint (`apk-world(5)`), so an upgrade names none.
+fn apk(request: &Request) -> Command {
+    let (apk, name) = (Command::system("apk").args([KEEP_INDEX, "--no-progress"]), &request.name);
+    match &request.goal {
+        Goal::Remove => apk.args(["del", "--rdepends", name]),
+        _ if is_repair(request) => apk.args(["fix", name]),
+        Goal::Install(None) => apk.args(["add", name]),
+        Goal::Install(Some(version)) => apk.args(["add", &format!("{name}={version}")]),
+        Goal::Upgrade(_) => apk.args(["add", "--upgrade", name]),
+    }
+}
+
+fn is_repair(Request { goal, installed, .. }: &Request) -> bool {
+    installed.is_broken && goal.version().is_none_or(|version| installed.versions == [version])
+}
+
+/// apk only warns about a missing index, and would fetch it during the transaction.
+fn query(host: &Host, command: Command) -> Result<Output> {
+    let output = host.query(&command.args([KEEP_INDEX]))?;
+    let is_missing = |line: &String| line.starts_with("WARNING:") && line.contains("No such file");
+    if output.lines().iter().any(is_missing) {
+        let message = "a repository has no package index".to_owned();
+        return Err(Problem { message, ..output.failure() }
+            .help(format!("run `{UPDATE}` first, for example in an `exec`")));
+    }
+    output.success()
+}
+
+/// Reads `(1/2) Upgrading NAME[@TAG] (OLD -> NEW)`, or the like with one version.
+fn effect(line: &str) -> Option<Effect> {
+    let mut words = line.strip_prefix('(')?.split_once(") ")?.1.split(' ');
+    let verb = match words.next()? {
+        "Installing" => Verb::Install,
+        "Upgrading" => Verb::Upgrade,
+        "Reinstalling" | "Replacing" => Verb::Repair,
+        "Downgrading" => Verb::Downgrade,
+        "Purging" => Verb::Remove,
+        _ => return None,
+    };
+    let name = words.next()?.split('@').next()?.to_owned();
+    let version = words.next_back()?.trim_matches(['(', ')']).to_owned();
+    Some(Effect { verb, full_name: name.clone(), name, version })
+}

@@ -1,0 +1,214 @@
+//! apt and dpkg.
+
+use super::manager::{self, ByName, Effect, Installed, Manager, Names, Request, Verb};
+use super::{policy, version};
+use crate::change::{Problem, Result};
+use crate::host::{Command, Host};
+
+const UPDATE: &str = "apt-get update";
+
+/// Keeps a query from writing. Without a place for its cache, apt builds that in memory.
+const READ_ONLY: [&str; 2] =
+    ["-oDir::Cache::pkgcache=/nonexistent/pkgcache.bin", "-oDir::Log::Planner="];
+
+/// Keeps apt from reading an unknown name as a regular expression.
+const LITERAL: &str = "-oAPT::Cmd::Pattern-Only=true";
+
+/// These override `apt.conf`. See OPTIONS in `apt-get(8)`, and `--force-things` in `dpkg(1)`.
+const OPTIONS: [&str; 9] = [
+    "--quiet=1",
+    "--yes",
+    "--allow-downgrades",
+    "--no-auto-remove",
+    "--no-purge",
+    "-oDPkg::Lock::Timeout=300",
+    "-oDPkg::Use-Pty=false",
+    "-oDPkg::Options::=--force-confdef",
+    "-oDPkg::Options::=--force-confold",
+];
+
+pub(super) struct Apt;
+
+/// One package in the output of `apt-cache policy`.
+#[derive(Default)]
+struct Offer<'a> {
+    candidate: Option<&'a str>,
+    /// The newest comes first.
+    versions: Vec<&'a str>,
+}
+
+impl Manager for Apt {
+    fn program(&self) -> &'static str {
+        "apt-get"
+    }
+
+    fn configuration(&self) -> &'static [&'static str] {
+        &["/etc/apt"]
+    }
+
+    /// See "Package states" in `dpkg(1)`.
+    fn installed(&self, host: &Host, _: &Names) -> Result<ByName<Installed>> {
+        let format = "--showformat=${Package} ${Architecture} ${Version} ${Status}\\n";
+        let list =
+            host.query(&Command::system("dpkg-query").args(["--show", format]))?.success()?;
+        let native = native_architecture(host)?;
+        let mut found = ByName::new();
+        for row in list.text.lines().map(|line| line.split(' ').collect::<Vec<_>>()) {
+            let [name, arch, version, selection, flag, state] = row[..] else { continue };
+            if matches!(state, "not-installed" | "config-files") {
+                continue;
+            }
+            let is_broken = flag != "ok" || state == "unpacked" || state.starts_with("half-");
+            let (versions, is_held) = (vec![version.to_owned()], selection == "hold");
+            let installed = Installed { versions, is_broken, is_held };
+            if arch == native || arch == "all" {
+                found.insert(name.to_owned(), installed.clone());
+                found.insert(format!("{name}:{native}"), installed.clone());
+            }
+            found.insert(format!("{name}:{arch}"), installed);
+        }
+        Ok(found)
+    }
+
+    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
+        let text = query_policy(host, names.iter().map(String::as_str))?;
+        require_index(host, &text)?;
+        let offers = offers(&text);
+        let latest = |name: &String| Some((name.clone(), find(&offers, name)?.candidate?.into()));
+        Ok(names.iter().filter_map(latest).collect())
+    }
+
+    /// Always names a version, so that apt cannot read a final `+` or `-` as an instruction.
+    fn resolve(&self, host: &Host, name: &str, wanted: Option<&str>) -> Result<Option<String>> {
+        let text = query_policy(host, [name])?;
+        let offers = offers(&text);
+        let Some(Offer { candidate, versions }) = find(&offers, name) else {
+            return require_index(host, &text).and(Err(manager::not_found(name, UPDATE)));
+        };
+        let fits = |version: &&str| wanted.is_none_or(|w| version::matches(w, version));
+        match (candidate.filter(fits), wanted) {
+            (Some(candidate), _) => Ok(Some(candidate.to_owned())),
+            (None, Some(wanted)) if !versions.is_empty() => {
+                manager::choose(name, wanted, versions, UPDATE).map(Some)
+            }
+            _ => {
+                require_index(host, &text)?;
+                Err(Problem::new(format!("`{name}` is virtual, obsolete or excluded by a pin"))
+                    .help(format!("name a package that provides it: `apt-cache showpkg {name}`")))
+            }
+        }
+    }
+
+    fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>> {
+        let earlier = planned.iter().map(|Effect { verb, name, version, .. }| match verb {
+            Verb::Remove => format!("{name}-"),
+            _ => format!("{name}={version}+"),
+        });
+        let command = apt_get(request).args(earlier).args(READ_ONLY).args(["--simulate"]);
+        let mut effects = effects(&host.query(&command)?.success()?.text);
+        let native = native_architecture(host)?;
+        for effect in effects.iter_mut().filter(|effect| !effect.name.contains(':')) {
+            effect.full_name = format!("{}:{native}", effect.name);
+        }
+        Ok(effects)
+    }
+
+    fn perform(&self, host: &Host, request: &Request, removes: bool) -> Result<()> {
+        // Another program may change the packages while apt waits for the lock.
+        let command = apt_get(request)
+            .args((!removes).then_some("--no-remove"))
+            .env("DEBIAN_FRONTEND", "noninteractive")
+            .env("APT_LISTBUGS_FRONTEND", "none")
+            .env("APT_LISTCHANGES_FRONTEND", "none")
+            .env("NEEDRESTART_SUSPEND", "1")
+            .env("UCF_FORCE_CONFFOLD", "1");
+        let output = if host.is_image() { policy::run(host, command) } else { host.run(&command) };
+        output?.success().map(drop)
+    }
+}
+
+fn apt_get(Request { name, goal, .. }: &Request) -> Command {
+    let command = Command::system("apt-get").args([LITERAL]).args(OPTIONS);
+    match goal.version() {
+        Some(version) => command.args(["install", &format!("{name}={version}")]),
+        None => command.args(["remove", name]),
+    }
+}
+
+fn native_architecture(host: &Host) -> Result<String> {
+    let output = host.query(&Command::system("dpkg").args(["--print-architecture"]))?;
+    Ok(output.success()?.text.trim().to_owned())
+}
+
+fn query_policy<'a>(host: &Host, names: impl IntoIterator<Item = &'a str>) -> Result<String> {
+    let command = Command::system("apt-cache").args(READ_ONLY).args([LITERAL, "policy"]);
+    Ok(host.query(&command.args(names))?.success()?.text)
+}
+
+/// Without an index, every installed package would pass for the latest.
+fn require_index(host: &Host, policy: &str) -> Result<()> {
+    // Without names, `apt-cache policy` lists all sources.
+    let has_source = |text: &str| text.lines().any(|line| line.ends_with(" Packages"));
+    if has_source(policy) || has_source(&query_policy(host, [])?) {
+        return Ok(());
+    }
+    Err(Problem::new("the host has no package index")
+        .help(format!("run `{UPDATE}` first, for example in an `exec`")))
+}
+
+fn offers(policy: &str) -> ByName<Offer<'_>> {
+    let (mut offers, mut name) = (ByName::<Offer<'_>>::new(), "");
+    for line in policy.lines() {
+        if !line.starts_with(' ') {
+            name = line.trim_end_matches(':');
+        }
+        let offer = offers.entry(name.to_owned()).or_default();
+        if let Some(version) = line.strip_prefix("  Candidate: ") {
+            offer.candidate = Some(version).filter(|version| *version != "(none)");
+        } else if let Some(row) = line.strip_prefix(" *** ").or(line.strip_prefix("     ")) {
+            // The sources of a version are indented further.
+            offer.versions.extend(row.split(' ').next().filter(|version| !version.is_empty()));
+        }
+    }
+    offers
+}
+
+/// apt leaves out the native architecture.
+fn find<'a>(offers: &'a ByName<Offer<'a>>, name: &str) -> Option<&'a Offer<'a>> {
+    offers.get(name).or_else(|| offers.get(name.split_once(':')?.0))
+}
+
+/// See `--simulate` in `apt-get(8)`.
+fn effects(text: &str) -> Vec<Effect> {
+    let section = text.lines().skip_while(|line| !line.ends_with("DOWNGRADED:")).skip(1);
+    let downgraded: Vec<_> =
+        section.take_while(|line| line.starts_with(' ')).flat_map(str::split_whitespace).collect();
+    let mut effects = Vec::<Effect>::new();
+    for effect in text.lines().filter_map(|line| effect(line, &downgraded)) {
+        match effects.iter_mut().find(|earlier| earlier.name == effect.name) {
+            None => effects.push(effect),
+            // apt may remove a package for a moment to get past a conflict.
+            Some(earlier) if earlier.removes() => *earlier = effect,
+            Some(_) => {}
+        }
+    }
+    effects
+}
+
+/// Reads `Inst NAME [OLD] (NEW SOURCE [ARCH])`, the like with `Conf`, or `Remv NAME [OLD]`.
+fn effect(line: &str, downgraded: &[&str]) -> Option<Effect> {
+    let (operation, rest) = line.split_once(' ')?;
+    let (name, rest) = rest.split_once(' ').unwrap_or((rest, ""));
+    let verb = match operation {
+        "Inst" if downgraded.contains(&name) => Verb::Downgrade,
+        "Inst" if rest.starts_with('[') => Verb::Upgrade,
+        "Inst" => Verb::Install,
+        "Conf" => Verb::Repair,
+        "Remv" | "Purg" => Verb::Remove,
+        _ => return None,
+    };
+    let start = if verb == Verb::Remove { '[' } else { '(' };
+    let version = rest.split_once(start).and_then(|(_, rest)| rest.split([' ', ']']).next());
+    let (name, version) = (name.to_owned(), version.unwrap_or_default().to_owned());
+    Some(Effect { verb, full_name: name.clone(), name, version })
+}

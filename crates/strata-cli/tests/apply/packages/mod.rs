@@ -1,0 +1,99 @@
+//! The `package` type, with the real package managers.
+//!
+//! Each repository has `demo` 1.0, 1.2 and 2.0, and packages that relate to it: `tool` needs any
+//! version, `strict` a version above 1.2, `old` exactly 1.0, and `rival` conflicts with it.
+
+mod apk;
+mod apt;
+mod dnf;
+
+use crate::harness::{Host, Run};
+
+/// Compiles a bundle. Each package is `NAME ENSURE`, and may end in ` allow_removal`.
+fn declare(host: &Host, packages: &[&str]) {
+    let block = |(at, package): (usize, &&str)| {
+        let words: Vec<_> = package.split(' ').collect();
+        let (name, ensure, allows) = (words[0], words[1], words.len() > 2);
+        let after = at.checked_sub(1).map(|at| format!("resource.package.p{at}"));
+        format!(
+            "resource \"package\" \"p{at}\" {{\n name = {name:?}\n ensure = {ensure:?}\n \
+             allow_removal = {allows}\n depends_on = [{}]\n}}\n",
+            after.unwrap_or_default()
+        )
+    };
+    host.hcl(&packages.iter().enumerate().map(block).collect::<String>());
+}
+
+/// Asserts that the run does exactly what the plan says, and returns the run.
+#[track_caller]
+fn converge(host: &Host, packages: &[&str]) -> Run {
+    declare(host, packages);
+    let (plan, run) = (host.plan().exits(4), host.apply().exits(0));
+    let actions = |run: &Run| run.events().iter().map(|e| e["actions"].clone()).collect::<Vec<_>>();
+    assert_eq!(actions(&plan), actions(&run), "{plan}");
+    run
+}
+
+#[track_caller]
+fn refuse(host: &Host, package: &str) -> Run {
+    declare(host, &[package]);
+    host.plan().exits(1)
+}
+
+fn follows_versions(host: &Host) {
+    converge(host, &["demo 1.2"]).says("install 1.2-");
+    converge(host, &["demo 1.0"]).says(" -> 1.0");
+    converge(host, &["demo latest"]).says(" -> 2.0");
+    host.plan().exits(0);
+    refuse(host, "demo 1");
+    refuse(host, "nothere present");
+}
+
+fn tracks_earlier_transactions(host: &Host) {
+    let run = converge(host, &["tool present", "demo latest", "strict present"]);
+    assert_eq!(run.says("also installs demo").ids("changed"), ["package.p0", "package.p2"]);
+}
+
+fn protects_other_packages(host: &Host) {
+    converge(host, &["demo present", "tool present"]);
+    refuse(host, "demo absent").says("also removes tool");
+    host.apply().exits(1).says("allow_removal");
+    refuse(host, "old present").says("also downgrades demo");
+    assert_eq!(converge(host, &["tool absent", "demo absent"]).ids("changed").len(), 2);
+}
+
+fn removes_a_rival_on_request(host: &Host) {
+    refuse(host, "rival present").says("also removes demo strict tool");
+    let run = converge(host, &["rival present allow_removal", "tool absent"]);
+    assert_eq!(run.ids("changed"), ["package.p0"]);
+}
+
+/// Asserts that a plan with a query and a simulation leaves `/var` alone.
+fn plans_without_writing(host: &Host) {
+    declare(host, &["demo latest", "tool present"]);
+    // Every reader of an SQLite database touches its shared memory.
+    let list = || host.sh("find var -type f ! -name '*-shm' -printf '%p %T@\\n' | sort");
+    let before = list();
+    host.plan().exits(4);
+    host.image().plan().exits(4);
+    assert_eq!(list(), before);
+}
+
+#[test]
+fn invalid_input_is_refused_before_the_run() {
+    let host = Host::folder();
+    for (property, message) in [
+        ("name = \"-y\"", "not a valid package name"),
+        ("name = \"~i\"", "not a valid package name"),
+        ("name = sensitive(\"a\")", "cannot be sensitive"),
+        ("ensure = 1", "quoted version"),
+        ("ensure = \"-1\"", "quoted version"),
+        ("ensure = \"installed\"", "`present`"),
+        ("version = \"1\"", "write the version in `ensure`"),
+        ("provider = \"apk\"", "cannot find `apk`"),
+        ("", "cannot find a package manager"),
+    ] {
+        host.hcl(&format!("resource \"package\" \"demo\" {{ {property} }}"));
+        host.apply().exits(2).says(message);
+    }
+}
