@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::{Diagnostic, SourceMap, Span};
 use strata_eval::Functions;
 use strata_value::{Key, Map, Value};
 
@@ -14,7 +14,7 @@ use crate::graph::{self, PathTask};
 use crate::limits::MAX_ERRORS;
 use crate::module::{self, Tree};
 use crate::reference::{Resolver, Target, message};
-use crate::{Catalog, Failure, Files, Variables, evaluate};
+use crate::{Catalog, Failure, Files, Resource, Variables, evaluate};
 
 /// A root module and the modules it calls. Load it once, then compile it for any number of hosts.
 #[derive(Debug)]
@@ -70,6 +70,21 @@ impl Configuration {
         interrupt: &AtomicBool,
     ) -> Result<Catalog, Failure> {
         evaluate::run(self, facts, values, interrupt).map_err(failure)
+    }
+
+    /// Returns the location of the block that declares a compiled resource.
+    pub fn locate(&self, resource: &Resource) -> Option<Span> {
+        let mut module = &self.modules[0];
+        for step in resource.module.iter() {
+            let name = step.split('[').next();
+            let at = module.calls.binary_search_by(|call| call.name.as_str().cmp(&name)).ok()?;
+            module = &self.modules[module.calls[at].module];
+        }
+        let blocks = &module.resources;
+        let at = blocks.binary_search_by(|block| {
+            block.ty.cmp_text(resource.ty).then(block.name.cmp_text(resource.name))
+        });
+        Some(blocks[at.ok()?].span)
     }
 }
 

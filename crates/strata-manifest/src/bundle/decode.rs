@@ -15,6 +15,7 @@ use crate::{Catalog, InstanceKey, Output, Resource};
 /// A catalog without assets, plus the SHA-256 and size of each asset still to be read.
 pub(super) struct Decoded {
     pub(super) catalog: Catalog,
+    pub(super) host: Option<Arc<str>>,
     pub(super) assets: Vec<([u8; 32], usize)>,
 }
 
@@ -25,7 +26,8 @@ pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
         resources: list(value, "resources", resource)?,
         ..Catalog::default()
     };
-    Ok(Decoded { catalog, assets: list(value, "assets", asset)? })
+    let host = member(value, "host").ok().map(string).transpose()?;
+    Ok(Decoded { catalog, host, assets: list(value, "assets", asset)? })
 }
 
 fn output(entry: &Entry) -> Result<Output, Damage> {

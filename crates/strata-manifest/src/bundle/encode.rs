@@ -80,9 +80,14 @@ impl From<WriteError> for EncodeError {
 /// Encodes a catalog as a bundle. Equal catalogs produce identical bytes, regardless of where their
 /// values came from.
 pub fn encode(catalog: &Catalog) -> Result<Encoded, EncodeError> {
+    encode_for(catalog, None)
+}
+
+/// Like [`encode`], but also records the name of the host. The name does not affect the digest.
+pub fn encode_for(catalog: &Catalog, host: Option<&str>) -> Result<Encoded, EncodeError> {
     let state = text::state(catalog, true)?;
     let digest = text::digest(&state);
-    let document = text::document(digest, &state);
+    let document = text::document(digest, host, &state);
 
     let assets = catalog.assets.values().map(|asset| asset.content.len());
     let mut bytes = Vec::with_capacity(tar::size(assets.chain([document.len()])));

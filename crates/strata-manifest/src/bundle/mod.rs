@@ -7,10 +7,10 @@
 //!
 //! The encoding is canonical. Modes, owners and times are constant, and a catalog has exactly one
 //! serialization. [`Bundle::read`] accepts only the bytes that [`encode`] would produce, so it
-//! detects any changed byte without an extra checksum.
+//! detects any changed byte.
 //!
-//! The catalog's digest is the SHA-256 of its own text without `format` and `digest`. That text
-//! lists each asset's SHA-256, so the digest covers the assets too.
+//! The catalog's digest is the SHA-256 of its own text without the members before `outputs`. That
+//! text lists each asset's SHA-256, so the digest covers the assets too, but not the host's name.
 //!
 //! ```
 //! use strata_manifest::bundle::{Bundle, encode};
@@ -39,6 +39,6 @@ mod text;
 pub use damage::{Damage, Part};
 pub use digest::Digest;
 pub(crate) use digest::Hex;
-pub use encode::{EncodeError, Encoded, encode};
+pub use encode::{EncodeError, Encoded, encode, encode_for};
 pub use read::Bundle;
 pub use strata_diagnostics::messages::BUNDLES as PAGES;

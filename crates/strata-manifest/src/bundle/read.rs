@@ -21,11 +21,12 @@ const CATALOG_DEPTH: usize = 4;
 pub struct Bundle {
     catalog: Catalog,
     digest: Digest,
+    host: Option<Arc<str>>,
 }
 
 impl Bundle {
     /// Reads a bundle and verifies the archive, the digest and every asset. Accepts exactly the
-    /// output of [`encode`](super::encode()).
+    /// output of [`encode_for`](super::encode_for).
     ///
     /// Runs in linear time. Values may nest up to 512 levels.
     pub fn read(bytes: &[u8]) -> Result<Self, Damage> {
@@ -39,14 +40,14 @@ impl Bundle {
         let mut archive = Archive::new(bytes);
         let document = std::str::from_utf8(archive.file(CATALOG)?)
             .map_err(|error| Damage::catalog(format!("{error}")))?;
-        let Decoded { mut catalog, assets } = decode::catalog(&value(document)?)?;
+        let Decoded { mut catalog, host, assets } = decode::catalog(&value(document)?)?;
         for (sha256, size) in assets {
             let content = asset(&mut archive, sha256, size)?;
             catalog.assets.insert(sha256, Asset { content });
         }
         archive.end()?;
-        let digest = check_canonical(&catalog, document)?;
-        Ok(Self { catalog, digest })
+        let digest = check_canonical(&catalog, host.as_deref(), document)?;
+        Ok(Self { catalog, digest, host })
     }
 
     /// The desired state, with sensitive values marked. A sensitive output is marked as a whole.
@@ -59,12 +60,17 @@ impl Bundle {
         self.digest
     }
 
+    /// The name of the host that the bundle was compiled for, if it records one.
+    pub fn host(&self) -> Option<&str> {
+        self.host.as_deref()
+    }
+
     /// Returns the text of `catalog.json`. Sensitive values become `"(sensitive)"` unless `reveal`
     /// is set.
     pub fn catalog_json(&self, reveal: bool) -> String {
         let state = text::state(&self.catalog, reveal);
         let state = state.ok().expect("`read` already encoded this catalog");
-        text::document(self.digest, &state)
+        text::document(self.digest, self.host(), &state)
     }
 
     /// Like [`Self::catalog_json`], but returns a value. Preserves member order and exact numbers.
@@ -99,11 +105,15 @@ fn asset(
 }
 
 /// Checks that `document` is the canonical encoding of `catalog`, and returns the digest.
-fn check_canonical(catalog: &Catalog, document: &str) -> Result<Digest, Damage> {
+fn check_canonical(
+    catalog: &Catalog,
+    host: Option<&str>,
+    document: &str,
+) -> Result<Digest, Damage> {
     let state = text::state(catalog, true)
         .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.of)))?;
     let digest = text::digest(&state);
-    if text::document(digest, &state) == document {
+    if text::document(digest, host, &state) == document {
         return Ok(digest);
     }
     if document.ends_with(&state) {

@@ -1,7 +1,8 @@
 //! Serializes `catalog.json`, as specified under "Bundles" in `docs/manifests.md`.
 //!
-//! It is one line without whitespace: `format`, `digest`, `outputs` by name, `resources` in
-//! dependency order, `assets` by SHA-256. Keys inside values are sorted by code point.
+//! It is one line without whitespace: `format`, `digest`, `host` and `checksum` if there is a host,
+//! `outputs` by name, `resources` in dependency order, `assets` by SHA-256. Keys inside values are
+//! sorted by code point.
 
 use std::cmp::Ordering;
 use std::fmt::Write as _;
@@ -11,8 +12,6 @@ use strata_value::{Key, Map, Marks, Path, Step, Value};
 
 use super::digest::{Digest, Hex};
 use crate::{Catalog, InstanceKey, Output, Resource};
-
-pub(super) const FORMAT: &str = "strata-bundle/1";
 
 pub(super) const MAX_DEPTH: u32 = 512;
 
@@ -29,8 +28,16 @@ pub(super) enum Reason {
     TooDeep,
 }
 
-pub(super) fn document(digest: Digest, state: &str) -> String {
-    format!(r#"{{"format":"{FORMAT}","digest":"{digest}",{state}"#)
+/// Without a host the layout is that of version 1, which earlier releases can read.
+pub(super) fn document(digest: Digest, host: Option<&str>, state: &str) -> String {
+    let Some(host) = host else {
+        return format!(r#"{{"format":"strata-bundle/1","digest":"{digest}",{state}"#);
+    };
+    // The digest does not cover the name, so it cannot reveal damage to it.
+    let checksum = Digest::of(&format!("{digest} {host}"));
+    let mut head = format!(r#"{{"format":"strata-bundle/2","digest":"{digest}","host":"#);
+    json::write_string(host, &mut head).expect("writing to a String cannot fail");
+    format!(r#"{head},"checksum":"{checksum}",{state}"#)
 }
 
 pub(super) fn digest(state: &str) -> Digest {

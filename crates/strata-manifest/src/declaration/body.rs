@@ -21,13 +21,17 @@ pub(crate) struct Body {
 #[derive(Debug)]
 pub(crate) struct Attribute {
     pub(crate) name: Key,
+    pub(crate) name_span: Span,
     pub(crate) value: Expression,
+    /// For a resource's `subscribe`: the expressions that `value` only joins into a list.
+    pub(crate) parts: Vec<Expression>,
 }
 
 /// A nested block, or the template of a `dynamic` block.
 #[derive(Debug)]
 pub(crate) struct Block {
     pub(crate) ty: Key,
+    pub(crate) span: Span,
     pub(crate) labels: Vec<Key>,
     pub(crate) body: Body,
     pub(crate) dynamic: Option<Dynamic>,
@@ -56,12 +60,39 @@ impl Body {
                 let syntax = set.expression.syntax()?;
                 references.extend(RawReference::all(syntax, set.expression.file()));
                 let value = Expression::new(syntax, set.expression.file());
-                Some(Attribute { name: key(&set.name), value })
+                let parts = if set.name == "subscribe" {
+                    parts(syntax, set.expression.file())
+                } else {
+                    Vec::new()
+                };
+                Some(Attribute { name: key(&set.name), name_span: set.name_span, value, parts })
             });
             return Self { attributes: sorted(attributes.collect()), blocks: Vec::new() };
         };
         let mut reader = Reader { file, references, errors, iterators: Vec::new() };
-        reader.body(native, &["for_each", "count", "depends_on"], &["control"])
+        let mut body = reader.body(native, &["for_each", "count", "depends_on"], &["control"]);
+        if let Some(syntax) = native.attribute("subscribe").and_then(ast::Attribute::expression)
+            && let Some(read) = body.attributes.iter_mut().find(|a| a.name == key("subscribe"))
+        {
+            read.parts = parts(schema::Expression::Native(syntax), file);
+        }
+        body
+    }
+}
+
+/// Takes apart `[…]`, `concat(…)` and `flatten(…)`.
+fn parts(syntax: schema::Expression<'_>, file: &SourceFile) -> Vec<Expression> {
+    let elements = match syntax {
+        schema::Expression::Native(ast::Expression::Call(call))
+            if matches!(&*call.name(), "concat" | "flatten") =>
+        {
+            Ok(call.arguments().map(schema::Expression::Native).collect())
+        }
+        _ => list(syntax),
+    };
+    match elements {
+        Ok(elements) => elements.into_iter().flat_map(|element| parts(element, file)).collect(),
+        Err(_) => vec![Expression::new(syntax, file)],
     }
 }
 
@@ -86,9 +117,10 @@ impl Reader<'_> {
         let mut spans: HashMap<&str, Span> = HashMap::new();
         for attribute in body.attributes().filter(|a| !arguments.contains(&a.name())) {
             let Some(value) = attribute.expression() else { continue };
-            spans.insert(attribute.name(), self.file.span(attribute.name_range()));
+            let name_span = self.file.span(attribute.name_range());
+            spans.insert(attribute.name(), name_span);
             let (name, value) = (key(attribute.name()), self.expression(value));
-            read.attributes.push(Attribute { name, value });
+            read.attributes.push(Attribute { name, name_span, value, parts: Vec::new() });
         }
         for block in body.blocks().filter(|block| !blocks.contains(&block.block_type())) {
             let Some(read_block) = self.block(block) else { continue };
@@ -112,7 +144,8 @@ impl Reader<'_> {
             self.errors.push(same_name(self.file.span(block.def_range()), attribute));
         }
         let body = self.body(inner, &[], &[]);
-        Some(Block { ty: key(block.block_type()), labels, body, dynamic: None })
+        let span = self.file.span(block.def_range());
+        Some(Block { ty: key(block.block_type()), span, labels, body, dynamic: None })
     }
 
     /// `dynamic "type" { for_each = … content { … } }`
@@ -147,11 +180,12 @@ impl Reader<'_> {
             })?,
         };
         self.iterators.push(iterator.clone());
+        let span = self.file.span(block.def_range());
         let block = self.generated(block, &found, &ty);
         self.iterators.pop();
         let (labels, body) = block?;
         let dynamic = Some(Dynamic { for_each, iterator: key(&iterator), labels });
-        Some(Block { ty: key(&ty), labels: Vec::new(), body, dynamic })
+        Some(Block { ty: key(&ty), span, labels: Vec::new(), body, dynamic })
     }
 
     /// Reads the parts of a `dynamic` block where the iterator is in scope: labels and content.

@@ -9,7 +9,7 @@ mod resource;
 mod schema;
 mod variable;
 
-pub(crate) use body::{Block, Body, Dynamic};
+pub(crate) use body::{Attribute, Block, Body, Dynamic};
 pub(crate) use call::{Argument, Call};
 pub(crate) use meta::{Control, Expansion, ExpansionKind};
 pub(crate) use module::{DeclaredNames, Module};

@@ -1,8 +1,8 @@
 //! Evaluates a resource's attributes and nested blocks into one map.
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 use strata_eval::Scope;
-use strata_value::{Entry, Key, Map, Marks, Value};
+use strata_value::{Entry, Key, Map, Marks, Origin, Value};
 
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
@@ -15,6 +15,8 @@ use crate::reference::Uses;
 /// The blocks of one type.
 struct BlockGroup {
     ty: Key,
+    /// The first block.
+    span: Span,
     blocks: Vec<Value>,
     /// The marks of the `for_each` collections that generated the blocks.
     marks: Marks,
@@ -44,15 +46,16 @@ impl Run<'_> {
         let mut entries = Vec::with_capacity(body.attributes.len());
         let mut is_blocked = false;
         for attribute in &body.attributes {
-            match self.evaluate(instance, uses, scope, &attribute.value) {
-                Ok(value) => entries.push(entry(attribute.name, value)),
+            match self.attribute(instance, uses, scope, attribute) {
+                Ok(value) => entries.push(located(attribute.name, attribute.name_span, value)),
                 Err(Blocked) => is_blocked = true,
             }
         }
         let mut types: Vec<BlockGroup> = Vec::new();
         for block in &body.blocks {
             let at = types.iter().position(|of| of.ty == block.ty).unwrap_or_else(|| {
-                types.push(BlockGroup { ty: block.ty, blocks: Vec::new(), marks: Marks::NONE });
+                let (ty, span) = (block.ty, block.span);
+                types.push(BlockGroup { ty, span, blocks: Vec::new(), marks: Marks::NONE });
                 types.len() - 1
             });
             let evaluated = match &block.dynamic {
@@ -66,8 +69,9 @@ impl Run<'_> {
         if is_blocked {
             return Err(Blocked);
         }
-        let lists =
-            types.into_iter().map(|of| entry(of.ty, Value::tuple(of.blocks).marked(of.marks)));
+        let lists = types
+            .into_iter()
+            .map(|of| located(of.ty, of.span, Value::tuple(of.blocks).marked(of.marks)));
         entries.extend(lists);
         Ok(entries)
     }
@@ -147,4 +151,9 @@ impl Run<'_> {
         let error = Diagnostic::error("hcl-dynamic-label", format!("this label {what}"));
         Err(self.fail(error.at(label.span, "").hint("use a string that is not sensitive")))
     }
+}
+
+/// Warnings about a property point at its key.
+fn located(key: Key, span: Span, value: Value) -> Entry {
+    Entry { key, key_origin: Origin::at(span.start), value }
 }

@@ -9,6 +9,7 @@ mod keys;
 mod resource;
 mod run;
 mod scope;
+mod subscribe;
 mod variable;
 
 pub(crate) use run::run;

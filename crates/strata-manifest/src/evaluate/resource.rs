@@ -30,7 +30,10 @@ pub(super) struct Evaluated {
 impl Run<'_> {
     /// Evaluates the `control` block first, then the instances.
     pub(super) fn resource(&mut self, instance: usize, at: usize) {
-        if let Ok(declared) = self.declared(instance, at) {
+        let Ok(declared) = self.declared(instance, at) else { return };
+        let depends_on = &self.module(instance).resources[at].depends_on;
+        let has_instances = !declared.dependencies(None).list().is_empty();
+        if has_instances || self.pass_on(instance, Target::Resource(at, None), depends_on).is_ok() {
             self.instances[instance].resources[at] = declared;
         }
     }
@@ -120,9 +123,10 @@ impl Run<'_> {
         self.check_dependencies(instance, &declaration.depends_on)?;
         let control = declaration.control.as_ref().map(|control| &control.uses);
         let expansion = declaration.expansion.as_ref().map(|expansion| &expansion.uses);
-        let uses = [Some(&declaration.depends_on), control, expansion, Some(&declaration.uses)];
+        let uses = [control, expansion, Some(&declaration.uses)];
         let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
+        self.join_explicit(instance, &declaration.depends_on, &mut joined);
         for uses in uses.into_iter().flatten() {
             self.join(instance, uses, &Dependencies::NONE, &mut joined);
         }
@@ -180,6 +184,7 @@ impl Run<'_> {
         let handle = object(handle.into_iter().chain(own.cloned()).collect());
         self.by_id.insert(Arc::clone(&id), self.resources.len());
         let (module, depends_on) = (Arc::clone(&of.steps), Vec::new());
+        let attributes = self.with_subscribed_ids(attributes, dependencies);
         let resource = Resource { id, ty, name, key, module, attributes, depends_on };
         self.resources.push(Evaluated {
             resource,

@@ -11,6 +11,8 @@ use crate::expression::Expression;
 use crate::reference::{Target, Uses};
 use crate::types::Mismatch;
 
+pub(super) const LEFT_OUT: Code = "config-left-out";
+
 pub(super) fn entry(key: Key, value: Value) -> Entry {
     Entry { key, key_origin: Origin::NONE, value }
 }
@@ -111,7 +113,7 @@ impl Run<'_> {
     }
 
     /// Substitutes a clearer error if the cause is a reference to a disabled resource or module.
-    fn explained(&self, instance: usize, uses: &Uses, error: Diagnostic) -> Diagnostic {
+    pub(super) fn explained(&self, instance: usize, uses: &Uses, error: Diagnostic) -> Diagnostic {
         let Some(span) = error.primary.as_ref().map(|label| label.span) else { return error };
         let asked = uses.list.iter().filter(|used| used.name_span == span);
         for used in asked {
@@ -205,7 +207,7 @@ impl Run<'_> {
 
 fn disabled(address: &str, control: Span, used: Span) -> Diagnostic {
     let message = format!("`{address}` is disabled by its `control` block");
-    Diagnostic::error("config-left-out", message)
+    Diagnostic::error(LEFT_OUT, message)
         .at(used, "used here")
         .label(control, "disabled here for this host")
         .hint("put this under the same condition, or use `try(…)`")

@@ -15,4 +15,5 @@ mod references;
 mod resources;
 mod sensitivity;
 mod site;
+mod subscribe;
 mod validations;

@@ -1,0 +1,87 @@
+//! The `subscribe` attribute, which takes resources and is stored as their ids.
+
+use std::collections::BTreeSet;
+
+use strata_eval::Scope;
+use strata_value::{Map, Value};
+
+use super::dependencies::{Dependencies, Union};
+use super::keys::KEYS;
+use super::run::{Blocked, Run};
+use super::scope::LEFT_OUT;
+use crate::declaration::Attribute;
+use crate::expression::Expression;
+use crate::reference::Uses;
+
+impl Run<'_> {
+    /// Evaluates an attribute. Only `subscribe` may list resources that `control` left out.
+    pub(super) fn attribute(
+        &mut self,
+        instance: usize,
+        uses: &Uses,
+        scope: &Scope<'_>,
+        attribute: &Attribute,
+    ) -> Result<Value, Blocked> {
+        let parts = attribute.parts.iter();
+        let kept: Vec<_> =
+            parts.filter(|part| !self.is_left_out(instance, uses, scope, part)).collect();
+        if kept.len() == attribute.parts.len() {
+            return self.evaluate(instance, uses, scope, &attribute.value);
+        }
+        let values = kept.into_iter().map(|part| self.evaluate(instance, uses, scope, part));
+        values.collect::<Result<Vec<_>, _>>().map(Value::tuple)
+    }
+
+    /// A part that also refers to an enabled resource stays an error: dropping it would lose a refresh.
+    fn is_left_out(
+        &self,
+        instance: usize,
+        uses: &Uses,
+        scope: &Scope<'_>,
+        part: &Expression,
+    ) -> bool {
+        let Err(errors) = part.program.evaluate(scope) else { return false };
+        let range = part.span.start..part.span.end;
+        let mut enabled = Union::default();
+        for used in uses.list.iter().filter(|used| range.contains(&used.span.start)) {
+            self.join_one(instance, used.target, &Dependencies::NONE, &mut enabled);
+        }
+        enabled.is_empty()
+            && errors
+                .into_iter()
+                .all(|error| self.explained(instance, uses, error).code == LEFT_OUT)
+    }
+
+    /// Replaces the resources in `subscribe` with a sorted list of their ids.
+    pub(super) fn with_subscribed_ids(&self, attributes: Map, dependencies: &Dependencies) -> Map {
+        let Some(at) = attributes.position(KEYS.subscribe) else { return attributes };
+        match self.ids(&attributes.entries()[at].value, dependencies) {
+            Some(ids) => attributes.with_changes([(at, ids)], Vec::new()),
+            None => attributes,
+        }
+    }
+
+    /// Returns `None` for a free-form value, which may be meant for another tool.
+    fn ids(&self, value: &Value, dependencies: &Dependencies) -> Option<Value> {
+        let (mut ids, mut marks) = (BTreeSet::new(), value.marks());
+        let mut open = vec![value.clone()];
+        while let Some(value) = open.pop() {
+            let (value, own_marks) = value.unmark();
+            marks |= own_marks;
+            if let Some(id) = self.id_of(&value, dependencies) {
+                ids.insert(id);
+            } else if !value.is_null() {
+                open.extend(value.elements()?.map(|(_, element)| element.clone()));
+            }
+        }
+        let ids: Vec<Value> = ids.into_iter().map(Value::text).collect();
+        (!ids.is_empty()).then(|| Value::tuple(ids).marked(marks))
+    }
+
+    /// Accepts a dependency, or its `id`. Data that only looks like one creates no dependency.
+    fn id_of(&self, value: &Value, dependencies: &Dependencies) -> Option<&str> {
+        let id = value.as_str().or_else(|| value.as_map()?.get(KEYS.id)?.as_str())?;
+        let (id, at) = self.by_id.get_key_value(id)?;
+        dependencies.list().binary_search(&(*at as u32)).is_ok().then_some(id)
+    }
+}
