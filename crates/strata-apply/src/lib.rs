@@ -32,6 +32,7 @@
 
 mod change;
 mod diff;
+mod extract;
 mod health;
 mod host;
 mod options;
@@ -41,6 +42,7 @@ mod secret;
 mod source;
 mod types;
 
+pub use extract::extract;
 pub use options::{Diffs, Mode, Options};
 pub use run::{Event, Outcome, Run};
 pub use source::*;

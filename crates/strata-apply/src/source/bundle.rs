@@ -1,12 +1,17 @@
 //! Loads the resources of a bundle.
 
 use std::collections::HashMap;
+use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
 use strata_manifest::Catalog;
+use strata_manifest::bundle::Bundle;
 use strata_value::{Key, Value};
 
 use super::resource::{Body, Resource, Resources, unknown_type};
+use crate::Options;
+use crate::change::Result;
+use crate::host::Files;
 use crate::properties::{Dialect, Properties};
 use crate::types::{self, TYPES};
 
@@ -22,6 +27,49 @@ impl Resources<'_> {
         }
         Ok(resources)
     }
+}
+
+impl Options {
+    /// Refuses a bundle that was compiled for another host than the one these options work on.
+    ///
+    /// A bundle without a name fits every host, and an image without a name takes every bundle.
+    pub fn check_host(&self, bundle: &Bundle) -> Result<(), Diagnostics> {
+        let Some(wanted) = bundle.host() else { return Ok(()) };
+        let (what, name) = match &self.root {
+            Some(root) => ("the image", image_name(root)),
+            None => (
+                "this host",
+                Ok(Some(rustix::system::uname().nodename().to_string_lossy().into_owned())),
+            ),
+        };
+        let message = match name {
+            Ok(Some(name)) if !is_same_host(wanted, &name) => {
+                let (wanted, name) = (wanted.escape_debug(), name.escape_debug());
+                format!("the bundle was compiled for `{wanted}`, but {what} is `{name}`")
+            }
+            Ok(_) => return Ok(()),
+            Err(problem) => format!("the name of {what} is unknown: {}", problem.message),
+        };
+        let hint = "pass `--any-host` to use the bundle anyway";
+        Err(Diagnostic::error("bundle-host", message).hint(hint).into())
+    }
+}
+
+/// The file holds one name, and may have comments (`hostname(5)`, "Description").
+fn image_name(root: &Path) -> Result<Option<String>> {
+    let (files, path) = (Files::new(root.to_owned()), Path::new("/etc/hostname"));
+    if !files.target(path)?.exists() {
+        return Ok(None);
+    }
+    let text = String::from_utf8_lossy(&files.read(path)?).into_owned();
+    let mut lines = text.lines().map(str::trim);
+    Ok(lines.find(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned))
+}
+
+/// Compares the labels that both names have, so that `web1` is also `web1.example.com`.
+fn is_same_host(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|name| name.trim_end_matches('.').split('.'));
+    one.zip(other).all(|(one, other)| one.eq_ignore_ascii_case(other))
 }
 
 /// Warns about the properties and values that a run would refuse. Unknown types are free-form.
@@ -45,56 +93,60 @@ fn load<'a>(
     let (mut list, mut errors) = (Vec::new(), Diagnostics::new());
     let mut earlier: HashMap<&str, usize> = HashMap::new();
     for (index, declared) in catalog.resources.iter().enumerate() {
-        let id = &*declared.id;
-        let [ty, label] = [declared.ty, declared.name].map(|key| key.as_str().unwrap_or_default());
-        let mut causes = Vec::new();
-        let resource = match types::reader(ty) {
-            Some(read) => {
-                let dialect = Dialect::Bundle { assets: &catalog.assets };
-                let mut p =
-                    Properties::new(ty, label, &declared.attributes, locate(declared), dialect);
-                p.instead_of("require", "write `depends_on`");
-                p.instead_of("notify", "add `subscribe` to the other resource");
-                p.parse("subscribe", "a list of resources", |value| ids(value, &mut causes));
-                Resource::read(id, read, p)
-            }
-            None if skip_unknown => {
-                Ok(Resource::new(id, Body::LeftOut("unknown type".into(), Vec::new())))
-            }
-            None => Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
-        };
-        let mut find = |other: &str| {
-            let found = earlier.get(other).copied();
-            if found.is_none() {
-                let message = format!("`{other}` is not an earlier resource");
-                let error =
-                    Diagnostic::error("resource-reference", message).at(locate(declared), "");
-                errors.push(error.path(id).hint("refer to it as `resource.TYPE.NAME`"));
-            }
-            found
-        };
-        let subscribes: Vec<_> = causes.iter().filter_map(|other| find(other)).collect();
-        let mut requires: Vec<_> =
-            declared.depends_on.iter().filter_map(|other| find(other)).collect();
-        requires.extend(&subscribes);
-        match resource {
-            Ok(resource) => list.push(Resource { requires, subscribes, ..resource }),
+        match read(declared, catalog, &earlier, skip_unknown, locate(declared)) {
+            Ok(resource) => list.push(resource),
             Err(more) => errors.extend(more),
         }
-        earlier.insert(id, index);
+        earlier.insert(&declared.id, index);
     }
     if errors.is_empty() { Ok(list) } else { Err(errors) }
 }
 
-/// Collects ids. `strata-bundle/1` stores the referenced resources whole.
-fn ids(value: &Value, found: &mut Vec<String>) -> Option<()> {
+fn read<'a>(
+    declared: &strata_manifest::Resource,
+    catalog: &Catalog,
+    earlier: &HashMap<&str, usize>,
+    skip_unknown: bool,
+    span: Span,
+) -> Result<Resource<'a>, Diagnostics> {
+    let id = &*declared.id;
+    let [ty, label] = [declared.ty, declared.name].map(|key| key.as_str().unwrap_or_default());
+    let mut resource = match types::reader(ty) {
+        Some(read) => {
+            let dialect = Dialect::Bundle { assets: &catalog.assets };
+            let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
+            p.instead_of("require", "write `depends_on`");
+            p.instead_of("notify", "add `subscribe` to the other resource");
+            let mut subscribes = Vec::new();
+            if p.value("subscribe")
+                .is_some_and(|value| find(&value, earlier, &mut subscribes).is_none())
+            {
+                let help = "write references without quotes, for example `[resource.file.config]`";
+                p.invalid("subscribe", "`subscribe` must be a list of resources", help);
+            }
+            Resource { requires: subscribes.clone(), subscribes, ..Resource::read(id, read, p)? }
+        }
+        None if skip_unknown => Resource::new(id, Body::LeftOut("unknown type".into(), Vec::new())),
+        None => return Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
+    };
+    for other in &declared.depends_on {
+        resource.requires.push(*earlier.get(&**other).ok_or_else(|| {
+            let message = format!("`{other}` is not an earlier resource");
+            Diagnostic::error("resource-reference", message)
+                .path(id)
+                .hint("compile the bundle again")
+        })?);
+    }
+    Ok(resource)
+}
+
+/// Collects the resources in `subscribe`. Earlier releases stored them whole instead of as ids.
+fn find(value: &Value, earlier: &HashMap<&str, usize>, found: &mut Vec<usize>) -> Option<()> {
     let of_resource = || value.as_map()?.get(Key::new("id"))?.as_str();
     if let Some(id) = value.as_str().or_else(of_resource) {
-        found.push(id.to_owned());
-        return Some(());
+        found.push(*earlier.get(id)?);
+    } else if !value.is_null() {
+        value.elements()?.try_for_each(|(_, element)| find(element, earlier, found))?;
     }
-    match value.as_map() {
-        Some(instances) => instances.iter().try_for_each(|entry| ids(&entry.value, found)),
-        None => value.as_seq()?.iter().try_for_each(|element| ids(element, found)),
-    }
+    Some(())
 }

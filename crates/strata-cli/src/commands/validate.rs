@@ -19,7 +19,7 @@ use crate::site::Site;
 /// Check a configuration and its layers for one or more hosts
 ///
 /// Checks each layer that the facts select against the variable types. Then merges and evaluates as
-/// `compile` does, but writes nothing.
+/// `compile` does, but writes nothing. Warns about properties that `apply` would refuse.
 ///
 /// `--explain-inputs` shows where each value comes from, without showing the value.
 #[derive(clap::Args, Debug)]
@@ -81,6 +81,7 @@ impl Args {
         match (&self.host.from.facts, &self.host.from.hosts) {
             (Some(facts), _) => {
                 let done = self.validate(facts, &project, sources, global)?;
+                report.show(&project.warnings(), sources);
                 Ok(done.map_or_else(|failure| show(failure, report, sources), |()| Status::Success))
             }
             (None, Some(directory)) => {
@@ -89,8 +90,9 @@ impl Args {
                     Err(failure) => return Ok(show(failure, report, sources)),
                 };
                 let fleet = Fleet { project: &project, hosts: &hosts, sources };
-                let outcome = fleet.run(global, |_, facts| project.compile(facts).map(drop));
-                Ok(outcome.report("validated", report, sources))
+                let outcome =
+                    fleet.run(global, |host, facts| project.compile(&host.name, facts).map(drop));
+                Ok(outcome.report("validated", Vec::new(), report, sources))
             }
             (None, None) => unreachable!("one of them is required"),
         }
@@ -109,7 +111,7 @@ impl Args {
             Err(failure) => return Ok(Err(failure)),
         };
         if !self.explain_inputs {
-            return Ok(project.compile(&facts).map(drop));
+            return Ok(project.compile("", &facts).map(drop));
         }
         let (explanation, compiled) = project.explain(&facts, self.explain_skipped_layers);
         if let Some(explanation) = explanation {

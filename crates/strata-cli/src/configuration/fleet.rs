@@ -25,6 +25,7 @@ pub(crate) struct Outcome<'h> {
     done: usize,
     all: usize,
     failures: Failures<'h>,
+    warnings: Diagnostics,
 }
 
 impl<'a> Fleet<'a> {
@@ -64,6 +65,7 @@ impl<'a> Fleet<'a> {
         Outcome {
             done: done.into_inner(),
             all: self.hosts.len(),
+            warnings: self.project.warnings(),
             failures: failures.into_inner().unwrap_or_else(PoisonError::into_inner),
         }
     }
@@ -86,13 +88,21 @@ impl<'a> Fleet<'a> {
 }
 
 impl Outcome<'_> {
-    /// Shows the errors and a summary, such as `compiled 9 of 10 hosts`.
-    pub(crate) fn report(mut self, verb: &str, report: &Report, sources: &SourceMap) -> Status {
+    /// Shows the warnings, the errors and a summary, such as `compiled 9 of 10 hosts`.
+    pub(crate) fn report(
+        mut self,
+        verb: &str,
+        notes: Vec<String>,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Status {
+        report.show(&self.warnings, sources);
         self.failures.show(report, sources);
-        let Self { done, all, failures } = &self;
+        let Self { done, all, failures, .. } = &self;
         let failed = failures.hosts();
         let mut summary =
             Diagnostic::info("manifest-hosts-done", format!("{verb} {done} of {all} hosts"));
+        summary.notes = notes;
         if failed > 0 {
             summary = summary.note(format!("{failed} failed"));
         }

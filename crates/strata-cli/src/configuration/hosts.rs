@@ -6,7 +6,7 @@ use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_manifest::{Failure, check_facts, limits};
-use strata_value::{Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::HostArgs;
 use crate::hosts::{self, FactOptions, HostFile, Reader};
@@ -14,7 +14,11 @@ use crate::input;
 use crate::report::Status;
 use crate::site::Site;
 
+/// Facter's names for a host, best first. `strata facts` is read with the same names.
+const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname", "hostname"];
+
 pub(crate) struct Host {
+    /// Empty for a plain facts file without `--node`.
     pub(crate) name: String,
     facts: Facts,
     given: FactOptions,
@@ -81,6 +85,18 @@ impl HostArgs {
 }
 
 impl Host {
+    /// The name for the host's bundle. The name of a single facts file says nothing about the host.
+    pub(crate) fn recorded_name<'a>(&'a self, facts: &'a Value) -> Option<&'a str> {
+        let fact = |path: &str| {
+            path.split('.')
+                .try_fold(facts, |value, name| value.as_map()?.get(Key::new(name)))?
+                .as_str()
+        };
+        let mut names =
+            [self.name.as_str()].into_iter().chain(NAME_FACTS.into_iter().filter_map(fact));
+        names.find(|name| !name.is_empty())
+    }
+
     /// Returns the facts with their locations. Messages never quote their lines.
     pub(crate) fn facts(&self, sources: &SourceMap) -> Result<Value, Failure> {
         self.facts_by(reader(sources))

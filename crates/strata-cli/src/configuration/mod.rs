@@ -5,11 +5,13 @@ mod fleet;
 mod hosts;
 mod project;
 mod read;
+mod warnings;
 
 use std::path::PathBuf;
 
 pub(crate) use failures::show;
 pub(crate) use fleet::Fleet;
+pub(crate) use hosts::Host;
 pub(crate) use project::Project;
 
 use crate::hosts::FactOptions;
@@ -31,7 +33,7 @@ pub(crate) struct ProjectArgs {
 pub(crate) struct HostArgs {
     #[command(flatten)]
     pub(crate) from: HostSource,
-    /// The host to use, if the facts describe several
+    /// The host's name, which also selects it if the facts describe several
     #[arg(long, value_name = "NAME", conflicts_with = "hosts", help_heading = "Hosts")]
     node: Option<String>,
     #[command(flatten)]

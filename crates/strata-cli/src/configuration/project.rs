@@ -2,24 +2,26 @@
 
 use std::io;
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex, PoisonError};
 
-use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_manifest::{Catalog, Cause, Configuration, Explanation, Failure, Inputs, limits};
 use strata_secrets::sops::Sops;
 use strata_sources::{ConfigurationFiles, DecryptSops, ManifestFiles};
-use strata_value::Value;
+use strata_value::{Map, Value};
 
 use super::ProjectArgs;
 use super::read;
+use super::warnings::Warnings;
 
 /// A project, read once for all hosts.
 pub(crate) struct Project<'s> {
     configuration: Configuration,
     inputs: Inputs<'s>,
     interrupt: &'static AtomicBool,
+    warnings: Mutex<Warnings>,
 }
 
 impl<'s> Project<'s> {
@@ -56,12 +58,12 @@ impl<'s> Project<'s> {
             layers.clone(),
         )?
         .with_sops(layers);
-        Ok(Self { configuration, inputs, interrupt })
+        Ok(Self { configuration, inputs, interrupt, warnings: Mutex::default() })
     }
 
-    pub(crate) fn compile(&self, facts: &Value) -> Result<Catalog, Failure> {
-        let resolved = self.inputs.resolve(facts)?;
-        self.configuration.compile(facts, &resolved.values, self.interrupt)
+    /// `host` tells the hosts of a fleet apart in [`Project::warnings`].
+    pub(crate) fn compile(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
+        self.evaluate(host, facts, &self.inputs.resolve(facts)?.values)
     }
 
     /// Like [`Project::compile`], with an explanation if the inputs resolve.
@@ -72,8 +74,7 @@ impl<'s> Project<'s> {
     ) -> (Option<Explanation>, Result<Catalog, Failure>) {
         match self.inputs.explain(facts, skipped) {
             Ok((resolved, explanation)) => {
-                let compiled = self.configuration.compile(facts, &resolved.values, self.interrupt);
-                (Some(explanation), compiled)
+                (Some(explanation), self.evaluate("", facts, &resolved.values))
             }
             Err(failure) => (None, Err(failure)),
         }
@@ -81,6 +82,20 @@ impl<'s> Project<'s> {
 
     pub(crate) fn is_interrupted(&self) -> bool {
         self.interrupt.load(std::sync::atomic::Ordering::Relaxed)
+    }
+
+    /// Returns the warnings of the hosts compiled so far.
+    pub(crate) fn warnings(&self) -> Diagnostics {
+        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).list()
+    }
+
+    fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Catalog, Failure> {
+        let catalog = self.configuration.compile(facts, values, self.interrupt)?;
+        let found = strata_apply::check_catalog(&catalog, |resource| {
+            self.configuration.locate(resource).unwrap_or(Span::NONE)
+        });
+        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).add(host, found);
+        Ok(catalog)
     }
 }
 

@@ -125,6 +125,18 @@ impl Publisher {
         create_via_temporary(&self.path, name, content).map_err(error)
     }
 
+    /// Replaces a regular file that still contains `read` with a new one of mode 0600. Unlike
+    /// [`replace`], this never follows a link. After a crash, the file is either old or new.
+    pub fn replace(&self, name: &OsStr, read: &[u8], content: &[u8]) -> Result<(), PublishError> {
+        let path = self.path.join(name);
+        let write = |file: &File| write_and_sync(file, content);
+        match std::path::absolute(&path).and_then(|target| replace::swap(&target, read, write)) {
+            Ok(true) => Ok(()),
+            Ok(false) => Err(PublishError::Changed { path }),
+            Err(source) => Err(PublishError::Io { path, source }),
+        }
+    }
+
     /// Syncs the directory, making all files created so far durable.
     pub fn sync(&self) -> Result<(), PublishError> {
         match self.directory.sync_all() {

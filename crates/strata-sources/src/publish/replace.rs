@@ -39,16 +39,25 @@ fn replace_unless_changed(path: &Path, read: &[u8], content: &[u8]) -> io::Resul
         file.set_permissions(before.permissions())?;
         file.sync_data()
     };
+    swap(&target, read, write)
+}
+
+/// Puts a new file at an absolute path, if that is still a regular file that contains `read`.
+pub(super) fn swap(
+    target: &Path,
+    read: &[u8],
+    write: impl Fn(&File) -> io::Result<()>,
+) -> io::Result<bool> {
     let _writing = temporary::writing();
     let new = write_temporary(target.parent().unwrap_or(Path::new("/")), write)?;
     #[cfg(target_os = "linux")]
-    let new = match super::linux::replace(new, &target, read) {
+    let new = match super::linux::replace(new, target, read) {
         Ok(replaced) => return replaced,
         Err(new) => new,
     };
-    let unchanged = has_content(&target, read);
+    let unchanged = has_content(target, read);
     if unchanged {
-        new.persist(&target)?;
+        new.persist(target)?;
     }
     Ok(unchanged)
 }

@@ -1,28 +1,33 @@
 //! `strata compile`: writes a bundle for each host.
 
+mod store;
+
 use std::fs;
-use std::io::{self, IsTerminal as _, Write as _};
+use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_manifest::{self as manifest, Catalog, Cause, bundle};
-use strata_sources::publish::{self, PublishError, Publisher};
+use strata_manifest::bundle::{self, Encoded};
+use strata_manifest::{self as manifest, Cause};
+use strata_value::Value;
 
-use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
+use crate::configuration::{Fleet, Host, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
 use crate::site::Site;
 
+use store::Store;
+
 /// Compile a configuration and its layers into bundles
 ///
 /// A bundle holds a host's outputs, assets and resources, in dependency order. It is written
-/// atomically and never replaces a file. It contains secrets in plain text, so its mode is 0600.
-/// Use `strata bundle show` to inspect it.
+/// atomically. It contains secrets in plain text, so its mode is 0600. If the host's name is known,
+/// the bundle records it, and other hosts refuse to apply it.
 ///
 /// With `--hosts`, Strata compiles the hosts in parallel, each to `OUT/HOST.bundle`. A host that
-/// fails does not stop the others.
+/// fails does not stop the others. An existing bundle that is equal stays untouched.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES, group(clap::ArgGroup::new("destination").required(true)))]
 pub(crate) struct Args {
@@ -48,6 +53,9 @@ pub(crate) struct Args {
         help_heading = "Result"
     )]
     out_dir: Option<PathBuf>,
+    /// Replace existing bundles that differ; never a link or any other file
+    #[arg(long, help_heading = "Result")]
+    replace: bool,
 }
 
 const EXAMPLES: &str = "\
@@ -71,12 +79,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     }
     interrupt::catch()?;
     let done = match (&args.host.from.facts, &args.out, &args.host.from.hosts, &args.out_dir) {
-        (Some(facts), Some(out), ..) => match args.compile_one(facts, &sources) {
-            Ok(bundle) if to_standard_output => write_out(&bundle),
-            Ok(bundle) => publish::create_new(out, &bundle).map_err(|error| write_error(&error)),
-            Err(failure) => Err(failure),
-        }
-        .map(|()| Status::Success),
+        (Some(facts), Some(out), ..) => args.compile_one(facts, out, &sources, report),
         (.., Some(directory), Some(out)) => {
             args.compile_all(directory, out, &sources, global, report)
         }
@@ -96,10 +99,15 @@ impl Args {
     fn compile_one(
         &self,
         facts: &Path,
+        out: &Path,
         sources: &Arc<SourceMap>,
-    ) -> Result<Vec<u8>, manifest::Failure> {
+        report: &Report,
+    ) -> Result<Status, manifest::Failure> {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
-        encoded(&project.compile(&self.host.one(facts, sources)?.facts(sources)?)?)
+        let host = self.host.one(facts, sources)?;
+        let bundle = compile(&project, &host, &host.facts(sources)?)?;
+        report.show(&project.warnings(), sources);
+        store::write_one(out, &bundle, self.replace).map(|()| Status::Success)
     }
 
     fn compile_all(
@@ -113,15 +121,13 @@ impl Args {
         let project = Project::load(&self.project, sources, interrupt::flag())?;
         let hosts = self.host.all(directory, sources)?;
         let is_new = !out.exists();
-        let publisher = directory_of_bundles(out)?;
+        let store = Store::create(out, self.replace)?;
         let fleet = Fleet { project: &project, hosts: &hosts, sources };
         let outcome = fleet.run(global, |host, facts| {
-            let bytes = encoded(&project.compile(facts)?)?;
-            let name = format!("{}.bundle", host.name);
-            publisher.create_new(name.as_ref(), &bytes).map_err(|error| write_error(&error))
+            store.put(format!("{}.bundle", host.name).as_ref(), &compile(&project, host, facts)?)
         });
-        let status = outcome.report("compiled", report, sources);
-        publisher.sync().map_err(|error| write_error(&error))?;
+        let status = outcome.report("compiled", store.notes(), report, sources);
+        store.sync()?;
         if is_new {
             // This only succeeds if the directory is empty, so a failed run leaves nothing.
             let _ = fs::remove_dir(out);
@@ -130,48 +136,14 @@ impl Args {
     }
 }
 
-/// Opens the output directory, creating its last component if needed.
-fn directory_of_bundles(out: &Path) -> Result<Publisher, manifest::Failure> {
-    if let Err(error) = fs::create_dir(out)
-        && error.kind() != io::ErrorKind::AlreadyExists
-    {
-        let message = format!("cannot create the directory `{}`: {error}", out.display());
-        let hint = "check that its parent exists and is writable";
-        return Err(operational(Diagnostic::error("io", message).hint(hint)));
-    }
-    Publisher::open(out).map_err(|error| write_error(&error))
-}
-
-fn encoded(catalog: &Catalog) -> Result<Vec<u8>, manifest::Failure> {
-    bundle::encode(catalog).map(|encoded| encoded.bytes).map_err(|error| manifest::Failure {
+fn compile(
+    project: &Project<'_>,
+    host: &Host,
+    facts: &Value,
+) -> Result<Encoded, manifest::Failure> {
+    let catalog = project.compile(&host.name, facts)?;
+    bundle::encode_for(&catalog, host.recorded_name(facts)).map_err(|error| manifest::Failure {
         diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
         cause: Cause::Configuration,
     })
-}
-
-/// Unlike for other output, a closed pipe is an error: half a bundle is useless.
-fn write_out(bundle: &[u8]) -> Result<(), manifest::Failure> {
-    let mut output = io::stdout().lock();
-    output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
-        let message = format!("cannot write the bundle to standard output: {error}");
-        operational(Diagnostic::error("bundle-write", message))
-    })
-}
-
-fn write_error(error: &PublishError) -> manifest::Failure {
-    let (message, hint) = match error {
-        PublishError::Exists { path } => {
-            (format!("`{}` already exists", path.display()), "remove it, or choose another name")
-        }
-        PublishError::Io { path, source } => (
-            format!("cannot write `{}`: {source}", path.display()),
-            "check that its directory exists, is writable and has free space",
-        ),
-        other => (other.message(), "choose another name"),
-    };
-    operational(Diagnostic::error("bundle-write", message).hint(hint))
-}
-
-fn operational(error: Diagnostic) -> manifest::Failure {
-    manifest::Failure { diagnostics: vec![error], cause: Cause::Operation }
 }

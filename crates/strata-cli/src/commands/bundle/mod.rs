@@ -1,4 +1,7 @@
-//! `strata bundle`: shows and verifies bundles.
+//! `strata bundle`: shows, verifies and extracts bundles.
+
+mod host;
+mod outputs;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -9,8 +12,11 @@ use strata_manifest::bundle::Bundle;
 
 use crate::global::Global;
 use crate::input;
+use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
+
+pub(crate) use host::HostCheck;
 
 /// Inspect a compiled bundle
 #[derive(clap::Args, Debug)]
@@ -36,6 +42,36 @@ enum Command {
         #[arg(long)]
         reveal: bool,
     },
+    /// Print one output of a bundle, or all of them
+    ///
+    /// Exits with status 3 if there is no such output.
+    #[command(after_help = "Example:\n  strata bundle output web1.bundle url --format raw")]
+    Output {
+        /// The bundle; `-` is standard input
+        #[arg(value_name = "FILE|-")]
+        file: PathBuf,
+        /// The output; a sensitive one needs `--reveal`
+        name: Option<String>,
+        /// Output format
+        #[arg(long, value_enum, default_value_t = Format::Json)]
+        format: Format,
+        /// Show sensitive values
+        #[arg(long)]
+        reveal: bool,
+    },
+    /// Write a bundle's files, directories and symbolic links below a directory
+    ///
+    /// Runs no command and removes nothing. Owners are not set, and only you can read sensitive
+    /// content. To configure an image, use `strata apply --root` instead.
+    #[command(after_help = "Example:\n  strata bundle extract web1.bundle --root preview")]
+    Extract {
+        /// The bundle; `-` is standard input
+        #[arg(value_name = "FILE|-")]
+        file: PathBuf,
+        /// The directory that stands for `/`; it is created if needed
+        #[arg(long, value_name = "DIR")]
+        root: PathBuf,
+    },
     /// Check a bundle's integrity and print its digest
     ///
     /// Exits with status 2 if any byte has changed.
@@ -56,14 +92,18 @@ enum Form {
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let (Command::Show { file, .. } | Command::Verify { file }) = &args.command;
+    let (Command::Show { file, .. }
+    | Command::Output { file, .. }
+    | Command::Extract { file, .. }
+    | Command::Verify { file }) = &args.command;
     let sources = SourceMap::default();
+    let fail = |(errors, status)| {
+        report.show(&errors, &sources);
+        Ok(status)
+    };
     let bundle = match read(file, &sources) {
         Ok(bundle) => bundle,
-        Err((errors, status)) => {
-            report.show(&errors, &sources);
-            return Ok(status);
-        }
+        Err(failure) => return fail(failure),
     };
     report.list_files(global.verbose, &sources);
     match args.command {
@@ -73,6 +113,20 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                 Form::Yaml => Format::Yaml,
             };
             output::print(&bundle.catalog_value(reveal), form, global)?;
+        }
+        Command::Output { ref name, format, reveal, .. } => {
+            match outputs::select(&bundle.catalog().outputs, name.as_deref(), reveal) {
+                Ok(value) => output::print(&value, format, global)?,
+                Err(failure) => return fail(failure),
+            }
+        }
+        Command::Extract { ref root, .. } => {
+            // A signal waits for the end, so that no temporary file is left.
+            interrupt::catch()?;
+            if let Err(errors) = strata_apply::extract(bundle.catalog(), root) {
+                let status = Status::of_errors(&errors, &["bundle-extract"]);
+                return fail((errors, status));
+            }
         }
         Command::Verify { .. } => {
             let mut out = io::stdout().lock();

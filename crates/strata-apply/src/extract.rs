@@ -1,0 +1,97 @@
+//! Writes the files, directories and symbolic links of a bundle below a directory.
+
+use std::fs;
+use std::path::Path;
+
+use strata_diagnostics::{Code, Diagnostics, Span};
+use strata_manifest::{Catalog, Resource};
+use strata_value::{Key, Map, Value};
+
+use crate::change::{Context as _, Result, Step as _};
+use crate::host::Host;
+use crate::properties::{Dialect, Properties};
+use crate::types::path::{Access, PathStep, missing_directories};
+use crate::types::{self, Desired, Reader};
+use crate::{Mode, Options, source};
+
+const FAILED: Code = "bundle-extract";
+
+/// Writes a catalog's files, directories and symbolic links below `root`, with missing parents.
+///
+/// Runs no command, removes nothing and keeps no state. Everything belongs to the caller, and only
+/// the caller can read sensitive content. Invalid properties fail before the first change. Later
+/// errors have the code `bundle-extract`, and do not stop the other resources.
+pub fn extract(catalog: &Catalog, root: &Path) -> Result<(), Diagnostics> {
+    let (mut list, mut errors) = (Vec::new(), Diagnostics::new());
+    for declared in &catalog.resources {
+        let ty = declared.ty.as_str().filter(|ty| ["directory", "file", "symlink"].contains(ty));
+        let Some(reader) = ty.and_then(types::reader) else { continue };
+        match read(declared, reader, catalog) {
+            Ok(resource) => list.extend(resource),
+            Err(more) => errors.extend(more),
+        }
+    }
+    if !errors.is_empty() {
+        return Err(errors);
+    }
+    // A directory gets its mode before anything appears in it.
+    list.sort_by_cached_key(source::Resource::paths);
+    let root =
+        fs::create_dir_all(root).and_then(|()| root.canonicalize()).or_cannot("create", root);
+    let root = Some(root.map_err(|problem| problem.diagnostic(FAILED))?);
+    let mut host = Host::new(Options { root, ..Options::new(Mode::Apply) });
+    for resource in &list {
+        if let Some(Err(problem)) = resource.desired().map(|desired| write(desired, &mut host)) {
+            let mut error = problem.diagnostic(FAILED).path(&*resource.id);
+            for text in error.hint.iter_mut().chain([&mut error.message]) {
+                resource.secrets.hide(text);
+            }
+            errors.push(error);
+        }
+    }
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
+/// Validates all properties, then keeps those that apply. Returns `None` for an absent resource.
+fn read(
+    declared: &Resource,
+    reader: Reader,
+    catalog: &Catalog,
+) -> Result<Option<source::Resource<'static>>, Diagnostics> {
+    let (ty, dialect) =
+        (declared.ty.as_str().unwrap_or_default(), Dialect::Bundle { assets: &catalog.assets });
+    let properties = |map| Properties::new(ty, "", map, Span::NONE, dialect);
+    let mut p = properties(&declared.attributes);
+    p.value("subscribe");
+    source::Resource::read(&declared.id, reader, p)?;
+
+    let mut p = properties(&declared.attributes);
+    if !p.is_present() {
+        return Ok(None);
+    }
+    let mode = mode(ty, &mut p).map(|mode| (Key::new("mode"), Value::text(&format!("{mode:04o}"))));
+    let kept = ["path", "content", "source", "target"].map(Key::new).into_iter();
+    let kept = kept.filter_map(|key| Some((key, declared.attributes.get(key)?.clone())));
+    let kept: Map = kept.chain(mode).collect();
+    source::Resource::read(&declared.id, reader, properties(&kept)).map(Some)
+}
+
+/// Without the declared owner and group, setuid, setgid and access to secrets would go to others.
+fn mode(ty: &str, p: &mut Properties<'_>) -> Option<u32> {
+    let mode = Access::read(p).mode.map(|mode| mode & 0o1777);
+    match ty {
+        // The caller has to write into it.
+        "directory" => mode.map(|mode| mode | 0o700),
+        _ if p.is_secret("content") || p.is_secret("source") => Some(mode.unwrap_or(0o600) & 0o700),
+        _ => mode,
+    }
+}
+
+fn write(desired: &dyn Desired, host: &mut Host) -> Result<()> {
+    for path in desired.paths() {
+        for (path, attributes) in missing_directories(host, host.files.entry(&path)?.parent())? {
+            PathStep::CreateDirectory(path, attributes).perform(host)?;
+        }
+    }
+    desired.check(host, None)?.steps.iter().try_for_each(|step| step.perform(host))
+}

@@ -1,0 +1,146 @@
+//! Writes bundles, and decides what happens to those that already exist.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::io::{self, Write as _};
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use strata_diagnostics::Diagnostic;
+use strata_manifest::bundle::{Bundle, Encoded};
+use strata_manifest::{Cause, Failure};
+use strata_sources::publish::{self, PublishError, Publisher};
+
+use crate::input;
+
+/// A directory of bundles.
+pub(super) struct Store<'a> {
+    directory: &'a Path,
+    publisher: Publisher,
+    replaces: bool,
+    kept: AtomicUsize,
+    nameless: AtomicUsize,
+    replaced: AtomicUsize,
+}
+
+impl<'a> Store<'a> {
+    /// Opens a directory, creating its last component if needed.
+    pub(super) fn create(directory: &'a Path, replaces: bool) -> Result<Self, Failure> {
+        if let Err(error) = fs::create_dir(directory)
+            && error.kind() != io::ErrorKind::AlreadyExists
+        {
+            let message = format!("cannot create the directory `{}`: {error}", directory.display());
+            let hint = "check that its parent exists and is writable";
+            return Err(operational(Diagnostic::error("io", message).hint(hint)));
+        }
+        Self::open(directory, replaces)
+    }
+
+    fn open(directory: &'a Path, replaces: bool) -> Result<Self, Failure> {
+        let publisher = Publisher::open(directory).map_err(write_error)?;
+        let [kept, nameless, replaced] = Default::default();
+        Ok(Self { directory, publisher, replaces, kept, nameless, replaced })
+    }
+
+    /// Writes a bundle, unless an equal one is there.
+    pub(super) fn put(&self, name: &OsStr, new: &Encoded) -> Result<(), Failure> {
+        let path = self.directory.join(name);
+        let Some(bytes) = existing(&path)? else {
+            return self.publisher.create_new(name, &new.bytes).map_err(write_error);
+        };
+        if bytes == new.bytes {
+            self.kept.fetch_add(1, Ordering::Relaxed);
+            return Ok(());
+        }
+        let old = Bundle::read(&bytes).map_err(|_| in_the_way(&path, "a valid bundle"))?;
+        if self.replaces {
+            self.publisher.replace(name, &bytes, &new.bytes).map_err(write_error)?;
+            self.replaced.fetch_add(1, Ordering::Relaxed);
+        } else if old.host().is_none() && old.digest() == new.digest {
+            self.nameless.fetch_add(1, Ordering::Relaxed);
+        } else {
+            // Without the file's name, all hosts share one error.
+            let message =
+                format!("a different bundle already exists in `{}`", self.directory.display());
+            return Err(refusal(message, "pass `--replace` to replace it"));
+        }
+        Ok(())
+    }
+
+    pub(super) fn sync(&self) -> Result<(), Failure> {
+        self.publisher.sync().map_err(write_error)
+    }
+
+    /// Says what happened to the existing bundles.
+    pub(super) fn notes(&self) -> Vec<String> {
+        let counts = [
+            (&self.replaced, "replaced"),
+            (&self.kept, "unchanged"),
+            (&self.nameless, "unchanged, but without a host name; `--replace` adds it"),
+        ];
+        let counts = counts.map(|(count, what)| (count.load(Ordering::Relaxed), what)).into_iter();
+        counts
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| format!("{count} {what}"))
+            .collect()
+    }
+}
+
+/// Writes the bundle of `--out`. Without `replaces`, even an equal bundle is in the way.
+pub(super) fn write_one(path: &Path, bundle: &Encoded, replaces: bool) -> Result<(), Failure> {
+    if path == Path::new("-") {
+        return write_out(&bundle.bytes);
+    }
+    let Some((directory, name)) = path.parent().zip(path.file_name()).filter(|_| replaces) else {
+        return publish::create_new(path, &bundle.bytes).map_err(write_error);
+    };
+    let store = Store::open(directory, replaces)?;
+    store.put(name, bundle)?;
+    store.sync()
+}
+
+/// Unlike for other output, a closed pipe is an error: half a bundle is useless.
+fn write_out(bundle: &[u8]) -> Result<(), Failure> {
+    let mut output = io::stdout().lock();
+    output.write_all(bundle).and_then(|()| output.flush()).map_err(|error| {
+        let message = format!("cannot write the bundle to standard output: {error}");
+        operational(Diagnostic::error("bundle-write", message))
+    })
+}
+
+fn existing(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
+    match path.symlink_metadata() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Ok(found) if !found.is_file() => Err(in_the_way(path, "a regular file")),
+        _ => input::file(path).map(Some).map_err(|error| {
+            operational(error.diagnostic(&input::name(path), "io", input::CHECK_PATH).0)
+        }),
+    }
+}
+
+fn in_the_way(path: &Path, wanted: &str) -> Failure {
+    let message = format!("`{}` already exists and is not {wanted}", path.display());
+    refusal(message, "remove it, or choose another name")
+}
+
+fn write_error(error: PublishError) -> Failure {
+    match error {
+        PublishError::Exists { path } => refusal(
+            format!("`{}` already exists", path.display()),
+            "choose another name, or pass `--replace` if it is a bundle",
+        ),
+        PublishError::Io { path, source } => refusal(
+            format!("cannot write `{}`: {source}", path.display()),
+            "check that its directory exists, is writable and has free space",
+        ),
+        other => refusal(other.message(), "run the command again"),
+    }
+}
+
+fn refusal(message: String, hint: &str) -> Failure {
+    operational(Diagnostic::error("bundle-write", message).hint(hint))
+}
+
+fn operational(error: Diagnostic) -> Failure {
+    Failure { diagnostics: vec![error], cause: Cause::Operation }
+}
