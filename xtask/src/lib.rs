@@ -2,6 +2,7 @@
 
 pub mod compare;
 pub mod conformance;
+pub mod guard;
 
 /// Compiles and runs the examples in the library manual.
 #[cfg(doctest)]

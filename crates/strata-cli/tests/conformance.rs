@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use xtask::conformance::{self, Options, SHARED_ONLY};
+use xtask::conformance::{self, ON_REQUEST, Options, SHARED_ONLY};
 
 fn main() -> ExitCode {
     conformance::use_program(env!("CARGO_BIN_EXE_strata").into());
@@ -15,7 +15,8 @@ fn main() -> ExitCode {
         let is_shared = SHARED_ONLY.contains(&name);
         let dir = root.join(if is_shared { "../shared/conformance" } else { "conformance" });
         let is_absent = is_shared && !dir.join(name).is_dir();
-        Trial::test(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_absent)
+        Trial::test(name, move || reaches_its_figure(dir, name))
+            .with_ignored_flag(is_absent || ON_REQUEST.contains(&name))
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
     trials.push(Trial::test("examples/webstack", move || {

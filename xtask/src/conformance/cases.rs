@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use super::process::{self, Call, Finished, variable};
 use super::{Failure, Suite};
+use crate::guard;
 
 /// The timeout for one case. Some cases process large files, and debug builds are slow.
 const TIMEOUT: Duration = Duration::from_secs(120);
@@ -60,17 +61,20 @@ fn check(folder: &Path, program: &Path) -> Result<(), String> {
     for made in [&case, &home, &bin] {
         fs::create_dir(made).map_err(|e| e.to_string())?;
     }
-    symlink(program, bin.join("strata")).map_err(|e| e.to_string())?;
+    symlink(guard::SCRIPT, bin.join("strata")).map_err(|e| e.to_string())?;
     for entry in listed(folder)? {
         if !EXPECTATIONS.iter().any(|name| entry.ends_with(name)) {
             copy(&entry, &case)?;
         }
     }
+    let mut environment = environment(&home, &bin)?;
+    environment.push(variable("GUARD_PROGRAM", program));
+    environment.push(variable("GUARD_SCRATCH", scratch.path()));
     let call = Call {
         program: Path::new("/bin/sh"),
         arguments: &["-e".to_owned(), "./run".to_owned()],
         directory: &case,
-        environment: &environment(&home, &bin)?,
+        environment: &environment,
         umask: None,
         limit: TIMEOUT,
     };

@@ -1,5 +1,6 @@
 //! Checks Strata against vectors recorded from the reference implementations.
 
+mod apply;
 mod baseline;
 mod cases;
 mod ccm;
@@ -89,10 +90,14 @@ const SUITES: &[(&str, Runner)] = &[
     ("ccm/cli", ccm::cli::run),
     ("manifest", manifest::run),
     ("cases", cases::run),
+    ("apply", apply::run),
 ];
 
 /// Suites of third-party files, which this repository does not include.
 pub const SHARED_ONLY: &[&str] = &["hcl/specsuite"];
+
+/// Suites that need root, and run only if they are named.
+pub const ON_REQUEST: &[&str] = &["apply"];
 
 /// Returns the names of all suites, in running order.
 pub fn names() -> impl Iterator<Item = &'static str> {
@@ -120,7 +125,7 @@ pub fn run(options: &Options) -> Result<Report, String> {
     let mut suites = Vec::new();
     for &(name, runner) in SUITES {
         let all = options.suites.is_empty() && options.corpus.is_none();
-        let wanted = all || options.suites.iter().any(|s| s == name);
+        let wanted = all && !ON_REQUEST.contains(&name) || options.suites.iter().any(|s| s == name);
         let mut paths =
             dirs.iter().flat_map(|dir| [dir.join(name), dir.join(format!("{name}.jsonl"))]);
         if wanted && let Some(path) = paths.find(|path| path.exists()) {

@@ -53,6 +53,7 @@ impl Site {
         let words = words(command)?;
         let program = words.iter().position(|word| word == "strata");
         let program = program.ok_or_else(|| format!("`{command}` does not run `strata`"))?;
+        xtask::guard::check(&words[program + 1..], self.directory(), self.directory())?;
         let mut process = Command::new(env!("CARGO_BIN_EXE_strata"));
         process.args(&words[program + 1..]).current_dir(&self.directory).stdin(Stdio::null());
         for name in ["NO_COLOR", "CLICOLOR_FORCE", "COLUMNS"] {

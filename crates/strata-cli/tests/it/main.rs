@@ -19,13 +19,16 @@
 //! Each command is followed by its standard output, then `[stderr]` and any standard error, then
 //! the exit status unless it is 0. A trailing `\` continues a command on the next line. Words can
 //! be quoted as in a shell, and `NAME=value` before `strata` sets an environment variable. The
-//! directory's path appears as `[DIR]`. Everything else is prose.
+//! directory's path appears as `[DIR]`. Everything else is prose. `plan` and `apply` need a
+//! `--root` inside the directory.
 //!
 //! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output. Review the
 //! diff before you commit it.
 
 mod console;
 mod document;
+#[cfg(target_os = "linux")]
+mod guard;
 mod manual;
 mod pages;
 mod piped;
@@ -64,6 +67,8 @@ fn main() -> ExitCode {
     trials.extend(terminal::trials());
     #[cfg(target_os = "linux")]
     trials.extend(secrets::trials());
+    #[cfg(target_os = "linux")]
+    trials.extend(guard::trials());
     trials.extend(pages::trials());
     trials.extend(servers::trials());
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()

@@ -1,8 +1,9 @@
 //! Runs the examples in the README and in `docs`, and checks their links.
 //!
 //! A `console` block has commands, each followed by its standard output and then its standard
-//! error. A last line `…` omits the rest. A page starts in the repository's root, and `cd DIR`
-//! holds for the rest of the page. The only other commands are `strata` and `cat FILE`.
+//! error. A last line `…` omits the rest. A page starts in a scratch directory with a copy of
+//! `examples`, and `cd DIR` holds for the rest of the page. The only other commands are `strata`,
+//! `cat FILE` and `mkdir [-p] DIR…`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -48,9 +49,15 @@ fn check_links(page: &Path, text: &str) -> Result<(), Failed> {
     Ok(())
 }
 
-fn with_current_output(text: &str) -> Result<String, Failed> {
+pub(crate) fn with_current_output(text: &str) -> Result<String, Failed> {
     const FENCE: &str = "\n```console";
-    let mut directory = root();
+    let copy = tempfile::tempdir()?;
+    let scratch = copy.path().canonicalize()?;
+    if !Command::new("cp").arg("-R").args([&root().join("examples"), &scratch]).status()?.success()
+    {
+        return Err("cannot copy the examples".into());
+    }
+    let mut directory = scratch.clone();
     let mut parts = text.split(FENCE);
     let mut page = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -58,7 +65,7 @@ fn with_current_output(text: &str) -> Result<String, Failed> {
         page.push_str(FENCE);
         for example in block.split("\n$ ").skip(1) {
             let (command, shown) = example.split_once('\n').unwrap_or((example, ""));
-            let output = run(command, &mut directory)?;
+            let output = run(command, &mut directory, &scratch)?;
             let mut lines: Vec<&str> = output.trim_end().lines().collect();
             if let Some(start) = shown.strip_suffix("\n…") {
                 lines.truncate(start.split('\n').count());
@@ -72,15 +79,23 @@ fn with_current_output(text: &str) -> Result<String, Failed> {
     Ok(page)
 }
 
-fn run(command: &str, directory: &mut PathBuf) -> Result<String, Failed> {
+fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String, Failed> {
     let words = console::words(command)?;
     match words.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
         ["cd", path] => {
-            directory.push(path);
+            *directory = inside(&directory.join(path), scratch)?;
+            Ok(String::new())
+        }
+        ["mkdir", "-p", paths @ ..] | ["mkdir", paths @ ..] => {
+            for path in paths {
+                let path = inside(&directory.join(path), scratch)?;
+                fs::DirBuilder::new().recursive(words[1] == "-p").create(path)?;
+            }
             Ok(String::new())
         }
         ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
         ["strata", arguments @ ..] => {
+            xtask::guard::check(arguments, directory, scratch)?;
             let output = Command::new(env!("CARGO_BIN_EXE_strata"))
                 .args(arguments)
                 .current_dir(directory)
@@ -91,6 +106,22 @@ fn run(command: &str, directory: &mut PathBuf) -> Result<String, Failed> {
         }
         _ => Err(format!("cannot run `{command}`").into()),
     }
+}
+
+/// Resolves `..` in a path that may not exist yet, and fails if it leaves `scratch`.
+fn inside(path: &Path, scratch: &Path) -> Result<PathBuf, Failed> {
+    let mut resolved = PathBuf::new();
+    for part in path {
+        if part == ".." {
+            resolved.pop();
+        } else {
+            resolved.push(part);
+        }
+    }
+    if !resolved.starts_with(scratch) {
+        return Err(format!("`{}` is outside the scratch directory", path.display()).into());
+    }
+    Ok(resolved)
 }
 
 fn root() -> PathBuf {

@@ -209,6 +209,7 @@ impl Step {
         }
         let umask = self.get("umask").map(|umask| text(umask, "umask")).transpose()?;
         let directory = self.directory(tree);
+        crate::guard::check(arguments, &directory, &tree.root)?;
         let environment = &environment;
         let call = Call { program, arguments, directory: &directory, environment, umask, limit };
         Ok(call.run())

@@ -174,6 +174,16 @@ impl Host {
         command
     }
 
+    /// Runs `strata` under this machine's `strace`, and also returns the trace.
+    pub(crate) fn traced(&self, options: &[&str], arguments: &[&str]) -> (Run, String) {
+        let (strata, log) = (self.command(arguments), self.scratch.path().join("trace"));
+        let mut strace = Command::new("strace");
+        strace.args(["-qq", "--signal=none", "-o"]).arg(&log).args(options);
+        strace.arg(strata.get_program()).args(strata.get_args()).current_dir(self.path("/m"));
+        strace.env_clear().envs(strata.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        (Run::of(&mut strace), fs::read_to_string(log).unwrap())
+    }
+
     /// Prepares a command that replaces itself with its arguments, so signals reach that program.
     fn launcher(&self, is_inside: bool, directory: &str) -> Command {
         let mut command;
