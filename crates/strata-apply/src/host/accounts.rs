@@ -1,12 +1,23 @@
-//! The host's users and groups.
+//! The host's users and groups, with a plan's changes laid over them.
+//!
+//! They come from the root's `passwd(5)` and `group(5)`. On the running system, the name service
+//! (`nsswitch.conf(5)`) also answers for accounts that are not in those files.
 
+use std::collections::{BTreeMap, HashMap};
+use std::fmt;
 use std::path::Path;
+use std::rc::Rc;
+
+use nix::errno::Errno;
+use nix::unistd::{Group, User};
 
 use super::Host;
 use crate::change::{Problem, Result};
+use crate::properties::suggestion;
 
+/// Indexed by [`Database`].
 #[derive(Clone, Default)]
-pub(crate) struct Accounts {}
+pub(crate) struct Accounts([Table; 2]);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Database {
@@ -14,27 +25,206 @@ pub(crate) enum Database {
     Groups,
 }
 
+/// A user or a group. The fields of the other kind are empty.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub(crate) struct Account {
+    pub(crate) name: String,
+    pub(crate) id: u32,
+    /// Whether the id is still to be chosen. If so, `id` is the likely one, and is never shown.
+    pub(crate) is_id_guessed: bool,
+    /// Whether only the name service knows the account.
+    pub(crate) is_remote: bool,
+    /// A hash, or `x` if the hash is in `shadow(5)`.
+    pub(crate) password: String,
+    pub(crate) primary_group: u32,
+    pub(crate) comment: String,
+    pub(crate) home: String,
+    pub(crate) shell: String,
+    pub(crate) members: Vec<String>,
+}
+
+#[derive(Clone, Default)]
+struct Table {
+    /// When the file was read: the generation and, if the file itself is planned, the last change.
+    version: Option<(u64, Option<Rc<str>>)>,
+    file: Vec<Account>,
+    /// The answers of the name service, by name or digits.
+    remote: HashMap<String, Option<Account>>,
+    /// By name. `None` is a removed account.
+    planned: BTreeMap<String, Option<Account>>,
+}
+
 impl Host {
     /// Returns the id for a name, or for digits.
     pub(crate) fn account_id(&mut self, database: Database, name: &str) -> Result<u32> {
-        let known = || self.table(database).into_iter().find(|row| row.0 == name).map(|row| row.1);
-        let id = name.parse().ok().or((name == "root").then_some(0)).or_else(known);
-        id.ok_or_else(|| Problem::new(format!("there is no account `{name}`")))
+        if is_number(name) {
+            return parse_id(name).ok_or_else(|| {
+                Problem::certain(format!("`{name}` is not a valid {}", database.id_name()))
+                    .help("use a number from 0 to 4294967294")
+            });
+        }
+        match self.account(database, name)? {
+            Some(account) => Ok(account.id),
+            // A bare folder has no accounts yet.
+            None if name == "root" => Ok(0),
+            None => self.require_account(database, name).map(|account| account.id),
+        }
     }
 
     /// Returns the name for an id, or its digits.
     pub(crate) fn account_name(&mut self, database: Database, id: u32) -> String {
-        let row = self.table(database).into_iter().find(|row| row.1 == id);
-        row.map_or_else(|| id.to_string(), |row| row.0)
+        match self.account(database, &id.to_string()) {
+            Ok(Some(account)) => account.name,
+            _ if id == 0 => "root".to_owned(),
+            // The digits are also right if the lookup failed.
+            _ => id.to_string(),
+        }
     }
 
-    fn table(&self, database: Database) -> Vec<(String, u32)> {
-        let path = if database == Database::Users { "/etc/passwd" } else { "/etc/group" };
-        let bytes = self.files.read(Path::new(path)).unwrap_or_default();
-        let row = |line: &str| {
-            let mut fields = line.split(':');
-            Some((fields.next()?.to_owned(), fields.nth(1)?.parse().ok()?))
-        };
-        String::from_utf8_lossy(&bytes).lines().filter_map(row).collect()
+    /// Finds an account by name, or by the digits of its id.
+    pub(crate) fn account(&mut self, database: Database, key: &str) -> Result<Option<Account>> {
+        let (id, is_image) = (parse_id(key), self.is_image());
+        let table = self.table(database)?;
+        let local = table.local().find(|it| id.map_or(it.name == key, |id| it.id == id));
+        if local.is_some() || is_image {
+            return Ok(local.cloned());
+        }
+        if !table.remote.contains_key(key) {
+            table.remote.insert(key.to_owned(), database.ask_name_service(key)?);
+        }
+        // The name service does not know the plan.
+        Ok(table.remote[key].clone().filter(|account| !table.planned.contains_key(&account.name)))
     }
+
+    pub(crate) fn require_account(&mut self, database: Database, key: &str) -> Result<Account> {
+        if let Some(account) = self.account(database, key)? {
+            return Ok(account);
+        }
+        let table = self.table(database)?;
+        let help = if table.planned.contains_key(key) {
+            "an earlier resource removes it".to_owned()
+        } else {
+            suggestion(key, table.local().map(|account| &*account.name)).unwrap_or_else(|| {
+                format!(
+                    "create it first; in HCL, declare a `{database}` and add it to `depends_on`"
+                )
+            })
+        };
+        Err(Problem::new(format!("the {database} `{key}` does not exist")).help(help))
+    }
+
+    /// Lists the accounts in the host's own files.
+    pub(crate) fn local_accounts(
+        &mut self,
+        database: Database,
+    ) -> Result<impl Iterator<Item = &Account>> {
+        Ok(self.table(database)?.local())
+    }
+
+    /// Compares a user's password hash, which usually only root can read.
+    pub(crate) fn has_password(&self, user: &Account, hash: &str) -> Result<bool> {
+        if user.password != "x" {
+            return Ok(user.password == hash);
+        }
+        let start = format!("{}:{hash}:", user.name);
+        Ok(self.read_or_empty("/etc/shadow")?.lines().any(|line| line.starts_with(&start)))
+    }
+
+    /// Reads a system file that may be missing.
+    pub(crate) fn read_or_empty(&self, path: &str) -> Result<String> {
+        let file = self.files.target(Path::new(path))?;
+        let bytes = if file.exists() { self.files.read(&file.path)? } else { Vec::new() };
+        Ok(String::from_utf8_lossy(&bytes).into_owned())
+    }
+
+    fn table(&mut self, database: Database) -> Result<&mut Table> {
+        let is_planned = self.files.planned_in(Path::new(database.path())).next().is_some();
+        let version = Some((self.generation, self.pending.change.clone().filter(|_| is_planned)));
+        if self.accounts.0[database as usize].version != version {
+            let text = self.read_or_empty(database.path())?;
+            let table = &mut self.accounts.0[database as usize];
+            table.file = text.lines().filter_map(|line| database.parse(line)).collect();
+            table.remote.clear();
+            table.version = version;
+        }
+        Ok(&mut self.accounts.0[database as usize])
+    }
+}
+
+impl Accounts {
+    /// Plans to add, replace or remove an account.
+    pub(crate) fn assume(&mut self, database: Database, name: &str, account: Option<Account>) {
+        self.0[database as usize].planned.insert(name.to_owned(), account);
+    }
+}
+
+impl Table {
+    fn local(&self) -> impl Iterator<Item = &Account> {
+        let kept = self.file.iter().filter(|account| !self.planned.contains_key(&account.name));
+        kept.chain(self.planned.values().flatten())
+    }
+}
+
+impl Database {
+    pub(crate) fn path(self) -> &'static str {
+        if self == Self::Users { "/etc/passwd" } else { "/etc/group" }
+    }
+
+    pub(crate) fn id_name(self) -> &'static str {
+        if self == Self::Users { "uid" } else { "gid" }
+    }
+
+    /// Skips comments, NIS references and lines without ids, as the C library does.
+    fn parse(self, line: &str) -> Option<Account> {
+        let mut fields = line.trim_start().split(':');
+        let mut next = || fields.next().unwrap_or_default().to_owned();
+        let (name, password, id) = (next(), next(), parse_id(&next())?);
+        let mut account = Account { name, id, password, ..Account::default() };
+        if self == Self::Users {
+            account.primary_group = parse_id(&next())?;
+            (account.comment, account.home, account.shell) = (next(), next(), next());
+        } else {
+            account.members = next().split_terminator(',').map(str::to_owned).collect();
+        }
+        Some(account).filter(|account| !account.name.starts_with(['#', '+', '-']))
+    }
+
+    fn ask_name_service(self, key: &str) -> Result<Option<Account>> {
+        let remote = |name, id| Account { name, id, is_remote: true, ..Account::default() };
+        let user = |user: User| Account {
+            primary_group: user.gid.as_raw(),
+            comment: user.gecos.to_string_lossy().into_owned(),
+            home: user.dir.display().to_string(),
+            shell: user.shell.display().to_string(),
+            ..remote(user.name, user.uid.as_raw())
+        };
+        let group = |it: Group| Account { members: it.mem, ..remote(it.name, it.gid.as_raw()) };
+        let answer = match (self, parse_id(key)) {
+            (Self::Users, Some(id)) => User::from_uid(id.into()).map(|it| it.map(user)),
+            (Self::Users, None) => User::from_name(key).map(|it| it.map(user)),
+            (Self::Groups, Some(id)) => Group::from_gid(id.into()).map(|it| it.map(group)),
+            (Self::Groups, None) => Group::from_name(key).map(|it| it.map(group)),
+        };
+        answer.or_else(|error| match error {
+            // `getpwnam(3)`, "Errors": these mean that nothing was found.
+            Errno::ENOENT | Errno::ESRCH | Errno::EBADF | Errno::EPERM => Ok(None),
+            _ => Err(Problem::new(format!("cannot look up the {self} `{key}`: {}", error.desc()))
+                .help("check the services in `/etc/nsswitch.conf`")),
+        })
+    }
+}
+
+impl fmt::Display for Database {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if *self == Self::Users { "user" } else { "group" })
+    }
+}
+
+/// Refuses the highest id, which means "leave unchanged" to `chown(2)`.
+pub(crate) fn parse_id(digits: &str) -> Option<u32> {
+    digits.parse().ok().filter(|id| is_number(digits) && *id != u32::MAX)
+}
+
+pub(crate) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -1,9 +1,0 @@
-//! The `user` type.
-
-use super::Desired;
-use crate::properties::Properties;
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.invalid("", "`user` is not supported yet", "leave it out");
-    super::symlink::read(p)
-}

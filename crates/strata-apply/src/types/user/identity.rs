@@ -1,0 +1,116 @@
+//! The properties and checks that users and groups share.
+
+use super::shadow::{self, Edit};
+use crate::Outcome;
+use crate::change::{Change, Problem, Result};
+use crate::host::Host;
+use crate::host::accounts::{Account, Database, is_number, parse_id};
+use crate::properties::{Properties, scalar};
+
+/// `useradd(8)` and `groupadd(8)`, "Caveats".
+const MAX_NAME_BYTES: usize = 32;
+
+pub(crate) struct Identity {
+    database: Database,
+    pub(crate) name: String,
+    id: Option<u32>,
+    pub(crate) is_present: bool,
+    pub(super) is_system: bool,
+}
+
+impl Identity {
+    pub(crate) fn read(p: &mut Properties<'_>, database: Database) -> Self {
+        p.choice("provider", &[("shadow", ())]);
+        p.require_public("name");
+        p.require_public(database.id_name());
+        let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+        if !is_name(&name) {
+            let help =
+                "set `name` to at most 32 letters, digits and `._@-`, starting with a letter";
+            p.invalid("name", format!("the name is not valid for a {database}"), help);
+        }
+        let expected = "a whole number from 0 to 4294967294";
+        let id = p.parse(database.id_name(), expected, |value| parse_id(&scalar(value)?));
+        Self { database, name, id, is_present: p.is_present(), is_system: p.flag("system") }
+    }
+
+    /// Looks up the account. Fails as unknown if it is missing but may appear before its turn.
+    pub(crate) fn find(&self, host: &mut Host) -> Result<Option<Account>> {
+        let account = host.account(self.database, &self.name)?;
+        match (&account, &host.pending.package) {
+            (None, _) if !self.is_present => host.pending.require_no_opaque("create it")?,
+            (None, Some(id)) => return Err(Problem::unknown(format!("it may come with {id}"))),
+            _ => {}
+        }
+        Ok(account)
+    }
+
+    /// Starts the call of `useradd` or `groupadd`, and its description.
+    pub(crate) fn create(&self, host: &mut Host) -> Result<(Account, Edit, Change)> {
+        let mut edit = Edit::new(host, &format!("{}add", self.database))?;
+        let mut change = Change::new(Outcome::Created);
+        let mut account = Account { name: self.name.clone(), ..Account::default() };
+        if self.is_system {
+            edit.args(["--system"]);
+            change = change.action("system");
+        }
+        if let Some(id) = self.id {
+            self.require_free(host, id)?;
+            edit.args([&*format!("--{}={id}", self.database.id_name())]);
+            change = change.action(format!("{} {id}", self.database.id_name()));
+            account.id = id;
+        } else {
+            account.id = shadow::guess_id(host, self.database, self.is_system, None)?;
+            account.is_id_guessed = true;
+        }
+        Ok((account, edit, change))
+    }
+
+    /// Gives an existing account the desired id. Returns the action if that is a change.
+    pub(crate) fn renumber(
+        &self,
+        host: &mut Host,
+        account: &mut Account,
+    ) -> Result<Option<String>> {
+        let (Some(id), kind) = (self.id, self.database.id_name()) else { return Ok(None) };
+        if account.id == id {
+            return Ok(None);
+        }
+        self.require_free(host, id)?;
+        let old = if account.is_id_guessed { "(new)".to_owned() } else { account.id.to_string() };
+        (account.id, account.is_id_guessed) = (id, false);
+        host.note(format!("warning: existing files keep the old {kind}"));
+        Ok(Some(format!("{kind} {old} -> {id}")))
+    }
+
+    fn require_free(&self, host: &mut Host, id: u32) -> Result<()> {
+        let (database, kind) = (self.database, self.database.id_name());
+        let Some(other) = host.account(database, &id.to_string())? else { return Ok(()) };
+        let name = other.name;
+        Err(if other.is_id_guessed {
+            Problem::unknown(format!("the new {database} `{name}` may take this {kind} first"))
+        } else {
+            Problem::new(format!("{kind} {id} belongs to the {database} `{name}`"))
+                .help(format!("choose another `{kind}`, or leave it out"))
+        })
+    }
+}
+
+/// The programs only edit the host's own files.
+pub(crate) fn require_local(database: Database, account: &Account) -> Result<()> {
+    if !account.is_remote {
+        return Ok(());
+    }
+    let (name, path) = (&account.name, database.path());
+    Err(Problem::new(format!("cannot change the {database} `{name}`, which is not in `{path}`"))
+        .help("change it in the directory service that provides it"))
+}
+
+/// A name must not read as an option, an id or a relative path. Samba's machines end in `$`.
+fn is_name(name: &str) -> bool {
+    let stem = name.strip_suffix('$').unwrap_or(name);
+    stem.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_')
+        && stem.chars().all(|c| c.is_ascii_alphanumeric() || "._@-".contains(c))
+        && name.len() <= MAX_NAME_BYTES
+        && !is_number(name)
+}

@@ -1,0 +1,229 @@
+//! The `user` type.
+
+mod home;
+mod identity;
+mod schema;
+mod shadow;
+
+use std::path::Path;
+
+use super::{Desired, Refresh, group};
+use crate::Outcome;
+use crate::change::{Change, Result};
+use crate::host::Host;
+use crate::host::accounts::Account;
+use crate::host::accounts::Database::{Groups, Users};
+
+use home::NewHome;
+pub(super) use identity::{Identity, require_local};
+use schema::User;
+pub(super) use schema::read;
+pub(super) use shadow::Edit;
+use shadow::Settings;
+
+/// With `--uid` or `--gid`, `usermod(8)` changes owners throughout the home directory, and has no
+/// option against that. So that call puts this before the path, and a second call takes it away.
+/// If a run ends in between, the next one makes the second call.
+const PARKED: &str = "/nonexistent/strata-";
+
+impl Desired for User {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let (user, mut change) = match (self.identity.find(host)?, self.identity.is_present) {
+            (None, false) => return Ok(Change::none()),
+            (Some(old), false) => return self.remove(host, &unparked(&old)),
+            (None, true) => self.create(host)?,
+            (Some(old), true) => self.modify(host, &old)?,
+        };
+        change = self.join_groups(host, &user, change)?;
+        if let Some(hash) = &self.password
+            && !host.has_password(&user, hash)?
+        {
+            require_local(Users, &user)?;
+            let edit = Edit::password(host, Account { password: hash.clone(), ..user })?;
+            change = change.action("password (sensitive)").step(edit);
+        }
+        Ok(if change.steps.is_empty() { Change::none() } else { change })
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        // A hash is a secret even without a mark.
+        if let Some(hash) = &self.password {
+            host.secrets.add(hash.trim_start_matches(schema::LOCKS));
+        }
+        Ok(())
+    }
+
+    fn subject(&self) -> Option<String> {
+        Some(self.identity.name.clone())
+    }
+}
+
+impl User {
+    fn create(&self, host: &mut Host) -> Result<(Account, Change)> {
+        let (mut user, mut edit, mut change) = self.identity.create(host)?;
+        let (name, settings) = (&self.identity.name, Settings::read(host)?);
+        // `--user-group` fails if a group already has the user's name.
+        if self.group.is_some() || host.account(Groups, name)?.is_some() {
+            let group = host.require_account(Groups, self.group.as_ref().unwrap_or(name))?;
+            edit.args(["--gid", &group.name]);
+            change = change.action(format!("group {}", group.name));
+            user.primary_group = group.id;
+        } else {
+            let id = shadow::guess_id(host, Groups, self.identity.is_system, Some(user.id))?;
+            edit.args(["--user-group"]);
+            edit.writes(Groups, Account { id, is_id_guessed: true, ..user.clone() });
+            change = change.action(format!("new group {name}"));
+            change.also.push(group::key(name));
+            user.primary_group = id;
+        }
+        user.home = format!("{}/{name}", settings.get("HOME").unwrap_or("/home"));
+        settings.get("SHELL").unwrap_or_default().clone_into(&mut user.shell);
+        for (property, wanted, field) in self.fields(&mut user) {
+            let option = if property == "home" { "home-dir" } else { property };
+            edit.args([&*format!("--{option}"), wanted]);
+            change = change.action(format!("{property} {}", shown(wanted)));
+            wanted.clone_into(field);
+        }
+        let home = if self.creates_home { NewHome::of(host, &user, &settings)? } else { None };
+        edit.args([if home.is_some() { "--create-home" } else { "--no-create-home" }]);
+        edit.writes(Users, user.clone());
+        change = change.step(edit.of(name));
+        if let Some(home) = home {
+            change = change.action(format!("also creates {}", user.home)).step(home);
+        }
+        Ok((user, change))
+    }
+
+    fn modify(&self, host: &mut Host, old: &Account) -> Result<(Account, Change)> {
+        let (mut new, mut change) = (unparked(old), Change::new(Outcome::Changed));
+        if new.home != old.home {
+            change = change.action(format!("restores home {}", new.home));
+        }
+        change.actions.extend(self.identity.renumber(host, &mut new)?);
+        if let Some(group) = &self.group
+            && host.account_id(Groups, group)? != old.primary_group
+        {
+            let group = host.require_account(Groups, group)?;
+            let from = host.account_name(Groups, old.primary_group);
+            change = change.action(format!("group {from} -> {}", group.name));
+            new.primary_group = group.id;
+        }
+        for (property, wanted, field) in self.fields(&mut new).filter(|(_, a, b)| a != b) {
+            change = change.action(format!("{property} {} -> {}", shown(field), shown(wanted)));
+            wanted.clone_into(field);
+        }
+        if new == *old {
+            return Ok((new, change));
+        }
+        require_local(Users, old)?;
+        let has_home = host.files.target(Path::new(&new.home))?.exists();
+        if !has_home && new.home != old.home && self.creates_home {
+            host.note("warning: the home of an existing user is neither moved nor created");
+        }
+        let mut current = old.clone();
+        if has_home && (new.id, new.primary_group) != (old.id, old.primary_group) {
+            current = Account { home: format!("{PARKED}{}", new.home), ..new.clone() };
+            change = change.step(usermod(host, old, &current)?);
+        }
+        change = change.step(usermod(host, &current, &new)?);
+        Ok((new, change))
+    }
+
+    fn join_groups(&self, host: &mut Host, user: &Account, mut change: Change) -> Result<Change> {
+        let name = &user.name;
+        for key in &self.groups {
+            // A user is already in its primary group, which this change may still have to create.
+            if key == name && change.also.contains(&group::key(name)) {
+                continue;
+            }
+            let mut group = host.require_account(Groups, key)?;
+            if group.members.contains(name) || group.id == user.primary_group {
+                continue;
+            }
+            require_local(Groups, &group)?;
+            let mut edit = Edit::new(host, "usermod")?;
+            edit.args(["--append", "--groups", &group.name]);
+            change = change.action(format!("joins {}", group.name));
+            group.members.push(name.clone());
+            edit.writes(Groups, group);
+            change = change.step(edit.of(name));
+        }
+        Ok(change)
+    }
+
+    fn remove(&self, host: &mut Host, user: &Account) -> Result<Change> {
+        require_local(Users, user)?;
+        let (name, mut edit) = (&user.name, Edit::new(host, "userdel")?);
+        shadow::require_idle(host, user)?;
+        let mut change = if self.removes_home { home::remove(host, user)? } else { Change::none() };
+        change.outcome = Outcome::Removed;
+        edit.removes(Users, name);
+        for mut group in
+            host.local_accounts(Groups)?.filter(|it| it.members.contains(name)).cloned()
+        {
+            group.members.retain(|member| member != name);
+            edit.writes(Groups, group);
+        }
+        if has_private_group(host, user)? {
+            edit.removes(Groups, name);
+            change = change.action(format!("also removes group {name}"));
+            change.also.push(group::key(name));
+        }
+        Ok(change.step(edit.of(name)))
+    }
+
+    /// Returns the managed strings, each with its property and its field in `user`.
+    fn fields<'a>(
+        &'a self,
+        user: &'a mut Account,
+    ) -> impl Iterator<Item = (&'static str, &'a str, &'a mut String)> {
+        let all = [
+            ("home", &self.home, &mut user.home),
+            ("shell", &self.shell, &mut user.shell),
+            ("comment", &self.comment, &mut user.comment),
+        ];
+        all.into_iter().filter_map(|(name, wanted, field)| Some((name, wanted.as_deref()?, field)))
+    }
+}
+
+fn usermod(host: &Host, old: &Account, new: &Account) -> Result<Edit> {
+    let mut edit = Edit::new(host, "usermod")?;
+    if (old.id, &old.home) != (new.id, &new.home) {
+        shadow::require_idle(host, old)?;
+    }
+    for (option, old, new) in [
+        ("--uid", &old.id.to_string(), &new.id.to_string()),
+        ("--gid", &old.primary_group.to_string(), &new.primary_group.to_string()),
+        ("--home", &old.home, &new.home),
+        ("--shell", &old.shell, &new.shell),
+        ("--comment", &old.comment, &new.comment),
+    ] {
+        if old != new {
+            edit.args([option, new]);
+        }
+    }
+    edit.writes(Users, new.clone());
+    Ok(edit.of(&new.name))
+}
+
+/// Whether `userdel(8)` removes the group with the user's name too ("Caveats").
+fn has_private_group(host: &mut Host, user: &Account) -> Result<bool> {
+    let Some(group) = host.account(Groups, &user.name)? else { return Ok(false) };
+    let is_shared = |other: &Account| other.primary_group == group.id && other.name != user.name;
+    Ok(Settings::read(host)?
+        .get("USERGROUPS_ENAB")
+        .is_some_and(|it| it.eq_ignore_ascii_case("yes"))
+        && !group.is_remote
+        && group.id == user.primary_group
+        && group.members.iter().all(|member| *member == user.name)
+        && !host.local_accounts(Users)?.any(is_shared))
+}
+
+fn unparked(user: &Account) -> Account {
+    Account { home: user.home.trim_start_matches(PARKED).to_owned(), ..user.clone() }
+}
+
+/// Quotes anything but a path, since a comment may be empty or contain commas.
+fn shown(field: &str) -> String {
+    if field.starts_with('/') { field.to_owned() } else { format!("{field:?}") }
+}
