@@ -73,11 +73,22 @@ fn render_jet(
     given: &Unmarked,
     delimiters: &Delimiters,
 ) -> Result<Value, String> {
+    render_jet_with(environment, given, has_extension(given, ".jet"), delimiters, |template| {
+        template.render(environment)
+    })
+}
+
+pub(super) fn render_jet_with(
+    environment: &Environment<'_>,
+    given: &Unmarked,
+    is_file: bool,
+    delimiters: &Delimiters,
+    render: impl FnOnce(jet::Template) -> Result<Value, Box<Diagnostic>>,
+) -> Result<Value, String> {
     nested(environment, || {
-        let source = Source::of(environment, given, has_extension(given, ".jet"))?;
-        let value = jet::Template::parse(&source.file, delimiters)
-            .and_then(|template| template.render(environment))
-            .map_err(|error| {
+        let source = Source::of(environment, given, is_file)?;
+        let value =
+            jet::Template::parse(&source.file, delimiters).and_then(render).map_err(|error| {
                 let Diagnostic { message, primary, hint, .. } = *error;
                 let at = primary.map_or(0, |label| label.span.start - source.file.base());
                 source.failed(&message, at, hint.as_deref())

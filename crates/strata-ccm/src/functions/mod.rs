@@ -5,6 +5,7 @@
 
 mod files;
 mod lookup;
+pub(crate) mod scaffold;
 mod services;
 #[cfg(test)]
 mod tests;

@@ -101,6 +101,12 @@ impl Template {
         all
     }
 
+    /// Returns each expression as a template of its own.
+    pub(crate) fn expressions(&self) -> impl Iterator<Item = Self> {
+        let expressions = self.parts.iter().filter(|part| matches!(part, Part::Expression(_)));
+        expressions.map(|part| Self { parts: vec![part.clone()] })
+    }
+
     fn is_text(&self) -> bool {
         self.parts.iter().all(|part| matches!(part, Part::Text(_)))
     }

@@ -82,8 +82,25 @@ impl Template {
         environment: &dyn Environment,
         limits: Limits,
     ) -> Result<Value, Box<Diagnostic>> {
-        render(&self.parsed, self.file.text(), environment, limits)
+        render(&self.parsed, self.file.text(), environment, limits, &[], None)
             .map_err(|error| error.diagnostic(&self.file))
+    }
+
+    /// Also lets the template call the environment's `render` and `write`. `context` replaces `.`.
+    pub(crate) fn render_in_scaffold(
+        &self,
+        environment: &dyn Environment,
+        context: Option<&Value>,
+    ) -> Result<Value, Box<Diagnostic>> {
+        render(
+            &self.parsed,
+            self.file.text(),
+            environment,
+            Limits::default(),
+            &builtins::SCAFFOLD,
+            context,
+        )
+        .map_err(|error| error.diagnostic(&self.file))
     }
 }
 

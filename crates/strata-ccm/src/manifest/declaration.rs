@@ -8,8 +8,8 @@ use super::field::{Field, Phase, Shape};
 use super::template::Renderer;
 use super::{ResourceKind, key_text};
 use crate::document::REFERENCE;
-use crate::environment::Environment;
-use crate::interpolate::may_hold_expression;
+use crate::environment::{Environment, Scope};
+use crate::interpolate::{Template, may_hold_expression};
 use crate::message::{Locator, Unmarked, span};
 
 /// A resource of any kind, with its defaults.
@@ -92,6 +92,37 @@ impl Declaration {
             }
             _ => null_if_empty(&value),
         })
+    }
+
+    /// Returns a function for each expression in a deferred property, which evaluates it alone.
+    ///
+    /// This finds errors in a property that cannot be rendered as a whole yet.
+    pub fn expressions(
+        &self,
+        property: &Entry,
+    ) -> Vec<impl Fn(&Environment<'_>) -> Result<Value, Diagnostics>> {
+        let mut all = Vec::new();
+        for text in property.value.as_seq().into_iter().flatten().chain([&property.value]) {
+            let parts = match Template::compile(text.as_str().unwrap_or_default(), Scope::Full) {
+                Ok(template) => template.expressions().map(Ok).collect(),
+                Err(error) => vec![Err(error)],
+            };
+            all.extend(parts.into_iter().map(|part| {
+                move |environment: &Environment<'_>| {
+                    let value = part.clone().and_then(|part| part.value(environment));
+                    let renderer = Renderer { environment, locator: &self.locator };
+                    value.map_err(|error| {
+                        renderer.error(
+                            text.as_str().unwrap_or_default(),
+                            text.origin(),
+                            &error,
+                            &self.path,
+                        )
+                    })
+                }
+            }));
+        }
+        all
     }
 
     pub(super) fn render_early(

@@ -51,6 +51,7 @@ use strata_value::{Key, KeyName, Origin};
 
 use crate::message::span;
 
+pub use crate::functions::scaffold::Scaffold;
 pub use declaration::Declaration;
 pub use declare::Declared;
 pub use inputs::Inputs;

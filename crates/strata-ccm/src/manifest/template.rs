@@ -97,7 +97,13 @@ impl Renderer<'_> {
             .map_err(|error| self.error(text, value.origin(), &error, path))
     }
 
-    fn error(&self, text: &str, origin: Origin, error: &ExprError, path: &str) -> Diagnostics {
+    pub(super) fn error(
+        &self,
+        text: &str,
+        origin: Origin,
+        error: &ExprError,
+        path: &str,
+    ) -> Diagnostics {
         let span = self.locator.within(origin, text, &error.range);
         error.diagnostic(span).path(path).into()
     }

@@ -48,6 +48,7 @@ const NO_EXAMPLE: [&str; 51] = [
     "hcl-variables-not-allowed",
     "hiera-warnings",
     "internal",
+    "manifest-message",
     "limit-bytes",
     "limit-depth",
     "limit-digits",

@@ -8,7 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::{Key, Map, Value};
 
 use super::scope::Scope;
-use super::{child, gate, single};
+use super::{child, gate, scaffold, single};
 use crate::health::HealthCheck;
 use crate::properties::{Dialect, Properties, scalar, suggestion};
 use crate::secret::{HIDDEN, Text};
@@ -112,6 +112,7 @@ impl<'a> Loader<'a> {
         });
         let mut resource = match kind {
             ResourceKind::Apply => child::load(self, item, members)?,
+            ResourceKind::Scaffold => scaffold::load(self, item, members.as_ref())?,
             _ => single::load(self, item, is_managed)?,
         };
         if !is_managed {

@@ -7,6 +7,7 @@ mod child;
 mod gate;
 mod late;
 mod load;
+mod scaffold;
 mod scope;
 mod single;
 
@@ -15,7 +16,7 @@ use std::path::{Path, PathBuf};
 use strata_ccm::Manifest;
 use strata_ccm::environment::World;
 use strata_ccm::manifest::Inputs;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_value::Value;
 
 use crate::host::Files;
@@ -103,27 +104,16 @@ impl<'a> ManifestSource<'a> {
     }
 }
 
-/// Keeps messages from quoting any file with credentials. They may be on any line: in the data,
-/// behind an anchor, or next to a syntax error.
+/// Excerpts of YAML mask values but show expressions, and a password can look like one.
 fn hide_credentials(diagnostics: Diagnostics, sources: &SourceMap) -> Diagnostics {
-    let mut known = std::collections::HashMap::new();
+    let has_credentials = |text: &str| text.contains("password") || text.contains("headers");
     let mut hidden = Diagnostics::new();
-    for diagnostic in diagnostics {
+    for mut diagnostic in diagnostics {
         let labels = diagnostic.primary.iter().chain(&diagnostic.labels);
-        let mut files = labels.filter_map(|label| sources.file_at(label.span.start));
-        let hide_source = diagnostic.hide_source
-            || files.any(|file| {
-                *known.entry(file.base()).or_insert_with(|| has_credentials(file.text()))
-            });
-        hidden.push(Diagnostic { hide_source, ..diagnostic });
+        let mut locations = labels.filter_map(|label| sources.locate(label.span.start));
+        diagnostic.hide_source |= diagnostic.path.as_deref().is_some_and(has_credentials)
+            || locations.any(|at| at.file.line(at.line).is_some_and(has_credentials));
+        hidden.push(diagnostic);
     }
     hidden
-}
-
-fn has_credentials(text: &str) -> bool {
-    let text = text.to_ascii_lowercase();
-    let mut urls = text.split("://").skip(1).filter_map(|rest| rest.lines().next());
-    // `username` and the short forms also catch a misspelled `password`.
-    ["passw", "username", "header", "secret", "token"].iter().any(|word| text.contains(word))
-        || urls.any(|url| url.contains(['@', '?']))
 }

@@ -31,6 +31,21 @@ impl Scope<'_> {
         View { scope: self, read_host: |path: &Path| read(&self.host_files, path) }
     }
 
+    /// Lists a directory before the run, sorted by name. See [`super::ManifestFiles::list`].
+    pub(super) fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>> {
+        let directory = self.directory.join(directory);
+        if directory.is_relative() {
+            let mut entries = self.source.files.list(&directory).map_err(Problem::certain)?;
+            entries.sort();
+            return Ok(entries);
+        }
+        let entries = self.host_files.list(&self.host_files.target(&directory)?.path)?;
+        Ok(entries
+            .iter()
+            .filter_map(|entry| Some((entry.path.file_name()?.into(), entry.is_directory())))
+            .collect())
+    }
+
     /// Evaluates before the run. Returns `None` if that takes a file of the host.
     pub(super) fn early<T>(
         &self,

@@ -48,7 +48,16 @@ pub(super) fn load<'a>(
         });
         map = with(&map, property.key, value);
     }
-    if item.declaration.kind() == "file" && item.get("source").is_some() {
+    for expression in late
+        .iter()
+        .filter(|_| is_managed)
+        .flat_map(|property| item.declaration.expressions(property))
+    {
+        item.scope.early(expression)?;
+    }
+    if item.declaration.kind() == "file"
+        && map.get(Key::new("source")).is_some_and(|source| !source.is_null())
+    {
         // The file's reader only knows sources on the host.
         let draft = read(item, &replace_source(&map, Value::text(PLACEHOLDER)))?;
         return Ok(when_due(item.clone(), draft, map, late));

@@ -91,6 +91,12 @@ static SUPPLIED: [Supplied; 6] = [
     Supplied { name: "registrations", texts: 4, default: false },
 ];
 
+/// Only the templates of a scaffold have these.
+pub(super) static SCAFFOLD: [Supplied; 2] = [
+    Supplied { name: "render", texts: 1, default: true },
+    Supplied { name: "write", texts: 2, default: false },
+];
+
 pub(super) fn named(name: &str) -> Option<Function> {
     if let Some(pure) = pure::PURE.iter().find(|pure| pure.name == name) {
         return Some(Function::Pure(pure));

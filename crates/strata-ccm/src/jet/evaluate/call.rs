@@ -78,6 +78,8 @@ impl<'t> Renderer<'t> {
                     value
                 }
                 Term::Missing if at >= supplied.texts => Value::NULL,
+                // A partial without a context gets the environment.
+                Term::Environment if at == 1 && supplied.name == "render" => break,
                 other => {
                     return Err(call.invalid(supplied.name, at, Parameter::Text, &other.phrase()));
                 }

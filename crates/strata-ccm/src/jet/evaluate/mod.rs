@@ -15,6 +15,7 @@ use strata_expr::Environment;
 use strata_value::{Key, Marks, Value};
 
 use super::ast::List;
+use super::builtins::{Function, Supplied};
 use super::error::{Error, ErrorKind, Location, Result};
 use super::limits::{Budget, Limits};
 use super::parser::Parsed;
@@ -29,6 +30,8 @@ pub(super) fn render(
     text: &str,
     environment: &dyn Environment,
     limits: Limits,
+    functions: &'static [Supplied],
+    context: Option<&Value>,
 ) -> Result<Value> {
     let value_of =
         |root: Root| environment.variable(Key::new(root.name())).cloned().unwrap_or(Value::NULL);
@@ -41,10 +44,15 @@ pub(super) fn render(
         marks: Marks::NONE,
         roots: Root::ALL.map(value_of),
         scopes: Scopes::new(),
-        context: Term::Environment,
+        context: context.cloned().map_or(Term::Environment, Term::of_result),
         contents: Vec::new(),
         content: None,
     };
+    for function in functions {
+        renderer
+            .scopes
+            .declare(Key::new(function.name), Term::Function(Function::Supplied(function)));
+    }
     renderer.list(&template.list)?;
     Ok(Value::string(renderer.out).marked(renderer.marks))
 }

@@ -10,6 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
 use strata_sources::Fetcher;
 
+use crate::commands::bundle::HostCheck;
 use crate::commands::render::{ContextArgs, Outside};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
@@ -32,6 +33,8 @@ pub(super) struct Args {
     /// Skip resources of unknown types instead of refusing the source
     #[arg(long)]
     skip_unknown: bool,
+    #[command(flatten)]
+    host: HostCheck,
     #[command(flatten, next_help_heading = "Manifests")]
     context: ContextArgs,
 }
@@ -127,13 +130,14 @@ impl Args {
         Ok(Source::Manifest(file))
     }
 
-    fn bundle(&self, bytes: &[u8], _options: &Options) -> Result<Resources<'static>, Diagnostics> {
+    fn bundle(&self, bytes: &[u8], options: &Options) -> Result<Resources<'static>, Diagnostics> {
         let bundle =
             Bundle::read(bytes).map_err(|damage| damage.diagnostic(&input::name(&self.file)))?;
         if let Some(option) = self.context.rendering_option() {
             let help = "remove it; a bundle gets its facts and data from `strata compile`";
             return Err(usage(format!("`{option}` only applies to manifests"), help));
         }
+        self.host.check(&bundle, options)?;
         Resources::of_catalog(bundle.catalog(), self.skip_unknown)
     }
 }

@@ -1,0 +1,89 @@
+//! `render` and `write` (CCM's manual, "Scaffold", "Built-in functions").
+
+use std::cell::RefCell;
+
+use strata_expr::Environment as ExprEnvironment;
+use strata_go::path::clean;
+use strata_value::{Key, Value};
+
+use super::files::render_jet_with;
+use crate::environment::Environment;
+use crate::jet::Delimiters;
+use crate::message::Unmarked;
+
+/// A directory of Jet templates.
+#[derive(Clone, Debug)]
+pub struct Scaffold {
+    directory: String,
+    delimiters: Delimiters,
+}
+
+impl Scaffold {
+    /// `directory` is a path for [`World::read_file`](crate::environment::World::read_file).
+    pub const fn new(directory: String, delimiters: Delimiters) -> Self {
+        Self { directory, delimiters }
+    }
+
+    /// Renders one template. Returns its output, and the relative paths and contents that it passes
+    /// to `write`. An error names the template, line and column.
+    pub fn render(
+        &self,
+        name: &str,
+        environment: &Environment<'_>,
+    ) -> Result<(Value, Vec<(String, Value)>), String> {
+        let functions = Functions { scaffold: self, environment, written: RefCell::default() };
+        let output = functions.render(name, None)?;
+        // A secret that the template branched on may have chosen the content.
+        let written = functions.written.take().into_iter();
+        let written =
+            written.map(|(path, content)| (path, content.marked(output.marks()))).collect();
+        Ok((output, written))
+    }
+}
+
+struct Functions<'f> {
+    scaffold: &'f Scaffold,
+    environment: &'f Environment<'f>,
+    written: RefCell<Vec<(String, Value)>>,
+}
+
+impl Functions<'_> {
+    fn render(&self, name: &str, context: Option<&Value>) -> Result<Value, String> {
+        let Scaffold { directory, delimiters } = self.scaffold;
+        let path = Unmarked::of(&Value::string(format!("{directory}/{name}")));
+        render_jet_with(self.environment, &path, true, delimiters, |template| {
+            template.render_in_scaffold(self, context)
+        })
+    }
+}
+
+impl ExprEnvironment for Functions<'_> {
+    fn variable(&self, name: Key) -> Option<&Value> {
+        self.environment.variable(name)
+    }
+
+    fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
+        match (function, arguments) {
+            ("render", [path, context @ ..]) => {
+                Some(inside(path).and_then(|path| self.render(&path, context.first())))
+            }
+            ("write", [path, content]) => Some(inside(path).map(|path| {
+                self.written.borrow_mut().push((path, content.clone()));
+                Value::text("")
+            })),
+            _ => self.environment.call(function, arguments),
+        }
+    }
+
+    fn method(&self, of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
+        self.environment.method(of, name, arguments)
+    }
+}
+
+fn inside(path: &Value) -> Result<String, String> {
+    let path = clean(&format!("./{}", path.as_str().ok_or("the path cannot be a secret")?));
+    if matches!(path.split('/').next(), Some("." | "..")) {
+        return Err(format!("`{path}` is not a file inside the scaffold"));
+    }
+    Ok(path)
+}
