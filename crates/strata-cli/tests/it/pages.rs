@@ -11,7 +11,7 @@ use crate::document::File;
 
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
-const NO_EXAMPLE: [&str; 51] = [
+const NO_EXAMPLE: [&str; 52] = [
     "bundle-value",
     "config-file-encoding",
     "config-file-refused",
