@@ -1,6 +1,7 @@
 //! Reads data from disk, HTTP servers and NATS, and writes files atomically.
 //!
 //! * [`Fetcher`] returns the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
+//! * [`Download`] streams a file of any size from a web server.
 //! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
 //! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
 //! * [`limits`] lists every limit.
@@ -34,6 +35,7 @@ macro_rules! message_and_help {
 
 mod address;
 mod compat;
+mod download;
 mod fetch;
 #[cfg(feature = "http")]
 mod http;
@@ -55,6 +57,7 @@ mod tls;
 pub use address::{Address, AddressError, HttpAddress};
 #[doc(hidden)]
 pub use compat::Files;
+pub use download::{Download, DownloadError};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]
 pub use http::HttpFailure;

@@ -51,9 +51,13 @@ impl HttpAddress {
         Some(format!("Basic {}", Base64::encode_string(format!("{user}:{password}").as_bytes())))
     }
 
-    /// The strings that must not appear in a message: user info and query values.
-    #[cfg(feature = "http")]
-    pub(crate) fn secrets(&self) -> impl Iterator<Item = String> {
+    /// Replaces the user info. Neither part is percent-encoded.
+    pub fn set_credentials(&mut self, user: &str, password: &str) {
+        self.credentials = Some((user.to_owned(), password.to_owned()));
+    }
+
+    /// Returns the strings that must not appear in a message: user info and query values.
+    pub fn secrets(&self) -> impl Iterator<Item = String> {
         let (user, password) = self.credentials.clone().unwrap_or_default();
         let encoded =
             self.authorization().and_then(|header| header.split(' ').nth(1).map(str::to_owned));

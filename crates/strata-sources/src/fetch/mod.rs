@@ -27,7 +27,8 @@ pub use fetcher::Fetcher;
 pub struct Options {
     /// Timeout for connecting, including name resolution and the TLS handshake.
     pub connect_limit: Duration,
-    /// Timeout for a whole fetch, including redirects.
+    /// Timeout for a whole fetch, including redirects. A [`Download`](crate::Download) may take
+    /// longer, but waits at most this long for more data.
     pub whole_limit: Duration,
     /// Maximum document size, in bytes.
     pub max_bytes: u64,

@@ -13,7 +13,7 @@ use crate::net::{Stream, closed, invalid};
 const MAX_PENDING_BYTES: usize = 512 * 1024;
 
 /// Fits the longest URL that the `http` crate accepts.
-const BUFFER_BYTES: usize = 128 * 1024;
+pub(super) const BUFFER_BYTES: usize = 128 * 1024;
 
 /// A response whose body has not been read yet.
 pub(super) struct Response {
@@ -27,10 +27,12 @@ pub(super) struct Response {
 /// Sends a request without a body. `absolute_form` puts the full URL in the request line, for a proxy.
 pub(super) fn exchange(
     mut stream: Stream,
-    request: request::Builder,
+    mut request: request::Builder,
     absolute_form: bool,
 ) -> io::Result<Response> {
-    let request = request.header(header::USER_AGENT, concat!("strata/", env!("CARGO_PKG_VERSION")));
+    if request.headers_ref().is_some_and(|headers| !headers.contains_key(header::USER_AGENT)) {
+        request = request.header(header::USER_AGENT, concat!("strata/", env!("CARGO_PKG_VERSION")));
+    }
     let mut call = Call::new(request.body(()).map_err(invalid)?).map_err(invalid)?;
     call.absolute_form(absolute_form);
     let mut call = call.proceed();
@@ -69,25 +71,36 @@ pub(super) fn exchange(
 }
 
 impl Response {
-    /// Reads the body (RFC 9112, section 6.3), stopping as soon as it exceeds `limit` bytes.
+    /// Reads the body, stopping as soon as it exceeds `limit` bytes.
     pub(super) fn read_body(&mut self, limit: u64) -> io::Result<Vec<u8>> {
-        let mut body = Vec::new();
-        let Some(mut call) = self.body.take() else { return Ok(body) };
+        let (mut body, mut buffer) = (Vec::new(), vec![0; BUFFER_BYTES]);
+        while body.len() as u64 <= limit
+            && let length @ 1.. = self.read_part(&mut buffer)?
+        {
+            body.extend_from_slice(&buffer[..length]);
+        }
+        Ok(body)
+    }
+
+    /// Reads the next bytes of the body (RFC 9112, section 6.3). Returns 0 at its end.
+    pub(super) fn read_part(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let Some(call) = &mut self.body else { return Ok(0) };
         let until_close = matches!(call.body_mode(), BodyMode::CloseDelimited);
-        let mut buffer = vec![0; BUFFER_BYTES];
         call.stop_on_chunk_boundary(true);
-        while body.len() as u64 <= limit && (until_close || !call.can_proceed()) {
+        while until_close || !call.can_proceed() {
             if call.is_on_chunk_boundary() {
                 strip_chunk_extensions(&mut self.pending);
             }
-            let (consumed, produced) = call.read(&self.pending, &mut buffer).map_err(invalid)?;
+            let (consumed, produced) = call.read(&self.pending, buffer).map_err(invalid)?;
             self.pending.drain(..consumed);
-            body.extend_from_slice(&buffer[..produced]);
+            if produced > 0 {
+                return Ok(produced);
+            }
             if consumed == 0 && !fill(&mut self.stream, &mut self.pending)? {
-                return if until_close { Ok(body) } else { Err(closed()) };
+                return if until_close { Ok(0) } else { Err(closed()) };
             }
         }
-        Ok(body)
+        Ok(0)
     }
 }
 

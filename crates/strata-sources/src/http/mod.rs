@@ -11,14 +11,18 @@ mod proxy;
 mod send;
 mod socks;
 
+use std::io::Write;
+
 use ureq_proto::http::{HeaderMap, StatusCode, header};
 use url::Url;
 
 use crate::address::HttpAddress;
+use crate::download::DownloadError;
 use crate::fetch::{Entry, FetchError, Options};
 use crate::limits::MAX_REDIRECTS;
+use crate::net::Deadline;
 
-use exchange::Response;
+use exchange::{BUFFER_BYTES, Response};
 pub use failure::HttpFailure;
 use send::Client;
 
@@ -38,7 +42,11 @@ pub(crate) fn get(
     let failed = |failure| FetchError::Http { name: name.to_owned(), failure };
     let cached = cached.filter(|entry| entry.etag.is_some());
     let etag = cached.as_ref().and_then(|entry| entry.etag.as_deref());
-    let mut response = follow_redirects(address, etag, options).map_err(failed)?;
+    let send = |client: &Client<'_>, url: &Url, is_first_host| {
+        let authorization = address.authorization().filter(|_| is_first_host);
+        client.send(url, &[("authorization", authorization.as_deref()), ("if-none-match", etag)])
+    };
+    let mut response = follow_redirects(address, options, send).map_err(failed)?;
     let limit =
         if response.status == StatusCode::OK { options.max_bytes } else { body::MAX_ERROR_BYTES };
     let body =
@@ -69,22 +77,56 @@ pub(crate) fn get(
     Ok(Outcome::New { entry: Entry { etag, content }, cacheable: is_cacheable(&headers) })
 }
 
-/// Credentials follow a redirect only to the same host, and never from `https` to `http`.
+/// Streams a body into `out`, without decoding it.
+pub(crate) fn download(
+    address: &HttpAddress,
+    extra: &[(String, String)],
+    out: &mut dyn Write,
+    options: &Options,
+) -> Result<(), DownloadError> {
+    let authorization = address.authorization();
+    let (mut first_port, mut is_trusted) = (None, true);
+    let send = |client: &Client<'_>, url: &Url, is_first_host| {
+        // Default ports are `None`, so a redirect from `http` to `https` keeps the credentials.
+        is_trusted &= is_first_host && *first_port.get_or_insert(url.port()) == url.port();
+        let mut headers = vec![("accept-encoding", Some("identity"))];
+        if is_trusted {
+            headers.push(("authorization", authorization.as_deref()));
+            headers.extend(extra.iter().map(|(name, value)| (&**name, Some(&**value))));
+        }
+        client.send(url, &headers)
+    };
+    let mut response = follow_redirects(address, options, send).map_err(DownloadError::Http)?;
+    if response.status != StatusCode::OK {
+        let with_credentials = is_trusted && authorization.is_some();
+        return Err(DownloadError::Http(HttpFailure::status(response.status, with_credentials)));
+    }
+    let mut buffer = vec![0; BUFFER_BYTES];
+    loop {
+        response.stream.set_deadline(Deadline::after(options.whole_limit));
+        match response.read_part(&mut buffer) {
+            Ok(0) => return Ok(()),
+            Ok(length) => out.write_all(&buffer[..length]).map_err(DownloadError::Write)?,
+            Err(error) => return Err(DownloadError::Http(HttpFailure::from_io(error, options))),
+        }
+    }
+}
+
+/// Tells `send` whether it may send credentials: only to the first host, and never after a redirect
+/// from `https` to `http`.
 fn follow_redirects(
     address: &HttpAddress,
-    etag: Option<&str>,
     options: &Options,
+    mut send: impl FnMut(&Client<'_>, &Url, bool) -> Result<Response, HttpFailure>,
 ) -> Result<Response, HttpFailure> {
     let client = Client::new(options)?;
     let mut url = Url::parse(address.request_url()).map_err(|_| HttpFailure::BadUrl)?;
-    let mut authorization = address.authorization();
+    let mut is_first_host = true;
     for _ in 0..=MAX_REDIRECTS {
-        let response = client.send(&url, authorization.as_deref(), etag)?;
+        let response = send(&client, &url, is_first_host)?;
         let Some(next) = redirect(&response, &url).transpose()? else { return Ok(response) };
         let is_downgrade = url.scheme() == "https" && next.scheme() == "http";
-        if is_downgrade || next.host_str() != url.host_str() {
-            authorization = None;
-        }
+        is_first_host &= !is_downgrade && next.host_str() == url.host_str();
         url = next;
     }
     Err(HttpFailure::TooManyRedirects)

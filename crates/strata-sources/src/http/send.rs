@@ -6,7 +6,7 @@ use std::sync::Arc;
 use base64ct::{Base64, Encoding as _};
 use percent_encoding::percent_decode_str;
 use rustls::ClientConfig;
-use ureq_proto::http::{HeaderValue, Request, Uri, header, request};
+use ureq_proto::http::{HeaderName, HeaderValue, Request, Uri, header, request};
 use url::{Position, Url};
 
 use super::exchange::{Response, exchange};
@@ -38,11 +38,12 @@ impl<'a> Client<'a> {
     }
 
     /// Sends a GET request on a new connection and waits for the response headers.
+    ///
+    /// Each of `headers` replaces a default or an earlier one with the same name.
     pub(super) fn send(
         &self,
         url: &Url,
-        authorization: Option<&str>,
-        etag: Option<&str>,
+        headers: &[(&str, Option<&str>)],
     ) -> Result<Response, HttpFailure> {
         let options = self.options;
         let proxy = if options.proxy_from_environment {
@@ -61,10 +62,12 @@ impl<'a> Client<'a> {
             (header::ACCEPT, Some("*/*")),
             (header::ACCEPT_ENCODING, Some(body::ACCEPTED)),
             // A redirect can bring credentials of its own.
-            (header::AUTHORIZATION, authorization.or(basic_auth(url).as_deref())),
+            (header::AUTHORIZATION, basic_auth(url).as_deref()),
             (header::PROXY_AUTHORIZATION, forwarder.and_then(basic_auth).as_deref()),
-            (header::IF_NONE_MATCH, etag),
         ] {
+            request = with_header(request, name, value);
+        }
+        for &(name, value) in headers {
             request = with_header(request, name, value);
         }
 
@@ -130,14 +133,16 @@ fn port(url: &Url) -> u16 {
 
 /// Skips invalid values, so a corrupt entity tag in the cache only costs a download.
 fn with_header(
-    request: request::Builder,
-    name: header::HeaderName,
+    mut request: request::Builder,
+    name: impl TryInto<HeaderName>,
     value: Option<&str>,
 ) -> request::Builder {
-    match value.map(HeaderValue::from_str) {
-        Some(Ok(value)) => request.header(name, value),
-        _ => request,
+    if let (Some(headers), Ok(name), Some(Ok(value))) =
+        (request.headers_mut(), name.try_into(), value.map(HeaderValue::from_str))
+    {
+        headers.insert(name, value);
     }
+    request
 }
 
 /// The decoded user name and password of a URL.
