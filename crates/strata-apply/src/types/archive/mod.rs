@@ -1,9 +1,197 @@
 //! The `archive` type.
 
-use super::Desired;
+mod formats;
+mod install;
+mod merge;
+mod source;
+mod stage;
+
+use std::path::{Path, PathBuf};
+
+use super::path::{self, Absent, Access};
+use super::{Desired, Refresh};
+use crate::change::{Change, Context as _, Result};
+use crate::host::disk::Temporary;
+use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::properties::Properties;
+use crate::{Outcome, diff};
+
+use formats::Format;
+use install::{Destination, Install};
+use source::Source;
+
+#[derive(Clone)]
+struct Archive {
+    path: PathBuf,
+    format: Format,
+    source: Source,
+    access: Access,
+    extract_parent: Option<PathBuf>,
+    creates: Option<PathBuf>,
+    cleanup: bool,
+}
 
 pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.invalid("", "`archive` is not supported yet", "leave it out");
-    super::symlink::read(p)
+    p.choice("provider", &[("http", ())]);
+    p.instead_of("user", "write `owner`, or `username` for the server");
+    let (path, is_present) = (p.managed_path(), p.is_present());
+    let format = Format::of(&path.to_string_lossy());
+    if format.is_none() && path.is_absolute() {
+        let name = if p.is_manifest() { "name" } else { "path" };
+        let help = "use a name that ends in `.tar`, `.tar.gz`, `.tgz` or `.zip`";
+        p.invalid(name, "unsupported type of archive", help);
+    }
+    let source = Source::read(p, format);
+    let access = Access { owner: p.string("owner"), group: p.string("group"), mode: None };
+    let (extract_parent, creates) = (read_path(p, "extract_parent"), read_path(p, "creates"));
+    let cleanup = p.flag("cleanup");
+    if cleanup && !(is_set(p, "extract_parent") && is_set(p, "creates")) {
+        let help = "set both, so that later runs can tell that the archive was extracted";
+        p.invalid("cleanup", "`cleanup` needs `extract_parent` and `creates`", help);
+    }
+    if is_present && !p.has("source") {
+        p.require("url");
+    }
+    if is_present && p.is_manifest() {
+        p.require("owner");
+        p.require("group");
+    }
+    match (source, format) {
+        (Some(source), Some(format)) if is_present => {
+            Box::new(Archive { path, format, source, access, extract_parent, creates, cleanup })
+        }
+        _ => Box::new(Absent { path, force: false }),
+    }
+}
+
+/// In a manifest, an empty string is the same as leaving the property out.
+fn is_set(p: &mut Properties<'_>, name: &'static str) -> bool {
+    p.value(name).is_some_and(|value| !p.is_manifest() || value.as_str() != Some(""))
+}
+
+fn read_path(p: &mut Properties<'_>, name: &'static str) -> Option<PathBuf> {
+    let path = is_set(p, name).then(|| p.absolute_path(name))??;
+    let text = path.to_string_lossy();
+    if text != "/" && text.split('/').skip(1).any(|part| matches!(part, "" | "." | "..")) {
+        let help = "write it without `.`, `..`, `//` or a trailing `/`";
+        p.invalid(name, format!("`{name}` is not in its shortest form"), help);
+    }
+    Some(path)
+}
+
+impl Desired for Archive {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let (entry, old) = (host.files.entry(&self.path)?, host.files.target(&self.path)?);
+        let matches = self.matches_checksum(host, &old)?;
+        if matches == Some(false) || !self.is_installed(host, &old)? {
+            return self.install(host, entry, old, matches == Some(true));
+        }
+        let Some(attributes) = old.attributes() else { return Ok(Change::none()) };
+        let attributes = self.access.over(attributes, host)?;
+        path::check_attributes(host, &entry, &old, attributes)
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        self.source.add_secrets(&mut host.secrets);
+        Ok(())
+    }
+
+    fn assume_unknown(&self, host: &mut Host) {
+        host.pending.may_change_anything();
+        host.may_change(&self.path);
+        if let Some(Ok(parent)) = self.extract_parent.as_ref().map(|path| host.files.target(path)) {
+            if !parent.exists() {
+                host.pending.may_change(parent.path.clone());
+            }
+            host.pending.may_change_inside(parent.path);
+        }
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        let mut paths = vec![self.path.clone(), marker(&self.path)];
+        paths.extend(self.extract_parent.iter().map(|parent| parent.join(stage::NAME)));
+        paths.extend(self.creates.clone());
+        paths
+    }
+}
+
+impl Archive {
+    /// Returns `None` if there is no file or no checksum.
+    fn matches_checksum(&self, host: &Host, old: &Entry) -> Result<Option<bool>> {
+        match old.kind() {
+            None => return Ok(None),
+            Some(FileKind::File) => {}
+            Some(_) => return Err(path::in_the_way(old, "a file")),
+        }
+        let Some(checksum) = &self.source.checksum else { return Ok(None) };
+        host.pending.require_known(&old.path)?;
+        let (digest, _) = diff::sha256(host.files.open(old)?).or_cannot("read", &old.path)?;
+        Ok(Some(digest == checksum.reveal()))
+    }
+
+    fn is_installed(&self, host: &mut Host, old: &Entry) -> Result<bool> {
+        if self.extract_parent.is_some() && host.files.entry(&marker(&self.path))?.exists() {
+            host.note("an earlier run did not finish extracting it");
+            return Ok(false);
+        }
+        let Some(creates) = &self.creates else { return Ok(old.exists()) };
+        let creates = host.files.target(creates)?;
+        if creates.exists() {
+            return Ok(true);
+        }
+        host.pending.require_known(&creates.path)?;
+        if self.extract_parent.is_none() && creates.path != old.path {
+            return Err(creates.is_not("a file").help("set `extract_parent`, or remove `creates`"));
+        }
+        Ok(false)
+    }
+
+    fn install(
+        &self,
+        host: &mut Host,
+        entry: Entry,
+        old: Entry,
+        is_verified: bool,
+    ) -> Result<Change> {
+        let parent = path::require_parent(host, &entry)?;
+        let base = match old.attributes() {
+            Some(old) if is_verified => old,
+            Some(old) => Attributes { mode: 0o600, ..old },
+            None => path::inherited(parent.attributes(), 0o600, false),
+        };
+        let attributes = self.access.over(base, host)?;
+        let mut change =
+            Change::new(if entry.exists() { Outcome::Changed } else { Outcome::Created });
+        if !self.cleanup {
+            change.actions = path::attribute_actions(host, old.attributes(), attributes)?;
+        }
+        if !is_verified {
+            change = change.action(self.source.announce(host)?);
+            if let Some(FileKind::Link(target)) = entry.kind() {
+                change = change.action(format!("replaces the link to {}", target.display()));
+            }
+        } else if !self.cleanup {
+            change.steps = path::check_attributes(host, &entry, &old, attributes)?.steps;
+        }
+        let mut destination = None;
+        if let Some(parent) = &self.extract_parent {
+            destination = Some(Destination::check(host, parent)?);
+            change = change.action(format!("extract to {}", parent.display()));
+        }
+        if self.cleanup {
+            change = change.action("remove the archive");
+        }
+        let reused = is_verified.then_some(old.path);
+        Ok(change.step(Install { archive: self.clone(), entry, reused, attributes, destination }))
+    }
+}
+
+/// Names the empty file that exists while an extraction is incomplete.
+///
+/// Neither `creates` nor the archive can show that: `creates` may be a half-filled directory, and
+/// both may belong to the previous version. The suffix is too short for a temporary name.
+fn marker(archive: &Path) -> PathBuf {
+    let mut name = Temporary::prefix(archive);
+    name.push("todo");
+    archive.with_file_name(name)
 }
