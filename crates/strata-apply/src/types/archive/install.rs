@@ -52,8 +52,8 @@ impl Step for Install {
             return self.settle(host, new);
         };
         let marker = marker(&self.entry.path);
-        let created = Temporary::file(&host.files, &marker).and_then(|(new, _)| new.commit());
-        created.or_cannot("create", &marker).map_err(Problem::harmless)?;
+        let written = Temporary::file(&host.files, &marker).and_then(|(new, _)| new.commit());
+        written.or_cannot("create", &marker).map_err(Problem::harmless)?;
         destination.creation.iter().try_for_each(|step| step.perform(host))?;
         merge.perform(&host.files)?;
         self.settle(host, new)?;

@@ -16,10 +16,10 @@ fn pack(host: &Host, extension: &str, line: &str) {
 #[test]
 fn trees_arrive_as_they_were_packed() {
     let Some(host) = host() else { return };
-    host.sh(r#"mkdir src; cd src; long=$(printf %0150d 0); mkdir -p $long/$long empty
+    host.sh(r"mkdir src; cd src; long=$(printf %0150d 0); mkdir -p $long/$long empty
         seq 30000 > $long/$long/file; echo a > 'é b'; : > zero; truncate -s 20000 sparse
         chmod 750 zero empty; ln $long/$long/file hard; ln -s $long/$long/file soft; ln -s /nowhere far
-        find . -exec touch -h -d @1700000000 {} +"#);
+        find . -exec touch -h -d @1700000000 {} +");
     for (extension, line) in [
         ("tar", "tar -cf $A --format gnu --sparse ."),
         ("tar", "tar -cf $A *; tar -rf $A zero empty"),
