@@ -121,16 +121,20 @@ pub(super) fn guess_id(
     };
     let ids = host.local_accounts(database)?.map(|account| account.id);
     let used: BTreeSet<_> = ids.filter(|id| range.contains(id)).collect();
-    let is_free = |id: &u32| range.contains(id) && !used.contains(id);
-    let (next, gap) = if is_system {
-        (used.first().and_then(|id| id.checked_sub(1)), range.clone().rfind(is_free))
+    let (low, high) = (*range.start(), *range.end());
+    // They continue after the last id in use, and only then fill gaps.
+    let order: &mut dyn Iterator<Item = u32> = if is_system {
+        &mut (low..=*used.first().unwrap_or(&high)).rev().chain((low..=high).rev())
     } else {
-        (used.last().and_then(|id| id.checked_add(1)), range.clone().find(is_free))
+        &mut (*used.last().unwrap_or(&low)..=high).chain(low..=high)
     };
-    [preferred, next, gap].into_iter().flatten().find(is_free).ok_or_else(|| {
-        Problem::new(format!("there is no free {}", database.id_name()))
-            .help("widen the range in `/etc/login.defs`")
-    })
+    for id in preferred.filter(|id| range.contains(id)).into_iter().chain(order) {
+        if host.account(database, &id.to_string())?.is_none() {
+            return Ok(id);
+        }
+    }
+    Err(Problem::new(format!("there is no free {}", database.id_name()))
+        .help("widen the range in `/etc/login.defs`"))
 }
 
 /// Fails if a user has a process, as `usermod(8)` and `userdel(8)` do ("Caveats").
