@@ -91,7 +91,7 @@ impl Service {
         !host.is_image() || self.enable.is_some()
     }
 
-    /// `start` and `stop` wait for a unit that is already on its way.
+    /// A job waits for a unit that is starting or stopping.
     fn verb_for_now(&self, unit: &Unit, refresh: Option<Refresh>) -> Option<Verb> {
         if !self.runs {
             return (unit.activity != Activity::Stopped).then_some(Verb::Stop);

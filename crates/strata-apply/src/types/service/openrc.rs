@@ -4,17 +4,15 @@
 //! them with `rc-status` would rewrite the dependency cache, even in a plan.
 
 use std::path::Path;
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use super::unit_files::{entries, file_name};
+use super::units::{PATIENCE, wait_while};
 use super::{Activity, Install, Name, Unit, Verb};
 use crate::change::{Problem, Result};
 use crate::host::{Command, Host};
 
 const STATE: &str = "/run/openrc";
-
-const TIMEOUT: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Default)]
 pub(super) struct OpenRc {
@@ -105,16 +103,13 @@ fn has_crashed(host: &mut Host, name: &Name) -> Result<bool> {
 
 /// `rc-service` refuses a service that is starting or stopping.
 fn wait(host: &Host, name: &Name) -> Result<()> {
-    let start = Instant::now();
-    while matches!(state(host, name)?, Activity::Starting | Activity::Ending) {
-        if start.elapsed() > TIMEOUT {
-            let message = format!("`{name}` is still starting or stopping after {TIMEOUT:?}");
-            let help = format!("if it is stuck, run `rc-service {name} zap`");
-            return Err(Problem::new(message).help(help).harmless());
-        }
-        thread::sleep(Duration::from_millis(100));
+    if wait_while(|| Ok(matches!(state(host, name)?, Activity::Starting | Activity::Ending)))? {
+        return Ok(());
     }
-    Ok(())
+    let message = format!("`{name}` is still starting or stopping after {PATIENCE:?}");
+    Err(Problem::new(message)
+        .help(format!("if it is stuck, run `rc-service {name} zap`"))
+        .harmless())
 }
 
 fn runlevels(host: &Host, name: &Name) -> Result<Vec<String>> {

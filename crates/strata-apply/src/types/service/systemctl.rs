@@ -13,7 +13,7 @@ use super::{Activity, Install, Name, Unit};
 use crate::change::{Problem, Result};
 use crate::host::{Command, Files, Host};
 
-const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,\
+const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,Job,UnitFileState,\
     InactiveExitTimestampMonotonic,InvocationID,NeedDaemonReload,FragmentPath,DropInPaths,\
     CanReload,Type,RemainAfterExit,Result,\
     Wants,Requires,BindsTo,Conflicts,ConflictedBy,RequiredBy,BoundBy,ConsistsOf";
@@ -58,8 +58,12 @@ pub(super) fn query(host: &Host, names: &[Name]) -> Result<Vec<Unit>> {
     Ok(units)
 }
 
+pub(super) fn report(host: &Host, name: &Name) -> Result<Report> {
+    Ok(show(host, std::slice::from_ref(name))?.remove(0))
+}
+
 /// Returns a report for each name, in order.
-pub(super) fn show(host: &Host, names: &[Name]) -> Result<Vec<Report>> {
+fn show(host: &Host, names: &[Name]) -> Result<Vec<Report>> {
     let command = command(host, "show").args([PROPERTIES]).args(names.iter().map(Name::full));
     let output = host.query(&command)?;
     let mut reports: Vec<Report> = Vec::new();
@@ -119,6 +123,10 @@ impl Report {
     /// Returns an empty string for a property that this kind of unit does not have.
     pub(super) fn get(&self, key: &str) -> &str {
         self.0.get(key).map_or("", String::as_str)
+    }
+
+    pub(super) fn has_job(&self) -> bool {
+        !matches!(self.get("Job"), "" | "0")
     }
 
     pub(super) fn activity(&self) -> Activity {

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::thread;
 use std::time::Duration;
-use std::{slice, thread};
 
 use super::unit_files::UnitFiles;
+use super::units::{PATIENCE, wait_while};
 use super::{Activity, Name, Unit, Verb, systemctl};
 use crate::change::{Problem, Result};
 use crate::host::Host;
@@ -43,7 +44,15 @@ pub(super) fn unit(host: &mut Host, name: &Name) -> Result<Unit> {
     Ok(unit)
 }
 
-pub(super) fn perform(host: &mut Host, verb: Verb, name: &Name) -> Result<()> {
+pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
+    let name = &unit.name;
+    // `start` joins a start in progress, but these two would abort it.
+    if matches!(verb, Verb::Restart | Verb::Stop)
+        && unit.activity == Activity::Starting
+        && !wait_while(|| Ok(systemctl::report(host, name)?.has_job()))?
+    {
+        host.note(format!("warning: it was still starting after {PATIENCE:?}"));
+    }
     // `NeedDaemonReload` does not cover the units that this one pulls in or triggers. So the first
     // job of a run always reloads, which also makes up for a killed run. Stopping does not: the old
     // definition knows how to stop the process that it started.
@@ -93,11 +102,10 @@ fn query(host: &mut Host) -> Result<Answer> {
 /// `start` succeeds if a condition skips the unit, and for some types as soon as there is a process
 /// (`systemd.service(5)`, `Type=`).
 fn require_running(host: &Host, verb: Verb, name: &Name) -> Result<()> {
-    let show = || systemctl::show(host, slice::from_ref(name)).map(|mut all| all.remove(0));
-    let mut report = show()?;
+    let mut report = systemctl::report(host, name)?;
     if matches!(report.get("Type"), "simple" | "exec" | "idle") {
         thread::sleep(PROBATION);
-        report = show()?;
+        report = systemctl::report(host, name)?;
     }
     let reason = match (report.activity(), report.get("Result")) {
         (Activity::Running, _) => return Ok(()),

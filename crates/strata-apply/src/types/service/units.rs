@@ -2,12 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::thread;
+use std::time::{Duration, Instant};
 
 use super::openrc::{self, OpenRc};
 use super::systemd::{self, Systemd};
 use super::{Activity, Install, Name, Unit, Verb};
 use crate::change::{Problem, Result, Step};
 use crate::host::Host;
+
+/// The default timeout of systemd (`systemd-system.conf(5)`).
+pub(super) const PATIENCE: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Default)]
 pub(crate) struct Units {
@@ -82,7 +87,7 @@ impl Manager {
 impl Step for Job {
     fn perform(&self, host: &mut Host) -> Result<()> {
         match self.manager {
-            Manager::Systemd => systemd::perform(host, self.verb, &self.unit.name),
+            Manager::Systemd => systemd::perform(host, self.verb, &self.unit),
             Manager::OpenRc => openrc::perform(host, self.verb, &self.unit.name),
         }
     }
@@ -105,6 +110,18 @@ impl Step for Job {
         }
         host.units.plan(name).side_effect = None;
     }
+}
+
+/// Returns false if the unit is still busy after [`PATIENCE`].
+pub(super) fn wait_while(is_busy: impl Fn() -> Result<bool>) -> Result<bool> {
+    let start = Instant::now();
+    while is_busy()? {
+        if start.elapsed() > PATIENCE {
+            return Ok(false);
+        }
+        thread::sleep(Duration::from_millis(200));
+    }
+    Ok(true)
 }
 
 fn may_leave(host: &mut Host, names: &[Name], activity: Activity) {
