@@ -1,1 +1,177 @@
-//! Services.
+//! Services, with the vectors' `systemctl`, the real one offline, and the real `OpenRC`.
+//!
+//! `.ci/systemd` covers a running systemd.
+
+use crate::harness::{Host, Run, wait_until};
+
+const UNIT: &str = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n";
+
+const INIT_SCRIPT: &str = "#!/sbin/openrc-run
+extra_started_commands=reload
+start() { echo start >>/log; while [ -e /hold ]; do sleep 0.1; done; [ ! -e /broken ]; }
+stop() { echo stop >>/log; }
+reload() { echo reload >>/log; }
+";
+
+fn service(label: &str, body: &str) -> String {
+    format!("resource \"service\" \"{label}\" {{\n{body}\n}}\n")
+}
+
+/// A file, and `service.web`, which subscribes to it.
+fn subscriber(path: &str, content: &str, body: &str) -> String {
+    format!("resource \"file\" \"f\" {{\npath = {path:?}\ncontent = {content:?}\n}}\n")
+        + &service("web", &format!("subscribe = [resource.file.f]\n{body}"))
+}
+
+/// Asserts the actions of `service.web` in the plan and in the run, and that nothing is left.
+#[track_caller]
+fn converges(host: &Host, hcl: &str, actions: &[&str]) -> Run {
+    host.hcl(hcl);
+    for run in [host.plan(), host.apply().exits(0)] {
+        assert_eq!(run.event("service.web")["actions"], serde_json::json!(actions), "{hcl}");
+    }
+    host.plan().exits(0)
+}
+
+/// Returns the verbs that `systemctl` got since the last call.
+fn verbs(host: &Host) -> String {
+    host.sh("cd /var/lib/standin; cut -d' ' -f1 calls | xargs; : >calls").trim().to_owned()
+}
+
+#[test]
+fn invalid_properties_are_refused() {
+    let host = Host::folder();
+    for (body, message) in [
+        ("running = true", "write `ensure = \"running\"`"),
+        ("enabled = true", "write `enable`"),
+        ("name = \"web*\"", "not a valid service name"),
+        ("name = \"--now\"", "not a valid service name"),
+        ("name = \"a/b\"", "not a valid service name"),
+        ("name = \"\"", "not a valid service name"),
+        ("name = \"web@.timer\"", "name an instance"),
+        ("name = sensitive(\"web\")", "cannot be sensitive"),
+    ] {
+        host.hcl(&service("web", body));
+        host.strata(&["plan", "source"]).exits(2).says(message);
+    }
+}
+
+#[test]
+fn an_image_needs_a_manager_only_for_enable() {
+    let host = Host::folder();
+    converges(&host, &subscriber("/srv/t/a", "a", ""), &[]).says("not started or restarted");
+    host.hcl(&service("web", "enable = true"));
+    host.plan().exits(1).says("cannot find `systemctl` or `rc-service`");
+}
+
+#[test]
+fn one_query_serves_all_units_and_one_reload_all_jobs() {
+    let Some(host) = Host::system() else { return };
+    host.sh("cd /var/lib/standin; echo inactive disabled | tee a c");
+    host.hcl(&(service("a", "") + &service("b", "ensure = \"stopped\"") + &service("c", "")));
+    assert_eq!(host.plan().ids("changed"), ["service.a", "service.c"]);
+    assert_eq!(verbs(&host), "show");
+    host.apply().exits(0);
+    assert_eq!(verbs(&host).replace(" show", ""), "show daemon-reload start start");
+    host.apply().exits(0);
+    assert_eq!(verbs(&host), "show");
+}
+
+#[test]
+fn a_refresh_depends_on_the_state() {
+    let Some(host) = Host::system() else { return };
+    for (state, action) in
+        [("active", "reload"), ("activating", "restart"), ("deactivating", "start")]
+    {
+        host.write("/var/lib/standin/web", format!("{state} enabled\n"));
+        converges(&host, &subscriber("/srv/t/a", state, "refresh = \"reload\""), &[action]);
+    }
+}
+
+#[test]
+fn a_plan_tracks_units_and_their_files() {
+    let Some(host) = Host::system() else { return };
+    let path = "/etc/systemd/system/web@.service";
+    let again = service("again", "name = \"web@1.service\"\ndepends_on = [resource.service.web]");
+    host.hcl(&(subscriber(path, UNIT, "name = \"web@1\"") + &again));
+    assert_eq!(host.plan().exits(4).ids("changed"), ["file.f", "service.web"]);
+    for (content, message) in [("", "it is masked"), ("[Service]\nType = oneshot", "stay running")]
+    {
+        host.hcl(&subscriber(path, content, "name = \"web@1\""));
+        host.plan().exits(1).says(message);
+    }
+}
+
+#[test]
+fn a_command_may_install_a_missing_unit() {
+    let Some(host) = Host::system() else { return };
+    for ensure in ["running", "stopped"] {
+        let web = service("web", &format!("ensure = {ensure:?}\ndepends_on = [resource.exec.e]"));
+        host.hcl(&(web + "resource \"exec\" \"e\" { command = \"true\" }\n"));
+        assert_eq!(host.plan().ids("unknown"), ["service.web"]);
+    }
+}
+
+#[test]
+fn nothing_starts_in_an_image() {
+    let Some(host) = Host::system() else { return };
+    host.write("/var/lib/standin/web", "inactive disabled\n");
+    converges(&host.image(), &subscriber("/srv/t/a", "a", "enable = true"), &["enable"]);
+    assert_eq!(verbs(&host), "is-enabled is-enabled enable is-enabled is-enabled");
+}
+
+#[test]
+fn real_systemctl_works_offline() {
+    let Some(host) = Host::system_with("systemd") else { return };
+    let (image, missing) = (host.image(), service("missing", "enable = false"));
+    let unit = format!("{UNIT}Alias=www.service\n");
+    let hcl = subscriber("/etc/systemd/system/web.service", &unit, "enable = true") + &missing;
+    converges(&image, &hcl, &["enable"]);
+    assert_eq!(host.sh("systemctl is-enabled web"), "enabled\n");
+    host.plan().exits(1).says("systemd is not running");
+    converges(&image, &service("web", "name = \"www\"\nenable = false"), &["disable"]);
+    converges(&image, &service("web", "name = \"getty@tty7\"\nenable = true"), &["enable"]);
+    converges(&image, &service("web", "name = \"systemd-journald\"\nenable = false"), &[])
+        .says("the unit is static");
+    host.sh("ln -sf /dev/null /etc/systemd/system/web.service");
+    host.hcl(&service("web", "enable = true"));
+    image.plan().exits(1).says("it is masked");
+}
+
+#[test]
+fn real_openrc_manages_runlevels() {
+    let Some(host) = Host::system_with("openrc") else { return };
+    host.script("/etc/init.d/web", "");
+    converges(&host.image(), &service("web", "enable = true"), &["enable"]);
+    host.plan().exits(1).says("OpenRC is not running");
+    host.sh("test -L /etc/runlevels/default/web && rc-update add web boot");
+    converges(&host.image(), &service("web", "enable = false"), &["disable"]);
+    assert_eq!(host.sh("find /etc/runlevels -name web"), "");
+}
+
+#[test]
+fn real_openrc_runs_services() {
+    let Some(host) = Host::system_with("openrc") else { return };
+    host.write("/run/openrc/softlevel", "default");
+    host.write("/etc/init.d/web", INIT_SCRIPT);
+    host.sh("chmod +x /etc/init.d/web; touch /broken");
+    host.hcl(&service("web", ""));
+    host.apply().exits(1).says("failed to start");
+    host.sh("rm /broken /log");
+    converges(&host, &service("web", ""), &["start"]);
+    host.sh("rm /run/openrc/deptree");
+    host.plan().exits(0);
+    assert!(!host.exists("/run/openrc/deptree"));
+    converges(&host, &subscriber("/srv/t/a", "1", ""), &["restart"]);
+    converges(&host, &subscriber("/srv/t/a", "2", "refresh = \"reload\""), &["reload"]);
+    // Debian's `start-stop-daemon` does not write this record, by which OpenRC detects a crash.
+    host.write("/run/openrc/daemons/web/001", "exec=/bin/web\npidfile=/run/web.pid\n");
+    converges(&host, &service("web", ""), &["start"]);
+    converges(&host, &service("web", "ensure = \"stopped\""), &["stop"]);
+    assert_eq!(host.sh("xargs </log; rm /log"), "start stop start reload stop start stop\n");
+
+    host.sh("touch /hold; (rc-service web start & sleep 1; rm /hold) >/dev/null 2>&1 &");
+    wait_until(|| host.exists("/log"));
+    host.apply().exits(0);
+    assert_eq!(host.read("/log"), "start\nstop\n");
+}
