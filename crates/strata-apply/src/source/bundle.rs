@@ -121,7 +121,7 @@ fn read<'a>(
             if p.value("subscribe")
                 .is_some_and(|value| find(&value, earlier, &mut subscribes).is_none())
             {
-                let help = "write references without quotes, for example `[resource.file.config]`";
+                let help = "write `resource.TYPE.NAME` or `module.NAME.OUTPUT`, without quotes";
                 p.invalid("subscribe", "`subscribe` must be a list of resources", help);
             }
             Resource { requires: subscribes.clone(), subscribes, ..Resource::read(id, read, p)? }

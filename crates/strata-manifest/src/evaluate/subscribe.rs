@@ -11,7 +11,7 @@ use super::run::{Blocked, Run};
 use super::scope::LEFT_OUT;
 use crate::declaration::Attribute;
 use crate::expression::Expression;
-use crate::reference::Uses;
+use crate::reference::{Target, Uses};
 
 impl Run<'_> {
     /// Evaluates an attribute. Only `subscribe` may list resources that `control` left out.
@@ -22,14 +22,29 @@ impl Run<'_> {
         scope: &Scope<'_>,
         attribute: &Attribute,
     ) -> Result<Value, Blocked> {
-        let parts = attribute.parts.iter();
-        let kept: Vec<_> =
-            parts.filter(|part| !self.is_left_out(instance, uses, scope, part)).collect();
-        if kept.len() == attribute.parts.len() {
+        let stand_in = |part| {
+            let is_left_out = self.is_left_out(instance, uses, scope, part);
+            if is_left_out { Some(Value::NULL) } else { self.bare_module(instance, uses, part) }
+        };
+        let stand_ins: Vec<_> = attribute.parts.iter().map(stand_in).collect();
+        if stand_ins.iter().all(Option::is_none) {
             return self.evaluate(instance, uses, scope, &attribute.value);
         }
-        let values = kept.into_iter().map(|part| self.evaluate(instance, uses, scope, part));
-        values.collect::<Result<Vec<_>, _>>().map(Value::tuple)
+        let mut values = Vec::new();
+        for (part, stand_in) in attribute.parts.iter().zip(stand_ins) {
+            values.push(stand_in.map_or_else(|| self.evaluate(instance, uses, scope, part), Ok)?);
+        }
+        values.retain(|value| !value.is_null());
+        Ok(Value::tuple(values))
+    }
+
+    /// A module without outputs would silently subscribe to nothing. Its address gets a warning.
+    fn bare_module(&self, instance: usize, uses: &Uses, part: &Expression) -> Option<Value> {
+        let used = uses.list.iter().find(|used| used.span == part.span)?;
+        let Target::Whole(call) = used.target else { return None };
+        let call = &self.module(instance).calls[call];
+        let has_outputs = !self.configuration.modules[call.module].outputs.is_empty();
+        (!has_outputs).then(|| Value::text(&format!("module.{}", call.name)))
     }
 
     /// A part that also refers to an enabled resource stays an error: dropping it would lose a refresh.
