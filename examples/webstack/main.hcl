@@ -4,7 +4,7 @@ locals {
   scheme = var.gateway.certificate == null ? "http" : "https"
   url    = "${local.scheme}://${local.fqdn}:${var.gateway.listen.port}/"
 
-  # A closed shop has no files on the host.
+  # A closed shop has no configuration on the host.
   open_shops = { for name, shop in var.shops : name => shop if shop.open }
 }
 
@@ -12,11 +12,11 @@ module "vhost" {
   source   = "modules/vhost"
   for_each = local.open_shops
 
-  name    = each.key
-  shop    = each.value
-  listen  = var.gateway.listen
-  headers = var.gateway.headers
-  proxy   = resource.package.caddy
+  name      = each.key
+  shop      = each.value
+  scheme    = local.scheme
+  port      = var.gateway.listen.port
+  directory = resource.directory.shops
 }
 
 module "exporter" {

@@ -15,15 +15,19 @@ locals {
   packages = [for name, enabled in var.packages : name if enabled]
 }
 
-# For Ansible.
+# For `strata apply` and Ansible.
+resource "directory" "app" {
+  path = "/etc/app"
+}
+
 resource "file" "config" {
-  path    = "/etc/app/app.json"
+  path    = "${resource.directory.app.path}/app.json"
   mode    = "0644"
   content = jsonencode(var.app)
 }
 
 resource "file" "password" {
-  path    = "/etc/app/db-password"
+  path    = "${resource.directory.app.path}/db-password"
   mode    = "0600"
   content = var.db_password
 }

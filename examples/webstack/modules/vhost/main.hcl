@@ -12,30 +12,36 @@ variable "shop" {
   })
 }
 
-variable "listen" {
-  type = object({ address = string, port = number })
-}
+variable "scheme" { type = string }
+variable "port" { type = number }
 
-variable "headers" { type = map(string) }
-
-# Passing the resource rather than its name creates a dependency.
-variable "proxy" { type = resource("package") }
+# Passing the resource rather than its path creates a dependency.
+variable "directory" { type = resource("directory") }
 
 locals {
-  answer = var.shop.moved_to == null ? "serve ${var.shop.root}" : "send to ${var.shop.moved_to}"
+  domains = concat([var.shop.domain], var.shop.aliases)
+  answer  = var.shop.moved_to == null ? "file_server" : "redir ${var.shop.moved_to}"
+}
+
+resource "directory" "root" {
+  path = var.shop.root
 }
 
 resource "file" "vhost" {
-  path    = "/etc/caddy/shops/${var.name}.json"
-  domain  = var.shop.domain
-  aliases = var.shop.aliases
-  listen  = "${var.listen.address}:${var.listen.port}"
-  answer  = local.answer
-  headers = var.headers
-  package = var.proxy.id
+  path    = "${var.directory.path}/${var.name}.caddy"
+  content = <<-EOT
+    ${join(", ", formatlist("%s://%s:%d", var.scheme, local.domains, var.port))} {
+      import gateway
+      root * ${resource.directory.root.path}
+      ${local.answer}
+    }
+  EOT
 }
 
 resource "file" "back_soon" {
-  path = "${var.shop.root}/back-soon.html"
-  data = asset("pages/back-soon.html")
+  path   = "${resource.directory.root.path}/back-soon.html"
+  source = asset("pages/back-soon.html")
 }
+
+# The caller subscribes to this.
+output "config" { value = resource.file.vhost }
