@@ -32,6 +32,7 @@ fn everything() {
     host.script("/usr/bin/apk", r#"exec apk.static --allow-untrusted --force-non-repository "$@""#);
     host.sh(REPOSITORY);
     super::follows_versions(&host);
+    refuse(&host, "old present").says("also downgrades demo");
     super::plans_without_writing(&host);
     converge(&host, &["demo absent"]);
     super::protects_other_packages(&host);

@@ -33,6 +33,9 @@ fn versions() {
     let Some(host) = system() else { return };
     super::follows_versions(&host);
     refuse(&host, "demo 3").says("use `2.0~rc1`, `1.2-1` or `1.0`");
+    // apt downgrades a dependency only to its candidate.
+    host.write("/etc/apt/preferences", "Package: demo\nPin: version 1.0\nPin-Priority: 1001\n");
+    refuse(&host, "old present").says("also downgrades demo");
     host.sh("apt-mark hold demo");
     refuse(&host, "demo 1.0").says("apt-mark unhold demo");
     refuse(&host, "rival present allow_removal");

@@ -22,6 +22,7 @@ fn system() -> Option<Host> {
     let host = Host::system_with("dnf")?;
     host.write("/etc/rpm/macros", "%_dbpath /var/lib/rpm\n");
     host.write("/etc/dnf/vars/releasever", "1\n");
+    host.write("/etc/dnf/dnf.conf", "[main]\nassumeyes=1\ndebuglevel=0\n");
     host.write("/etc/yum.repos.d/t.repo", "[t]\nname=t\nbaseurl=file:///rpms\ngpgcheck=0\n");
     host.sh(REPOSITORY);
     host.sh("rpm --initdb; dnf makecache");
@@ -32,6 +33,7 @@ fn system() -> Option<Host> {
 fn versions() {
     let Some(host) = system() else { return };
     super::follows_versions(&host);
+    refuse(&host, "old present").says("also downgrades demo");
     super::plans_without_writing(&host);
 }
 

@@ -58,7 +58,6 @@ fn protects_other_packages(host: &Host) {
     converge(host, &["demo present", "tool present"]);
     refuse(host, "demo absent").says("also removes tool");
     host.apply().exits(1).says("allow_removal");
-    refuse(host, "old present").says("also downgrades demo");
     assert_eq!(converge(host, &["tool absent", "demo absent"]).ids("changed").len(), 2);
 }
 
