@@ -100,12 +100,13 @@ impl Manager for Apt {
     }
 
     fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>> {
-        let earlier = planned.iter().map(|Effect { verb, name, version, .. }| match verb {
-            Verb::Remove => format!("{name}-"),
-            _ => format!("{name}={version}+"),
-        });
+        let earlier = planned.iter().map(|e| spec(&e.name, (!e.removes()).then_some(&e.version)));
         let command = apt_get(request).args(earlier).args(READ_ONLY).args(["--simulate"]);
-        let mut effects = effects(&host.query(&command)?.success()?.text);
+        let output = host.query(&command)?.success().map_err(|problem| Problem {
+            message: "`apt-get` refuses the transaction".to_owned(),
+            ..problem
+        })?;
+        let mut effects = effects(&output.text);
         let native = native_architecture(host)?;
         for effect in effects.iter_mut().filter(|effect| !effect.name.contains(':')) {
             effect.full_name = format!("{}:{native}", effect.name);
@@ -128,11 +129,12 @@ impl Manager for Apt {
 }
 
 fn apt_get(Request { name, goal, .. }: &Request) -> Command {
-    let command = Command::system("apt-get").args([LITERAL]).args(OPTIONS);
-    match goal.version() {
-        Some(version) => command.args(["install", &format!("{name}={version}")]),
-        None => command.args(["remove", name]),
-    }
+    Command::system("apt-get").args(OPTIONS).args([LITERAL, "install", &spec(name, goal.version())])
+}
+
+/// Without a version, asks for removal (`install` in `apt-get(8)`).
+fn spec(name: &str, version: Option<&str>) -> String {
+    version.map_or_else(|| format!("{name}-"), |version| format!("{name}={version}"))
 }
 
 fn native_architecture(host: &Host) -> Result<String> {
