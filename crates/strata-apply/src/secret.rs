@@ -15,6 +15,9 @@ pub(crate) const HIDDEN: &str = "(sensitive)";
 /// Shorter lines of a secret, such as `}`, occur in any output.
 const MIN_LINE_BYTES: usize = 8;
 
+/// Hiding every `1` in all output would give that secret away.
+const MIN_SECRET_BYTES: usize = 4;
+
 /// A string that may be a secret. It displays as `(sensitive)` if it is.
 #[derive(Clone)]
 pub(crate) struct Text {
@@ -62,8 +65,9 @@ impl Secrets {
             return;
         }
         let (value, marks) = value.unmark();
-        if let Some(text) = value.as_str() {
+        if let Some(text) = value.as_str().filter(|text| text.len() >= MIN_SECRET_BYTES) {
             self.add(text);
+            self.0.extend(tokens(text).map(str::to_owned));
         }
         let elements = value.as_seq().into_iter().flat_map(|list| list.iter());
         let members = value.as_map().into_iter().flat_map(|map| map.iter().map(|e| &e.value));
@@ -102,6 +106,13 @@ impl Secrets {
         }
         *text = shown + &text[done..];
     }
+}
+
+/// A mark covers a whole template. These are the words in it that may be the actual secret.
+fn tokens(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|c: char| c.is_whitespace() || "=:;,@'\"<>".contains(c));
+    let is_name = |word: &str| word.chars().all(|c| c.is_ascii_lowercase() || "_./".contains(c));
+    words.filter(move |word| word.len() >= MIN_LINE_BYTES && !is_name(word))
 }
 
 #[cfg(test)]

@@ -200,10 +200,25 @@ impl Files {
 
     /// Fails if a resolved path is on a read-only file system, or this user may not write to it.
     pub(crate) fn require_writable(&self, path: &Path) -> Result<()> {
-        if self.planned.contains_key(path) {
-            return Ok(());
+        let access = if self.planned.contains_key(path) {
+            // Other users can only plan files of their own.
+            let is_closed = self.entry(path)?.attributes().is_some_and(|new| new.mode & 0o200 == 0);
+            if is_closed && !rustix::process::geteuid().is_root() {
+                Err(Errno::ACCESS)
+            } else {
+                Ok(())
+            }
+        } else {
+            rustix::fs::access(self.on_disk(path), Access::WRITE_OK)
+        };
+        access.or_cannot("write to", path)
+    }
+
+    pub(crate) fn require_not_read_only(&self, path: &Path) -> Result<()> {
+        match rustix::fs::access(self.on_disk(path), Access::WRITE_OK) {
+            refused @ Err(Errno::ROFS) => refused.or_cannot("change", path),
+            _ => Ok(()),
         }
-        rustix::fs::access(self.on_disk(path), Access::WRITE_OK).or_cannot("write to", path)
     }
 
     /// Returns the name that this process has for a resolved path.

@@ -9,6 +9,7 @@ mod process;
 use std::collections::{HashMap, HashSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use crate::secret::Secrets;
 use crate::types::{package::Packages, service::Units};
@@ -35,6 +36,8 @@ pub(crate) struct Host {
     pub(crate) secrets: Secrets,
     /// The resolved paths that earlier resources gave sensitive content.
     pub(crate) secret_files: HashSet<PathBuf>,
+    /// The latest resource that manages the content of each resolved path.
+    pub(crate) writers: HashMap<PathBuf, Rc<str>>,
     /// Messages about the current resource.
     pub(crate) notes: Vec<String>,
 }
@@ -52,6 +55,7 @@ impl Host {
             managed: HashMap::new(),
             secrets: Secrets::default(),
             secret_files: HashSet::new(),
+            writers: HashMap::new(),
             notes: Vec::new(),
         }
     }
@@ -72,9 +76,10 @@ impl Host {
         alike.any(|managed| self.files.entry(managed).is_ok_and(|entry| entry.path == path))
     }
 
-    /// Records that the current resource is likely to change a path, or the target of a link there.
+    /// Records that the current resource is likely to change a path, its target or its contents.
     pub(crate) fn may_change(&mut self, path: &Path) {
         for entry in [self.files.entry(path), self.files.target(path)].into_iter().flatten() {
+            self.pending.may_change_inside(entry.path.clone());
             self.pending.may_change(entry.path);
         }
     }

@@ -59,14 +59,16 @@ impl<'a> Run<'a> {
             list.iter().zip(&selected).filter_map(|(resource, is)| is.then_some(resource)),
         )?;
         rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
-        let (owed, lock) = match options.mode {
+        let (mut owed, lock) = match options.mode {
             Mode::Monitor => (Owed::default(), None),
             Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
         };
+        let subscriptions = Subscriptions::new(resources);
+        subscriptions.pass_on_debts(&mut owed);
         Ok(Self {
             list,
             selected,
-            subscriptions: Subscriptions::new(resources),
+            subscriptions,
             host,
             owed,
             rehearsal: None,

@@ -33,6 +33,8 @@ pub(super) struct Debt {
     pub(super) changed_at: Option<Duration>,
     /// Whether an earlier run recorded it.
     pub(super) is_old: bool,
+    /// Whether other subscribers got a copy, because this one was no longer declared.
+    pub(super) is_passed_on: bool,
 }
 
 impl Owed {
@@ -56,6 +58,13 @@ impl Owed {
         self.debts.get(subscriber).into_iter().flatten()
     }
 
+    /// Returns each debt with its subscriber and cause.
+    pub(super) fn all(&self) -> impl Iterator<Item = (&str, &str, Debt)> {
+        self.debts.iter().flat_map(|(name, debts)| {
+            debts.iter().map(move |(cause, debt)| (&**name, &**cause, *debt))
+        })
+    }
+
     /// Records or clears a debt in memory, and returns the previous one.
     pub(super) fn set(
         &mut self,
@@ -76,10 +85,13 @@ impl Owed {
         if !self.is_dirty || host.is_plan() {
             return Ok(());
         }
-        let entries = self.debts.iter().flat_map(|(subscriber, debts)| {
-            debts.iter().map(move |(cause, debt)| {
-                let changed_at = debt.changed_at.map(|time| time.as_micros() as u64);
-                json!({"subscriber": subscriber, "because": cause, "changed_at": changed_at})
+        let entries = self.all().map(|(subscriber, cause, debt)| {
+            let changed_at = debt.changed_at.map(|time| time.as_micros() as u64);
+            json!({
+                "subscriber": subscriber,
+                "because": cause,
+                "changed_at": changed_at,
+                "passed_on": debt.is_passed_on,
             })
         });
         let entries: Vec<_> = entries.collect();
@@ -111,7 +123,10 @@ impl Owed {
                 _ => None,
             };
             let debts = self.debts.entry(entry["subscriber"].as_str()?.to_owned()).or_default();
-            debts.insert(entry["because"].as_str()?.to_owned(), Debt { changed_at, is_old: true });
+            debts.insert(
+                entry["because"].as_str()?.to_owned(),
+                Debt { changed_at, is_old: true, is_passed_on: entry["passed_on"] == true },
+            );
         }
         Some(())
     }
@@ -120,6 +135,6 @@ impl Owed {
 impl Debt {
     /// The debt for a change that has just ended.
     pub(super) fn now() -> Self {
-        Self { changed_at: clock_gettime(ClockId::Monotonic).try_into().ok(), is_old: false }
+        Self { changed_at: clock_gettime(ClockId::Monotonic).try_into().ok(), ..Self::default() }
     }
 }

@@ -6,6 +6,8 @@ use super::owed::{Debt, Owed};
 use crate::source::Resources;
 use crate::types::{Desired, Subscriber};
 
+const UNIT: &str = "service#";
+
 /// Lists are indexed by resource.
 pub(super) struct Subscriptions<'a> {
     subscribers: Vec<Option<Subscription<'a>>>,
@@ -32,7 +34,7 @@ impl<'a> Subscriptions<'a> {
         let mut occurrences: HashMap<&str, usize> = HashMap::new();
         let subscribers = list.iter().map(|resource| {
             let (name, is_global) = match resource.desired()?.subscriber()? {
-                Subscriber::Unit(unit) => (format!("service#{unit}"), true),
+                Subscriber::Unit(unit) => (format!("{UNIT}{unit}"), true),
                 Subscriber::Command => {
                     let count =
                         occurrences.entry(&resource.id).and_modify(|n| *n += 1).or_insert(1);
@@ -54,6 +56,26 @@ impl<'a> Subscriptions<'a> {
             }
         }
         Self { subscribers: subscribers.collect(), listeners, by_key, claimed }
+    }
+
+    /// Passes the debts of subscribers that are no longer declared to the other subscribers of
+    /// the same cause and type. Fixing a typo renames a subscriber, and must not lose its refresh.
+    ///
+    /// The original stays, in case another manifest declares that subscriber.
+    pub(super) fn pass_on_debts(&self, owed: &mut Owed) {
+        for (name, cause, debt) in owed.clone().all() {
+            if debt.is_passed_on || self.claimed.contains_key(name) {
+                continue;
+            }
+            for heir in self.subscribers.iter().flatten() {
+                if heir.causes.contains(cause)
+                    && heir.name.starts_with(UNIT) == name.starts_with(UNIT)
+                {
+                    owed.set(&heir.name, cause, Some(Debt { changed_at: None, ..debt }));
+                    owed.set(name, cause, Some(Debt { is_passed_on: true, ..debt }));
+                }
+            }
+        }
     }
 
     /// The name under which a resource owes refreshes, if its type has them.

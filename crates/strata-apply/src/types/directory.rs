@@ -11,24 +11,32 @@ use crate::properties::Properties;
 
 struct Directory {
     path: PathBuf,
+    absent: Option<Absent>,
     access: Access,
     purge: bool,
 }
 
 pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.choice("provider", &[("posix", ())]);
-    let directory =
-        Directory { path: p.managed_path(), access: Access::read(p), purge: p.flag("purge") };
-    Absent::read(p, &directory.path).unwrap_or_else(|| Box::new(directory))
+    let path = p.managed_path();
+    let absent = Absent::read(p, &path);
+    Box::new(Directory { path, absent, access: Access::read(p), purge: p.flag("purge") })
 }
 
 impl Desired for Directory {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
         let target = host.files.target(&self.path)?;
+        host.pending.require_known(&target.path)?;
+        if let Some(absent) = &self.absent {
+            if target.exists() && !target.is_directory() {
+                let problem = host.files.entry(&self.path)?.is_not("a directory");
+                return Err(problem.help("remove it with a `file` resource"));
+            }
+            return absent.check(host, None);
+        }
         let Some(old) = target.attributes().filter(|_| target.is_directory()) else {
             return self.create(host);
         };
-        host.pending.require_known(&target.path)?;
         let (entry, new) = (host.files.entry(&self.path)?, self.attributes(host, old)?);
         let change = path::check_attributes(host, &entry, &target, new)?;
         match (self.purge, entry.is_link()) {
@@ -38,6 +46,10 @@ impl Desired for Directory {
                 Err(entry.is_not("a directory").help("set `purge` on the link's target instead"))
             }
         }
+    }
+
+    fn key(&self) -> Option<String> {
+        self.subject()
     }
 
     fn paths(&self) -> Vec<PathBuf> {
@@ -55,6 +67,7 @@ impl Directory {
             let highest =
                 parents.first().map(|(path, _)| format!("also creates {}", path.display()));
             change.actions.extend(highest);
+            change.also = parents.iter().map(|(path, _)| path.display().to_string()).collect();
         }
         let steps = missing.into_iter().map(|(path, new)| PathStep::CreateDirectory(path, new));
         Ok(steps.fold(change, Change::step))

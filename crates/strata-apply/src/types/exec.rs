@@ -75,6 +75,13 @@ impl Desired for Exec {
         if refresh.is_none() && !self.is_due(host)? {
             return Ok(Change::none());
         }
+        let is_operator =
+            |word: &String| matches!(word.as_str(), ">" | ">>" | "<" | "|" | "&&" | "||" | "2>&1");
+        if self.command.words.iter().any(is_operator) {
+            host.note(
+                "warning: `>`, `|` and `&&` are plain arguments unless `provider` is `shell`",
+            );
+        }
         host.locate(&self.command)?;
         let line = self.command.written.as_ref().map(ToString::to_string).unwrap_or_default();
         let more = if line.trim().contains('\n') { " …" } else { "" };
@@ -178,7 +185,8 @@ impl Step for Exec {
         let is_separator = |c: char| c.is_whitespace() || "<>|&;()='\"".contains(c);
         let words = arguments().chain(arguments().flat_map(|script| script.split(is_separator)));
         let directory = self.command.directory.as_deref().unwrap_or(Path::new("/"));
-        for path in words.map(|word| directory.join(word)).chain(self.creates.clone()) {
+        let paths = words.filter(|word| !word.is_empty()).map(|word| directory.join(word));
+        for path in paths.filter(|path| path.parent().is_some()).chain(self.creates.clone()) {
             host.may_change(&path);
         }
     }

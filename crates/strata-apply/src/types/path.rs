@@ -9,7 +9,7 @@ use crate::Outcome;
 use crate::change::{Change, Context as _, Problem, Result, Step};
 use crate::host::accounts::Database;
 use crate::host::disk::{self, Temporary};
-use crate::host::{Attributes, Content, Entry, FileKind, Host, Metadata};
+use crate::host::{Attributes, Command, Content, Entry, FileKind, Host, Metadata};
 use crate::properties::Properties;
 
 pub(crate) const SETGID: u32 = 0o2000;
@@ -25,7 +25,18 @@ pub(crate) struct Access {
 impl Access {
     pub(crate) fn read(p: &mut Properties<'_>) -> Self {
         p.instead_of("user", "write `owner`");
-        Self { owner: p.string("owner"), group: p.string("group"), mode: read_mode(p) }
+        let [owner, group] = ["owner", "group"].map(|name| {
+            let account = p.string(name)?;
+            if account.is_empty() {
+                p.invalid(
+                    name,
+                    format!("`{name}` is empty"),
+                    "give a name or an id, or leave it out",
+                );
+            }
+            Some(account)
+        });
+        Self { owner, group, mode: read_mode(p) }
     }
 
     /// Lays the managed attributes over `base`.
@@ -62,19 +73,8 @@ pub(crate) fn attribute_actions(
     old: Option<Attributes>,
     new: Attributes,
 ) -> Result<Vec<String>> {
-    let own = Attributes::own(new.mode);
-    let base = old.unwrap_or(own);
-    let is_member = || {
-        rustix::process::getgroups().is_ok_and(|all| all.iter().any(|gid| gid.as_raw() == new.gid))
-    };
-    let is_allowed = || {
-        [base.uid, new.uid] == [own.uid; 2]
-            && ([own.gid, base.gid].contains(&new.gid) || is_member())
-    };
-    if own.uid != 0 && base != new && !is_allowed() {
-        let message = "only root can set the attributes of another user's or group's file";
-        return Err(Problem::certain(message).help("run Strata as root"));
-    }
+    let base = old.unwrap_or_else(|| Attributes::own(new.mode));
+    require_allowed(base, new)?;
     let action = |name, from: String, to: String| match old {
         Some(_) => format!("{name} {from} -> {to}"),
         None => format!("{name} {to}"),
@@ -98,6 +98,23 @@ pub(crate) fn attribute_actions(
     Ok(actions)
 }
 
+/// Fails unless this user may change `base` to `new` (`chown(2)`, `chmod(2)`).
+pub(crate) fn require_allowed(base: Attributes, new: Attributes) -> Result<()> {
+    let own = Attributes::own(new.mode);
+    let is_member = || {
+        rustix::process::getgroups().is_ok_and(|all| all.iter().any(|gid| gid.as_raw() == new.gid))
+    };
+    let is_allowed = || {
+        [base.uid, new.uid] == [own.uid; 2]
+            && ([own.gid, base.gid].contains(&new.gid) || is_member())
+    };
+    if own.uid != 0 && base != new && !is_allowed() {
+        let message = "only root can set the attributes of another user's or group's file";
+        return Err(Problem::certain(message).help("run Strata as root"));
+    }
+    Ok(())
+}
+
 /// Changes attributes in place. `entry` is the managed path, and `target` is where it leads.
 pub(crate) fn check_attributes(
     host: &mut Host,
@@ -114,6 +131,7 @@ pub(crate) fn check_attributes(
             Problem::new(message).help(format!("manage `{}` instead", target.path.display()))
         );
     }
+    host.files.require_not_read_only(&entry.path)?;
     let actions = attribute_actions(host, target.attributes(), new)?;
     let step = PathStep::SetAttributes(entry.path.clone(), new);
     Ok(Change { actions, ..Change::new(Outcome::Changed) }.step(step))
@@ -179,12 +197,25 @@ pub(crate) struct Absent {
 
 impl Absent {
     /// Reads `ensure` and `force`. Returns `None` if the path is to be present.
-    pub(crate) fn read(p: &mut Properties<'_>, path: &Path) -> Option<Box<dyn Desired>> {
+    pub(crate) fn read(p: &mut Properties<'_>, path: &Path) -> Option<Self> {
         let (is_present, force) = (p.is_present(), p.flag("force"));
         if is_present && force {
             p.invalid("force", "`force` only applies when `ensure` is `absent`", "remove it");
         }
-        (!is_present).then(|| Box::new(Self { path: path.to_owned(), force }) as _)
+        (!is_present).then(|| Self { path: path.to_owned(), force })
+    }
+
+    fn require_no_mount(&self, host: &Host, entry: &Entry) -> Result<()> {
+        if disk::is_mount_point(&host.files, &entry.path) {
+            let message = format!("`{}` is a mount point", entry.path.display());
+            return Err(Problem::new(message).help("unmount it first"));
+        }
+        if self.force && entry.is_directory() {
+            for inner in host.files.list(&entry.path)? {
+                self.require_no_mount(host, &inner)?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -198,9 +229,7 @@ impl Desired for Absent {
         host.pending.require_known(&entry.path)?;
         host.files.require_writable(entry.parent())?;
         let name = entry.path.display();
-        if disk::is_mount_point(&host.files, &entry.path) {
-            return Err(Problem::new(format!("`{name}` is a mount point")).help("unmount it first"));
-        }
+        self.require_no_mount(host, &entry)?;
         let mut change = Change::new(Outcome::Removed);
         if entry.is_directory() && !host.files.list(&entry.path)?.is_empty() {
             if !self.force {
@@ -276,12 +305,7 @@ pub(crate) fn label(host: &Host, new: &std::fs::File, path: &Path, kind: &str) -
     if !is_enabled || !host.has_program("matchpathcon") {
         return Ok(());
     }
-    let command = crate::host::Command::system("matchpathcon").args([
-        "-n",
-        "-m",
-        kind,
-        &path.to_string_lossy(),
-    ]);
+    let command = Command::system("matchpathcon").args(["-n", "-m", kind, &path.to_string_lossy()]);
     let output = host.query(&command)?;
     // Paths such as `/tmp/x` have no default label.
     if !output.text.contains(':') {

@@ -49,6 +49,34 @@ fn a_refresh_is_owed_until_it_succeeds() {
 }
 
 #[test]
+fn a_corrected_command_inherits_the_refresh_once() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(&RELOAD.replace("\"reload\"", "\"typo\"").replace("echo", "ehco"));
+    host.apply().exits(1);
+    host.hcl(RELOAD);
+    assert_eq!(host.apply().exits(0).ids("refreshed"), ["exec.reload"]);
+    host.plan().exits(0);
+}
+
+#[test]
+fn goss_gets_its_rules_on_standard_input() {
+    let Some(host) = Host::system() else { return };
+    host.sh("rm -f /usr/bin/goss /usr/local/bin/goss");
+    host.manifest(
+        "ccm: {resources: [{exec: {name: touch /srv/t/a, health_checks: [
+           {goss_rules: {file: {/srv/t/b: {exists: true}}}}]}}]}",
+    );
+    host.apply().exits(2).says("needs the program `goss`");
+    assert!(!host.exists("/srv/t/a"));
+    // A stand-in: Debian 12 has no goss.
+    host.script("/usr/bin/goss", "cat > /srv/t/rules; test -e /srv/t/b");
+    host.apply().exits(1).says("health check failed");
+    assert!(host.read("/srv/t/rules").contains("exists: true"));
+    host.write("/srv/t/b", "");
+    host.apply().exits(0);
+}
+
+#[test]
 fn a_damaged_record_stops_the_run() {
     let host = Host::folder();
     host.hcl(RELOAD);

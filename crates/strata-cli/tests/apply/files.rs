@@ -129,3 +129,30 @@ fn new_content_keeps_owner_mode_acl_and_extended_attributes() {
     assert_eq!(host.apply().exits(0).ids("changed"), ["file.a"]);
     assert_eq!(describe(), before);
 }
+
+#[test]
+fn an_absent_directory_does_not_remove_a_file() {
+    let host = Host::folder();
+    host.write("/srv/t/a", "kept");
+    host.hcl(&resource("directory", "a", &["ensure = \"absent\""]));
+    host.apply().exits(1).says("is a file, not a directory");
+    assert!(host.exists("/srv/t/a"));
+}
+
+#[test]
+fn a_replaced_link_does_not_pass_on_setuid() {
+    let host = Host::folder();
+    host.sh("cd srv/t; touch program; chmod 4755 program; ln -s program a");
+    host.hcl(&resource("file", "a", &["content = \"new\""]));
+    host.apply().exits(0).says("replaces the link");
+    assert!(host.stat("/srv/t/a").starts_with("0755"));
+}
+
+#[test]
+fn a_plan_knows_that_a_user_cannot_replace_a_file_of_root() {
+    let Some(host) = Host::system() else { return };
+    host.sh("chown app /srv/t; touch /srv/t/a");
+    host.hcl(&resource("file", "a", &["content = \"new\""]));
+    host.sh("chown app /m/source");
+    host.as_user(1000).plan().exits(1).says("run Strata as root");
+}

@@ -1,0 +1,188 @@
+//! The `file` type.
+
+mod write;
+
+use std::path::PathBuf;
+
+use super::path::{self, Absent, Access};
+use super::{Desired, Refresh};
+use crate::change::{Change, Result};
+use crate::host::{Attributes, Command, Content, Entry, FileKind, Host};
+use crate::properties::{Properties, scalar};
+
+use write::Write;
+
+struct File {
+    path: PathBuf,
+    source: Option<Source>,
+    access: Access,
+    validate: Option<Command>,
+    in_place: bool,
+}
+
+enum Source {
+    Given(Content),
+    /// Another file of the host.
+    Copy(PathBuf),
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let file = File {
+        path: p.managed_path(),
+        source: read_source(p),
+        access: Access::read(p),
+        validate: Command::read(p, "validate", false),
+        in_place: p.flag("in_place"),
+    };
+    if file.validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
+        let help = "write `%` for its path, for example `visudo -cf %`";
+        p.invalid("validate", "`validate` does not name the new file", help);
+    }
+    if p.value("ensure").is_some_and(|ensure| matches!(ensure.as_str(), Some("directory" | "link")))
+        && !p.is_manifest()
+    {
+        let help = "use the type `directory` or `symlink`";
+        p.invalid("ensure", "`ensure` must be `present` or `absent`", help);
+    } else if let Some(absent) = Absent::read(p, &file.path) {
+        return Box::new(absent);
+    }
+    Box::new(file)
+}
+
+fn read_source(p: &mut Properties<'_>) -> Option<Source> {
+    if p.has("content") && p.has("source") {
+        p.invalid("source", "a file cannot have both `content` and `source`", "remove one of them");
+    }
+    let source = if p.is_manifest() {
+        p.absolute_path("source").map(Source::Copy)
+    } else {
+        p.asset("source").map(Source::Given)
+    };
+    let bytes =
+        p.parse("content", "a string", |value| match strata_expr::value::string_bytes(value) {
+            Some(bytes) => Some(bytes.into()),
+            None => Some(scalar(value)?.into_bytes().into()),
+        });
+    bytes
+        .map(|bytes| Source::Given(Content { bytes, is_secret: p.is_secret("content") }))
+        .or(source)
+}
+
+impl Desired for File {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let entry = host.files.entry(&self.path)?;
+        let old = if entry.is_link() { host.files.target(&self.path)? } else { entry.clone() };
+        if old.kind().is_some_and(|kind| *kind != FileKind::File) {
+            return Err(path::in_the_way(&entry, "a file"));
+        }
+        let content = self.content(host)?;
+        let is_secret = content.as_ref().is_some_and(|content| content.is_secret);
+        let attributes = self.attributes(host, &entry, &old, is_secret)?;
+        if is_secret {
+            host.secret_files.insert(old.path.clone());
+            host.secret_files.insert(entry.path.clone());
+            if is_public(host, &entry, attributes) {
+                host.note("warning: every user can read this sensitive content; set `mode`");
+            }
+        }
+        let differs = match &content {
+            Some(new) if old.exists() => {
+                *host.files.read_start(&old, new.bytes.len() as u64 + 1)? != *new.bytes
+            }
+            _ => !old.exists(),
+        };
+        let replaces_link =
+            entry.is_link() && content.is_some() && old.attributes() != Some(attributes);
+        if content.is_some() {
+            let earlier = host.writers.insert(entry.path.clone(), host.pending.current.clone());
+            if let Some(id) = earlier.filter(|_| differs) {
+                host.note(format!("warning: {id} gives this file other content in every run"));
+            }
+        }
+        if !differs && !replaces_link {
+            host.pending.require_known(&old.path)?;
+            return path::check_attributes(host, &entry, &old, attributes);
+        }
+        self.replace(host, entry, &old, content.unwrap_or_default(), attributes)
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        vec![self.path.clone()]
+    }
+}
+
+impl File {
+    fn replace(
+        &self,
+        host: &mut Host,
+        entry: Entry,
+        old: &Entry,
+        content: Content,
+        attributes: Attributes,
+    ) -> Result<Change> {
+        // Still a change, not `?` (vector `file/file-then-attributes`).
+        let doubt = host.pending.require_known(&old.path).err();
+        host.notes.extend(doubt.iter().map(|doubt| format!("{} first", doubt.message)));
+        // A directory that is still to come with a package may be private.
+        let is_public = is_public(host, &entry, attributes)
+            && host.files.is_public(&old.path)
+            && doubt.is_none()
+            && self.has_public_source(host)?
+            && host.files.entry(entry.parent())?.exists();
+        // Whoever made the link chose its target, and must not get a setuid file for it.
+        let kept = if entry.is_link() && self.access.mode.is_none() { 0o777 } else { 0o7777 };
+        let write = Write {
+            in_place: self.in_place && entry.kind() == Some(&FileKind::File),
+            validate: self.validate.clone(),
+            content,
+            attributes: Attributes { mode: attributes.mode & kept, ..attributes },
+            entry,
+        };
+        write.require_possible(host)?;
+        write.into_change(host, old, is_public)
+    }
+
+    fn content(&self, host: &Host) -> Result<Option<Content>> {
+        Ok(match &self.source {
+            None => None,
+            Some(Source::Given(content)) => Some(content.clone()),
+            Some(Source::Copy(path)) => {
+                let path = host.files.target(path)?.path;
+                host.pending.require_known(&path)?;
+                let is_secret = host.secret_files.contains(&path);
+                Some(Content { bytes: host.files.read(&path)?.into(), is_secret })
+            }
+        })
+    }
+
+    fn has_public_source(&self, host: &Host) -> Result<bool> {
+        let Some(Source::Copy(path)) = &self.source else { return Ok(true) };
+        Ok(host.files.is_public(&host.files.target(path)?.path))
+    }
+
+    fn attributes(
+        &self,
+        host: &mut Host,
+        entry: &Entry,
+        old: &Entry,
+        is_secret: bool,
+    ) -> Result<Attributes> {
+        let base = if let Some(old) = old.attributes() {
+            old
+        } else {
+            let parent = host.files.entry(entry.parent())?.attributes();
+            path::inherited(parent, if is_secret { 0o600 } else { 0o644 }, false)
+        };
+        let mut new = self.access.over(base, host)?;
+        // As `chown` does: a program must not start to run as its new owner.
+        if self.access.mode.is_none() && (new.uid, new.gid) != (base.uid, base.gid) {
+            new.mode &= 0o1777;
+        }
+        Ok(new)
+    }
+}
+
+fn is_public(host: &Host, entry: &Entry, new: Attributes) -> bool {
+    new.mode & 0o444 == 0o444 && host.files.is_public(&entry.path)
+}

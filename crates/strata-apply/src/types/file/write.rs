@@ -1,0 +1,153 @@
+//! The step that gives a path new content.
+
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use rustix::fs::OFlags;
+
+use crate::change::{Change, Context as _, Problem, Result, Step};
+use crate::host::disk::{self, Temporary};
+use crate::host::{Attributes, Command, Content, Entry, FileKind, Host, Metadata};
+use crate::types::path;
+use crate::{Diffs, Outcome, diff};
+
+pub(super) struct Write {
+    pub(super) entry: Entry,
+    pub(super) content: Content,
+    pub(super) attributes: Attributes,
+    pub(super) validate: Option<Command>,
+    pub(super) in_place: bool,
+}
+
+impl Write {
+    pub(super) fn require_possible(&self, host: &mut Host) -> Result<()> {
+        let path = &self.entry.path;
+        if let Some(validate) = self.validate.as_ref().filter(|command| command.words[0] != "%") {
+            host.locate(validate)?;
+        }
+        if self.in_place {
+            return host.files.require_writable(path);
+        }
+        if disk::is_mount_point(&host.files, path) {
+            return Err(Problem::new(format!(
+                "cannot replace the mount point `{}`",
+                path.display()
+            ))
+            .help("set `in_place` to overwrite it"));
+        }
+        let parent = path::require_parent(host, &self.entry)?;
+        // The new file starts out as this user's, whoever owns the old one.
+        path::require_allowed(path::inherited(parent.attributes(), 0o600, false), self.attributes)
+    }
+
+    pub(super) fn into_change(
+        mut self,
+        host: &mut Host,
+        old: &Entry,
+        is_public: bool,
+    ) -> Result<Change> {
+        let mut change =
+            Change::new(if self.entry.exists() { Outcome::Changed } else { Outcome::Created });
+        change.actions = path::attribute_actions(host, old.attributes(), self.attributes)?;
+        if let Some(FileKind::Link(target)) = self.entry.kind() {
+            change = change.action(format!("replaces the link to {}", target.display()));
+        }
+        let is_secret = host.secret_files.contains(&old.path);
+        let is_shown = !is_secret && (is_public || host.options.diffs == Diffs::All);
+        // Validators quote the lines that they reject.
+        if let Some(validate) = &mut self.validate {
+            validate.hides_output |= !is_shown;
+        }
+        match host.options.diffs {
+            _ if is_secret => change = change.action("content (sensitive)"),
+            _ if !old.exists() && self.content.bytes.is_empty() => change = change.action("empty"),
+            Diffs::None => change = change.action("content"),
+            _ if !is_shown => change = change.action("content (not world-readable)"),
+            _ => {
+                let before =
+                    if old.exists() { host.files.open(old)? } else { Box::new(io::empty()) };
+                let diff = diff::describe(before, &self.content.bytes);
+                change.diff = Some(host.secrets.hide_in_diff(&diff.or_cannot("read", &old.path)?));
+            }
+        }
+        if self.validate.is_some() && host.is_plan() {
+            change = change.action("if `validate` accepts it");
+        }
+        Ok(change.step(self))
+    }
+
+    /// Writes the complete file under a temporary name, and validates it.
+    fn prepare(&self, host: &Host) -> Result<Temporary> {
+        let path = &self.entry.path;
+        let (new, mut file) = Temporary::file(&host.files, path).or_cannot("write", path)?;
+        let replaces = self.entry.kind() == Some(&FileKind::File);
+        if !replaces {
+            path::label(host, &file, path, "file")?;
+        }
+        let mut write = || {
+            file.write_all(&self.content.bytes)?;
+            // The owner comes first, because `chown` drops capabilities.
+            disk::set_attributes(&file, Attributes { mode: 0o600, ..self.attributes })?;
+            if replaces {
+                let old = disk::open(&host.files, path, OFlags::RDONLY)?;
+                disk::copy_extended_attributes(&old, &file)?;
+            }
+            disk::set_attributes(&file, self.attributes)?;
+            file.sync_all()
+        };
+        write().or_cannot("write", path)?;
+        // A file that is open for writing cannot be executed.
+        drop(file);
+        self.validate
+            .as_ref()
+            .map_or(Ok(()), |command| self.validate(host, command, &new.path()))?;
+        Ok(new)
+    }
+
+    fn validate(&self, host: &Host, command: &Command, new: &Path) -> Result<()> {
+        let mut command = command.clone();
+        // Next to a `%` that is a whole word, any other one is literal.
+        let has_word = command.words.iter().any(|word| word == "%");
+        for word in command.words.iter_mut().filter(|word| !has_word || *word == "%") {
+            *word = word.replace('%', &new.to_string_lossy());
+        }
+        let Err(mut problem) = host.run(&command)?.success() else { return Ok(()) };
+        problem.message = format!("`validate` rejected the new content: {}", problem.message);
+        if command.hides_output && !command.is_secret() && !self.content.is_secret {
+            problem = problem.help("the file is not world-readable; `--diff all` shows the output");
+        }
+        Err(problem)
+    }
+
+    fn overwrite(&self, host: &Host) -> io::Result<()> {
+        let mut file = disk::open(&host.files, &self.entry.path, OFlags::WRONLY | OFlags::TRUNC)?;
+        disk::set_attributes(&file, self.attributes)?;
+        file.write_all(&self.content.bytes)?;
+        match file.sync_all() {
+            // Files in `/proc` cannot be synced.
+            Err(error) if error.kind() == io::ErrorKind::InvalidInput => Ok(()),
+            result => result,
+        }
+    }
+}
+
+impl Step for Write {
+    fn perform(&self, host: &mut Host) -> Result<()> {
+        let prepare = || self.prepare(host).map_err(Problem::harmless);
+        if !self.in_place {
+            return prepare()?.commit().or_cannot("replace", &self.entry.path);
+        }
+        if self.validate.is_some() {
+            prepare()?;
+        }
+        let written = self.overwrite(host).or_cannot("overwrite", &self.entry.path);
+        written.map_err(|problem| {
+            problem.help("the file may be incomplete; fix the cause and apply again")
+        })
+    }
+
+    fn assume(&self, host: &mut Host) {
+        let metadata = Metadata { kind: FileKind::File, attributes: self.attributes };
+        host.files.assume(&self.entry.path, Some(metadata), self.content.clone());
+    }
+}
