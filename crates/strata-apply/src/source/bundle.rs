@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
-use strata_manifest::Catalog;
 use strata_manifest::bundle::Bundle;
+use strata_manifest::{Catalog, InstanceKey};
 use strata_value::{Key, Value};
 
 use super::resource::{Body, Resource, Resources, unknown_type};
@@ -72,17 +72,54 @@ fn is_same_host(one: &str, other: &str) -> bool {
     one.zip(other).all(|(one, other)| one.eq_ignore_ascii_case(other))
 }
 
-/// Warns about the properties and values that a run would refuse. Unknown types are free-form.
+/// Warns about the properties and values that a run would refuse, and about resources that
+/// manage the same thing. Unknown types are free-form.
 ///
 /// `locate` returns the location of a resource's declaration.
 pub fn check_catalog(
     catalog: &Catalog,
     locate: impl Fn(&strata_manifest::Resource) -> Span,
 ) -> Diagnostics {
-    let errors = load(catalog, true, locate).err().into_iter().flatten();
+    let errors = load(catalog, true, &locate).err().into_iter().flatten();
     let mut warnings = Diagnostics::new();
     warnings.extend(errors.map(|error| Diagnostic { severity: Severity::Warning, ..error }));
+    warnings.extend(overlaps(catalog, locate));
     warnings
+}
+
+/// A run accepts these, but they are rarely intended.
+fn overlaps(
+    catalog: &Catalog,
+    locate: impl Fn(&strata_manifest::Resource) -> Span,
+) -> impl Iterator<Item = Diagnostic> {
+    let [name, path] = ["name", "path"].map(Key::new);
+    let mut paths = HashMap::new();
+    catalog.resources.iter().filter_map(move |resource| {
+        let warning = |message| {
+            Diagnostic::warning("resource-value", message)
+                .at(locate(resource), "")
+                .path(&*resource.id)
+        };
+        match resource.ty.as_str()? {
+            "group" | "package" | "service" | "user" => {
+                // A `count` of 0 or 1 is only a condition.
+                resource.key.filter(|key| *key != InstanceKey::Index(0))?;
+                resource.attributes.get(name).is_none().then(|| {
+                    warning("all instances use the label as their name")
+                        .hint("set `name`, for example to `each.key`")
+                })
+            }
+            "archive" | "directory" | "file" | "symlink" => {
+                let other = paths.insert(resource.attributes.get(path)?.as_str()?, resource)?;
+                (other.ty != resource.ty || other.attributes != resource.attributes).then(|| {
+                    warning("two resources manage this path differently")
+                        .label(locate(other), "the other resource")
+                        .hint("merge them, or each run may change the path back and forth")
+                })
+            }
+            _ => None,
+        }
+    })
 }
 
 fn load<'a>(

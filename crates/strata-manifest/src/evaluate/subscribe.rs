@@ -26,12 +26,12 @@ impl Run<'_> {
             let is_left_out = self.is_left_out(instance, uses, scope, part);
             if is_left_out { Some(Value::NULL) } else { self.bare_module(instance, uses, part) }
         };
-        let stand_ins: Vec<_> = attribute.parts.iter().map(stand_in).collect();
-        if stand_ins.iter().all(Option::is_none) {
+        let replaced: Vec<_> = attribute.parts.iter().map(stand_in).collect();
+        if replaced.iter().all(Option::is_none) {
             return self.evaluate(instance, uses, scope, &attribute.value);
         }
         let mut values = Vec::new();
-        for (part, stand_in) in attribute.parts.iter().zip(stand_ins) {
+        for (part, stand_in) in attribute.parts.iter().zip(replaced) {
             values.push(stand_in.map_or_else(|| self.evaluate(instance, uses, scope, part), Ok)?);
         }
         values.retain(|value| !value.is_null());
