@@ -160,11 +160,15 @@ impl Output {
 impl Host {
     /// Whether a program for [`Command::system`] is installed.
     pub(crate) fn has_program(&self, name: &str) -> bool {
-        self.locate(&Command::system(name)).is_ok()
+        find(&self.files, name, &self.search_path(&Command::system(name)), Path::new("/")).is_some()
     }
 
-    /// Finds a command's program. Fails if that or its working directory is missing.
+    /// Finds a command's program. Fails if the command cannot start.
     pub(crate) fn locate(&self, command: &Command) -> Result<PathBuf> {
+        if self.is_image() && !geteuid().is_root() {
+            let problem = Problem::certain("only root can run programs in `--root`");
+            return Err(problem.help("run Strata as root"));
+        }
         let directory = self.files.target(command.working_directory())?;
         if !directory.is_directory() {
             return Err(directory.is_not("a directory").help("create it first, or change `cwd`"));
@@ -245,11 +249,6 @@ impl Host {
 
 /// Calling `chroot(2)` in the child would take `unsafe` code, so this uses the program.
 fn chroot(root: &Path, command: &Command) -> Result<process::Command> {
-    if !geteuid().is_root() {
-        return Err(
-            Problem::certain("only root can run programs in `--root`").help("run Strata as root")
-        );
-    }
     let program = find(&Files::new("/".into()), "chroot", &extended_path(), Path::new("/"));
     let program = program.ok_or_else(|| Problem::certain("`--root` needs the program `chroot`"))?;
     let mut process = process::Command::new(program);

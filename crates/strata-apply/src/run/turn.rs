@@ -176,8 +176,11 @@ impl<'r> Turn<'r> {
         });
         let is_untouched = result.as_ref().is_err_and(|problem| problem.is_harmless);
         self.record.is_broken = result.is_err() && !is_untouched;
+        // A later start proves nothing about a unit file: systemd may have used its old copy.
+        let is_unit_file = self.resource.paths().iter().flatten().any(|name| name == "systemd");
+        let debt = if is_unit_file { Debt::default() } else { Debt::now() };
         for ((name, cause), previous) in refreshes.into_iter().zip(previous) {
-            self.owed.set(name, cause, if is_untouched { previous } else { Some(Debt::now()) });
+            self.owed.set(name, cause, if is_untouched { previous } else { Some(debt) });
         }
         result
     }

@@ -11,7 +11,9 @@ use crate::document::File;
 
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
-const NO_EXAMPLE: [&str; 52] = [
+const NO_EXAMPLE: [&str; 54] = [
+    "apply-locked",
+    "apply-state",
     "bundle-value",
     "config-file-encoding",
     "config-file-refused",

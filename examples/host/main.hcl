@@ -1,0 +1,13 @@
+resource "directory" "hello" {
+  path = "/srv/hello"
+}
+
+resource "file" "page" {
+  path    = "${resource.directory.hello.path}/index.html"
+  content = "Hello, ${var.audience}!\n"
+}
+
+variable "audience" {
+  type    = string
+  default = "world"
+}
