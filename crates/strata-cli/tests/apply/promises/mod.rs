@@ -1,0 +1,12 @@
+//! Promises that span all resource types.
+
+mod idle;
+mod killed;
+mod secrets;
+mod true_plan;
+
+/// Writes a resource in HCL. `; ` separates its attributes.
+fn resource(id: &str, attributes: &str) -> String {
+    let (ty, name) = id.split_once('.').unwrap();
+    format!("resource {ty:?} {name:?} {{\n{}\n}}\n", attributes.replace("; ", "\n"))
+}
