@@ -13,7 +13,6 @@ use super::run::{Blocked, Run, paths};
 use super::scope::{entry, known, object};
 use crate::declaration::Call;
 use crate::limits::MAX_DECLARATIONS;
-use crate::reference::Target;
 
 impl Run<'_> {
     pub(super) fn calls(&mut self, instance: usize, at: usize) {
@@ -24,7 +23,6 @@ impl Run<'_> {
 
     fn called(&mut self, instance: usize, at: usize) -> Result<Called, Blocked> {
         let call = &self.module(instance).calls[at];
-        self.pass_on(instance, Target::Everything(at), &call.depends_on)?;
         if let Some(control) = &call.control
             && !self.is_enabled(instance, control)?
         {
@@ -72,7 +70,7 @@ impl Run<'_> {
         self.check_dependencies(instance, &call.depends_on)?;
         let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
-        self.join_explicit(instance, &call.depends_on, &mut joined);
+        self.join(instance, &call.depends_on, &Dependencies::NONE, &mut joined);
         self.joined(joined, call.span)
     }
 

@@ -108,40 +108,6 @@ impl Run<'_> {
         }
     }
 
-    /// Joins a `depends_on`. A block without resources stands for its own `depends_on`, so that
-    /// leaving out the middle of a chain keeps its ends in order.
-    pub(super) fn join_explicit(&self, instance: usize, depends_on: &Uses, joined: &mut Union) {
-        for used in &depends_on.list {
-            let (found, block) = match used.target {
-                Target::Resource(at, key) => (
-                    self.instances[instance].resources[at].dependencies(key),
-                    Target::Resource(at, None),
-                ),
-                Target::Everything(call) => (self.everything(instance, call), used.target),
-                _ => continue,
-            };
-            match self.explicit.get(&(instance, block)) {
-                Some(inherited) if found.list().is_empty() => joined.add(inherited),
-                _ => joined.add(&found),
-            }
-        }
-    }
-
-    /// Records the `depends_on` of a block that may have no resources.
-    pub(super) fn pass_on(
-        &mut self,
-        instance: usize,
-        block: Target,
-        depends_on: &Uses,
-    ) -> Result<(), Blocked> {
-        let Some(first) = depends_on.list.first() else { return Ok(()) };
-        let mut joined = Union::default();
-        self.join_explicit(instance, depends_on, &mut joined);
-        let dependencies = self.joined(joined, first.span)?;
-        self.explicit.insert((instance, block), dependencies);
-        Ok(())
-    }
-
     pub(super) fn join_one(
         &self,
         instance: usize,

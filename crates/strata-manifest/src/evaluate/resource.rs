@@ -30,10 +30,7 @@ pub(super) struct Evaluated {
 impl Run<'_> {
     /// Evaluates the `control` block first, then the instances.
     pub(super) fn resource(&mut self, instance: usize, at: usize) {
-        let Ok(declared) = self.declared(instance, at) else { return };
-        let depends_on = &self.module(instance).resources[at].depends_on;
-        let has_instances = !declared.dependencies(None).list().is_empty();
-        if has_instances || self.pass_on(instance, Target::Resource(at, None), depends_on).is_ok() {
+        if let Ok(declared) = self.declared(instance, at) {
             self.instances[instance].resources[at] = declared;
         }
     }
@@ -123,10 +120,9 @@ impl Run<'_> {
         self.check_dependencies(instance, &declaration.depends_on)?;
         let control = declaration.control.as_ref().map(|control| &control.uses);
         let expansion = declaration.expansion.as_ref().map(|expansion| &expansion.uses);
-        let uses = [control, expansion, Some(&declaration.uses)];
+        let uses = [Some(&declaration.depends_on), control, expansion, Some(&declaration.uses)];
         let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
-        self.join_explicit(instance, &declaration.depends_on, &mut joined);
         for uses in uses.into_iter().flatten() {
             self.join(instance, uses, &Dependencies::NONE, &mut joined);
         }

@@ -40,7 +40,7 @@ impl Run<'_> {
 
     /// A module without outputs would silently subscribe to nothing. Its address gets a warning.
     fn bare_module(&self, instance: usize, uses: &Uses, part: &Expression) -> Option<Value> {
-        let reference = uses.list.iter().find(|used| used.span == part.span)?;
+        let reference = uses.list.iter().find(|found| found.span == part.span)?;
         let Target::Whole(call) = reference.target else { return None };
         let call = &self.module(instance).calls[call];
         let has_outputs = !self.configuration.modules[call.module].outputs.is_empty();

@@ -33,7 +33,7 @@ pub(crate) struct Use {
 }
 
 /// The target of a reference, as an index into the module's declarations.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
     Variable(usize),
     Local(usize),

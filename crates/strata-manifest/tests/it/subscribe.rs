@@ -72,10 +72,3 @@ fn a_disabled_resource_hides_no_subscription_and_no_error() {
     check_fails(&site("subscribe = merge(resource.f.each, resource.f.off)"), "{}", &["disabled"]);
     check_fails(&site("subscribe = [resource.f.off, facts.typo]"), "{}", &["`typo`"]);
 }
-
-#[test]
-fn a_block_without_resources_passes_on_its_depends_on() {
-    for middle in ["resource.f.off", "resource.f.none", "module.off"] {
-        assert_eq!(compiled(&format!("depends_on = [{middle}]")), "{} <- f.one", "{middle}");
-    }
-}
