@@ -2,8 +2,6 @@
 //!
 //! Paths are absolute, as the host sees them. Strata runs in `/m`, where the file `source` is.
 
-#![allow(dead_code)]
-
 mod isolation;
 mod run;
 mod system;
