@@ -6,7 +6,7 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::declare::must_be_quoted;
 use super::field::{Field, Phase, Shape};
 use super::template::Renderer;
-use super::{ResourceKind, key_text};
+use super::{ResourceKind, key_text, resource_error};
 use crate::document::REFERENCE;
 use crate::environment::{Environment, Scope};
 use crate::interpolate::{Template, may_hold_expression};
@@ -74,6 +74,16 @@ impl Declaration {
             }
             _ if must_be_quoted(&name) => {
                 renderer.render(written, &path, |template| template.value(environment))?
+            }
+            // The compiler's error would quote a part of a password that only looks like a template.
+            _ if matches!(&*name, "password" | "headers") && !compiles(written) => {
+                let message = format!("`{name}` has an invalid expression");
+                let hint =
+                    "correct it, or write a literal `${` as `{{ '${' }}` and `{{` as `{{ '{{' }}`";
+                return Err(resource_error(message, property.key_origin)
+                    .hint(hint)
+                    .hide_source()
+                    .into());
             }
             _ => strings(&renderer, written, &path)?,
         };
@@ -173,6 +183,13 @@ fn strings(renderer: &Renderer<'_>, value: &Value, path: &str) -> Result<Value, 
         Ok(Entry { value, ..renderer.key(entry, path)? })
     });
     entries.collect::<Result<_, _>>().map(Map::new).map(Value::map)
+}
+
+fn compiles(value: &Value) -> bool {
+    match value.as_map() {
+        Some(map) => map.iter().all(|entry| compiles(&entry.value)),
+        None => value.as_str().is_none_or(|text| Template::compile(text, Scope::Full).is_ok()),
+    }
 }
 
 fn any_string(value: &Value, holds: impl Fn(&str) -> bool) -> bool {
