@@ -70,7 +70,9 @@ impl Args {
         let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
             let mut source = ManifestSource::new(context.inputs(&sources), &outside);
             source.skip_unknown = self.skip_unknown;
-            source.load(&file, &options, &mut warnings)
+            source
+                .load(&file, &options, &mut warnings)
+                .map_err(|errors| self.wrong_kind(&file).unwrap_or(errors))
         });
         warnings.extend(outside.warnings());
         report.show(&warnings, &sources);
@@ -119,15 +121,24 @@ impl Args {
         if is_bundle(&bytes) {
             return self.bundle(&bytes, options).map(Source::Bundle);
         }
-        let file = sources.add(&name, strata_codec::decode(&name, bytes)?);
-        let is_manifest = || {
-            Document::read(&file, Document::DATA_KEY)
-                .is_ok_and(|document| Manifest::is_manifest(&document))
+        Ok(Source::Manifest(sources.add(&name, strata_codec::decode(&name, bytes)?)))
+    }
+
+    /// Explains why a file that failed to load is not a manifest at all.
+    fn wrong_kind(&self, file: &SourceFile) -> Option<Diagnostics> {
+        let name = input::name(&self.file);
+        let (problem, help) = match Document::read(file, Document::DATA_KEY) {
+            Ok(document) if Manifest::is_manifest(&document) => return None,
+            _ if Notation::of_path(&self.file) == Some(Notation::Hcl) => {
+                ("is HCL, not a bundle or a manifest", COMPILE)
+            }
+            Ok(_) => (
+                "is not a bundle, and has no `ccm` section",
+                "pass a bundle from `strata compile`, or list the resources under `ccm.resources`",
+            ),
+            Err(_) => return None,
         };
-        if Notation::of_path(&self.file) == Some(Notation::Hcl) && !is_manifest() {
-            return wrong("HCL", COMPILE);
-        }
-        Ok(Source::Manifest(file))
+        Some(usage(format!("`{name}` {problem}"), help))
     }
 
     fn bundle(&self, bytes: &[u8], options: &Options) -> Result<Resources<'static>, Diagnostics> {

@@ -92,7 +92,7 @@ impl Outside {
 
 impl ManifestFiles for Outside {
     fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>, String> {
-        let directory = Path::new(".").join(&self.dir).join(directory);
+        let directory: PathBuf = Path::new(".").join(&self.dir).join(directory).iter().collect();
         let failed = |why| format!("cannot list `{}`: {why}", directory.display());
         let Some(archive) = &self.archive else {
             let entry =
