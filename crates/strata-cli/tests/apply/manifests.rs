@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 
-use crate::harness::{Host, Run};
+use crate::harness::{Host, Run, is_root};
 
 /// `OWN` stands for the required properties of a file.
 fn yaml(host: &Host, resources: &[&str]) -> String {
@@ -43,6 +43,9 @@ fn errors_come_before_the_first_change() {
         ("archive: {name: /a.tar, password: hunter2}", "needs the property"),
         ("archive: {name: /a.zip, url: 'ftp://me:hunter2@127.0.0.1/a'}", "`url`"),
         (r#"archive: {name: /a.tar, password: "${ 'hunter2' }"}"#, "needs the property"),
+        ("archive: {name: /a.tar, password: 'a${hunter2}'}", "invalid expression"),
+        ("archive: {name: /a.tar, headers: {A: '{{1 hunter2}}'}}", "invalid expression"),
+        ("exec: {name: x, creates: relative}", "absolute path"),
         ("archive: {headers: {A: hunter2]}", "error"),
     ] {
         declare(&host, &["file: {name: /srv/t/a, OWN}", resource]);
@@ -91,6 +94,9 @@ fn expressions_see_planned_files_and_hide_private_ones() {
 
 #[test]
 fn a_file_is_unknown_after_a_command() {
+    if !is_root() {
+        return;
+    }
     let host = Host::folder();
     host.script("/bin/build", "");
     declare(
@@ -105,7 +111,7 @@ fn children_have_their_own_directory_mode_and_failures() {
     let host = Host::folder();
     host.write("/m/sub/text", "beside");
     let child = [
-        "file: {name: '/srv/t/${ Data.name }', OWN, source: text}",
+        "file: {name: '/srv/t/${ Data.name }', OWN, source: none/../text}",
         "file: {name: /srv/t/x, OWN, source: missing}",
         "file: {name: /srv/t/y, OWN}",
     ];
@@ -136,6 +142,42 @@ fn the_gate_of_a_child_is_evaluated_once() {
     declare(&host, &[r#"apply: {name: c, control: {if: "file('/srv/t/state') == 'new'"}}"#]);
     assert_eq!(host.apply().exits(0).ids("changed").len(), 3);
     assert_eq!(host.apply().exits(0).ids("skipped").len(), 3);
+}
+
+#[test]
+fn a_resource_that_is_left_out_is_met_and_keeps_its_files() {
+    let host = Host::folder();
+    host.sh("cd srv/t; touch a b stray");
+    host.write("/m/t/own", "");
+    host.write(
+        "/m/c",
+        yaml(&host, &["file: {name: /srv/t/a, OWN}", "apply: [d: {}, c: {}, c: {}]"]),
+    );
+    host.write("/m/d", yaml(&host, &["file: {name: /srv/t/b, OWN, content: '${ invalid }'}"]));
+    declare(
+        &host,
+        &[
+            "file: {name: /no/a, OWN}",
+            "apply: [defaults: {control: {if: false}, require: [file#/no/a]}, c: {}, none: {}]",
+            "scaffold: {name: /srv/t, ensure: present, source: t, purge: true, \
+             require: [apply#c, file#/srv/t/b]}",
+        ],
+    );
+    assert_eq!(host.apply().exits(1).ids("skipped"), ["apply#c", "apply#none"]);
+    assert_eq!(host.sh("ls srv/t"), "a\nb\nown\n");
+}
+
+#[test]
+fn the_paths_of_a_command_may_be_relative() {
+    let Some(host) = Host::system() else { return };
+    host.write("/m/sub/name", "made");
+    declare(
+        &host,
+        &[r#"exec: {name: touch made, cwd: sub, creates: "sub/${ file('/m/sub/name') }"}"#],
+    );
+    host.apply().exits(0).says("`cwd` is relative");
+    assert!(host.exists("/m/sub/made"));
+    host.plan().exits(0);
 }
 
 #[test]
@@ -229,6 +271,7 @@ fn the_content_decides_what_a_source_is() {
     piped(&text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>())
         .exits(2)
         .says("save the file as UTF-8");
+    piped(b"role: web").exits(2).says("`<stdin>` is not a bundle");
     host.hcl("resource \"file\" \"a\" { path = \"/a\" }");
     let bundle = std::fs::read(host.path("/m/source")).unwrap();
     piped(&bundle).exits(4);

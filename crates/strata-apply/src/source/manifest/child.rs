@@ -16,11 +16,12 @@ use crate::source::{Body, Resource};
 
 const MAX_DEPTH: usize = 10;
 
-/// Loads the members, unless the resource is left out, and returns their group.
+/// Loads the members and returns their group.
 pub(super) fn load<'a>(
     loader: &mut Loader<'a>,
     item: &Item<'a>,
-    members: Option<Inherited<'a>>,
+    mut members: Inherited<'a>,
+    is_managed: bool,
 ) -> Result<Resource<'a>, Diagnostics> {
     let mut p = item.properties(item.declaration.properties());
     p.choice("ensure", &[("present", ())]);
@@ -36,21 +37,21 @@ pub(super) fn load<'a>(
     let (is_noop, only_checks) = (p.flag("noop"), p.flag("health_check_only"));
     let allows_apply = p.bool("allow_apply").unwrap_or(true);
     let mut group = item.group(p)?;
-    let Some(mut members) = members.filter(|_| !loader.is_too_deep) else { return Ok(group) };
     members.mode = match members.mode {
         Mode::Apply if only_checks => Mode::Monitor,
         Mode::Apply if is_noop => Mode::Plan,
         mode => mode,
     };
     members.depth += 1;
-    if members.depth > MAX_DEPTH {
-        loader.is_too_deep = true;
-        let message = format!("manifests are nested more than {MAX_DEPTH} levels deep");
-        let error =
-            Diagnostic::error("manifest-structure", message).at(item.declaration.span(), "");
-        return Err(error.hint("check for a manifest that applies itself, directly or not").into());
-    }
-    group.body = expand(loader, item, &members, allows_apply)?;
+    group.body = if is_managed || item.scope.is_left_out {
+        expand(loader, item, &item.scope, &members, allows_apply)?
+    } else {
+        let mut left_out = Loader::default();
+        let scope = Scope { is_left_out: true, ..Scope::clone(&item.scope) };
+        // The manifest is meant for other hosts, so it need not exist or be valid here.
+        let _ = expand(&mut left_out, item, &scope, &members, allows_apply);
+        loader.stand_for(left_out)
+    };
     if members.mode == Mode::Plan {
         group.mode = Mode::Plan;
     }
@@ -60,12 +61,23 @@ pub(super) fn load<'a>(
 fn expand<'a>(
     loader: &mut Loader<'a>,
     item: &Item<'a>,
+    parent: &Scope<'a>,
     members: &Inherited<'a>,
     allows_apply: bool,
 ) -> Result<Body<'a>, Diagnostics> {
+    if loader.is_too_deep {
+        return Ok(Body::Group(0..0));
+    }
+    if members.depth > MAX_DEPTH {
+        loader.is_too_deep = true;
+        let message = format!("manifests are nested more than {MAX_DEPTH} levels deep");
+        let error =
+            Diagnostic::error("manifest-structure", message).at(item.declaration.span(), "");
+        return Err(error.hint("check for a manifest that applies itself, directly or not").into());
+    }
     let fail =
         |why, help| Ok(Body::Single(Box::new(Unavailable(Problem::certain(why).help(help)))));
-    let (parent, inputs) = (&*item.scope, item.scope.source.inputs);
+    let inputs = parent.source.inputs;
     let (content, marks) = match parent.now().read_file(item.name.reveal()) {
         Ok(content) => content.unmark(),
         Err(why) => {

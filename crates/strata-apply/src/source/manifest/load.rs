@@ -69,6 +69,15 @@ impl<'a> Loader<'a> {
         }
     }
 
+    /// Lets the next resource stand for everything in a manifest that is left out.
+    pub(super) fn stand_for(&mut self, left_out: Self) -> Body<'a> {
+        for id in left_out.earlier.into_keys() {
+            self.earlier.entry(id).or_default().push(self.resources.list.len());
+        }
+        let paths = left_out.resources.list.iter().flat_map(Resource::paths);
+        Body::LeftOut(String::new(), paths.collect())
+    }
+
     fn push(&mut self, item: &Item<'_>, resource: Resource<'a>) -> usize {
         let (index, kind) = (self.resources.list.len(), item.declaration.kind());
         for name in ["name", "alias"].into_iter().filter_map(|name| text(item.get(name)?)) {
@@ -101,23 +110,20 @@ impl<'a> Loader<'a> {
             .into_iter()
             .flat_map(|at| self.with_members(at))
             .collect();
-        let gates = gate::read(item)?;
+        let gates = if item.scope.is_left_out { None } else { gate::read(item)? };
         let is_managed = gates.is_some();
         let (shared, own): (Vec<_>, Vec<_>) = gates.into_iter().flatten().map(gate::share).unzip();
         let [shared, gates] = [shared, own].map(|gates| [inherited.gates.clone(), gates].concat());
-        let members = is_managed.then(|| Inherited {
-            requires: requires.clone(),
-            gates: shared,
-            ..*inherited
-        });
-        let mut resource = match kind {
-            ResourceKind::Apply => child::load(self, item, members)?,
-            ResourceKind::Scaffold => scaffold::load(self, item, members.as_ref())?,
+        let members = Inherited { requires: requires.clone(), gates: shared, ..*inherited };
+        let resource = match kind {
+            ResourceKind::Apply => child::load(self, item, members, is_managed)?,
+            ResourceKind::Scaffold => scaffold::load(self, item, is_managed.then_some(&members))?,
             _ => single::load(self, item, is_managed)?,
         };
         if !is_managed {
+            // It has no dependencies, so it counts as met even if they fail.
             let body = Body::LeftOut("left out by `control`".into(), resource.paths());
-            resource = Resource::new(&item.id, body);
+            return Ok(Resource::new(&item.id, body));
         }
         let mode = if inherited.mode == Mode::Apply { resource.mode } else { inherited.mode };
         Ok(Resource { gates, requires, subscribes, mode, ..resource })
@@ -227,6 +233,6 @@ impl<'a> Item<'a> {
     }
 }
 
-pub(super) fn text(value: &Value) -> Option<Text> {
+fn text(value: &Value) -> Option<Text> {
     Some(Text::new(scalar(&value.unmark().0)?, value.contains_marks()))
 }

@@ -88,8 +88,14 @@ impl<'a> ManifestSource<'a> {
         options: &Options,
     ) -> Result<[String; 2], Diagnostics> {
         let host_files = Files::new(options.root.clone().unwrap_or_else(|| "/".into()));
-        let scope =
-            Scope { source: self, host_files, directory: PathBuf::new(), data: Value::NULL };
+        let scope = Scope {
+            source: self,
+            host_files,
+            directory: PathBuf::new(),
+            data: Value::NULL,
+            is_image: options.root.is_some(),
+            is_left_out: false,
+        };
         let declared =
             Manifest::declare(file, &self.inputs.in_world(&scope.now()), &mut loader.warnings)?;
         let messages = [&declared.pre_message, &declared.post_message]

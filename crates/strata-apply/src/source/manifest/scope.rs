@@ -23,6 +23,9 @@ pub(super) struct Scope<'a> {
     /// Absolute, or relative to the main manifest's directory.
     pub(super) directory: PathBuf,
     pub(super) data: Value,
+    pub(super) is_image: bool,
+    /// Whether the manifest is read only for its ids and paths.
+    pub(super) is_left_out: bool,
 }
 
 impl Scope<'_> {
@@ -99,6 +102,11 @@ impl Scope<'_> {
         Problem { help, ..Problem::certain(lines.collect::<Vec<_>>().join("; ")) }
     }
 
+    /// A gate may exist to keep a host away from a server.
+    fn services(&self) -> &dyn World {
+        if self.is_left_out { &() } else { self.source.files }
+    }
+
     /// Also reports a read with an unknown result, since a template may catch the error.
     fn evaluate<T>(
         &self,
@@ -141,7 +149,7 @@ impl<F: Fn(&Path) -> Result<Value>> World for View<'_, F> {
     }
 
     fn kv_get(&self, bucket: &str, key: &str) -> Result<Value, String> {
-        self.scope.source.files.kv_get(bucket, key)
+        self.scope.services().kv_get(bucket, key)
     }
 
     fn registrations(
@@ -151,6 +159,6 @@ impl<F: Fn(&Path) -> Result<Value>> World for View<'_, F> {
         service: &str,
         ip: &str,
     ) -> Result<Value, String> {
-        self.scope.source.files.registrations(cluster, protocol, service, ip)
+        self.scope.services().registrations(cluster, protocol, service, ip)
     }
 }

@@ -1,14 +1,14 @@
 //! Reads a resource whose type bundles have too.
 
-use std::path::Path;
 use std::rc::Rc;
 
 use strata_ccm::environment::World as _;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_go::path::clean;
 use strata_value::{Entry, Key, Map, Marks, Value};
 
 use super::late::Late;
-use super::load::{Item, Loader, text};
+use super::load::{Item, Loader};
 use crate::change::{Problem, Result};
 use crate::host::Host;
 use crate::source::resource::{Resource, unknown_type};
@@ -25,45 +25,66 @@ pub(super) fn load<'a>(
     for credentials in ["password", "headers"].into_iter().filter_map(|name| item.get(name)) {
         loader.resources.secrets.add_marked(&credentials.clone().marked(Marks::SENSITIVE));
     }
-    if let Some(value) =
-        item.get("content").or(item.get("source")).filter(|_| ensures(item, "directory"))
-    {
-        let warning =
-            Diagnostic::warning("resource-property", "a directory ignores `content` and `source`");
-        loader
-            .warnings
-            .push(warning.at(item.span_of(value), "").hint("use a `scaffold` to copy a directory"));
-    }
-    let (mut map, mut late) = (item.declaration.properties().clone(), Vec::new());
-    for property in item.declaration.deferred() {
-        let mut early = || {
-            item.scope.early(|environment| {
-                item.declaration.render(property, environment, &mut loader.warnings)
-            })
-        };
-        let value = if is_managed { early()? } else { None }.unwrap_or_else(|| {
-            late.push(property.clone());
-            let text = Value::text(PLACEHOLDER);
-            if property.value.as_seq().is_some() { Value::list(vec![text]) } else { text }
-        });
-        map = with(&map, property.key, value);
-    }
-    for expression in late
-        .iter()
-        .filter(|_| is_managed)
-        .flat_map(|property| item.declaration.expressions(property))
-    {
-        item.scope.early(expression)?;
-    }
-    if item.declaration.kind() == "file"
-        && map.get(Key::new("source")).is_some_and(|source| !source.is_null())
-    {
+    let (map, late) = render_early(item, is_managed, &mut loader.warnings)?;
+    loader.warnings.extend(warnings(item, &map));
+    if item.declaration.kind() == "file" && string(&map, "source").is_some() {
         // The file's reader only knows sources on the host.
-        let draft = read(item, &replace_source(&map, Value::text(PLACEHOLDER)))?;
+        let draft = read(item, &with(&map, Key::new("source"), Value::text(PLACEHOLDER)))?;
         return Ok(when_due(item.clone(), draft, map, late));
     }
     let resource = read(item, &map)?;
     Ok(if late.is_empty() { resource } else { when_due(item.clone(), resource, map, late) })
+}
+
+/// Returns all properties, and those among them that still have a placeholder.
+fn render_early(
+    item: &Item<'_>,
+    is_managed: bool,
+    warnings: &mut Diagnostics,
+) -> Result<(Map, Vec<Entry>), Diagnostics> {
+    let Item { declaration, scope, .. } = item;
+    let (mut map, mut late) = (declaration.properties().clone(), Vec::new());
+    for property in declaration.deferred() {
+        if is_managed {
+            let rendered =
+                scope.early(|environment| declaration.render(property, environment, warnings))?;
+            if let Some(value) = rendered {
+                map = with(&map, property.key, value);
+                continue;
+            }
+            for expression in declaration.expressions(property) {
+                scope.early(expression)?;
+            }
+        }
+        let text = Value::text(PLACEHOLDER);
+        let value = if property.value.as_seq().is_some() { Value::list(vec![text]) } else { text };
+        map = with(&map, property.key, value);
+        late.push(property.clone());
+    }
+    Ok((map, late))
+}
+
+fn warnings(item: &Item<'_>, map: &Map) -> Vec<Diagnostic> {
+    let ignored = ["content", "source"].into_iter().filter(|_| ensures(item, "directory"));
+    let ignored = ignored
+        .map(|name| (name, "is ignored for a directory", "use a `scaffold` to copy a directory"));
+    let relative = relative_paths(item, map).map(|(name, _)| {
+        (name, "is relative to the directory in which you run Strata", "use an absolute path")
+    });
+    let warning = |(name, problem, help): (&str, &str, &str)| {
+        let warning = Diagnostic::warning("resource-property", format!("`{name}` {problem}"));
+        Some(warning.at(item.span_of(item.get(name)?), "").hint(help))
+    };
+    ignored.chain(relative).filter_map(warning).collect()
+}
+
+/// Resolves the paths that `ccm` takes from its own working directory. An image has none.
+fn relative_paths(item: &Item<'_>, map: &Map) -> impl Iterator<Item = (&'static str, Value)> {
+    let applies = item.declaration.kind() == "exec" && !item.scope.is_image;
+    ["cwd", "creates"].into_iter().filter(move |_| applies).filter_map(|name| {
+        let (path, marks) = string(map, name).filter(|(path, _)| !path.starts_with('/'))?;
+        Some((name, Value::text(std::path::absolute(path).ok()?.to_str()?).marked(marks)))
+    })
 }
 
 fn when_due<'a>(
@@ -87,19 +108,17 @@ fn when_due<'a>(
 
 /// Turns a `source` that comes with the manifest into `content`.
 fn resolve_source(item: &Item<'_>, map: Map) -> Result<Map> {
-    let Some(source) = map.get(Key::new("source")).and_then(text) else { return Ok(map) };
-    let marks = if source.is_secret { Marks::SENSITIVE } else { Marks::NONE };
-    let path =
-        strata_go::path::clean(&item.scope.directory.join(source.reveal()).to_string_lossy());
-    if Path::new(&path).is_absolute() {
-        return Ok(replace_source(&map, Value::text(&path).marked(marks)));
+    let Some((source, marks)) = string(&map, "source") else { return Ok(map) };
+    let path = clean(&item.scope.directory.join(&source).to_string_lossy());
+    if path.starts_with('/') {
+        return Ok(with(&map, Key::new("source"), Value::text(&path).marked(marks)));
     }
-    let map = replace_source(&map, Value::NULL);
+    let map = with(&map, Key::new("source"), Value::NULL);
     if !ensures(item, "present") {
         return Ok(map);
     }
-    let content = item.scope.now().read_file(source.reveal()).map_err(|why| {
-        Problem::certain(if source.is_secret { "cannot read `source`".to_owned() } else { why })
+    let content = item.scope.now().read_file(&clean(&source)).map_err(|why| {
+        Problem::certain(if marks.is_empty() { why } else { "cannot read `source`".to_owned() })
             .help("`source` names a file, relative to the manifest")
     })?;
     Ok(with(&map, Key::new("content"), content))
@@ -114,9 +133,11 @@ fn read<'a>(item: &Item<'_>, map: &Map) -> Result<Resource<'a>, Diagnostics> {
         && !is_absent
         && item.get("ensure").is_some()
         && !ensures(item, "present");
-    let present = (is_unknown || is_directory && !is_absent)
-        .then(|| with(map, Key::new("ensure"), Value::text("present")));
-    let mut p = item.properties(present.as_ref().unwrap_or(map));
+    let present =
+        (is_unknown || is_directory && !is_absent).then(|| ("ensure", Value::text("present")));
+    let changes = relative_paths(item, map).chain(present);
+    let map = changes.fold(map.clone(), |map, (name, value)| with(&map, Key::new(name), value));
+    let mut p = item.properties(&map);
     if is_unknown {
         p.invalid(
             "ensure",
@@ -142,8 +163,9 @@ fn ensures(item: &Item<'_>, state: &str) -> bool {
     item.get("ensure").is_some_and(|ensure| ensure.unmark().0.as_str() == Some(state))
 }
 
-fn replace_source(map: &Map, value: Value) -> Map {
-    with(map, Key::new("source"), value)
+fn string(map: &Map, name: &str) -> Option<(String, Marks)> {
+    let (value, marks) = map.get(Key::new(name))?.unmark();
+    Some((value.as_str()?.to_owned(), marks))
 }
 
 fn with(map: &Map, key: Key, value: Value) -> Map {

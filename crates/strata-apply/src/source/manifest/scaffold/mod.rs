@@ -83,7 +83,10 @@ pub(super) fn load<'a>(
 impl<'a> Scaffold<'a> {
     fn read(p: &mut Properties<'_>, item: &Item<'a>) -> Self {
         p.choice("provider", &[("choria", ())]);
-        p.choice("engine", &[("jet", ())]);
+        if p.string("engine").is_some_and(|engine| engine != "jet") {
+            let help = "rewrite Go templates in Jet: `{{ .data.port }}` becomes `[[ data.port ]]`";
+            p.invalid("engine", "`engine` must be `jet`", help);
+        }
         p.require("source");
         p.value("data");
         let data = item.get("data").filter(|data| data.as_map().is_some_and(|map| !map.is_empty()));
