@@ -34,7 +34,9 @@ pub(crate) struct Properties<'a> {
     ty: &'a str,
     /// The location of the resource.
     pub(crate) span: Span,
-    map: &'a Map,
+    /// Reports unknown properties only by location, without a name or a suggestion.
+    pub(crate) is_brief: bool,
+    entries: Vec<(&'a str, &'a Entry)>,
     known: Vec<&'static str>,
     replaced: Vec<(&'static str, &'static str)>,
     errors: Diagnostics,
@@ -48,8 +50,20 @@ impl<'a> Properties<'a> {
         span: Span,
         dialect: Dialect<'a>,
     ) -> Self {
+        let entries = map.iter().filter_map(|entry| Some((entry.key.as_str()?, entry))).collect();
         let (known, replaced, secrets, errors) = Default::default();
-        Self { dialect, label, secrets, ty, span, map, known, replaced, errors }
+        Self {
+            dialect,
+            label,
+            secrets,
+            ty,
+            span,
+            is_brief: false,
+            entries,
+            known,
+            replaced,
+            errors,
+        }
     }
 
     pub(crate) fn is_manifest(&self) -> bool {
@@ -199,9 +213,14 @@ impl<'a> Properties<'a> {
             value.as_seq()?.iter().map(|block| block.as_map().cloned()).collect()
         });
         let marks = if self.is_secret(name) { Marks::SENSITIVE } else { Marks::NONE };
+        // A mark on the list or on a map covers the keys too.
+        let list = self.entry(name).and_then(|entry| entry.value.as_seq());
+        let has_secret_keys =
+            list.is_none_or(|list| list.iter().any(|map| !map.marks().is_empty()));
         let read = |map: Map| {
             let map = map.map_values(|_, entry| entry.value.clone().marked(marks));
             let mut block = Properties::new(name, "", &map, self.span_of(name), self.dialect);
+            block.is_brief = has_secret_keys;
             let result = read(&mut block);
             self.secrets.extend(&block.secrets);
             self.errors.extend(block.finish());
@@ -236,8 +255,15 @@ impl<'a> Properties<'a> {
 
     /// Returns all errors, including one for each property that was not read.
     pub(crate) fn finish(mut self) -> Diagnostics {
-        for name in self.map.iter().filter_map(|entry| entry.key.as_str()) {
+        for &(name, entry) in &self.entries {
             if self.known.contains(&name) {
+                continue;
+            }
+            if self.is_brief {
+                let span = entry.key_origin.address().map_or(self.span, Span::at);
+                self.errors.push(
+                    Diagnostic::error(UNKNOWN, "unknown property").at(span, "").hide_source(),
+                );
                 continue;
             }
             self.known.sort_unstable();
@@ -254,7 +280,7 @@ impl<'a> Properties<'a> {
     }
 
     fn entry(&self, name: &str) -> Option<&'a Entry> {
-        self.map.iter().find(|entry| entry.key.as_str() == Some(name))
+        self.entries.iter().find(|(key, _)| *key == name).map(|(_, entry)| *entry)
     }
 
     /// Points at the key, because the value may come from a file with secrets.

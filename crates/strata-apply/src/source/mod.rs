@@ -4,7 +4,7 @@ mod bundle;
 mod manifest;
 mod resource;
 
-pub use bundle::check_catalog;
+pub use bundle::Warnings;
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 pub use resource::Resources;
 pub(crate) use resource::{Body, Resource};

@@ -40,6 +40,7 @@ impl HostArgs {
         if self.from.facts.is_none() && self.from.hosts.is_none() {
             let facts = site.existing_facts()?.ok_or_else(|| {
                 Diagnostic::error("usage", "no facts given")
+                    .note("`strata facts` prints the facts of the host that it runs on")
                     .hint("add `--facts FILE` or `--hosts DIR`, or set `facts` in strata.toml")
             })?;
             if self.node.is_none() && wants_all(&facts) {

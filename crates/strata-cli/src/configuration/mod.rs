@@ -5,7 +5,6 @@ mod fleet;
 mod hosts;
 mod project;
 mod read;
-mod warnings;
 
 use std::path::PathBuf;
 

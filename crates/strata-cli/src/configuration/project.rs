@@ -2,10 +2,11 @@
 
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
+use strata_apply::Warnings;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_manifest::{Catalog, Cause, Configuration, Explanation, Failure, Inputs, limits};
 use strata_secrets::sops::Sops;
@@ -14,14 +15,13 @@ use strata_value::{Map, Value};
 
 use super::ProjectArgs;
 use super::read;
-use super::warnings::Warnings;
 
 /// A project, read once for all hosts.
 pub(crate) struct Project<'s> {
     configuration: Configuration,
     inputs: Inputs<'s>,
     interrupt: &'static AtomicBool,
-    warnings: Mutex<Warnings>,
+    warnings: Warnings,
 }
 
 impl<'s> Project<'s> {
@@ -58,7 +58,7 @@ impl<'s> Project<'s> {
             layers.clone(),
         )?
         .with_sops(layers);
-        Ok(Self { configuration, inputs, interrupt, warnings: Mutex::default() })
+        Ok(Self { configuration, inputs, interrupt, warnings: Warnings::default() })
     }
 
     /// `host` tells the hosts of a fleet apart in [`Project::warnings`].
@@ -86,15 +86,12 @@ impl<'s> Project<'s> {
 
     /// Returns the warnings of the hosts compiled so far.
     pub(crate) fn warnings(&self) -> Diagnostics {
-        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).list()
+        self.warnings.list()
     }
 
     fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Catalog, Failure> {
         let catalog = self.configuration.compile(facts, values, self.interrupt)?;
-        let found = strata_apply::check_catalog(&catalog, |resource| {
-            self.configuration.locate(resource).unwrap_or(Span::NONE)
-        });
-        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).add(host, found);
+        self.warnings.check(host, &catalog, &self.configuration);
         Ok(catalog)
     }
 }

@@ -1,0 +1,53 @@
+//! Keeps a run from using the bundle of another host.
+
+use std::path::Path;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_manifest::bundle::Bundle;
+
+use crate::Options;
+use crate::change::Result;
+use crate::host::Files;
+
+impl Options {
+    /// Refuses a bundle that was compiled for another host than the one these options work on.
+    ///
+    /// A bundle without a name fits every host, and an image without a name takes every bundle.
+    pub fn check_host(&self, bundle: &Bundle) -> Result<(), Diagnostics> {
+        let Some(wanted) = bundle.host() else { return Ok(()) };
+        let (what, name) = match &self.root {
+            Some(root) => ("the image", image_name(root)),
+            None => (
+                "this host",
+                Ok(Some(rustix::system::uname().nodename().to_string_lossy().into_owned())),
+            ),
+        };
+        let message = match name {
+            Ok(Some(name)) if !is_same_host(wanted, &name) => {
+                let (wanted, name) = (wanted.escape_debug(), name.escape_debug());
+                format!("the bundle was compiled for `{wanted}`, but {what} is `{name}`")
+            }
+            Ok(_) => return Ok(()),
+            Err(problem) => format!("the name of {what} is unknown: {}", problem.message),
+        };
+        let hint = "compile with the right facts or `--node NAME`, or pass `--any-host`";
+        Err(Diagnostic::error("bundle-host", message).hint(hint).into())
+    }
+}
+
+/// The file holds one name, and may have comments (`hostname(5)`, "Description").
+fn image_name(root: &Path) -> Result<Option<String>> {
+    let (files, path) = (Files::new(root.to_owned()), Path::new("/etc/hostname"));
+    if !files.target(path)?.exists() {
+        return Ok(None);
+    }
+    let text = String::from_utf8_lossy(&files.read(path)?).into_owned();
+    let mut lines = text.lines().map(str::trim);
+    Ok(lines.find(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned))
+}
+
+/// Compares the labels that both names have, so that `web1` is also `web1.example.com`.
+fn is_same_host(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|name| name.trim_end_matches('.').split('.'));
+    one.zip(other).all(|(one, other)| one.eq_ignore_ascii_case(other))
+}

@@ -1,0 +1,112 @@
+//! Loads the resources of a bundle.
+
+mod host;
+mod warnings;
+
+use std::cell::OnceCell;
+use std::collections::HashMap;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_manifest::Catalog;
+use strata_value::{Key, Value};
+
+use super::resource::{Body, Resource, Resources, unknown_type};
+use crate::properties::{Dialect, Properties};
+use crate::types::{self, TYPES};
+
+pub use warnings::Warnings;
+
+impl Resources<'_> {
+    /// Validates a catalog. With `skip_unknown`, resources of unknown types count as met.
+    pub fn of_catalog(catalog: &Catalog, skip_unknown: bool) -> Result<Self, Diagnostics> {
+        let mut resources = Self { is_whole_host: true, ..Self::default() };
+        let (loader, mut errors) = (Loader::new(catalog), Diagnostics::new());
+        for at in 0..catalog.resources.len() {
+            match loader.load(at, skip_unknown) {
+                Ok(resource) => resources.list.push(resource),
+                Err(more) => errors.extend(more),
+            }
+        }
+        let attributes = catalog.resources.iter().flat_map(|resource| resource.attributes.iter());
+        let outputs = catalog.outputs.iter().map(|output| &output.value);
+        for value in attributes.map(|entry| &entry.value).chain(outputs) {
+            resources.secrets.add_marked(value);
+        }
+        if errors.is_empty() { Ok(resources) } else { Err(errors) }
+    }
+}
+
+type Loaded<'a> = Result<Resource<'a>, Diagnostics>;
+
+struct Loader<'c> {
+    catalog: &'c Catalog,
+    /// The index of each id. Most checks of a fleet never need it.
+    indices: OnceCell<HashMap<&'c str, usize>>,
+}
+
+impl<'c> Loader<'c> {
+    const fn new(catalog: &'c Catalog) -> Self {
+        Self { catalog, indices: OnceCell::new() }
+    }
+
+    fn load<'a>(&self, at: usize, skip_unknown: bool) -> Loaded<'a> {
+        let declared = &self.catalog.resources[at];
+        let (id, ty) = (&*declared.id, declared.ty.as_str().unwrap_or_default());
+        let mut resource = match self.read(at, Span::NONE, false) {
+            Some(read) => read?,
+            None if skip_unknown => {
+                Resource::new(id, Body::LeftOut("unknown type".into(), Vec::new()))
+            }
+            None => return Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
+        };
+        for other in &declared.depends_on {
+            resource.requires.push(self.before(at, other).ok_or_else(|| {
+                let message = format!("`{other}` is not an earlier resource");
+                Diagnostic::error("resource-reference", message)
+                    .path(id)
+                    .hint("compile the bundle again")
+            })?);
+        }
+        Ok(resource)
+    }
+
+    /// Reads the properties. Returns `None` for an unknown type.
+    fn read<'a>(&self, at: usize, span: Span, is_brief: bool) -> Option<Loaded<'a>> {
+        let declared = &self.catalog.resources[at];
+        let (ty, label) = (declared.ty.as_str()?, declared.name.as_str().unwrap_or_default());
+        let read = types::reader(ty)?;
+        let dialect = Dialect::Bundle { assets: &self.catalog.assets };
+        let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
+        p.is_brief = is_brief;
+        p.instead_of("require", "write `depends_on`");
+        p.instead_of("notify", "add `subscribe` to the other resource");
+        p.instead_of("state", "write `ensure`");
+        let mut subscribes = Vec::new();
+        if p.value("subscribe")
+            .is_some_and(|value| self.find(at, &value, &mut subscribes).is_none())
+        {
+            let help = "write `resource.TYPE.NAME` or `module.NAME.OUTPUT`, without quotes";
+            p.invalid("subscribe", "`subscribe` must be a list of resources", help);
+        }
+        let resource = Resource::read(&declared.id, read, p);
+        Some(resource.map(|rest| Resource { requires: subscribes.clone(), subscribes, ..rest }))
+    }
+
+    /// Collects the resources in `subscribe`. Earlier releases stored them whole instead of as ids.
+    fn find(&self, at: usize, value: &Value, found: &mut Vec<usize>) -> Option<()> {
+        let of_resource = || value.as_map()?.get(Key::new("id"))?.as_str();
+        if let Some(id) = value.as_str().or_else(of_resource) {
+            found.push(self.before(at, id)?);
+        } else if !value.is_null() {
+            value.elements()?.try_for_each(|(_, element)| self.find(at, element, found))?;
+        }
+        Some(())
+    }
+
+    /// Returns the index of `id`, if it is less than `at`.
+    fn before(&self, at: usize, id: &str) -> Option<usize> {
+        let ids = self.catalog.resources.iter().map(|resource| &*resource.id);
+        let indices = self.indices.get_or_init(|| ids.zip(0..).collect());
+        indices.get(id).copied().filter(|index| *index < at)
+    }
+}
