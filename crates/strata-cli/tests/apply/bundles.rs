@@ -112,7 +112,13 @@ fn compiling_again_replaces_only_bundles_that_differ() {
     host.write("/m/main.hcl", "");
     compile("").exits(1).says("--replace");
     assert_eq!(inode(), before);
-    for other in ["echo notes >", "ln -s ../source", "ln -s missing", "mkfifo", "mkdir"] {
+    host.sh("truncate -s 700 m/out/web1.bundle");
+    compile("").exits(1).says("--replace");
+    compile(" --replace").exits(0).says("1 replaced");
+    strata(&host, "compile . --facts facts.json --out facts.json --replace")
+        .exits(1)
+        .says("not a bundle");
+    for other in ["ln -s ../source", "ln -s missing", "mkfifo", "mkdir"] {
         host.sh(&format!("rm m/out/web1.bundle; {other} m/out/web1.bundle"));
         let before = host.snapshot("/m");
         compile(" --replace").exits(1).says("already exists and is not");
@@ -126,6 +132,34 @@ fn a_password_is_hidden_without_a_mark() {
     let host = Host::folder();
     host.hcl(r#"resource "user" "app" { password = "$6$salt$hash" }"#);
     strata(&host, "bundle show source").says(r#""password":"(sensitive)""#);
+    // A stored mark would change the digest of existing projects.
+    strata(&host, "bundle show source --reveal").says(r#"$hash"},"sensitive":[]"#);
+}
+
+const SECRETS: &str = r#"
+resource "file" "pathless" { content = sensitive("hunter2") }
+resource "user" "typo" { passwd = "hunter2" }
+resource "archive" "ftp" { url = "ftp://me:hunter2@localhost/a.zip" }
+resource "file" "same" { path = "/same" }
+locals { between = sensitive("hunter2") }
+resource "directory" "same" { path = "/same" }
+resource "service" "list" { health_check = sensitive([{ hunter2 = 1 }]) }
+resource "service" "map" { health_check = [sensitive({ hunter2 = 1 })] }
+"#;
+
+#[test]
+fn warnings_quote_no_secret() {
+    let host = Host::folder();
+    host.write(
+        "/m/a.hcl.json",
+        r#"{"resource":{"user":{"a":{"x":1},"b":{"password":"hunter2"}}}}"#,
+    );
+    host.hcl(SECRETS);
+    let warned = strata(&host, "validate . --facts facts.json").exits(0).says("a.hcl.json:1:27");
+    for run in [warned, host.plan().exits(2)] {
+        let run = run.says("`passwd`").says("unknown property");
+        assert!(!run.stderr.contains("hunter2"), "{}", run.stderr);
+    }
 }
 
 const TREE: &str = r#"

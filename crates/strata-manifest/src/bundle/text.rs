@@ -113,17 +113,28 @@ impl Writer {
         self.out.push_str(r#","module":"#);
         self.strings(resource.module.iter());
         self.out.push_str(r#","attributes":"#);
-        let attributes = Value::object(resource.attributes.clone());
-        self.value(&attributes).map_err(|reason| {
+        let attributes = self.attributes(resource);
+        self.value(&Value::object(attributes.clone())).map_err(|reason| {
             let of = format!("resource `{}`", resource.id);
             WriteError { of, reason }
         })?;
         self.out.push_str(r#","sensitive":"#);
-        self.sensitive(&resource.attributes);
+        self.sensitive(&attributes);
         self.out.push_str(r#","depends_on":"#);
         self.strings(resource.depends_on.iter());
         self.out.push('}');
         Ok(())
+    }
+
+    /// A user's password is always hidden. The mark is not stored, because it would change the digest.
+    fn attributes(&self, resource: &Resource) -> Map {
+        if self.options.redact.is_none() || text_of(resource.ty) != "user" {
+            return resource.attributes.clone();
+        }
+        resource.attributes.map_values(|_, entry| {
+            let is_secret = text_of(entry.key) == "password" && !entry.value.is_null();
+            entry.value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
+        })
     }
 
     /// Writes the paths of the outermost sensitive values.

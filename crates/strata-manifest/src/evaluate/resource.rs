@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
-use strata_value::{Key, Map, Marks, Value};
+use strata_value::{Map, Value};
 
 use super::dependencies::{Dependencies, Union};
 use super::expand::combine;
@@ -180,8 +180,7 @@ impl Run<'_> {
         let handle = object(handle.into_iter().chain(own.cloned()).collect());
         self.by_id.insert(Arc::clone(&id), self.resources.len());
         let (module, depends_on) = (Arc::clone(&of.steps), Vec::new());
-        let attributes =
-            self.with_subscribed_ids(with_secret_password(ty, attributes), dependencies);
+        let attributes = self.with_subscribed_ids(attributes, dependencies);
         let resource = Resource { id, ty, name, key, module, attributes, depends_on };
         self.resources.push(Evaluated {
             resource,
@@ -190,17 +189,6 @@ impl Run<'_> {
         });
         handle
     }
-}
-
-/// A user's password hash is always sensitive, so that `bundle show` hides it as a plan does.
-fn with_secret_password(ty: Key, attributes: Map) -> Map {
-    if ty.as_str() != Some("user") {
-        return attributes;
-    }
-    attributes.map_values(|_, entry| {
-        let is_secret = entry.key.as_str() == Some("password") && !entry.value.is_null();
-        entry.value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
-    })
 }
 
 /// Sorts resources topologically and fills in `depends_on`. Ties go to the smallest id.

@@ -52,11 +52,16 @@ impl<'a> Store<'a> {
             self.kept.fetch_add(1, Ordering::Relaxed);
             return Ok(());
         }
-        let old = Bundle::read(&bytes).map_err(|_| in_the_way(&path, "a valid bundle"))?;
+        // A damaged bundle can be replaced, but a slip such as `--out main.hcl` must do no harm.
+        if path.extension() != Some("bundle".as_ref()) && Bundle::read(&bytes).is_err() {
+            return Err(in_the_way(&path, "a bundle"));
+        }
         if self.replaces {
             self.publisher.replace(name, &bytes, &new.bytes).map_err(write_error)?;
             self.replaced.fetch_add(1, Ordering::Relaxed);
-        } else if old.host().is_none() && old.digest() == new.digest {
+        } else if Bundle::read(&bytes)
+            .is_ok_and(|old| old.host().is_none() && old.digest() == new.digest)
+        {
             self.nameless.fetch_add(1, Ordering::Relaxed);
         } else {
             // Without the file's name, all hosts share one error.
