@@ -95,6 +95,8 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     for known in ["usage", "hcl-single-quote", "expr-type"] {
         assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
+    // A package state of dpkg, which only looks like a code.
+    found.remove("config-files");
     let missing: Vec<&String> = found.difference(&codes).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }
 }
