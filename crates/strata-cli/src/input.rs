@@ -55,7 +55,7 @@ impl ReadError {
 
 /// Errors have the code `io` or `limit-bytes`.
 pub(crate) fn bytes(path: &Path) -> Result<Vec<u8>, Box<Diagnostic>> {
-    read(path).map_err(|error| Box::new(error.diagnostic(&name(path), "io", "check the path").0))
+    read(path).map_err(|error| Box::new(error.diagnostic(&name(path), "io", CHECK_PATH).0))
 }
 
 pub(crate) fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>, Diagnostics> {
