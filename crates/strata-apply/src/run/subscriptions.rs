@@ -4,9 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use super::owed::{Debt, Owed};
 use crate::source::Resources;
+use crate::types::service::UNIT;
 use crate::types::{Desired, Subscriber};
-
-const UNIT: &str = "service#";
 
 /// Lists are indexed by resource.
 pub(super) struct Subscriptions<'a> {

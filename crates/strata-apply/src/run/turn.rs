@@ -132,7 +132,10 @@ impl<'r> Turn<'r> {
                 return Err(Problem::new("it still differs after the change"));
             }
         }
-        if let Some(name) = self.subscriptions.name(self.index) {
+        // The refresh of a unit counts for its aliases too.
+        for name in
+            change.also.iter().map(String::as_str).chain(self.subscriptions.name(self.index))
+        {
             for (cause, _) in &debts {
                 self.owed.set(name, cause, None);
             }

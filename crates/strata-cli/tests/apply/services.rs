@@ -78,6 +78,40 @@ fn one_query_serves_all_units_and_one_reload_all_jobs() {
 }
 
 #[test]
+fn queries_grow_in_proportion_to_the_units() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(&(10..70).map(|n| service(&format!("s{n}"), "")).collect::<String>());
+    host.sh("cd /var/lib/standin; echo inactive disabled | tee $(seq -f s%g 10 69)");
+    host.apply().exits(0);
+    assert!(host.read("/var/lib/standin/calls").matches(".service").count() < 60 * 10);
+    host.sh("cd /var/lib/standin; echo inactive disabled >s10; : >calls");
+    host.apply().exits(0);
+    assert!(verbs(&host).matches("show").count() < 10);
+}
+
+#[test]
+fn a_unit_and_its_alias_share_a_refresh() {
+    let Some(host) = Host::system() else { return };
+    let report = r"Id=web.service\nNames=web.service www.service\nActiveState=active\n";
+    let script = format!("for word; do case $word in *.service) echo '{report}'; esac; done");
+    host.script("/usr/bin/systemctl", &script);
+    host.hcl(&(subscriber("/srv/t/a", "a", "") + &service("www", "subscribe = [resource.file.f]")));
+    for run in [host.plan(), host.apply()] {
+        assert_eq!(run.ids("refreshed"), ["service.web"]);
+    }
+    host.plan().exits(0);
+}
+
+#[test]
+fn a_package_may_start_a_stopped_unit() {
+    let Some(host) = Host::system() else { return };
+    host.write("/var/lib/standin/web", "inactive enabled\n");
+    let web = service("web", "ensure = \"stopped\"\ndepends_on = [resource.package.demo]");
+    host.hcl(&(web + "resource \"package\" \"demo\" {}\n"));
+    assert_eq!(host.plan().says("package.demo may start it").ids("unknown"), ["service.web"]);
+}
+
+#[test]
 fn a_refresh_depends_on_the_state() {
     let Some(host) = Host::system() else { return };
     for (state, action) in

@@ -10,7 +10,7 @@ mod units;
 
 use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
-use crate::change::{Change, Result};
+use crate::change::{Change, Problem, Result};
 use crate::host::Host;
 use crate::properties::Properties;
 
@@ -18,6 +18,9 @@ use name::Name;
 use unit::{Activity, Install, Unit, Verb};
 pub(crate) use units::Units;
 use units::{Job, Manager};
+
+/// Precedes the name of a service in the record of owed refreshes.
+pub(crate) const UNIT: &str = "service#";
 
 struct Service {
     name: Name,
@@ -64,12 +67,19 @@ impl Desired for Service {
         if unit.install == Install::Missing && change.steps.is_empty() {
             host.pending.require_no_opaque("install the service")?;
         }
+        if let Some(id) = &host.pending.package
+            && change.steps.is_empty()
+            && !(self.runs || host.is_image())
+        {
+            return Err(Problem::unknown(format!("{id} may start it")));
+        }
+        change.also.extend(unit.names.iter().map(|name| format!("{UNIT}{name}")));
         Ok(change)
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
         if self.needs_manager(host) {
-            host.units.register(&self.name);
+            host.units.names.push(self.name.clone());
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ use super::{Activity, Install, Name, Unit};
 use crate::change::{Problem, Result};
 use crate::host::{Command, Files, Host};
 
-const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,Job,UnitFileState,\
+const PROPERTIES: &str = "--property=Id,Names,LoadState,ActiveState,SubState,Job,UnitFileState,\
     InactiveExitTimestampMonotonic,InvocationID,NeedDaemonReload,FragmentPath,DropInPaths,\
     CanReload,Type,RemainAfterExit,Result,\
     Wants,Requires,BindsTo,Conflicts,ConflictedBy,RequiredBy,BoundBy,ConsistsOf";
@@ -146,6 +146,7 @@ impl Report {
         let is_ours = |id: String| Some(&id) == self.0.get("InvocationID");
         Ok(Unit {
             name: self.0.get("Id").map_or_else(|| name.clone(), |id| Name::new(id)),
+            names: self.names(&["Names"]),
             activity: self.activity(),
             install: match self.get("LoadState") {
                 state @ ("not-found" | "masked") => install(state),

@@ -16,27 +16,23 @@ const PROBATION: Duration = Duration::from_millis(250);
 
 #[derive(Clone, Default)]
 pub(super) struct Systemd {
-    /// The last query, and its generation.
-    answer: Option<(u64, Result<Rc<Answer>>)>,
+    /// The units that were queried in the generation `asked_at`.
+    answers: BTreeMap<Name, Result<Unit>>,
+    asked_at: Option<u64>,
+    index: Option<Rc<UnitFiles>>,
+    /// The generation and the last planned change that `index` reflects.
+    listed_at: (u64, Option<Rc<str>>),
     /// The generation in which systemd is known to have read all unit files.
     loaded_at: Option<u64>,
     /// The units that may have started from old files. `daemon-reload` makes systemd forget that.
     outdated: BTreeSet<Name>,
 }
 
-struct Answer {
-    units: BTreeMap<Name, Unit>,
-    index: UnitFiles,
-}
-
 /// Returns a unit as it will be after `daemon-reload`.
 pub(super) fn unit(host: &mut Host, name: &Name) -> Result<Unit> {
-    let answer = answer(host, name)?;
-    let mut unit = answer.units[name].clone();
-    if host.pending.change.is_some() {
-        UnitFiles::list(&host.files)?.update(host, &mut unit)?;
-    } else if unit.is_outdated || unit.files.is_empty() {
-        answer.index.update(host, &mut unit)?;
+    let mut unit = answer(host, name)?;
+    if host.pending.change.is_some() || unit.is_outdated || unit.files.is_empty() {
+        index(host)?.update(host, &mut unit)?;
     }
     if host.units.systemd.outdated.contains(name) {
         unit.started_at = None;
@@ -71,24 +67,30 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
     if verb.leaves_running() { require_running(host, verb, name) } else { Ok(()) }
 }
 
-fn answer(host: &mut Host, name: &Name) -> Result<Rc<Answer>> {
-    let is_new = host.units.names.insert(name.clone());
-    match &host.units.systemd.answer {
-        Some((generation, answer)) if *generation == host.generation && !is_new => answer.clone(),
-        _ => {
-            let answer = query(host).map(Rc::new);
-            host.units.systemd.answer = Some((host.generation, answer.clone()));
-            answer
-        }
+/// The first query covers all units. Each unit costs systemd about a millisecond, and the next
+/// change voids the answer. So after a change, queries start small and grow.
+fn answer(host: &mut Host, name: &Name) -> Result<Unit> {
+    let Systemd { answers, asked_at, .. } = &mut host.units.systemd;
+    let last = asked_at.replace(host.generation);
+    if last != *asked_at {
+        answers.clear();
     }
+    if !answers.contains_key(name) {
+        let count = if last.is_none() { usize::MAX } else { 4 * answers.len() };
+        let next = host.units.names.iter().skip_while(|other| *other != name).take(count);
+        let names = Vec::from_iter(next.chain([name]).cloned().collect::<BTreeSet<_>>());
+        let units = match query(host, &names) {
+            Ok(units) => units.into_iter().map(Ok).collect(),
+            Err(problem) => vec![Err(problem); names.len()],
+        };
+        host.units.systemd.answers.extend(names.into_iter().zip(units));
+    }
+    host.units.systemd.answers[name].clone()
 }
 
-fn query(host: &mut Host) -> Result<Answer> {
-    let names: Vec<_> = host.units.names.iter().cloned().collect();
-    let units = systemctl::query(host, &names)?;
-    let mut units: BTreeMap<_, _> = names.into_iter().zip(units).collect();
-    let index = UnitFiles::list(&host.files)?;
-    for (name, unit) in &mut units {
+fn query(host: &mut Host, names: &[Name]) -> Result<Vec<Unit>> {
+    let (mut units, index) = (systemctl::query(host, names)?, index(host)?);
+    for (name, unit) in names.iter().zip(&mut units) {
         // systemd overlooks new files that override or extend a loaded unit.
         let (_, files) = index.find(&host.files, &unit.name)?;
         unit.is_outdated |= files.iter().any(|path| !unit.files.contains(path));
@@ -96,7 +98,15 @@ fn query(host: &mut Host) -> Result<Answer> {
             host.units.systemd.outdated.insert(name.clone());
         }
     }
-    Ok(Answer { units, index })
+    Ok(units)
+}
+
+fn index(host: &mut Host) -> Result<Rc<UnitFiles>> {
+    let (systemd, now) = (&mut host.units.systemd, (host.generation, host.pending.change.clone()));
+    let known = systemd.index.take().filter(|_| systemd.listed_at == now);
+    let index = known.map_or_else(|| UnitFiles::list(&host.files).map(Rc::new), Ok)?;
+    (systemd.index, systemd.listed_at) = (Some(index.clone()), now);
+    Ok(index)
 }
 
 /// `start` succeeds if a condition skips the unit, and for some types as soon as there is a process

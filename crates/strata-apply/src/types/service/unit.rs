@@ -10,6 +10,8 @@ use crate::change::{Problem, Result};
 pub(super) struct Unit {
     /// Its real name, if it was asked for by an alias.
     pub(super) name: Name,
+    /// Its real name and its aliases, if a running systemd has loaded it.
+    pub(super) names: Vec<Name>,
     pub(super) activity: Activity,
     pub(super) install: Install,
     /// Its last start began no earlier than this, on `CLOCK_MONOTONIC`.

@@ -1,6 +1,6 @@
 //! The units of a host: as its service manager reports them, with a plan's jobs laid over that.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -16,8 +16,8 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(90);
 
 #[derive(Clone, Default)]
 pub(crate) struct Units {
-    /// The names that a query asks for.
-    pub(super) names: BTreeSet<Name>,
+    /// The names of all resources, in the order of their turns.
+    pub(super) names: Vec<Name>,
     pub(super) systemd: Systemd,
     pub(super) openrc: OpenRc,
     planned: BTreeMap<Name, Planned>,
@@ -44,10 +44,6 @@ pub(super) struct Job {
 }
 
 impl Units {
-    pub(super) fn register(&mut self, name: &Name) {
-        self.names.insert(name.clone());
-    }
-
     fn plan(&mut self, name: &Name) -> &mut Planned {
         self.planned.entry(name.clone()).or_default()
     }
