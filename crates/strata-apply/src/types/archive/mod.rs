@@ -8,7 +8,7 @@ mod stage;
 
 use std::path::{Path, PathBuf};
 
-use super::path::{self, Absent, Access};
+use super::path::{self, Absent, Access, PathStep};
 use super::{Desired, Refresh};
 use crate::change::{Change, Context as _, Result};
 use crate::host::disk::Temporary;
@@ -29,6 +29,12 @@ struct Archive {
     extract_parent: Option<PathBuf>,
     creates: Option<PathBuf>,
     cleanup: bool,
+}
+
+/// An archive with `ensure = "absent"`.
+struct NoArchive {
+    path: PathBuf,
+    extract_parent: Option<PathBuf>,
 }
 
 pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
@@ -60,7 +66,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         (Some(source), Some(format)) if is_present => {
             Box::new(Archive { path, format, source, access, extract_parent, creates, cleanup })
         }
-        _ => Box::new(Absent { path, force: false }),
+        _ => Box::new(NoArchive { path, extract_parent }),
     }
 }
 
@@ -108,10 +114,26 @@ impl Desired for Archive {
     }
 
     fn paths(&self) -> Vec<PathBuf> {
-        let mut paths = vec![self.path.clone(), marker(&self.path)];
-        paths.extend(self.extract_parent.iter().map(|parent| parent.join(stage::NAME)));
+        let mut paths = own_paths(&self.path, self.extract_parent.as_deref());
         paths.extend(self.creates.clone());
         paths
+    }
+}
+
+impl Desired for NoArchive {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let mut change = Absent { path: self.path.clone(), force: false }.check(host, None)?;
+        let marker = host.files.entry(&marker(&self.path))?;
+        if marker.exists() {
+            host.note("warning: an earlier run did not finish extracting it");
+            change.outcome = Outcome::Removed;
+            change = change.step(PathStep::Remove { path: marker.path, with_contents: false });
+        }
+        Ok(change)
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        own_paths(&self.path, self.extract_parent.as_deref())
     }
 }
 
@@ -184,6 +206,11 @@ impl Archive {
         let reused = is_verified.then_some(old.path);
         Ok(change.step(Install { archive: self.clone(), entry, reused, attributes, destination }))
     }
+}
+
+fn own_paths(archive: &Path, extract_parent: Option<&Path>) -> Vec<PathBuf> {
+    let stage = extract_parent.map(|parent| parent.join(stage::NAME));
+    [archive.to_owned(), marker(archive)].into_iter().chain(stage).collect()
 }
 
 /// Names the empty file that exists while an extraction is incomplete.

@@ -200,3 +200,25 @@ fn relative(name: &[u8]) -> io::Result<PathBuf> {
 fn refuse(path: &Path, reason: &str) -> io::Error {
     io::Error::other(format!("`{}` {reason}", path.to_string_lossy().escape_debug()))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Files, MAX_ENTRIES, MAX_TOTAL_PATH_BYTES, Member, Stage};
+
+    /// Real archives of this size take too long, so the stage starts almost full.
+    #[test]
+    fn the_limits_include_implied_directories() {
+        let root = tempfile::tempdir().unwrap();
+        let files = Files::new(root.path().into());
+        for (entries, path_bytes, limit) in [
+            (MAX_ENTRIES - 3, 0, "1000000 entries"),
+            (0, MAX_TOTAL_PATH_BYTES - 4, "256 MiB of names"),
+        ] {
+            let empty = Stage::beside(&files, "/opt".as_ref()).unwrap();
+            let mut stage = Stage { entries, path_bytes, ..empty };
+            stage.add(b"a/b", Member::Directory, 0o755, None).unwrap();
+            let error = stage.add(b"c", Member::Directory, 0o755, None).unwrap_err();
+            assert_eq!(error.to_string(), format!("it exceeds the limit of {limit}"));
+        }
+    }
+}

@@ -61,6 +61,12 @@ fn a_bad_archive_changes_nothing() {
     let Some(host) = host() else { return };
     release(&host, "content");
     host.sh("cd src; seq 999 > f; ln f hard; ln -s .. up; mkfifo pipe; truncate -s 65G huge");
+    host.write(
+        "/src/name.py",
+        "import sys, tarfile
+with tarfile.open(sys.argv[1], 'w:gz') as archive:
+    archive.addfile(tarfile.TarInfo(sys.argv[2] * int(sys.argv[3])))",
+    );
     for (extension, line, message) in [
         ("tar", "tar -cPf $A app ../src/f", "contains `..`"),
         ("tar", "tar -cPf $A /src/f", "is absolute"),
@@ -70,6 +76,10 @@ fn a_bad_archive_changes_nothing() {
         ("tar", "tar -cf $A f hard; tar --delete -f $A f", "hard link to no earlier file"),
         ("tar", "tar -cf $A pipe", "not a file, directory or link"),
         ("tar", "tar -cSf $A huge", "limit of 64 GiB"),
+        ("tgz", "python3 name.py $A a 256", "a name in it is too long"),
+        ("tgz", "python3 name.py $A a/ 2048", "a name in it is too long"),
+        ("tgz", "python3 name.py $A a 17000000", "header or trailer exceeds 16 MiB"),
+        ("tgz", "tar -cf t f; truncate -s 17M t; gzip < t > $A", "trailer exceeds 16 MiB"),
         ("tar", "tar -cSf $A --format pax huge", "sparse file"),
         ("tar", "tar -cf $A app; truncate -s 512 $A", "truncated"),
         ("tar", "tar -cf $A f; truncate -s 1024 $A", "truncated"),

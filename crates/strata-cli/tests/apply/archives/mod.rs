@@ -163,6 +163,20 @@ fn the_next_run_completes_a_killed_one() {
     }
 }
 
+#[test]
+fn absent_cleans_up_after_a_killed_run() {
+    let Some(host) = has_program("strace").then(Host::bare_system).flatten() else { return };
+    release(&host, "1");
+    host.hcl(&asset("a.tgz", &[]));
+    host.apply().exits(0);
+    host.sh("rm srv/t/a.tgz");
+    assert!(is_killed_at(&host, "/^rename", 2));
+    host.hcl(&asset("a.tgz", &["ensure = \"absent\""]));
+    host.plan().exits(4).says("did not finish extracting");
+    host.apply().exits(0);
+    assert_eq!(host.sh("find srv/t -name '.*'"), "");
+}
+
 /// Kills `apply` as it enters a system call (`strace(1)`, "Tampering").
 fn is_killed_at(host: &Host, call: &str, count: usize) -> bool {
     let (trace, inject) =
