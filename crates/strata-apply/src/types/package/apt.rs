@@ -9,7 +9,7 @@ const UPDATE: &str = "apt-get update";
 
 /// Keeps a query from writing. Without a place for its cache, apt builds that in memory.
 const READ_ONLY: [&str; 2] =
-    ["-oDir::Cache::pkgcache=/nonexistent/pkgcache.bin", "-oDir::Log::Planner="];
+    ["-oDir::Cache::pkgcache=/proc/nonexistent/pkgcache.bin", "-oDir::Log::Planner="];
 
 /// Keeps apt from reading an unknown name as a regular expression.
 const LITERAL: &str = "-oAPT::Cmd::Pattern-Only=true";

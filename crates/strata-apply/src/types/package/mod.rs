@@ -102,6 +102,10 @@ impl Desired for Package {
         }
     }
 
+    fn subject(&self) -> Option<String> {
+        Some(self.name.clone())
+    }
+
     fn key(&self) -> Option<String> {
         Some(key(&self.name))
     }

@@ -24,6 +24,44 @@ const REPOSITORY: &str = r#"
     rm /usr/bin/apt-get
 "#;
 
+/// Answers from `apk.txt`, which has `$ ARGUMENTS`, then output, `2> ERROR` and `? STATUS`.
+const PLAYBACK: &str = r#"exec awk -v call="\$ $*" '
+    /^\$ / { on = $0 == call; found += on; next }
+    !on    { next }
+    /^\? / { status = $2; next }
+    /^2> / { print substr($0, 4) > "/dev/stderr"; next }
+           { print }
+    END    { exit found ? status : 99 }' /apk.txt"#;
+
+/// `apk.txt` was recorded with [`REPOSITORY`]. apk 3.0.6 differs only in sizes and one URL.
+#[test]
+fn recorded_output() {
+    let Some(host) = Host::system() else { return };
+    host.sh("rm /usr/bin/apt-get");
+    host.script("/usr/bin/apk", PLAYBACK);
+    host.write("/apk.txt", include_str!("apk.txt"));
+    host.write(
+        "/lib/apk/db/installed",
+        "P:broken\nV:1.0-r0\nf:s\n\nP:demo\nV:1.2-r0\nF:demo-1.2\n\nP:tool\nV:1.0-r0\nD:demo\n\n",
+    );
+    for (package, status, message) in [
+        ("demo 1.2", 0, "no changes"),
+        ("demo latest", 4, "demo  1.2-r0 -> 2.0-r0"),
+        ("demo 1.0", 4, "1.2-r0 -> 1.0-r0"),
+        ("demo 3", 1, "use `2.0-r0`, `1.2-r0` or `1.0-r0`"),
+        ("strict present", 4, "install 1.0-r0, also upgrades demo"),
+        ("old present", 1, "also downgrades demo"),
+        ("demo absent", 1, "also removes tool"),
+        ("broken present", 4, "finish installing 1.0-r0"),
+        ("nothere present", 1, "has no package `nothere`"),
+        // This one was recorded with a repository that has no index.
+        ("tool latest", 1, "no package index"),
+    ] {
+        declare(&host, &[package]);
+        host.strata(&["plan", "source"]).exits(status).says(message);
+    }
+}
+
 #[test]
 #[ignore = "Debian has no apk; set STRATA_APK to the path of an `apk.static`"]
 fn everything() {

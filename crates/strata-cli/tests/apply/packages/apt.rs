@@ -1,5 +1,7 @@
+use std::os::unix::process::CommandExt as _;
+
 use super::{converge, declare, refuse};
-use crate::harness::Host;
+use crate::harness::{Host, Run, wait_until};
 
 /// Adds to the repository of the Debian tree.
 const REPOSITORY: &str = r#"
@@ -48,7 +50,10 @@ fn other_packages() {
     super::tracks_earlier_transactions(&host);
     super::removes_a_rival_on_request(&host);
     converge(&host, &["rival absent", "lib-x++ 1.4", "demo 1.0", "lib-x++ absent"]);
+    // A user with this home creates it, so it is no place to discard a cache.
+    host.sh("mkdir /nonexistent");
     super::plans_without_writing(&host);
+    assert!(host.snapshot("/nonexistent").is_empty());
 }
 
 #[test]
@@ -153,4 +158,31 @@ fn a_failed_download_shows_no_credentials() {
     host.sh("cp /repo/Packages /var/lib/apt/lists/127.0.0.1_s3cret_._Packages");
     declare(&host, &["demo present"]);
     assert!(!host.apply().exits(1).says("http://127.0.0.1/").to_string().contains("s3cret"));
+}
+
+#[test]
+fn apt_finishes_whatever_ends_the_run() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(
+        r#"resource "package" "demo" { ensure = "latest" }
+        resource "exec" "reload" {
+          command     = "true"
+          refreshonly = true
+          subscribe   = [resource.package.demo]
+        }"#,
+    );
+    host.write("/etc/apt/apt.conf", r#"DPkg::Post-Invoke { "touch /ended"; };"#);
+    for (signal, status) in [("TERM", 1), ("INT", 1), ("KILL", 137)] {
+        host.sh("dpkg -i /repo/demo_1.0_all.deb; rm -f /ended");
+        let script = "touch /hold; while [ -e /hold ]; do sleep 0.05; done; echo output";
+        host.script("/var/lib/dpkg/info/demo.prerm", script);
+        let run = host.command(&["apply", "source"]).process_group(0).spawn().unwrap();
+        wait_until(|| host.exists("/hold"));
+        // Like a terminal, this signals the whole process group.
+        host.sh(&format!("kill -{signal} -{}; sleep 0.1; rm /hold", run.id()));
+        Run::wait(run).exits(status);
+        assert!(signal == "KILL" || host.exists("/ended"));
+        wait_until(|| host.exists("/ended"));
+        assert_eq!(host.apply().exits(0).ids("changed"), ["exec.reload"], "{signal}");
+    }
 }
