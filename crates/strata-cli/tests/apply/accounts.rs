@@ -218,3 +218,10 @@ fn accounts_are_those_of_the_root() {
     assert_eq!(host.plan().exits(4).ids("changed"), ["file.group"]);
     assert_eq!(host.apply().exits(0).ids("changed"), ["file.group"]);
 }
+
+#[test]
+fn a_group_that_is_listed_twice_is_joined_once() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(r#"resource "user" "app" { groups = ["adm", "adm", 4] }"#);
+    assert_eq!(host.apply().exits(0).stdout.matches("joins adm").count(), 1);
+}

@@ -5,6 +5,7 @@ mod identity;
 mod schema;
 mod shadow;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::{Desired, Refresh, group};
@@ -130,14 +131,14 @@ impl User {
     }
 
     fn join_groups(&self, host: &mut Host, user: &Account, mut change: Change) -> Result<Change> {
-        let name = &user.name;
+        let (name, mut joined) = (&user.name, BTreeSet::from([user.primary_group]));
         for key in &self.groups {
             // A user is already in its primary group, which this change may still have to create.
             if key == name && change.also.contains(&group::key(name)) {
                 continue;
             }
             let mut group = host.require_account(Groups, key)?;
-            if group.members.contains(name) || group.id == user.primary_group {
+            if group.members.contains(name) || !joined.insert(group.id) {
                 continue;
             }
             require_local(Groups, &group)?;
