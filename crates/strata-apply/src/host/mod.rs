@@ -1,8 +1,10 @@
 //! The host that a run works on: as it is or, in a plan, as earlier resources will leave it.
 
 pub(crate) mod accounts;
+mod command;
 pub(crate) mod disk;
 mod files;
+mod locate;
 mod pending;
 mod process;
 
@@ -16,9 +18,9 @@ use crate::types::{package::Packages, service::Units};
 use crate::{Mode, Options};
 
 use accounts::Accounts;
+pub(crate) use command::{Command, Output};
 pub(crate) use files::{Attributes, Content, Entry, FileKind, Files, Metadata};
 pub(crate) use pending::Pending;
-pub(crate) use process::{Command, Output};
 
 #[derive(Clone)]
 pub(crate) struct Host {

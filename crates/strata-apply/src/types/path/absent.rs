@@ -1,0 +1,67 @@
+//! Paths that must not exist.
+
+use std::path::{Path, PathBuf};
+
+use super::PathStep;
+use crate::Outcome;
+use crate::change::{Change, Problem, Result};
+use crate::host::{Entry, Host, disk};
+use crate::properties::Properties;
+use crate::types::{Desired, Refresh};
+
+/// A path with `ensure = "absent"`.
+pub(crate) struct Absent {
+    pub(crate) path: PathBuf,
+    pub(crate) force: bool,
+}
+
+impl Absent {
+    /// Reads `ensure` and `force`. Returns `None` if the path is to be present.
+    pub(crate) fn read(p: &mut Properties<'_>, path: &Path) -> Option<Self> {
+        let (is_present, force) = (p.is_present(), p.flag("force"));
+        if is_present && force {
+            p.invalid("force", "`force` only applies when `ensure` is `absent`", "remove it");
+        }
+        (!is_present).then(|| Self { path: path.to_owned(), force })
+    }
+
+    fn require_no_mount(&self, host: &Host, entry: &Entry) -> Result<()> {
+        if disk::is_mount_point(&host.files, &entry.path) {
+            let message = format!("`{}` is a mount point", entry.path.display());
+            return Err(Problem::new(message).help("unmount it first"));
+        }
+        if self.force && entry.is_directory() {
+            for inner in host.files.list(&entry.path)? {
+                self.require_no_mount(host, &inner)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Desired for Absent {
+    fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        let entry = host.files.entry(&self.path)?;
+        if !entry.exists() {
+            host.pending.require_no_opaque("create it")?;
+            return Ok(Change::none());
+        }
+        host.pending.require_known(&entry.path)?;
+        host.files.require_writable(entry.parent())?;
+        let name = entry.path.display();
+        self.require_no_mount(host, &entry)?;
+        let mut change = Change::new(Outcome::Removed);
+        if entry.is_directory() && !host.files.list(&entry.path)?.is_empty() {
+            if !self.force {
+                return Err(Problem::new(format!("the directory `{name}` is not empty"))
+                    .help("set `force` to remove it with its contents"));
+            }
+            change = change.action("with its contents");
+        }
+        Ok(change.step(PathStep::Remove { path: entry.path, with_contents: self.force }))
+    }
+
+    fn paths(&self) -> Vec<PathBuf> {
+        vec![self.path.clone()]
+    }
+}

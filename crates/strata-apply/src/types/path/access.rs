@@ -1,0 +1,131 @@
+//! Owner, group and mode.
+
+use super::PathStep;
+use crate::Outcome;
+use crate::change::{Change, Problem, Result};
+use crate::host::accounts::Database;
+use crate::host::{Attributes, Entry, Host};
+use crate::properties::Properties;
+
+/// The managed attributes of a path.
+#[derive(Clone, Default)]
+pub(crate) struct Access {
+    pub(crate) owner: Option<String>,
+    pub(crate) group: Option<String>,
+    pub(crate) mode: Option<u32>,
+}
+
+impl Access {
+    pub(crate) fn read(p: &mut Properties<'_>) -> Self {
+        p.instead_of("user", "write `owner`");
+        let [owner, group] = ["owner", "group"].map(|name| {
+            let account = p.string(name)?;
+            if account.is_empty() {
+                p.invalid(
+                    name,
+                    format!("`{name}` is empty"),
+                    "give a name or an id, or leave it out",
+                );
+            }
+            Some(account)
+        });
+        Self { owner, group, mode: read_mode(p) }
+    }
+
+    /// Lays the managed attributes over `base`.
+    pub(crate) fn over(&self, base: Attributes, host: &mut Host) -> Result<Attributes> {
+        let mut id = |database, name: &Option<String>, base| {
+            name.as_ref().map_or(Ok(base), |name| host.account_id(database, name))
+        };
+        Ok(Attributes {
+            uid: id(Database::Users, &self.owner, base.uid)?,
+            gid: id(Database::Groups, &self.group, base.gid)?,
+            mode: self.mode.unwrap_or(base.mode),
+        })
+    }
+}
+
+fn read_mode(p: &mut Properties<'_>) -> Option<u32> {
+    let value = p.value("mode")?;
+    let Some(text) = value.as_str() else {
+        p.invalid("mode", "`mode` must be a string", "quote the mode, for example \"0644\"");
+        return None;
+    };
+    let digits = text.strip_prefix("0o").or(text.strip_prefix("0O")).unwrap_or(text);
+    let is_valid = matches!(digits.len(), 3 | 4) && !digits.starts_with('+');
+    let mode = u32::from_str_radix(digits, 8).ok().filter(|_| is_valid);
+    if mode.is_none() {
+        p.invalid("mode", "`mode` must be 3 or 4 octal digits", "for example \"0644\"");
+    }
+    mode
+}
+
+/// Describes a change of attributes, and fails if this user cannot make it.
+pub(crate) fn attribute_actions(
+    host: &mut Host,
+    old: Option<Attributes>,
+    new: Attributes,
+) -> Result<Vec<String>> {
+    let base = old.unwrap_or_else(|| Attributes::own(new.mode));
+    require_allowed(base, new)?;
+    let action = |name, from: String, to: String| match old {
+        Some(_) => format!("{name} {from} -> {to}"),
+        None => format!("{name} {to}"),
+    };
+    let mut actions = Vec::new();
+    if old.is_none() || base.mode != new.mode {
+        actions.push(action("mode", format!("{:04o}", base.mode), format!("{:04o}", new.mode)));
+    }
+    for (name, database, from, to) in [
+        ("owner", Database::Users, base.uid, new.uid),
+        ("group", Database::Groups, base.gid, new.gid),
+    ] {
+        if from != to {
+            actions.push(action(
+                name,
+                host.account_name(database, from),
+                host.account_name(database, to),
+            ));
+        }
+    }
+    Ok(actions)
+}
+
+/// Fails unless this user may change `base` to `new` (`chown(2)`, `chmod(2)`).
+pub(crate) fn require_allowed(base: Attributes, new: Attributes) -> Result<()> {
+    let own = Attributes::own(new.mode);
+    let is_member = || {
+        rustix::process::getgroups().is_ok_and(|all| all.iter().any(|gid| gid.as_raw() == new.gid))
+    };
+    let is_allowed = || {
+        [base.uid, new.uid] == [own.uid; 2]
+            && ([own.gid, base.gid].contains(&new.gid) || is_member())
+    };
+    if own.uid != 0 && base != new && !is_allowed() {
+        let message = "only root can set the attributes of another user's or group's file";
+        return Err(Problem::certain(message).help("run Strata as root"));
+    }
+    Ok(())
+}
+
+/// Changes attributes in place. `entry` is the managed path, and `target` is where it leads.
+pub(crate) fn check_attributes(
+    host: &mut Host,
+    entry: &Entry,
+    target: &Entry,
+    new: Attributes,
+) -> Result<Change> {
+    if target.attributes() == Some(new) {
+        return Ok(Change::none());
+    }
+    if entry.is_link() {
+        let message = format!("cannot set attributes through the link `{}`", entry.path.display());
+        return Err(
+            Problem::new(message).help(format!("manage `{}` instead", target.path.display()))
+        );
+    }
+    host.files.require_not_read_only(&entry.path)?;
+    let actions = attribute_actions(host, target.attributes(), new)?;
+    let step = PathStep::SetAttributes(entry.path.clone(), new);
+    Ok(Change { actions, ..Change::new(Outcome::Changed) }.step(step))
+}
