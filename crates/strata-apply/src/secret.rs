@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
+use std::ops::Bound::{Included, Unbounded};
 use std::path::Path;
 
 use strata_value::Value;
@@ -91,20 +92,34 @@ impl Secrets {
 
     /// Replaces every secret in `text`. Secrets that overlap become one replacement.
     pub(crate) fn hide(&self, text: &mut String) {
-        let found = self.0.iter().flat_map(|secret| text.match_indices(secret.as_str()));
-        let mut ranges: Vec<_> = found.map(|(at, secret)| (at, at + secret.len())).collect();
-        if ranges.is_empty() {
+        if self.0.is_empty() {
             return;
         }
-        ranges.sort_unstable();
         let (mut shown, mut done) = (String::new(), 0);
-        for (start, end) in ranges {
+        for (start, _) in text.char_indices() {
+            let Some(secret) = self.longest_prefix(&text[start..]) else { continue };
             if start >= done {
                 shown.extend([&text[done..start], HIDDEN]);
             }
-            done = done.max(end);
+            done = done.max(start + secret.len());
         }
         *text = shown + &text[done..];
+    }
+
+    pub(crate) fn occur_in(&self, text: &str) -> bool {
+        text.char_indices().any(|(at, _)| self.longest_prefix(&text[at..]).is_some())
+    }
+
+    /// A secret that starts `text` also starts every secret that sorts between the two.
+    fn longest_prefix(&self, mut text: &str) -> Option<&str> {
+        while !text.is_empty() {
+            let before = self.0.range::<str, _>((Unbounded, Included(text))).next_back()?;
+            match text.char_indices().zip(before.chars()).find(|((_, a), b)| a != b) {
+                Some(((at, _), _)) => text = &text[..at],
+                None => return Some(before),
+            }
+        }
+        None
     }
 }
 
@@ -122,7 +137,8 @@ mod tests {
     #[test]
     fn overlapping_secrets_leave_no_part() {
         let mut secrets = Secrets::default();
-        for secret in ["abcd", "cdef", "bc", "", "{\n  token = 12345\n}\n"] {
+        for secret in ["abcd", "abcda", "abcdeb", "ä", "cdef", "bc", "", "{\n  token = 12345\n}\n"]
+        {
             secrets.add(secret);
         }
         let mut text = "x abcdef { token = 12345 }".to_owned();

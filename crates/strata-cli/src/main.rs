@@ -55,6 +55,8 @@ fn arguments() -> Cli {
     let mut command = Cli::command();
     let words: Vec<_> = std::env::args_os().collect();
     let parsed = command.try_get_matches_from_mut(&words);
+    let parsed =
+        parsed.or_else(|error| commands::apply::retry_bare_diff(&mut command, &words, error));
     let changed = typography::check(&mut command, parsed.as_ref(), &words);
     let cli = changed.map_or(parsed, Err).and_then(|matches| Cli::from_arg_matches(&matches));
     cli.unwrap_or_else(|error| error.exit())

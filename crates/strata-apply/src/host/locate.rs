@@ -12,6 +12,9 @@ use crate::change::{Problem, Result};
 /// The search path of `ccm` (vector `exec/environment-inherited`).
 pub(super) const PATH: &str = "/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin";
 
+/// Linux reads this much to find an interpreter (`execve(2)`, "Interpreter scripts").
+const SCRIPT_HEAD_BYTES: u64 = 256;
+
 impl Host {
     /// Whether a program for [`Command::system`] is installed.
     pub(crate) fn has_program(&self, name: &str) -> bool {
@@ -28,16 +31,40 @@ impl Host {
         if !directory.is_directory() {
             return Err(directory.is_not("a directory").help("create it first, or change `cwd`"));
         }
-        let found =
-            find(&self.files, command.program(), &self.search_path(command), &directory.path);
-        found.ok_or_else(|| {
-            Problem::new(format!("cannot find an executable program `{}`", command.name())).help(
-                match command.written {
-                    Some(_) => "install it first, or give its full path",
-                    None => "install it, or add its directory to `PATH`",
-                },
-            )
-        })
+        let (name, path) = (command.name(), self.search_path(command));
+        if let Some(program) = find(&self.files, command.program(), &path, &directory.path) {
+            return self.require_interpreter(command, &program).map(|()| program);
+        }
+        let candidates = candidates(command.program(), &path, &directory.path);
+        if candidates.iter().any(|path| file_mode(&self.files, path).is_some()) {
+            return Err(Problem::new(format!("`{name}` is not executable"))
+                .help("give it a mode such as \"0755\""));
+        }
+        Err(Problem::new(format!("cannot find an executable program `{name}`")).help(match command
+            .written
+        {
+            Some(_) if command.program().contains('/') => "install it first, or check the path",
+            Some(_) => "install it first, or give its full path",
+            None => "install it, or add its directory to `PATH`",
+        }))
+    }
+
+    /// The kernel reports a missing interpreter as a missing script (`execve(2)`, "Errors").
+    fn require_interpreter(&self, command: &Command, program: &Path) -> Result<()> {
+        // A program does not have to be readable.
+        let start = self.files.read_start(&self.files.target(program)?, SCRIPT_HEAD_BYTES);
+        let Some(start) = start.ok().filter(|start| !start.contains(&0)) else { return Ok(()) };
+        let (start, name) = (String::from_utf8_lossy(&start), command.name());
+        let Some(line) = start.strip_prefix("#!") else {
+            return Err(Problem::new(format!("the script `{name}` has no `#!` line"))
+                .help("start it with one, such as `#!/bin/sh`"));
+        };
+        let interpreter = line.trim_start().split([' ', '\t', '\n']).next().unwrap_or_default();
+        if file_mode(&self.files, &command.working_directory().join(interpreter)).is_none() {
+            return Err(Problem::new(format!("the interpreter of `{name}` does not exist"))
+                .help("install it first, or check the `#!` line and its line ending"));
+        }
+        Ok(())
     }
 
     fn search_path(&self, command: &Command) -> OsString {
@@ -61,12 +88,18 @@ pub(super) fn extended_path() -> OsString {
 }
 
 fn find(files: &Files, program: &str, path: &OsString, directory: &Path) -> Option<PathBuf> {
-    let is_program = |path: &PathBuf| {
-        let metadata = files.target(path).ok().and_then(|entry| entry.metadata);
-        metadata.is_some_and(|m| m.kind == FileKind::File && m.attributes.mode & 0o111 != 0)
-    };
+    let is_program = |path: &PathBuf| file_mode(files, path).is_some_and(|mode| mode & 0o111 != 0);
+    candidates(program, path, directory).into_iter().find(is_program)
+}
+
+fn candidates(program: &str, path: &OsString, directory: &Path) -> Vec<PathBuf> {
     if program.contains('/') {
-        return Some(directory.join(program)).filter(is_program);
+        return vec![directory.join(program)];
     }
-    env::split_paths(path).map(|entry| directory.join(entry).join(program)).find(is_program)
+    env::split_paths(path).map(|entry| directory.join(entry).join(program)).collect()
+}
+
+fn file_mode(files: &Files, path: &Path) -> Option<u32> {
+    let metadata = files.target(path).ok()?.metadata?;
+    (metadata.kind == FileKind::File).then_some(metadata.attributes.mode)
 }

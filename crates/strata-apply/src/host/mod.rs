@@ -5,6 +5,7 @@ mod command;
 pub(crate) mod disk;
 mod files;
 mod locate;
+mod lock;
 mod pending;
 mod process;
 
@@ -20,6 +21,7 @@ use crate::{Mode, Options};
 use accounts::Accounts;
 pub(crate) use command::{Command, Output};
 pub(crate) use files::{Attributes, Content, Entry, FileKind, Files, Metadata};
+pub(crate) use lock::Lock;
 pub(crate) use pending::Pending;
 
 #[derive(Clone)]
@@ -30,14 +32,20 @@ pub(crate) struct Host {
     pub(crate) packages: Packages,
     pub(crate) units: Units,
     pub(crate) pending: Pending,
+    /// Held while applying.
+    pub(crate) lock: Option<Rc<Lock>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
     pub(crate) generation: u64,
     /// The paths of all resources, by file name.
-    pub(crate) managed: HashMap<OsString, Vec<PathBuf>>,
+    pub(crate) managed: HashMap<OsString, HashSet<PathBuf>>,
     /// The secrets of all resources, to hide in the output of programs.
     pub(crate) secrets: Secrets,
+    /// The marked names and paths of the current resource.
+    pub(crate) secret_names: Secrets,
     /// The resolved paths that earlier resources gave sensitive content.
     pub(crate) secret_files: HashSet<PathBuf>,
+    /// The resolved paths that any resource, even a later one, closes to some users.
+    private: HashSet<PathBuf>,
     /// The latest resource that manages the content of each resolved path.
     pub(crate) writers: HashMap<PathBuf, Rc<str>>,
     /// Messages about the current resource.
@@ -53,10 +61,13 @@ impl Host {
             packages: Packages::default(),
             units: Units::default(),
             pending: Pending::default(),
+            lock: None,
             generation: 0,
             managed: HashMap::new(),
             secrets: Secrets::default(),
+            secret_names: Secrets::default(),
             secret_files: HashSet::new(),
+            private: HashSet::new(),
             writers: HashMap::new(),
             notes: Vec::new(),
         }
@@ -73,9 +84,19 @@ impl Host {
 
     /// Whether any resource manages this resolved path, however it spells it.
     pub(crate) fn manages(&self, path: &Path) -> bool {
-        let mut alike =
-            path.file_name().and_then(|name| self.managed.get(name)).into_iter().flatten();
-        alike.any(|managed| self.files.entry(managed).is_ok_and(|entry| entry.path == path))
+        let leads_here =
+            |other: &PathBuf| self.files.entry(other).is_ok_and(|entry| entry.path == path);
+        let alike = path.file_name().and_then(|name| self.managed.get(name));
+        alike.is_some_and(|alike| alike.contains(path) || alike.iter().any(leads_here))
+    }
+
+    pub(crate) fn declare_private(&mut self, path: &Path) {
+        self.private
+            .insert(self.files.target(path).map_or_else(|_| path.into(), |entry| entry.path));
+    }
+
+    pub(crate) fn is_declared_private(&self, path: &Path) -> bool {
+        path.ancestors().any(|path| self.private.contains(path))
     }
 
     /// Records that the current resource is likely to change a path, its target or its contents.

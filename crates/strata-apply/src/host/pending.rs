@@ -1,5 +1,6 @@
 //! The limits of a plan's knowledge. When applying, nothing is pending.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -16,13 +17,8 @@ pub(crate) struct Pending {
     pub(crate) opaque: Option<Rc<str>>,
     /// A package to be installed that the current resource depends on, directly or not.
     pub(crate) package: Option<Rc<str>>,
-    paths: Vec<(PathBuf, Reach, Rc<str>)>,
-}
-
-#[derive(Clone, Copy)]
-enum Reach {
-    Path,
-    Tree,
+    paths: HashMap<PathBuf, Rc<str>>,
+    trees: HashMap<PathBuf, Rc<str>>,
 }
 
 impl Pending {
@@ -39,21 +35,18 @@ impl Pending {
 
     /// Records that the current resource is likely to change a resolved path.
     pub(crate) fn may_change(&mut self, path: PathBuf) {
-        self.paths.push((path, Reach::Path, self.current.clone()));
+        self.paths.insert(path, self.current.clone());
     }
 
     /// Like [`Self::may_change`], for everything inside a directory.
     pub(crate) fn may_change_inside(&mut self, directory: PathBuf) {
-        self.paths.push((directory, Reach::Tree, self.current.clone()));
+        self.trees.insert(directory, self.current.clone());
     }
 
     /// Fails as unknown if an earlier resource is likely to change this resolved path.
     pub(crate) fn require_known(&self, path: &Path) -> Result<()> {
-        let latest = self.paths.iter().rfind(|(changed, reach, _)| match reach {
-            Reach::Path => path == changed,
-            Reach::Tree => path != changed && path.starts_with(changed),
-        });
-        latest.map_or(Ok(()), |(_, _, id)| {
+        let above = || path.ancestors().skip(1).find_map(|directory| self.trees.get(directory));
+        self.paths.get(path).or_else(above).map_or(Ok(()), |id| {
             Err(Problem::unknown(format!("{id} may change `{}`", path.display())))
         })
     }

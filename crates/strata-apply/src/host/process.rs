@@ -1,11 +1,12 @@
 //! Runs programs on the host, or in `chroot` for an image.
 //!
 //! Each program gets its own process group, so Ctrl-C does not reach it and a timeout ends its
-//! children too. Programs that may change the host write to an unnamed file instead of a pipe. They
+//! children too. Programs that may change the host write to an unnamed file, not to Strata. They
 //! survive if Strata is killed, and a daemon that keeps the file open does not hold up the run.
 
 use std::fs::File;
 use std::io::{self, Seek as _, Write as _};
+use std::os::fd::OwnedFd;
 use std::os::unix::fs::FileExt as _;
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
@@ -14,7 +15,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 use std::{env, thread};
 
-use rustix::process::{Pid, Signal, geteuid, kill_process_group};
+use rustix::process::{Pid, Signal, geteuid, kill_process, kill_process_group};
 
 use super::locate::{PATH, extended_path, own_program};
 use super::{Command, Host, Output};
@@ -23,17 +24,15 @@ use crate::change::{Context as _, Problem, Result};
 /// Only the end of a longer output is kept.
 const MAX_OUTPUT_BYTES: u64 = 1 << 20;
 
+/// How long to wait for the end of the output, which a daemon may keep open.
+const RELAY_TIME: Duration = Duration::from_secs(1);
+
 impl Host {
     /// Runs a program that may change the host.
     pub(crate) fn run(&self, command: &Command) -> Result<Output> {
-        let mut process = self.process(command).map_err(Problem::harmless)?;
-        let mut run = || -> io::Result<_> {
-            let log = tempfile::tempfile().or_else(|_| memory_file())?;
-            rustix::fs::fcntl_setfl(&log, rustix::fs::OFlags::APPEND)?;
-            let child = process.stdout(log.try_clone()?).stderr(log.try_clone()?).spawn()?;
-            Ok((wait(child, command.timeout)?, tail(&log)?))
-        };
-        let (status, text) = run().or_cannot("run", Path::new(command.name()))?;
+        let process = self.process(command).map_err(Problem::harmless)?;
+        let (status, text) =
+            self.capture(command, process).or_cannot("run", Path::new(command.name()))?;
         command.finish(status, &text, &[])
     }
 
@@ -52,16 +51,33 @@ impl Host {
         command.finish(Some(output.status), &output.stdout, &output.stderr)
     }
 
-    fn process(&self, command: &Command) -> Result<process::Command> {
-        let (program, directory) = (self.locate(command)?, command.working_directory());
-        let mut process;
-        if let Some(root) = &self.options.root {
-            process = chroot(root, command)?;
-            process.arg(program);
-        } else {
-            process = process::Command::new(program);
-            process.arg0(command.program()).current_dir(directory);
+    fn capture(
+        &self,
+        command: &Command,
+        mut process: process::Command,
+    ) -> io::Result<(Option<ExitStatus>, Vec<u8>)> {
+        let log = tempfile::tempfile().or_else(|_| memory_file())?;
+        rustix::fs::fcntl_setfl(&log, rustix::fs::OFlags::APPEND)?;
+        let mut relay = command.written.as_ref().and_then(|_| relay(&log));
+        let output: OwnedFd = match relay.as_mut().and_then(|relay| relay.stdin.take()) {
+            Some(pipe) => pipe.into(),
+            None => log.try_clone()?.into(),
+        };
+        let child = process.stdout(output.try_clone()?).stderr(output).spawn()?;
+        if let Some(lock) = &self.lock {
+            lock.note_program(child.id());
         }
+        // Closes Strata's ends of the pipe.
+        drop(process);
+        let status = wait_or_kill(child, command.timeout)?;
+        if let Some(relay) = relay {
+            wait(relay, RELAY_TIME)?;
+        }
+        Ok((status, tail(&log)?))
+    }
+
+    fn process(&self, command: &Command) -> Result<process::Command> {
+        let mut process = self.launcher(command)?;
         if command.written.is_some() {
             let home = env::home_dir().filter(|_| !geteuid().is_root());
             process.env_clear().env("PATH", PATH).env("LANG", "C");
@@ -70,41 +86,75 @@ impl Host {
             // Strata parses the output. dpkg needs `sbin`, which cron leaves out.
             process.env("LC_ALL", "C").env_remove("LANGUAGE").env("PATH", extended_path());
         }
+        if self.is_image() {
+            process
+                .env_remove("TMPDIR")
+                .envs(command.directory.iter().map(|path| ("STRATA_CWD", path)));
+        }
         let input = command.input.as_deref().map_or(Ok(Stdio::null()), input);
-        process.stdin(input.or_cannot("run", Path::new(command.name()))?).process_group(0);
+        process.stdin(input.or_cannot("run", Path::new(command.name()))?);
         process.args(&command.words[1..]).envs(command.environment.iter().cloned());
+        Ok(process)
+    }
+
+    /// Calling `setsid(2)` or `chroot(2)` in the child would take `unsafe` code, so programs do it.
+    fn launcher(&self, command: &Command) -> Result<process::Command> {
+        let program = self.locate(command)?;
+        // A background group that reads from its terminal is stopped. Without one, it gets an error.
+        let setsid = File::open("/dev/tty").ok().and_then(|_| own_program("setsid"));
+        let mut wrappers = Vec::from_iter(setsid.clone());
+        if let Some(root) = &self.options.root {
+            let missing = || Problem::certain("`--root` needs the program `chroot`");
+            wrappers.extend([own_program("chroot").ok_or_else(missing)?, root.clone()]);
+            if command.working_directory() != Path::new("/") {
+                let script = r#"cd "$STRATA_CWD" && unset STRATA_CWD && exec "$@""#;
+                wrappers.extend(["/bin/sh", "-c", script, "sh"].map(Into::into));
+            }
+        }
+        let mut process = process::Command::new(wrappers.first().unwrap_or(&program));
+        match wrappers.split_first() {
+            None => process.arg0(command.program()),
+            // They search `PATH` too. The full path could show a sensitive `cwd` or `path`.
+            Some((_, arguments)) => process.args(arguments).arg(command.program()),
+        };
+        if !self.is_image() {
+            process.current_dir(command.working_directory());
+        }
+        // `setsid` makes the group itself, and would fork if it already led one (`setsid(1)`).
+        if setsid.is_none() {
+            process.process_group(0);
+        }
         Ok(process)
     }
 }
 
-/// Calling `chroot(2)` in the child would take `unsafe` code, so this uses the program.
-fn chroot(root: &Path, command: &Command) -> Result<process::Command> {
-    let program = own_program("chroot")
-        .ok_or_else(|| Problem::certain("`--root` needs the program `chroot`"))?;
-    let mut process = process::Command::new(program);
-    process.arg(root).env_remove("TMPDIR");
-    let directory = command.working_directory();
-    if directory != Path::new("/") {
-        process.args(["/bin/sh", "-c", "cd \"$0\" && exec \"$@\""]).arg(directory);
-    }
-    Ok(process)
+/// Puts a pipe before the log if possible, because `>/dev/stderr` in a script truncates a file.
+fn relay(log: &File) -> Option<Child> {
+    let mut cat = process::Command::new("/bin/cat");
+    cat.stdin(Stdio::piped()).stdout(log.try_clone().ok()?).stderr(Stdio::null());
+    cat.env_clear().current_dir("/").process_group(0).spawn().ok()
 }
 
 /// Returns `None` after killing the process group at the timeout.
-fn wait(mut child: Child, timeout: Option<Duration>) -> io::Result<Option<ExitStatus>> {
+fn wait_or_kill(mut child: Child, timeout: Option<Duration>) -> io::Result<Option<ExitStatus>> {
     let Some(timeout) = timeout.filter(|timeout| !timeout.is_zero()) else {
         return child.wait().map(Some);
     };
-    let group = Pid::from_child(&child);
-    let (sender, ended) = mpsc::channel();
-    thread::spawn(move || sender.send(child.wait()));
-    match ended.recv_timeout(timeout) {
-        Ok(status) => status.map(Some),
-        Err(_) => match kill_process_group(group, Signal::KILL) {
-            Ok(()) | Err(rustix::io::Errno::SRCH) => Ok(None),
-            Err(error) => Err(error.into()),
-        },
+    let pid = Pid::from_child(&child);
+    if let Some(status) = wait(child, timeout)? {
+        return Ok(Some(status));
     }
+    // `setsid` may not have made the group yet.
+    match kill_process_group(pid, Signal::KILL).or_else(|_| kill_process(pid, Signal::KILL)) {
+        Ok(()) | Err(rustix::io::Errno::SRCH) => Ok(None),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn wait(mut child: Child, limit: Duration) -> io::Result<Option<ExitStatus>> {
+    let (sender, ended) = mpsc::channel();
+    thread::Builder::new().spawn(move || sender.send(child.wait()))?;
+    ended.recv_timeout(limit).ok().transpose()
 }
 
 fn tail(log: &File) -> io::Result<Vec<u8>> {

@@ -7,7 +7,6 @@ mod state;
 mod subscriptions;
 mod turn;
 
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
@@ -38,7 +37,6 @@ pub struct Run<'a> {
     rehearsal: Option<(Host, Owed)>,
     records: Vec<Option<Record>>,
     next: usize,
-    _lock: Option<File>,
 }
 
 impl<'a> Run<'a> {
@@ -59,8 +57,8 @@ impl<'a> Run<'a> {
             list.iter().zip(&selected).filter_map(|(resource, is)| is.then_some(resource)),
         )?;
         rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::WOTH);
-        let (mut owed, lock) = match options.mode {
-            Mode::Monitor => (Owed::default(), None),
+        let mut owed = match options.mode {
+            Mode::Monitor => Owed::default(),
             Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
         };
         let subscriptions = Subscriptions::new(resources);
@@ -74,7 +72,6 @@ impl<'a> Run<'a> {
             rehearsal: None,
             records: vec![None; list.len()],
             next: 0,
-            _lock: lock,
         })
     }
 
@@ -157,6 +154,13 @@ impl Iterator for Run<'_> {
     }
 }
 
+impl Drop for Run<'_> {
+    fn drop(&mut self) {
+        // If this fails, the record names too many causes, which loses no refresh.
+        let _ = self.owed.release(&self.host);
+    }
+}
+
 fn resolve_root(root: &Path) -> Result<PathBuf, Diagnostics> {
     root.canonicalize().ok().filter(|root| root.is_dir()).ok_or_else(|| {
         Diagnostic::error("usage", format!("the root `{}` is not a directory", root.display()))
@@ -184,23 +188,24 @@ fn prepare<'a>(
     if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
-fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<(Owed, Option<File>), Diagnostics> {
+fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostics> {
     let failed = |problem: Problem| problem.diagnostic(STATE);
     let directory = state::directory(host).map_err(failed)?;
-    let lock = if host.is_plan() {
+    if host.is_plan() {
         state::assume_directory(host, &directory);
-        None
     } else {
         // The run that held the lock may have changed anything.
         host.generation += 1;
-        Some(state::lock(host, &directory)?)
-    };
+        let lock = state::lock(host, &directory)?;
+        state::remove_leftovers(host, &lock.unfinished).map_err(failed)?;
+        host.lock = Some(lock.into());
+    }
     let record = directory.join("owed.json");
     let own = [record.clone(), directory.join("lock")];
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();
     state::remove_leftovers(host, &paths).map_err(failed)?;
     for path in paths {
-        host.managed.entry(path.file_name().unwrap_or_default().into()).or_default().push(path);
+        host.managed.entry(path.file_name().unwrap_or_default().into()).or_default().insert(path);
     }
-    Ok((Owed::load(host, record).map_err(failed)?, lock))
+    Ok(Owed::load(host, record).map_err(failed)?)
 }

@@ -3,7 +3,7 @@
 //! A refresh is on disk before the change that causes it, and leaves after it succeeds. So a run
 //! that ends at any moment may cause one refresh too many, but never one too few.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -17,6 +17,9 @@ use crate::host::disk::{self, Temporary};
 
 const FORMAT: &str = "strata-owed/1";
 
+/// See [`Owed::reserve`].
+const MANY_DEBTS: usize = 8;
+
 #[derive(Clone, Default)]
 pub(super) struct Owed {
     path: PathBuf,
@@ -24,6 +27,8 @@ pub(super) struct Owed {
     boot: Option<String>,
     /// By subscriber, then by the id of the resource that changed.
     debts: BTreeMap<String, BTreeMap<String, Debt>>,
+    /// Causes that the file lists in advance, by subscriber.
+    reserved: BTreeMap<String, BTreeSet<String>>,
     is_dirty: bool,
 }
 
@@ -72,7 +77,10 @@ impl Owed {
         cause: &str,
         debt: Option<Debt>,
     ) -> Option<Debt> {
-        self.is_dirty = true;
+        if debt.is_none() {
+            self.reserved.remove(subscriber);
+        }
+        self.is_dirty |= !self.is_reserved(subscriber, cause);
         let debts = self.debts.entry(subscriber.to_owned()).or_default();
         match debt {
             Some(debt) => debts.insert(cause.to_owned(), debt),
@@ -80,12 +88,34 @@ impl Owed {
         }
     }
 
+    /// Lists all causes of a subscriber that already owes many, so that more changes need no write.
+    pub(super) fn reserve(&mut self, subscriber: &str, causes: &BTreeSet<&str>) {
+        if !self.reserved.contains_key(subscriber) && self.of(subscriber).count() >= MANY_DEBTS {
+            self.reserved.insert(subscriber.into(), causes.iter().map(|&id| id.into()).collect());
+            self.is_dirty = true;
+        }
+    }
+
+    /// Saves only the actual debts.
+    pub(super) fn release(&mut self, host: &Host) -> Result<()> {
+        self.is_dirty |= !std::mem::take(&mut self.reserved).is_empty();
+        self.save(host)
+    }
+
+    fn is_reserved(&self, subscriber: &str, cause: &str) -> bool {
+        self.reserved.get(subscriber).is_some_and(|causes| causes.contains(cause))
+    }
+
     /// Makes the record durable, except in a plan. There is no file while nothing is owed.
     pub(super) fn save(&mut self, host: &Host) -> Result<()> {
         if !self.is_dirty || host.is_plan() {
             return Ok(());
         }
-        let entries = self.all().map(|(subscriber, cause, debt)| {
+        let reserved = self.reserved.iter().flat_map(|(name, causes)| {
+            causes.iter().map(move |cause| (&**name, &**cause, Debt::default()))
+        });
+        let others = self.all().filter(|(name, cause, _)| !self.is_reserved(name, cause));
+        let entries = others.chain(reserved).map(|(subscriber, cause, debt)| {
             let changed_at = debt.changed_at.map(|time| time.as_micros() as u64);
             json!({
                 "subscriber": subscriber,

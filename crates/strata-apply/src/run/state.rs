@@ -1,23 +1,20 @@
 //! The state directory, its lock, and the leftovers of a killed run.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File, TryLockError};
-use std::io::{self, Write as _};
+use std::env;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
-use std::{env, thread};
 
 use rustix::fs::OFlags;
 use strata_diagnostics::Diagnostics;
 
 use super::{LOCKED, STATE};
 use crate::change::{Context as _, Problem, Result, Step as _};
-use crate::host::Host;
 use crate::host::disk::{self, Temporary};
+use crate::host::{Host, Lock};
 use crate::types::path::{PathStep, missing_directories};
 
 const SYSTEM: &str = "/var/lib/strata";
-const LOCK_POLL: Duration = Duration::from_millis(50);
 
 /// Returns the resolved state directory.
 ///
@@ -46,35 +43,11 @@ pub(super) fn assume_directory(host: &mut Host, directory: &Path) {
     }
 }
 
-/// Takes the lock. The kernel releases it when the process ends (`flock(2)`).
-pub(super) fn lock(host: &Host, directory: &Path) -> Result<File, Diagnostics> {
+pub(super) fn lock(host: &Host, directory: &Path) -> Result<Lock, Diagnostics> {
     let path = directory.join("lock");
-    let failed = |problem: Problem| problem.diagnostic(STATE);
-    let mut file = open_lock(host, directory, &path).map_err(failed)?;
-    let start = Instant::now();
-    let locked = loop {
-        match file.try_lock() {
-            Err(TryLockError::WouldBlock) => {}
-            result => break result.map_err(io::Error::from),
-        }
-        // Also gives the other run time to write its process id.
-        thread::sleep(LOCK_POLL);
-        if start.elapsed() >= host.options.wait + 2 * LOCK_POLL || host.options.is_interrupted() {
-            let holder =
-                io::read_to_string(&file).ok().and_then(|pid| pid.trim().parse::<u32>().ok());
-            let holder = holder.map(|pid| format!(" (process {pid})")).unwrap_or_default();
-            let message =
-                format!("another run{holder} holds `{}`", host.files.on_disk(&path).display());
-            let problem =
-                Problem::new(message).help("try again later, or wait with `--wait SECONDS`");
-            return Err(problem.diagnostic(LOCKED).into());
-        }
-    };
-    let signed = locked
-        .and_then(|()| file.set_len(0))
-        .and_then(|()| writeln!(file, "{}", std::process::id()));
-    signed.or_cannot("lock", &path).map_err(failed)?;
-    Ok(file)
+    let file = open_lock(host, directory, &path).map_err(|problem| problem.diagnostic(STATE))?;
+    Lock::take(file, &host.files.on_disk(&path), &host.options)
+        .map_err(|problem| problem.diagnostic(LOCKED).into())
 }
 
 fn open_lock(host: &Host, directory: &Path, path: &Path) -> Result<File> {

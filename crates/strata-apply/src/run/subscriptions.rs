@@ -82,6 +82,10 @@ impl<'a> Subscriptions<'a> {
         self.subscribers[index].as_ref().map(|subscription| subscription.name.as_str())
     }
 
+    pub(super) fn causes(&self, name: &str) -> &BTreeSet<&'a str> {
+        &self.claimed[name]
+    }
+
     /// Returns the refreshes, as subscriber and cause, for a change to a resource and to the
     /// things with the keys in `also`.
     pub(super) fn consequences(&self, index: usize, also: &[String]) -> BTreeSet<(&str, &str)> {

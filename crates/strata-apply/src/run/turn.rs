@@ -43,6 +43,7 @@ impl<'r> Turn<'r> {
     pub(super) fn take(mut self) -> (Event, Record) {
         let (start, resource) = (Instant::now(), self.resource);
         self.host.pending.current = resource.id.clone();
+        self.host.secret_names = resource.secrets.clone();
         self.host.pending.package =
             self.earlier(resource.dependencies()).find_map(|r| r.package.clone());
         self.event.subject = resource.desired().and_then(Desired::subject);
@@ -167,6 +168,13 @@ impl<'r> Turn<'r> {
             self.host.pending.change = Some(self.resource.id.clone());
             return Ok(());
         }
+        for (name, _) in &refreshes {
+            self.owed.reserve(name, self.subscriptions.causes(name));
+        }
+        let paths = self.resource.paths();
+        if let Some(lock) = &self.host.lock {
+            lock.note_paths(&paths);
+        }
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
             steps.iter().enumerate().try_for_each(|(done, step)| {
                 let result = step.perform(self.host);
@@ -180,7 +188,7 @@ impl<'r> Turn<'r> {
         let is_untouched = result.as_ref().is_err_and(|problem| problem.is_harmless);
         self.record.is_broken = result.is_err() && !is_untouched;
         // A later start proves nothing about a unit file: systemd may have used its old copy.
-        let is_unit_file = self.resource.paths().iter().flatten().any(|name| name == "systemd");
+        let is_unit_file = paths.iter().flatten().any(|name| name == "systemd");
         let debt = if is_unit_file { Debt::default() } else { Debt::now() };
         for ((name, cause), previous) in refreshes.into_iter().zip(previous) {
             self.owed.set(name, cause, if is_untouched { previous } else { Some(debt) });

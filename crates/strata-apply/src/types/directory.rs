@@ -48,6 +48,17 @@ impl Desired for Directory {
         }
     }
 
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        if self
+            .access
+            .mode
+            .is_some_and(|mode| [0o700, 0o070, 0o007].iter().any(|class| mode & class == 0))
+        {
+            host.declare_private(&self.path);
+        }
+        Ok(())
+    }
+
     fn key(&self) -> Option<String> {
         self.subject()
     }

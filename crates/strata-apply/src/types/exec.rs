@@ -1,5 +1,6 @@
 //! The `exec` type.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use strata_value::Value;
@@ -185,9 +186,18 @@ impl Step for Exec {
         let is_separator = |c: char| c.is_whitespace() || "<>|&;()='\"".contains(c);
         let words = arguments().chain(arguments().flat_map(|script| script.split(is_separator)));
         let directory = self.command.directory.as_deref().unwrap_or(Path::new("/"));
-        let paths = words.filter(|word| !word.is_empty()).map(|word| directory.join(word));
-        for path in paths.filter(|path| path.parent().is_some()).chain(self.creates.clone()) {
+        // Without `cwd`, the `run` of `npm run build` does not mean `/run`.
+        let is_path = |word: &&str| {
+            word.contains('/') || self.command.directory.is_some() && !word.is_empty()
+        };
+        let paths = words.filter(is_path).map(|word| directory.join(word));
+        let paths = paths.filter(|path| path.parent().is_some()).chain(self.creates.clone());
+        for path in paths.collect::<BTreeSet<_>>() {
             host.may_change(&path);
+            let above = path.ancestors().skip(1).flat_map(|path| host.files.target(path));
+            for missing in above.take_while(|entry| !entry.exists()) {
+                host.pending.may_change(missing.path);
+            }
         }
     }
 }

@@ -178,3 +178,53 @@ fn an_unknown_type_refuses_the_run_unless_skipped() {
     host.strata(&["apply", "source", "--skip-unknown"]).exits(0).says("cron.a  skipped");
     assert!(host.exists("/b"));
 }
+
+#[test]
+fn a_run_waits_for_the_command_of_a_killed_one() {
+    let Some(host) = Host::system() else { return };
+    let mut first = start_blocked(&host);
+    wait_until(|| host.read("/var/lib/strata/lock").split_whitespace().count() > 3);
+    first.kill().unwrap();
+    first.wait().unwrap();
+    let second = host.command(&["apply", "source", "--format", "json"]).spawn().unwrap();
+    wait_until(|| host.read("/var/lib/strata/lock").starts_with(&format!("{} ", second.id())));
+    host.sh("sleep 0.3; touch /srv/t/go");
+    assert_eq!(Run::wait(second).exits(0).ids("changed"), ["file.later"]);
+}
+
+#[test]
+fn many_causes_are_recorded_in_advance() {
+    let Some(host) = Host::system() else { return };
+    let many = RELOAD.replace(
+        "path = \"/srv/t/conf\"",
+        "\ncount = 30\npath = \"/srv/t/${count.index}\"\nvalidate = \"/check %\"\n",
+    );
+    host.hcl(&many);
+    let causes = || host.plan().event("exec.reload")["because"].as_array().unwrap().len();
+    host.script("/check", "case $1 in */.20.*) kill -9 $PPID; esac");
+    host.apply().exits(128 + 9);
+    host.sh("cd /srv/t; touch $(seq 0 29)");
+    assert_eq!(causes(), 30);
+    assert_eq!(host.apply().exits(0).ids("changed"), ["exec.reload"]);
+    // A run that ends by itself leaves only the real causes.
+    host.sh("rm /srv/t/1?; touch /srv/t/broken");
+    host.apply().exits(1);
+    assert_eq!(causes(), 10);
+}
+
+#[test]
+fn a_command_may_create_parents_but_a_bare_word_is_no_path() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(
+        r#"resource "exec" "a" { command = "install -D -S etc /dev/null /srv/t/d/f" }
+        resource "directory" "d" {
+          path       = "/srv/t/d"
+          depends_on = [resource.exec.a]
+        }
+        resource "exec" "b" { command = "touch /srv/t/g" }
+        resource "file" "g" { path = "/srv/t/g" }
+        resource "file" "passwd" { path = "/etc/passwd" }"#,
+    );
+    assert_eq!(host.plan().ids("unknown"), ["directory.d", "file.g"]);
+    assert_eq!(host.apply().exits(0).ids("changed"), ["exec.a", "exec.b"]);
+}

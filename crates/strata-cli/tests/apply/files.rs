@@ -18,6 +18,8 @@ fn a_plan_shows_a_diff_and_a_run_only_on_request() {
     let run = host.strata(&["apply", "source"]).exits(0);
     assert_eq!(run.stdout, "~ file.a  /srv/t/a  content\n1 changed; 0 as desired\n");
     host.write("/srv/t/a", b"\xff\0");
+    host.strata(&["plan", "--diff", "source"]).exits(4);
+    host.strata(&["plan", "--diff", "al", "source"]).exits(2).says("invalid value");
     host.strata(&["apply", "source", "--diff"]).exits(0).says("-2 bytes, sha256:");
 }
 
@@ -155,4 +157,31 @@ fn a_plan_knows_that_a_user_cannot_replace_a_file_of_root() {
     host.hcl(&resource("file", "a", &["content = \"new\""]));
     host.sh("chown app /m/source");
     host.as_user(1000).plan().exits(1).says("run Strata as root");
+}
+
+#[test]
+fn a_diff_is_hidden_if_a_later_resource_closes_the_directory() {
+    let host = Host::folder();
+    let later = "resource \"directory\" \"t\" {\npath = \"/srv/t\"\nmode = \"750\"\ndepends_on = [resource.file.a]\n}";
+    host.hcl(&(resource("file", "a", &["content = \"today\""]) + later));
+    assert!(!host.plan().says("not world-readable").stdout.contains("today"));
+}
+
+#[test]
+fn the_summary_counts_a_new_file_as_changed() {
+    let host = Host::folder();
+    host.hcl(&resource("file", "a", &[]));
+    let summary = host.apply().summary();
+    assert_eq!(["changed", "created", "modified"].map(|name| summary[name].clone()), [1, 1, 0]);
+}
+
+#[test]
+fn a_leftover_is_removed_although_its_resource_is_gone() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(&resource("file", "a", &["validate = \"sh -c 'kill -9 $PPID' %\""]));
+    host.apply().exits(128 + 9);
+    assert!(host.sh("ls -A /srv/t").starts_with(".a.strata-"));
+    host.hcl("resource \"file\" \"b\" { path = \"/b\" }");
+    host.apply().exits(0);
+    assert_eq!(host.sh("ls -A /srv/t"), "");
 }

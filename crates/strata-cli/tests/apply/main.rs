@@ -5,6 +5,7 @@
 mod accounts;
 mod archives;
 mod bundles;
+mod commands;
 mod engine;
 mod files;
 mod harness;

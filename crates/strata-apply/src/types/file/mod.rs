@@ -104,7 +104,18 @@ impl Desired for File {
             host.pending.require_known(&old.path)?;
             return path::check_attributes(host, &entry, &old, attributes);
         }
+        // Any file that a command leaves here is likely to do.
+        if content.is_none() && attributes == Attributes::own(0o644) {
+            host.pending.require_known(&old.path)?;
+        }
         self.replace(host, entry, &old, content.unwrap_or_default(), attributes)
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        if self.access.mode.is_some_and(|mode| mode & 0o444 != 0o444) {
+            host.declare_private(&self.path);
+        }
+        Ok(())
     }
 
     fn paths(&self) -> Vec<PathBuf> {
@@ -127,6 +138,7 @@ impl File {
         // A directory that is still to come with a package may be private.
         let is_public = is_public(host, &entry, attributes)
             && host.files.is_public(&old.path)
+            && !host.is_declared_private(&entry.path)
             && doubt.is_none()
             && self.has_public_source(host)?
             && host.files.entry(entry.parent())?.exists();

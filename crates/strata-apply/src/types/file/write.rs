@@ -123,6 +123,8 @@ impl Write {
         let mut file = disk::open(&host.files, &self.entry.path, OFlags::WRONLY | OFlags::TRUNC)?;
         disk::set_attributes(&file, self.attributes)?;
         file.write_all(&self.content.bytes)?;
+        // A write by a user other than root clears setuid and setgid (`chmod(2)`).
+        disk::set_attributes(&file, self.attributes)?;
         match file.sync_all() {
             // Files in `/proc` cannot be synced.
             Err(error) if error.kind() == io::ErrorKind::InvalidInput => Ok(()),

@@ -64,7 +64,11 @@ impl Step for PathStep {
 /// The kernel chose its label by the temporary name, which the policy does not know.
 pub(crate) fn label(host: &Host, new: &std::fs::File, path: &Path, kind: &str) -> Result<()> {
     let is_enabled = !host.is_image() && Path::new("/sys/fs/selinux/enforce").exists();
-    if !is_enabled || !host.has_program("matchpathcon") {
+    // Other users could read a sensitive path in the arguments.
+    if !is_enabled
+        || host.secret_names.occur_in(&path.to_string_lossy())
+        || !host.has_program("matchpathcon")
+    {
         return Ok(());
     }
     let command = Command::system("matchpathcon").args(["-n", "-m", kind, &path.to_string_lossy()]);

@@ -3,6 +3,7 @@
 mod print;
 mod source;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -79,6 +80,21 @@ enum Diff {
     All,
     /// No diffs
     None,
+}
+
+/// Parses the command line again if `--diff` took the source for its optional value.
+pub(crate) fn retry_bare_diff(
+    command: &mut clap::Command,
+    words: &[OsString],
+    error: clap::Error,
+) -> Result<clap::ArgMatches, clap::Error> {
+    if error.kind() != clap::error::ErrorKind::InvalidValue {
+        return Err(error);
+    }
+    let words = words
+        .iter()
+        .map(|word| if word == "--diff" { "--diff=public".into() } else { word.clone() });
+    command.try_get_matches_from_mut(words).or(Err(error))
 }
 
 pub(crate) fn plan(args: &PlanArgs, global: Global, report: &Report) -> Result<Status, Failure> {

@@ -38,6 +38,8 @@ pub(super) struct Printer {
     global: Global,
     color: bool,
     outcomes: Vec<Outcome>,
+    /// Counts changes of any kind, including those of resources that then fail.
+    changes: usize,
     /// A closed output must not stop a run halfway, so the error waits for the end.
     error: Option<io::Error>,
 }
@@ -45,10 +47,11 @@ pub(super) struct Printer {
 impl Printer {
     pub(super) fn new(format: Format, mode: Mode, global: Global) -> Self {
         let color = global.colors(&io::stdout());
-        Self { format, mode, global, color, outcomes: Vec::new(), error: None }
+        Self { format, mode, global, color, outcomes: Vec::new(), changes: 0, error: None }
     }
 
     pub(super) fn event(&mut self, event: &Event) {
+        self.changes += usize::from(event.changed && !event.noop);
         self.outcomes.push(if event.noop && event.changed {
             Outcome::Skipped
         } else {
@@ -73,6 +76,8 @@ impl Printer {
         if self.format == Format::Json {
             let mut summary: Json =
                 COUNTS.iter().map(|&(outcome, name, _)| (name, self.count(outcome))).collect();
+            // A script that tests `changed` must not miss a created file.
+            summary["modified"] = std::mem::replace(&mut summary["changed"], self.changes.into());
             summary["interrupted"] = is_interrupted.into();
             (summary["not_reached"], summary["owed"]) = (not_reached.into(), owed.into());
             self.write(&json!({ "summary": summary }).to_string());
@@ -194,7 +199,8 @@ fn object(event: &Event) -> Json {
         ("changed", event.changed),
         ("failed", event.outcome == Outcome::Failed),
         ("skipped", event.outcome == Outcome::Skipped),
-        ("refreshed", event.outcome == Outcome::Refreshed),
+        // Also if a health check fails afterwards.
+        ("refreshed", event.changed && !event.because.is_empty()),
         ("unknown", event.outcome == Outcome::Unknown),
         ("noop", event.noop),
     ];

@@ -1,0 +1,51 @@
+//! How commands start, and where their output goes.
+
+use crate::harness::{Host, has_program, wait_until};
+
+const JOB: &str = "resource \"exec\" \"job\" {\ncommand = \"./job\"\ncwd = sensitive(\"/srv/t\")\ntimeout = \"20s\"\n}";
+
+#[test]
+fn a_plan_says_why_a_script_cannot_start() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(JOB);
+    for (script, mode, reason) in [
+        ("#!/bin/sh\n", 644, "is not executable"),
+        ("#!/bin/sh\r\n", 755, "the interpreter of `./job`"),
+        ("true\n", 755, "has no `#!` line"),
+    ] {
+        host.write("/srv/t/job", script);
+        host.sh(&format!("chmod {mode} /srv/t/job"));
+        host.plan().exits(1).says(reason);
+    }
+}
+
+#[test]
+fn output_survives_a_redirection_and_a_daemon() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(JOB);
+    let daemon = "(until test -e go; do sleep 0.02; done; echo late && touch alive) &";
+    host.script("/srv/t/job", &format!("{daemon} echo one; echo two >/dev/stderr; exit 1"));
+    host.strata(&["apply", "source"]).exits(1).says("| one\n    | two\n");
+    host.write("/srv/t/go", "");
+    wait_until(|| host.exists("/srv/t/alive"));
+}
+
+#[test]
+fn a_prompt_fails_instead_of_hanging() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(JOB);
+    host.script("/srv/t/job", "read answer </dev/tty || exit 7");
+    host.sh("mount -t devpts -o newinstance devpts /dev/pts");
+    host.try_sh("script -qec 'strata apply /m/source' /dev/null").exits(1).says("status 7");
+}
+
+#[test]
+fn a_sensitive_directory_is_no_argument() {
+    let Some(host) = has_program("strace").then(Host::system).flatten() else { return };
+    host.hcl(JOB);
+    host.script("/srv/t/job", "true");
+    let (run, trace) =
+        host.image().traced(&["--follow-forks", "--trace=execve"], &["apply", "source"]);
+    run.exits(0);
+    assert!(trace.contains("./job") && !trace.contains("/srv/t"), "{trace}");
+}
