@@ -24,7 +24,7 @@ impl HealthCheck {
     }
 
     fn read(p: &mut Properties<'_>) -> Self {
-        p.choice("format", &[("nagios", ()), ("goss", ())]);
+        p.choice("format", &[(if p.has("goss_rules") { "goss" } else { "nagios" }, ())]);
         if p.has("command") == p.has("goss_rules") {
             let message = "a health check needs either `command` or `goss_rules`";
             p.invalid("command", message, "set exactly one of them");

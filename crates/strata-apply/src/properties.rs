@@ -169,7 +169,14 @@ impl<'a> Properties<'a> {
         let name = if self.is_manifest() { "name" } else { "path" };
         self.require(name);
         let path = self.absolute_path(name).unwrap_or_default();
-        if path.to_string_lossy().split('/').skip(1).any(|part| matches!(part, "" | "." | "..")) {
+        if path.as_os_str() == "/" {
+            self.invalid(name, "the root directory cannot be managed", "give a path below it");
+        } else if path
+            .to_string_lossy()
+            .split('/')
+            .skip(1)
+            .any(|part| matches!(part, "" | "." | ".."))
+        {
             let help = "write it without `.`, `..`, `//` or a trailing `/`";
             self.invalid(name, "the path is not in its shortest form", help);
         }

@@ -46,8 +46,8 @@ pub(crate) struct Host {
     pub(crate) secret_files: HashSet<PathBuf>,
     /// The resolved paths that any resource, even a later one, closes to some users.
     private: HashSet<PathBuf>,
-    /// The latest resource that manages the content of each resolved path.
-    pub(crate) writers: HashMap<PathBuf, Rc<str>>,
+    /// The latest resource that manages the content of each resolved path, and a hash of that content.
+    pub(crate) writers: HashMap<PathBuf, (Rc<str>, u64)>,
     /// Messages about the current resource.
     pub(crate) notes: Vec<String>,
 }

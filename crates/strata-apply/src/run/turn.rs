@@ -199,8 +199,9 @@ impl<'r> Turn<'r> {
     fn sum_up(&mut self, members: Range<usize>) -> Result<()> {
         let members: Vec<_> = self.earlier(members).collect();
         self.event.changed = members.iter().any(|member| member.changed);
-        if members.iter().any(|member| member.failure.is_some()) {
-            return Err(Problem::certain("a part of it cannot reach its state"));
+        if let Some(id) = members.iter().find_map(|member| member.failure.as_ref()) {
+            let name = if *id == self.resource.id { "a part of it" } else { id };
+            return Err(Problem::certain(format!("{name} cannot reach its state")));
         }
         if self.event.changed {
             self.event.outcome = Outcome::Changed;
@@ -211,7 +212,8 @@ impl<'r> Turn<'r> {
     }
 
     fn report(&mut self, problem: Problem) {
-        let reason = match (problem.kind, &self.host.pending.opaque) {
+        let pending = &self.host.pending;
+        let reason = match (problem.kind, pending.package.as_ref().or(pending.opaque.as_ref())) {
             (ProblemKind::Unknown, _) if self.host.is_plan() => problem.message,
             (ProblemKind::Host, Some(id)) => format!("{}, but {id} may fix that", problem.message),
             _ => {

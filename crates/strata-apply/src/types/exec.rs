@@ -27,7 +27,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.instead_of("env", "write `environment`");
     let is_shell = p.choice("provider", &[("posix", false), ("shell", true)]).unwrap_or(false);
     let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
-    let expected = "a map, or a list of `NAME=value` strings";
+    let expected = "a list of `NAME=value` strings or, in HCL, a map";
     let mut environment = p.parse("environment", expected, variables).unwrap_or_default();
     environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
         let path =

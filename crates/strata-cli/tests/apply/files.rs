@@ -185,3 +185,16 @@ fn a_leftover_is_removed_although_its_resource_is_gone() {
     host.apply().exits(0);
     assert_eq!(host.sh("ls -A /srv/t"), "");
 }
+
+#[test]
+fn only_different_content_for_one_path_is_a_conflict() {
+    let host = Host::folder();
+    for (content, warns) in [("1", false), ("2", true)] {
+        let other =
+            format!("resource \"file\" \"b\" {{\npath = \"/srv/t/a\"\ncontent = \"{content}\"\n}}");
+        host.hcl(
+            &(resource("file", "a", &["content = \"1\"", "validate = \"missing %\""]) + &other),
+        );
+        assert_eq!(host.plan().exits(1).stdout.contains("other content"), warns);
+    }
+}

@@ -98,6 +98,7 @@ fn a_file_is_unknown_after_a_command() {
         return;
     }
     let host = Host::folder();
+    host.script("/bin/sh", "");
     host.script("/bin/build", "");
     declare(
         &host,

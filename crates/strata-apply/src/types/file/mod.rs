@@ -2,6 +2,7 @@
 
 mod write;
 
+use std::hash::BuildHasher as _;
 use std::path::PathBuf;
 
 use super::path::{self, Absent, Access};
@@ -94,9 +95,11 @@ impl Desired for File {
         };
         let replaces_link =
             entry.is_link() && content.is_some() && old.attributes() != Some(attributes);
-        if content.is_some() {
-            let earlier = host.writers.insert(entry.path.clone(), host.pending.current.clone());
-            if let Some(id) = earlier.filter(|_| differs) {
+        if let Some(Content { bytes, .. }) = &content {
+            let digest = host.writers.hasher().hash_one(bytes);
+            let earlier =
+                host.writers.insert(entry.path.clone(), (host.pending.current.clone(), digest));
+            if let Some((id, _)) = earlier.filter(|(_, other)| *other != digest) {
                 host.note(format!("warning: {id} gives this file other content in every run"));
             }
         }

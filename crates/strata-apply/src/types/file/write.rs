@@ -22,7 +22,10 @@ pub(super) struct Write {
 impl Write {
     pub(super) fn require_possible(&self, host: &mut Host) -> Result<()> {
         let path = &self.entry.path;
-        if let Some(validate) = self.validate.as_ref().filter(|command| command.words[0] != "%") {
+        // The validator usually comes with the package that the file depends on.
+        if let Some(validate) = self.validate.as_ref().filter(|command| command.words[0] != "%")
+            && host.pending.package.is_none()
+        {
             host.locate(validate)?;
         }
         if self.in_place {
