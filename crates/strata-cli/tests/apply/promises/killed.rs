@@ -171,7 +171,8 @@ fn choose(moments: &[Moment]) -> Vec<Moment> {
 
 fn moments(trace: &str) -> Vec<Moment> {
     let mut counts = BTreeMap::new();
-    let moments = trace.lines().filter_map(|line| {
+    // Under `strace`, the end of a child may interrupt a call, which then appears twice.
+    let moments = trace.lines().filter(|line| !line.contains("ERESTART")).filter_map(|line| {
         let (call, _) = line.split_once('(').filter(|(call, _)| !IRREGULAR.contains(call))?;
         let number = *counts.entry(call).and_modify(|n| *n += 1).or_insert(1);
         let is_passive = PASSIVE.iter().any(|part| line.contains(part));
