@@ -29,7 +29,7 @@ pub(crate) struct Command {
 /// The result of a program that exited by itself.
 pub(crate) struct Output {
     pub(crate) status: i32,
-    /// Standard output. [`Host::run`] includes standard error.
+    /// Standard output. [`Host::run`](super::Host::run) includes standard error.
     pub(crate) text: String,
     pub(crate) errors: String,
     name: String,

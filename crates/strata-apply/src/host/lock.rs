@@ -15,22 +15,23 @@ use crate::change::{Context as _, Problem, Result};
 
 const POLL: Duration = Duration::from_millis(50);
 
-/// How long to wait for the program of a killed run, on top of `--wait`.
-const ORPHAN_TIME: Duration = Duration::from_secs(10);
+/// How long to wait for the program of a killed run, on top of `--wait`. Nothing enforces its
+/// timeout any more, so it must not block all later runs.
+const ORPHAN_TIME: Duration = Duration::from_secs(3);
 
 /// The first two lines are padded, so that each can be replaced by one write.
 const LINE_BYTES: usize = 32;
 
 pub(crate) struct Lock {
     file: File,
+    /// The process id of a killed run's program that is still running.
+    pub(crate) orphan: Option<String>,
     /// The paths next to which a killed run may have left a temporary file.
     pub(crate) unfinished: Vec<PathBuf>,
 }
 
 impl Lock {
     pub(crate) fn take(file: File, path: &Path, options: &Options) -> Result<Self> {
-        let busy =
-            |message| Problem::new(message).help("try again later, or wait with `--wait SECONDS`");
         let mut locked = Ok(());
         // The extra time lets the other run write its process id.
         let is_free = wait_until(options, 2 * POLL, || {
@@ -44,20 +45,19 @@ impl Lock {
         let holder = lines.next().and_then(|pid| pid.trim().parse::<u32>().ok());
         if !is_free {
             let holder = holder.map(|pid| format!(" (process {pid})")).unwrap_or_default();
-            return Err(busy(format!("another run{holder} holds `{}`", path.display())));
+            return Err(Problem::new(format!("another run{holder} holds `{}`", path.display()))
+                .help("try again later, or wait with `--wait SECONDS`"));
         }
         locked.or_cannot("lock", path)?;
         write_line(&file, 0, &process::id().to_string());
-        if let Some((pid, start)) = lines.next().and_then(|line| line.trim().split_once(' '))
-            && !wait_until(options, ORPHAN_TIME, || start_time(pid).as_deref() != Some(start))
-        {
-            return Err(busy(format!(
-                "a program of a killed run (process {pid}) is still running"
-            )));
-        }
+        let program = lines.next().and_then(|line| line.trim().split_once(' '));
+        let orphan = program.filter(|&(pid, start)| {
+            !wait_until(options, ORPHAN_TIME, || start_time(pid).as_deref() != Some(start))
+        });
         write_line(&file, 1, "");
         Ok(Self {
             file,
+            orphan: orphan.map(|(pid, _)| pid.to_owned()),
             unfinished: lines.map(PathBuf::from).filter(|path| path.is_absolute()).collect(),
         })
     }

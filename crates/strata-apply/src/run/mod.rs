@@ -198,6 +198,11 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
         host.generation += 1;
         let lock = state::lock(host, &directory)?;
         state::remove_leftovers(host, &lock.unfinished).map_err(failed)?;
+        if let Some(pid) = &lock.orphan {
+            host.note(format!(
+                "warning: a program of a killed run (process {pid}) is still running"
+            ));
+        }
         host.lock = Some(lock.into());
     }
     let record = directory.join("owed.json");

@@ -107,6 +107,23 @@ fn a_second_run_names_the_first_or_waits() {
 }
 
 #[test]
+fn a_hung_program_of_a_killed_run_does_not_block_the_next() {
+    let Some(host) = Host::system() else { return };
+    let mut first = start_blocked(&host);
+    wait_until(|| {
+        host.read("/var/lib/strata/lock")
+            .lines()
+            .nth(1)
+            .is_some_and(|program| !program.trim().is_empty())
+    });
+    first.kill().unwrap();
+    first.wait().unwrap();
+    host.strata(&["apply", "source", "--only", "file.later"]).exits(0).says("is still running");
+    assert!(host.exists("/srv/t/later"));
+    host.write("/srv/t/go", "");
+}
+
+#[test]
 fn a_signal_lets_the_current_resource_finish() {
     let Some(host) = Host::system() else { return };
     let run = start_blocked(&host);

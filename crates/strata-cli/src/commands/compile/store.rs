@@ -17,7 +17,7 @@ use crate::input;
 pub(super) struct Store<'a> {
     directory: &'a Path,
     publisher: Publisher,
-    replaces: bool,
+    may_replace: bool,
     kept: AtomicUsize,
     nameless: AtomicUsize,
     replaced: AtomicUsize,
@@ -25,7 +25,7 @@ pub(super) struct Store<'a> {
 
 impl<'a> Store<'a> {
     /// Opens a directory, creating its last component if needed.
-    pub(super) fn create(directory: &'a Path, replaces: bool) -> Result<Self, Failure> {
+    pub(super) fn create(directory: &'a Path, may_replace: bool) -> Result<Self, Failure> {
         if let Err(error) = fs::create_dir(directory)
             && error.kind() != io::ErrorKind::AlreadyExists
         {
@@ -33,13 +33,13 @@ impl<'a> Store<'a> {
             let hint = "check that its parent exists and is writable";
             return Err(operational(Diagnostic::error("io", message).hint(hint)));
         }
-        Self::open(directory, replaces)
+        Self::open(directory, may_replace)
     }
 
-    fn open(directory: &'a Path, replaces: bool) -> Result<Self, Failure> {
+    fn open(directory: &'a Path, may_replace: bool) -> Result<Self, Failure> {
         let publisher = Publisher::open(directory).map_err(write_error)?;
         let [kept, nameless, replaced] = Default::default();
-        Ok(Self { directory, publisher, replaces, kept, nameless, replaced })
+        Ok(Self { directory, publisher, may_replace, kept, nameless, replaced })
     }
 
     /// Writes a bundle, unless an equal one is there.
@@ -56,7 +56,7 @@ impl<'a> Store<'a> {
         if path.extension() != Some("bundle".as_ref()) && Bundle::read(&bytes).is_err() {
             return Err(in_the_way(&path, "a bundle"));
         }
-        if self.replaces {
+        if self.may_replace {
             self.publisher.replace(name, &bytes, &new.bytes).map_err(write_error)?;
             self.replaced.fetch_add(1, Ordering::Relaxed);
         } else if Bundle::read(&bytes)
@@ -92,14 +92,15 @@ impl<'a> Store<'a> {
 }
 
 /// Writes the bundle of `--out`. Without `replaces`, even an equal bundle is in the way.
-pub(super) fn write_one(path: &Path, bundle: &Encoded, replaces: bool) -> Result<(), Failure> {
+pub(super) fn write_one(path: &Path, bundle: &Encoded, may_replace: bool) -> Result<(), Failure> {
     if path == Path::new("-") {
         return write_out(&bundle.bytes);
     }
-    let Some((directory, name)) = path.parent().zip(path.file_name()).filter(|_| replaces) else {
+    let Some((directory, name)) = path.parent().zip(path.file_name()).filter(|_| may_replace)
+    else {
         return publish::create_new(path, &bundle.bytes).map_err(write_error);
     };
-    let store = Store::open(directory, replaces)?;
+    let store = Store::open(directory, may_replace)?;
     store.put(name, bundle)?;
     store.sync()
 }
