@@ -82,6 +82,13 @@ impl Entry {
         self.metadata.as_ref().map(|metadata| metadata.attributes)
     }
 
+    /// Returns what a file that replaces this entry keeps of its `target`'s attributes.
+    ///
+    /// The owner of a link chooses its target, and must not get a setuid file that way.
+    pub(crate) fn passes_on(&self, target: Attributes) -> Attributes {
+        if self.is_link() { Attributes { mode: target.mode & 0o777, ..target } } else { target }
+    }
+
     pub(crate) fn exists(&self) -> bool {
         self.metadata.is_some()
     }

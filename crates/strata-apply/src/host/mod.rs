@@ -38,6 +38,8 @@ pub(crate) struct Host {
     pub(crate) generation: u64,
     /// The paths of all resources, by file name.
     pub(crate) managed: HashMap<OsString, HashSet<PathBuf>>,
+    /// A resource whose paths are missing from `managed`.
+    pub(crate) unlisted: Option<Rc<str>>,
     /// The secrets of all resources, to hide in the output of programs.
     pub(crate) secrets: Secrets,
     /// The marked names and paths of the current resource.
@@ -69,6 +71,7 @@ impl Host {
             secret_files: HashSet::new(),
             private: HashSet::new(),
             writers: HashMap::new(),
+            unlisted: None,
             notes: Vec::new(),
         }
     }

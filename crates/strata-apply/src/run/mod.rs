@@ -205,6 +205,8 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
         }
         host.lock = Some(lock.into());
     }
+    let unlisted = list.iter().find(|it| it.desired().is_some_and(|it| !it.knows_paths()));
+    host.unlisted = unlisted.map(|resource| resource.id.clone());
     let record = directory.join("owed.json");
     let own = [record.clone(), directory.join("lock")];
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::path::{self, Absent, Access, PathStep, SETGID};
 use super::{Desired, Refresh};
 use crate::Outcome;
-use crate::change::{Change, Result};
+use crate::change::{Change, Problem, Result};
 use crate::host::{Attributes, FileKind, Host};
 use crate::properties::Properties;
 
@@ -102,6 +102,12 @@ pub(crate) fn purge(host: &Host, directory: &Path, mut change: Change) -> Result
         if matches!(entry.kind(), Some(FileKind::File | FileKind::Link(_)))
             && !host.manages(&entry.path)
         {
+            if let Some(id) = &host.unlisted {
+                let message =
+                    format!("cannot purge `{}`: {id} may manage it", entry.path.display());
+                return Err(Problem::certain(message)
+                    .help("restore that resource's source, or remove the resource"));
+            }
             host.files.require_writable(directory)?;
             change.outcome = Outcome::Changed;
             change = change

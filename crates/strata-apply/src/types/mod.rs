@@ -67,6 +67,11 @@ pub(crate) trait Desired {
         Vec::new()
     }
 
+    /// Whether [`Self::paths`] is complete. If not, no file is safe to purge.
+    fn knows_paths(&self) -> bool {
+        true
+    }
+
     /// Returns `None` if a refresh means nothing to the type.
     fn subscriber(&self) -> Option<Subscriber> {
         None

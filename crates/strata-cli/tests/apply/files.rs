@@ -198,3 +198,13 @@ fn only_different_content_for_one_path_is_a_conflict() {
         assert_eq!(host.plan().exits(1).stdout.contains("other content"), warns);
     }
 }
+
+#[test]
+fn purge_spares_the_path_of_a_skipped_type() {
+    let host = Host::folder();
+    host.write("/srv/t/d/theirs", "");
+    let other = "resource \"cron\" \"a\" { path = \"/srv/t/d/theirs\" }";
+    host.hcl(&(resource("directory", "d", &["purge = true"]) + other));
+    host.strata(&["apply", "source", "--skip-unknown"]).exits(0);
+    assert!(host.exists("/srv/t/d/theirs"));
+}

@@ -284,3 +284,32 @@ fn the_content_decides_what_a_source_is() {
     host.strata(&["plan", "main.hcl"]).exits(2).says("strata compile");
     host.strata(&["plan", "missing"]).exits(1);
 }
+
+#[test]
+fn purge_removes_nothing_while_a_group_cannot_be_read() {
+    for group in [
+        "apply: {name: missing.yaml}",
+        "scaffold: {name: /srv/t, ensure: present, source: missing}",
+    ] {
+        let host = Host::folder();
+        host.write("/srv/t/theirs", "");
+        declare(
+            &host,
+            &["file: [defaults: {OWN}, /srv/t: {ensure: directory, purge: true}]", group],
+        );
+        for only in ["*", "file#*"] {
+            host.strata(&["apply", "source", "--only", only]).exits(1).says("cannot purge");
+            assert!(host.exists("/srv/t/theirs"));
+        }
+    }
+}
+
+#[test]
+fn post_does_not_take_setuid_from_a_replaced_link() {
+    let Some(host) = Host::system() else { return };
+    host.sh("cd /srv/t; touch program; chmod 4755 program; ln -s program a");
+    host.write("/m/t/a", "new");
+    declare(&host, &["scaffold: {name: /srv/t, ensure: present, source: t, post: [a: 'true']}"]);
+    host.apply().exits(0);
+    assert_eq!(host.stat("/srv/t/a"), "0755 0:0");
+}

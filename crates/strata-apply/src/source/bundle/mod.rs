@@ -55,7 +55,11 @@ impl<'c> Loader<'c> {
         let mut resource = match self.read(at, Span::NONE, false) {
             Some(read) => read?,
             None if skip_unknown => {
-                Resource::new(id, Body::LeftOut("unknown type".into(), Vec::new()))
+                let path = declared
+                    .attributes
+                    .get(Key::new("path"))
+                    .and_then(|path| path.unmark().0.as_str().map(Into::into));
+                Resource::new(id, Body::LeftOut("unknown type".into(), Vec::from_iter(path)))
             }
             None => return Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
         };

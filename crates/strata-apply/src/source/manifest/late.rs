@@ -99,4 +99,8 @@ impl Desired for Unavailable {
     fn check(&self, _: &mut Host, _: Option<Refresh>) -> Result<Change> {
         Err(self.0.clone())
     }
+
+    fn knows_paths(&self) -> bool {
+        false
+    }
 }

@@ -145,13 +145,15 @@ impl File {
             && doubt.is_none()
             && self.has_public_source(host)?
             && host.files.entry(entry.parent())?.exists();
-        // Whoever made the link chose its target, and must not get a setuid file for it.
-        let kept = if entry.is_link() && self.access.mode.is_none() { 0o777 } else { 0o7777 };
         let write = Write {
             in_place: self.in_place && entry.kind() == Some(&FileKind::File),
             validate: self.validate.clone(),
             content,
-            attributes: Attributes { mode: attributes.mode & kept, ..attributes },
+            attributes: if self.access.mode.is_some() {
+                attributes
+            } else {
+                entry.passes_on(attributes)
+            },
             entry,
         };
         write.require_possible(host)?;

@@ -133,7 +133,8 @@ impl Process {
         let (files, path) = (&host.files, &self.entry.path);
         let mode = if self.file.content.contains_marks() { 0o600 } else { 0o644 };
         let new = path::inherited(files.entry(self.entry.parent())?.attributes(), mode, false);
-        let attributes = files.target(path)?.attributes().unwrap_or(new);
+        let attributes =
+            files.target(path)?.attributes().map_or(new, |old| self.entry.passes_on(old));
         let (directory, _) = Temporary::directory(files, path).or_cannot("write", path)?;
         let copy = directory.path().join(path.file_name().unwrap_or_default());
         let written = disk::open(files, &copy, OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL)
