@@ -58,8 +58,7 @@ fn read(
     reader: Reader,
     catalog: &Catalog,
 ) -> Result<Option<source::Resource<'static>>, Diagnostics> {
-    let (ty, dialect) =
-        (declared.ty.as_str().unwrap_or_default(), Dialect::Bundle { assets: &catalog.assets });
+    let (ty, dialect) = (declared.ty.as_str().unwrap_or_default(), Dialect::Bundle { catalog });
     let properties = |map| Properties::new(ty, "", map, Span::NONE, dialect);
     let mut p = properties(&declared.attributes);
     p.value("subscribe");

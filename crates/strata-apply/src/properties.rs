@@ -4,12 +4,11 @@
 //! methods it calls give their types. So `read` must ask for every property on every path. A method
 //! that finds an invalid value records an error and returns `None`. Errors never quote a value.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, did_you_mean};
-use strata_manifest::Asset;
+use strata_manifest::Catalog;
 use strata_value::{Entry, Kind, Map, Marks, Value};
 
 use crate::host::Content;
@@ -21,7 +20,7 @@ const INVALID: Code = "resource-value";
 /// The kind of file that declares a resource.
 #[derive(Clone, Copy)]
 pub(crate) enum Dialect<'a> {
-    Bundle { assets: &'a BTreeMap<[u8; 32], Asset> },
+    Bundle { catalog: &'a Catalog },
     Manifest,
 }
 
@@ -164,21 +163,23 @@ impl<'a> Properties<'a> {
         Some(path)
     }
 
+    /// Reads an absolute path in its shortest form.
+    pub(crate) fn clean_path(&mut self, name: &'static str) -> Option<PathBuf> {
+        let path = self.absolute_path(name)?;
+        if path.as_os_str() != strata_go::path::clean(&path.to_string_lossy()).as_str() {
+            let help = "write it without `.`, `..`, `//` or a trailing `/`";
+            self.invalid(name, format!("`{name}` is not in its shortest form"), help);
+        }
+        Some(path)
+    }
+
     /// Reads the path that a resource manages. In a manifest, that is its name.
     pub(crate) fn managed_path(&mut self) -> PathBuf {
         let name = if self.is_manifest() { "name" } else { "path" };
         self.require(name);
-        let path = self.absolute_path(name).unwrap_or_default();
+        let path = self.clean_path(name).unwrap_or_default();
         if path.as_os_str() == "/" {
             self.invalid(name, "the root directory cannot be managed", "give a path below it");
-        } else if path
-            .to_string_lossy()
-            .split('/')
-            .skip(1)
-            .any(|part| matches!(part, "" | "." | ".."))
-        {
-            let help = "write it without `.`, `..`, `//` or a trailing `/`";
-            self.invalid(name, "the path is not in its shortest form", help);
         }
         path
     }
@@ -197,14 +198,10 @@ impl<'a> Properties<'a> {
 
     /// Reads the result of `asset(…)`.
     pub(crate) fn asset(&mut self, name: &'static str) -> Option<Content> {
-        let Dialect::Bundle { assets } = self.dialect else { return None };
+        let Dialect::Bundle { catalog } = self.dialect else { return None };
         let bytes = self.parse(name, "a file in the bundle: `asset(\"PATH\")`", |value| {
             let digest = value.as_map()?.get(strata_value::Key::new("sha256"))?.as_str()?;
-            let mut key = [0; 32];
-            for (at, byte) in key.iter_mut().enumerate() {
-                *byte = u8::from_str_radix(digest.get(2 * at..2 * at + 2)?, 16).ok()?;
-            }
-            Some(assets.get(&key)?.content.clone())
+            Some(catalog.asset(digest)?.content.clone())
         })?;
         Some(Content { bytes, is_secret: self.is_secret(name) })
     }

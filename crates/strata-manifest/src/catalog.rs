@@ -16,6 +16,13 @@ pub struct Catalog {
     pub assets: BTreeMap<[u8; 32], Asset>,
 }
 
+impl Catalog {
+    /// Finds an asset by the `sha256` that `asset(…)` returns.
+    pub fn asset(&self, sha256: &str) -> Option<&Asset> {
+        self.assets.get(&crate::bundle::from_hex(sha256)?)
+    }
+}
+
 /// An output of the root module.
 #[derive(Clone, Debug)]
 pub struct Output {

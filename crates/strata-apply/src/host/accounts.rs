@@ -127,21 +127,14 @@ impl Host {
             return Ok(user.password == hash);
         }
         let start = format!("{}:{hash}:", user.name);
-        Ok(self.read_or_empty("/etc/shadow")?.lines().any(|line| line.starts_with(&start)))
-    }
-
-    /// Reads a system file that may be missing.
-    pub(crate) fn read_or_empty(&self, path: &str) -> Result<String> {
-        let file = self.files.target(Path::new(path))?;
-        let bytes = if file.exists() { self.files.read(&file.path)? } else { Vec::new() };
-        Ok(String::from_utf8_lossy(&bytes).into_owned())
+        Ok(self.files.read_or_empty("/etc/shadow")?.lines().any(|line| line.starts_with(&start)))
     }
 
     fn table(&mut self, database: Database) -> Result<&mut Table> {
         let is_planned = self.files.planned_in(Path::new(database.path())).next().is_some();
         let version = Some((self.generation, self.pending.change.clone().filter(|_| is_planned)));
         if self.accounts.0[database as usize].version != version {
-            let text = self.read_or_empty(database.path())?;
+            let text = self.files.read_or_empty(database.path())?;
             let table = &mut self.accounts.0[database as usize];
             table.file = text.lines().filter_map(|line| database.parse(line)).collect();
             table.remote.clear();

@@ -18,7 +18,7 @@ pub(crate) struct Command {
     pub(crate) words: Vec<String>,
     pub(crate) environment: Vec<(String, String)>,
     pub(crate) directory: Option<PathBuf>,
-    /// Zero is no timeout, as in `ccm`.
+    /// Zero disables the timeout, as in `ccm`.
     pub(crate) timeout: Option<Duration>,
     pub(crate) hides_output: bool,
     /// The command as the source has it. Strata's own commands have none, and inherit its environment.

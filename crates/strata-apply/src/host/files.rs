@@ -167,6 +167,13 @@ impl Files {
         Ok(bytes)
     }
 
+    /// Reads a system file that may be missing.
+    pub(crate) fn read_or_empty(&self, path: &str) -> Result<String> {
+        let file = self.target(Path::new(path))?;
+        let bytes = if file.exists() { self.read(&file.path)? } else { Vec::new() };
+        Ok(String::from_utf8_lossy(&bytes).into_owned())
+    }
+
     pub(crate) fn read_start(&self, file: &Entry, limit: u64) -> Result<Vec<u8>> {
         let mut bytes = Vec::with_capacity(limit.min(1 << 16) as usize);
         self.open(file)?.take(limit).read_to_end(&mut bytes).or_cannot("read", &file.path)?;

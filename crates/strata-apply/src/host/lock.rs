@@ -98,7 +98,7 @@ fn wait_until(options: &Options, extra: Duration, mut is_done: impl FnMut() -> b
     true
 }
 
-/// Tells a live process from a later one with its id (`proc_pid_stat(5)`, fields 3 and 22).
+/// Distinguishes a live process from a later one with its id (`proc_pid_stat(5)`, fields 3 and 22).
 fn start_time(pid: &str) -> Option<String> {
     let stat = fs::read(format!("/proc/{pid}/stat")).ok()?;
     let stat = String::from_utf8_lossy(&stat);

@@ -23,7 +23,7 @@ const MANY_DEBTS: usize = 8;
 #[derive(Clone, Default)]
 pub(super) struct Owed {
     path: PathBuf,
-    /// Tells whether times in the file are of this boot (`random(4)`).
+    /// Identifies the boot that the recorded times belong to (`random(4)`).
     boot: Option<String>,
     /// By subscriber, then by the id of the resource that changed.
     debts: BTreeMap<String, BTreeMap<String, Debt>>,

@@ -39,7 +39,7 @@ impl fmt::Display for Hex<'_> {
 }
 
 /// Accepts lowercase digits only, since bundles are canonical.
-pub(super) fn from_hex(text: &str) -> Option<[u8; 32]> {
+pub(crate) fn from_hex(text: &str) -> Option<[u8; 32]> {
     let digit = |byte: u8| match byte {
         b'0'..=b'9' => Some(byte - b'0'),
         b'a'..=b'f' => Some(byte - b'a' + 10),

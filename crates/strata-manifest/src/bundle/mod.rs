@@ -38,7 +38,7 @@ mod text;
 
 pub use damage::{Damage, Part};
 pub use digest::Digest;
-pub(crate) use digest::Hex;
+pub(crate) use digest::{Hex, from_hex};
 pub use encode::{EncodeError, Encoded, encode, encode_for};
 pub use read::Bundle;
 pub use strata_diagnostics::messages::BUNDLES as PAGES;

@@ -37,11 +37,7 @@ impl Options {
 
 /// The file holds one name, and may have comments (`hostname(5)`, "Description").
 fn image_name(root: &Path) -> Result<Option<String>> {
-    let (files, path) = (Files::new(root.to_owned()), Path::new("/etc/hostname"));
-    if !files.target(path)?.exists() {
-        return Ok(None);
-    }
-    let text = String::from_utf8_lossy(&files.read(path)?).into_owned();
+    let text = Files::new(root.to_owned()).read_or_empty("/etc/hostname")?;
     let mut lines = text.lines().map(str::trim);
     Ok(lines.find(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned))
 }

@@ -79,7 +79,7 @@ impl<'c> Loader<'c> {
         let declared = &self.catalog.resources[at];
         let (ty, label) = (declared.ty.as_str()?, declared.name.as_str().unwrap_or_default());
         let read = types::reader(ty)?;
-        let dialect = Dialect::Bundle { assets: &self.catalog.assets };
+        let dialect = Dialect::Bundle { catalog: self.catalog };
         let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
         p.is_brief = is_brief;
         p.instead_of("require", "write `depends_on`");

@@ -49,9 +49,9 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     }
     let source = Source::read(p, format);
     let access = Access { owner: p.string("owner"), group: p.string("group"), mode: None };
-    let (extract_parent, creates) = (read_path(p, "extract_parent"), read_path(p, "creates"));
+    let (extract_parent, creates) = (p.clean_path("extract_parent"), p.clean_path("creates"));
     let cleanup = p.flag("cleanup");
-    if cleanup && !(is_set(p, "extract_parent") && is_set(p, "creates")) {
+    if cleanup && !(p.has("extract_parent") && p.has("creates")) {
         let help = "set both, so that later runs can tell that the archive was extracted";
         p.invalid("cleanup", "`cleanup` needs `extract_parent` and `creates`", help);
     }
@@ -68,21 +68,6 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         }
         _ => Box::new(NoArchive { path, extract_parent }),
     }
-}
-
-/// In a manifest, an empty string is the same as leaving the property out.
-fn is_set(p: &mut Properties<'_>, name: &'static str) -> bool {
-    p.value(name).is_some_and(|value| !p.is_manifest() || value.as_str() != Some(""))
-}
-
-fn read_path(p: &mut Properties<'_>, name: &'static str) -> Option<PathBuf> {
-    let path = is_set(p, name).then(|| p.absolute_path(name))??;
-    let text = path.to_string_lossy();
-    if text != "/" && text.split('/').skip(1).any(|part| matches!(part, "" | "." | "..")) {
-        let help = "write it without `.`, `..`, `//` or a trailing `/`";
-        p.invalid(name, format!("`{name}` is not in its shortest form"), help);
-    }
-    Some(path)
 }
 
 impl Desired for Archive {

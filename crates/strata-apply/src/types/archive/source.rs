@@ -7,7 +7,7 @@ use std::path::Path;
 use sha2::{Digest as _, Sha256};
 use strata_sources::{Address, Download, DownloadError};
 
-use super::{Format, is_set};
+use super::Format;
 use crate::change::{Context as _, Problem, Result};
 use crate::diff;
 use crate::host::{Content, Host};
@@ -99,9 +99,6 @@ fn failed(url: &Text, error: &DownloadError) -> Problem {
 }
 
 fn read_checksum(p: &mut Properties<'_>) -> Option<Text> {
-    if !is_set(p, "checksum") {
-        return None;
-    }
     let digits = p.parse("checksum", "a SHA-256 digest: 64 hexadecimal digits", |value| {
         scalar(value).filter(|text| text.len() == 64 && text.bytes().all(|b| b.is_ascii_hexdigit()))
     })?;

@@ -101,7 +101,7 @@ impl Unit {
             }
             (Verb::Stop | Verb::Disable, ..) => return Ok(()),
             (_, Install::Missing, _) => {
-                ("there is no such service", "check the name, or install it first".into())
+                ("the service does not exist", "check the name, or install it first".into())
             }
             (_, Install::Masked, _) => ("it is masked", format!("run `systemctl unmask {name}`")),
             (Verb::Enable, ..) => return Ok(()),

@@ -81,8 +81,8 @@ pub(super) struct Settings(String);
 
 impl Settings {
     pub(super) fn read(host: &Host) -> Result<Self> {
-        let useradd = host.read_or_empty("/etc/default/useradd")?;
-        Ok(Self(host.read_or_empty("/etc/login.defs")? + "\n" + &useradd))
+        let useradd = host.files.read_or_empty("/etc/default/useradd")?;
+        Ok(Self(host.files.read_or_empty("/etc/login.defs")? + "\n" + &useradd))
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&str> {
@@ -133,7 +133,7 @@ pub(super) fn guess_id(
             return Ok(id);
         }
     }
-    Err(Problem::new(format!("there is no free {}", database.id_name()))
+    Err(Problem::new(format!("every {} is in use", database.id_name()))
         .help("widen the range in `/etc/login.defs`"))
 }
 

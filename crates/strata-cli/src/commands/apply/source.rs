@@ -10,7 +10,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
 use strata_sources::Fetcher;
 
-use crate::commands::bundle::HostCheck;
 use crate::commands::render::{ContextArgs, Outside};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
@@ -33,8 +32,9 @@ pub(super) struct Args {
     /// Skip resources of unknown types instead of refusing the source
     #[arg(long)]
     skip_unknown: bool,
-    #[command(flatten)]
-    host: HostCheck,
+    /// Accept a bundle that was compiled for another host
+    #[arg(long)]
+    any_host: bool,
     #[command(flatten, next_help_heading = "Manifests")]
     context: ContextArgs,
 }
@@ -148,7 +148,9 @@ impl Args {
             let help = "remove it; a bundle gets its facts and data from `strata compile`";
             return Err(usage(format!("`{option}` only applies to manifests"), help));
         }
-        self.host.check(&bundle, options)?;
+        if !self.any_host {
+            options.check_host(&bundle)?;
+        }
         Resources::of_catalog(bundle.catalog(), self.skip_unknown)
     }
 }

@@ -1,6 +1,5 @@
 //! `strata bundle`: shows, verifies and extracts bundles.
 
-mod host;
 mod outputs;
 
 use std::io::{self, Write as _};
@@ -15,8 +14,6 @@ use crate::input;
 use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-
-pub(crate) use host::HostCheck;
 
 /// Inspect a compiled bundle
 #[derive(clap::Args, Debug)]

@@ -91,7 +91,7 @@ impl<'a> Store<'a> {
     }
 }
 
-/// Writes the bundle of `--out`. Without `replaces`, even an equal bundle is in the way.
+/// Writes the bundle of `--out`. Without `may_replace`, even an equal bundle is in the way.
 pub(super) fn write_one(path: &Path, bundle: &Encoded, may_replace: bool) -> Result<(), Failure> {
     if path == Path::new("-") {
         return write_out(&bundle.bytes);
