@@ -38,7 +38,8 @@ pub fn extract(catalog: &Catalog, root: &Path) -> Result<(), Diagnostics> {
     list.sort_by_cached_key(source::Resource::paths);
     let root =
         fs::create_dir_all(root).and_then(|()| root.canonicalize()).or_cannot("create", root);
-    let root = Some(root.map_err(|problem| problem.diagnostic(FAILED))?);
+    let help = "give `--root` a directory that you can write to or create";
+    let root = Some(root.map_err(|problem| problem.help(help).diagnostic(FAILED))?);
     let mut host = Host::new(Options { root, ..Options::new(Mode::Apply) });
     for resource in &list {
         if let Some(Err(problem)) = resource.desired().map(|desired| write(desired, &mut host)) {
