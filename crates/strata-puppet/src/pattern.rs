@@ -1,0 +1,71 @@
+//! Strings that are only partly known without evaluation.
+
+use std::fmt;
+
+/// A key or class name. It displays with `*` for each run of parts that are not literal.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Pattern(Vec<Part>);
+
+/// A piece of a [`Pattern`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Part {
+    /// Never empty, and never next to another literal.
+    Literal(String),
+    /// A variable in Hiera's notation: `$facts['os']['family']` is `facts.os.family`. It may be
+    /// local to the owner, but not to a lambda.
+    Variable(String),
+    /// Any other expression.
+    Computed,
+}
+
+impl Pattern {
+    /// The pieces, from left to right.
+    pub fn parts(&self) -> &[Part] {
+        &self.0
+    }
+
+    /// The whole string, if nothing in it is computed.
+    pub fn as_literal(&self) -> Option<&str> {
+        match self.parts() {
+            [] => Some(""),
+            [Part::Literal(text)] => Some(text),
+            _ => None,
+        }
+    }
+}
+
+impl FromIterator<Part> for Pattern {
+    fn from_iter<I: IntoIterator<Item = Part>>(parts: I) -> Self {
+        let mut joined = Vec::new();
+        for part in parts {
+            match (joined.last_mut(), part) {
+                (_, Part::Literal(text)) if text.is_empty() => {}
+                (Some(Part::Literal(last)), Part::Literal(text)) => last.push_str(&text),
+                (_, part) => joined.push(part),
+            }
+        }
+        Self(joined)
+    }
+}
+
+impl From<Part> for Pattern {
+    fn from(part: Part) -> Self {
+        Self::from_iter([part])
+    }
+}
+
+impl fmt::Display for Pattern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut after_star = false;
+        for part in &self.0 {
+            match part {
+                Part::Literal(text) => f.write_str(text)?,
+                _ if after_star => {}
+                _ => f.write_str("*")?,
+            }
+            after_star = !matches!(part, Part::Literal(_));
+        }
+        Ok(())
+    }
+}
