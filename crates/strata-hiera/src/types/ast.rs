@@ -83,7 +83,7 @@ pub enum Type {
     /// A Puppet type that no data can have, as written.
     Foreign(ArcStr),
     /// An unknown type, as written: a resource, a module's type alias or a typo. It accepts
-    /// nothing.
+    /// nothing, unless [`Aliases`](super::Aliases) defines it.
     Unknown(ArcStr),
 }
 
@@ -129,7 +129,52 @@ impl Range<i64> {
     }
 }
 
+impl Field {
+    /// A key without `Optional` or `NotUndef`, which may be absent if its value may be undef.
+    ///
+    /// If `has_aliases`, the answer may have to wait for them. A `Variant` of one type records
+    /// that, since the parser produces none otherwise.
+    pub(super) fn implied(name: ArcStr, ty: Type, has_aliases: bool) -> Self {
+        let optional = ty.accepts(&Value::NULL);
+        let is_deferred = has_aliases && !optional && ty.has_unknown();
+        Self { name, optional, ty: if is_deferred { Type::Variant(vec![ty]) } else { ty } }
+    }
+
+    /// The type that decides whether the key may be absent, if [`Self::implied`] left that open.
+    pub(super) fn deferred(&self) -> Option<&Type> {
+        match &self.ty {
+            Type::Variant(types) if types.len() == 1 => types.first(),
+            _ => None,
+        }
+    }
+}
+
 impl Type {
+    /// This type and all types inside it, in written order.
+    pub(super) fn descendants(&self) -> impl Iterator<Item = &Self> {
+        let mut pending = vec![self];
+        std::iter::from_fn(move || {
+            let next = pending.pop()?;
+            match next {
+                Self::Optional(Some(ty))
+                | Self::NotUndef(Some(ty))
+                | Self::Sensitive(Some(ty))
+                | Self::Iterable(Some(ty))
+                | Self::Init(Some(ty), _)
+                | Self::Array(ty, _) => pending.push(ty),
+                Self::Hash(key, value, _) => pending.extend([&**value, &**key]),
+                Self::Tuple(types, _) | Self::Variant(types) => pending.extend(types.iter().rev()),
+                Self::Struct(fields) => pending.extend(fields.iter().rev().map(|field| &field.ty)),
+                _ => {}
+            }
+            Some(next)
+        })
+    }
+
+    pub(super) fn has_unknown(&self) -> bool {
+        self.descendants().any(|ty| matches!(ty, Self::Unknown(_)))
+    }
+
     /// Drops ranges, sizes and literal values, as `Sensitive` does with its parameter.
     #[must_use]
     pub(super) fn generalize(self) -> Self {

@@ -2,6 +2,7 @@
 
 use super::names::{DATA_TYPES, FOREIGN_TYPES};
 use super::parameters::{Argument, Parameter, Parameters};
+use super::pattern::Patterns;
 use super::{Range, Type, TypeError, timespan, timestamp};
 
 /// Returns Puppet's spelling of a known type name.
@@ -60,7 +61,8 @@ pub(super) fn with_parameters(
     offset: usize,
     name: &str,
     written: &str,
-    arguments: Vec<Argument>,
+    mut arguments: Vec<Argument>,
+    manifest: Option<&Patterns>,
 ) -> Result<Type, TypeError> {
     if arguments.is_empty() {
         return Err(TypeError::new(offset, "add a parameter, or remove the brackets"));
@@ -68,6 +70,9 @@ pub(super) fn with_parameters(
     let Some(known) = known(name) else {
         return Ok(Type::Unknown(written.into()));
     };
+    if manifest.is_some() && known != "Init" {
+        arguments = flatten(arguments);
+    }
     let mut from = Parameters::new(known, offset, arguments);
     let ty = match known {
         "Array" => {
@@ -89,17 +94,18 @@ pub(super) fn with_parameters(
             _ => return Err(TypeError::new(offset, "`Boolean` takes `true` or `false`")),
         },
         "Enum" => from.enumeration()?,
-        "Pattern" => from.patterns().map(Type::Pattern)?,
-        "Regexp" => match from.patterns()?.as_slice() {
+        "Pattern" => from.patterns(manifest).map(Type::Pattern)?,
+        "Regexp" => match from.patterns(manifest)?.as_slice() {
             [one] => Type::Regexp(Some(one.source().clone())),
             _ => return Err(TypeError::new(offset, "`Regexp` takes one regular expression")),
         },
         "Variant" => variant(from.types()?),
         "Tuple" => from.tuple()?,
-        "Struct" => from.fields().map(Type::Struct)?,
+        "Struct" => from.fields(manifest.is_some()).map(Type::Struct)?,
         "Optional" => Type::Optional(Some(Box::new(from.type_or_text()?))),
         "NotUndef" => Type::NotUndef(Some(Box::new(from.type_or_text()?))),
         "Iterable" => Type::Iterable(Some(Box::new(from.one_type()?))),
+        "Sensitive" if manifest.is_some() => Type::Sensitive(Some(Box::new(from.one_type()?))),
         "Sensitive" => Type::Sensitive(Some(Box::new(from.one_type()?.generalize()))),
         "SemVer" => from.version_ranges().map(Type::SemVer)?,
         "Init" => {
@@ -107,6 +113,7 @@ pub(super) fn with_parameters(
             Type::Init(Some(Box::new(ty)), from.values()?)
         }
         "URI" => return Err(TypeError::new(offset, "`URI` parameters are not supported")),
+        "Object" | "TypeSet" if manifest.is_some() => return Ok(Type::Unknown(written.into())),
         foreign if FOREIGN_TYPES.contains(&foreign) => return Ok(Type::Foreign(written.into())),
         plain => {
             return Err(TypeError::new(offset, format!("`{plain}` takes no parameters")));
@@ -114,6 +121,15 @@ pub(super) fn with_parameters(
     };
     from.end()?;
     Ok(ty)
+}
+
+/// Spreads lists, as manifests do in `Enum[['a', 'b']]`.
+fn flatten(arguments: Vec<Argument>) -> Vec<Argument> {
+    let spread = |argument: Argument| match argument.parameter {
+        Parameter::List(inner) => flatten(inner),
+        _ => vec![argument],
+    };
+    arguments.into_iter().flat_map(spread).collect()
 }
 
 /// Builds a variant, flattening nested variants and removing duplicates.

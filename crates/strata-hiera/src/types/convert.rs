@@ -4,7 +4,7 @@ use arcstr::ArcStr;
 use strata_value::{Capsule, CapsuleData, Value};
 
 use super::error::{ConvertError, Reason};
-use super::mismatch::hint_of;
+use super::hint::unusable_type;
 use super::view::{View, foreign_marks, type_name, view, visible};
 use super::{
     MAX_DEPTH, Type, assert, binary, boolean, collection, float, integer, parse, regexp, semver,
@@ -106,7 +106,7 @@ fn by_family(
 }
 
 fn unsupported(ty: &Type) -> Reason {
-    match hint_of(ty, MAX_DEPTH) {
+    match unusable_type(ty) {
         Some(hint) => hint.into(),
         None => {
             "Puppet cannot create values of this type; convert to a concrete type such as `Integer`"
@@ -155,12 +155,7 @@ const fn takes_arrays(ty: &Type) -> bool {
 }
 
 /// Whether `Init` can convert the value to the type.
-pub(super) fn is_convertible(
-    ty: &Type,
-    value: &View<'_>,
-    arguments: &[Value],
-    depth: usize,
-) -> bool {
+pub(super) fn is_convertible(ty: &Type, value: &View<'_>, arguments: &[Value]) -> bool {
     let list;
     let value = match value {
         View::Array(elements) => {
@@ -175,7 +170,7 @@ pub(super) fn is_convertible(
         View::Hash(map) => Value::map((*map).clone()),
         _ => return false,
     };
-    init(ty, &value, &[], arguments, depth).is_ok()
+    init(ty, &value, &[], arguments, MAX_DEPTH).is_ok()
 }
 
 pub(super) fn capsule(type_name: &'static str, text: impl Into<ArcStr>) -> Value {

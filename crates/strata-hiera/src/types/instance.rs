@@ -1,220 +1,219 @@
-//! Checks whether a value is an instance of a type.
+//! The rules of each type, one level deep: its kinds of value, their content and their parts.
 
-use std::cmp::Ordering;
+use std::collections::HashSet;
+use std::sync::LazyLock;
 
-use strata_value::{KeyName, Map, Seq, Value};
+use dashu_int::IBig;
+use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::semver::Version;
-use super::view::{View, view, view_key};
-use super::{Field, MAX_DEPTH, Range, Type, convert, timespan, timestamp};
+use super::view::View;
+use super::{Field, PathStep, Pattern, Range, Type, build, timespan, timestamp};
 
-impl Type {
-    /// Whether the value is an instance of this type.
-    ///
-    /// A value marked as sensitive is a Sensitive; other marks are ignored. Only `Any` accepts
-    /// values nested deeper than [`MAX_DEPTH`]. An unknown type accepts nothing.
-    pub fn accepts(&self, value: &Value) -> bool {
-        self.accepts_view(&view(value), MAX_DEPTH)
+static DATA_KEY: Type = Type::String(Range::ALL);
+static RICH_DATA_KEY: LazyLock<Type> = LazyLock::new(|| build::plain("RichDataKey"));
+
+/// Something to check in a collection.
+#[derive(Clone, Copy)]
+pub(super) enum Part<'t, 'v> {
+    /// An element or an entry's value, with the origin of its key if it has one.
+    Value(&'t Type, &'v Value, PathStep, Origin),
+    Key(&'t Type, &'v Entry),
+    /// A size that is outside its range.
+    Size(Range<i64>, usize),
+    /// A `Struct` key that the hash lacks.
+    Missing(&'t Field, &'v Map),
+    /// A key that the `Struct` lacks.
+    Stray(&'v Entry),
+}
+
+/// Whether the type takes values of this kind, whatever they contain.
+pub(super) fn is_kind(ty: &Type, value: &View<'_>) -> bool {
+    let is_string = matches!(value, View::Text(_) | View::Bytes(_));
+    let is_integer = matches!(value, View::Int(_) | View::BigInt(_));
+    let is_collection = matches!(value, View::Array(_) | View::Hash(_));
+    let is_scalar = is_string || is_integer || matches!(value, View::Float(_) | View::Bool(_));
+    match (ty, value) {
+        (Type::NotUndef(_), View::Undef)
+        | (Type::RichData | Type::Init(None, _), View::Symbol(_) | View::Other(_)) => false,
+        (Type::Any | Type::NotUndef(_) | Type::RichData | Type::Init(..), _)
+        | (Type::Undef | Type::Optional(_) | Type::Data, View::Undef)
+        | (Type::Default, View::Default)
+        | (Type::Boolean(_), View::Bool(_))
+        | (Type::Float(_) | Type::Numeric, View::Float(_))
+        | (Type::Array(..) | Type::Tuple(..), View::Array(_))
+        | (Type::Hash(..) | Type::Struct(_), View::Hash(_))
+        | (Type::Sensitive(_), View::Sensitive(_))
+        | (Type::Binary, View::Binary(_))
+        | (Type::Uri, View::Uri(_))
+        | (Type::Scalar | Type::Regexp(_), View::Regexp(_))
+        | (Type::Scalar | Type::SemVer(_), View::SemVer(_))
+        | (Type::Scalar | Type::SemVerRange, View::SemVerRange(_))
+        | (Type::Scalar | Type::Timestamp(_), View::Timestamp(_))
+        | (Type::Scalar | Type::Timespan(_), View::Timespan(_)) => true,
+        (Type::Integer(_) | Type::Numeric, _) => is_integer,
+        (Type::String(_) | Type::Literal(_) | Type::Enum { .. } | Type::Pattern(_), _) => is_string,
+        (Type::Scalar | Type::ScalarData, _) => is_scalar,
+        (Type::Data, _) => is_scalar || is_collection,
+        (Type::Collection(_), _) => is_collection,
+        (Type::Iterable(_), _) => is_collection || is_string || is_integer,
+        _ => false,
     }
+}
 
-    pub(super) fn accepts_view(&self, value: &View<'_>, depth: usize) -> bool {
-        let Some(depth) = depth.checked_sub(1) else {
-            return matches!(self, Self::Any);
-        };
-        let inner = |ty: &Self, value: &Value| ty.accepts_view(&view(value), depth);
-        match (self, value) {
-            (Self::Any, _)
-            | (Self::Undef | Self::Optional(_), View::Undef)
-            | (Self::Default, View::Default)
-            | (Self::Numeric, View::Int(_) | View::BigInt(_) | View::Float(_))
-            | (Self::Binary, View::Binary(_))
-            | (Self::SemVerRange, View::SemVerRange(_))
-            | (Self::Uri, View::Uri(_)) => true,
-            (Self::Optional(Some(ty)), value) => ty.accepts_view(value, depth),
-            (Self::NotUndef(_), View::Undef) => false,
-            (Self::NotUndef(ty), value) => {
-                ty.as_ref().is_none_or(|ty| ty.accepts_view(value, depth))
-            }
-            (Self::Variant(types), value) => types.iter().any(|ty| ty.accepts_view(value, depth)),
-            (Self::Scalar, value) => is_scalar(value),
-            (Self::ScalarData, value) => is_scalar_data(value),
-            (Self::Data, value) => is_data(value, depth),
-            (Self::RichData | Self::Init(None, _), value) => is_rich_data(value, depth),
-            (Self::Integer(range), View::Int(n)) => range.contains(*n),
-            (Self::Integer(range), View::BigInt(n)) => {
-                let above = *n > &dashu_int::IBig::ZERO;
-                if above { range.max.is_none() } else { range.min.is_none() }
-            }
-            (Self::Float(range), View::Float(n)) => {
-                // NaN is outside every range, even the unbounded one.
-                n.partial_cmp(&0.0).is_some() && range.contains(*n)
-            }
-            (Self::String(size), View::Text(text)) => {
-                size.is_open() || size.contains_len(text.chars().count())
-            }
-            (Self::String(size), View::Bytes(bytes)) => size.contains_len(bytes.len()),
-            (Self::Literal(wanted), View::Text(text)) => wanted == text,
-            (Self::Boolean(wanted), View::Bool(b)) => wanted.is_none_or(|wanted| wanted == *b),
-            (Self::Enum { values, ignore_case: false }, View::Text(text)) => {
-                values.iter().any(|value| value == text)
-            }
-            (Self::Enum { values, ignore_case: true }, View::Text(text)) => {
-                values.iter().any(|value| value.eq_ignore_ascii_case(text))
-            }
-            (Self::Pattern(patterns), View::Text(text)) => {
-                patterns.is_empty() || patterns.iter().any(|pattern| pattern.is_match(text))
-            }
-            (Self::Pattern(patterns), View::Bytes(_)) => patterns.is_empty(),
-            (Self::Regexp(wanted), View::Regexp(source)) => {
-                wanted.as_ref().is_none_or(|wanted| wanted == source)
-            }
-            (Self::Collection(size), View::Array(elements)) => size.contains_len(elements.len()),
-            (Self::Collection(size), View::Hash(map)) => size.contains_len(map.len()),
-            (Self::Array(ty, size), View::Array(elements)) => {
-                size.contains_len(elements.len()) && elements.iter().all(|v| inner(ty, v))
-            }
-            (Self::Hash(key, value, size), View::Hash(map)) => {
-                size.contains_len(map.len())
-                    && map.iter().all(|e| {
-                        key.accepts_view(&view_key(e.key), depth) && inner(value, &e.value)
-                    })
-            }
-            (Self::Tuple(types, size), View::Array(elements)) => {
-                tuple_size(types, *size).contains_len(elements.len())
-                    && tuple_pairs(types, elements).all(|(ty, value)| inner(ty, value))
-            }
-            (Self::Struct(fields), View::Hash(map)) => {
-                known_fields(fields, map) == map.len()
-                    && fields.iter().all(|field| match map.get(field.name.as_str().into()) {
-                        Some(value) => inner(&field.ty, value),
-                        None => field.optional,
-                    })
-            }
-            (Self::Iterable(ty), value) => is_iterable(ty.as_deref(), value, depth),
-            (Self::Sensitive(ty), View::Sensitive(value)) => {
-                ty.as_ref().is_none_or(|ty| inner(ty, value))
-            }
-            (Self::Timestamp(range), View::Timestamp(text)) => {
-                timestamp::from_text(text).is_some_and(|t| range.contains(t))
-            }
-            (Self::Timespan(range), View::Timespan(text)) => {
-                timespan::from_text(text).is_some_and(|t| range.contains(t))
-            }
-            (Self::SemVer(ranges), View::SemVer(text)) => {
-                ranges.is_empty()
-                    || Version::parse(text).is_ok_and(|v| ranges.iter().any(|r| r.includes(&v)))
-            }
-            (Self::Init(Some(ty), arguments), value) => {
-                ty.accepts_view(value, depth)
-                    || convert::is_convertible(ty, value, arguments, depth)
-            }
-            _ => false,
+/// Whether the type allows a scalar of the right kind, or `None` if a pattern cannot be run.
+pub(super) fn allows(ty: &Type, value: &View<'_>) -> Option<bool> {
+    Some(match (ty, value) {
+        (Type::Integer(range), View::Int(n)) => range.contains(*n),
+        (Type::Integer(range), View::BigInt(n)) if **n > IBig::ZERO => range.max.is_none(),
+        (Type::Integer(range), _) => range.min.is_none(),
+        // NaN is outside every range, even the unbounded one.
+        (Type::Float(range), View::Float(n)) => !n.is_nan() && range.contains(*n),
+        (Type::String(size), View::Text(text)) => {
+            size.is_open() || size.contains_len(text.chars().count())
         }
-    }
-}
-
-/// The allowed sizes of a tuple.
-pub(super) fn tuple_size(types: &[Type], size: Option<Range<i64>>) -> Range<i64> {
-    let own = i64::try_from(types.len()).ok().filter(|len| *len > 0);
-    size.unwrap_or(Range { min: own, max: own })
-}
-
-/// Pairs each element with its type. The last type repeats.
-pub(super) fn tuple_pairs<'a>(
-    types: &'a [Type],
-    elements: &'a Seq,
-) -> impl Iterator<Item = (&'a Type, &'a Value)> {
-    types.last().into_iter().flat_map(move |last| {
-        elements.iter().enumerate().map(move |(at, value)| (types.get(at).unwrap_or(last), value))
+        (Type::String(size), View::Bytes(bytes)) => size.contains_len(bytes.len()),
+        (Type::Boolean(Some(wanted)), View::Bool(b)) => wanted == b,
+        (Type::Literal(wanted), View::Text(text))
+        | (Type::Regexp(Some(wanted)), View::Regexp(text)) => wanted == text,
+        (Type::Enum { values, ignore_case }, View::Text(text)) => {
+            values.iter().any(|v| v == text || *ignore_case && v.eq_ignore_ascii_case(text))
+        }
+        (Type::Pattern(patterns), _) if patterns.is_empty() => true,
+        (Type::Pattern(patterns), View::Text(text)) => matches_any(patterns, text)?,
+        (Type::Literal(_) | Type::Enum { .. } | Type::Pattern(_), _) => false,
+        (Type::Timestamp(range), View::Timestamp(text)) => {
+            timestamp::from_text(text).is_some_and(|t| range.contains(t))
+        }
+        (Type::Timespan(range), View::Timespan(text)) => {
+            timespan::from_text(text).is_some_and(|t| range.contains(t))
+        }
+        (Type::SemVer(ranges), View::SemVer(text)) if !ranges.is_empty() => {
+            Version::parse(text).is_ok_and(|v| ranges.iter().any(|r| r.includes(&v)))
+        }
+        (Type::Iterable(element), value) => is_iterable(element.as_deref(), value),
+        _ => true,
     })
 }
 
-/// Counts the keys that are declared fields.
-fn known_fields(fields: &[Field], map: &Map) -> usize {
-    fields.iter().filter(|field| map.position(field.name.as_str().into()).is_some()).count()
+fn matches_any(patterns: &[Pattern], text: &str) -> Option<bool> {
+    let mut answer = Some(false);
+    for pattern in patterns {
+        match pattern.try_match(text) {
+            Some(true) => return Some(true),
+            Some(false) => {}
+            None => answer = None,
+        }
+    }
+    answer
 }
 
-fn is_scalar_data(value: &View<'_>) -> bool {
-    matches!(
-        value,
-        View::Text(_)
-            | View::Bytes(_)
-            | View::Bool(_)
-            | View::Int(_)
-            | View::BigInt(_)
-            | View::Float(_)
-    )
-}
-
-fn is_scalar(value: &View<'_>) -> bool {
-    is_scalar_data(value)
-        || matches!(
-            value,
-            View::Regexp(_)
-                | View::SemVer(_)
-                | View::SemVerRange(_)
-                | View::Timestamp(_)
-                | View::Timespan(_)
-        )
-}
-
-/// `Variant[ScalarData, Undef, Hash[String, Data], Array[Data]]`.
-fn is_data(value: &View<'_>, depth: usize) -> bool {
-    let Some(deeper) = depth.checked_sub(1) else {
-        return false;
-    };
-    match value {
-        View::Undef => true,
-        View::Array(elements) => elements.iter().all(|v| is_data(&view(v), deeper)),
-        View::Hash(map) => map
-            .iter()
-            .all(|e| matches!(e.key.name(), KeyName::Text(_)) && is_data(&view(&e.value), deeper)),
-        value => is_scalar_data(value),
+fn is_iterable(element: Option<&Type>, scalar: &View<'_>) -> bool {
+    match (element.filter(|ty| **ty != Type::Any), scalar) {
+        (None, View::Int(n)) => *n >= 0,
+        (None, View::BigInt(n)) => **n > IBig::ZERO,
+        (None, _) => true,
+        // The element type of an integer or string does not depend on its value. Puppet ignores
+        // the sign here.
+        (Some(ty), View::Int(_) | View::BigInt(_)) => {
+            [i64::MIN, i64::MAX].iter().all(|n| ty.accepts(&Value::int(*n)))
+        }
+        (Some(ty), _) => ty.accepts(&Value::string("?")),
     }
 }
 
-/// `Data`, plus Puppet's own scalars and hashes with numeric keys.
-fn is_rich_data(value: &View<'_>, depth: usize) -> bool {
-    let Some(deeper) = depth.checked_sub(1) else {
-        return false;
+/// Visits the parts of a collection of the right kind.
+pub(super) fn parts<'t>(ty: &'t Type, value: &View<'_>, visit: &mut dyn FnMut(Part<'t, '_>)) {
+    let len = match value {
+        View::Array(elements) => elements.len(),
+        View::Hash(map) => map.len(),
+        _ => return,
     };
-    match value {
-        View::Undef | View::Default | View::Sensitive(_) | View::Binary(_) | View::Uri(_) => true,
-        View::Array(elements) => elements.iter().all(|v| is_rich_data(&view(v), deeper)),
-        View::Hash(map) => map.iter().all(|e| {
-            let key = view_key(e.key);
-            let valid = matches!(
-                key,
-                View::Text(_) | View::Bytes(_) | View::Int(_) | View::BigInt(_) | View::Float(_)
-            );
-            valid && is_rich_data(&view(&e.value), deeper)
-        }),
-        value => is_scalar(value),
+    if !size(ty).contains_len(len) {
+        visit(Part::Size(size(ty), len));
     }
-}
-
-fn is_iterable(ty: Option<&Type>, value: &View<'_>, depth: usize) -> bool {
-    let natural = match value {
-        View::Int(n) => n.cmp(&0) != Ordering::Less,
-        View::BigInt(n) => *n > &dashu_int::IBig::ZERO,
-        View::Text(_) | View::Bytes(_) | View::Array(_) | View::Hash(_) => true,
-        _ => false,
-    };
-    match ty {
-        None | Some(Type::Any) => natural,
-        Some(ty) => match value {
-            View::Array(elements) => elements.iter().all(|v| ty.accepts_view(&view(v), depth)),
-            View::Hash(map) => map.iter().all(|e| {
-                let pair = Seq::new(vec![e.key.to_value(), e.value.clone()]);
-                ty.accepts_view(&View::Array(&pair), depth)
-            }),
-            // The element type of an integer or string does not depend on its value. Puppet ignores
-            // the sign here.
-            View::Int(_) | View::BigInt(_) => {
-                [i64::MIN, i64::MAX].iter().all(|n| ty.accepts_view(&View::Int(*n), depth))
+    match value {
+        View::Array(elements) => {
+            for (at, value) in elements.iter().enumerate() {
+                let Some(ty) = element_type(ty, at) else { break };
+                visit(Part::Value(ty, value, PathStep::Index(at), value.origin()));
             }
-            View::Text(_) => ty.accepts_view(&View::Text("?"), depth),
-            _ => false,
-        },
+        }
+        View::Hash(map) => entries(ty, map, visit),
+        _ => {}
     }
+}
+
+fn size(ty: &Type) -> Range<i64> {
+    match ty {
+        Type::Collection(size)
+        | Type::Array(_, size)
+        | Type::Hash(_, _, size)
+        | Type::Tuple(_, Some(size)) => *size,
+        Type::Tuple(types, None) => {
+            let len = i64::try_from(types.len()).ok().filter(|len| *len > 0);
+            Range { min: len, max: len }
+        }
+        _ => Range::ALL,
+    }
+}
+
+fn element_type(ty: &Type, at: usize) -> Option<&Type> {
+    match ty {
+        Type::Array(ty, _) | Type::Iterable(Some(ty)) => Some(ty),
+        Type::Tuple(types, None) => types.get(at),
+        Type::Tuple(types, Some(_)) => types.get(at).or(types.last()),
+        Type::Data | Type::RichData | Type::Init(None, _) => Some(ty),
+        _ => None,
+    }
+}
+
+fn entries<'t>(ty: &'t Type, map: &Map, visit: &mut dyn FnMut(Part<'t, '_>)) {
+    let (key, value) = match ty {
+        Type::Hash(key, value, _) => (&**key, &**value),
+        Type::Data => (&DATA_KEY, ty),
+        Type::RichData | Type::Init(None, _) => (&*RICH_DATA_KEY, ty),
+        Type::Struct(declared) => return fields(declared, map, visit),
+        Type::Iterable(Some(ty)) => {
+            for entry in map {
+                let pair = vec![entry.key.to_value().at(entry.key_origin), entry.value.clone()];
+                visit(held_by(entry, ty, &Value::list(pair).at(entry.key_origin)));
+            }
+            return;
+        }
+        _ => return,
+    };
+    for entry in map {
+        visit(Part::Key(key, entry));
+        visit(held_by(entry, value, &entry.value));
+    }
+}
+
+fn fields<'t>(fields: &'t [Field], map: &Map, visit: &mut dyn FnMut(Part<'t, '_>)) {
+    let mut present = 0;
+    for field in fields {
+        if let Some(entry) = entry_of(field, map) {
+            present += 1;
+            visit(held_by(entry, &field.ty, &entry.value));
+        } else if !field.optional {
+            visit(Part::Missing(field, map));
+        }
+    }
+    if present < map.len() {
+        strays(fields, map).for_each(|entry| visit(Part::Stray(entry)));
+    }
+}
+
+fn held_by<'t, 'v>(entry: &Entry, ty: &'t Type, value: &'v Value) -> Part<'t, 'v> {
+    Part::Value(ty, value, PathStep::Entry(entry.key), entry.key_origin)
+}
+
+pub(super) fn entry_of<'v>(field: &Field, map: &'v Map) -> Option<&'v Entry> {
+    map.entry(Key::known(&field.name)?)
+}
+
+/// The entries that a `Struct` does not declare.
+pub(super) fn strays<'v>(fields: &[Field], map: &'v Map) -> impl Iterator<Item = &'v Entry> {
+    let names: HashSet<&str> = fields.iter().map(|field| field.name.as_str()).collect();
+    map.iter().filter(move |entry| entry.key.as_str().is_none_or(|key| !names.contains(key)))
 }

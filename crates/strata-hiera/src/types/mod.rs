@@ -3,18 +3,26 @@
 //! [`parse()`] reads a type expression, [`assert()`] and [`Type::accepts`] check a value, and
 //! [`convert()`] implements `convert_to`. The rules follow Puppet 7.23. Types that do not describe
 //! data, such as resources and callables, parse but accept nothing.
+//!
+//! [`Aliases::check`] runs the same checker on the types of class parameters. It reports all
+//! mismatches, and separates them from anything it cannot decide.
 
+mod aliases;
 mod ast;
 mod binary;
 mod boolean;
+mod branches;
 mod build;
+mod check;
 mod collection;
 mod convert;
 mod decimal;
 mod display;
 mod error;
+mod explain;
 mod float;
 mod format;
+mod hint;
 mod instance;
 mod integer;
 mod mismatch;
@@ -23,6 +31,7 @@ mod numeral;
 mod parameters;
 mod parse;
 mod pattern;
+mod pattern_syntax;
 mod quote;
 mod regexp;
 mod semver;
@@ -39,6 +48,7 @@ mod token;
 mod tree;
 mod uri;
 mod view;
+mod wording;
 mod zone;
 
 #[cfg(test)]
@@ -46,6 +56,7 @@ mod laws;
 #[cfg(test)]
 mod tests;
 
+pub use aliases::{Aliases, Problem, UNKNOWN, Verdict};
 pub use ast::{Field, Range, Type};
 pub use convert::convert;
 pub use error::{ConvertError, TypeError};
@@ -57,3 +68,6 @@ pub use semver_range::VersionRange;
 
 /// The maximum nesting depth of types and values.
 pub const MAX_DEPTH: usize = 200;
+
+/// The maximum number of problems in a [`Verdict`].
+pub const MAX_PROBLEMS: usize = 100;

@@ -55,6 +55,16 @@ pub(super) const FOREIGN_TYPES: &[&str] = &[
     "TypeSet",
 ];
 
+/// The resource types that come with Puppet. Any other unknown name may be an alias.
+const RESOURCE_TYPES: &str =
+    "Exec File Filebucket Group Node Notify Package Resources Schedule Service Stage Tidy User";
+
+/// Whether this is a built-in resource type, with or without a title.
+pub(super) fn is_resource_type(written: &str) -> bool {
+    let name = written.split_once('[').map_or(written, |(name, _)| name);
+    RESOURCE_TYPES.split(' ').any(|known| known.eq_ignore_ascii_case(name))
+}
+
 /// Suggests a known name for a likely typo.
 pub(super) fn nearest(name: &str) -> Option<&'static str> {
     let wanted = name.trim_start_matches("::").to_ascii_lowercase();

@@ -3,6 +3,7 @@
 use arcstr::ArcStr;
 use strata_value::{Key, Map, Value};
 
+use super::pattern::Patterns;
 use super::semver_range::VersionRange;
 use super::{Field, Pattern, Range, Type, TypeError};
 
@@ -20,6 +21,7 @@ pub(super) enum Parameter {
     Bool(bool),
     Undef,
     Default,
+    Variable,
     Regex(Pattern),
     Hash(Vec<(Argument, Argument)>),
     List(Vec<Argument>),
@@ -170,11 +172,12 @@ impl Parameters {
         Ok(Type::Enum { values, ignore_case })
     }
 
-    pub(super) fn patterns(&mut self) -> Result<Vec<Pattern>, TypeError> {
+    pub(super) fn patterns(&mut self, cache: Option<&Patterns>) -> Result<Vec<Pattern>, TypeError> {
         let mut patterns = vec![];
         while let Some(argument) = self.rest.pop() {
             let read = |source: &str| {
-                Pattern::new(source).map_err(|bad| TypeError::new(argument.offset, bad.to_string()))
+                Pattern::read(source, cache)
+                    .map_err(|bad| TypeError::new(argument.offset, bad.to_string()))
             };
             match argument.parameter {
                 Parameter::Regex(pattern) => patterns.push(pattern),
@@ -200,7 +203,7 @@ impl Parameters {
         Ok(Type::Tuple(self.types()?, Some(size)))
     }
 
-    pub(super) fn fields(&mut self) -> Result<Vec<Field>, TypeError> {
+    pub(super) fn fields(&mut self, has_aliases: bool) -> Result<Vec<Field>, TypeError> {
         let argument = self.next()?;
         let Parameter::Hash(entries) = argument.parameter else {
             return self.wrong(argument.offset, "a hash of types such as `{a => Integer}`");
@@ -223,10 +226,11 @@ impl Parameters {
                     "a key such as `name`, `Optional[name]` or `NotUndef[name]`",
                 );
             };
-            // By default, a key is optional if its value may be undef.
-            let optional = given.unwrap_or_else(|| ty.accepts(&Value::NULL));
             fields.retain(|field| field.name != name);
-            fields.push(Field { name, optional, ty });
+            fields.push(match given {
+                Some(optional) => Field { name, optional, ty },
+                None => Field::implied(name, ty, has_aliases),
+            });
         }
         Ok(fields)
     }
@@ -285,7 +289,7 @@ fn value_of(argument: Argument) -> Result<Value, TypeError> {
             let entries = pairs.into_iter().map(entry).collect::<Result<Map, TypeError>>()?;
             Value::map(entries)
         }
-        Parameter::Type(_) | Parameter::Regex(_) => {
+        Parameter::Type(_) | Parameter::Regex(_) | Parameter::Variable => {
             return Err(TypeError::new(
                 argument.offset,
                 "the arguments of `Init` must be plain data",

@@ -2,6 +2,7 @@
 
 use super::build;
 use super::parameters::{Argument, Parameter};
+use super::pattern::Patterns;
 use super::token::{Lexer, Token};
 use super::{MAX_DEPTH, Pattern, Type, TypeError, names};
 
@@ -15,7 +16,17 @@ pub fn parse(text: &str) -> Result<Type, TypeError> {
     if text == "Array[1]" {
         return parse("Array[Any, 1]");
     }
-    let mut parser = Parser { lexer: Lexer::new(text), text, depth: 0 };
+    parse_with(text, None)
+}
+
+/// Parses a type in a manifest. Anything that cannot be evaluated becomes [`Type::Unknown`],
+/// `Sensitive` keeps its ranges, and patterns are compiled on first use.
+pub(super) fn parse_declared(text: &str, patterns: &Patterns) -> Type {
+    parse_with(text, Some(patterns)).unwrap_or_else(|_| Type::Unknown(text.into()))
+}
+
+fn parse_with(text: &str, manifest: Option<&Patterns>) -> Result<Type, TypeError> {
+    let mut parser = Parser { lexer: Lexer::new(text), text, depth: 0, manifest };
     let argument = parser.expression()?;
     match parser.lexer.next()? {
         (_, Token::End) => {}
@@ -48,6 +59,8 @@ struct Parser<'t> {
     lexer: Lexer<'t>,
     text: &'t str,
     depth: usize,
+    /// The shared patterns, if the type is from a manifest.
+    manifest: Option<&'t Patterns>,
 }
 
 impl Parser<'_> {
@@ -74,8 +87,11 @@ impl Parser<'_> {
             Token::Int(n) => Parameter::Int(n),
             Token::Float(n) => Parameter::Float(n),
             Token::Regex(source) => Parameter::Regex(
-                Pattern::new(&source).map_err(|bad| TypeError::new(offset, bad.to_string()))?,
+                Pattern::read(&source, self.manifest)
+                    .map_err(|bad| TypeError::new(offset, bad.to_string()))?,
             ),
+            Token::Variable if self.manifest.is_some() => Parameter::Variable,
+            Token::Variable => return Err(TypeError::new(offset, "unexpected `$` in a type")),
             Token::Minus => match self.lexer.next()? {
                 (_, Token::Int(n)) => Parameter::Int(-n),
                 (_, Token::Float(n)) => Parameter::Float(-n),
@@ -98,7 +114,10 @@ impl Parser<'_> {
         self.lexer.next()?;
         let arguments = self.arguments()?;
         let written = &self.text[offset..self.lexer.at];
-        build::with_parameters(offset, name, written, arguments)
+        match build::with_parameters(offset, name, written, arguments, self.manifest) {
+            Err(_) if self.manifest.is_some() => Ok(Type::Unknown(written.into())),
+            built => built,
+        }
     }
 
     /// Parses up to the closing bracket. Pairs without braces form one hash.

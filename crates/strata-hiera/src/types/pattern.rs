@@ -1,9 +1,13 @@
 //! Ruby regular expressions.
 
+use std::collections::HashMap;
 use std::fmt;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use arcstr::ArcStr;
 use fancy_regex::{Regex, RegexBuilder};
+
+use super::pattern_syntax::translate;
 
 /// A regular expression in Ruby's syntax.
 ///
@@ -12,8 +16,13 @@ use fancy_regex::{Regex, RegexBuilder};
 #[derive(Clone, Debug)]
 pub struct Pattern {
     source: ArcStr,
-    regex: Regex,
+    /// Compiled on first use, for strings without and with a final newline.
+    compiled: Arc<[OnceLock<Result<Regex, BadPattern>>; 2]>,
 }
+
+/// Patterns by source, so that each is compiled at most once.
+#[derive(Debug, Default)]
+pub(super) struct Patterns(Mutex<HashMap<ArcStr, Pattern>>);
 
 /// The reason why a regular expression is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,16 +37,9 @@ const MAX_SOURCE: usize = 64 * 1024;
 impl Pattern {
     /// Compiles a pattern, given without its delimiters.
     pub fn new(source: &str) -> Result<Self, BadPattern> {
-        if source.len() > MAX_SOURCE {
-            return Err(BadPattern(format!("longer than {MAX_SOURCE} bytes")));
-        }
-        let regex = RegexBuilder::new(&translate(source))
-            .multi_line(true)
-            .oniguruma_mode(true)
-            .backtrack_limit(BACKTRACK_LIMIT)
-            .build()
-            .map_err(|error| BadPattern(error.to_string()))?;
-        Ok(Self { source: source.into(), regex })
+        let pattern = Self::lazy(source);
+        pattern.regex(false).map_err(Clone::clone)?;
+        Ok(pattern)
     }
 
     /// The pattern as written, without its delimiters.
@@ -48,7 +50,38 @@ impl Pattern {
     /// Whether the pattern matches anywhere in the string. Returns `false` if the search exceeds
     /// the backtracking limit.
     pub fn is_match(&self, text: &str) -> bool {
-        self.regex.is_match(text).unwrap_or(false)
+        self.try_match(text).unwrap_or(false)
+    }
+
+    /// Returns `None` if the pattern does not compile or exceeds the backtracking limit.
+    pub(super) fn try_match(&self, text: &str) -> Option<bool> {
+        self.regex(text.ends_with('\n')).ok()?.is_match(text).ok()
+    }
+
+    /// Takes a pattern from the cache without compiling it. Without a cache, it must compile now.
+    pub(super) fn read(source: &str, cache: Option<&Patterns>) -> Result<Self, BadPattern> {
+        let Some(Patterns(cache)) = cache else { return Self::new(source) };
+        let mut cache = cache.lock().unwrap_or_else(PoisonError::into_inner);
+        Ok(cache.entry(source.into()).or_insert_with(|| Self::lazy(source)).clone())
+    }
+
+    fn lazy(source: &str) -> Self {
+        Self { source: source.into(), compiled: Arc::default() }
+    }
+
+    fn regex(&self, final_newline: bool) -> Result<&Regex, &BadPattern> {
+        let compile = || {
+            if self.source.len() > MAX_SOURCE {
+                return Err(BadPattern(format!("longer than {MAX_SOURCE} bytes")));
+            }
+            RegexBuilder::new(&translate(&self.source, final_newline))
+                .multi_line(true)
+                .oniguruma_mode(true)
+                .backtrack_limit(BACKTRACK_LIMIT)
+                .build()
+                .map_err(|error| BadPattern(error.to_string()))
+        };
+        self.compiled[usize::from(final_newline)].get_or_init(compile).as_ref()
     }
 }
 
@@ -65,115 +98,6 @@ impl fmt::Display for BadPattern {
 }
 
 impl std::error::Error for BadPattern {}
-
-/// Translates Ruby's syntax to that of `fancy_regex`.
-fn translate(source: &str) -> String {
-    let mut out = String::with_capacity(source.len() + 16);
-    let mut rest = source;
-    let mut classes = 0_usize;
-    while let Some(c) = rest.chars().next() {
-        let taken = match c {
-            '\\' => escape(rest, classes > 0, &mut out),
-            '[' if classes > 0 => {
-                if let Some((name, replacement)) = posix_class(rest) {
-                    out.push_str(replacement);
-                    name
-                } else {
-                    classes += 1;
-                    copy(rest, 1, &mut out)
-                }
-            }
-            '[' => {
-                classes += 1;
-                // A `]` directly after `[` or `[^` is a literal.
-                let lead = if rest.starts_with("[^]") || rest.starts_with("[]") {
-                    rest.find(']').unwrap_or(1)
-                } else {
-                    1
-                };
-                out.push_str(&rest[..lead]);
-                if lead > 1 || rest.starts_with("[]") {
-                    out.push_str("\\]");
-                    lead + 1
-                } else {
-                    lead
-                }
-            }
-            ']' if classes > 0 => {
-                classes -= 1;
-                copy(rest, 1, &mut out)
-            }
-            '(' if classes == 0 && rest.starts_with("(?") => flags(rest, &mut out),
-            c => copy(rest, c.len_utf8(), &mut out),
-        };
-        rest = &rest[taken..];
-    }
-    out
-}
-
-fn copy(rest: &str, len: usize, out: &mut String) -> usize {
-    out.push_str(&rest[..len]);
-    len
-}
-
-/// Translates an escape and returns the number of bytes consumed.
-fn escape(rest: &str, in_class: bool, out: &mut String) -> usize {
-    let Some(c) = rest[1..].chars().next() else {
-        return copy(rest, 1, out);
-    };
-    let ascii = match (c, in_class) {
-        ('d', true) => "0-9",
-        ('d', false) => "[0-9]",
-        ('D', _) => "[^0-9]",
-        ('w', true) => "a-zA-Z0-9_",
-        ('w', false) => "[a-zA-Z0-9_]",
-        ('W', _) => "[^a-zA-Z0-9_]",
-        ('s', true) => r" \t\r\n\x0c\x0b",
-        ('s', false) => r"[ \t\r\n\x0c\x0b]",
-        ('S', _) => r"[^ \t\r\n\x0c\x0b]",
-        ('h', true) => "0-9a-fA-F",
-        ('h', false) => "[0-9a-fA-F]",
-        ('H', _) => "[^0-9a-fA-F]",
-        ('/', _) => "/",
-        _ => return copy(rest, 1 + c.len_utf8(), out),
-    };
-    out.push_str(ascii);
-    2
-}
-
-/// Returns the length and translation of a POSIX class such as `[:alpha:]`.
-fn posix_class(rest: &str) -> Option<(usize, &'static str)> {
-    let name = rest.strip_prefix("[:")?;
-    let end = name.find(":]")?;
-    let replacement = match &name[..end] {
-        "alpha" => r"\p{Alphabetic}",
-        "digit" => r"\p{Nd}",
-        "alnum" => r"\p{Alphabetic}\p{Nd}",
-        "upper" => r"\p{Uppercase}",
-        "lower" => r"\p{Lowercase}",
-        "space" => r"\p{White_Space}",
-        "blank" => r"\p{Zs}\t",
-        "punct" => r"\p{P}$+<=>^`|~",
-        "cntrl" => r"\p{Cc}",
-        "xdigit" => "0-9a-fA-F",
-        "word" => r"\p{Alphabetic}\p{M}\p{Nd}\p{Pc}",
-        _ => return None,
-    };
-    Some((end + 4, replacement))
-}
-
-/// Translates group flags (Ruby's `m` becomes `s`) and returns the number of bytes consumed.
-fn flags(rest: &str, out: &mut String) -> usize {
-    let end = rest[2..].bytes().position(|b| !matches!(b, b'i' | b'm' | b'x' | b'-'));
-    let end = end.map_or(rest.len(), |at| at + 2);
-    match rest.as_bytes().get(end) {
-        Some(b':' | b')') if end > 2 => {
-            out.push_str(&rest[..end].replace('m', "s"));
-            end
-        }
-        _ => copy(rest, 2, out),
-    }
-}
 
 #[cfg(test)]
 mod tests {

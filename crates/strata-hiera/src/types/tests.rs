@@ -110,7 +110,7 @@ fn a_mismatch_shows_the_path_but_not_the_value() {
     let message = |source: &str, value: &Value| {
         assert(&parse(source).expect(source), value).expect_err(source).to_string()
     };
-    assert_eq!(message("Integer[6]", &int(5)), "expected Integer[6], found Integer");
+    assert_eq!(message("Integer[6]", &int(5)), "expected Integer[6], found an Integer below 6");
     assert_eq!(
         message("Hash[String, Array[Integer]]", &hash([("a", list([int(1), text("hunter2")]))])),
         "expected Integer, found String at ['a'][1]"
@@ -131,7 +131,7 @@ fn a_mismatch_shows_the_path_but_not_the_value() {
     let secret = text("hunter2").marked(Marks::SENSITIVE);
     assert_eq!(
         message("Sensitive[Integer]", &secret),
-        "expected Sensitive[Integer], found Sensitive"
+        "expected Integer, found String inside a Sensitive"
     );
     assert_eq!(message("String", &secret), "expected String, found Sensitive");
 }
@@ -307,7 +307,7 @@ fn messages_suggest_a_fix() {
     );
     assert_eq!(
         message("Integer[0, 10]", text("50")),
-        "a value of type `String` cannot be converted to `Integer[0, 10]`: the result does not match the type: expected Integer[0, 10], found Integer"
+        "a value of type `String` cannot be converted to `Integer[0, 10]`: the result does not match the type: expected Integer[0, 10], found an Integer above 10"
     );
     assert_eq!(
         convert(&int(5), &int(1)).expect_err("not a type").to_string(),

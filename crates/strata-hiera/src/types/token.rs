@@ -18,6 +18,7 @@ pub(super) enum Token {
     Comma,
     Arrow,
     Minus,
+    Variable,
     End,
 }
 
@@ -27,35 +28,10 @@ pub(super) struct Lexer<'t> {
     pub(super) at: usize,
 }
 
-/// Puppet keywords, which cannot be bare strings.
+/// Puppet keywords that cannot be bare strings. `type` and `function` can.
 const RESERVED: &[&str] = &[
-    "and",
-    "application",
-    "attr",
-    "case",
-    "class",
-    "component",
-    "consumes",
-    "define",
-    "else",
-    "elsif",
-    "environment",
-    "false",
-    "function",
-    "if",
-    "import",
-    "in",
-    "inherits",
-    "node",
-    "or",
-    "plan",
-    "private",
-    "produces",
-    "site",
-    "true",
-    "type",
-    "undef",
-    "unless",
+    "and", "attr", "case", "class", "define", "else", "elsif", "if", "in", "inherits", "node",
+    "or", "private", "unless",
 ];
 
 impl<'t> Lexer<'t> {
@@ -101,6 +77,10 @@ impl<'t> Lexer<'t> {
             '=' if rest.starts_with("=>") => self.taken(2, Token::Arrow),
             '\'' => self.single_quoted()?,
             '"' => self.double_quoted()?,
+            '$' => {
+                let after = rest[1..].trim_start_matches(is_in_variable);
+                self.taken(rest.len() - after.len(), Token::Variable)
+            }
             '/' => self.regex()?,
             '0'..='9' => self.number()?,
             'A'..='Z' | 'a'..='z' | '_' | ':' => self.word()?,
@@ -220,12 +200,19 @@ impl<'t> Lexer<'t> {
                     Some((_, 'n')) => text.push('\n'),
                     Some((_, 't')) => text.push('\t'),
                     Some((_, 'r')) => text.push('\r'),
+                    Some((at, 'u')) => match code_point(&self.rest()[at + 1..]) {
+                        Some((c, len)) => {
+                            text.push(c);
+                            chars.nth(len - 1);
+                        }
+                        None => text.push_str("\\u"),
+                    },
                     Some((_, 's')) => text.push(' '),
                     Some((_, c @ ('"' | '\'' | '$' | '\\'))) => text.push(c),
                     Some((_, c)) => text.extend(['\\', c]),
                     None => break,
                 },
-                '$' => {
+                '$' if self.rest()[at + 1..].starts_with(|c| c == '{' || is_in_variable(c)) => {
                     let message = "a type in data cannot use variables; use single quotes";
                     return Err(TypeError::new(start + at, message));
                 }
@@ -245,7 +232,6 @@ impl<'t> Lexer<'t> {
                     self.at = start + at + 1;
                     return Ok(Token::Regex(source));
                 }
-                '\n' => break,
                 '\\' => match chars.next() {
                     Some((_, '/')) => source.push('/'),
                     Some((_, c)) => source.extend(['\\', c]),
@@ -256,4 +242,17 @@ impl<'t> Lexer<'t> {
         }
         Err(TypeError::new(start, "unterminated regular expression; add `/`"))
     }
+}
+
+const fn is_in_variable(c: char) -> bool {
+    c.is_ascii_alphanumeric() || matches!(c, '_' | ':')
+}
+
+/// Reads the `00e9` or `{e9}` of a Unicode escape, and returns its length too.
+fn code_point(text: &str) -> Option<(char, usize)> {
+    let (digits, braces) = match text.strip_prefix('{') {
+        Some(rest) => (&rest[..rest.bytes().take(7).position(|b| b == b'}')?], 2),
+        None => (text.get(..4)?, 0),
+    };
+    Some((char::from_u32(u32::from_str_radix(digits, 16).ok()?)?, digits.len() + braces))
 }
