@@ -5,7 +5,8 @@
 //! a `NO_PROXY` entry may have a port, and `HTTP_PROXY` is honored except under CGI, where a
 //! request header can set it.
 
-use ipnet::IpNet;
+use std::net::{IpAddr, Ipv6Addr};
+
 use url::Url;
 
 use super::failure::HttpFailure;
@@ -65,8 +66,11 @@ fn is_exception(list: &str, url: &Url) -> bool {
         if entry == "*" {
             return true;
         }
-        if let Ok(network) = entry.parse::<IpNet>() {
-            return address.is_some_and(|address: std::net::IpAddr| network.contains(&address));
+        if let Some((network, length)) = entry.split_once('/') {
+            let shared = address.and_then(|address| shared_bits(address, network));
+            return shared
+                .zip(length.parse().ok())
+                .is_some_and(|(shared, length)| shared >= length);
         }
         let (name, port) = split_port(entry);
         if port.is_some_and(|port| url.port_or_known_default() != Some(port)) {
@@ -77,6 +81,20 @@ fn is_exception(list: &str, url: &Url) -> bool {
             .is_some_and(|rest| rest.is_empty() || rest.ends_with('.') && address.is_none())
     };
     list.split([',', ' ', '\t']).filter(|entry| !entry.is_empty()).any(matches)
+}
+
+/// Counts the leading bits that two addresses of the same family have in common.
+fn shared_bits(address: IpAddr, other: &str) -> Option<u32> {
+    Some(match address {
+        IpAddr::V4(address) => {
+            // Unlike `Ipv4Addr`, this accepts leading zeros.
+            let octets: Option<Vec<u8>> = other.split('.').map(|part| part.parse().ok()).collect();
+            (address.to_bits() ^ u32::from_be_bytes(octets?.try_into().ok()?)).leading_zeros()
+        }
+        IpAddr::V6(address) => {
+            (address.to_bits() ^ other.parse::<Ipv6Addr>().ok()?.to_bits()).leading_zeros()
+        }
+    })
 }
 
 /// Splits `host:80` and `[::1]:80`, but not `::1`.
@@ -170,6 +188,14 @@ mod tests {
             ("10.0.0.0/8", "http://10.1.2.3/", true),
             ("10.0.0.0/8", "http://11.1.2.3/", false),
             ("10.0.0.0/8", "http://10.example/", false),
+            ("010.9.9.9/8", "http://10.1.2.3/", true),
+            ("0.0.0.0/0", "http://192.0.2.1/", true),
+            ("10.1.2.3/32", "http://10.1.2.3/", true),
+            ("10.1.2.3/33", "http://10.1.2.3/", false),
+            ("10.1/16", "http://10.1.2.3/", false),
+            ("::/0", "http://10.1.2.3/", false),
+            ("0.0.0.0/0", "http://[::1]/", false),
+            ("fd00::/8", "http://[fc00::7]/", false),
             ("0.0.1", "http://127.0.0.1/", false),
             ("::1", "http://[::1]/", true),
             ("[::1]:80", "http://[::1]/", true),
