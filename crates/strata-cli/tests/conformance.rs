@@ -3,7 +3,7 @@
 //! They run from this crate because Cargo has already built the program for its tests.
 
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use xtask::conformance::{self, ON_REQUEST, Options, SHARED_ONLY};
@@ -11,12 +11,15 @@ use xtask::conformance::{self, ON_REQUEST, Options, SHARED_ONLY};
 fn main() -> ExitCode {
     conformance::use_program(env!("CARGO_BIN_EXE_strata").into());
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let skip_python = !std::env::var("CI").is_ok_and(|ci| ci == "true")
+        && Command::new("python3").arg("--version").output().is_err();
     let trial = |name: &'static str| {
         let is_shared = SHARED_ONLY.contains(&name);
         let dir = root.join(if is_shared { "../shared/conformance" } else { "conformance" });
         let is_absent = is_shared && !dir.join(name).is_dir();
+        let lacks_python = skip_python && name.starts_with("sites");
         Trial::test(name, move || reaches_its_figure(dir, name))
-            .with_ignored_flag(is_absent || ON_REQUEST.contains(&name))
+            .with_ignored_flag(is_absent || lacks_python || ON_REQUEST.contains(&name))
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
     trials.push(Trial::test("examples/webstack", move || {

@@ -6,8 +6,10 @@ mod cases;
 mod ccm;
 mod hcl;
 mod hiera5;
+mod lint;
 mod manifest;
 mod process;
+mod puppet;
 mod site;
 mod vectors;
 
@@ -61,7 +63,7 @@ pub struct Failure {
 
 type Runner = fn(&Path, &mut Suite) -> Result<(), String>;
 
-/// Each name is also the path of the suite's vectors, without an extension.
+/// Each name, up to a `:`, is also the path of the suite's vectors, without an extension.
 const SUITES: &[(&str, Runner)] = &[
     ("hiera5", hiera5::run),
     ("ccm/expr", ccm::expr::run),
@@ -89,6 +91,12 @@ const SUITES: &[(&str, Runner)] = &[
     ("ccm/url", ccm::url::run),
     ("ccm/cli", ccm::cli::run),
     ("manifest", manifest::run),
+    ("puppet/signatures", puppet::code::run_signatures),
+    ("puppet/templates", puppet::code::run_templates),
+    ("puppet/types", puppet::types::run_verdicts),
+    ("puppet/types:locations", puppet::types::run_locations),
+    ("sites", lint::run_cases),
+    ("sites:generated", lint::run_generated),
     ("cases", cases::run),
     ("apply", apply::run),
 ];
@@ -126,8 +134,9 @@ pub fn run(options: &Options) -> Result<Report, String> {
     for &(name, runner) in SUITES {
         let all = options.suites.is_empty() && options.corpus.is_none();
         let wanted = all && !ON_REQUEST.contains(&name) || options.suites.iter().any(|s| s == name);
+        let stem = name.split(':').next().unwrap_or(name);
         let mut paths =
-            dirs.iter().flat_map(|dir| [dir.join(name), dir.join(format!("{name}.jsonl"))]);
+            dirs.iter().flat_map(|dir| [dir.join(stem), dir.join(format!("{stem}.jsonl"))]);
         if wanted && let Some(path) = paths.find(|path| path.exists()) {
             let mut suite = Suite { name: name.to_owned(), ..Suite::default() };
             runner(&path, &mut suite)?;

@@ -1,4 +1,4 @@
-//! Reads and runs the JSON Lines vectors of the HCL and CCM suites.
+//! Reads and runs the JSON Lines vectors of the HCL, CCM and Puppet suites.
 
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};

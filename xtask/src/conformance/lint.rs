@@ -1,0 +1,77 @@
+//! The `sites` and `sites:generated` suites: `strata lint` on handwritten and generated sites.
+//!
+//! The scripts in `conformance/sites/tools` judge the findings.
+
+use std::fs;
+use std::path::{self, Path};
+use std::process::Command;
+
+use super::{Suite, process, vectors};
+
+/// Arguments of `gen_site.py`. Each site is checked clean, and with planted errors.
+const GENERATED: &[&str] = &[
+    "--seed 1 --hosts 60 --keys 300 --modules 12 --levels 8",
+    "--seed 2 --hosts 4 --keys 60 --modules 3 --levels 3",
+    "--seed 3 --hosts 25 --keys 150 --modules 6 --levels 6",
+    "--seed 4 --hosts 100 --keys 400 --modules 15 --levels 12",
+];
+
+/// Runs the cases whose command is `lint`.
+pub(super) fn run_cases(dir: &Path, suite: &mut Suite) -> Result<(), String> {
+    let program = process::program()?;
+    let mut cases = fs::read_dir(dir)
+        .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>, _>>())
+        .map_err(|e| format!("{}: {e}", dir.display()))?;
+    cases.retain(|case| case.join("command").exists());
+    cases.sort();
+    for case in &cases {
+        let name = case.file_name().unwrap_or_default().to_string_lossy();
+        let command = fs::read(case.join("command")).map_err(|e| format!("{name}: {e}"))?;
+        if command.starts_with(b"lint") {
+            let mut script = tool("run_cases.py");
+            script.arg(case).args(["--failures", "--strata"]).arg(&program);
+            vectors::check(suite, &name, || output(&mut script, 0).map(drop));
+        }
+    }
+    let others = cases.len() - suite.total;
+    suite.note = (others > 0).then(|| format!("{others} cases of other commands were not run"));
+    Ok(())
+}
+
+pub(super) fn run_generated(_: &Path, suite: &mut Suite) -> Result<(), String> {
+    let program = path::absolute(process::program()?).map_err(|e| e.to_string())?;
+    for site in GENERATED {
+        for (planted, status) in [(0, 0), (3, 4)] {
+            let arguments = format!("{site} --plant {planted}");
+            vectors::check(suite, &arguments, || check_generated(&program, &arguments, status));
+        }
+    }
+    Ok(())
+}
+
+fn check_generated(program: &Path, arguments: &str, status: i32) -> Result<(), String> {
+    let scratch = tempfile::tempdir().map_err(|e| e.to_string())?;
+    let dir = scratch.path();
+    output(tool("gen_site.py").arg(dir).args(arguments.split(' ')), 0)?;
+    let mut lint = Command::new(program);
+    lint.args(["lint", "--format", "json"]).current_dir(dir.join("site"));
+    fs::write(dir.join("found.json"), output(&mut lint, status)?).map_err(|e| e.to_string())?;
+    output(tool("judge.py").args(["expected.jsonl", "found.json"]).current_dir(dir), 0).map(drop)
+}
+
+fn tool(name: &str) -> Command {
+    let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../conformance/sites/tools");
+    let mut command = Command::new("python3");
+    command.arg("-B").arg(tools.join(name));
+    command
+}
+
+/// Returns the standard output of a command that must exit with `status`.
+fn output(command: &mut Command, status: i32) -> Result<Vec<u8>, String> {
+    let output = command.output().map_err(|e| format!("cannot run {command:?}: {e}"))?;
+    if output.status.code() == Some(status) {
+        return Ok(output.stdout);
+    }
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|s| String::from_utf8_lossy(s));
+    Err(format!("{stdout}{stderr}{}, expected {status}", output.status))
+}

@@ -1,0 +1,4 @@
+//! The `puppet/*` suites, recorded from Puppet's parser and type system.
+
+pub(super) mod code;
+pub(super) mod types;
