@@ -140,6 +140,10 @@ impl Field {
         Self { name, optional, ty: if is_deferred { Type::Variant(vec![ty]) } else { ty } }
     }
 
+    pub(super) fn written(&self) -> &Type {
+        self.deferred().unwrap_or(&self.ty)
+    }
+
     /// The type that decides whether the key may be absent, if [`Self::implied`] left that open.
     pub(super) fn deferred(&self) -> Option<&Type> {
         match &self.ty {

@@ -12,6 +12,9 @@ use super::names::is_resource_type;
 use super::view::{View, view};
 use super::{Aliases, MAX_DEPTH, Range, Type, UNKNOWN, convert};
 
+/// The most `Init` and `Iterable` types inside each other. Each one doubles the work.
+const MAX_INDIRECT: usize = 8;
+
 impl Type {
     /// Whether the value is an instance of this type.
     ///
@@ -115,8 +118,7 @@ impl<'t> Checker<'t> {
         let seen = view(value);
         match (branch.ty, &seen) {
             (Type::Unknown(name), _) if !is_resource_type(name) => self.doubt(),
-            // A class takes any value for a bare `Optional`, although `=~` does not.
-            (Type::Optional(None), seen) if !matches!(seen, View::Undef) => self.doubt(),
+            (ty, seen) if is_disputed(ty, seen) || is_too_indirect(ty) => self.doubt(),
             (ty, seen) if !is_kind(ty, seen) => Fit::NO,
             (Type::Sensitive(Some(ty)), _) => {
                 let is_loose = self.aliases.is_some();
@@ -144,6 +146,7 @@ impl<'t> Checker<'t> {
         match part {
             Part::Value(ty, value, ..) => self.fit(of.inner(ty), value, depth + 1),
             Part::Key(ty, entry) => self.fit(of.inner(ty), &self.key(entry), depth + 1),
+            Part::Size(_, len) if is_size_disputed(of.ty, len) => self.doubt(),
             Part::Size(size, len) => Fit::of(size_grade(of, size, len)),
             Part::Missing(field, map) => {
                 let implied = field.deferred().map(|ty| self.fit(of.inner(ty), &Value::NULL, 0));
@@ -164,14 +167,21 @@ impl<'t> Checker<'t> {
             (Type::Init(..) | Type::Iterable(_), _) if branch.ty.has_unknown() => {
                 return self.doubt();
             }
+            (Type::Init(Some(ty), _), _) if !is_decided_by_signature(ty) => return self.doubt(),
             // Puppet reduces an `Enum` to the range of its lengths.
             (Type::Enum { values, .. }, View::Text(text)) if branch.is_loose => {
                 let lengths = values.iter().map(|value| value.chars().count());
                 Range { min: lengths.clone().min(), max: lengths.max() }
                     .contains(text.chars().count())
             }
-            (Type::Integer(_) | Type::Float(_) | Type::Boolean(_), _)
-            | (Type::String(_) | Type::Literal(_), _) => branch.is_loose,
+            (
+                Type::Integer(_)
+                | Type::Float(_)
+                | Type::Boolean(_)
+                | Type::String(_)
+                | Type::Literal(_),
+                _,
+            ) => branch.is_loose,
             _ => false,
         };
         if is_dropped { Fit::of(Grade::Unenforced) } else { Fit::NO }
@@ -193,6 +203,40 @@ impl<'t> Checker<'t> {
     const fn doubt(&self) -> Fit {
         if self.aliases.is_some() { Fit::UNRESOLVED } else { Fit::NO }
     }
+}
+
+/// Whether a class takes the value although `=~` rejects it.
+fn is_disputed(ty: &Type, value: &View<'_>) -> bool {
+    match (ty, value) {
+        (Type::Optional(None), value) => !matches!(value, View::Undef),
+        (Type::Variant(types), _) => types.is_empty(),
+        (Type::Iterable(None), View::Int(n)) => *n < 0,
+        _ => false,
+    }
+}
+
+/// Whether a class ignores a wrong size, which Puppet loses when it normalizes the type.
+fn is_size_disputed(ty: &Type, len: usize) -> bool {
+    match ty {
+        Type::Collection(_) => true,
+        Type::Array(element, size) => **element == Type::Any && len > 0 && size.max != Some(0),
+        _ => false,
+    }
+}
+
+/// `Init` only checks the signature of `new`, so a failed conversion proves nothing for most types.
+fn is_decided_by_signature(ty: &Type) -> bool {
+    match ty {
+        Type::Integer(range) => range.is_open(),
+        Type::Float(range) => range.is_open(),
+        Type::SemVer(ranges) => ranges.is_empty(),
+        ty => matches!(ty, Type::Numeric | Type::Boolean(None)),
+    }
+}
+
+fn is_too_indirect(ty: &Type) -> bool {
+    let is_indirect = |ty: &&Type| matches!(ty, Type::Init(..) | Type::Iterable(_));
+    is_indirect(&ty) && ty.descendants().filter(is_indirect).count() > MAX_INDIRECT
 }
 
 fn size_grade(of: Branch<'_>, size: Range<i64>, len: usize) -> Grade {

@@ -62,7 +62,6 @@ impl Display for Type {
                 let fields: Vec<String> = fields.iter().map(field_text).collect();
                 write!(f, "Struct[{{{}}}]", fields.join(", "))
             }
-            Self::Variant(types) if types.len() == 1 => types[0].fmt(f),
             Self::Variant(types) => nested(f, "Variant", types.iter().map(ToString::to_string)),
             Self::Timestamp(range) => {
                 nested(f, "Timestamp", ends(range, |t| single_quoted(&timestamp::to_text(*t))))
@@ -142,5 +141,5 @@ fn field_text(field: &Field) -> String {
         (false, true) => format!("NotUndef[{name}]"),
         _ => name,
     };
-    format!("{key} => {}", field.ty)
+    format!("{key} => {}", field.written())
 }

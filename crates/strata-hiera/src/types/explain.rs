@@ -11,9 +11,6 @@ use super::{
     Field, MAX_DEPTH, MAX_PROBLEMS, Mismatch, PathStep, Problem, Type, Verdict, hint, wording,
 };
 
-/// The number of variants that a hint compares a collection with.
-const MAX_COMPARED: usize = 4;
-
 pub(super) fn verdict<'t>(mut checker: Checker<'t>, ty: &'t Type, value: &Value) -> Verdict {
     let fit = checker.fit(Branch::new(ty), value, 0);
     let mut explainer = Explainer { checker, path: vec![], problems: vec![] };
@@ -56,13 +53,22 @@ impl<'t> Explainer<'t> {
             return self.report(place, value.origin(), words, None);
         }
         let (seen, aliases) = (view(value), self.checker.aliases);
-        let near = nearest(branch.alternatives(aliases, matches!(seen, View::Undef)), &seen);
+        let all = branch.alternatives(aliases, matches!(seen, View::Undef));
+        let best =
+            all.filter(|one| self.checker.fit(*one, value, place.depth).grade == place.grade);
+        let near = nearest(best, &seen);
         let (origin, hint) = match (near.as_slice(), &seen) {
             ([only], View::Array(_) | View::Hash(_) | View::Sensitive(_)) => {
                 return self.inside(*only, value, place);
             }
+            ([_, ..], View::Array(_) | View::Hash(_)) if place.is_in_hint => (place.holder, None),
             ([_, ..], View::Array(_) | View::Hash(_)) => {
-                (place.holder, self.compare(&near, value, place))
+                let reasons: Vec<_> =
+                    near.iter().filter_map(|one| self.first(*one, value, place)).collect();
+                if let Some(problem) = shared(&reasons) {
+                    return self.problems.push(problem);
+                }
+                (place.holder, Some(comparison(&reasons)))
             }
             _ => (value.origin(), hint::fix(&mut self.checker, branch, value, place.is_secret)),
         };
@@ -107,7 +113,7 @@ impl<'t> Explainer<'t> {
             Part::Missing(field, _) if typos.iter().any(|(_, name)| field.name == *name) => {}
             Part::Missing(field, _) => {
                 let words = (format!("the key '{}'", field.name), "none".to_owned());
-                let ty = wording::expected(&field.ty, self.checker.aliases);
+                let ty = wording::expected(field.written(), self.checker.aliases);
                 let hint = format!("add `{}` with a value of type {ty}", field.name);
                 self.report(place, place.holder, words, Some(hint));
             }
@@ -121,21 +127,12 @@ impl<'t> Explainer<'t> {
         self.path.truncate(outer);
     }
 
-    /// Describes the first mismatch with each of several variants.
-    fn compare(&mut self, near: &[Branch<'t>], value: &Value, place: Place) -> Option<String> {
-        if place.is_in_hint {
-            return None;
-        }
+    /// The first of the worst problems with one of several variants.
+    fn first(&mut self, branch: Branch<'t>, value: &Value, place: Place) -> Option<Problem> {
         let reported = std::mem::take(&mut self.problems);
-        let mut reasons = vec![];
-        for branch in near.iter().take(MAX_COMPARED) {
-            self.inside(*branch, value, Place { is_in_hint: true, ..place });
-            let first = self.problems.drain(..).next();
-            reasons.extend(first.map(|p| Mismatch { hint: None, ..p.mismatch }.to_string()));
-        }
-        self.problems = reported;
-        reasons.dedup();
-        Some(format!("make it fit one variant: {}", reasons.join("; or ")))
+        self.inside(branch, value, Place { is_in_hint: true, ..place });
+        let found = std::mem::replace(&mut self.problems, reported);
+        found.into_iter().min_by_key(|problem| (!problem.is_enforced, problem.is_incomplete))
     }
 
     fn report(&mut self, at: Place, origin: Origin, words: (String, String), hint: Option<String>) {
@@ -163,6 +160,27 @@ fn nearest<'t>(all: impl Iterator<Item = Branch<'t>>, value: &View<'_>) -> Vec<B
         .filter(|branch| is_kind(branch.ty, value) && !matches!(branch.ty, Type::Init(Some(_), _)))
         .partition(has_strays);
     if near.is_empty() { far } else { near }
+}
+
+/// Combines the problems with several variants if they are all in the same place.
+fn shared(reasons: &[Problem]) -> Option<Problem> {
+    let mut problem = reasons.first()?.clone();
+    let all = || reasons.iter().map(|reason| &reason.mismatch);
+    let first = &mut problem.mismatch;
+    if reasons.iter().any(|p| p.mismatch.path != first.path || p.origin != problem.origin) {
+        return None;
+    }
+    if all().any(|other| other.found != first.found) {
+        "a value that fits none of these".clone_into(&mut first.found);
+    }
+    first.expected = wording::either(all().map(|other| other.expected.clone()), " or ");
+    first.hint = all().find_map(|other| other.hint.clone());
+    Some(problem)
+}
+
+fn comparison(reasons: &[Problem]) -> String {
+    let texts = reasons.iter().map(|p| Mismatch { hint: None, ..p.mismatch.clone() }.to_string());
+    format!("make it fit one variant: {}", wording::either(texts, "; or "))
 }
 
 /// Pairs unknown keys with the absent keys that they resemble.

@@ -37,7 +37,6 @@ pub(super) fn fix<'t>(
         seen if spellings(&seen).into_iter().map(Value::string).any(&mut fits) => {
             "put it in quotes to make it a string"
         }
-        _ if fits(Value::list(vec![value.clone()])) => "make it a list, as in `[…]`",
         View::Array(list) if list.len() == 1 && fits(list[0].clone()) => {
             "write the element by itself, without the list"
         }
@@ -45,8 +44,13 @@ pub(super) fn fix<'t>(
             "set `convert_to: Sensitive` in `lookup_options`; it converts the whole value of a key"
         }
         View::Text(text) if is_unknown && text.contains("%{") => {
-            "a `%{…}` token always gives a string; use `%{alias('key')}`, or `convert_to` in `lookup_options`"
+            if fits(Value::list(vec![value.clone()])) {
+                "a `%{…}` token always gives a string; put it in a list, or use `%{alias('key')}`"
+            } else {
+                "a `%{…}` token always gives a string; use `%{alias('key')}`, or `convert_to` in `lookup_options`"
+            }
         }
+        _ if fits(Value::list(vec![value.clone()])) => "make it a list, as in `[…]`",
         View::Text(_) if is_unknown => {
             "an encrypted value is always a string; use `convert_to` in `lookup_options`"
         }

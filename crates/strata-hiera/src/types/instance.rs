@@ -133,6 +133,8 @@ pub(super) fn parts<'t>(ty: &'t Type, value: &View<'_>, visit: &mut dyn FnMut(Pa
         visit(Part::Size(size(ty), len));
     }
     match value {
+        // Puppet drops the element type of an array that must be empty.
+        View::Array(_) if matches!(ty, Type::Array(_, Range { max: Some(0), .. })) => {}
         View::Array(elements) => {
             for (at, value) in elements.iter().enumerate() {
                 let Some(ty) = element_type(ty, at) else { break };
@@ -194,7 +196,7 @@ fn fields<'t>(fields: &'t [Field], map: &Map, visit: &mut dyn FnMut(Part<'t, '_>
     for field in fields {
         if let Some(entry) = entry_of(field, map) {
             present += 1;
-            visit(held_by(entry, &field.ty, &entry.value));
+            visit(held_by(entry, field.written(), &entry.value));
         } else if !field.optional {
             visit(Part::Missing(field, map));
         }

@@ -4,7 +4,7 @@
 
 use strata_value::{Key, Kind, Map, Marks, Value};
 
-use super::{assert, convert, parse};
+use super::{Aliases, UNKNOWN, assert, convert, parse};
 
 const ROUNDS: usize = 3000;
 
@@ -122,6 +122,44 @@ fn mismatches_are_explained_and_conversions_match_their_type() {
 }
 
 #[test]
+fn verdicts_agree_with_accepts_and_aliases_change_nothing() {
+    let mut rng = Rng(0x5899_65CC_7537_4CC3);
+    let mut aliases = Aliases::default();
+    for _ in 0..ROUNDS {
+        let (source, value) = (rng.type_text(2), rng.value(2));
+        aliases.insert("My::Type", &source);
+        let verdict = aliases.check(&source, &value);
+        if parse(&source).expect(&source).accepts(&value) {
+            assert!(verdict.problems.iter().all(|p| !p.is_enforced), "{source} {value:?}");
+        } else {
+            assert!(verdict.is_unresolved || !verdict.problems.is_empty(), "{source} {value:?}");
+        }
+        let places = |ty: &str| -> Vec<_> {
+            let problems = aliases.check(ty, &value).problems.into_iter();
+            problems.map(|p| (p.mismatch.path, p.is_incomplete, p.is_enforced)).collect()
+        };
+        assert_eq!(places("My::Type"), places(&source), "{source} {value:?}");
+        assert_eq!(places(&format!("Variant[{source}, No::Such]")), [], "{source} {value:?}");
+    }
+}
+
+#[test]
+fn a_verdict_on_an_unknown_string_holds_for_any_content() {
+    let mut rng = Rng(0x1D8E_4E27_C47D_124F);
+    let aliases = Aliases::default();
+    for _ in 0..ROUNDS {
+        let source = rng.type_text(2);
+        let unknown = aliases.check(&source, &Value::string("a%{b}").marked(UNKNOWN));
+        let content = format!("a{}", rng.line(&["b", "7", " "], 4));
+        let known = aliases.check(&source, &Value::string(content));
+        assert!(
+            unknown.needs_content || unknown.problems.len() == known.problems.len(),
+            "{source}"
+        );
+    }
+}
+
+#[test]
 fn conversion_is_idempotent() {
     const NAMES: &[&str] = &[
         "Integer",
@@ -204,7 +242,8 @@ fn no_error_shows_a_value() {
         let refusal = assert(&ty, &value).map_err(|mismatch| format!("{mismatch} {mismatch:?}"));
         let failure = convert(&Value::string(source.as_str()), &value)
             .map_err(|error| format!("{error} {error:?}"));
-        for message in [refusal.err(), failure.err()].into_iter().flatten() {
+        let verdict = format!("{:?}", Aliases::default().check(&source, &value));
+        for message in [refusal.err(), failure.err(), Some(verdict)].into_iter().flatten() {
             assert!(!message.contains("hunter2"), "{source}: {message}");
         }
     }

@@ -122,6 +122,16 @@ mod tests {
             (r"a\/b", "a/b", true),
             (r"\A\h+\z", "beef", true),
             (r"\A(?<part>[0-9a-z]+)(?:\.\g<part>)*\Z", "1.a.b", true),
+            (r"a\Z", "a\n", true),
+            (r"a\Z", "a\n\n", false),
+            ("^$", "a\n", false),
+            (r"[^\0]\101", "0A", true),
+            (r"\<a\>", "a", false),
+            (r"[\w-.]", "-", true),
+            ("[+--]", ",", true),
+            ("a(?i)b|c", "c", false),
+            ("(?x) a [ ] # [\n b", "a b", true),
+            ("[[:^digit:]]", "1", false),
             ("(?<!a)b", "ab", false),
         ] {
             let pattern = Pattern::new(source).expect(source);

@@ -6,24 +6,42 @@ use super::branches::Branch;
 use super::view::{View, type_name};
 use super::{Aliases, Range, Type};
 
-/// Longer types and lists are abbreviated, in bytes.
+/// The length of a type that is easy to read, in bytes. Twice as much is always abbreviated.
 const MAX_SHOWN: usize = 120;
 
 /// The type as written, followed by its alternatives if an alias or an abbreviation hides them.
 pub(super) fn expected(ty: &Type, aliases: Option<&Aliases>) -> String {
-    let written = brief(ty, MAX_SHOWN);
-    let all: Vec<_> = Branch::new(ty).alternatives(aliases, false).collect();
-    let is_short = all.iter().map(|branch| branch.ty.to_string().len()).sum::<usize>() <= MAX_SHOWN;
-    let limit = if is_short { MAX_SHOWN } else { MAX_SHOWN / 3 };
-    let mut meanings: Vec<String> = all.iter().map(|branch| brief(branch.ty, limit)).collect();
-    meanings.dedup();
-    let is_alias =
-        Branch::new(ty).alternatives(None, false).any(|b| matches!(b.ty, Type::Unknown(_)));
-    let is_cut = ty.to_string().len() > MAX_SHOWN && meanings != [written.as_str()];
-    if is_alias && aliases.is_some() || is_cut {
-        return format!("{written} ({})", listed(meanings, " or "));
+    let written = brief(ty, 2 * MAX_SHOWN);
+    let own = alternatives(ty, None);
+    let mut meanings = alternatives(ty, aliases);
+    if meanings == [ty] || meanings == own && length(&[ty]) <= 2 * MAX_SHOWN {
+        return written;
     }
-    written
+    if meanings.len() > 1 && length(&meanings) > MAX_SHOWN {
+        // The names of the inner aliases say more than their abbreviated definitions.
+        let defined = own.into_iter().map(|ty| match (ty, aliases) {
+            (Type::Unknown(name), Some(aliases)) => aliases.resolve(name).unwrap_or(ty),
+            _ => ty,
+        });
+        meanings = defined.flat_map(|ty| alternatives(ty, None)).collect();
+    }
+    let limit = 2 * MAX_SHOWN / meanings.len().max(1);
+    format!("{written} ({})", either(meanings.iter().map(|ty| brief(ty, limit)), " or "))
+}
+
+/// Joins alternatives, without repeating neighbors.
+pub(super) fn either(texts: impl Iterator<Item = String>, separator: &str) -> String {
+    let mut texts: Vec<String> = texts.collect();
+    texts.dedup();
+    listed(texts, separator)
+}
+
+fn alternatives<'t>(ty: &'t Type, aliases: Option<&'t Aliases>) -> Vec<&'t Type> {
+    Branch::new(ty).alternatives(aliases, false).map(|branch| branch.ty).collect()
+}
+
+fn length(types: &[&Type]) -> usize {
+    types.iter().map(|ty| ty.to_string().len()).sum()
 }
 
 fn brief(ty: &Type, limit: usize) -> String {

@@ -6,3 +6,4 @@ mod laws;
 mod memory;
 mod open;
 mod random;
+mod types;
