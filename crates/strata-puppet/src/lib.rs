@@ -1,7 +1,24 @@
 //! Reads Puppet code for its signatures and data lookups, without evaluating it.
+//!
+//! ```
+//! use strata_diagnostics::SourceFile;
+//! use strata_puppet::{Language, read};
+//!
+//! let file = SourceFile::new("init.pp", r#"class web ($port = lookup("${site}::port")) {}"#);
+//! let found = read(&file, Language::Manifest).unwrap();
+//! assert_eq!(found.classes[0].parameters[0].name, "port");
+//! assert_eq!(found.lookups[0].key.to_string(), "*::port");
+//! ```
 
+mod collect;
+mod error;
+mod lexer;
+mod parser;
 mod pattern;
+mod ruby;
 mod signatures;
+mod tree;
+mod validate;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 
@@ -10,6 +27,9 @@ pub use signatures::{
     Alias, Assignment, Context, Declaration, Definition, Excerpt, Lookup, Merge, Node, NodeMatch,
     Owner, Parameter, Refusal, Signatures,
 };
+
+/// How deeply blocks, brackets and interpolations may nest.
+pub const MAX_DEPTH: u32 = 100;
 
 /// The kind of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +48,21 @@ pub enum Language {
 }
 
 /// Reads one file.
-pub fn read(_file: &SourceFile, _language: Language) -> Result<Signatures, Diagnostics> {
-    Ok(Signatures::default())
+///
+/// Fails at the first syntax error (`puppet-syntax`) or exceeded limit (`puppet-limit`). The syntax
+/// of Ruby and ERB is not checked.
+pub fn read(file: &SourceFile, language: Language) -> Result<Signatures, Diagnostics> {
+    let root = parse(file.text(), language).map_err(|error| error.locate(file))?;
+    let mut found = collect::signatures(file, &root, language);
+    if !matches!(language, Language::Erb | Language::Ruby) {
+        found.refusals = validate::refusals(file, &root, language);
+    }
+    Ok(found)
+}
+
+fn parse(text: &str, language: Language) -> error::Result<tree::Expr<'_>> {
+    match language {
+        Language::Erb | Language::Ruby => ruby::parse(text, language),
+        Language::Manifest | Language::Plan | Language::Epp => parser::parse(text, language),
+    }
 }

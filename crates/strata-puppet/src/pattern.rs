@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+/// Stands for an interpolation in text that is scanned again. It is a valid name in Puppet and Ruby.
+pub(crate) const HOLE: &str = "strata0computed0part";
+
 /// A key or class name. It displays with `*` for each run of parts that are not literal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Pattern(Vec<Part>);
@@ -17,6 +20,13 @@ pub enum Part {
     Variable(String),
     /// Any other expression.
     Computed,
+}
+
+impl Part {
+    /// Splits a string at each [`HOLE`].
+    pub(crate) fn split(text: &str) -> impl Iterator<Item = Self> {
+        text.split(HOLE).flat_map(|piece| [Self::Computed, Self::Literal(piece.into())]).skip(1)
+    }
 }
 
 impl Pattern {
@@ -57,15 +67,13 @@ impl From<Part> for Pattern {
 
 impl fmt::Display for Pattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut after_star = false;
-        for part in &self.0 {
-            match part {
-                Part::Literal(text) => f.write_str(text)?,
-                _ if after_star => {}
-                _ => f.write_str("*")?,
-            }
-            after_star = !matches!(part, Part::Literal(_));
+        if let Some(text) = self.as_literal() {
+            return f.write_str(text);
         }
-        Ok(())
+        let pieces =
+            self.0.iter().map(|part| if let Part::Literal(text) = part { text } else { "*" });
+        let mut chars: Vec<char> = pieces.flat_map(str::chars).collect();
+        chars.dedup_by(|a, b| (*a, *b) == ('*', '*'));
+        f.write_str(&String::from_iter(chars))
     }
 }

@@ -1,0 +1,141 @@
+//! Calls that look data up ("lookup" and "hiera" in Puppet's built-in function reference).
+
+use strata_value::{Key, Map, Value};
+
+use super::Collector;
+use crate::pattern::HOLE;
+use crate::tree::{Expr, Kind};
+use crate::{Context, Lookup, Merge, Part, Pattern};
+
+impl Collector<'_> {
+    pub(super) fn lookup_call(&mut self, call: &Expr<'_>, function: &str, arguments: &[Expr<'_>]) {
+        let Some(merge) = merge(function, arguments) else { return };
+        let keys = match (function, arguments) {
+            ("simplib::dlookup", [define, name, rest @ ..]) => self.define_keys(define, name, rest),
+            ("lookup" | "simplib::lookup", [key, ..]) => self.keys(key),
+            (_, [key, ..]) if !function.contains(':') => self.keys(key),
+            // Each key repeats the function's name, which has no length limit.
+            (_, [key, ..]) => vec![self.scopes.pattern(key)],
+            (_, []) => return,
+        };
+        let (span, first) = (self.span(&call.children[0]), self.found.lookups.len());
+        self.found.lookups.extend(keys.into_iter().map(|key| Lookup {
+            function: function.to_owned(),
+            key,
+            span,
+            merge: merge.clone(),
+            inline: false,
+            included: None,
+        }));
+        self.calls.insert(call.range.clone(), first..self.found.lookups.len());
+        if function == "hiera_include" {
+            self.include_lookup(call, self.context);
+        }
+    }
+
+    /// Returns whether `expr` is a lookup.
+    pub(super) fn include_lookup(&mut self, expr: &Expr<'_>, mut context: Context) -> bool {
+        let Some(entries) = self.calls.get(&expr.range) else { return false };
+        for lookup in &mut self.found.lookups[entries.clone()] {
+            lookup.included = Some(context);
+            // Later keys are only fallbacks.
+            context.conditional = true;
+        }
+        true
+    }
+
+    fn keys(&self, argument: &Expr<'_>) -> Vec<Pattern> {
+        let argument = argument.without_parentheses();
+        if argument.kind == Kind::List {
+            argument.children.iter().flat_map(|key| self.keys(key)).collect()
+        } else if let Some(name) = argument.get("name") {
+            self.keys(name)
+        } else {
+            vec![self.scopes.pattern(argument)]
+        }
+    }
+
+    /// `simplib::dlookup` reads `my::define::name`, and with a title also `My::Define[title]::name`.
+    fn define_keys(&self, define: &Expr<'_>, name: &Expr<'_>, rest: &[Expr<'_>]) -> Vec<Pattern> {
+        let parts = |expr| self.scopes.pattern(expr).parts().to_vec();
+        let text = |text: &str| vec![Part::Literal(text.to_owned())];
+        let mut keys = vec![[parts(define), text("::"), parts(name)].concat()];
+        if let Some(title) = rest.first().filter(|title| title.kind != Kind::Hash) {
+            let ty = define.string().map_or(vec![Part::Computed], |name| text(&capitalize(name)));
+            keys.insert(0, [ty, text("["), parts(title), text("]::"), parts(name)].concat());
+        }
+        keys.into_iter().map(Pattern::from_iter).collect()
+    }
+}
+
+fn capitalize(name: &str) -> String {
+    let pairs = ":".chars().chain(name.chars()).zip(name.chars());
+    pairs.map(|(before, c)| if before == ':' { c.to_ascii_uppercase() } else { c }).collect()
+}
+
+/// The function and the arguments of the call that a `Deferred` stands for.
+pub(super) fn deferred<'a>(
+    function: &str,
+    arguments: &'a [Expr<'a>],
+) -> Option<(&'a str, &'a [Expr<'a>])> {
+    static UNKNOWN: [Expr<'static>; 1] = [Expr::ABSENT];
+    let arguments = match (function, arguments) {
+        ("Deferred", _) => arguments,
+        ("new", [ty, rest @ ..]) if ty.is(Kind::Type, "Deferred") => rest,
+        _ => return None,
+    };
+    let (name, list) = match arguments.first()? {
+        hash if hash.kind == Kind::Hash => (hash.get("name")?, hash.get("arguments")),
+        name => (name, arguments.get(1)),
+    };
+    let list = list.filter(|list| list.kind == Kind::List);
+    Some((name.string()?, list.map_or(&UNKNOWN[..], |list| &list.children)))
+}
+
+/// Returns `None` if the function does not look data up.
+fn merge(function: &str, arguments: &[Expr<'_>]) -> Option<Merge> {
+    let is_splat = |expr: &Expr<'_>| expr.is(Kind::Unary, "*");
+    Some(match (function, arguments) {
+        ("hiera" | "%{}", _) | ("simplib::dlookup", [_, _]) => Merge::Unspecified,
+        ("hiera_array" | "hiera_include", _) => Merge::Literal(Value::text("unique")),
+        ("hiera_hash", _) => Merge::Literal(Value::text("hash")),
+        ("simplib::dlookup", [.., options]) => merge_option(options),
+        _ if function != "lookup" && !function.ends_with("::lookup") => return None,
+        _ if arguments.iter().take(3).any(is_splat) => Merge::Computed,
+        (_, [key]) if key.kind != Kind::Hash => Merge::Unspecified,
+        (_, [_, ty]) if ty.type_name().is_some() || ty.symbol() == "undef" => Merge::Unspecified,
+        (_, [options] | [_, options]) => merge_option(options),
+        ("lookup", [_, _, merge, ..]) => merge_argument(merge),
+        _ => Merge::Computed,
+    })
+}
+
+fn merge_option(options: &Expr<'_>) -> Merge {
+    if options.kind != Kind::Hash || options.pairs().any(|(key, _)| key.string().is_none()) {
+        return Merge::Computed;
+    }
+    options.get("merge").map_or(Merge::Unspecified, merge_argument)
+}
+
+fn merge_argument(merge: &Expr<'_>) -> Merge {
+    match literal(merge) {
+        Some(value) if value.is_null() => Merge::Unspecified,
+        Some(value) => Merge::Literal(value),
+        None => Merge::Computed,
+    }
+}
+
+/// Knows only the kinds of values that merge options have.
+fn literal(expr: &Expr<'_>) -> Option<Value> {
+    let expr = expr.without_parentheses();
+    match expr.kind {
+        Kind::Keyword if expr.text == "undef" => Some(Value::NULL),
+        Kind::Boolean => Some(Value::bool(expr.text == "true")),
+        Kind::Hash => {
+            let entries =
+                expr.pairs().map(|(key, value)| Some((Key::new(key.string()?), literal(value)?)));
+            entries.collect::<Option<Map>>().map(Value::map)
+        }
+        _ => expr.string().filter(|text| !text.contains(HOLE)).map(Value::text),
+    }
+}
