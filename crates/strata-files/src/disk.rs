@@ -117,6 +117,11 @@ impl Files for Disk {
     fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
         Ok(self.glob(pattern)?)
     }
+
+    fn identity(&self, path: &str) -> String {
+        let real = self.resolve(path).ok().flatten().and_then(|path| fs::canonicalize(path).ok());
+        real.map_or_else(|| path.to_owned(), |real| real.to_string_lossy().into_owned())
+    }
 }
 
 impl Walkable for Disk {

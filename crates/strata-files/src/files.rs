@@ -47,6 +47,11 @@ pub trait Files: Send + Sync {
         glob::glob(&glob::AnyFiles(self), pattern)
     }
 
+    /// Returns a name that all paths to one file share, such as a symbolic link and its target.
+    fn identity(&self, path: &str) -> String {
+        path.to_owned()
+    }
+
     /// Returns the name to use for `path` in messages.
     fn display(&self, path: &str) -> String {
         path.to_owned()

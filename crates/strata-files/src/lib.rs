@@ -37,4 +37,5 @@ pub use decrypt::{Decrypt, DecryptError, DecryptSops};
 pub use disk::Disk;
 pub use error::{Cause, FileError, SourceError};
 pub use files::{Contents, Entries, Files};
+pub use glob::escape_glob;
 pub use memory::Memory;

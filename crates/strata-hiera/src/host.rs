@@ -7,6 +7,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::error::Outcome;
 use crate::hierarchy::Providers;
+use crate::index::Index;
 use crate::lookup_options::OptionsCache;
 use crate::warnings::Warnings;
 use crate::{Answer, Dialect, Facts, LookupKey, MapScope, Query, Scope, Tree, UnknownLevel};
@@ -19,6 +20,8 @@ pub struct Host<'t> {
     pub(crate) tree: &'t Tree,
     scope: HostScope<'t>,
     pub(crate) dialect: Dialect,
+    /// Stands in for the hierarchy and its files.
+    pub(crate) index: Option<&'t dyn Index>,
     pub(crate) providers: Providers,
     pub(crate) options: RefCell<OptionsCache>,
     pub(crate) warnings: RefCell<Warnings>,
@@ -96,7 +99,7 @@ impl<'t> Host<'t> {
     }
 
     pub(crate) fn from_facts(tree: &'t Tree, facts: Facts) -> Self {
-        let scope = facts.scope(tree.environment.as_deref(), tree.dialect);
+        let scope = tree.scope(&facts);
         let host = Self::with_scope(tree, HostScope::Owned(scope), tree.dialect);
         for warning in facts.warnings {
             host.warn(warning.code, || warning);
@@ -109,6 +112,7 @@ impl<'t> Host<'t> {
             tree,
             scope,
             dialect,
+            index: None,
             providers: Providers::default(),
             options: RefCell::default(),
             warnings: RefCell::default(),

@@ -11,6 +11,7 @@ mod explain;
 mod facts;
 mod hierarchy;
 mod host;
+pub mod index;
 mod interpolation;
 mod limits;
 mod lookup;

@@ -11,6 +11,14 @@ pub trait Scope: Send + Sync {
     /// Returns a top-level variable. The name has no leading `::` and is not split at dots.
     fn variable(&self, name: &str) -> Option<Value>;
 
+    /// Whether it is known what a reference gives, even if that is nothing.
+    ///
+    /// The token of an unknown variable stays in its string, which is marked
+    /// [`UNKNOWN`](crate::types::UNKNOWN). This is meant for [`index`](crate::index).
+    fn knows(&self, _reference: &str) -> bool {
+        true
+    }
+
     /// Resolves a reference as written in `%{…}`, such as `facts.os.name` or `::role`.
     ///
     /// The default follows the Hiera page: it digs through maps by key and lists by index, ignores

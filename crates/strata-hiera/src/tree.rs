@@ -19,7 +19,7 @@ use crate::error::{Kind, Outcome, error, file_error};
 use crate::hierarchy::Layer;
 use crate::hierarchy::locations::{join, parent};
 use crate::lookup_options::entries::{KeyOptions, Patterns};
-use crate::{Dialect, Facts, Host, Settings, environment_name};
+use crate::{Dialect, Facts, Host, MapScope, Settings, environment_name};
 
 /// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -146,6 +146,31 @@ impl Tree {
     /// The files read so far, for rendering diagnostics and resolving origins.
     pub fn sources(&self) -> &Arc<SourceMap> {
         &self.sources
+    }
+
+    /// The locations of the layers.
+    pub fn layout(&self) -> &Layout {
+        &self.layout
+    }
+
+    /// The files that the tree reads from.
+    pub fn files(&self) -> &dyn Files {
+        &*self.files
+    }
+
+    /// The dialect of [`Self::host`].
+    pub fn dialect(&self) -> Dialect {
+        self.dialect
+    }
+
+    /// The name of the environment, if it is set.
+    pub fn environment(&self) -> Option<&str> {
+        self.environment.as_deref()
+    }
+
+    /// Returns the variables of a host with these facts.
+    pub fn scope(&self, facts: &Facts) -> MapScope {
+        facts.scope(self.environment(), self.dialect)
     }
 
     fn discover(path: &Path, settings: &Settings, files: Arc<dyn Files>) -> Result<Self, Report> {

@@ -11,6 +11,11 @@ use crate::{Entries, FileError, Files, SourceError};
 
 use pattern::Pattern;
 
+/// Returns a pattern for [`Files::glob`] that matches only `path`.
+pub fn escape_glob(path: &str) -> String {
+    path.chars().flat_map(|c| r"\*?[]{},".contains(c).then_some('\\').into_iter().chain([c])).collect()
+}
+
 pub(crate) fn glob<W: Walkable>(files: &W, pattern: &str) -> Result<Vec<String>, W::Error> {
     if pattern.len() > MAX_PATTERN_BYTES {
         let start: String = pattern.chars().take(60).collect();

@@ -123,17 +123,21 @@ pub(crate) fn read_document(
     let Some(contents) = contents else { return Ok(None) };
     let text = decode(path, contents.into_vec())?;
     let source = sources.add(path, text);
-    let limits = Limits::default();
-    let mut document = match format {
-        Format::Yaml => yaml::read(&source, yaml::Profile::Psych, &limits),
-        Format::Json => {
-            let limits = Limits { depth: RUBY_JSON_DEPTH, ..limits };
-            json::read(&source, json::Mode::Ruby, &limits)
-        }
-        Format::Hocon => hocon::read(&source, &limits),
-    }?;
+    let mut document = parse(&source, format)?;
     document.warn_of_later_documents(code(Kind::Data), &source);
     Ok(Some((source, document)))
+}
+
+pub(crate) fn parse(source: &SourceFile, format: Format) -> Outcome<strata_codec::Document> {
+    let limits = Limits::default();
+    match format {
+        Format::Yaml => yaml::read(source, yaml::Profile::Psych, &limits),
+        Format::Json => {
+            let limits = Limits { depth: RUBY_JSON_DEPTH, ..limits };
+            json::read(source, json::Mode::Ruby, &limits)
+        }
+        Format::Hocon => hocon::read(source, &limits),
+    }
 }
 
 /// Whether a value is Puppet's `RichData`: keys are strings or numbers, and there are no symbols.

@@ -12,7 +12,8 @@ use crate::error::{Kind, Outcome, code, error, span};
 use crate::host::Host;
 use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
-use crate::secret::decrypted;
+use crate::secret::{DECRYPTED, decrypted};
+use crate::types::UNKNOWN;
 
 impl Host<'_> {
     pub(crate) fn value_in_eyaml(
@@ -28,21 +29,24 @@ impl Host<'_> {
         let Some(file) = self.file(location, Format::Yaml)? else { return Ok(None) };
         let Some(found) = file.get(key.root()) else { return Ok(None) };
         location.cached(key.root_text(), run, |run| {
-            let value = self.decrypt(&found.entry.value, source, key, run)?;
+            let value = self.decrypt(&found.entry.value, Some(source), key, run)?;
             if is_rich_data(&value) { Ok(Some(value)) } else { Err(rejected(found.entry).into()) }
         })
     }
 
     /// Decrypts and then interpolates every string in a value.
-    fn decrypt(
+    ///
+    /// Without a source there is no private key, and ciphertext stands in for the unknown secret.
+    pub(crate) fn decrypt(
         &self,
         value: &Value,
-        source: Source<'_>,
+        source: Option<Source<'_>>,
         key: &LookupKey,
         run: &mut Invocation<'_>,
     ) -> Outcome<Value> {
         match value.kind() {
             ValueKind::String(text) if text.contains("ENC[") => {
+                let Some(source) = source else { return Ok(value.clone().marked(DECRYPTED | UNKNOWN)) };
                 let Some(decrypt) = &self.tree.decrypt else {
                     let message = format!("the value of `{}` is encrypted", key.as_str());
                     return Err(error(Kind::Decrypt, message)

@@ -13,6 +13,7 @@ use strata_value::Value;
 
 use crate::backends::data_file::{Content, DataFile, rejected};
 use crate::backends::functions::{Backend, Format};
+use crate::config::Entry;
 use crate::error::{Kind, Outcome, code, error, span};
 use crate::hierarchy::locations::{Location, Target};
 use crate::hierarchy::{Level, Provider};
@@ -118,9 +119,12 @@ impl Host<'_> {
 
 /// The error for a file backend that has no path or has unsupported options.
 pub(crate) fn invalid_file_level(source: Source<'_>) -> Diagnostics {
-    let entry = source.provider.entry(source.level);
+    invalid_entry(source.provider.entry(source.level), &source.location.target)
+}
+
+pub(crate) fn invalid_entry(entry: &Entry, target: &Target) -> Diagnostics {
     let function = &entry.function.name.text;
-    let diagnostic = match &source.location.target {
+    let diagnostic = match target {
         Target::Path(_) => {
             error(Kind::Backend, format!("the function `{function}` takes no options"))
                 .hint("remove `options`, or set `options: {}` to override those in `defaults`")

@@ -3,7 +3,7 @@
 //! A lookup that reaches such a level fails, unless the level cannot contain the key. A lookup that
 //! stops at a higher level is unaffected.
 
-use std::cell::OnceCell;
+use std::sync::OnceLock;
 
 use fancy_regex::Regex;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
@@ -51,9 +51,9 @@ fn not_run(entry: &Entry) -> String {
 
 /// A backend that Strata cannot run.
 pub(crate) struct Unknown {
-    typo: Option<Diagnostic>,
+    pub typo: Option<Diagnostic>,
     /// The compiled `confine_to_keys` option.
-    confined: OnceCell<Option<Regex>>,
+    confined: OnceLock<Option<Regex>>,
     pub is_assumed_missing: bool,
 }
 
@@ -88,7 +88,7 @@ impl Tree {
         self.functions.find(function).unwrap_or_else(|| {
             Backend::Unknown(Box::new(Unknown {
                 typo: self.functions.typo(function),
-                confined: OnceCell::new(),
+                confined: OnceLock::new(),
                 is_assumed_missing: self.assumed_missing.contains(level),
             }))
         })

@@ -32,6 +32,8 @@ pub(crate) struct Config {
     pub hierarchy: Vec<Entry>,
     /// A module's fallback levels.
     pub default_hierarchy: Option<Vec<Entry>>,
+    /// The levels that only Bolt plans read.
+    pub plan_hierarchy: Vec<Entry>,
     pub warnings: Vec<Diagnostic>,
 }
 
@@ -111,14 +113,17 @@ pub(crate) enum Locations {
 }
 
 impl Locations {
-    /// The templates as written, to explain a level that resolved to no location.
-    pub(crate) fn text(&self) -> String {
-        let texts = match self {
+    pub(crate) fn templates(&self) -> &[Template] {
+        match self {
             Self::None => &[],
             Self::Paths(texts) | Self::Globs(texts) | Self::Uris(texts) => texts.as_slice(),
             Self::Mapped { template, .. } => std::slice::from_ref(template),
-        };
-        texts.iter().map(|template| template.text.as_str()).collect::<Vec<_>>().join(", ")
+        }
+    }
+
+    /// The templates as written, to explain a level that resolved to no location.
+    pub(crate) fn text(&self) -> String {
+        self.templates().iter().map(|template| template.text.as_str()).collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -134,6 +139,7 @@ impl Config {
             datadir: join(root, "data").into(),
             hierarchy: v5::default_hierarchy(root),
             default_hierarchy: None,
+            plan_hierarchy: Vec::new(),
         }
     }
 
@@ -226,17 +232,17 @@ pub(crate) fn wrong_layer(version: u8, layer: &Layer, at: Origin) -> Diagnostics
 }
 
 /// Reports duplicate level names.
-fn check_names(entries: &[Entry], diagnostics: &mut Vec<Diagnostic>) {
-    let mut seen: Vec<&Template> = Vec::new();
-    for entry in entries {
-        match seen.iter().find(|earlier| earlier.text == entry.name.text) {
+fn check_names(names: impl Iterator<Item = Template>, diagnostics: &mut Vec<Diagnostic>) {
+    let mut seen: Vec<Template> = Vec::new();
+    for name in names {
+        match seen.iter().find(|earlier| earlier.text == name.text) {
             Some(earlier) => diagnostics.push(
-                error(Kind::Config, format!("two levels are named `{}`", entry.name.text))
-                    .at(span(entry.name.origin), "used again here")
+                error(Kind::Config, format!("two levels are named `{}`", name.text))
+                    .at(span(name.origin), "used again here")
                     .label(span(earlier.origin), "first used here")
                     .hint("give each level a unique name"),
             ),
-            None => seen.push(&entry.name),
+            None => seen.push(name),
         }
     }
 }

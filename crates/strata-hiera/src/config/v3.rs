@@ -34,7 +34,7 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
         let own = top.map(&backend.text, &mut diagnostics).cloned().unwrap_or_default();
         entries.push(level(backend, &own, &hierarchy));
     }
-    super::check_names(&entries, &mut diagnostics);
+    super::check_names(entries.iter().map(|entry| entry.name.clone()), &mut diagnostics);
     let config = Config {
         path: Some(path.to_owned()),
         root: root.to_owned(),
@@ -44,6 +44,7 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
         datadir: ArcStr::new(),
         hierarchy: entries,
         default_hierarchy: None,
+        plan_hierarchy: Vec::new(),
     };
     into_result(config, diagnostics)
 }

@@ -48,7 +48,7 @@ pub(super) fn read(
             names,
         )]
     };
-    check_names(&hierarchy, &mut diagnostics);
+    check_names(hierarchy.iter().map(|entry| entry.name.clone()), &mut diagnostics);
     let config = Config {
         path: Some(path.to_owned()),
         root: root.to_owned(),
@@ -58,6 +58,7 @@ pub(super) fn read(
         datadir: join(root, &datadir.text).into(),
         hierarchy,
         default_hierarchy: None,
+        plan_hierarchy: Vec::new(),
     };
     into_result(config, diagnostics)
 }

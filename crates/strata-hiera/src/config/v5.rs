@@ -52,8 +52,13 @@ pub(super) fn read(
     let levels = |key: &str, diagnostics: &mut Errors| {
         let levels = top.maps(key, diagnostics)?;
         let read = |(level, value)| read_level(level, value, root, &defaults, layer, diagnostics);
-        let entries: Vec<Entry> = levels.into_iter().filter_map(read).collect();
-        check_names(&entries, diagnostics);
+        let entries: Vec<Entry> = levels.iter().copied().filter_map(read).collect();
+        // The name of an invalid level counts too, so that all errors are reported together.
+        let names = levels.iter().filter_map(|(level, _)| {
+            let name = level.get("name".into())?;
+            Some(Template { text: name.as_str()?.into(), origin: name.origin() })
+        });
+        check_names(names, diagnostics);
         Some(entries)
     };
     let hierarchy = match top.entry("hierarchy") {
@@ -62,8 +67,7 @@ pub(super) fn read(
         }
         _ => common_level(root, &defaults, &mut diagnostics).into_iter().collect(),
     };
-    // Only plans use it, but Puppet validates it anyway.
-    let _ = levels("plan_hierarchy", &mut diagnostics);
+    let plan_hierarchy = levels("plan_hierarchy", &mut diagnostics).unwrap_or_default();
     let default_hierarchy = levels("default_hierarchy", &mut diagnostics);
     if let (Some(entry), false) = (top.entry("default_hierarchy"), layer.is_module()) {
         diagnostics.push(
@@ -81,6 +85,7 @@ pub(super) fn read(
         datadir: join(root, &defaults.datadir.text).into(),
         hierarchy,
         default_hierarchy,
+        plan_hierarchy,
     };
     into_result(config, diagnostics)
 }

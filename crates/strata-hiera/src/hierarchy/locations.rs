@@ -77,6 +77,9 @@ impl Location {
     }
 }
 
+/// Stands for an [unknown](crate::Scope::knows) variable in a path. No file name contains it.
+pub(crate) const GAP: &str = "\0";
+
 /// The limit on a layer's paths, URIs and glob matches combined.
 pub(crate) const MAX_FILES: usize = 20_000;
 
@@ -131,7 +134,8 @@ pub(crate) fn resolve(
             for glob in globs {
                 let pattern = join(&datadir, &host.template(glob, run)?);
                 let undefined = std::mem::take(&mut run.undefined);
-                let matches = host.tree.files.glob(&pattern).map_err(|failure| {
+                let matches = if pattern.contains(GAP) { Ok(vec![pattern]) } else { host.tree.files.glob(&pattern) };
+                let matches = matches.map_err(|failure| {
                     file_error(Kind::Locations, failure).at(span(glob.origin), "")
                 })?;
                 for path in matches.iter().filter(|path| is_backup(path)) {

@@ -133,11 +133,8 @@ impl Host<'_> {
         Ok(provider)
     }
 
-    fn make_provider(
-        &self,
-        layer: &Layer,
-        run: &mut Invocation<'_>,
-    ) -> Outcome<Option<Rc<Provider>>> {
+    /// Returns a layer's configuration, unless it has none or the dialect ignores it.
+    pub(crate) fn config(&self, layer: &Layer) -> Outcome<Option<Arc<Config>>> {
         let Some(config) = self.tree.config(layer)? else { return Ok(None) };
         for warning in &config.warnings {
             self.warn(warning.code, || warning.clone());
@@ -154,6 +151,15 @@ impl Host<'_> {
             }
             return Ok(None);
         }
+Ok(Some(config))
+}
+
+    fn make_provider(
+        &self,
+        layer: &Layer,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Rc<Provider>>> {
+        let Some(config) = self.config(layer)? else { return Ok(None) };
         let (levels, default_levels) = run.meta(|run| {
             run.in_locations(|run| {
                 let levels = self.make_levels(&config.hierarchy, false, layer, &config, run)?;

@@ -42,7 +42,7 @@ impl Host<'_> {
         Ok(Resolved::Whole(value))
     }
 
-    fn alias_not_whole(
+    pub(super) fn alias_not_whole(
         &self,
         argument: &str,
         at: Occurrence<'_>,

@@ -9,6 +9,7 @@ use strata_value::Value;
 use super::{Occurrence, Resolved};
 use crate::error::Outcome;
 use crate::host::Host;
+use crate::index::Unknown;
 use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 
@@ -19,7 +20,10 @@ impl Host<'_> {
         at: Occurrence<'_>,
         run: &mut Invocation<'_>,
     ) -> Outcome<Resolved> {
-        let found = self.inner_lookup(key, at, run)?;
+        let found = match self.inner_lookup(key, at, run) {
+            Err(errors) if self.index.is_some() && Unknown::caused(&errors) => Some(at.unresolved()),
+            found => found?,
+        };
         self.rescan(key, found.unwrap_or(Value::NULL), at, run)
     }
 
@@ -29,20 +33,21 @@ impl Host<'_> {
         at: Occurrence<'_>,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
-        let parsed = LookupKey::parse(key, self.dialect);
-        let parsed = match parsed {
-            Ok(parsed) => parsed,
-            // Row 15: a quote in a key without dots is an ordinary character.
-            Err(_) if !self.dialect.is_puppet() && !key.contains('.') => LookupKey::root_only(key),
-            Err(diagnostic) => {
-                return Err(run.with_chain(diagnostic.at(self.token_span(at), "")).into());
-            }
-        };
+        let parsed = self.token_key(key, at, run)?;
         let found = self.lookup_in_token(&parsed, at.origin, run)?;
         if found.is_none() {
             self.warn("hiera-not-found", || run.with_chain(self.nothing_found(key, at)));
         }
         Ok(found)
+    }
+
+    pub(super) fn token_key(&self, key: &str, at: Occurrence<'_>, run: &Invocation<'_>) -> Outcome<LookupKey> {
+        match LookupKey::parse(key, self.dialect) {
+            Ok(parsed) => Ok(parsed),
+            // Row 15: a quote in a key without dots is an ordinary character.
+            Err(_) if !self.dialect.is_puppet() && !key.contains('.') => Ok(LookupKey::root_only(key)),
+            Err(diagnostic) => Err(run.with_chain(diagnostic.at(self.token_span(at), "")).into()),
+        }
     }
 
     fn nothing_found(&self, key: &str, at: Occurrence<'_>) -> Diagnostic {

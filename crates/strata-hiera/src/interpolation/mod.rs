@@ -7,6 +7,7 @@ mod alias;
 mod errors;
 mod literal;
 mod lookup;
+pub(crate) mod scan;
 pub(crate) mod to_string;
 mod token;
 mod variables;
@@ -18,6 +19,8 @@ use crate::error::Outcome;
 use crate::host::Host;
 use crate::limits::Budget;
 use crate::lookup::invocation::Invocation;
+use crate::index::Unknown;
+use crate::types::UNKNOWN;
 use token::{Function, Token};
 
 /// A token and its position in a string.
@@ -29,6 +32,13 @@ struct Occurrence<'a> {
     /// The token with its braces.
     token: &'a str,
     offset: usize,
+}
+
+impl Occurrence<'_> {
+    /// Stands in for a result that is unknown.
+    fn unresolved(self) -> Value {
+        Value::string(self.token).marked(UNKNOWN)
+    }
 }
 
 /// The result of a token.
@@ -107,7 +117,8 @@ impl Host<'_> {
         match entry.key.as_str() {
             Some(text) if text.contains("%{") => {
                 let key = Value::string(text).at(entry.key_origin);
-                Ok(Key::of(&self.interpolate(&key, run)?))
+                let key = self.interpolate(&key, run)?;
+                if key.marks().contains(UNKNOWN) { Err(Unknown.into()) } else { Ok(Key::of(&key)) }
             }
             _ => Ok(entry.key),
         }

@@ -12,6 +12,7 @@ use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 use super::{Occurrence, Resolved};
 use crate::dialect::Dialect;
 use crate::error::{Kind, Outcome, code};
+use crate::hierarchy::locations::GAP;
 use crate::host::Host;
 use crate::lookup::dig::{DigError, dig};
 use crate::lookup::dotted_key::{Part, Segment, has_special, split};
@@ -44,29 +45,21 @@ impl Host<'_> {
         at: Occurrence<'_>,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
+        if !self.knows(reference, run) {
+            return Ok(Some(if run.in_location { Value::string(GAP) } else { at.unresolved() }));
+        }
         let variables = Variables {
             scope: self.scope(),
             local: run.local.as_ref(),
             overrides: run.overrides,
             defaults: run.defaults,
         };
-        let found = variables.follow(reference, self.dialect).map_err(|failure| {
-            let (kind, message, hint) = match failure {
-                ReferenceError::Malformed(why) => (
-                    Kind::Interpolation,
-                    format!("`{}` is neither a call nor a variable: {why}", at.token),
-                    "write a variable as `%{facts.os.name}` and a call as `%{lookup('key')}`",
-                ),
-                ReferenceError::Dig { segment, error } => (
-                    Kind::Dig,
-                    format!(
-                        "cannot apply the segment `{segment}` of `{}` to {}",
-                        at.token, error.found
-                    ),
-                    error.help,
-                ),
-            };
-            self.token_error(kind, message, at, run).hint(hint)
+        let found = variables.follow(reference, self.dialect).map_err(|failure| match failure {
+            ReferenceError::Malformed(why) => self.not_a_variable(why, at, run),
+            ReferenceError::Dig { segment, error } => {
+                let message = format!("cannot apply the segment `{segment}` of `{}` to {}", at.token, error.found);
+                self.token_error(Kind::Dig, message, at, run).hint(error.help)
+            }
         })?;
         match found {
             Found::Value(value) => Ok(Some(value)),
@@ -90,6 +83,13 @@ impl Host<'_> {
                 );
                 Ok(None)
             }
+        }
+    }
+
+    fn knows(&self, reference: &str, run: &Invocation<'_>) -> bool {
+        match &run.local {
+            Some((name, element)) if reference.split('.').next() == Some(name) => element.as_str() != Some(GAP),
+            _ => self.scope().knows(reference),
         }
     }
 
@@ -226,7 +226,7 @@ fn is_built_in(name: &str) -> bool {
         || !name.is_empty() && name.bytes().all(|b| b.is_ascii_digit())
 }
 
-fn split_reference(reference: &str) -> Result<Vec<Part<'_>>, &'static str> {
+pub(super) fn split_reference(reference: &str) -> Result<Vec<Part<'_>>, &'static str> {
     if has_special(reference) { split(reference) } else { Ok(vec![Part::Text(reference)]) }
 }
 

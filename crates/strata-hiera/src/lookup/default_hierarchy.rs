@@ -19,6 +19,9 @@ impl Host<'_> {
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
         let Some(module) = key.module() else { return Ok(None) };
+        if let Some(index) = self.index {
+            return self.search_index_defaults(index, key, asked_at, run);
+        }
         let Some(provider) = self.module_provider(key, run)? else { return Ok(None) };
         if provider.default_levels.is_empty() {
             return Ok(None);

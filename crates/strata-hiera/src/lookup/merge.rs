@@ -15,7 +15,18 @@ pub(crate) fn fold<T>(
     strategy: &Strategy,
     items: &[T],
     run: &mut Invocation<'_>,
-    mut ask: impl FnMut(&T, &mut Invocation<'_>) -> Outcome<Option<Value>>,
+    ask: impl FnMut(&T, &mut Invocation<'_>) -> Outcome<Option<Value>>,
+) -> Outcome<Option<Value>> {
+    fold_some(strategy, items, items.len(), run, ask)
+}
+
+/// Like [`fold`], for some of `count` items. The others have no value.
+pub(crate) fn fold_some<T>(
+    strategy: &Strategy,
+    items: impl IntoIterator<Item = T>,
+    count: usize,
+    run: &mut Invocation<'_>,
+    mut ask: impl FnMut(T, &mut Invocation<'_>) -> Outcome<Option<Value>>,
 ) -> Outcome<Option<Value>> {
     if matches!(strategy, Strategy::First) {
         for item in items {
@@ -29,7 +40,7 @@ pub(crate) fn fold<T>(
         Diagnostics::from(run.with_chain(failure.diagnostic()))
     };
     if run.log.is_none() {
-        let mut fold = Fold::new(strategy, items.len(), NoLog);
+        let mut fold = Fold::new(strategy, count, NoLog);
         for item in items {
             if let Some(value) = ask(item, run)?
                 && fold.add(&value).map_err(|failure| failed(run, &failure))? == Progress::Done
@@ -51,7 +62,7 @@ pub(crate) fn fold<T>(
         }
     }
     let mut log = run.log.take().unwrap_or_default();
-    let mut fold = Fold::new(strategy, items.len(), &mut log);
+    let mut fold = Fold::new(strategy, count, &mut log);
     for value in &found {
         if fold.add(value).map_err(|failure| failed(run, &failure))? == Progress::Done {
             // An untraced lookup would have stopped here, before the error.

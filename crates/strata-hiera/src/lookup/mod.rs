@@ -9,7 +9,7 @@ mod default_hierarchy;
 pub(crate) mod dig;
 pub(crate) mod dotted_key;
 pub(crate) mod invocation;
-mod merge;
+pub(crate) mod merge;
 pub(crate) mod query;
 
 use strata_diagnostics::Diagnostics;
@@ -114,6 +114,9 @@ impl Host<'_> {
     ) -> Outcome<Option<Value>> {
         /// `None` is the layer of the key's module.
         static LAYERS: [Option<Layer>; 3] = [Some(Layer::Global), Some(Layer::Environment), None];
+        if let Some(index) = self.index {
+            return self.search_index(index, key, strategy, asked_at, run);
+        }
         let asked = if run.global_only { &LAYERS[..1] } else { &LAYERS[..] };
         fold(strategy, asked, run, |layer, run| {
             let provider = match layer {
@@ -182,7 +185,7 @@ impl Host<'_> {
         })
     }
 
-    fn dig_out(
+    pub(crate) fn dig_out(
         &self,
         key: &LookupKey,
         value: Value,

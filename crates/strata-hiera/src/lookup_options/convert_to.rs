@@ -7,6 +7,7 @@ use strata_value::Value;
 
 use super::entries::Options;
 use crate::error::{Kind, Outcome, error, span};
+use crate::index::Unknown;
 use crate::lookup::dotted_key::LookupKey;
 use crate::types;
 
@@ -16,6 +17,9 @@ pub(crate) fn convert(
     spec: &Value,
     options: Option<&Options>,
 ) -> Outcome<Value> {
+    if !is_secret(options) && value.all_marks().contains(types::UNKNOWN) {
+        return Err(Unknown.into());
+    }
     types::convert(spec, value).map(|converted| converted.at(value.origin())).map_err(|failure| {
         let message = format!("`convert_to` failed for the key `{}`: {failure}", key.as_str());
         let mut diagnostic = error(Kind::Convert, message).at(span(value.origin()), "the value");

@@ -101,7 +101,7 @@ impl KeyOptions {
 
 impl Options {
     /// Reads an entry; null counts as absent. A malformed entry only affects lookups of its key.
-    fn read(entry: &Entry) -> Option<Self> {
+    pub(crate) fn read(entry: &Entry) -> Option<Self> {
         let get =
             |map: &Map, key: &str| map.get(Key::new(key)).filter(|value| !value.is_null()).cloned();
         let mut options = Self {
@@ -142,7 +142,7 @@ impl Options {
 
 impl Patterns {
     /// Compiles an entry's pattern. As in Ruby, `^` and `$` match at line boundaries.
-    fn get(&self, entry: &Entry) -> Outcome<Arc<Regex>> {
+    pub(crate) fn get(&self, entry: &Entry) -> Outcome<Arc<Regex>> {
         let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
         if let Some(pattern) = known.get(&entry.key) {
             return Ok(Arc::clone(pattern));
@@ -192,7 +192,7 @@ pub(crate) fn not_options(value: &Value) -> Diagnostics {
         .into()
 }
 
-fn non_string_key(entry: &Entry) -> strata_diagnostics::Diagnostic {
+pub(crate) fn non_string_key(entry: &Entry) -> strata_diagnostics::Diagnostic {
     error(
         Kind::LookupOptions,
         format!("the key `{}` in `lookup_options` must be a string", entry.key),
@@ -201,7 +201,7 @@ fn non_string_key(entry: &Entry) -> strata_diagnostics::Diagnostic {
     .hint("quote it")
 }
 
-fn not_a_map(entry: &Entry) -> strata_diagnostics::Diagnostic {
+pub(crate) fn not_a_map(entry: &Entry) -> strata_diagnostics::Diagnostic {
     error(Kind::LookupOptions, format!("the options for `{}` must be a map", entry.key))
         .at(span(entry.value.origin()), format!("this is {}", entry.value.kind_phrase()))
         .hint("write `{merge: …}` or `{convert_to: …}`")

@@ -17,6 +17,7 @@ use strata_value::{Key, Map, Origin, Value};
 use crate::error::Outcome;
 use crate::hierarchy::{Layer, Provider};
 use crate::host::Host;
+use crate::index::Section;
 use crate::lookup::dotted_key::{KeyMap, LookupKey};
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::entries::{KeyOptions, Options, check_module, not_options};
@@ -60,6 +61,9 @@ impl Host<'_> {
         key: &LookupKey,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Arc<Options>>> {
+        if let Some(index) = self.index {
+            return Ok(index.options(key.root(), Section::Main)?.and_then(|entry| entry.options.clone()));
+        }
         if run.global_only {
             return self.find_options(key, None, run);
         }
@@ -194,7 +198,7 @@ impl Host<'_> {
 }
 
 /// Validates the value of `lookup_options`. Null counts as absent.
-fn checked_options(found: Option<Value>, module: Option<&str>) -> Outcome<Option<Map>> {
+pub(crate) fn checked_options(found: Option<Value>, module: Option<&str>) -> Outcome<Option<Map>> {
     let Some(value) = found.filter(|value| !value.is_null()) else { return Ok(None) };
     let map = value.as_map().ok_or_else(|| not_options(&value))?;
     if let Some(module) = module {

@@ -11,7 +11,8 @@ use strata_value::{Kind as ValueKind, Marks, Value};
 
 use super::Occurrence;
 use crate::host::Host;
-use crate::secret::{DECRYPTED, reveal_decrypted};
+use crate::secret::DECRYPTED;
+use crate::types::UNKNOWN;
 
 pub(crate) use ruby::puppet;
 pub(crate) use ruby::{ruby_float, ruby_inspect};
@@ -28,9 +29,8 @@ const SPLICED: Code = "hiera-spliced";
 impl Host<'_> {
     /// Appends a value to a string and returns the marks that the string inherits.
     pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
-        let revealed = reveal_decrypted(value);
-        let marks = if value.all_marks().contains(DECRYPTED) { DECRYPTED } else { Marks::NONE };
-        let value = revealed;
+        let is_inherited = (DECRYPTED | UNKNOWN).contains(value.all_marks());
+        let (value, marks) = if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };
         if value.contains_marks() {
             self.warn(SPLICED, || self.sensitive_interpolated(at));
         } else if let ValueKind::List(_) | ValueKind::Map(_) | ValueKind::Float(_) = value.kind() {
