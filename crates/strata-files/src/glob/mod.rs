@@ -13,7 +13,9 @@ use pattern::Pattern;
 
 /// Returns a pattern for [`Files::glob`] that matches only `path`.
 pub fn escape_glob(path: &str) -> String {
-    path.chars().flat_map(|c| r"\*?[]{},".contains(c).then_some('\\').into_iter().chain([c])).collect()
+    path.chars()
+        .flat_map(|c| r"\*?[]{},".contains(c).then_some('\\').into_iter().chain([c]))
+        .collect()
 }
 
 pub(crate) fn glob<W: Walkable>(files: &W, pattern: &str) -> Result<Vec<String>, W::Error> {

@@ -46,7 +46,9 @@ impl Host<'_> {
     ) -> Outcome<Value> {
         match value.kind() {
             ValueKind::String(text) if text.contains("ENC[") => {
-                let Some(source) = source else { return Ok(value.clone().marked(DECRYPTED | UNKNOWN)) };
+                let Some(source) = source else {
+                    return Ok(value.clone().marked(DECRYPTED | UNKNOWN));
+                };
                 let Some(decrypt) = &self.tree.decrypt else {
                     let message = format!("the value of `{}` is encrypted", key.as_str());
                     return Err(error(Kind::Decrypt, message)

@@ -123,7 +123,11 @@ impl Locations {
 
     /// The templates as written, to explain a level that resolved to no location.
     pub(crate) fn text(&self) -> String {
-        self.templates().iter().map(|template| template.text.as_str()).collect::<Vec<_>>().join(", ")
+        self.templates()
+            .iter()
+            .map(|template| template.text.as_str())
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 }
 

@@ -134,7 +134,11 @@ pub(crate) fn resolve(
             for glob in globs {
                 let pattern = join(&datadir, &host.template(glob, run)?);
                 let undefined = std::mem::take(&mut run.undefined);
-                let matches = if pattern.contains(GAP) { Ok(vec![pattern]) } else { host.tree.files.glob(&pattern) };
+                let matches = if pattern.contains(GAP) {
+                    Ok(vec![pattern])
+                } else {
+                    host.tree.files.glob(&pattern)
+                };
                 let matches = matches.map_err(|failure| {
                     file_error(Kind::Locations, failure).at(span(glob.origin), "")
                 })?;

@@ -151,8 +151,8 @@ impl Host<'_> {
             }
             return Ok(None);
         }
-Ok(Some(config))
-}
+        Ok(Some(config))
+    }
 
     fn make_provider(
         &self,

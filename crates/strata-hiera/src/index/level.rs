@@ -98,9 +98,15 @@ impl Tree {
         if resolved.locations.len() > MAX_FILES {
             return Err(too_many_files(entry));
         }
-        let to_glob = if matches!(entry.locations, Locations::Globs(_)) { str::to_owned } else { strata_files::escape_glob };
+        let to_glob = if matches!(entry.locations, Locations::Globs(_)) {
+            str::to_owned
+        } else {
+            strata_files::escape_glob
+        };
         let places = resolved.locations.into_iter().map(|location| match location.target {
-            Target::Path(path) if path.contains(GAP) => Place::Pattern(path.split(GAP).map(to_glob).collect()),
+            Target::Path(path) if path.contains(GAP) => {
+                Place::Pattern(path.split(GAP).map(to_glob).collect())
+            }
             Target::Path(path) => Place::Path(path),
             Target::Nowhere | Target::Uri(_) => Place::Elsewhere,
         });
@@ -174,13 +180,16 @@ impl Level {
     /// Whether the level is asked for a root key. Modules and `confine_to_keys` limit the keys.
     pub fn is_asked_for(&self, key: &str) -> bool {
         let is_in_layer = match &self.layer {
-            Layer::Module(module) => key.strip_prefix(module.as_str()).is_some_and(|rest| rest.starts_with("::")),
+            Layer::Module(module) => {
+                key.strip_prefix(module.as_str()).is_some_and(|rest| rest.starts_with("::"))
+            }
             _ => true,
         };
-        is_in_layer && match &self.backend {
-            Backend::Unknown(unknown) => unknown.may_have(key, &self.entry().options),
-            _ => true,
-        }
+        is_in_layer
+            && match &self.backend {
+                Backend::Unknown(unknown) => unknown.may_have(key, &self.entry().options),
+                _ => true,
+            }
     }
 
     /// Returns the error of a lookup that calls the level's function, if it is misconfigured.

@@ -76,7 +76,13 @@ pub struct AnyHost;
 
 impl Tree {
     /// Looks up a key in an index. `merge` overrides the key's `lookup_options`.
-    pub fn resolve(&self, key: &LookupKey, merge: Option<&Strategy>, scope: &dyn Scope, index: &dyn Index) -> Resolution {
+    pub fn resolve(
+        &self,
+        key: &LookupKey,
+        merge: Option<&Strategy>,
+        scope: &dyn Scope,
+        index: &dyn Index,
+    ) -> Resolution {
         let mut host = Host::new(self, scope, self.dialect);
         host.index = Some(index);
         let mut run = Invocation::traced();
@@ -85,7 +91,11 @@ impl Tree {
             Err(errors) if Unknown::caused(&errors) => Outcome::Unknown,
             Err(errors) => Outcome::Failed(errors),
         };
-        Resolution { outcome, references: run.references.unwrap_or_default(), decisions: run.log.unwrap_or_default() }
+        Resolution {
+            outcome,
+            references: run.references.unwrap_or_default(),
+            decisions: run.log.unwrap_or_default(),
+        }
     }
 
     /// Finds the tokens in a value from a data file.

@@ -43,9 +43,18 @@ pub fn merge_strategy(merge: &Value) -> Result<Strategy, Diagnostics> {
 
 impl Tree {
     /// Reads the `lookup_options` of one file. An error makes every lookup in the layer fail.
-    pub fn options_entries(&self, written: &Entry, layer: &Layer) -> Result<Vec<OptionsEntry>, Diagnostics> {
+    pub fn options_entries(
+        &self,
+        written: &Entry,
+        layer: &Layer,
+    ) -> Result<Vec<OptionsEntry>, Diagnostics> {
         if written.value.as_str().is_some_and(|text| text.contains("%{")) {
-            return Ok(vec![OptionsEntry { written: written.clone(), keys: Keys::Prefix(""), is_computed: true, options: None }]);
+            return Ok(vec![OptionsEntry {
+                written: written.clone(),
+                keys: Keys::Prefix(""),
+                is_computed: true,
+                options: None,
+            }]);
         }
         let module = if let Layer::Module(name) = layer { Some(name.as_str()) } else { None };
         let map = checked_options(Some(written.value.clone()), module)?;
@@ -61,8 +70,16 @@ impl Tree {
             (false, None) => Keys::One,
         };
         let is_computed = matches!(keys, Keys::Prefix(_))
-            || entry.value.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(|text| text.contains("%{")));
-        Ok(OptionsEntry { written: entry.clone(), keys, is_computed, options: Options::read(entry).map(Arc::new) })
+            || entry
+                .value
+                .leaves()
+                .any(|(_, leaf)| leaf.as_str().is_some_and(|text| text.contains("%{")));
+        Ok(OptionsEntry {
+            written: entry.clone(),
+            keys,
+            is_computed,
+            options: Options::read(entry).map(Arc::new),
+        })
     }
 }
 
@@ -77,7 +94,11 @@ impl OptionsEntry {
             return Err(Unknown);
         }
         let exact = all().find(|entry| entry.exact_key().is_some());
-        let winners = files.iter().rev().flatten().filter_map(|low| all().find(|high| high.written.key == low.written.key));
+        let winners = files
+            .iter()
+            .rev()
+            .flatten()
+            .filter_map(|low| all().find(|high| high.written.key == low.written.key));
         Ok(exact.into_iter().chain(winners).find(|entry| entry.options.is_some()))
     }
 
@@ -112,7 +133,9 @@ impl OptionsEntry {
 
     /// Returns errors for options that make lookups fail, and warnings for those without effect.
     pub fn check(&self) -> Diagnostics {
-        let Some(options) = self.options.as_ref().filter(|_| !self.is_computed) else { return Diagnostics::new() };
+        let Some(options) = self.options.as_ref().filter(|_| !self.is_computed) else {
+            return Diagnostics::new();
+        };
         if let Err(errors) = Self::strategy(Some(self)) {
             return errors;
         }
@@ -122,9 +145,14 @@ impl OptionsEntry {
             ignored.severity = Severity::Warning;
             all.push(ignored);
         } else if let Some(spec) = &options.convert_to
-            && let Err(failure @ (ConvertError::Type(_) | ConvertError::Spec { .. })) = types::convert(spec, &Value::NULL)
+            && let Err(failure @ (ConvertError::Type(_) | ConvertError::Spec { .. })) =
+                types::convert(spec, &Value::NULL)
         {
-            all.push(error(Kind::Convert, failure.to_string()).at(span(spec.origin()), "").hint("name a type, for example `convert_to: Sensitive`"));
+            all.push(
+                error(Kind::Convert, failure.to_string())
+                    .at(span(spec.origin()), "")
+                    .hint("name a type, for example `convert_to: Sensitive`"),
+            );
         }
         all
     }

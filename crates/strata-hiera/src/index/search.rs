@@ -14,7 +14,14 @@ use crate::{Host, LookupKey};
 const SEVERAL: usize = 2;
 
 impl Host<'_> {
-    pub(crate) fn search_index(&self, index: &dyn Index, key: &LookupKey, strategy: &Strategy, asked_at: Origin, run: &mut Invocation<'_>) -> Outcome<Option<Value>> {
+    pub(crate) fn search_index(
+        &self,
+        index: &dyn Index,
+        key: &LookupKey,
+        strategy: &Strategy,
+        asked_at: Origin,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
         let found = index.entries(key.root(), Section::Main);
         let layers = found.chunk_by(|a, b| a.level.layer() == b.level.layer());
         fold_some(strategy, layers, SEVERAL, run, |layer, run| {
@@ -22,23 +29,42 @@ impl Host<'_> {
         })
     }
 
-    pub(crate) fn search_index_defaults(&self, index: &dyn Index, key: &LookupKey, asked_at: Origin, run: &mut Invocation<'_>) -> Outcome<Option<Value>> {
+    pub(crate) fn search_index_defaults(
+        &self,
+        index: &dyn Index,
+        key: &LookupKey,
+        asked_at: Origin,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
         let strategy = OptionsEntry::strategy(index.options(key.root(), Section::Default)?)?;
         let found = index.entries(key.root(), Section::Default);
         run.guarded(key.text(), asked_at, |run| self.merge_levels(&found, key, &strategy, run))?
             .map_or(Ok(None), |value| self.dig_out(key, value, run))
     }
 
-    fn merge_levels(&self, layer: &[Found<'_>], key: &LookupKey, strategy: &Strategy, run: &mut Invocation<'_>) -> Outcome<Option<Value>> {
+    fn merge_levels(
+        &self,
+        layer: &[Found<'_>],
+        key: &LookupKey,
+        strategy: &Strategy,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
         let Some(first) = layer.first() else { return Ok(None) };
         let levels = layer.chunk_by(|a, b| a.level.at == b.level.at);
         fold_some(strategy, levels, first.level.siblings().len(), run, |level, run| {
             let count = if level[0].is_only_location { 1 } else { SEVERAL };
-            fold_some(strategy, level, count, run, |found, run| self.value_of(found, key, run).map(Some))
+            fold_some(strategy, level, count, run, |found, run| {
+                self.value_of(found, key, run).map(Some)
+            })
         })
     }
 
-    fn value_of(&self, found: &Found<'_>, key: &LookupKey, run: &mut Invocation<'_>) -> Outcome<Value> {
+    fn value_of(
+        &self,
+        found: &Found<'_>,
+        key: &LookupKey,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Value> {
         let entry = found.entry?;
         if !is_rich_data(&entry.value) {
             return Err(run.with_chain(rejected(entry)).into());

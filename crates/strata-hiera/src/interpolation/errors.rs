@@ -37,7 +37,12 @@ impl Host<'_> {
             .hint("quote the argument, and move anything else after the closing `}`")
     }
 
-    pub(super) fn not_a_variable(&self, why: &str, at: Occurrence<'_>, run: &Invocation<'_>) -> Diagnostic {
+    pub(super) fn not_a_variable(
+        &self,
+        why: &str,
+        at: Occurrence<'_>,
+        run: &Invocation<'_>,
+    ) -> Diagnostic {
         let message = format!("`{}` is neither a call nor a variable: {why}", at.token);
         self.token_error(Kind::Interpolation, message, at, run)
             .hint("write a variable as `%{facts.os.name}` and a call as `%{lookup('key')}`")

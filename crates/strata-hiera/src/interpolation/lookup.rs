@@ -21,7 +21,9 @@ impl Host<'_> {
         run: &mut Invocation<'_>,
     ) -> Outcome<Resolved> {
         let found = match self.inner_lookup(key, at, run) {
-            Err(errors) if self.index.is_some() && Unknown::caused(&errors) => Some(at.unresolved()),
+            Err(errors) if self.index.is_some() && Unknown::caused(&errors) => {
+                Some(at.unresolved())
+            }
             found => found?,
         };
         self.rescan(key, found.unwrap_or(Value::NULL), at, run)
@@ -41,11 +43,18 @@ impl Host<'_> {
         Ok(found)
     }
 
-    pub(super) fn token_key(&self, key: &str, at: Occurrence<'_>, run: &Invocation<'_>) -> Outcome<LookupKey> {
+    pub(super) fn token_key(
+        &self,
+        key: &str,
+        at: Occurrence<'_>,
+        run: &Invocation<'_>,
+    ) -> Outcome<LookupKey> {
         match LookupKey::parse(key, self.dialect) {
             Ok(parsed) => Ok(parsed),
             // Row 15: a quote in a key without dots is an ordinary character.
-            Err(_) if !self.dialect.is_puppet() && !key.contains('.') => Ok(LookupKey::root_only(key)),
+            Err(_) if !self.dialect.is_puppet() && !key.contains('.') => {
+                Ok(LookupKey::root_only(key))
+            }
             Err(diagnostic) => Err(run.with_chain(diagnostic.at(self.token_span(at), "")).into()),
         }
     }

@@ -17,9 +17,9 @@ use strata_value::{Entry, Key, Kind as ValueKind, Map, Marks, Origin, Value};
 
 use crate::error::Outcome;
 use crate::host::Host;
+use crate::index::Unknown;
 use crate::limits::Budget;
 use crate::lookup::invocation::Invocation;
-use crate::index::Unknown;
 use crate::types::UNKNOWN;
 use token::{Function, Token};
 

@@ -52,7 +52,13 @@ impl Host<'_> {
         });
     }
 
-    fn scan_text(&self, subject: &str, origin: Origin, run: &Invocation<'_>, tokens: &mut Tokens) -> Outcome<()> {
+    fn scan_text(
+        &self,
+        subject: &str,
+        origin: Origin,
+        run: &Invocation<'_>,
+        tokens: &mut Tokens,
+    ) -> Outcome<()> {
         let (mut done, mut cursor, mut outcome) = (0, origin, Ok(()));
         while let Some(offset) = subject[done..].find("%{").map(|at| done + at) {
             let rest = Occurrence { origin, subject, token: &subject[offset..], offset };
@@ -62,24 +68,42 @@ impl Host<'_> {
             let at = Occurrence { token: &rest.token[..=close], ..rest };
             // Escapes can hide a token from the search. Giving up then keeps the work linear.
             let found = find_text(&self.tree.sources, cursor, at.token, 0);
-            let (location, next) = if found.start == found.end { (span(origin), Origin::NONE) } else { (found, Origin::at(found.end)) };
+            let (location, next) = if found.start == found.end {
+                (span(origin), Origin::NONE)
+            } else {
+                (found, Origin::at(found.end))
+            };
             // Later errors are dropped, so they need not be located.
-            let at = if outcome.is_ok() { at } else { Occurrence { origin: Origin::NONE, offset: 0, ..at } };
+            let at = if outcome.is_ok() {
+                at
+            } else {
+                Occurrence { origin: Origin::NONE, offset: 0, ..at }
+            };
             outcome = outcome.and(self.scan_token(at, (location, origin), run, tokens));
             (done, cursor) = (offset + close + 1, next);
         }
         outcome
     }
 
-    fn scan_token(&self, at: Occurrence<'_>, (span, origin): (Span, Origin), run: &Invocation<'_>, tokens: &mut Tokens) -> Outcome<()> {
+    fn scan_token(
+        &self,
+        at: Occurrence<'_>,
+        (span, origin): (Span, Origin),
+        run: &Invocation<'_>,
+        tokens: &mut Tokens,
+    ) -> Outcome<()> {
         match Token::parse(&at.token[2..at.token.len() - 1], self.dialect) {
             Token::Call(function, _) if run.in_location && !self.is_allowed_in_path(function) => {
                 return Err(self.not_in_path(function, at, run).into());
             }
             Token::Empty | Token::Call(Function::Literal, _) => {}
             Token::Malformed => return Err(self.malformed(at, run).into()),
-            Token::Variable(name) if name.contains('(') => return Err(self.malformed(at, run).into()),
-            Token::UnknownFunction(name) => return Err(self.unknown_function(name, at, run).into()),
+            Token::Variable(name) if name.contains('(') => {
+                return Err(self.malformed(at, run).into());
+            }
+            Token::UnknownFunction(name) => {
+                return Err(self.unknown_function(name, at, run).into());
+            }
             Token::Variable(name) | Token::Call(Function::Scope, name) => {
                 split_reference(name).map_err(|why| self.not_a_variable(why, at, run))?;
                 tokens.variables.push(Use { name: name.to_owned(), span, origin });

@@ -57,7 +57,10 @@ impl Host<'_> {
         let found = variables.follow(reference, self.dialect).map_err(|failure| match failure {
             ReferenceError::Malformed(why) => self.not_a_variable(why, at, run),
             ReferenceError::Dig { segment, error } => {
-                let message = format!("cannot apply the segment `{segment}` of `{}` to {}", at.token, error.found);
+                let message = format!(
+                    "cannot apply the segment `{segment}` of `{}` to {}",
+                    at.token, error.found
+                );
                 self.token_error(Kind::Dig, message, at, run).hint(error.help)
             }
         })?;
@@ -88,7 +91,9 @@ impl Host<'_> {
 
     fn knows(&self, reference: &str, run: &Invocation<'_>) -> bool {
         match &run.local {
-            Some((name, element)) if reference.split('.').next() == Some(name) => element.as_str() != Some(GAP),
+            Some((name, element)) if reference.split('.').next() == Some(name) => {
+                element.as_str() != Some(GAP)
+            }
             _ => self.scope().knows(reference),
         }
     }

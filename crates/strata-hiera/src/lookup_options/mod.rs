@@ -62,7 +62,9 @@ impl Host<'_> {
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Arc<Options>>> {
         if let Some(index) = self.index {
-            return Ok(index.options(key.root(), Section::Main)?.and_then(|entry| entry.options.clone()));
+            return Ok(index
+                .options(key.root(), Section::Main)?
+                .and_then(|entry| entry.options.clone()));
         }
         if run.global_only {
             return self.find_options(key, None, run);

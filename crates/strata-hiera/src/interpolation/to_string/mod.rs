@@ -30,7 +30,8 @@ impl Host<'_> {
     /// Appends a value to a string and returns the marks that the string inherits.
     pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
         let is_inherited = (DECRYPTED | UNKNOWN).contains(value.all_marks());
-        let (value, marks) = if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };
+        let (value, marks) =
+            if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };
         if value.contains_marks() {
             self.warn(SPLICED, || self.sensitive_interpolated(at));
         } else if let ValueKind::List(_) | ValueKind::Map(_) | ValueKind::Float(_) = value.kind() {

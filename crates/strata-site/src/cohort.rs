@@ -1,0 +1,153 @@
+//! Cohorts: the hosts that read the same files as far as one key is concerned.
+//!
+//! Hosts rarely agree on all their files, but a key is written in few of them. Most keys therefore
+//! have one cohort or a handful, however many hosts there are.
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use strata_hiera::index::{AnyHost, Found, Index, OptionsEntry, Resolution, Section, Unknown};
+use strata_merge::Strategy;
+use strata_value::Key;
+
+use crate::Site;
+use crate::hosts::HostId;
+use crate::keys::{IndexedKey, Inputs, Link};
+
+pub(crate) struct Cohort<'a> {
+    site: &'a Site,
+    key: &'a IndexedKey,
+    inputs: &'a Inputs<'a>,
+    pub hosts: Arc<[HostId]>,
+    /// The values that the hosts read or may read, highest first.
+    pub chain: Vec<Link>,
+    variants: OnceCell<Vec<Vec<HostId>>>,
+}
+
+/// One host's part of the index.
+pub(crate) struct View<'a> {
+    site: &'a Site,
+    host: HostId,
+    /// A key, and the values that the host is assumed to read for it.
+    assumed: Option<(Key, &'a [Link])>,
+}
+
+impl Site {
+    /// Divides all hosts into a key's cohorts. No cohort is partly in one of the sets in `apart`.
+    pub(crate) fn cohorts<'a>(
+        &'a self,
+        key: &'a IndexedKey,
+        inputs: &'a Inputs<'a>,
+        apart: impl IntoIterator<Item = &'a [HostId]>,
+    ) -> Vec<Cohort<'a>> {
+        let readers = inputs.sources.iter().map(|id| &*self.hierarchy.source(*id).hosts);
+        let cohort = |hosts: Arc<[HostId]>| {
+            let chain = self.links_of(hosts[0], &key.values);
+            Cohort { site: self, key, inputs, hosts, chain, variants: OnceCell::new() }
+        };
+        self.hosts.by_sets(readers.chain(apart)).into_iter().map(cohort).collect()
+    }
+
+    /// Selects the links to a host's sources. It walks the shorter list and searches the longer.
+    fn links_of(&self, host: HostId, links: &[Link]) -> Vec<Link> {
+        let sources = &self.hierarchy.sources_of[host as usize];
+        if links.len() <= sources.len() {
+            return links
+                .iter()
+                .filter(|link| sources.binary_search(&link.source).is_ok())
+                .copied()
+                .collect();
+        }
+        let to_source = |source| {
+            let start = links.partition_point(|link| link.source < source);
+            links[start..].iter().take_while(move |link| link.source == source)
+        };
+        sources.iter().copied().flat_map(to_source).copied().collect()
+    }
+}
+
+impl Cohort<'_> {
+    /// Splits the hosts into groups that also agree on the key's variables, and so on its value.
+    pub(crate) fn variants(&self) -> &[Vec<HostId>] {
+        self.variants
+            .get_or_init(|| self.site.hosts.by_variables(&self.hosts, &self.inputs.variables))
+    }
+
+    /// Whether facts can tell more than [`Self::resolve`] does without a host.
+    pub(crate) fn depends_on_facts(&self) -> bool {
+        !self.inputs.variables.is_empty() && self.site.hosts.have_facts()
+    }
+
+    /// Looks up the key as if exactly the values in `chain` were read.
+    ///
+    /// Without a host, variables stay unknown, and the result holds for the whole cohort.
+    pub(crate) fn resolve(
+        &self,
+        chain: &[Link],
+        merge: Option<&Strategy>,
+        host: Option<HostId>,
+    ) -> Resolution {
+        let view = self.view(host.unwrap_or(self.hosts[0]), Some(chain));
+        match host {
+            Some(host) => {
+                self.site.tree.resolve(&self.key.name, merge, &self.site.hosts[host], &view)
+            }
+            None => self.site.tree.resolve(&self.key.name, merge, &AnyHost, &view),
+        }
+    }
+
+    /// Returns the strategy from `lookup_options`, unless it is unknown or invalid.
+    pub(crate) fn strategy(&self, assumed: Option<&[Link]>) -> Option<Strategy> {
+        let view = self.view(self.hosts[0], assumed);
+        OptionsEntry::strategy(view.options(self.key.name.root(), Section::Main).ok()?).ok()
+    }
+
+    pub(crate) fn view<'v>(&'v self, host: HostId, assumed: Option<&'v [Link]>) -> View<'v> {
+        View { site: self.site, host, assumed: assumed.map(|chain| (self.key.name.root(), chain)) }
+    }
+}
+
+impl View<'_> {
+    fn reads(&self, link: Link) -> bool {
+        self.site.is_certain(link)
+            || self
+                .assumed
+                .is_some_and(|(_, chain)| chain.iter().any(|assumed| assumed.source == link.source))
+    }
+
+    fn is_in(&self, link: Link, section: Section) -> bool {
+        self.site.hierarchy.level_of(link.source).section() == section
+    }
+}
+
+impl Index for View<'_> {
+    fn entries(&self, key: Key, section: Section) -> Vec<Found<'_>> {
+        let Self { site, host, .. } = *self;
+        let chain = match self.assumed {
+            Some((assumed, chain)) if assumed == key => chain,
+            _ => &site.links_of(host, &site.key(key).values),
+        };
+        let found = |&link: &Link| Found {
+            level: site.hierarchy.level_of(link.source),
+            is_only_location: site.hierarchy.source(link.source).slot.is_only,
+            entry: site
+                .definition(link)
+                .filter(|_| self.reads(link))
+                .map(|written| written.entry)
+                .ok_or(Unknown),
+        };
+        chain.iter().filter(|link| self.is_in(**link, section)).map(found).collect()
+    }
+
+    fn options(&self, key: Key, section: Section) -> Result<Option<&OptionsEntry>, Unknown> {
+        let mut links = self.site.links_of(self.host, &self.site.key(key).options);
+        links.retain(|link| self.is_in(*link, section));
+        let entry = |&link: &Link| {
+            self.site.options_entry(link).filter(|_| self.reads(link)).ok_or(Unknown)
+        };
+        let files = links
+            .chunk_by(|a, b| a.source == b.source)
+            .map(|file| file.iter().map(entry).collect());
+        OptionsEntry::choose(&files.collect::<Result<Vec<_>, _>>()?)
+    }
+}

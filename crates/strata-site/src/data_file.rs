@@ -1,0 +1,137 @@
+//! One data file, parsed and scanned for tokens and options.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_codec::Document;
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
+use strata_hiera::index::{LOOKUP_OPTIONS, Level, OptionsEntry, Reader, Tokens};
+use strata_hiera::{Dialect, Kind, Layer, Tree, code};
+use strata_value::{Entry, Map};
+
+pub(crate) type FileId = usize;
+
+pub(crate) struct DataFile {
+    /// Empty if the file cannot be read or decoded.
+    pub text: Arc<SourceFile>,
+    pub layer: Layer,
+    /// `None` if Strata cannot run the level's function.
+    pub reader: Option<Reader>,
+    /// `None` if the file was not parsed.
+    pub document: Option<Document>,
+    /// The top-level keys. Empty unless the document is a map.
+    pub map: Map,
+    /// For each entry of `map`.
+    pub tokens: Vec<Tokens>,
+    pub options: Vec<OptionsEntry>,
+    /// Errors here make every lookup in the layer fail for the file's hosts.
+    pub diagnostics: Diagnostics,
+    /// Whether some host reads the file, or may do so.
+    pub is_read: bool,
+    /// The names in a file that was not parsed: the keys it may have or refer to.
+    pub words: BTreeSet<String>,
+}
+
+impl DataFile {
+    pub(crate) fn read(tree: &Tree, path: &str, level: &Level) -> Self {
+        let text = read_text(tree, path);
+        let mut file = Self {
+            text: tree.sources().add(path, text.clone().unwrap_or_default()),
+            layer: level.layer().clone(),
+            reader: level.reader(),
+            document: None,
+            map: Map::default(),
+            tokens: Vec::new(),
+            options: Vec::new(),
+            diagnostics: Diagnostics::new(),
+            is_read: false,
+            words: BTreeSet::new(),
+        };
+        file.text.hide_values();
+        if let Some(reader) = file.reader
+            && let Err(errors) = text.and_then(|_| file.parse(tree, reader))
+        {
+            let start = file.text.span(0..0);
+            file.diagnostics.extend(
+                errors
+                    .into_iter()
+                    .map(|error| if error.primary.is_some() { error } else { error.at(start, "") }),
+            );
+        }
+        if file.document.is_none() {
+            file.words = words(file.text.text()).map(str::to_owned).collect();
+        }
+        file
+    }
+
+    /// Lists the top-level entries that lookups can find, with their positions in `map`.
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (usize, &'static str, &Entry)> {
+        let named = self
+            .map
+            .iter()
+            .enumerate()
+            .filter_map(|(at, entry)| Some((at, entry.key.as_str()?, entry)));
+        named.filter(|(_, name, _)| *name != LOOKUP_OPTIONS)
+    }
+
+    /// Whether a key may be in a file that was not parsed.
+    pub(crate) fn may_hide(&self, key: &str) -> bool {
+        self.document.is_none()
+            && (self.text.text().is_empty() || words(key).all(|word| self.words.contains(word)))
+    }
+
+    pub(crate) fn has_unknown_options(&self) -> bool {
+        self.diagnostics.has_errors() && (self.may_hide(LOOKUP_OPTIONS) || !self.map.is_empty())
+    }
+
+    fn parse(&mut self, tree: &Tree, reader: Reader) -> Result<(), Diagnostics> {
+        let document = reader.parse(&self.text)?;
+        let is_yaml = matches!(reader, Reader::Yaml | Reader::Eyaml);
+        match document.value.as_map() {
+            Some(map) => self.map = map.clone(),
+            None if is_yaml
+                && (document.value.is_null() || document.value.as_bool() == Some(false)) => {}
+            None if is_yaml && tree.dialect() != Dialect::Puppet8 => {
+                let error = self
+                    .not_a_map(&document)
+                    .note("Puppet 7 treats it as empty, and Puppet 8 fails");
+                self.diagnostics.push(Diagnostic { severity: Severity::Warning, ..error });
+            }
+            None => return Err(self.not_a_map(&document).into()),
+        }
+        self.document = Some(document);
+        self.tokens = self.map.iter().map(|entry| tree.tokens(&entry.value)).collect();
+        if let Some(options) = self.map.entry(LOOKUP_OPTIONS.into()) {
+            self.options = tree.options_entries(options, &self.layer)?;
+        }
+        Ok(())
+    }
+
+    fn not_a_map(&self, document: &Document) -> Diagnostic {
+        let hint = document.mapping_hint(&self.text);
+        Diagnostic::error(
+            code(Kind::Data),
+            format!("the file contains {}, not a map", document.value.kind_phrase()),
+        )
+        .at(crate::lint::span(document.value.origin()), "")
+        .hint(hint.as_deref().unwrap_or("write keys and values, for example `key: value`"))
+    }
+}
+
+/// Splits text into anything that could be a key.
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '_' | ':'));
+    parts.map(|word| word.trim_matches(':')).filter(|word| !word.is_empty())
+}
+
+fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics> {
+    let contents = tree.files().read(path, u64::MAX).map_err(io_error)?;
+    Ok(strata_codec::decode(
+        path,
+        contents.map(strata_files::Contents::into_vec).unwrap_or_default(),
+    )?)
+}
+
+pub(crate) fn io_error(failure: strata_files::FileError) -> Diagnostics {
+    Diagnostic { hint: failure.hint, ..Diagnostic::error(code(Kind::Io), failure.message) }.into()
+}

@@ -1,0 +1,172 @@
+//! Resolves one level for all hosts.
+//!
+//! An unknown variable turns a path into a pattern, and the host *may* read each file that matches.
+//! The variable could be empty or contain `/`, but then `%{role}.yaml` would match the whole tree. So
+//! such loose matches only count for files that no path names otherwise.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::Diagnostics;
+use strata_hiera::index::{AnyHost, Level, Place, Section};
+use strata_hiera::{Scope, Tree};
+
+use super::Failure;
+use crate::data_file::io_error;
+use crate::hosts::{HostId, Hosts};
+use crate::parallel;
+
+/// The place of a file among the locations of a level.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Slot {
+    pub position: usize,
+    pub is_only: bool,
+    /// False if the hosts only may read the file.
+    pub is_certain: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Located {
+    /// The existing files that the level can name, for any host.
+    pub paths: BTreeSet<String>,
+    /// The hosts of each file. Unknown data that is not in a file has no path.
+    pub readers: BTreeMap<(Slot, Option<String>), Vec<HostId>>,
+    pub failures: Vec<Failure>,
+}
+
+pub(super) struct Locator<'a> {
+    tree: &'a Tree,
+    hosts: &'a Hosts,
+    /// The files that a path without variables names. No pattern stands for them.
+    fixed: HashSet<String>,
+    /// The files that a pattern matches strictly.
+    matched: HashSet<String>,
+}
+
+/// The files of each pattern.
+type Matches = HashMap<Vec<String>, Vec<String>>;
+
+impl<'a> Locator<'a> {
+    pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level]) -> Self {
+        let (mut fixed, mut patterns) = (HashSet::new(), Vec::new());
+        // `locate` meets the same errors, and reports them.
+        for level in levels.iter().filter(|level| level.section() != Section::Plan) {
+            for place in tree.places(level, &AnyHost).unwrap_or_default() {
+                match place {
+                    Place::Path(path) if level.has_plain_paths() => fixed.extend([path]),
+                    Place::Pattern(parts) => patterns.push(strict(&parts)),
+                    _ => {}
+                }
+            }
+        }
+        let matched =
+            parallel::map(&patterns, |pattern| tree.files().glob(pattern).unwrap_or_default());
+        Self { tree, hosts, fixed, matched: matched.into_iter().flatten().collect() }
+    }
+
+    pub(super) fn locate(&self, level: &Level) -> Located {
+        let (mut located, mut matches) = (Located::default(), Matches::new());
+        let variables = level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
+        let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
+        let groups =
+            if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
+        let is_elsewhere = lacks_datadir(self.tree, level);
+        // The last group has no hosts. It finds the files that are for none of them.
+        for hosts in groups.iter().chain([&Vec::new()]) {
+            let scope: &dyn Scope = hosts.first().map_or(&AnyHost, |first| &self.hosts[*first]);
+            let unknown = || vec![(Slot::default(), None)];
+            let found =
+                if is_elsewhere { Ok(unknown()) } else { self.files(level, scope, &mut matches) };
+            let found = found.unwrap_or_else(|errors| {
+                located.failures.push(Failure {
+                    layer: level.layer().clone(),
+                    hosts: hosts[..].into(),
+                    errors,
+                });
+                unknown()
+            });
+            for (slot, path) in found {
+                located.paths.extend(path.clone());
+                if !hosts.is_empty() {
+                    located.readers.entry((slot, path)).or_default().extend(hosts);
+                }
+            }
+        }
+        located
+    }
+
+    fn files(
+        &self,
+        level: &Level,
+        scope: &dyn Scope,
+        matches: &mut Matches,
+    ) -> Result<Vec<(Slot, Option<String>)>, Diagnostics> {
+        let places = self.tree.places(level, scope)?;
+        let is_only = places.len() == 1;
+        let mut found = Vec::new();
+        for (position, place) in places.into_iter().enumerate() {
+            let slot = Slot { position, is_only, is_certain: !matches!(place, Place::Pattern(_)) };
+            match place {
+                Place::Elsewhere => found.push((slot, None)),
+                Place::Path(path) if self.tree.files().exists(&path) => {
+                    found.push((slot, Some(path)))
+                }
+                Place::Path(_) => {}
+                Place::Pattern(parts) => {
+                    if !matches.contains_key(&parts) {
+                        matches.insert(parts.clone(), self.expand(&parts)?);
+                    }
+                    found.extend(matches[&parts].iter().map(|path| (slot, Some(path.clone()))));
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    fn expand(&self, parts: &[String]) -> Result<Vec<String>, Diagnostics> {
+        let glob = |pattern: String| self.tree.files().glob(&pattern).map_err(io_error);
+        let mut paths = glob(loose(parts))?;
+        paths.retain(|path| !self.matched.contains(path));
+        paths.extend(glob(strict(parts))?);
+        paths.retain(|path| !self.fixed.contains(path));
+        Ok(paths)
+    }
+}
+
+/// Returns the part of a level's `datadir` that has no variables.
+pub(crate) fn fixed_datadir(level: &Level) -> &str {
+    let (datadir, _) = level.datadir();
+    match datadir.split_once("%{") {
+        Some((fixed, _)) => fixed.rsplit_once('/').map_or(".", |(directory, _)| directory),
+        None => datadir,
+    }
+}
+
+/// Whether a level's files are not on this machine, as with secrets in a repository of their own.
+pub(crate) fn lacks_datadir(tree: &Tree, level: &Level) -> bool {
+    let is_explicit = !level.datadir().1.is_none();
+    is_explicit
+        && !level.layer().is_module()
+        && level.paths().any(|(path, _)| !path.starts_with('/'))
+        && !tree.files().exists(fixed_datadir(level))
+}
+
+fn strict(parts: &[String]) -> String {
+    parts.join("*")
+}
+
+fn loose(parts: &[String]) -> String {
+    /// Each loose variable doubles the number of patterns.
+    const MAX_LOOSE: usize = 4;
+    let mut pattern = parts[0].clone();
+    for (at, part) in parts[1..].iter().enumerate() {
+        let is_directory = pattern.ends_with('/') && part.starts_with('/');
+        pattern += match at {
+            _ if is_directory => "**",
+            ..MAX_LOOSE => "{*,*/**/*}",
+            _ => "*",
+        };
+        pattern += part;
+    }
+    pattern
+}

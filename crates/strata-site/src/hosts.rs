@@ -1,0 +1,242 @@
+//! The hosts of a site, what is known about their variables, and ways to group them.
+
+use std::collections::BTreeSet;
+use std::hash::Hash;
+use std::ops::Index;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use hashbrown::HashMap;
+use strata_hiera::{Facts, MapScope, Scope, Tree};
+use strata_value::Value;
+
+use crate::code::Code;
+use crate::parallel;
+
+/// The position of a host among the facts given to [`Site::new`](crate::Site::new).
+pub type HostId = u32;
+
+/// Facts that the agent adds to Facter's (Puppet's "Built-in variables").
+const FROM_AGENT: [&str; 5] =
+    ["clientcert", "clientversion", "clientnoop", "puppetversion", "agent_specified_environment"];
+
+/// Variables that the server and the compiler set (same page), and those of Hiera 3.
+const FROM_SERVER: [&str; 13] = [
+    "server_facts",
+    "servername",
+    "serverip",
+    "serverip6",
+    "serverversion",
+    "trusted",
+    "module_name",
+    "caller_module_name",
+    "title",
+    "name",
+    "calling_class",
+    "calling_class_path",
+    "calling_module",
+];
+
+pub(crate) struct Hosts {
+    hosts: Vec<Host>,
+    pub all: Arc<[HostId]>,
+    columns: Mutex<HashMap<String, Arc<OnceLock<Column>>>>,
+}
+
+/// For each host, a number that stands for the value of one variable.
+type Column = Arc<[u32]>;
+
+pub(crate) struct Host {
+    pub name: Option<String>,
+    /// `None` if there are no facts.
+    scope: Option<MapScope>,
+    has_certificate: bool,
+    has_environment: bool,
+    code: Arc<Code>,
+}
+
+/// Hosts with equal readings get the same result from a token.
+#[derive(PartialEq, Eq, Hash)]
+enum Reading {
+    Value(Value),
+    Unknown,
+    /// With the length and the kind of the longest prefix that is defined, which decide the error.
+    Undefined(Option<(usize, &'static str)>),
+    Unshared(HostId),
+}
+
+impl Hosts {
+    pub(crate) fn new(tree: &Tree, facts: &[Facts], code: &Arc<Code>) -> Self {
+        let host = |facts: &Facts| Host {
+            name: facts.name.clone(),
+            scope: Some(tree.scope(facts)),
+            has_certificate: facts.trusted.is_some()
+                || facts.values.get("trusted".into()).is_some(),
+            has_environment: facts.environment.is_some() || tree.environment().is_some(),
+            code: Arc::clone(code),
+        };
+        let hosts = if facts.is_empty() {
+            vec![Host { scope: None, ..host(&Facts::default()) }]
+        } else {
+            parallel::map(facts, host)
+        };
+        Self { all: (0..hosts.len() as HostId).collect(), hosts, columns: Mutex::default() }
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Host> {
+        self.hosts.iter()
+    }
+
+    pub(crate) fn have_facts(&self) -> bool {
+        self[0].scope.is_some()
+    }
+
+    /// Splits hosts into groups that agree on some variables.
+    pub(crate) fn by_variables(
+        &self,
+        hosts: &[HostId],
+        variables: &BTreeSet<&str>,
+    ) -> Vec<Vec<HostId>> {
+        let mut groups = vec![0; hosts.len()];
+        for column in variables.iter().map(|name| self.column(name)) {
+            groups = numbered(
+                groups.iter().zip(hosts).map(|(group, host)| (*group, column[*host as usize])),
+            );
+        }
+        gather(hosts, &groups)
+    }
+
+    /// Splits all hosts into groups that each of the sets contains wholly or not at all.
+    pub(crate) fn by_sets<'a>(
+        &self,
+        sets: impl Iterator<Item = &'a [HostId]>,
+    ) -> Vec<Arc<[HostId]>> {
+        let mut sets = sets.filter(|set| set.len() < self.all.len()).peekable();
+        if sets.peek().is_none() {
+            return vec![Arc::clone(&self.all)];
+        }
+        let mut groups = vec![0; self.all.len()];
+        // For each group, the latest group that was split off from it.
+        let mut split_off = vec![0];
+        for set in sets {
+            let first_new = split_off.len() as u32;
+            for host in set {
+                let old = groups[*host as usize] as usize;
+                if split_off[old] < first_new {
+                    split_off[old] = split_off.len() as u32;
+                    split_off.push(0);
+                }
+                groups[*host as usize] = split_off[old];
+            }
+        }
+        gather(&self.all, &groups).into_iter().map(Arc::from).collect()
+    }
+
+    /// Names some hosts for a message: `3 hosts (a, b, c)`.
+    pub(crate) fn describe(&self, hosts: &[HostId]) -> Option<String> {
+        const SHOWN: usize = 3;
+        let names = hosts.iter().take(SHOWN).map(|host| self[*host].name.as_deref());
+        let names = names.collect::<Option<Vec<_>>>()?.join(", ");
+        match hosts.len() {
+            0 => None,
+            1 => Some(names),
+            count if count == self.all.len() => Some(format!("all {count} hosts")),
+            count if count > SHOWN => Some(format!("{count} hosts ({names}, …)")),
+            count => Some(format!("{count} hosts ({names})")),
+        }
+    }
+
+    fn column(&self, variable: &str) -> Column {
+        let mut columns = self.columns.lock().unwrap_or_else(PoisonError::into_inner);
+        let cell = Arc::clone(columns.entry_ref(variable).or_default());
+        drop(columns);
+        let readings = self.all.iter().map(|id| self[*id].reading(variable, *id));
+        Arc::clone(cell.get_or_init(|| numbered(readings).into()))
+    }
+}
+
+impl Index<HostId> for Hosts {
+    type Output = Host;
+
+    fn index(&self, id: HostId) -> &Host {
+        &self.hosts[id as usize]
+    }
+}
+
+impl Host {
+    /// Returns the length and the value of the longest part of `a.b.c` that is defined: `a.b` or `a`.
+    pub(crate) fn defined_prefix(&self, reference: &str) -> Option<(usize, Value)> {
+        reference.rmatch_indices('.').find_map(|(at, _)| Some((at, self.lookup(&reference[..at])?)))
+    }
+
+    fn reading(&self, reference: &str, id: HostId) -> Reading {
+        /// Equal maps can print in different orders, and Puppet interpolates tokens in facts.
+        fn is_plain(value: &Value) -> bool {
+            value.as_map().is_none()
+                && value.as_str().is_none_or(|text| !text.contains("%{"))
+                && value.as_seq().is_none_or(|list| list.iter().all(is_plain))
+        }
+        if !self.knows(reference) {
+            return Reading::Unknown;
+        }
+        match self.lookup(reference) {
+            Some(value) if is_plain(&value) => Reading::Value(value),
+            Some(_) => Reading::Unshared(id),
+            None => Reading::Undefined(
+                self.defined_prefix(reference).map(|(at, value)| (at, value.kind_name())),
+            ),
+        }
+    }
+}
+
+impl Scope for Host {
+    fn variable(&self, name: &str) -> Option<Value> {
+        self.scope.as_ref()?.variable(name)
+    }
+
+    fn knows(&self, reference: &str) -> bool {
+        let mut segments = reference.split('.');
+        let (written, next) = (segments.next().unwrap_or_default(), segments.next());
+        let may_come_later = match (written.trim_start_matches("::"), next) {
+            _ if self.scope.is_none() => return false,
+            ("environment", _) | ("server_facts", Some("environment")) => {
+                return self.has_environment;
+            }
+            ("trusted", None | Some("extensions" | "authenticated")) => {
+                return self.has_certificate;
+            }
+            ("trusted", Some(part)) if part != "external" => self.variable("trusted").is_none(),
+            ("facts", fact) => fact.is_some_and(|fact| FROM_AGENT.contains(&fact)),
+            (name, _) => {
+                name.contains("::")
+                    || FROM_AGENT.contains(&name)
+                    || FROM_SERVER.contains(&name)
+                    || self.code.sets_variable(written)
+            }
+        };
+        !may_come_later || self.lookup(reference).is_some()
+    }
+}
+
+/// Gives equal items equal numbers, counting from zero.
+fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
+    let mut numbers = HashMap::new();
+    let number = |item| {
+        let next = numbers.len() as u32;
+        *numbers.entry(item).or_insert(next)
+    };
+    items.map(number).collect()
+}
+
+/// Collects the hosts of each group, and orders the groups by their first host.
+fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
+    let mut gathered = vec![Vec::new(); groups.iter().max().map_or(0, |last| *last as usize + 1)];
+    let mut rest = hosts;
+    for run in groups.chunk_by(PartialEq::eq) {
+        let members;
+        (members, rest) = rest.split_at(run.len());
+        gathered[run[0] as usize].extend_from_slice(members);
+    }
+    gathered.retain(|hosts| !hosts.is_empty());
+    gathered.sort_unstable_by_key(|hosts| hosts[0]);
+    gathered
+}

@@ -1,0 +1,43 @@
+//! Questions about a whole site: a Hiera tree, the Puppet code next to it, and its hosts.
+//!
+//! A [`Site`] is built once and then asked about all hosts together. Hosts share work three times:
+//!
+//! 1. A level is resolved once for all hosts that agree on its variables.
+//! 2. A file is read once, however many hosts and levels name it.
+//! 3. A key is looked up once for all hosts that agree on the files and variables it depends on.
+//!
+//! Files cannot tell everything: Puppet code sets variables, some levels call Vault, and there may be
+//! no facts at all. Results that depend on such things are [`Outcome::Unknown`], never a guess.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use strata_hiera::{Facts, LookupKey, Tree, Value, files::Memory};
+//! use strata_site::{Outcome, Site};
+//!
+//! let files = Memory::from_iter([
+//!     ("hiera.yaml", "{version: 5, hierarchy: [{name: Role, path: '%{role}.yaml'}]}"),
+//!     ("data/web.yaml", "port: 443"),
+//! ]);
+//! let hosts = ["web", "db", "web"].map(|role| Facts::from([("role", role)]));
+//! let site = Site::new(Tree::open_in(".", Arc::new(files))?, &hosts);
+//!
+//! let answers = site.answers(&LookupKey::root_only("port"));
+//! assert_eq!(answers[0].hosts, [0, 2]);
+//! assert_eq!(answers[0].outcome, Outcome::Value(Value::int(443)));
+//! assert_eq!(answers[1].outcome, Outcome::Missing);
+//! # Ok::<(), strata_hiera::Report>(())
+//! ```
+
+mod code;
+mod cohort;
+mod data_file;
+mod hierarchy;
+mod hosts;
+mod keys;
+pub mod lint;
+pub mod parallel;
+mod site;
+
+pub use hosts::HostId;
+pub use site::{Answer, Site};
+pub use strata_hiera::index::Outcome;

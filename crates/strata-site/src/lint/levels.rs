@@ -1,0 +1,85 @@
+//! `syntax` for `hiera.yaml` and whole data files, and notices about levels that cannot be checked.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::Diagnostic;
+use strata_hiera::UnknownLevel;
+use strata_hiera::index::{Level, Section};
+
+use super::{Report, Rule, location};
+use crate::Site;
+use crate::hierarchy::{fixed_datadir, lacks_datadir};
+
+pub(super) fn check(site: &Site, report: &mut Report) {
+    let hierarchy = &site.hierarchy;
+    let failures = hierarchy.failures.iter().flat_map(|failure| &failure.errors);
+    let tokens = hierarchy.levels.iter().flat_map(|level| &level.tokens().errors);
+    report.findings.extend(
+        failures
+            .chain(tokens)
+            .map(|error| rule_of(error).unwrap_or(Rule::Syntax).adopt(error.clone())),
+    );
+
+    let readable = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
+    for warning in hierarchy.warnings.iter().chain(readable.flat_map(|file| &file.diagnostics)) {
+        let file = site.sources().file_at(location(warning).start);
+        match rule_of(warning) {
+            Some(rule) => report.findings.push(rule.adopt(warning.clone())),
+            None if file.is_some_and(|file| site.code.is_external(file.name())) => {}
+            None => report.notices.push(warning.clone()),
+        }
+    }
+    check_unknown(site, report);
+}
+
+/// The rule that a diagnostic of the YAML reader belongs to, if one is more specific than `syntax`.
+fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
+    (diagnostic.code == "yaml-duplicate-key").then_some(Rule::DuplicateKey)
+}
+
+fn check_unknown(site: &Site, report: &mut Report) {
+    let has_data = site.hierarchy.files.iter().any(|file| !file.layer.is_module());
+    let mut reported = BTreeSet::new();
+    for level in site
+        .hierarchy
+        .levels
+        .iter()
+        .filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
+    {
+        if level.reader().is_none() {
+            match level.function_error() {
+                Some(typo) => {
+                    report.findings.extend(typo.into_iter().map(|error| Rule::Syntax.adopt(error)))
+                }
+                None if reported.insert(level.function().0) => {
+                    report.notices.push(cannot_run(level))
+                }
+                None => {}
+            }
+        } else if lacks_datadir(&site.tree, level) && reported.insert(fixed_datadir(level)) {
+            let message = format!("the data directory `{}` does not exist", fixed_datadir(level));
+            let notice = Diagnostic::info("hiera-datadir", message).at(level.datadir().1, "");
+            if has_data {
+                report
+                    .notices
+                    .push(notice.note(SILENT).hint("to check it too, run Strata where it exists"));
+            } else {
+                report.findings.push(
+                    Rule::Syntax
+                        .adopt(notice)
+                        .hint("correct `datadir`, or point to the data with `--datadir DIR`"),
+                );
+            }
+        }
+    }
+}
+
+const SILENT: &str = "findings that its data could change are not reported";
+
+fn cannot_run(level: &Level) -> Diagnostic {
+    let (function, span) = level.function();
+    Diagnostic::info(UnknownLevel::CODE, format!("the level `{}` is not checked", level.name()))
+        .at(span, format!("Strata cannot run `{function}`"))
+        .note(SILENT)
+        .hint("to treat it as empty, name it with `--assume-missing`")
+}

@@ -1,0 +1,146 @@
+//! Finds what is wrong in a site's data. Start with [`Site::lint`].
+//!
+//! A finding is a [`Diagnostic`] with the code of its [`Rule`]. Its `path` is the root key that it is
+//! about, if any. A rule reports only what the files prove, and is silent about the unknown.
+
+mod allow;
+mod dead;
+mod documents;
+mod fix;
+mod keys;
+mod levels;
+mod missing_value;
+mod options;
+mod overlap;
+mod rule;
+mod tokens;
+mod unreachable;
+mod values;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
+use strata_hiera::Layer;
+use strata_value::{Key, Origin};
+
+use crate::keys::IndexedKey;
+use crate::{Site, parallel};
+pub use fix::{Change, changes};
+pub use rule::Rule;
+
+/// Selects the findings to report.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The rules that are switched off.
+    pub ignore: Vec<Rule>,
+    /// Keys that a rule leaves alone. For a finding that has no key, the glob matches its file.
+    pub allow: Vec<(Rule, globset::GlobMatcher)>,
+}
+
+/// The result of [`Site::lint`]. Locations refer to [`Site::sources`].
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Report {
+    /// Sorted by file name and position.
+    pub findings: Vec<Diagnostic>,
+    /// Messages about things that could not be checked.
+    pub notices: Diagnostics,
+    /// The number of data files that were checked.
+    pub files: usize,
+}
+
+impl Site {
+    /// Checks the data against the hierarchy, the Puppet code and the hosts.
+    pub fn lint(&self, settings: &Settings) -> Report {
+        let mut report = Report::default();
+        levels::check(self, &mut report);
+        if self.hierarchy.invalid_layers.iter().all(Layer::is_module) {
+            self.check_data(&mut report);
+        }
+        let mut findings = std::mem::take(&mut report.findings);
+        findings.retain(|finding| self.is_wanted(finding, settings));
+        findings.iter_mut().for_each(|finding| self.hide_secret(finding));
+        report.findings = allow::apply(self, settings, overlap::join(self, findings));
+        report.findings.sort_by_cached_key(|finding| {
+            let place = self.sources().resolve(location(finding));
+            place.map(|(file, range)| (file.name().to_owned(), range.start))
+        });
+        report
+    }
+
+    fn check_data(&self, report: &mut Report) {
+        let checks: [fn(&Self, &mut Report); 6] = [
+            missing_value::check,
+            keys::check,
+            documents::check,
+            tokens::check,
+            options::check,
+            unreachable::check,
+        ];
+        let parts = parallel::map(&checks, |check| {
+            let mut part = Report::default();
+            check(self, &mut part);
+            part
+        });
+        for part in parts {
+            report.findings.extend(part.findings);
+            report.notices.extend(part.notices);
+        }
+        report
+            .findings
+            .extend(parallel::map(&self.keys.all, |key| self.check_key(key)).into_iter().flatten());
+        report.files = self.hierarchy.files_in_use().count();
+    }
+
+    fn check_key(&self, key: &IndexedKey) -> Vec<Diagnostic> {
+        let inputs = self.inputs(key);
+        let cohorts = self.cohorts(key, &inputs, []);
+        let mut findings = values::check(self, key, &inputs, &cohorts);
+        // A value that a merge drops is reported as that.
+        if !findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
+            findings.extend(dead::check(self, key, &cohorts));
+        }
+        findings.into_iter().map(|finding| finding.path(key.name.as_str())).collect()
+    }
+
+    /// In other people's modules, only errors are worth the user's time.
+    fn is_wanted(&self, finding: &Diagnostic, settings: &Settings) -> bool {
+        let file = self.sources().file_at(location(finding).start);
+        let is_external = file.is_some_and(|file| self.code.is_external(file.name()));
+        (finding.severity == Severity::Error || !is_external)
+            && !settings.ignore.iter().any(|rule| rule.code() == finding.code)
+    }
+
+    fn hide_secret(&self, finding: &mut Diagnostic) {
+        finding.hide_source |=
+            finding.path.as_deref().is_some_and(|key| self.is_secret(Key::new(key)));
+    }
+
+    /// Whether a key is `Sensitive` by its options or its type, for any host.
+    fn is_secret(&self, key: Key) -> bool {
+        let key = self.key(key);
+        let ty = self.code.parameter(key.name.as_str()).and_then(|parameter| parameter.ty.as_ref());
+        key.options.iter().any(|link| {
+            self.options_entry(*link).is_none_or(strata_hiera::index::OptionsEntry::is_secret)
+        }) || ty.is_some_and(|ty| self.code.aliases.is_sensitive(&ty.text))
+    }
+
+    /// Whether the data and options of a key's module are unknown.
+    fn lacks_module_of(&self, key: &str) -> bool {
+        key.split_once("::").is_some_and(|(module, _)| {
+            self.code.lacks_module(module)
+                || self
+                    .hierarchy
+                    .invalid_layers
+                    .iter()
+                    .any(|layer| matches!(layer, Layer::Module(name) if name == module))
+        })
+    }
+}
+
+pub(crate) fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}
+
+fn location(finding: &Diagnostic) -> Span {
+    finding.primary.as_ref().map_or(Span::NONE, |label| label.span)
+}

@@ -1,0 +1,92 @@
+//! `undefined-fact`, and `syntax` for the tokens in values.
+
+use hashbrown::HashMap;
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_hiera::Scope as _;
+use strata_hiera::index::{Section, Tokens};
+
+use super::{Report, Rule};
+use crate::Site;
+
+const ESCAPE: &str = "if this is plain text, write `%{` as `%{literal('%')}{`";
+
+/// The number of hosts whose facts are searched for a similar name.
+const SAMPLE: usize = 20;
+
+pub(super) fn check(site: &Site, report: &mut Report) {
+    let mut verdicts: HashMap<String, Option<Diagnostic>> = HashMap::new();
+    let mut undefined_in = |tokens: &Tokens| -> Vec<Diagnostic> {
+        let findings = tokens.variables.iter().filter_map(|used| {
+            let verdict =
+                verdicts.entry_ref(&used.name).or_insert_with(|| undefined(site, &used.name));
+            Some(verdict.clone()?.at(used.span, "this expands to nothing"))
+        });
+        findings.collect()
+    };
+    for level in site.hierarchy.levels.iter().filter(|level| level.section() != Section::Plan) {
+        report.findings.extend(undefined_in(level.tokens()));
+    }
+    for file in site.hierarchy.files_in_use() {
+        for (entry, tokens) in file.map.iter().zip(&file.tokens) {
+            let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
+            for mut finding in malformed.chain(undefined_in(tokens)) {
+                // Such a token is probably part of a password.
+                if site.is_secret(entry.key) {
+                    finding.message = format!(
+                        "the secret `{}` contains a `%{{…}}` that cannot be resolved",
+                        entry.key
+                    );
+                    finding.hint = Some(ESCAPE.to_owned());
+                }
+                report.findings.push(finding.path(entry.key.to_string()));
+            }
+        }
+    }
+}
+
+fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
+    if site.hosts.iter().any(|host| !host.knows(variable) || host.lookup(variable).is_some()) {
+        return None;
+    }
+    let finding = Rule::UndefinedFact.finding(format!("no host defines `{variable}`"));
+    Some(match similar(site, variable) {
+        Some(close) => finding.hint(format!("did you mean `{close}`?")),
+        None if variable.contains('.') => {
+            finding.hint("correct the name, or export the facts again")
+        }
+        None => finding
+            .note("it is neither a fact nor set in Puppet code")
+            .note("if a node classifier sets it, add `# strata: allow(undefined-fact)`")
+            .hint(format!("correct the name; {ESCAPE}")),
+    })
+}
+
+/// Corrects the first segment that is undefined, or finds where a legacy fact has moved.
+fn similar(site: &Site, variable: &str) -> Option<String> {
+    site.hosts.iter().take(SAMPLE).find_map(|host| {
+        let (start, parent) = match host.defined_prefix(variable) {
+            Some((length, parent)) => (length + 1, parent),
+            None => {
+                (variable.len() - variable.trim_start_matches("::").len(), host.variable("facts")?)
+            }
+        };
+        let (before, rest) = variable.split_at(start);
+        let (segment, after) = rest.split_at(rest.find('.').unwrap_or(rest.len()));
+        let names = parent.as_map()?.iter().filter_map(|entry| entry.key.as_str());
+        let close = did_you_mean(segment, names.chain(["facts", "trusted"]))
+            .map(|close| format!("{before}{close}{after}"));
+        let structured = match rest {
+            "osfamily" => "os.family",
+            "operatingsystem" => "os.name",
+            "operatingsystemrelease" => "os.release.full",
+            "operatingsystemmajrelease" => "os.release.major",
+            "lsbdistcodename" => "os.distro.codename",
+            "ipaddress" => "networking.ip",
+            other => &format!("networking.{other}"),
+        };
+        [format!("facts.{structured}")]
+            .into_iter()
+            .chain(close)
+            .find(|name| host.lookup(name).is_some())
+    })
+}

@@ -1,0 +1,65 @@
+//! `merge-conflict`: merges that fail or drop data.
+
+use strata_diagnostics::Diagnostic;
+use strata_hiera::index::Outcome;
+use strata_merge::Decision;
+use strata_value::{Kind, Origin, Path, Value};
+
+use super::Trial;
+use crate::lint::{Rule, location, span};
+
+impl Trial<'_> {
+    pub(super) fn dropped(&self, path: &Path, decision: Decision) -> Option<Diagnostic> {
+        let Decision::Replaced { kept, lost } = decision else { return None };
+        let ((kept_at, kept), (lost_at, lost)) = (self.written(kept)?, self.written(lost)?);
+        // Inside a map, `false` is the usual way to switch a part off.
+        if is_placeholder(lost) || !path.is_empty() && kept.as_bool() == Some(false) {
+            return None;
+        }
+        let message = format!(
+            "{} replaces {} in `{}` instead of merging with it",
+            kept.kind_phrase(),
+            lost.kind_phrase(),
+            self.key
+        );
+        let finding = Rule::MergeConflict
+            .finding(message)
+            .at(kept_at, "")
+            .label(lost_at, "this is dropped")
+            .note(format!(
+                "the key is merged with `{}`, which only combines two maps or two lists",
+                self.strategy.name()
+            ))
+            .hint("use the same type on both levels");
+        Some(finding)
+    }
+
+    pub(super) fn cannot_merge(&self, error: Diagnostic) -> Option<Diagnostic> {
+        // If a value fails by itself, the merge that fails is that of a key it refers to.
+        let fails_alone = |link: &_| {
+            matches!(
+                self.cohort.resolve(&[*link], Some(self.strategy), None).outcome,
+                Outcome::Failed(_)
+            )
+        };
+        if self.chain.iter().any(fails_alone) {
+            return None;
+        }
+        let at = self.written(Origin::at(location(&error).start)).map_or(self.top(), |(at, _)| at);
+        let file = self.site.sources().file_at(at.start)?;
+        let mut others = self.definitions().filter(|other| other.file.text.base() != file.base());
+        let other = others.next().map(|other| span(other.entry.key_origin)).unwrap_or_default();
+        let finding = Rule::MergeConflict.adopt(error).at(at, "").label(other, "merged with this");
+        Some(finding.note(format!("Puppet fails to look up `{}`", self.key)))
+    }
+}
+
+fn is_placeholder(value: &Value) -> bool {
+    match value.kind() {
+        Kind::Null | Kind::Bool(_) => true,
+        Kind::String(text) => text.is_empty(),
+        Kind::List(list) => list.is_empty(),
+        Kind::Map(map) => map.is_empty(),
+        _ => false,
+    }
+}

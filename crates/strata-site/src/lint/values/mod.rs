@@ -1,0 +1,258 @@
+//! Looks up a key for all hosts, for `missing-reference`, `merge-conflict` and `type-mismatch`.
+//!
+//! If a cohort only may read some files, each of them is tried alone with the certain ones. Each trial
+//! first leaves variables unknown. Facts are filled in only if the result could be wrong for some host.
+
+mod merges;
+mod references;
+mod types;
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::{Code, Diagnostic, Span};
+use strata_hiera::index::{Outcome, merge_strategy};
+use strata_hiera::{Kind, code};
+use strata_merge::Strategy;
+use strata_puppet::{Merge, Parameter};
+use strata_value::{Entry, Origin, Value};
+
+use super::{Rule, location, span};
+use crate::Site;
+use crate::cohort::Cohort;
+use crate::hosts::HostId;
+use crate::keys::{Definition, IndexedKey, Inputs, Link};
+
+/// One way to look up the key.
+#[derive(Clone, Copy)]
+struct Trial<'a> {
+    site: &'a Site,
+    key: &'a str,
+    inputs: &'a Inputs<'a>,
+    cohort: &'a Cohort<'a>,
+    /// Not empty, and without unknown entries.
+    chain: &'a [Link],
+    strategy: &'a Strategy,
+    parameter: Option<&'a Parameter>,
+    /// Whether no other file can contribute.
+    is_complete: bool,
+}
+
+/// Findings, each with the hosts that it is known to affect.
+#[derive(Default)]
+struct Findings {
+    all: Vec<(Diagnostic, Vec<HostId>)>,
+    positions: HashMap<(Code, Span, String), usize>,
+}
+
+pub(super) fn check(
+    site: &Site,
+    key: &IndexedKey,
+    inputs: &Inputs<'_>,
+    cohorts: &[Cohort<'_>],
+) -> Vec<Diagnostic> {
+    let key = key.name.as_str();
+    let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key));
+    let merges = merges_by_name(site, key);
+    let (mut findings, mut seen) = (Findings::default(), HashSet::new());
+    let mut replaced = Vec::new();
+    for cohort in cohorts {
+        for (chain, is_complete) in chains(site, &cohort.chain) {
+            let Some(strategy) = &cohort.strategy(Some(&chain)) else { continue };
+            let trial = Trial {
+                site,
+                key,
+                inputs,
+                cohort,
+                chain: &chain,
+                strategy,
+                parameter,
+                is_complete,
+            };
+            trial.run(&mut findings);
+            for strategy in &merges {
+                Trial { strategy, parameter: None, ..trial }.run(&mut findings);
+            }
+            if matches!(strategy, Strategy::First) {
+                seen.insert(chain[0].entry);
+                replaced.extend(chain[1..].iter().map(|link| (cohort, *link)));
+            }
+        }
+    }
+    // A value that never wins should still fit its type, unless it is a module's placeholder.
+    for (cohort, link) in replaced {
+        if seen.insert(link.entry) && !site.hierarchy.level_of(link.source).layer().is_module() {
+            let trial = Trial {
+                site,
+                key,
+                inputs,
+                cohort,
+                chain: &[link],
+                strategy: &Strategy::First,
+                parameter,
+                is_complete: false,
+            };
+            let (mut found, _) = trial.judge(None);
+            found.retain(|finding| finding.code == Rule::TypeMismatch.code());
+            findings.add(found, &[]);
+        }
+    }
+    findings.finish(site)
+}
+
+/// The strategies of the calls that name the key.
+fn merges_by_name(site: &Site, key: &str) -> Vec<Strategy> {
+    let mut seen = HashSet::new();
+    let merges =
+        site.code.lookups(key).into_iter().filter_map(|(call, is_exact)| match &call.merge {
+            Merge::Literal(merge) if is_exact && seen.insert(merge) => merge_strategy(merge).ok(),
+            _ => None,
+        });
+    merges.collect()
+}
+
+/// Lists the chains to try, each with whether it is complete.
+fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
+    let (certain, uncertain): (Vec<Link>, Vec<Link>) =
+        links.iter().partition(|link| site.is_certain(**link));
+    let are_alternatives = uncertain
+        .windows(2)
+        .all(|pair| site.hierarchy.are_exclusive(pair[0].source, pair[1].source));
+    let with = |link: &Link| {
+        let (above, below) = certain.split_at(certain.partition_point(|other| other < link));
+        ([above, &[*link], below].concat(), are_alternatives)
+    };
+    let mut chains: Vec<_> =
+        uncertain.iter().filter(|link| link.entry.is_some()).map(with).collect();
+    if !certain.is_empty() {
+        chains.push((certain, uncertain.is_empty()));
+    }
+    chains
+}
+
+impl Trial<'_> {
+    fn run(&self, findings: &mut Findings) {
+        let is_real = self.chain == self.cohort.chain
+            && self.chain.iter().all(|link| self.site.is_certain(*link));
+        let mut add =
+            |found, hosts: &[HostId]| findings.add(found, if is_real { hosts } else { &[] });
+        let (found, is_decided) = self.judge(None);
+        if found.is_empty() && is_decided || !self.cohort.depends_on_facts() {
+            return add(found, &self.cohort.hosts);
+        }
+        for hosts in self.cohort.variants() {
+            add(self.judge(Some(hosts[0])).0, hosts);
+        }
+    }
+
+    /// Returns the findings, and whether they are all there is, whatever the unknown variables are.
+    fn judge(&self, host: Option<HostId>) -> (Vec<Diagnostic>, bool) {
+        let resolved = self.cohort.resolve(self.chain, Some(self.strategy), host);
+        if resolved.references.iter().any(|reference| reference.found_at.is_none()) {
+            // Anything else would only be a consequence.
+            return (
+                resolved
+                    .references
+                    .iter()
+                    .filter_map(|reference| self.missing(reference))
+                    .collect(),
+                true,
+            );
+        }
+        match resolved.outcome {
+            Outcome::Missing | Outcome::Unknown => (Vec::new(), false),
+            Outcome::Failed(errors) => {
+                (errors.into_iter().filter_map(|error| self.failed(error)).collect(), true)
+            }
+            Outcome::Value(value) => {
+                let (mut found, is_decided) = self.mismatches(&value);
+                found.extend(
+                    resolved
+                        .decisions
+                        .iter()
+                        .filter_map(|(path, decision)| self.dropped(path, *decision)),
+                );
+                (found, is_decided)
+            }
+        }
+    }
+
+    /// Reports an error of the lookup, unless that is up to another key or another rule.
+    fn failed(&self, error: Diagnostic) -> Option<Diagnostic> {
+        let is = |kind| error.code == code(kind);
+        let is_here = self.written(Origin::at(location(&error).start)).is_some();
+        if is(Kind::Recursion) {
+            self.in_loop(error)
+        } else if is(Kind::Dig) {
+            self.bad_segment(error)
+        } else if is(Kind::Convert) {
+            (is_here && self.has_valid_options()).then(|| Rule::TypeMismatch.adopt(error))
+        } else if error.code.starts_with("merge-") {
+            self.cannot_merge(error)
+        } else if error.code.starts_with("limit-") {
+            Some(Rule::Syntax.adopt(error).at(self.top(), ""))
+        } else {
+            None
+        }
+    }
+
+    fn has_valid_options(&self) -> bool {
+        let key = self.site.key(self.key.into());
+        !key.options
+            .iter()
+            .filter_map(|link| self.site.options_entry(*link))
+            .any(|entry| entry.check().has_errors())
+    }
+
+    fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
+        self.chain.iter().filter_map(|link| self.site.definition(*link))
+    }
+
+    /// The location of the highest value's key.
+    fn top(&self) -> Span {
+        self.definitions().next().map_or(Span::NONE, |top| span(top.entry.key_origin))
+    }
+
+    /// Finds a part of the key's own values by its origin. Returns it with the location to report,
+    /// which for a collection is its key.
+    fn written(&self, origin: Origin) -> Option<(Span, &Value)> {
+        fn in_entry(entry: &Entry, origin: Origin) -> Option<(Span, &Value)> {
+            let is_collection = entry.value.as_map().is_some() || entry.value.as_seq().is_some();
+            if entry.key_origin == origin || is_collection && entry.value.origin() == origin {
+                return Some((span(entry.key_origin), &entry.value));
+            }
+            in_value(&entry.value, origin)
+        }
+        fn in_value(value: &Value, origin: Origin) -> Option<(Span, &Value)> {
+            match (value.as_map(), value.as_seq()) {
+                _ if value.origin() == origin => Some((span(origin), value)),
+                (Some(map), _) => map.iter().find_map(|entry| in_entry(entry, origin)),
+                (_, list) => list?.iter().find_map(|element| in_value(element, origin)),
+            }
+        }
+        self.definitions().find_map(|definition| in_entry(definition.entry, origin))
+    }
+}
+
+impl Findings {
+    fn add(&mut self, findings: Vec<Diagnostic>, hosts: &[HostId]) {
+        for finding in findings {
+            let identity = (finding.code, location(&finding), finding.message.clone());
+            let at = *self.positions.entry(identity).or_insert_with(|| {
+                self.all.push((finding, Vec::new()));
+                self.all.len() - 1
+            });
+            self.all[at].1.extend(hosts);
+        }
+    }
+
+    fn finish(self, site: &Site) -> Vec<Diagnostic> {
+        let with_hosts = |(mut finding, mut hosts): (Diagnostic, Vec<HostId>)| {
+            hosts.sort_unstable();
+            hosts.dedup();
+            finding
+                .notes
+                .extend(site.hosts.describe(&hosts).map(|hosts| format!("this affects {hosts}")));
+            finding
+        };
+        self.all.into_iter().map(with_hosts).collect()
+    }
+}

@@ -1,0 +1,76 @@
+//! `type-mismatch`.
+
+use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_hiera::types::{Mismatch, PathStep, Problem};
+use strata_merge::Strategy;
+use strata_value::Value;
+
+use super::Trial;
+use crate::lint::{Rule, span};
+
+impl Trial<'_> {
+    /// Returns the findings, and whether the content of unknown strings could add none.
+    pub(super) fn mismatches(&self, value: &Value) -> (Vec<Diagnostic>, bool) {
+        // Null selects the parameter's default. It also marks keys that other files must set.
+        let parameter = self.parameter.filter(|parameter| {
+            !value.is_null() || parameter.default.is_none() && self.is_complete
+        });
+        let Some(ty) = parameter.and_then(|parameter| parameter.ty.as_ref()) else {
+            return (Vec::new(), true);
+        };
+        let verdict = self.site.code.aliases.check(&ty.text, value);
+        let certain = verdict.problems.into_iter().filter(|problem| !self.may_be_cured(problem));
+        (certain.map(|problem| self.mismatch(problem, ty.span)).collect(), !verdict.needs_content)
+    }
+
+    /// Whether merging with other files could solve a problem.
+    fn may_be_cured(&self, problem: &Problem) -> bool {
+        if self.is_complete || matches!(self.strategy, Strategy::First) {
+            return false;
+        }
+        let may_knock_out =
+            matches!(self.strategy, Strategy::Deep(options) if options.knockout_prefix.is_some());
+        let is_marker = |text: &str| may_knock_out && !text.starts_with(char::is_alphanumeric);
+        problem.is_incomplete
+            || self
+                .written(problem.origin)
+                .is_some_and(|(_, part)| part.is_null() || part.as_str().is_some_and(is_marker))
+    }
+
+    fn mismatch(&self, problem: Problem, declared: Span) -> Diagnostic {
+        let Problem { mismatch: Mismatch { path, expected, found, hint }, origin, .. } = problem;
+        let mut subject = self.key.to_owned();
+        if !self.site.is_secret(self.key.into()) {
+            subject.extend(path.iter().map(|step| match step {
+                PathStep::Index(at) => format!(".{at}"),
+                PathStep::Entry(key) | PathStep::Key(key) => format!(".{key}"),
+            }));
+        }
+        let finding =
+            Rule::TypeMismatch.finding(format!("`{subject}` expects {expected}, found {found}"));
+        let written = self.written(origin);
+        let mut finding = match written {
+            // A map has the origin of its first key.
+            Some(_) if problem.is_incomplete || matches!(path.last(), Some(PathStep::Key(_))) => {
+                finding.at(span(origin), "")
+            }
+            Some((at, _)) => finding.at(at, ""),
+            None => finding.at(self.top(), "").label(span(origin), "the value comes from here"),
+        };
+        finding.hint =
+            hint.or_else(|| Some("change the value, or the type of the parameter".to_owned()));
+        if written.and_then(|(_, part)| part.as_str()).is_some_and(|text| text.contains("%{")) {
+            finding = finding.hint("a `%{…}` token always gives a string; check what it expands to, or use `alias` or `convert_to` for another type");
+        }
+        if problem.is_incomplete && self.chain.len() > 1 && matches!(self.strategy, Strategy::First)
+        {
+            finding = finding.note("this value replaces those of lower levels; to combine them, set `merge` in `lookup_options`");
+        }
+        if !problem.is_enforced {
+            finding.severity = Severity::Warning;
+            finding = finding
+                .note("Puppet accepts the value, because it ignores ranges inside `Sensitive`");
+        }
+        finding.label(declared, "the type is declared here")
+    }
+}
