@@ -6,6 +6,7 @@
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::{Outcome, merge_strategy};
+use strata_hiera::types::UNKNOWN;
 use strata_merge::Strategy;
 use strata_puppet::Merge;
 use strata_value::Value;
@@ -183,7 +184,11 @@ impl Trial<'_> {
     fn result(&self, chain: &[Link], host: Option<HostId>) -> Option<Value> {
         let resolved = self.cohort.resolve(chain, Some(self.strategy), host);
         let Outcome::Value(value) = resolved.outcome else { return None };
-        resolved.references.iter().all(|reference| reference.found_at.is_some()).then_some(value)
+        // An unknown string may turn out to be a duplicate or a knockout, which changes a merge.
+        let is_final =
+            matches!(self.strategy, Strategy::First) || !value.all_marks().contains(UNKNOWN);
+        (is_final && resolved.references.iter().all(|reference| reference.found_at.is_some()))
+            .then_some(value)
     }
 }
 

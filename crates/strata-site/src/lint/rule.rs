@@ -26,7 +26,7 @@ rules! {
     TypeMismatch, "lint-type-mismatch", Error, "A value does not fit the type of its class parameter";
     MissingValue, "lint-missing-value", Error, "A required class parameter gets no value";
     MergeConflict, "lint-merge-conflict", Warning, "A merge drops data, fails, or has options without effect";
-    UnknownParameter, "lint-unknown-parameter", Warning, "A key looks like a class parameter but is none";
+    UnknownParameter, "lint-unknown-parameter", Warning, "A key looks like a class parameter but is not one";
     UnreachableFile, "lint-unreachable-file", Warning, "No host reads a data file";
     DuplicateKey, "lint-duplicate-key", Warning, "A key is written twice";
     IgnoredData, "lint-ignored-data", Warning, "Data is skipped, or is not decrypted";

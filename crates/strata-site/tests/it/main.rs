@@ -1,5 +1,10 @@
 //! Sites as users write them, in memory.
 
+mod dead;
+mod laws;
+mod levels;
+mod values;
+
 use std::sync::Arc;
 
 use strata_files::Memory;

@@ -187,7 +187,11 @@ impl Trial<'_> {
             (is_here && self.has_valid_options()).then(|| Rule::TypeMismatch.adopt(error))
         } else if error.code.starts_with("merge-") {
             self.cannot_merge(error)
-        } else if error.code.starts_with("limit-") {
+        } else if is(Kind::Interpolation)
+            && !self.inputs.are_malformed
+            && !self.site.is_secret(self.key.into())
+        {
+            // The lookup exceeds a limit.
             Some(Rule::Syntax.adopt(error).at(self.top(), ""))
         } else {
             None

@@ -1,0 +1,20 @@
+//! Seeded runs of the laws that the fuzz target `site` shares.
+
+mod sites;
+
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+
+proptest! {
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+
+    #[test]
+    fn answers_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::answers_equal_lookups(&choices);
+    }
+
+    #[test]
+    fn dead_values_change_nothing(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::dead_values_change_nothing(&choices);
+    }
+}
