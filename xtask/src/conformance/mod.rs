@@ -136,7 +136,7 @@ pub fn run(options: &Options) -> Result<Report, String> {
         let wanted = all && !ON_REQUEST.contains(&name) || options.suites.iter().any(|s| s == name);
         let stem = name.split(':').next().unwrap_or(name);
         let mut paths =
-            dirs.iter().flat_map(|dir| [dir.join(stem), dir.join(format!("{stem}.jsonl"))]);
+            dirs.iter().flat_map(|dir| [dir.join(format!("{stem}.jsonl")), dir.join(stem)]);
         if wanted && let Some(path) = paths.find(|path| path.exists()) {
             let mut suite = Suite { name: name.to_owned(), ..Suite::default() };
             runner(&path, &mut suite)?;
