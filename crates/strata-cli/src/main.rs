@@ -11,6 +11,7 @@ mod output;
 mod remote;
 mod report;
 mod site;
+mod tree;
 mod typography;
 
 use std::process::ExitCode;
@@ -35,6 +36,7 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     Lookup(Box<commands::lookup::Args>),
+    Lint(Box<commands::lint::Args>),
     Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
@@ -77,6 +79,7 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Init(_) | Command::Explain(_) | Command::Plan(_) | Command::Apply(_) => {
             Ok(Site::default())
         }
+        Command::Lint(_) => Site::load(&sources).and_then(Site::for_lint),
         _ => Site::load(&sources),
     };
     let site = match site {
@@ -95,6 +98,7 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Console(args) => commands::console::run(&args, global, report),
         Command::Explain(args) => commands::explain::run(&args),
         Command::Lookup(args) => commands::lookup::run(&args.in_site(&site)?, global, report),
+        Command::Lint(args) => commands::lint::run(&args.in_site(&site)?, &site, global, report),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
         Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),

@@ -3,12 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum as _;
+use globset::Glob;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
+use strata_site::lint::{self, Rule};
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
-use crate::commands::lookup::DialectName;
 use crate::input;
+use crate::tree::DialectName;
 
 pub(crate) const FILE_NAME: &str = "strata.toml";
 
@@ -37,6 +39,9 @@ pub(crate) struct Site {
     pub(crate) basemodulepath: Option<String>,
     pub(crate) facts: Option<PathBuf>,
     pub(crate) dialect: Option<DialectName>,
+    pub(crate) lint: lint::Settings,
+    /// Unknown rules and invalid globs, which stop only `strata lint`.
+    lint_errors: Diagnostics,
     /// The path of the site file, if there is one.
     pub(crate) file: Option<PathBuf>,
 }
@@ -45,14 +50,20 @@ impl Site {
     /// Reads the site file in the working directory or the nearest parent. Without one, nothing
     /// is set.
     pub(crate) fn load(sources: &SourceMap) -> Result<Self, Diagnostics> {
-        let Some(directory) = find() else { return Ok(Self::default()) };
+        let Some(directory) = find(FILE_NAME) else { return Ok(Self::default()) };
         let path = directory.join(FILE_NAME);
         let name = input::name(&path);
         let bytes = input::at_most(&path, MAX_BYTES)
             .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH).0)?;
         let file = sources.add(name.as_str(), strata_codec::decode(&name, bytes)?);
         let root = toml_span::parse(file.text()).map_err(|error| syntax_error(&error, &file))?;
-        let mut reader = Reader { file: &file, directory: &directory, errors: Diagnostics::new() };
+        let mut reader = Reader {
+            file: &file,
+            directory: &directory,
+            errors: Diagnostics::new(),
+            lint: lint::Settings::default(),
+            lint_errors: Diagnostics::new(),
+        };
         let mut site = reader.root(&root);
         if !reader.errors.is_empty() {
             reader.errors.sort();
@@ -61,7 +72,11 @@ impl Site {
         if site.config.is_none() && site.environmentpath.is_none() {
             site.config = Some(directory.join("hiera.yaml")).filter(|config| config.is_file());
         }
-        Ok(Self { file: Some(path), ..site })
+        Ok(Self { file: Some(path), lint: reader.lint, lint_errors: reader.lint_errors, ..site })
+    }
+
+    pub(crate) fn for_lint(self) -> Result<Self, Diagnostics> {
+        if self.lint_errors.is_empty() { Ok(self) } else { Err(self.lint_errors) }
     }
 
     /// Explains a missing path that the user did not type.
@@ -89,11 +104,11 @@ impl Site {
     }
 }
 
-/// Returns the way up to the nearest site file, such as `../..`.
-fn find() -> Option<PathBuf> {
+/// Returns the way up to the nearest directory that has `name`, such as `../..`.
+pub(crate) fn find(name: &str) -> Option<PathBuf> {
     let here = std::env::current_dir().ok()?;
     // A dangling link counts, so that it gives an error instead of another site's settings.
-    let steps = here.ancestors().position(|dir| dir.join(FILE_NAME).symlink_metadata().is_ok())?;
+    let steps = here.ancestors().position(|dir| dir.join(name).symlink_metadata().is_ok())?;
     Some(std::iter::repeat_n("..", steps).collect())
 }
 
@@ -114,6 +129,8 @@ struct Reader<'a> {
     file: &'a SourceFile,
     directory: &'a Path,
     errors: Diagnostics,
+    lint: lint::Settings,
+    lint_errors: Diagnostics,
 }
 
 impl Reader<'_> {
@@ -122,7 +139,7 @@ impl Reader<'_> {
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
-                "lint" => self.check_lint(value),
+                "lint" => self.lint(value),
                 _ => self.unknown_setting(key, &["site", "lint"]),
             }
         }
@@ -152,18 +169,44 @@ impl Reader<'_> {
         site
     }
 
-    fn check_lint(&mut self, table: &Value<'_>) {
+    fn lint(&mut self, table: &Value<'_>) {
         for (key, value) in self.entries(table) {
             match &*key.name {
-                "ignore" => drop(self.strings(value)),
+                "ignore" => {
+                    for (name, span) in self.strings(value) {
+                        let rule = self.rule(name, span);
+                        self.lint.ignore.extend(rule);
+                    }
+                }
                 "allow" => {
-                    for (_, globs) in self.entries(value) {
-                        self.strings(globs);
+                    for (rule, globs) in self.entries(value) {
+                        self.allow(rule, globs);
                     }
                 }
                 _ => self.unknown_setting(key, &["ignore", "allow"]),
             }
         }
+    }
+
+    fn allow(&mut self, rule: &Key<'_>, globs: &Value<'_>) {
+        let rule = self.rule(&rule.name, rule.span);
+        for (glob, span) in self.strings(globs) {
+            match Glob::new(glob) {
+                Ok(glob) => self.lint.allow.extend(rule.map(|rule| (rule, glob.compile_matcher()))),
+                Err(error) => {
+                    let message = format!("invalid glob: {}", error.kind());
+                    let hint = "write a key, with `*` for any characters";
+                    self.lint_errors.push(self.diagnostic(span, &message, hint));
+                }
+            }
+        }
+    }
+
+    fn rule(&mut self, name: &str, span: Span) -> Option<Rule> {
+        let message = format!("unknown rule `{}`", name.escape_debug());
+        rule_named(name)
+            .map_err(|hint| self.lint_errors.push(self.diagnostic(span, &message, &hint)))
+            .ok()
     }
 
     fn dialect(&mut self, value: &Value<'_>) -> Option<DialectName> {
@@ -182,12 +225,14 @@ impl Reader<'_> {
 
     /// Reads a list of directories, or a string that separates them with `:` as Puppet does.
     fn search_path(&mut self, value: &Value<'_>) -> String {
-        let parts = value.as_str().map_or_else(|| self.strings(value), |path| vec![path]);
-        if parts.iter().any(|part| part.contains('$')) {
+        let parts =
+            value.as_str().map_or_else(|| self.strings(value), |path| vec![(path, value.span)]);
+        if parts.iter().any(|(part, _)| part.contains('$')) {
             let hint = "list the directories, or set `modulepath` in environment.conf instead";
             self.error(value.span, "`$` settings are not expanded in the site file", hint);
         }
-        let parts = parts.iter().flat_map(|part| part.split(':')).filter(|part| !part.is_empty());
+        let parts =
+            parts.iter().flat_map(|(part, _)| part.split(':')).filter(|part| !part.is_empty());
         let parts = parts.map(|part| self.directory.join(part).display().to_string());
         parts.collect::<Vec<_>>().join(":")
     }
@@ -201,11 +246,16 @@ impl Reader<'_> {
         None
     }
 
-    fn strings<'v>(&mut self, value: &'v Value<'_>) -> Vec<&'v str> {
+    fn strings<'v>(&mut self, value: &'v Value<'_>) -> Vec<(&'v str, Span)> {
         if value.as_array().is_none() {
             self.error(value.span, "expected a list of strings", "write `[\"one\", \"two\"]`");
         }
-        value.as_array().into_iter().flatten().filter_map(|item| self.string(item)).collect()
+        value
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|item| Some((self.string(item)?, item.span)))
+            .collect()
     }
 
     fn entries<'v, 't>(&mut self, value: &'v Value<'t>) -> Vec<(&'v Key<'t>, &'v Value<'t>)> {
@@ -226,9 +276,20 @@ impl Reader<'_> {
     }
 
     fn error(&mut self, span: Span, message: &str, hint: &str) {
-        let error = Diagnostic::error("site-setting", message).hint(hint);
-        self.errors.push(error.at(self.file.span(span.start..span.end), ""));
+        self.errors.push(self.diagnostic(span, message, hint));
     }
+
+    fn diagnostic(&self, span: Span, message: &str, hint: &str) -> Diagnostic {
+        Diagnostic::error("site-setting", message)
+            .hint(hint)
+            .at(self.file.span(span.start..span.end), "")
+    }
+}
+
+/// The error is help for the user.
+pub(crate) fn rule_named(name: &str) -> Result<Rule, String> {
+    let names: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
+    Rule::named(name).ok_or_else(|| suggestion(name, &names))
 }
 
 fn suggestion(name: &str, known: &[&str]) -> String {

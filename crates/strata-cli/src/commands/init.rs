@@ -9,6 +9,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::site::FILE_NAME;
+use crate::tree::trees_in;
 
 /// Write a site file, so that other commands need no options
 ///
@@ -109,6 +110,14 @@ impl Found {
 
 # The rules to follow where implementations differ: "hiera" (default), "puppet" or "puppet7".
 # dialect = "puppet"
+
+# Rules that `strata lint` skips.
+# [lint]
+# ignore = ["redundant"]
+
+# Keys that a rule leaves alone, for example because something outside the site reads them.
+# [lint.allow]
+# unused-key = ["icinga::*"]
 "#
         )
     }
@@ -120,16 +129,4 @@ fn setting(name: &str, value: Option<&str>, example: &str) -> String {
         Some(value) => format!("{name} = \"{}\"", value.replace('\\', r"\\").replace('"', "\\\"")),
         None => format!("# {name} = \"{example}\""),
     }
-}
-
-/// Returns the sorted names of the visible subdirectories that have a `hiera.yaml`.
-fn trees_in(directory: &str) -> Vec<String> {
-    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    let mut names: Vec<String> = entries
-        .filter(|entry| entry.path().join("hiera.yaml").is_file())
-        .filter_map(|entry| entry.file_name().into_string().ok())
-        .filter(|name| !name.starts_with('.') && !name.contains(char::is_control))
-        .collect();
-    names.sort_unstable();
-    names
 }

@@ -10,6 +10,7 @@ pub(crate) mod explain;
 pub(crate) mod facts;
 pub(crate) mod fmt;
 pub(crate) mod init;
+pub(crate) mod lint;
 pub(crate) mod lookup;
 pub(crate) mod render;
 pub(crate) mod resolve;

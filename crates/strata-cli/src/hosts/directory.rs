@@ -57,7 +57,7 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
     Some(file.name)
 }
 
-fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
+pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let mut files = Vec::new();
     add(directory, None, &mut files).map_err(|error| {
         let message = format!("cannot read the directory `{}`: {error}", directory.display());
@@ -82,7 +82,8 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
             continue;
         }
         let path = entry.path();
-        if path.is_dir() {
+        let kind = entry.file_type()?;
+        if kind.is_dir() || kind.is_symlink() && path.is_dir() {
             if environment.is_none() {
                 add(&path, Some(&name), files)?;
             }

@@ -1,6 +1,7 @@
 //! Reads hosts and their facts from a file, standard input, a directory or `--fact`.
 
 mod directory;
+pub(crate) mod fleet;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -9,7 +10,8 @@ use strata_codec::Document;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap};
 pub(crate) use strata_facts::Host;
-use strata_facts::{Hosts, merged};
+use strata_facts::{Hosts, merged, with_facter_names};
+use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
 
 pub(crate) use directory::{HostFile, files, only_host};
@@ -113,6 +115,12 @@ impl<'s> Reader<'s> {
         let environment = file.environment.clone().or(host.environment);
         Ok(Host { name: Some(file.name.clone()), environment, ..host })
     }
+}
+
+pub(crate) fn hiera_facts(host: Host) -> Facts {
+    let mut facts = Facts::from(with_facter_names(&host.facts));
+    (facts.name, facts.trusted, facts.environment) = (host.name, host.trusted, host.environment);
+    facts
 }
 
 /// Whether `facts` is a directory of hosts, or a file that lists several.

@@ -4,12 +4,13 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_hiera::{Detail, Dialect};
+use strata_hiera::Detail;
 use strata_value::{Key, Map, Value};
 
 use crate::hosts::{FactOptions, is_fleet, only_host};
 use crate::output::Format;
 use crate::site::Site;
+use crate::tree::TreeOptions;
 
 /// Look up keys in a Hiera 5 tree
 ///
@@ -25,34 +26,8 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "merge", "explain_options"])]
     pub(crate) all: bool,
 
-    /// The environment's hiera.yaml, or its directory [default: hiera.yaml]
-    #[arg(long, value_name = "FILE", help_heading = "Tree")]
-    pub(crate) config: Option<PathBuf>,
-    /// The global layer's hiera.yaml
-    #[arg(
-        long,
-        visible_alias = "hiera_config",
-        alias = "hiera-config",
-        value_name = "FILE",
-        help_heading = "Tree"
-    )]
-    pub(crate) global_config: Option<PathBuf>,
-    /// A directory of environments; `--environment` selects one
-    #[arg(long, value_name = "DIR", conflicts_with = "config", help_heading = "Tree")]
-    pub(crate) environmentpath: Option<PathBuf>,
-    /// Module directories, separated by `:` [default: from environment.conf, or modules]
-    #[arg(long, value_name = "DIRS", help_heading = "Tree")]
-    pub(crate) modulepath: Option<String>,
-    /// Module directories shared by all environments, `$basemodulepath` in environment.conf
-    /// [default: `modules` next to `environments`]
-    #[arg(long, value_name = "DIRS", help_heading = "Tree")]
-    pub(crate) basemodulepath: Option<String>,
-    /// Read the data from this directory instead of the `datadir` in hiera.yaml
-    #[arg(long, value_name = "DIR", help_heading = "Tree")]
-    pub(crate) datadir: Option<PathBuf>,
-    /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
-    #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
-    pub(crate) assume_missing: Vec<String>,
+    #[command(flatten)]
+    pub(crate) tree: TreeOptions,
 
     /// The host's name; also sets `trusted.certname`
     #[arg(short, long, value_name = "NAME", help_heading = "Host")]
@@ -66,9 +41,6 @@ pub(crate) struct Args {
     /// A JSON or YAML file of extra variables, which may include `facts` and `trusted`
     #[arg(short, long, value_name = "FILE", help_heading = "Host")]
     pub(crate) scope: Option<PathBuf>,
-    /// The environment's name, `%{environment}`
-    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Host")]
-    pub(crate) environment: Option<String>,
 
     /// The merge strategy; overrides `lookup_options`
     #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge")]
@@ -108,20 +80,11 @@ pub(crate) struct Args {
     #[arg(long, alias = "explain_options", help_heading = "Explanation")]
     pub(crate) explain_options: bool,
 
-    /// The rules to follow where implementations differ [default: hiera]
-    #[arg(long, value_enum, help_heading = "Rules")]
-    dialect: Option<DialectName>,
     /// Treat warnings as errors, such as undefined variables and data files that are not maps
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "error",
         value_name = "error", help_heading = "Rules", value_parser = strictness)]
     strict: Option<bool>,
 
-    /// Puppet's setting: its hiera.yaml is the default global layer
-    #[arg(long, value_name = "DIR", hide = true)]
-    pub(crate) confdir: Option<PathBuf>,
-    /// Puppet's setting: the parent of `environments` and `modules`
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["config", "environmentpath"], hide = true)]
-    pub(crate) codedir: Option<PathBuf>,
     /// Ignored, because Strata has no cache
     #[arg(long, value_name = "DIR", hide = true)]
     vardir: Option<PathBuf>,
@@ -158,16 +121,6 @@ enum RenderAs {
     Yaml,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum DialectName {
-    /// Interpolation as Hiera documents it, otherwise Puppet.
-    Hiera,
-    /// Exactly Puppet 8.
-    Puppet,
-    /// Exactly Puppet 7.
-    Puppet7,
-}
-
 /// `--strict`, `--strict=error`, and Puppet's `--strict=warning|off`.
 fn strictness(word: &str) -> Result<bool, String> {
     match word {
@@ -180,33 +133,14 @@ fn strictness(word: &str) -> Result<bool, String> {
 impl Args {
     /// Takes the options that the command line leaves unset from the site file.
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
-            self.config = site.existing("config", site.config.as_deref())?;
-            self.environmentpath =
-                site.existing("environmentpath", site.environmentpath.as_deref())?;
-        }
-        if self.global_config.is_none() && self.confdir.is_none() {
-            self.global_config = site.existing("global-config", site.global_config.as_deref())?;
-        }
+        self.tree = self.tree.in_site(site)?;
         if self.facts.is_none() {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
             let is_ad_hoc = self.node.is_none() && (self.scope.is_some() || self.fact.is_given());
             self.facts = site.existing_facts()?.filter(|facts| !(is_ad_hoc && is_fleet(facts)));
             self.node = self.node.or_else(|| only_host(self.facts.as_deref()?));
         }
-        self.environment = self.environment.or_else(|| site.environment.clone());
-        self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
-        self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
-        self.dialect = self.dialect.or(site.dialect);
         Ok(self)
-    }
-
-    pub(crate) fn dialect(&self) -> Dialect {
-        match self.dialect.unwrap_or(DialectName::Hiera) {
-            DialectName::Hiera => Dialect::Hiera,
-            DialectName::Puppet => Dialect::Puppet8,
-            DialectName::Puppet7 => Dialect::Puppet7,
-        }
     }
 
     pub(crate) fn strict(&self) -> bool {

@@ -5,12 +5,11 @@ use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
-use strata_facts::with_facter_names;
 use strata_hiera::{Facts, Kind, code};
 use strata_value::Map;
 
 use super::args::Args;
-use crate::hosts::{Host, Reader};
+use crate::hosts::{Host, Reader, hiera_facts};
 
 pub(super) fn read(
     args: &Args,
@@ -19,7 +18,7 @@ pub(super) fn read(
 ) -> Result<Facts, Diagnostics> {
     let reader = Reader::new(Flavor::PsychObjects, sources)
         .io_code(code(Kind::Io))
-        .in_environment(args.environment.as_deref());
+        .in_environment(args.tree.environment.as_deref());
     let host = match &args.facts {
         Some(path) => reader.one(path, args.node.as_deref(), warnings)?,
         None => Host { name: args.node.clone(), ..Host::default() },
@@ -28,9 +27,8 @@ pub(super) fn read(
         Some(path) => variables(path, reader, warnings)?,
         None => Map::default(),
     };
-    let mut facts = Facts::from(with_facter_names(&host.facts)).with_variables(&variables);
+    let mut facts = hiera_facts(host).with_variables(&variables);
     facts.values = args.fact.over(facts.values)?;
-    (facts.name, facts.trusted, facts.environment) = (host.name, host.trusted, host.environment);
     Ok(facts)
 }
 

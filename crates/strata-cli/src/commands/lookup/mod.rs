@@ -4,22 +4,23 @@ mod all;
 mod args;
 mod facts;
 mod options;
-mod tree;
 
 use std::io::{self, Write as _};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
+use strata_files::Disk;
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
 };
+use strata_secrets::HieraEyaml;
 use strata_value::{Marks, Value};
 
-pub(crate) use args::{Args, DialectName};
+pub(crate) use args::Args;
 
 use crate::global::Global;
-use crate::output;
 use crate::report::{Failure, Report, Status};
+use crate::{output, tree};
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let sources = Arc::new(SourceMap::default());
@@ -39,10 +40,18 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    match tree::open(args, &facts, &sources) {
+    match open(args, facts.environment.as_deref(), &sources) {
         Ok(tree) => Command { args, global, report, tree: &tree }.run(&tree.host(facts)),
         Err(errors) => failed(errors),
     }
+}
+
+fn open(args: &Args, of_host: Option<&str>, sources: &Arc<SourceMap>) -> Result<Tree, Diagnostics> {
+    let tree = tree::open(&args.tree, of_host, Arc::new(Disk::unconfined()))?
+        .with_sources(Arc::clone(sources))
+        .with_decrypt(Arc::new(HieraEyaml::new()));
+    tree::check_assumed(&args.tree, &tree)?;
+    Ok(tree)
 }
 
 struct Command<'a> {

@@ -1,26 +1,28 @@
 //! Opens the tree that the arguments describe.
 
+mod options;
+
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, did_you_mean};
-use strata_files::Disk;
-use strata_hiera::{Facts, Layout, Settings, Tree};
-use strata_secrets::HieraEyaml;
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
+use strata_files::Files;
+use strata_hiera::{Layout, Settings, Tree};
 
-use super::args::Args;
+pub(crate) use options::{DialectName, TreeOptions};
 
-pub(super) fn open(
-    args: &Args,
-    facts: &Facts,
-    sources: &Arc<SourceMap>,
+/// Opens the tree without decryption. The options are checked against the disk, and everything is
+/// read from `files`. `of_host` is the environment that a host's facts name.
+pub(crate) fn open(
+    args: &TreeOptions,
+    of_host: Option<&str>,
+    files: Arc<dyn Files>,
 ) -> Result<Tree, Diagnostics> {
-    let environment = environment_name(args, facts.environment.as_deref());
-    let layout = layout(args, environment.as_deref())?;
-    let mut tree = Tree::from_layout(layout, Arc::new(Disk::unconfined()))
-        .with_sources(Arc::clone(sources))
+    let environment = environment_name(args, of_host);
+    let layout = layout(args, environment.as_deref(), &*files)?;
+    let mut tree = Tree::from_layout(layout, files)
         .with_dialect(args.dialect())
-        .with_decrypt(Arc::new(HieraEyaml::new()))
         .with_assumed_missing(args.assume_missing.iter().cloned());
     if let Some(name) = environment {
         tree = tree.with_environment(name);
@@ -31,12 +33,15 @@ pub(super) fn open(
         }
         tree = tree.with_datadir(text(directory));
     }
-    check_assumed(args, &tree)?;
     Ok(tree)
 }
 
 /// Keeps paths as they were given, so that messages name files as the user does.
-fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, Diagnostics> {
+fn layout(
+    args: &TreeOptions,
+    environment: Option<&str>,
+    files: &dyn Files,
+) -> Result<Layout, Diagnostics> {
     let environment = environment_config(args, environment)?;
     let global = global_config(args);
     if let Some(global) = &global
@@ -52,7 +57,7 @@ fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, Diagnostics>
     settings.confdir.clone_from(&args.confdir);
     settings.environmentpath.clone_from(&args.environmentpath);
     settings.working_directory = std::env::current_dir().ok();
-    let module_path = settings.module_path(environment.as_deref(), &Disk::unconfined());
+    let module_path = settings.module_path(environment.as_deref(), files);
     Ok(Layout {
         global: global.as_deref().map(text),
         module_path: module_path.map_err(Report::into_diagnostics)?,
@@ -62,11 +67,11 @@ fn layout(args: &Args, environment: Option<&str>) -> Result<Layout, Diagnostics>
 
 /// `--environment` wins. Otherwise the host chooses among several environments, or the name comes
 /// from a path like `environments/production/hiera.yaml`.
-fn environment_name(args: &Args, of_host: Option<&str>) -> Option<String> {
+fn environment_name(args: &TreeOptions, of_host: Option<&str>) -> Option<String> {
     if let Some(name) = &args.environment {
         return Some(name.clone());
     }
-    if args.environmentpath.is_some() || args.codedir.is_some() {
+    if args.has_environments() {
         return Some(of_host.unwrap_or("production").to_owned());
     }
     strata_hiera::environment_name(&config_file(args.config.as_deref()?)).map(str::to_owned)
@@ -76,12 +81,15 @@ fn config_file(given: &Path) -> PathBuf {
     if given.is_dir() { given.join("hiera.yaml") } else { given.to_owned() }
 }
 
-fn global_config(args: &Args) -> Option<PathBuf> {
+fn global_config(args: &TreeOptions) -> Option<PathBuf> {
     let of_puppet = || args.confdir.as_ref().map(|directory| directory.join("hiera.yaml"));
     args.global_config.clone().or_else(of_puppet)
 }
 
-fn environment_config(args: &Args, name: Option<&str>) -> Result<Option<PathBuf>, Diagnostics> {
+fn environment_config(
+    args: &TreeOptions,
+    name: Option<&str>,
+) -> Result<Option<PathBuf>, Diagnostics> {
     let environments = args.codedir.as_ref().map(|directory| directory.join("environments"));
     if let Some(base) = args.environmentpath.as_ref().or(environments.as_ref()) {
         let name = name.unwrap_or("production");
@@ -99,8 +107,22 @@ fn environment_config(args: &Args, name: Option<&str>) -> Result<Option<PathBuf>
         }
         None if Path::new("hiera.yaml").is_file() => Ok(Some(PathBuf::from("hiera.yaml"))),
         None if global_config(args).is_some() => Ok(None),
-        None => Err(no_config(Path::new("hiera.yaml"), "--config")),
+        None => Err(no_tree_here()),
     }
+}
+
+/// Points to a tree above or below the working directory, if there is one.
+fn no_tree_here() -> Diagnostics {
+    let above = crate::site::find("hiera.yaml").map(|directory| text(&directory));
+    let below = |parent: &str| Some(text(&Path::new(parent).join(trees_in(parent).first()?)));
+    let Some(directory) =
+        above.or_else(|| [".", "environments", "code/environments"].into_iter().find_map(below))
+    else {
+        return no_config(Path::new("hiera.yaml"), "--config");
+    };
+    Diagnostic::error("usage", "cannot find `hiera.yaml`")
+        .hint(format!("run Strata in `{directory}`, or pass `--config {directory}/hiera.yaml`"))
+        .into()
 }
 
 fn no_config(path: &Path, flag: &str) -> Diagnostics {
@@ -121,7 +143,7 @@ fn no_directory(path: &Path) -> Diagnostics {
 }
 
 /// Rejects an `--assume-missing` that would have no effect.
-fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
+pub(crate) fn check_assumed(args: &TreeOptions, tree: &Tree) -> Result<(), Diagnostics> {
     if args.assume_missing.is_empty() {
         return Ok(());
     }
@@ -137,4 +159,16 @@ fn check_assumed(args: &Args, tree: &Tree) -> Result<(), Diagnostics> {
         None => error.hint(format!("the levels are `{}`", unknown.join("`, `"))),
     };
     Err(error.into())
+}
+
+/// Returns the sorted names of the visible subdirectories that have a `hiera.yaml`.
+pub(crate) fn trees_in(directory: &str) -> Vec<String> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let mut names: Vec<String> = entries
+        .filter(|entry| entry.path().join("hiera.yaml").is_file())
+        .filter_map(|entry| entry.file_name().into_string().ok())
+        .filter(|name| !name.starts_with('.') && !name.contains(char::is_control))
+        .collect();
+    names.sort_unstable();
+    names
 }

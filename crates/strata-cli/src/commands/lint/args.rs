@@ -1,0 +1,68 @@
+//! The arguments of `strata lint`.
+
+use std::path::PathBuf;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_site::lint::Rule;
+
+use super::output::Format;
+use crate::site::{Site, rule_named};
+use crate::tree::TreeOptions;
+
+/// Check Hiera data against the Puppet code and the hosts
+///
+/// Run it in a control repository. It needs neither Puppet nor a private key. The exit status is 4
+/// if it finds errors or warnings.
+///
+/// To silence a finding, write `# strata: allow(RULE)` at the end of its line or above it.
+/// `strata explain lint-RULE` describes a rule.
+#[derive(clap::Args, Debug)]
+#[command(after_long_help = rules())]
+pub(crate) struct Args {
+    /// Show only findings in these files and directories; the whole site is still read
+    #[arg(value_name = "PATH")]
+    pub(super) paths: Vec<PathBuf>,
+    /// Check only these rules, even if the site file ignores them; repeatable
+    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named)]
+    pub(super) select: Vec<Rule>,
+    /// Skip these rules; repeatable
+    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named)]
+    pub(super) ignore: Vec<Rule>,
+    /// Exit with status 4 for notes too
+    #[arg(long)]
+    strict: bool,
+    /// The format of the findings
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(super) format: Format,
+    /// The hosts: a directory with one facts file per host, an export from `puppet query`, or `-`
+    /// for standard input [default: `facts` next to hiera.yaml]
+    #[arg(short, long, value_name = "PATH")]
+    pub(super) facts: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) tree: TreeOptions,
+}
+
+impl Args {
+    /// Takes the options that the command line leaves unset from the site file.
+    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+        self.tree = self.tree.in_site(site)?;
+        if self.facts.is_none() {
+            self.facts = site.existing_facts()?;
+        }
+        if self.select.is_empty() {
+            self.ignore.extend(&site.lint.ignore);
+        } else {
+            self.ignore.extend(Rule::ALL.iter().filter(|rule| !self.select.contains(rule)));
+        }
+        Ok(self)
+    }
+
+    pub(super) fn fails_on(&self, finding: &Diagnostic) -> bool {
+        self.strict || finding.severity != Severity::Note
+    }
+}
+
+fn rules() -> String {
+    let line = |rule: &Rule| format!("  {:<19}{}", rule.name(), rule.summary());
+    format!("Rules:\n{}", Rule::ALL.iter().map(line).collect::<Vec<_>>().join("\n"))
+}

@@ -1,0 +1,93 @@
+//! Lints one state of the files, and keeps the findings that the arguments ask for.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
+use strata_files::{Disk, Files};
+use strata_hiera::Facts;
+use strata_site::Site;
+use strata_site::lint::{self, Rule, Settings};
+
+use super::repository::{Repository, existing, real};
+use super::{Args, facts};
+use crate::report::Report;
+use crate::{site, tree};
+
+pub(super) struct Linter<'a> {
+    pub(super) args: &'a Args,
+    pub(super) hosts: Vec<Facts>,
+    pub(super) repository: Repository,
+    settings: Settings,
+    /// The PATH arguments, resolved.
+    paths: Vec<PathBuf>,
+    /// The hiera.yaml of the environment and of the global layer.
+    configs: Vec<String>,
+}
+
+pub(super) struct Checked {
+    pub(super) site: Site,
+    pub(super) report: lint::Report,
+}
+
+impl<'a> Linter<'a> {
+    pub(super) fn new(
+        args: &'a Args,
+        site: &site::Site,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Result<Self, Diagnostics> {
+        let tree = tree::open(&args.tree, None, Arc::new(Disk::unconfined()))?;
+        tree::check_assumed(&args.tree, &tree)?;
+        let paths = args.paths.iter().map(|path| existing(path)).collect::<Result<_, _>>()?;
+        let layout = tree.layout();
+        let configs: Vec<_> = layout.environment.iter().chain(&layout.global).cloned().collect();
+        let home =
+            configs.first().and_then(|config| Path::new(config).parent()).unwrap_or(Path::new(""));
+        let repository = Repository::around(home, site)?;
+        let (hosts, messages) = facts::read(args, &tree, home, sources)?;
+        report.show(&messages, sources);
+        Ok(Self { args, hosts, repository, settings: settings(args, site), paths, configs })
+    }
+
+    pub(super) fn check(&self, files: Arc<dyn Files>) -> Result<Checked, Diagnostics> {
+        let site = Site::new(tree::open(&self.args.tree, None, files)?, &self.hosts);
+        let mut report = site.lint(&self.settings);
+        report.findings.retain(|finding| {
+            let file = file_of(finding, &site);
+            // A broken hiera.yaml hides other findings, so no filter may hide it.
+            let is_fatal = finding.severity == Severity::Error
+                && (report.files == 0
+                    || self.configs.iter().any(|config| real(config) == real(&file)));
+            is_fatal || self.is_wanted(finding, &file)
+        });
+        Ok(Checked { site, report })
+    }
+
+    fn is_wanted(&self, finding: &Diagnostic, file: &str) -> bool {
+        // A link counts both where it is and where it leads.
+        let is_named = || {
+            let places =
+                Path::new(file).ancestors().take_while(|place| place.file_name().is_some());
+            places.map(real).any(|place| self.paths.iter().any(|path| place.starts_with(path)))
+        };
+        !self.args.ignore.iter().any(|rule| rule.code() == finding.code)
+            && (self.paths.is_empty() || is_named())
+    }
+}
+
+/// Some ignored rules still run: `syntax` for hiera.yaml, and all that `unused-allow` asks about.
+fn settings(args: &Args, site: &site::Site) -> Settings {
+    let mut settings = site.lint.clone();
+    settings.ignore.clear();
+    if !args.select.contains(&Rule::UnusedAllow) {
+        settings.ignore.extend(args.ignore.iter().filter(|rule| **rule != Rule::Syntax));
+    }
+    settings
+}
+
+/// Returns the name of a finding's file, which is empty if it has no location.
+pub(super) fn file_of(finding: &Diagnostic, site: &Site) -> String {
+    let file = finding.primary.as_ref().and_then(|label| site.sources().file_at(label.span.start));
+    file.map(|file| file.name().to_owned()).unwrap_or_default()
+}

@@ -1,0 +1,60 @@
+//! `strata lint`: checks a site's data against its Puppet code and its hosts.
+
+mod args;
+mod facts;
+mod linter;
+mod output;
+mod repository;
+
+use std::io::{self, Write as _};
+use std::mem::ManuallyDrop;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::Disk;
+
+pub(crate) use args::Args;
+use linter::Linter;
+
+use crate::global::Global;
+use crate::report::{Failure, Report, Status};
+use crate::site::Site;
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Site,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let sources = SourceMap::default();
+    let (text, status) = lint(args, site, global, report, &sources).unwrap_or_else(|errors| {
+        report.show(&errors, &sources);
+        (String::new(), Status::of_errors(&errors, &["io"]))
+    });
+    match io::stdout().lock().write_all(text.as_bytes()) {
+        // `strata lint | head` must not look clean.
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
+        _ => Ok(status),
+    }
+}
+
+fn lint(
+    args: &Args,
+    site: &Site,
+    global: Global,
+    report: &Report,
+    sources: &SourceMap,
+) -> Result<(String, Status), Diagnostics> {
+    // Freeing a large site takes time, and the program is about to end.
+    let linter = ManuallyDrop::new(Linter::new(args, site, report, sources)?);
+    let checked = ManuallyDrop::new(linter.check(Arc::new(Disk::unconfined()))?);
+    for notice in &checked.report.notices {
+        report.show(&notice.clone().into(), checked.site.sources());
+    }
+    report.list_files(global.verbose, checked.site.sources());
+    let fails = checked.report.findings.iter().any(|finding| args.fails_on(finding));
+    Ok((
+        output::render(&linter, &checked, global),
+        if fails { Status::Found } else { Status::Success },
+    ))
+}

@@ -1,0 +1,127 @@
+//! The formats of findings.
+
+mod github;
+mod junit;
+mod sarif;
+
+use std::io;
+
+use clap::ValueEnum;
+use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
+
+use super::linter::{Checked, Linter};
+use crate::global::Global;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Format {
+    /// With the source line, help and a summary
+    #[value(alias = "full")]
+    Text,
+    /// One line each
+    Concise,
+    /// One JSON object per line
+    Json,
+    /// SARIF 2.1.0, for code scanning
+    Sarif,
+    /// Annotations in GitHub Actions
+    Github,
+    /// An XML test report, for GitLab and Jenkins
+    Junit,
+}
+
+pub(super) fn render(linter: &Linter<'_>, checked: &Checked, global: Global) -> String {
+    use strata_diagnostics::Format::{Concise, Json, Terminal};
+    let findings =
+        Findings { all: &checked.report.findings, sources: checked.site.sources(), linter };
+    match linter.args.format {
+        Format::Text => {
+            let mut parts = findings.each(Terminal, global.colors(&io::stdout()));
+            parts.extend((!global.quiet).then(|| findings.summary(checked.report.files)));
+            parts.join("\n")
+        }
+        Format::Concise => findings.each(Concise, false).concat(),
+        Format::Json => findings.each(Json, false).concat(),
+        Format::Sarif => sarif::render(&findings),
+        Format::Github => github::render(&findings),
+        Format::Junit => junit::render(&findings),
+    }
+}
+
+pub(super) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+struct Findings<'a> {
+    all: &'a [Diagnostic],
+    sources: &'a SourceMap,
+    linter: &'a Linter<'a>,
+}
+
+/// A location as CI systems want it.
+struct Place {
+    /// From the root of the repository, or absolute.
+    file: String,
+    line: usize,
+    /// In code points.
+    column: usize,
+}
+
+impl Findings<'_> {
+    /// Rendering them together would sort by address, which depends on the timing of threads.
+    fn each(&self, format: strata_diagnostics::Format, color: bool) -> Vec<String> {
+        let render = |finding: &Diagnostic| {
+            let mut text = String::new();
+            Diagnostics::from(finding.clone()).render(self.sources, format, color, &mut text);
+            text
+        };
+        self.all.iter().map(render).collect()
+    }
+
+    fn summary(&self, files: usize) -> String {
+        let files = count(files, "data file");
+        let checked = match self.linter.hosts.len() {
+            0 => format!("checked {files} without facts"),
+            hosts => format!("checked {files} for {}", count(hosts, "host")),
+        };
+        let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
+            return format!("{checked}: no findings\n");
+        };
+        let counts = [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
+            let number = self.all.iter().filter(|finding| finding.severity == severity).count();
+            (number > 0).then(|| count(number, severity.name()))
+        });
+        let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let fixable = match self.all.iter().filter(|finding| finding.fix.is_some()).count() {
+            0 => String::new(),
+            number => format!(" ({number} fixable with `--fix`)"),
+        };
+        format!("{checked}: {counts}{fixable}; see `strata explain {}`\n", worst.code)
+    }
+
+    fn place(&self, label: Option<&Label>) -> Option<Place> {
+        let (file, range) = self.sources.resolve(label?.span)?;
+        let (line, _) = file.line_column(range.start as u32);
+        let before = file.text().get(file.line_start(line)?..range.start).unwrap_or_default();
+        let column = before.trim_start_matches('\u{feff}').chars().count() + 1;
+        Some(Place {
+            file: self.linter.repository.path_of(file.name()).display().to_string(),
+            line,
+            column,
+        })
+    }
+
+    /// Everything that the text format says, without the source lines.
+    fn description(&self, finding: &Diagnostic) -> String {
+        let mut lines = vec![finding.message.clone()];
+        lines.extend(finding.primary.iter().map(|label| label.message.to_string()));
+        lines.extend(finding.labels.iter().filter_map(|label| {
+            let Place { file, line, .. } = self.place(Some(label))?;
+            Some(format!("{file}:{line}: {}", label.message))
+        }));
+        lines.extend(finding.notes.iter().map(|note| format!("note: {note}")));
+        let help = finding.hint.as_ref().or(finding.fix.as_ref().map(|fix| &fix.title));
+        lines.extend(help.map(|help| format!("help: {help}")));
+        let lines = lines.iter().filter(|line| !line.is_empty());
+        lines.map(|line| line.replace(char::is_control, " ")).collect::<Vec<_>>().join("\n")
+    }
+}

@@ -1,0 +1,61 @@
+//! SARIF 2.1.0. Section numbers refer to the OASIS standard.
+
+use serde_json::{Value, json};
+use strata_diagnostics::Diagnostic;
+use strata_site::lint::Rule;
+
+use super::{Findings, Place};
+
+const SCHEMA: &str =
+    "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
+
+pub(super) fn render(findings: &Findings<'_>) -> String {
+    let rules: Value = Rule::ALL.iter().copied().map(rule).collect();
+    let run = json!({
+        "tool": {"driver": {"name": "strata", "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
+        "columnKind": "unicodeCodePoints",
+        "results": findings.all.iter().map(|finding| result(finding, findings)).collect::<Value>(),
+    });
+    format!("{:#}\n", json!({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}))
+}
+
+/// 3.49, with the properties that GitHub's code scanning requires.
+fn rule(rule: Rule) -> Value {
+    json!({
+        "id": rule.code(),
+        "name": rule.name(),
+        "shortDescription": {"text": rule.summary()},
+        "fullDescription": {"text": format!("{}.", rule.summary())},
+        "help": {"text": format!("Run `strata explain {}` for an example.", rule.code())},
+        "defaultConfiguration": {"level": rule.severity().name()},
+    })
+}
+
+/// 3.27.
+fn result(finding: &Diagnostic, findings: &Findings<'_>) -> Value {
+    // Single braces mark placeholders (3.11.5).
+    let text = findings.description(finding).replace('{', "{{").replace('}', "}}");
+    json!({
+        "ruleId": finding.code,
+        "level": finding.severity.name(),
+        "message": {"text": text},
+        "locations": findings.place(finding.primary.as_ref()).iter().map(location).collect::<Value>(),
+    })
+}
+
+fn location(place: &Place) -> Value {
+    json!({"physicalLocation": {
+        "artifactLocation": {"uri": uri(&place.file)},
+        "region": {"startLine": place.line, "startColumn": place.column},
+    }})
+}
+
+/// 3.10, which asks for the percent-encoding of RFC 3986.
+fn uri(path: &str) -> String {
+    let scheme = if path.starts_with('/') { "file://" } else { "" };
+    let encode = |byte: u8| {
+        let is_plain = byte.is_ascii_alphanumeric() || b"/-._~".contains(&byte);
+        if is_plain { char::from(byte).to_string() } else { format!("%{byte:02X}") }
+    };
+    scheme.to_owned() + &path.bytes().map(encode).collect::<String>()
+}

@@ -1,0 +1,49 @@
+//! The directory that reports are relative to, and that fixes stay in.
+
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::Diagnostics;
+
+use crate::input::{self, CHECK_PATH, ReadError};
+use crate::site::Site;
+
+pub(super) struct Repository {
+    pub(super) root: PathBuf,
+}
+
+impl Repository {
+    /// Finds the git work tree around `home`, the directory of hiera.yaml. Without one, the site
+    /// file's directory or the working directory stands in, if it contains `home`.
+    pub(super) fn around(home: &Path, site: &Site) -> Result<Self, Diagnostics> {
+        let home = existing(&home.join("."))?;
+        if let Some(root) = home.ancestors().find(|directory| directory.join(".git").exists()) {
+            return Ok(Self { root: root.to_owned() });
+        }
+        let base = existing(&site.file.clone().unwrap_or_default().with_file_name("."))?;
+        Ok(Self { root: if home.starts_with(&base) { base } else { home } })
+    }
+
+    /// Returns a file's path from the root, or its absolute path if it is outside.
+    pub(super) fn path_of(&self, name: &str) -> PathBuf {
+        let path = real(name);
+        path.strip_prefix(&self.root).unwrap_or(&path).to_owned()
+    }
+}
+
+/// Resolves a path that must exist.
+pub(super) fn existing(path: &Path) -> Result<PathBuf, Diagnostics> {
+    path.canonicalize().map_err(|error| {
+        ReadError::from(error).diagnostic(&input::name(path), "io", CHECK_PATH).0.into()
+    })
+}
+
+/// Resolves as much of a path as exists, so that all names of a file compare equal.
+pub(super) fn real(name: impl AsRef<Path>) -> PathBuf {
+    let path = Path::new(".").join(name);
+    let resolve = |start: &Path| {
+        let mut real = start.canonicalize().ok()?;
+        real.extend(path.strip_prefix(start).ok()?);
+        Some(real)
+    };
+    path.ancestors().find_map(resolve).unwrap_or(path)
+}
