@@ -1,6 +1,6 @@
 //! The result of reading a file.
 
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, Span};
 use strata_value::Value;
 
 use crate::duplicates::is_duplicate;
@@ -37,6 +37,13 @@ impl Document {
                     .hint("remove the `---` to combine the documents"),
             );
         }
+    }
+
+    /// Locates the start of the second document and the first data after it, if there is any.
+    pub fn later_data(&self, file: &SourceFile) -> Option<(Span, Span)> {
+        let start = (self.documents > 1).then(|| yaml::second_document(file.text()))?;
+        let data = yaml::first_data(file.text(), start)?;
+        Some((file.span(start..start), file.span(data..data)))
     }
 
     /// Suggests a fix for a file that should be a map but parsed as one string, if the cause is

@@ -46,6 +46,17 @@ pub(crate) fn second_document(text: &str) -> usize {
     first.and_then(|line| later(text, offset(line) + line.len()).next()).map_or(0, offset)
 }
 
+/// Finds the first text from `start` on that is not a marker, a comment or an empty document.
+pub(crate) fn first_data(text: &str, start: usize) -> Option<usize> {
+    lines_from(text, start).find_map(|line| {
+        let has_marker = is_marker(line, "---") || is_marker(line, "...");
+        let rest = line[if has_marker { 3 } else { 0 }..].trim_start();
+        let data = rest.split('#').next()?.trim_end();
+        let is_data = !line.starts_with('%') && !matches!(data, "" | "{}" | "~" | "null");
+        is_data.then(|| rest.as_ptr().addr() - text.as_ptr().addr())
+    })
+}
+
 #[cold]
 fn more_than_one(source: Source<'_>) -> ReadError {
     let at = second_document(source.text());

@@ -11,7 +11,7 @@ use crate::limits::Budget;
 use crate::source::{ReadError, Source};
 use crate::{Comments, Document, Limits};
 
-fn options(flavor: Flavor, limits: &Limits) -> Options {
+pub(super) fn options(flavor: Flavor, limits: &Limits) -> Options {
     granit_parser::options! {
         emit_unresolved_aliases: true,
         emit_anchor_events: flavor.is_psych(),

@@ -16,6 +16,7 @@ mod flavor;
 mod goccy;
 mod libyaml;
 mod loose;
+mod outline;
 mod plain;
 mod psych;
 mod ruby_number;
@@ -28,9 +29,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
-pub(crate) use documents::second_document;
+pub(crate) use documents::{first_data, second_document};
 pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
+pub use outline::{Outline, WrittenEntry};
 pub use write::write;
 
 use crate::limits::Budget;

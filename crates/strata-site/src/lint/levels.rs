@@ -6,6 +6,7 @@ use strata_diagnostics::Diagnostic;
 use strata_hiera::UnknownLevel;
 use strata_hiera::index::{Level, Section};
 
+use super::documents::{of_error, rule_of};
 use super::{Report, Rule, location};
 use crate::Site;
 use crate::hierarchy::{fixed_datadir, lacks_datadir};
@@ -14,11 +15,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let hierarchy = &site.hierarchy;
     let failures = hierarchy.failures.iter().flat_map(|failure| &failure.errors);
     let tokens = hierarchy.levels.iter().flat_map(|level| &level.tokens().errors);
-    report.findings.extend(
-        failures
-            .chain(tokens)
-            .map(|error| rule_of(error).unwrap_or(Rule::Syntax).adopt(error.clone())),
-    );
+    report.findings.extend(failures.chain(tokens).flat_map(|error| of_error(site, error)));
 
     let readable = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
     for warning in hierarchy.warnings.iter().chain(readable.flat_map(|file| &file.diagnostics)) {
@@ -30,11 +27,6 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         }
     }
     check_unknown(site, report);
-}
-
-/// The rule that a diagnostic of the YAML reader belongs to, if one is more specific than `syntax`.
-fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
-    (diagnostic.code == "yaml-duplicate-key").then_some(Rule::DuplicateKey)
 }
 
 fn check_unknown(site: &Site, report: &mut Report) {

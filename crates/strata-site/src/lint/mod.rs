@@ -13,6 +13,7 @@ mod missing_value;
 mod options;
 mod overlap;
 mod rule;
+mod surprise;
 mod tokens;
 mod unreachable;
 mod values;

@@ -1,0 +1,128 @@
+//! The text edits that remove or rename one entry.
+
+use std::ops::Range;
+
+use strata_codec::yaml::{Outline, WrittenEntry};
+use strata_diagnostics::{Edit, Fix};
+use strata_value::{Entry, Key};
+
+use crate::data_file::DataFile;
+use crate::lint::documents::offset;
+use crate::lint::span;
+
+const BLANKS: [char; 2] = [' ', '\t'];
+const BREAKS: [char; 2] = ['\r', '\n'];
+
+/// Removes a top-level entry, if that leaves the rest of the file as it is.
+pub(in crate::lint) fn remove(file: &DataFile, entry: &Entry) -> Option<Fix> {
+    remove_at(file, own_key(file, entry)?.start, "`--fix` removes the key")
+}
+
+/// Renames a top-level key, unless the file already has the new one.
+pub(in crate::lint) fn rename(file: &DataFile, entry: &Entry, name: &str) -> Option<Fix> {
+    let key = own_key(file, entry).filter(|_| file.map.get(Key::new(name)).is_none())?;
+    let quote = usize::from(file.text.text()[key.clone()].starts_with(['"', '\'']));
+    let span = file.text.span(key.start + quote..key.end - quote);
+    Some(Fix {
+        title: "`--fix` renames the key".to_owned(),
+        edits: vec![Edit { span, text: name.to_owned() }],
+    })
+}
+
+/// Removes the entry whose key starts at an offset, at any depth.
+pub(in crate::lint) fn remove_at(file: &DataFile, at: usize, title: &str) -> Option<Fix> {
+    let (text, outline) = (file.text.text(), file.outline());
+    let entry = written(&outline, at).filter(|entry| !entry.is_shared)?;
+    let (comma, range) = if entry.is_flow {
+        in_flow(text, &outline, entry)?
+    } else {
+        (None, in_block(text, entry)?)
+    };
+    let mut ranges: Vec<_> = comma.map(|at| at..at + 1).into_iter().chain([range]).collect();
+    ranges.sort_unstable_by_key(|range| range.start);
+    let edits =
+        ranges.into_iter().map(|range| Edit { span: file.text.span(range), text: String::new() });
+    Some(Fix { title: title.to_owned(), edits: edits.collect() })
+}
+
+fn line_end(text: &str, at: usize) -> usize {
+    text[at..].find(BREAKS).map_or(text.len(), |length| at + length)
+}
+
+/// Locates a top-level key, unless it comes from `<<`.
+fn own_key(file: &DataFile, entry: &Entry) -> Option<Range<usize>> {
+    let outline = file.outline();
+    let written = written(&outline, offset(&file.text, span(entry.key_origin)))?;
+    written.parent.is_none().then(|| written.key.clone())
+}
+
+fn written(outline: &Outline, at: usize) -> Option<&WrittenEntry> {
+    outline.end?;
+    outline.around(at).next().filter(|entry| entry.key.start == at && entry.name.is_some())
+}
+
+fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
+    let (start, end) = (entry.key.start, line_end(text, entry.end));
+    whole_lines(text, start..end).or_else(|| {
+        // The dash of a list element stays. A key on the next line moves up to it.
+        let next = text[after_break(text, end)..].trim_start_matches(BLANKS);
+        let end = if next.starts_with(['#', '\r', '\n']) { end } else { text.len() - next.len() };
+        text[..start].trim_end_matches(BLANKS).ends_with('-').then_some(start..end)
+    })
+}
+
+/// Returns the entry's range, and its comma if that is elsewhere.
+fn in_flow(
+    text: &str,
+    outline: &Outline,
+    entry: &WrittenEntry,
+) -> Option<(Option<usize>, Range<usize>)> {
+    let comma_after = |entry: &WrittenEntry| {
+        Some(next_token(text, outline, entry.end)).filter(|at| text[*at..].starts_with(','))
+    };
+    let (start, end) = (entry.key.start, after_blanks(text, entry.end));
+    let (comma, end) = match (comma_after(entry), entry.previous) {
+        (Some(comma), _) if comma == end => (None, comma + 1),
+        (None, Some(previous)) => (Some(comma_after(&outline.entries[previous])?), entry.end),
+        (comma, _) => (comma, entry.end),
+    };
+    let next = after_blanks(text, end);
+    let in_line = if comma.is_some() || text[next..].starts_with(['#', '\r', '\n']) {
+        text[..start].trim_end_matches(BLANKS).len()..end
+    } else {
+        start..next
+    };
+    Some((
+        comma,
+        whole_lines(text, start..comment_end(outline, next).unwrap_or(next)).unwrap_or(in_line),
+    ))
+}
+
+/// Adds the indentation and the line break, if nothing else is on these lines.
+fn whole_lines(text: &str, range: Range<usize>) -> Option<Range<usize>> {
+    let (before, after) = (text[..range.start].trim_end_matches(BLANKS), &text[range.end..]);
+    let is_alone = (before.is_empty() || before.ends_with(BREAKS))
+        && (after.is_empty() || after.starts_with(BREAKS));
+    is_alone.then(|| before.len()..after_break(text, range.end))
+}
+
+fn next_token(text: &str, outline: &Outline, mut at: usize) -> usize {
+    loop {
+        at = text.len() - text[at..].trim_ascii_start().len();
+        let Some(end) = comment_end(outline, at) else { return at };
+        at = end;
+    }
+}
+
+fn comment_end(outline: &Outline, at: usize) -> Option<usize> {
+    let found = outline.comments.binary_search_by_key(&at, |comment| comment.start).ok()?;
+    Some(outline.comments[found].end)
+}
+
+fn after_blanks(text: &str, at: usize) -> usize {
+    text.len() - text[at..].trim_start_matches(BLANKS).len()
+}
+
+fn after_break(text: &str, at: usize) -> usize {
+    text.len().min(at + if text[at..].starts_with("\r\n") { 2 } else { 1 })
+}
