@@ -1,8 +1,12 @@
 //! Sites as users write them, in memory.
 
+mod allow;
 mod dead;
+mod documents;
+mod fix;
 mod laws;
 mod levels;
+mod surprise;
 mod values;
 
 use std::sync::Arc;
