@@ -28,6 +28,9 @@ impl<'a> Validator<'a> {
             Some(issue) => self.refuse(expr, issue),
             None => self.check(expr),
         }
+        if expr.kind == Kind::Collector {
+            self.query(&expr.children[1]);
+        }
         self.ancestors.push(expr);
         for child in &expr.children {
             self.visit(child);
@@ -77,7 +80,6 @@ impl<'a> Validator<'a> {
         }
         match expr.kind {
             Kind::Assignment => self.assignment(expr),
-            Kind::Collector => self.query(&expr.children[1]),
             Kind::Block => self.block(expr),
             Kind::Lambda | Kind::Template => self.parameters(expr),
             Kind::Parameter | Kind::Rest => self.parameter(expr),

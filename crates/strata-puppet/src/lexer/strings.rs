@@ -32,16 +32,19 @@ impl Lexer<'_> {
                 .hint("write it like `@(END)`, `@(\"END\")` or `@(END:json/nt)`")
         };
         let (header, _) = self.rest()[2..].split_once(')').ok_or_else(invalid)?;
-        let (tag, mut style) = heredoc_header(header).ok_or_else(invalid)?;
+        // After a missing `)`, Puppet uses the header of the next heredoc.
+        let next = || heredoc_header(header.rsplit_once("@(")?.1);
+        let (tag, mut style) = heredoc_header(header).or_else(next).ok_or_else(invalid)?;
         let range = self.at..self.at + header.len() + 3;
         let unclosed = || Error::unclosed(range.clone(), "heredoc", tag);
-        let next_line = || Some(self.at + self.rest().find('\n')? + 1);
+        let next_line = || Some(range.end + self.text[range.end..].find('\n')? + 1);
         let start = self.after_heredocs.or_else(next_line).ok_or_else(unclosed)?;
         let (body, len) =
             heredoc_body(&self.text[start..], tag, &mut style).ok_or_else(unclosed)?;
 
         let text = &self.text[..start + body.len()];
-        let mut inner = Lexer { text, at: start, depth: self.depth, ..Lexer::default() };
+        let (depth, is_plan) = (self.depth, self.is_plan);
+        let mut inner = Lexer { text, at: start, depth, is_plan, ..Lexer::default() };
         inner.string(start, &style)?;
         for index in [0, inner.tokens.len() - 1] {
             inner.tokens[index].range = range.clone();
@@ -104,6 +107,7 @@ impl Lexer<'_> {
         self.depth -= 1;
         // `${x}`, `${x[0]}` and `${x.f}` name a variable.
         if let [head, rest @ ..] = &mut self.tokens[first..]
+            && self.text[..self.at].ends_with('}')
             && matches!(head.kind, Kind::Name | Kind::Word | Kind::Number | Kind::Keyword)
             && rest.first().is_none_or(|next| next.symbol() == "." || next.is(Kind::Symbol, "["))
         {

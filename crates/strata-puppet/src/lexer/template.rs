@@ -38,7 +38,9 @@ impl Lexer<'_> {
                 _ => break,
             }
         }
-        if has_blanks || has_more {
+        // The end of the file counts as text even if trimming empties it.
+        let trimmed_at_end = self.rest().is_empty() && !self.text.ends_with("%>");
+        if has_blanks || has_more || trimmed_at_end {
             self.tokens.push(Expr::leaf(Kind::TemplateText, "", start..self.at));
         }
         self.open_tag = (self.at < self.text.len()).then_some(self.at);

@@ -14,7 +14,7 @@ impl<'a> Parser<'a> {
         let keyword = self.take();
         let mut name = self.expect_kind(NAMES, "a name")?;
         name.range.start = keyword.range.start;
-        if kind != Kind::Function {
+        if keyword.text != "function" {
             name.text.to_mut().insert_str(0, &self.namespace);
         }
         if name.text.len() > MAX_NAME_BYTES {
@@ -22,7 +22,7 @@ impl<'a> Parser<'a> {
             return Err(Error::limit(name.range, message));
         }
         let outer_len = self.namespace.len();
-        if kind == Kind::Class {
+        if matches!(&*keyword.text, "class" | "plan") {
             self.namespace = format!("{}::", name.text);
         }
         let parameters = if self.at("(") { self.parameters(")")? } else { Expr::ABSENT };

@@ -118,14 +118,18 @@ impl<'a> Parser<'a> {
         let start = self.take().range.start;
         let value = if self.at("{") && !self.at_hash() { self.block() } else { self.expression() }?;
         self.close("%>", start)?;
-        Ok(self.node(Kind::Render, start, vec![value]))
+        let is_single = value.kind == Kind::Block && value.children.len() == 1;
+        Ok(self.node(Kind::Render, start, if is_single { value.children } else { vec![value] }))
     }
 
     /// Tells a hash from a block, where both may follow.
     fn at_hash(&self) -> bool {
-        let mut depth = 0_usize;
-        for token in &self.tokens[self.index + 1..] {
-            match token.symbol() {
+        let (mut depth, mut selectors) = (0_usize, 0_usize);
+        for pair in self.tokens[self.index + 1..].windows(2) {
+            match pair[0].symbol() {
+                // A selector without braces has an arrow of its own.
+                "?" if depth == 0 && pair[1].symbol() != "{" => selectors += 1,
+                "=>" if depth == 0 && selectors > 0 => selectors -= 1,
                 "=>" if depth == 0 => return true,
                 "}" | "]" | ")" if depth == 0 => break,
                 "}" | "]" | ")" => depth -= 1,

@@ -46,7 +46,7 @@ impl Validator<'_> {
         match outer.kind {
             _ if in_block && !may_nest => Some("NOT_ABSOLUTE_TOP_LEVEL"),
             Kind::Class | Kind::Apply if in_block => None,
-            _ => Some("NOT_TOP_LEVEL"),
+            _ => (parent.kind != Kind::Apply).then_some("NOT_TOP_LEVEL"),
         }
     }
 
