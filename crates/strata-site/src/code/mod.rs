@@ -1,46 +1,179 @@
 //! The Puppet code of a site, indexed by name.
 
+mod calls;
+mod constants;
+mod file;
+mod layout;
+mod modules;
+mod settings;
+
+use std::collections::BTreeMap;
+
+use hashbrown::HashSet;
+use strata_diagnostics::Diagnostic;
 use strata_hiera::Tree;
 use strata_hiera::types::Aliases;
-use strata_puppet::{Lookup, Parameter};
+use strata_puppet::{Definition, Lookup, Owner, Parameter};
+
+use crate::parallel;
+use calls::Calls;
+pub(crate) use calls::{Precision, Wildcard};
+pub(crate) use constants::looked_up_key;
+pub(crate) use file::CodeFile;
+use file::Unparsed;
+use layout::Layout;
+use modules::Modules;
+pub(crate) use modules::{CLASSES, class_names, is_module_name};
+
+/// A file, and a position in one of its lists.
+type Position = (usize, usize);
 
 #[derive(Default)]
 pub(crate) struct Code {
     pub aliases: Aliases,
+    pub files: Vec<CodeFile>,
+    pub calls: Calls,
+    pub modules: Modules,
+    /// Errors that concern no file of code, such as an unreadable directory.
+    pub errors: Vec<Diagnostic>,
+    unparsed: Vec<usize>,
+    classes: BTreeMap<String, Position>,
+    defined_types: BTreeMap<String, Position>,
+    top_variables: HashSet<String>,
+    local_variables: HashSet<String>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Class<'c> {
+    pub definition: &'c Definition,
+    pub file: &'c CodeFile,
+    pub owner: Owner,
 }
 
 impl Code {
-    pub(crate) fn read(_tree: &Tree) -> Self {
-        Self::default()
+    pub(crate) fn read(tree: &Tree) -> Self {
+        let Layout { places, mut modules, errors } = Layout::find(tree);
+        let files = parallel::map(&places, |place| CodeFile::read(tree, place));
+        modules.add_code(&files);
+        let mut code = Self {
+            calls: Calls::new(&files),
+            unparsed: (0..files.len()).filter(|id| files[*id].unparsed.is_some()).collect(),
+            modules,
+            errors,
+            ..Self::default()
+        };
+        code.add_definitions(&files);
+        for file in &files {
+            code.add_variables(file);
+        }
+        Self { files, ..code }
+    }
+
+    pub(crate) fn class(&self, name: &str) -> Option<Class<'_>> {
+        let &(file, at) = self.classes.get(name)?;
+        let file = &self.files[file];
+        Some(Class { definition: &file.found.classes[at], file, owner: Owner::Class(at) })
+    }
+
+    /// Lists the names of the classes that start with a prefix, in alphabetical order.
+    pub(crate) fn classes(&self, prefix: &str) -> impl Iterator<Item = &str> {
+        let names = self.classes.range(prefix.to_owned()..).map(|(name, _)| name.as_str());
+        names.take_while(move |name| name.starts_with(prefix))
+    }
+
+    pub(crate) fn defined_type(&self, name: &str) -> Option<&Definition> {
+        self.defined_types.get(name).map(|&(file, at)| &self.files[file].found.defined_types[at])
     }
 
     /// The class parameter that a root key is for.
-    pub(crate) fn parameter(&self, _key: &str) -> Option<&Parameter> {
-        None
+    pub(crate) fn parameter(&self, key: &str) -> Option<&Parameter> {
+        let (class, name) = key.rsplit_once("::")?;
+        self.class(class)?.definition.parameters.iter().find(|parameter| parameter.name == name)
     }
 
     /// The calls that read a root key or may do so, each with whether it names the key exactly.
-    pub(crate) fn lookups(&self, _key: &str) -> Vec<(&Lookup, bool)> {
-        Vec::new()
+    pub(crate) fn lookups(&self, key: &str) -> Vec<(&Lookup, bool)> {
+        let calls = self.calls.of(key);
+        calls.map(|(call, precision)| (call, precision == Precision::Exact)).collect()
     }
 
     /// Whether code that could not be read may look up a root key.
-    pub(crate) fn may_hide(&self, _key: &str) -> bool {
-        false
+    pub(crate) fn may_hide(&self, key: &str) -> bool {
+        let class = key.rsplit_once("::").map(|(class, _)| class);
+        let unknown = class.filter(|class| !self.classes.contains_key(*class));
+        !self.errors.is_empty()
+            || self.unparsed().any(|file| file.may_look_up(key))
+            || unknown.is_some_and(|class| self.may_hide_class(class))
+    }
+
+    /// Whether code that could not be read may define or declare a class.
+    pub(crate) fn may_hide_class(&self, class: &str) -> bool {
+        !self.errors.is_empty() || self.unparsed().any(|file| file.words.contains(class))
     }
 
     /// Whether the code may set a variable, written as in a token: `role` or `::role`.
-    pub(crate) fn sets_variable(&self, _name: &str) -> bool {
-        false
+    pub(crate) fn sets_variable(&self, name: &str) -> bool {
+        self.top_variables.contains(name.trim_start_matches("::"))
+            || self.local_variables.contains(name)
     }
 
-    /// Whether the site uses a module that is not in the module path. It may have data and options.
-    pub(crate) fn lacks_module(&self, _name: &str) -> bool {
-        false
+    /// Whether the code or the Puppetfile names a module that is not in the module path.
+    pub(crate) fn lacks_module(&self, name: &str) -> bool {
+        self.modules.lacks(name)
     }
 
     /// Whether a file belongs to a module that is maintained outside the repository.
-    pub(crate) fn is_external(&self, _path: &str) -> bool {
-        false
+    pub(crate) fn is_external(&self, path: &str) -> bool {
+        self.modules.is_external(path)
+    }
+
+    fn unparsed(&self) -> impl Iterator<Item = &Unparsed> {
+        self.unparsed.iter().filter_map(|id| self.files[*id].unparsed.as_ref())
+    }
+
+    fn add_definitions(&mut self, files: &[CodeFile]) {
+        let homes: HashSet<_> = files.iter().filter_map(|file| file.place.home()).collect();
+        // In reverse, so that the main manifest wins.
+        for (id, CodeFile { place, found, .. }) in files.iter().enumerate().rev() {
+            // Puppet loads a definition from the file that is named for it, never from a copy.
+            let is_loaded = |directory, name: &str| {
+                let home = (directory, name);
+                place.may_define(name)
+                    && place.home().is_none_or(|own| own == home || !homes.contains(&home))
+            };
+            for (index, definitions) in [
+                (&mut self.classes, &found.classes),
+                (&mut self.defined_types, &found.defined_types),
+            ] {
+                let names = definitions.iter().map(|it| it.name.to_lowercase()).enumerate();
+                let loaded = names.filter(|(_, name)| is_loaded("manifests", name));
+                index.extend(loaded.map(|(at, name)| (name, (id, at))));
+            }
+            for alias in &found.aliases {
+                if is_loaded("types", &alias.name.to_lowercase()) {
+                    self.aliases.insert(&alias.name, &alias.ty.text);
+                }
+            }
+        }
+    }
+
+    fn add_variables(&mut self, file: &CodeFile) {
+        self.top_variables.extend(file.variables.iter().cloned());
+        if file.place.is_external {
+            return;
+        }
+        for assignment in &file.found.assignments {
+            let variables = match assignment.context.owner {
+                Owner::Top => &mut self.top_variables,
+                _ => &mut self.local_variables,
+            };
+            variables.insert(assignment.name.clone());
+        }
+        // Tokens see the scope of the call.
+        if !file.found.lookups.is_empty() {
+            let definitions = file.found.classes.iter().chain(&file.found.defined_types);
+            let parameters = definitions.flat_map(|definition| &definition.parameters);
+            self.local_variables.extend(parameters.map(|parameter| parameter.name.clone()));
+        }
     }
 }

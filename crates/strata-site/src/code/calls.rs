@@ -1,0 +1,128 @@
+//! The index from root keys to the calls that may read them.
+
+use std::collections::BTreeMap;
+
+use hashbrown::HashMap;
+use strata_puppet::{Lookup, Part, Pattern};
+
+use super::CodeFile;
+
+#[derive(Default)]
+pub(crate) struct Calls {
+    exact: BTreeMap<String, Vec<Lookup>>,
+    /// By the module that the keys start with, or `""` if it is computed too.
+    computed: HashMap<String, BTreeMap<Wildcard, Vec<Lookup>>>,
+}
+
+/// How much of a key a call spells out.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Precision {
+    Exact,
+    Partial,
+    /// At most separators, as in `"${class}::${name}"`.
+    Nothing,
+}
+
+/// One or more literal pieces, with any text between them.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Wildcard(Vec<String>);
+
+impl Calls {
+    pub(super) fn new(files: &[CodeFile]) -> Self {
+        let mut calls = Self::default();
+        for file in files {
+            for call in &file.found.lookups {
+                let mut key = Wildcard::new(&call.key).root();
+                let list = match key.precision() {
+                    Precision::Exact => calls.exact.entry(key.0.remove(0)).or_default(),
+                    Precision::Nothing if is_counted_elsewhere(file, call) => continue,
+                    _ => {
+                        let module = key.module().unwrap_or_default();
+                        calls.computed.entry_ref(module).or_default().entry(key).or_default()
+                    }
+                };
+                list.push(call.clone());
+            }
+        }
+        calls
+    }
+
+    pub(crate) fn of<'c>(&'c self, key: &str) -> impl Iterator<Item = (&'c Lookup, Precision)> {
+        let exact = self.exact.get(key).map(|calls| (calls, Precision::Exact));
+        let modules = key.split_once("::").map(|(module, _)| module).into_iter().chain([""]);
+        let computed = modules.filter_map(|module| self.computed.get(module)).flatten();
+        let matching = computed.filter(move |(pattern, _)| pattern.matches(key));
+        let lists = exact.into_iter().chain(matching.map(|(it, calls)| (calls, it.precision())));
+        lists.flat_map(|(calls, precision)| calls.iter().map(move |call| (call, precision)))
+    }
+
+    /// Lists the keys that calls spell out and that start with a prefix.
+    pub(crate) fn keys(&self, prefix: &str) -> impl Iterator<Item = &str> {
+        let keys = self.exact.range(prefix.to_owned()..).map(|(key, _)| key.as_str());
+        keys.take_while(move |key| key.starts_with(prefix))
+    }
+
+    /// Whether some call reads a key that starts with `namespace::`.
+    pub(crate) fn read_in(&self, namespace: &str) -> bool {
+        self.computed.contains_key(namespace)
+            || self.keys(&format!("{namespace}::")).next().is_some()
+    }
+}
+
+/// The wrappers of simplib count where they are called. Other functions count in their bodies,
+/// because some, such as `dns::lookup`, read no data at all.
+fn is_counted_elsewhere(file: &CodeFile, call: &Lookup) -> bool {
+    let is_body = |name| file.place.path.ends_with(name);
+    is_body("/simplib/lookup.rb")
+        || is_body("/simplib/dlookup.rb")
+        || call.function.split_once("::").is_some_and(|(module, _)| module != "simplib")
+}
+
+impl Wildcard {
+    pub(crate) fn new(pattern: &Pattern) -> Self {
+        let (mut pieces, mut piece) = (Vec::new(), String::new());
+        for part in pattern.parts() {
+            match part {
+                Part::Literal(text) => piece.push_str(text),
+                _ => pieces.push(std::mem::take(&mut piece)),
+            }
+        }
+        pieces.push(piece);
+        Self(pieces)
+    }
+
+    pub(crate) fn matches(&self, text: &str) -> bool {
+        let [first, middle @ .., last] = &self.0[..] else { return self.0[0] == text };
+        let inner = text.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
+        let skip =
+            |inner| middle.iter().try_fold(inner, |rest, it| Some(str::split_once(rest, it)?.1));
+        inner.and_then(skip).is_some()
+    }
+
+    /// The first segment, if it is literal.
+    pub(super) fn module(&self) -> Option<&str> {
+        let whole = (self.0.len() == 1).then_some(&*self.0[0]);
+        self.0[0].split_once("::").map(|(module, _)| module).or(whole)
+    }
+
+    /// Cuts a dotted key down to its root, which may be quoted.
+    fn root(mut self) -> Self {
+        let end = if self.0[0].starts_with(['"', '\'']) { self.0[0].remove(0) } else { '.' };
+        let cut = self.0.iter().enumerate().find_map(|(at, piece)| Some((at, piece.find(end)?)));
+        if let Some((at, length)) = cut {
+            self.0.truncate(at + 1);
+            self.0[at].truncate(length);
+        }
+        self
+    }
+
+    fn precision(&self) -> Precision {
+        match &self.0[..] {
+            [_] => Precision::Exact,
+            pieces if pieces.iter().any(|it| it.contains(char::is_alphanumeric)) => {
+                Precision::Partial
+            }
+            _ => Precision::Nothing,
+        }
+    }
+}

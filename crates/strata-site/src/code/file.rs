@@ -1,0 +1,134 @@
+//! One file of code.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_hiera::Tree;
+use strata_puppet::{Language, Signatures};
+
+use super::constants;
+use super::layout::Place;
+use crate::data_file::{io_error, words};
+
+pub(crate) struct CodeFile {
+    pub place: Place,
+    /// With constant variables filled in. Empty if the file was not parsed.
+    pub found: Signatures,
+    pub errors: Vec<Diagnostic>,
+    pub(super) unparsed: Option<Unparsed>,
+    /// Top-scope variables that the file may set besides its assignments.
+    pub(super) variables: Vec<String>,
+}
+
+/// The clues in a file that was not parsed.
+pub(super) struct Unparsed {
+    pub words: BTreeSet<String>,
+    /// How its computed keys start.
+    prefixes: BTreeSet<String>,
+}
+
+impl CodeFile {
+    pub(super) fn read(tree: &Tree, place: &Place) -> Self {
+        let mut file = Self {
+            place: place.clone(),
+            found: Signatures::default(),
+            errors: Vec::new(),
+            unparsed: None,
+            variables: Vec::new(),
+        };
+        match tree.files().read(&place.path, u64::MAX) {
+            Ok(bytes) => file.parse(tree, bytes.as_deref().unwrap_or_default()),
+            Err(failure) => file.fail(&register(tree, &place.path, ""), io_error(failure)),
+        }
+        file
+    }
+
+    fn parse(&mut self, tree: &Tree, bytes: &[u8]) {
+        let path = &self.place.path;
+        let Some(language) = self.place.language else {
+            let text = lossy(bytes);
+            self.unparsed = arguments(&text).next().map(|_| Unparsed::new(&text));
+            return;
+        };
+        let source = match strata_codec::as_text(path, bytes) {
+            Ok(text) => register(tree, path, text),
+            Err(_) if matches!(language, Language::Erb | Language::Ruby) => {
+                register(tree, path, &lossy(bytes))
+            }
+            Err(error) => return self.fail(&register(tree, path, &lossy(bytes)), error.into()),
+        };
+        match strata_puppet::read(&source, language) {
+            Ok(found) => self.found = found,
+            Err(errors) => return self.fail(&source, errors),
+        }
+        if self.place.directory == "manifests" {
+            constants::fill_in(&mut self.found, &source, self.place.module());
+        } else if language == Language::Ruby {
+            let sets = |line: &&str| line.contains("setvar") || line.contains("topscope[");
+            let lines = source.text().lines().filter(sets);
+            let strings = lines.flat_map(|line| line.split(['\'', '"']).skip(1).step_by(2));
+            self.variables = strings.flat_map(words).map(str::to_owned).collect();
+        }
+    }
+
+    fn fail(&mut self, source: &SourceFile, errors: Diagnostics) {
+        let locate =
+            |it: Diagnostic| if it.primary.is_some() { it } else { it.at(source.span(0..0), "") };
+        self.errors = errors.into_iter().map(locate).collect();
+        let mut unparsed = Unparsed::new(source.text());
+        unparsed.words.extend(self.place.name.clone());
+        if source.text().is_empty() {
+            unparsed.prefixes.insert(String::new());
+        }
+        if self.place.is_main_manifest() {
+            self.variables = unparsed.words.iter().cloned().collect();
+        }
+        self.unparsed = Some(unparsed);
+    }
+}
+
+impl Unparsed {
+    fn new(text: &str) -> Self {
+        let prefix = |argument: &str| {
+            let key = argument.trim_start().trim_start_matches(['[', '"']);
+            let (prefix, rest) = key.split_at(key.find(['$', '#', '"', '\'', ')'])?);
+            rest.starts_with(['$', '#']).then(|| prefix.to_owned())
+        };
+        Self {
+            words: words(text).map(str::to_owned).collect(),
+            prefixes: arguments(text).filter_map(prefix).collect(),
+        }
+    }
+
+    pub(super) fn may_look_up(&self, key: &str) -> bool {
+        words(key).all(|word| self.words.contains(word))
+            || self.prefixes.iter().any(|prefix| key.starts_with(prefix))
+    }
+}
+
+/// Decodes what it can. That includes the ASCII characters in UTF-16.
+pub(super) fn lossy(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
+}
+
+/// Lists the text after the `(` of anything that looks like a lookup.
+fn arguments(text: &str) -> impl Iterator<Item = &str> {
+    const CALLS: [&str; 6] =
+        ["lookup", "hiera", "hiera_array", "hiera_hash", "hiera_include", "call_function"];
+    let pairs = text.split('(').zip(text.split('(').skip(1));
+    pairs.filter(|(before, _)| CALLS.iter().any(|call| before.ends_with(call))).map(|pair| pair.1)
+}
+
+/// A file with a literal secret is never quoted, since any excerpt could show it.
+fn register(tree: &Tree, path: &str, text: &str) -> Arc<SourceFile> {
+    let is_literal = |after: &str| {
+        let argument = after.trim_start_matches(".new").strip_prefix('(');
+        argument.is_some_and(|argument| argument.trim_start().starts_with(['\'', '"']))
+    };
+    if text.split("Sensitive").skip(1).any(is_literal) {
+        tree.sources().add_private(path, text.into())
+    } else {
+        tree.sources().add(path, text.into())
+    }
+}

@@ -1,0 +1,239 @@
+//! Finds the files of code ("Module structure" and "Main manifest directory" in Puppet's manual).
+
+use std::collections::BTreeMap;
+use std::path::{Component, Path, PathBuf};
+
+use hashbrown::HashSet;
+use strata_diagnostics::Diagnostic;
+use strata_files::{Entries, FileError, Files};
+use strata_hiera::Tree;
+use strata_puppet::Language;
+
+use super::file::lossy;
+use super::modules::{Modules, is_module_name};
+use super::settings;
+use crate::data_file::io_error;
+use crate::parallel;
+
+/// The directories with code that runs in the compiler.
+const DIRECTORIES: [&str; 8] = [
+    "manifests",
+    "types",
+    "functions",
+    "plans",
+    "templates",
+    "lib/puppet/functions",
+    "lib/puppet/parser",
+    "lib/puppet_x",
+];
+
+#[derive(Default)]
+pub(super) struct Layout {
+    /// The environment's own files come first.
+    pub places: Vec<Place>,
+    pub modules: Modules,
+    pub errors: Vec<Diagnostic>,
+}
+
+/// A file or a directory of code.
+#[derive(Clone, Default)]
+pub(crate) struct Place {
+    pub path: String,
+    /// One of [`DIRECTORIES`].
+    pub directory: &'static str,
+    /// The name that Puppet loads the file by, such as `web::vhost`. `None` outside modules.
+    pub name: Option<String>,
+    pub is_external: bool,
+    /// `None` if the name does not tell, as with `templates/motd`.
+    pub language: Option<Language>,
+}
+
+struct Finder<'a> {
+    files: &'a dyn Files,
+    layout: Layout,
+    /// Symbolic links can form loops.
+    visited: HashSet<String>,
+}
+
+impl Layout {
+    pub(super) fn find(tree: &Tree) -> Self {
+        let config = tree.layout().environment.as_deref().map(Path::new);
+        let root = join(".", config.and_then(Path::parent).unwrap_or(Path::new(".")));
+        let mut finder = Finder::new(tree.files());
+        let mut modules = finder.modules(&root, &tree.layout().module_path);
+        match finder.own_module(&root) {
+            Some(own) => {
+                modules.retain(|other| other.name != own.name);
+                modules.push(own);
+            }
+            None => finder.environment(&root),
+        }
+        let mut layout = finder.layout;
+        for part in parallel::map(&modules, |module| {
+            let mut finder = Finder::new(tree.files());
+            finder.walk_all(module, &DIRECTORIES);
+            finder.layout
+        }) {
+            layout.places.extend(part.places);
+            layout.errors.extend(part.errors);
+        }
+        layout.modules.install(modules);
+        layout
+    }
+}
+
+impl Place {
+    pub(crate) fn is_main_manifest(&self) -> bool {
+        self.name.is_none() && self.directory == "manifests"
+    }
+
+    pub(super) fn module(&self) -> Option<&str> {
+        self.name.as_deref()?.split("::").next()
+    }
+
+    pub(super) fn home(&self) -> Option<(&str, &str)> {
+        Some((self.directory, self.name.as_deref()?))
+    }
+
+    pub(super) fn may_define(&self, name: &str) -> bool {
+        self.name.is_none() || self.module() == name.split("::").next()
+    }
+
+    fn child(&self, entry: &str) -> Self {
+        let (stem, extension) = entry.rsplit_once('.').unwrap_or((entry, ""));
+        let language = match (self.directory, extension) {
+            ("manifests" | "types" | "functions", "pp") => Some(Language::Manifest),
+            ("plans", "pp") => Some(Language::Plan),
+            ("templates", "epp") => Some(Language::Epp),
+            ("templates", "erb") => Some(Language::Erb),
+            (directory, "rb") if directory.starts_with("lib") => Some(Language::Ruby),
+            _ => None,
+        };
+        let name = self.name.as_ref().map(|parent| match entry {
+            "init.pp" if !parent.contains("::") => parent.clone(),
+            _ => format!("{parent}::{stem}"),
+        });
+        Self { path: format!("{}/{entry}", self.path), name, language, ..*self }
+    }
+}
+
+impl<'a> Finder<'a> {
+    fn new(files: &'a dyn Files) -> Self {
+        Self { files, layout: Layout::default(), visited: HashSet::new() }
+    }
+
+    /// Lists the installed modules, and notes those that should be.
+    fn modules(&mut self, root: &str, module_path: &[String]) -> Vec<Place> {
+        let listed = settings::puppetfile(&self.text(&join(root, "Puppetfile")));
+        let fetched: HashSet<_> =
+            listed.iter().filter(|it| !it.is_local).map(|it| &it.name).collect();
+        let real_root = tidy(self.files.identity(root));
+        let mut found = BTreeMap::new();
+        for base in module_path {
+            for name in self.list(base).into_iter().flatten().filter(|name| is_module_name(name)) {
+                let path = join(base, &name);
+                let Some(entries) = self.list(&path) else { continue };
+                let is_external = fetched.contains(&name)
+                    || !is_inside(&tidy(self.files.identity(&path)), &real_root);
+                let place =
+                    Place { path, name: Some(name.clone()), is_external, ..Place::default() };
+                // A Git submodule is an empty directory until it is checked out.
+                found.entry(name).or_insert((!entries.is_empty()).then_some(place));
+            }
+        }
+        self.layout.modules.expect(listed.iter().map(|it| &it.name).chain(found.keys()));
+        found.into_values().flatten().collect()
+    }
+
+    /// Recognizes a repository that is a module. Some control repositories have metadata too.
+    fn own_module(&mut self, root: &str) -> Option<Place> {
+        let has = |name| self.files.exists(&join(root, name));
+        if has("environment.conf") || has("manifests/site.pp") || !has("manifests") {
+            return None;
+        }
+        let name = settings::module_name(&self.text(&join(root, "metadata.json")))?;
+        Some(Place { path: root.to_owned(), name: Some(name), ..Place::default() })
+    }
+
+    fn environment(&mut self, root: &str) {
+        let text = self.text(&join(root, "environment.conf"));
+        let manifest = settings::manifest(&text).filter(|path| !path.is_empty());
+        let path = join(root, manifest.unwrap_or("manifests"));
+        let main = Place { path, directory: "manifests", ..Place::default() };
+        if !self.files.exists(&main.path) {
+            self.layout.errors.extend(manifest.map(|path| {
+                Diagnostic::error("io", format!("cannot find the main manifest `{path}`"))
+                    .hint("check `manifest` in environment.conf")
+            }));
+        } else if self.list(&main.path).is_some() {
+            self.walk(main);
+        } else {
+            self.layout.places.push(Place { language: Some(Language::Manifest), ..main });
+        }
+        self.walk_all(&Place { path: root.to_owned(), ..Place::default() }, &DIRECTORIES[1..]);
+    }
+
+    fn walk_all(&mut self, root: &Place, directories: &[&'static str]) {
+        for directory in directories {
+            let path = join(&root.path, directory);
+            if self.files.exists(&path) {
+                self.walk(Place { path, directory, ..root.clone() });
+            }
+        }
+    }
+
+    fn walk(&mut self, directory: Place) {
+        let mut pending = vec![directory];
+        while let Some(place) = pending.pop() {
+            if place.language.is_some() {
+                self.layout.places.push(place);
+            } else if let Some(entries) = self.list(&place.path) {
+                if self.visited.insert(self.files.identity(&place.path)) {
+                    pending.extend(entries.iter().rev().map(|entry| place.child(entry)));
+                }
+            } else if matches!(place.directory, "templates" | "plans") {
+                self.layout.places.push(place);
+            }
+        }
+    }
+
+    /// Lists a directory without hidden files and backups.
+    fn list(&mut self, directory: &str) -> Option<Vec<String>> {
+        let is_backup =
+            |name: &str| ["~", "#", ".bak", ".orig"].iter().any(|it| name.ends_with(it));
+        let mut entries = self.record(self.files.list(directory, Entries::All))?;
+        entries.retain(|name| !name.starts_with('.') && !is_backup(name));
+        Some(entries)
+    }
+
+    fn text(&mut self, path: &str) -> String {
+        self.record(self.files.read(path, u64::MAX)).map(|bytes| lossy(&bytes)).unwrap_or_default()
+    }
+
+    fn record<T>(&mut self, result: Result<Option<T>, FileError>) -> Option<T> {
+        result.map_err(|failure| self.layout.errors.extend(io_error(failure))).ok()?
+    }
+}
+
+/// Resolves `.` and `..` lexically, as the paths of data files are.
+pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
+    let mut tidy = PathBuf::new();
+    for part in path.as_ref().components().filter(|part| *part != Component::CurDir) {
+        if part == Component::ParentDir && tidy.file_name().is_some() {
+            tidy.pop();
+        } else {
+            tidy.push(part);
+        }
+    }
+    tidy
+}
+
+fn join(directory: &str, name: impl AsRef<Path>) -> String {
+    let path = tidy(Path::new(directory).join(name)).to_string_lossy().into_owned();
+    if path.is_empty() { ".".to_owned() } else { path }
+}
+
+fn is_inside(path: &Path, directory: &Path) -> bool {
+    let descends = |rest: &Path| rest.components().all(|part| matches!(part, Component::Normal(_)));
+    path.strip_prefix(directory).is_ok_and(descends)
+}

@@ -1,0 +1,113 @@
+//! Which modules a site has, and which it needs.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+
+use hashbrown::HashSet;
+use strata_value::{Origin, Value};
+
+use super::layout::{Place, tidy};
+use super::{CodeFile, Wildcard};
+use crate::Site;
+
+/// By convention, the key that lists a host's classes. A node classifier may read it instead of code.
+pub(crate) const CLASSES: &str = "classes";
+
+#[derive(Default)]
+pub(crate) struct Modules {
+    pub installed: BTreeSet<String>,
+    /// The modules that the Puppetfile lists, or that have a directory.
+    pub expected: BTreeSet<String>,
+    /// The modules whose classes the site's own code declares.
+    declared: BTreeSet<String>,
+    /// The modules that any code refers to in any way.
+    mentioned: HashSet<String>,
+    external: HashSet<PathBuf>,
+    /// Depends on the data, which is read after the code.
+    missing: OnceLock<BTreeSet<String>>,
+}
+
+impl Modules {
+    pub(super) fn expect<'a>(&mut self, names: impl Iterator<Item = &'a String>) {
+        self.expected.extend(names.cloned());
+    }
+
+    pub(super) fn install(&mut self, modules: Vec<Place>) {
+        for module in modules {
+            self.external.extend(module.is_external.then(|| tidy(module.path)));
+            self.installed.extend(module.name);
+        }
+    }
+
+    pub(super) fn add_code(&mut self, files: &[CodeFile]) {
+        for CodeFile { place, found, .. } in files {
+            // `$settings::…` is built in.
+            self.mentioned.extend(found.modules.iter().filter(|name| *name != "settings").cloned());
+            if !place.is_external {
+                let classes = found.declarations.iter().map(|it| Wildcard::new(&it.class));
+                self.declared.extend(classes.filter_map(|class| class.module().map(str::to_owned)));
+            }
+            if place.is_main_manifest() {
+                let definitions = found.classes.iter().chain(&found.defined_types);
+                let own = definitions.map(|definition| module_of(&definition.name));
+                self.installed.extend(own.filter(|name| !self.expected.contains(name)));
+            }
+        }
+    }
+
+    pub(super) fn lacks(&self, name: &str) -> bool {
+        !self.installed.contains(name)
+            && (self.expected.contains(name) || self.mentioned.contains(name))
+    }
+
+    pub(super) fn is_external(&self, path: &str) -> bool {
+        tidy(path).ancestors().any(|directory| self.external.contains(directory))
+    }
+}
+
+impl Site {
+    /// Whether the site uses a module that is not in the module path. It may have data and options.
+    pub(crate) fn lacks_module(&self, name: &str) -> bool {
+        self.code.lacks_module(name) || self.missing_modules().contains(name)
+    }
+
+    /// The modules that are not in the module path, although the site lists them or their classes.
+    pub(crate) fn missing_modules(&self) -> &BTreeSet<String> {
+        let modules = &self.code.modules;
+        modules.missing.get_or_init(|| {
+            let mut names = &modules.expected | &modules.declared;
+            let calls = self.code.files.iter().flat_map(|file| &file.found.lookups);
+            let keys = calls.filter_map(|call| call.included.and(call.key.as_literal()));
+            for key in keys.chain([CLASSES]).collect::<BTreeSet<_>>() {
+                for written in
+                    self.key(key.into()).values.iter().filter_map(|it| self.definition(*it))
+                {
+                    let classes = class_names(&written.entry.value);
+                    names.extend(classes.iter().map(|(class, _)| module_of(class)));
+                }
+            }
+            names.retain(|name| is_module_name(name) && !modules.installed.contains(name));
+            names
+        })
+    }
+}
+
+/// Lists the classes that `include` takes from a value.
+pub(crate) fn class_names(value: &Value) -> Vec<(String, Origin)> {
+    match (value.as_str(), value.as_seq()) {
+        (Some(name), _) => vec![(name.trim_start_matches("::").to_lowercase(), value.origin())],
+        (_, Some(list)) => list.iter().flat_map(class_names).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// See "Modules" in Puppet's "Reserved words and acceptable names".
+pub(crate) fn is_module_name(name: &str) -> bool {
+    name.starts_with(|c: char| c.is_ascii_lowercase())
+        && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'))
+}
+
+fn module_of(class: &str) -> String {
+    class.split("::").next().unwrap_or(class).to_owned()
+}
