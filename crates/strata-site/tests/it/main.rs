@@ -1,11 +1,14 @@
 //! Sites as users write them, in memory.
 
 mod allow;
+mod code;
 mod dead;
 mod documents;
 mod fix;
+mod keys;
 mod laws;
 mod levels;
+mod missing_value;
 mod surprise;
 mod values;
 

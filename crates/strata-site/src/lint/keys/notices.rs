@@ -1,0 +1,57 @@
+//! Says why some keys cannot be checked against the code.
+
+use strata_diagnostics::{Diagnostic, Severity, Span};
+
+use crate::Site;
+use crate::lint::{Report, Rule};
+
+/// The number of calls or modules that a message names.
+const MAX_SHOWN: usize = 3;
+
+pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
+    let explain =
+        |error: &Diagnostic| error.clone().note("keys that this code may read are not checked");
+    let notice = |error| Diagnostic { severity: Severity::Note, ..explain(error) };
+    report.notices.extend(site.code.errors.iter().map(notice));
+    for file in &site.code.files {
+        if file.place.is_external {
+            report.notices.extend(file.errors.iter().map(notice));
+        } else {
+            report
+                .findings
+                .extend(file.errors.iter().map(|error| Rule::Syntax.adopt(explain(error))));
+        }
+    }
+}
+
+pub(super) fn no_code() -> Diagnostic {
+    Diagnostic::info(
+        "puppet-no-code",
+        "found no Puppet code, so key names and types are not checked",
+    )
+    .hint("point to the modules with `--modulepath DIR`")
+}
+
+pub(super) fn computed_keys(calls: &[Span]) -> Option<Diagnostic> {
+    let (first, others) = calls.split_first()?;
+    let notice = Diagnostic::info("puppet-computed-key", "unused keys are not reported")
+        .at(*first, "this call could read any key")
+        .hint("spell out part of the key, for example `lookup(\"users::${name}\")`");
+    Some(
+        others
+            .iter()
+            .take(MAX_SHOWN - 1)
+            .fold(notice, |notice, at| notice.label(*at, "so could this")),
+    )
+}
+
+/// Names the missing modules, if there are any.
+pub(super) fn missing_modules(site: &Site) -> Option<String> {
+    let missing = site.missing_modules();
+    let names: Vec<_> = missing.iter().take(MAX_SHOWN).map(|name| format!("`{name}`")).collect();
+    match missing.len() {
+        0 => None,
+        1..=MAX_SHOWN => Some(names.join(", ")),
+        count => Some(format!("{} and {} more", names.join(", "), count - MAX_SHOWN)),
+    }
+}

@@ -1,0 +1,126 @@
+//! `unknown-parameter`, for keys that nothing reads by name.
+
+use std::iter::successors;
+
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_puppet::Definition;
+
+use super::{Remedy, Verdict, intended, namespace};
+use crate::Site;
+use crate::code::Code;
+use crate::lint::Rule;
+
+/// How many parent classes are searched. They can form a loop.
+const MAX_PARENTS: usize = 16;
+
+pub(super) fn check(site: &Site, key: &str) -> Option<Verdict> {
+    misspelled(site, key).or_else(|| {
+        let (owner, name) = key.rsplit_once("::")?;
+        match (site.code.class(owner), site.code.defined_type(owner)) {
+            (Some(class), _) => Some(not_in_class(site, class.definition, key, name)),
+            (_, Some(definition)) => Some(of_defined_type(definition, key)),
+            _ => of_close_class(&site.code, owner, name),
+        }
+    })
+}
+
+/// Recognizes `::a::b`, `a:b` and `A::b`.
+pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
+    let segments: Vec<_> = key.split(':').filter(|segment| !segment.is_empty()).collect();
+    let (name, class) = segments.split_last()?;
+    let proper = format!("{}::{name}", class.join("::").to_lowercase());
+    if class.is_empty() || proper == key || key.contains('[') {
+        return None;
+    }
+    let (code, module) = (&site.code, namespace(&proper)?);
+    let is_read =
+        code.parameter(&proper).is_some() || code.calls.keys(&proper).next() == Some(&proper);
+    let is_module = code.modules.installed.contains(module) || site.lacks_module(module);
+    let reason = match key {
+        _ if key.starts_with(':') => "a key must not start with `::`",
+        _ if !is_read && !is_module => return None,
+        _ if key.eq_ignore_ascii_case(&proper) => "class names in keys are lower case",
+        _ => "the parts of a key are separated by two colons",
+    };
+    let finding = finding(format!("Puppet never looks up `{}`", as_written(key)))
+        .note(reason)
+        .hint(format!("did you mean `{proper}`?"));
+    Some((finding, if is_read { Remedy::Rename(proper) } else { Remedy::Manual }))
+}
+
+/// YAML reads `::a::b` as a symbol, which loses its first colon.
+pub(super) fn as_written(key: &str) -> String {
+    let is_symbol = key.starts_with(':') && !key.starts_with("::");
+    format!("{}{key}", if is_symbol { ":" } else { "" })
+}
+
+fn not_in_class(site: &Site, class: &Definition, key: &str, name: &str) -> Verdict {
+    let finding = finding(format!("the class `{}` has no parameter `{name}`", class.name))
+        .label(class.span, "the class is defined here");
+    let parent = |child: &&Definition| Some(site.code.class(child.inherits.as_ref()?)?.definition);
+    let mut parents = successors(Some(class), parent).take(MAX_PARENTS);
+    if let Some(parent) = parents.find(|parent| names(parent).any(|other| other == name)) {
+        let finding = finding
+            .note("Puppet looks up an inherited parameter only under the class that declares it")
+            .hint(format!("did you mean `{}::{name}`?", parent.name));
+        return (finding, Remedy::Manual);
+    }
+    let hint = match (intended(site, key), closest(name, names(class))) {
+        (Some(hint), _) => hint,
+        (_, Some((close, is_only))) => {
+            return suggest(finding, format!("{}::{close}", class.name), is_only);
+        }
+        _ if site.code.class(key).is_some() => format!("set each parameter as `{key}::NAME`"),
+        _ => "remove the key, or use one of the class's parameters".to_owned(),
+    };
+    (finding.hint(hint), Remedy::Manual)
+}
+
+fn of_defined_type(definition: &Definition, key: &str) -> Verdict {
+    let name = &definition.name;
+    let finding = finding(format!("`{name}` is a defined type, so Puppet never looks up `{key}`"))
+        .label(definition.span, "only classes get their parameters from Hiera")
+        .hint("pass the value where the resource is declared, or read it with `lookup`");
+    (finding, Remedy::Manual)
+}
+
+/// Looks for a class with a typo in one segment. Whole names would be close by their prefix alone.
+fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
+    let module = namespace(class)?;
+    let mut candidates = class.match_indices("::").filter_map(|(at, _)| {
+        let (before, rest) = class.split_at(at + 2);
+        let (segment, after) = rest.split_at(rest.find("::").unwrap_or(rest.len()));
+        let others = code.classes(before).filter_map(|it| it[before.len()..].strip_suffix(after));
+        let (close, is_only) = closest(segment, others)?;
+        Some((format!("{before}{close}{after}"), is_only))
+    });
+    let (close, is_only) = candidates.next()?;
+    let finding = finding(format!("the module `{module}` has no class `{class}`"));
+    let key = format!("{close}::{name}");
+    Some(match code.parameter(&key) {
+        Some(_) => suggest(finding, key, is_only && candidates.next().is_none()),
+        None => (
+            finding.hint(format!("remove the key, or use a parameter of `{close}`")),
+            Remedy::Manual,
+        ),
+    })
+}
+
+/// Returns the closest name, and whether no other is close.
+fn closest<'a>(name: &str, others: impl Iterator<Item = &'a str>) -> Option<(&'a str, bool)> {
+    let close: Vec<_> = others.filter_map(|other| did_you_mean(name, [other])).collect();
+    Some((did_you_mean(name, close.iter().copied())?, close.len() == 1))
+}
+
+fn suggest(finding: Diagnostic, key: String, is_only: bool) -> Verdict {
+    let finding = finding.hint(format!("did you mean `{key}`?"));
+    (finding, if is_only { Remedy::Rename(key) } else { Remedy::Manual })
+}
+
+fn names(class: &Definition) -> impl Iterator<Item = &str> {
+    class.parameters.iter().map(|parameter| parameter.name.as_str())
+}
+
+fn finding(message: String) -> Diagnostic {
+    Rule::UnknownParameter.finding(message)
+}

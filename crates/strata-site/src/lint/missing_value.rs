@@ -1,6 +1,0 @@
-//! `missing-value`.
-
-use super::Report;
-use crate::Site;
-
-pub(super) fn check(_site: &Site, _report: &mut Report) {}

@@ -1,0 +1,112 @@
+//! `unknown-parameter`, `unused-key` and `unknown-module`.
+
+use strata_site::lint::Settings;
+
+use crate::code::notices;
+use crate::{Files, lint, site};
+
+const WEB: &str = "
+class web ($port = 1, $user = 1, $users = 1) {}
+class web::proxy ($port = 1) inherits web {}
+define web::vhost ($port = 1) {}
+";
+
+/// Lists the rules of the findings, with `+` where there is a fix.
+fn rules(data: &str, more: &Files<'_>) -> String {
+    let files =
+        [&[("data/common.yaml", data), ("modules/web/manifests/init.pp", WEB)], more].concat();
+    let findings = site(&files).lint(&Settings::default()).findings;
+    let rules =
+        findings.iter().map(|it| [&it.code[5..], it.fix.as_ref().map_or("", |_| "+")].concat());
+    rules.collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn each_key_gets_one_rule_and_only_a_safe_fix() {
+    for (key, expected) in [
+        ("web::port", ""),
+        ("classes", ""),
+        ("web::prot", "unknown-parameter+"),
+        ("web::userz", "unknown-parameter"),
+        ("web::proxy::user", "unknown-parameter"),
+        ("web::vhost::port", "unknown-parameter"),
+        ("web::porxy::port", "unknown-parameter+"),
+        ("::web::port", "unknown-parameter+"),
+        ("web:port", "unknown-parameter+"),
+        ("Web::port", "unknown-parameter+"),
+        ("web::cache::port", "unused-key+"),
+        ("eth0:1", "unused-key+"),
+        ("db::port", "unknown-module"),
+    ] {
+        assert_eq!(rules(&format!("{key}: 1\nweb::users: 1\n"), &[]), expected, "{key}");
+    }
+}
+
+#[test]
+fn a_call_keeps_what_it_may_mean() {
+    for (key, code, expected) in [
+        ("disks", r#"lookup("disks.${x}.size")"#, ""),
+        ("a.b", r#"lookup('"a.b".c')"#, ""),
+        ("a.b", "lookup('a.b')", "unused-key"),
+        ("net_a_mask", r#"lookup("net_${x}_mask")"#, ""),
+        ("net_mask", r#"lookup("net_${x}_mask")"#, "unused-key+"),
+        ("web::mode", r#"lookup("${x}::mode")"#, ""),
+        ("web::mode", r#"lookup("${name}::mode")"#, "unknown-parameter"),
+        ("app::mode", r#"lookup("${title}::mode")"#, ""),
+        ("web::mode", "lookup($x)", "unknown-parameter"),
+        ("stale", "lookup($x)", ""),
+        ("stale", "simplib::lookup($x)", ""),
+        ("stale", "dns::lookup($x)", "unused-key+"),
+        ("stale", r#"$k = "ssh_${x}" lookup($k)"#, "unused-key+"),
+        ("stale", "if $x { $k = 'stale' } else { $k = 'b' } lookup($k)", ""),
+        ("timzone", "lookup('timezone')", "unused-key"),
+        ("acme::old", "lookup('acme::street')", "unused-key+"),
+        ("acme::old", "lookup('acme::street') include acme", "unknown-module"),
+    ] {
+        let class = format!("class app ($x = 1) {{ {code} }}");
+        let found = rules(
+            &format!("{key}: 1\nweb::port: 1\n"),
+            &[("modules/app/manifests/init.pp", &class)],
+        );
+        assert_eq!(found, expected, "{key}, {code}");
+    }
+}
+
+#[test]
+fn data_and_templates_use_keys_too() {
+    assert_eq!(rules("base:\n  a: &a {b: 1}\nweb::user: {<<: *a}", &[]), "");
+    assert_eq!(rules("base: [&a 1, *a]\nweb::user: 1\n", &[]), "unused-key+");
+    assert_eq!(rules("base: 1\nweb::user: \"%{lokup('base')}\"", &[]), "syntax");
+    let unread = ("data/roles/old.yaml", "web::user: \"%{alias('base')}\"");
+    assert_eq!(rules("base: 1", &[unread, ("facts/a", "role: new")]), "unreachable-file");
+    assert_eq!(rules("base: 1", &[(unread.0, &format!("{}\n]", unread.1))]), "syntax");
+    assert_eq!(rules("base: 1", &[("modules/web/templates/motd", "<%= lookup('base') %>")]), "");
+}
+
+#[test]
+fn a_missing_module_may_read_plain_keys() {
+    for evidence in [
+        ("Puppetfile", "mod 'acme-db'"),
+        ("modules/db/.git", ""),
+        ("manifests/site.pp", "include db::server"),
+        ("data/roles/a.yaml", "classes: [db]"),
+    ] {
+        assert_eq!(
+            rules("stale: 1\ndb::a: 1\ndb::b::c: 1\n", &[evidence]),
+            "unused-key unknown-module"
+        );
+    }
+}
+
+#[test]
+fn a_module_sets_only_its_own_keys() {
+    let files =
+        [("modules/db/hiera.yaml", "version: 5"), ("modules/db/data/common.yaml", "web::port: 1")];
+    assert_eq!(rules("", &files), "unused-key");
+}
+
+#[test]
+fn data_without_code_is_not_unused() {
+    let files = [("data/common.yaml", "motd: 1\nweb::port: 1")];
+    assert_eq!((lint(&files), notices(&files)), (vec![], vec!["puppet-no-code"]));
+}
