@@ -27,7 +27,7 @@ pub(crate) struct Hierarchy {
     pub levels: Vec<Level>,
     /// Every file that a level can name, whether or not a host reads it.
     pub files: Vec<DataFile>,
-    /// For each file, the first level that can name it.
+    /// For each file, a level that can name it: one that decrypts, or else the first.
     pub named_by: Vec<LevelId>,
     pub sources: Vec<Source>,
     /// For each host, its sources in ascending order.
@@ -123,10 +123,15 @@ impl Hierarchy {
         let (mut ids, mut by_identity, mut distinct) = (FileIds::new(), FileIds::new(), Vec::new());
         for ((level, path), identity) in paths.into_iter().zip(&identities) {
             let reader = self.levels[level].reader();
-            let id = *by_identity.entry((identity, reader)).or_insert_with(|| {
+            let decrypts = reader == Some(Reader::Eyaml);
+            let format = if decrypts { Some(Reader::Yaml) } else { reader };
+            let id = *by_identity.entry((identity, format)).or_insert_with(|| {
                 distinct.push((level, path));
                 distinct.len() - 1
             });
+            if decrypts {
+                distinct[id].0 = level;
+            }
             if identity.ends_with(path) {
                 // Messages should name the file rather than a link to it.
                 distinct[id].1 = path;

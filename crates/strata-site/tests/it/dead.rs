@@ -91,3 +91,9 @@ fn a_variable_from_code_leaves_its_level_open() {
     ];
     assert_eq!(lint(&files), [""; 0]);
 }
+
+#[test]
+fn a_file_on_two_levels_does_not_repeat_itself() {
+    let hiera = "version: 5\nhierarchy:\n- {name: Secret, lookup_key: eyaml_lookup_key, path: common.yaml}\n- {name: Plain, path: common.yaml}";
+    assert_eq!(lint(&[("hiera.yaml", hiera), ("data/common.yaml", "a: 1")]), [""; 0]);
+}
