@@ -1,9 +1,10 @@
 //! One data file, parsed and scanned for tokens and options.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_codec::Document;
+use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
 use strata_hiera::index::{LOOKUP_OPTIONS, Level, OptionsEntry, Reader, Tokens};
 use strata_hiera::{Dialect, Kind, Layer, Tree, code};
@@ -19,6 +20,8 @@ pub(crate) struct DataFile {
     pub reader: Option<Reader>,
     /// `None` if the file was not parsed.
     pub document: Option<Document>,
+    /// Made on first use, since only files with findings need it.
+    pub outline: OnceLock<Outline>,
     /// The top-level keys. Empty unless the document is a map.
     pub map: Map,
     /// For each entry of `map`.
@@ -40,6 +43,7 @@ impl DataFile {
             layer: level.layer().clone(),
             reader: level.reader(),
             document: None,
+            outline: OnceLock::new(),
             map: Map::default(),
             tokens: Vec::new(),
             options: Vec::new(),

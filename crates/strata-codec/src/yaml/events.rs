@@ -161,7 +161,11 @@ fn tag_of(tag: &granit_parser::Tag, span: &granit_parser::Span, flavor: Flavor) 
 /// Finds the first of the given indicators between two nodes, where the parser reports no location.
 ///
 /// Skips whitespace, other indicators, comments, anchors and tags.
-fn indicator_after(text: &str, range: std::ops::Range<usize>, signs: &[u8]) -> Option<usize> {
+pub(super) fn indicator_after(
+    text: &str,
+    range: std::ops::Range<usize>,
+    signs: &[u8],
+) -> Option<usize> {
     if signs.is_empty() {
         return None;
     }

@@ -122,7 +122,7 @@ impl Reader<'_> {
                 let is_plain = *style == ScalarStyle::Plain && tag.is_none() && !at.is_empty();
                 self.outline.plain.extend(is_plain.then(|| at.clone()));
                 self.begin_node(&at, *anchor, || name(text, is_plain));
-                self.end_node(at);
+                self.end_node(self.lone_dash(&at).unwrap_or(at));
             }
             Event::Alias(anchor) => {
                 self.share(*anchor);
@@ -175,6 +175,12 @@ impl Reader<'_> {
                 self.end_entry();
             }
         }
+    }
+
+    /// Finds the `-` of a list element that has no value.
+    fn lone_dash(&self, value: &Range<usize>) -> Option<Range<usize>> {
+        self.open.last().filter(|open| value.is_empty() && !open.is_map)?;
+        events::indicator_after(self.text, self.end..value.start, b"-").map(|at| at..at + 1)
     }
 
     fn end_entry(&mut self) {

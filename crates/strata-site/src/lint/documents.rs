@@ -1,6 +1,7 @@
 //! `duplicate-key`, `ignored-data`, and the other things that the readers notice.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_codec::yaml::Outline;
@@ -31,7 +32,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
 }
 
 /// The rule for a diagnostic of a reader, if one is more specific than `syntax`.
-pub(super) fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
+fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
     match diagnostic.code {
         "yaml-duplicate-key" | "json-duplicate-key" => Some(Rule::DuplicateKey),
         "yaml-documents" | "hocon-include" => Some(Rule::IgnoredData),
@@ -56,6 +57,18 @@ pub(super) fn of_error(site: &Site, error: &Diagnostic) -> Vec<Diagnostic> {
     [first.clone()].into_iter().chain(dates).map(place).collect()
 }
 
+/// Turns a warning about a whole file, such as `hiera.yaml`, into a finding if a rule covers it.
+pub(super) fn of_notice(site: &Site, warning: &Diagnostic) -> Option<Diagnostic> {
+    if let Some(rule) = rule_of(warning) {
+        return Some(rule.adopt(warning.clone()));
+    }
+    let (file, at) = site.sources().resolve(location(warning))?;
+    // Parsing marks a file as data, which would hide the values of hiera.yaml in excerpts.
+    let copy = SourceFile::new(file.name(), Arc::clone(file.text()));
+    let places = Reader::Yaml.parse(&copy).ok()?.later_data(&file)?;
+    (offset(&file, places.0) == at.start).then(|| later_data(places))
+}
+
 /// The names of the files that some level decrypts, or may decrypt.
 fn decrypted_files(site: &Site) -> HashSet<&str> {
     let decrypts = |file: &&DataFile| matches!(file.reader, None | Some(Reader::Eyaml));
@@ -68,8 +81,8 @@ pub(super) fn offset(file: &SourceFile, span: Span) -> usize {
 }
 
 impl DataFile {
-    pub(super) fn outline(&self) -> Outline {
-        outline(&self.text, self.reader)
+    pub(super) fn outline(&self) -> &Outline {
+        self.outline.get_or_init(|| outline(&self.text, self.reader))
     }
 }
 

@@ -6,7 +6,7 @@ use strata_diagnostics::Diagnostic;
 use strata_hiera::UnknownLevel;
 use strata_hiera::index::{Level, Section};
 
-use super::documents::{of_error, rule_of};
+use super::documents::{of_error, of_notice};
 use super::{Report, Rule, location};
 use crate::Site;
 use crate::hierarchy::{fixed_datadir, lacks_datadir};
@@ -20,8 +20,8 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let readable = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
     for warning in hierarchy.warnings.iter().chain(readable.flat_map(|file| &file.diagnostics)) {
         let file = site.sources().file_at(location(warning).start);
-        match rule_of(warning) {
-            Some(rule) => report.findings.push(rule.adopt(warning.clone())),
+        match of_notice(site, warning) {
+            Some(finding) => report.findings.push(finding),
             None if file.is_some_and(|file| site.code.is_external(file.name())) => {}
             None => report.notices.push(warning.clone()),
         }

@@ -59,6 +59,12 @@ fn only_skipped_data_is_ignored() {
 }
 
 #[test]
+fn the_configuration_is_checked_too() {
+    let found = lint(&[("hiera.yaml", "version: 5\nversion: 5\n---\nhierarchy: []\n")]);
+    assert_eq!(found, ["duplicate-key hiera.yaml:2", "ignored-data hiera.yaml:3"]);
+}
+
+#[test]
 fn ciphertext_needs_a_level_that_decrypts() {
     let data = (COMMON, "a:\n- >\n  ENC[PKCS7,YW\n  Jj]\nb: use ENC[...] # ENC[PKCS7,YWJj]\n");
     assert_eq!(lines(Rule::IgnoredData, &[data]), [2]);

@@ -99,9 +99,13 @@ impl Filter<'_> {
     }
 
     fn unused(&self, comments: &Comments) -> Vec<Diagnostic> {
+        let mut judged = HashMap::new();
         let findings = comments.allows.iter().filter_map(|allow| {
             let key = comments.root(allow.line);
-            let is_unused = |rule| !comments.used[&(allow.line, rule)] && self.is_judged(rule, key);
+            let is_unused = |rule| {
+                !comments.used[&(allow.line, rule)]
+                    && *judged.entry((rule, key)).or_insert_with(|| self.is_judged(rule, key))
+            };
             allow.rule.is_none_or(is_unused).then(|| {
                 let mut finding = allow.unused().at(comments.file.span(allow.at.clone()), "");
                 finding.path = key.map(|key| key.to_string());
@@ -128,6 +132,7 @@ impl Filter<'_> {
             Rule::UndefinedFact | Rule::UnreachableFile => site.hosts.have_facts(),
             Rule::UnknownParameter | Rule::YamlSurprise => knows_code,
             Rule::UnusedKey | Rule::UnusedOption => knows_all,
+            Rule::TypeMismatch => knows_code && key.is_none_or(|key| is_type_judged(site, key)),
             _ => knows_all && site.hosts.have_facts(),
         }
     }
@@ -169,6 +174,21 @@ impl Comments {
         let indent = self.file.line(line)?.find(|c| c != ' ')?;
         self.outline.root(self.file.line_start(line)? + indent)
     }
+}
+
+/// A type is judged if its aliases are known, and so is everything that the values depend on.
+fn is_type_judged(site: &Site, key: Key) -> bool {
+    let key = site.key(key);
+    let Some(ty) = site.code.parameter(key.name.as_str()).and_then(|it| it.ty.as_ref()) else {
+        return true;
+    };
+    let knows_hosts = site.hosts.have_facts() && site.keys.opaque.is_empty();
+    key.values.iter().filter_map(|link| site.definition(*link)).all(|it| {
+        let is_fixed =
+            key.options.is_empty() && it.tokens.variables.is_empty() && it.tokens.keys.is_empty();
+        (is_fixed || knows_hosts)
+            && !site.code.aliases.check(&ty.text, &it.entry.value).is_unresolved
+    })
 }
 
 /// Loads a file that is known only by name. If that fails, its finding stays.

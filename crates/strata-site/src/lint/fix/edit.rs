@@ -32,12 +32,9 @@ pub(in crate::lint) fn rename(file: &DataFile, entry: &Entry, name: &str) -> Opt
 /// Removes the entry whose key starts at an offset, at any depth.
 pub(in crate::lint) fn remove_at(file: &DataFile, at: usize, title: &str) -> Option<Fix> {
     let (text, outline) = (file.text.text(), file.outline());
-    let entry = written(&outline, at).filter(|entry| !entry.is_shared)?;
-    let (comma, range) = if entry.is_flow {
-        in_flow(text, &outline, entry)?
-    } else {
-        (None, in_block(text, entry)?)
-    };
+    let entry = written(outline, at).filter(|entry| !entry.is_shared)?;
+    let (comma, range) =
+        if entry.is_flow { in_flow(text, outline, entry)? } else { (None, in_block(text, entry)?) };
     let mut ranges: Vec<_> = comma.map(|at| at..at + 1).into_iter().chain([range]).collect();
     ranges.sort_unstable_by_key(|range| range.start);
     let edits =
@@ -52,7 +49,7 @@ fn line_end(text: &str, at: usize) -> usize {
 /// Locates a top-level key, unless it comes from `<<`.
 fn own_key(file: &DataFile, entry: &Entry) -> Option<Range<usize>> {
     let outline = file.outline();
-    let written = written(&outline, offset(&file.text, span(entry.key_origin)))?;
+    let written = written(outline, offset(&file.text, span(entry.key_origin)))?;
     written.parent.is_none().then(|| written.key.clone())
 }
 
