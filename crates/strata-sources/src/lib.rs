@@ -3,6 +3,7 @@
 //! * [`Fetcher`] returns the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
 //! * [`Download`] streams a file of any size from a web server.
 //! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
+//! * [`Revision`] reads files as they were at a git commit.
 //! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
 //! * [`limits`] lists every limit.
 //!
@@ -50,6 +51,8 @@ mod nofollow;
 mod project;
 #[cfg(unix)]
 pub mod publish;
+#[cfg(unix)]
+mod revision;
 pub mod temporary;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod tls;
@@ -65,4 +68,6 @@ pub use http::HttpFailure;
 pub use nats::{NatsFailure, NatsOptions};
 #[cfg(unix)]
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
+#[cfg(unix)]
+pub use revision::{Revision, RevisionError};
 pub use strata_files::SourceError;

@@ -1,0 +1,191 @@
+//! Files as they were at a git commit.
+
+mod error;
+mod git;
+
+use std::collections::{BTreeSet, HashMap};
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStringExt as _;
+use std::path::{Component, Path, PathBuf};
+use std::sync::{Mutex, OnceLock, PoisonError};
+
+use strata_files::limits::MAX_FILE_BYTES;
+use strata_files::{Cause, Contents, Disk, Entries, FileError, Files, SourceError};
+
+pub use error::RevisionError;
+
+/// The symbolic links that one path may go through, as on Linux.
+const MAX_LINKS: usize = 40;
+
+/// The file system as if a commit were checked out. It needs the program `git`.
+///
+/// Relative paths start at the working directory. Ignored files, submodules, nested clones and paths
+/// outside the repository come from the disk. Filters such as git-crypt do not run.
+pub struct Revision {
+    working_directory: PathBuf,
+    /// By absolute path.
+    nodes: HashMap<PathBuf, Node>,
+    objects: Mutex<git::Objects>,
+    failure: OnceLock<RevisionError>,
+}
+
+enum Node {
+    Directory(BTreeSet<OsString>),
+    File(String),
+    Link(String),
+    OnDisk,
+}
+
+impl Revision {
+    /// Opens the commit `name` in the work tree whose top directory is `root`.
+    ///
+    /// Untracked entries of the directories in `module_path` are taken as installed, and come from the
+    /// disk. Other untracked files are taken as new, and are absent.
+    pub fn open(root: &Path, name: &str, module_path: &[String]) -> Result<Self, RevisionError> {
+        if !root.join(".git").exists() {
+            return Err(RevisionError::NoRepository(root.to_owned()));
+        }
+        let root = root.canonicalize()?;
+        let tracked = git::tree(&root, &git::commit(&root, name)?)?;
+        let mut revision = Self {
+            working_directory: std::env::current_dir()?,
+            nodes: HashMap::from([(root.clone(), Node::Directory(BTreeSet::new()))]),
+            objects: Mutex::new(git::Objects::start(&root)?),
+            failure: OnceLock::new(),
+        };
+        let installed = installed(&root, module_path)?.into_iter().map(|path| (path, Node::OnDisk));
+        for (path, node) in tracked.into_iter().chain(installed) {
+            revision.add(&path, node);
+        }
+        Ok(revision)
+    }
+
+    /// Returns the first failure of git during a read. After one, files may seem missing or broken.
+    pub fn failure(&self) -> Option<&RevisionError> {
+        self.failure.get()
+    }
+
+    /// Adds a node with its parents, unless something is in its way.
+    fn add(&mut self, path: &Path, mut node: Node) {
+        let nearest =
+            path.ancestors().enumerate().find_map(|(steps, up)| Some((steps, self.nodes.get(up)?)));
+        let Some((missing, Node::Directory(_))) = nearest else { return };
+        for path in path.ancestors().take(missing) {
+            let name = path.file_name().unwrap_or_default().to_owned();
+            self.nodes.insert(path.to_owned(), node);
+            if let Some(Node::Directory(names)) =
+                path.parent().and_then(|up| self.nodes.get_mut(up))
+            {
+                names.insert(name);
+                break;
+            }
+            node = Node::Directory([name].into());
+        }
+    }
+
+    /// Looks at an absolute path whose directory exists and has no links.
+    fn node(&self, path: &Path) -> Option<&Node> {
+        self.nodes.get(path).or_else(|| match path.parent().and_then(|up| self.nodes.get(up)) {
+            None | Some(Node::OnDisk) => Some(&Node::OnDisk),
+            Some(_) => None,
+        })
+    }
+
+    fn find(&self, path: &str) -> Option<(String, &Node)> {
+        let mut real = self.working_directory.clone();
+        let mut links = MAX_LINKS;
+        self.walk(&mut real, Path::new(path), &mut links)?;
+        // The working directory may be newer than the commit.
+        let exists = real.ancestors().all(|step| self.node(step).is_some());
+        Some((real.to_string_lossy().into_owned(), self.node(&real).filter(|_| exists)?))
+    }
+
+    /// Moves `real` along a path. Links may lead out of the repository and back in.
+    fn walk(&self, real: &mut PathBuf, path: &Path, links: &mut usize) -> Option<()> {
+        for part in path.components().filter(|part| *part != Component::CurDir) {
+            if part == Component::ParentDir {
+                real.pop();
+                continue;
+            }
+            real.push(part);
+            let target = match self.node(real)? {
+                Node::Link(id) => {
+                    Some(OsString::from_vec(self.blob(id, MAX_FILE_BYTES).ok()?.into_vec()).into())
+                }
+                Node::OnDisk => real.read_link().ok(),
+                _ => None,
+            };
+            if let Some(target) = target {
+                *links = links.checked_sub(1)?;
+                real.pop();
+                self.walk(real, &target, links)?;
+            }
+        }
+        Some(())
+    }
+
+    fn blob(&self, id: &str, limit: u64) -> Result<Contents, FileError> {
+        let bytes = self.objects.lock().unwrap_or_else(PoisonError::into_inner).read(id, limit + 1);
+        let bytes = bytes.map_err(|error| {
+            let error = self.failure.get_or_init(|| error);
+            FileError::new(Cause::Operation, error.message()).with_help(error.help())
+        })?;
+        Contents::from(bytes).within(limit)
+    }
+
+    fn is_directory(&self, path: &Path) -> bool {
+        match self.node(path) {
+            Some(Node::OnDisk) => path.symlink_metadata().is_ok_and(|found| found.is_dir()),
+            node => matches!(node, Some(Node::Directory(_))),
+        }
+    }
+}
+
+impl Files for Revision {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
+        match self.find(path) {
+            Some((_, Node::File(id))) => self.blob(id, limit.min(MAX_FILE_BYTES)).map(Some),
+            Some((real, Node::OnDisk)) => Files::read(&Disk::unconfined(), &real, limit),
+            Some(_) => Err(SourceError::Directory { path: path.to_owned() }.into()),
+            None => Ok(None),
+        }
+    }
+
+    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        match self.find(directory) {
+            Some((real, Node::Directory(names))) => {
+                let names = names.iter().filter(|name| {
+                    entries.includes(self.is_directory(&Path::new(&real).join(name)))
+                });
+                Ok(Some(names.map(|name| name.to_string_lossy().into_owned()).collect()))
+            }
+            Some((real, Node::OnDisk)) => Files::list(&Disk::unconfined(), &real, entries),
+            _ => Ok(None),
+        }
+    }
+
+    fn exists(&self, path: &str) -> bool {
+        self.find(path)
+            .is_some_and(|(real, node)| !matches!(node, Node::OnDisk) || Path::new(&real).exists())
+    }
+
+    fn identity(&self, path: &str) -> String {
+        self.find(path).map_or_else(|| path.to_owned(), |(real, _)| real)
+    }
+}
+
+/// Lists the untracked paths that are not part of a change.
+fn installed(root: &Path, module_path: &[String]) -> Result<Vec<PathBuf>, RevisionError> {
+    let real = |path: &Path| path.canonicalize().ok();
+    let modules: Vec<_> = module_path.iter().filter_map(|path| real(Path::new(path))).collect();
+    let mut paths = git::untracked(root, &["--ignored"])?;
+    for path in git::untracked(root, &[])? {
+        let mut places = path.ancestors().take(2).filter_map(real);
+        if path.join(".git").exists() || places.any(|place| modules.contains(&place)) {
+            paths.push(path);
+        } else {
+            paths.extend(modules.iter().filter(|directory| directory.starts_with(&path)).cloned());
+        }
+    }
+    Ok(paths)
+}
