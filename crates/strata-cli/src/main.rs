@@ -2,6 +2,7 @@
 
 mod commands;
 mod configuration;
+mod diff;
 mod evaluation;
 mod global;
 mod hosts;

@@ -58,6 +58,10 @@ fn layout(
     settings.environmentpath.clone_from(&args.environmentpath);
     settings.working_directory = std::env::current_dir().ok();
     let module_path = settings.module_path(environment.as_deref(), files);
+    // Hiera 3 works only as the global layer, even if its hiera.yaml is in the control repository.
+    let identity = |config: &PathBuf| files.identity(&text(config));
+    let environment = environment
+        .filter(|config| global.iter().all(|global| identity(global) != identity(config)));
     Ok(Layout {
         global: global.as_deref().map(text),
         module_path: module_path.map_err(Report::into_diagnostics)?,

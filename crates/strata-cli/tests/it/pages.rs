@@ -11,7 +11,7 @@ use crate::document::File;
 
 /// Codes that a short example cannot trigger. They depend on raw bytes, large inputs, the machine
 /// or the library API.
-const NO_EXAMPLE: [&str; 54] = [
+const NO_EXAMPLE: &[&str] = &[
     "apply-locked",
     "apply-state",
     "bundle-value",
@@ -64,6 +64,8 @@ const NO_EXAMPLE: [&str; 54] = [
     "merge-limit",
     "merge-nothing-to-remove",
     "output",
+    "site-fix",
+    "site-fixed",
     "sops-decrypt",
     "sops-output",
 ];

@@ -10,8 +10,8 @@ use strata_edit::format::format_file;
 use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
-use super::diff;
 use super::language::is_other_language;
+use crate::diff;
 use crate::input::{self, CHECK_PATH};
 use crate::report::Status;
 
@@ -143,7 +143,7 @@ pub(super) fn format_bytes(
         _ => None,
     };
     let difference = match &layout {
-        Some(layout) if wanted == Wanted::Difference => diff::unified(&name, text, layout, color),
+        Some(layout) if wanted == Wanted::Difference => diff::formatted(&name, text, layout, color),
         _ => String::new(),
     };
     let changes = layout.is_some();

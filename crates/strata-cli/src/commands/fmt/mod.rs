@@ -1,6 +1,5 @@
 //! `strata fmt`: formats HCL files.
 
-mod diff;
 mod file;
 mod files;
 mod language;

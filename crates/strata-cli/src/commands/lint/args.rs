@@ -28,6 +28,15 @@ pub(crate) struct Args {
     /// Skip these rules; repeatable
     #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named)]
     pub(super) ignore: Vec<Rule>,
+    /// Show only findings that this git commit, branch or tag does not have
+    #[arg(long, value_name = "REVISION")]
+    pub(super) since: Option<String>,
+    /// Remove unused, redundant and duplicate keys, and rename misspelled parameters
+    #[arg(long)]
+    pub(super) fix: bool,
+    /// Write nothing; show what `--fix` would change, without the values
+    #[arg(long, conflicts_with = "format")]
+    pub(super) diff: bool,
     /// Exit with status 4 for notes too
     #[arg(long)]
     strict: bool,

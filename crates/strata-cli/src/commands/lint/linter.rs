@@ -10,6 +10,7 @@ use strata_site::Site;
 use strata_site::lint::{self, Rule, Settings};
 
 use super::repository::{Repository, existing, real};
+use super::since::Baseline;
 use super::{Args, facts};
 use crate::report::Report;
 use crate::{site, tree};
@@ -22,7 +23,8 @@ pub(super) struct Linter<'a> {
     /// The PATH arguments, resolved.
     paths: Vec<PathBuf>,
     /// The hiera.yaml of the environment and of the global layer.
-    configs: Vec<String>,
+    pub(super) configs: Vec<PathBuf>,
+    baseline: Option<Baseline>,
 }
 
 pub(super) struct Checked {
@@ -47,19 +49,39 @@ impl<'a> Linter<'a> {
         let repository = Repository::around(home, site)?;
         let (hosts, messages) = facts::read(args, &tree, home, sources)?;
         report.show(&messages, sources);
-        Ok(Self { args, hosts, repository, settings: settings(args, site), paths, configs })
+        let settings = settings(args, site);
+        let linter = Self {
+            args,
+            hosts,
+            repository,
+            settings,
+            paths,
+            configs: configs.iter().map(real).collect(),
+            baseline: None,
+        };
+        let baseline =
+            args.since.as_ref().map(|name| Baseline::read(name, &linter, &layout.module_path));
+        Ok(Self { baseline: baseline.transpose()?, ..linter })
+    }
+
+    pub(super) fn unfiltered(&self, files: Arc<dyn Files>) -> Result<Checked, Diagnostics> {
+        let site = Site::new(tree::open(&self.args.tree, None, files)?, &self.hosts);
+        Ok(Checked { report: site.lint(&self.settings), site })
     }
 
     pub(super) fn check(&self, files: Arc<dyn Files>) -> Result<Checked, Diagnostics> {
-        let site = Site::new(tree::open(&self.args.tree, None, files)?, &self.hosts);
-        let mut report = site.lint(&self.settings);
-        report.findings.retain(|finding| {
+        let Checked { site, mut report } = self.unfiltered(files)?;
+        let mut baseline = self.baseline.clone();
+        report.findings.retain_mut(|finding| {
             let file = file_of(finding, &site);
+            if finding.fix.is_some() && !real(&file).starts_with(&self.repository.root) {
+                finding.fix = None;
+            }
+            let is_old = baseline.as_mut().is_some_and(|baseline| baseline.take(finding, &file));
             // A broken hiera.yaml hides other findings, so no filter may hide it.
             let is_fatal = finding.severity == Severity::Error
-                && (report.files == 0
-                    || self.configs.iter().any(|config| real(config) == real(&file)));
-            is_fatal || self.is_wanted(finding, &file)
+                && (report.files == 0 || self.configs.contains(&real(&file)));
+            is_fatal || !is_old && self.is_wanted(finding, &file)
         });
         Ok(Checked { site, report })
     }
@@ -72,7 +94,7 @@ impl<'a> Linter<'a> {
             places.map(real).any(|place| self.paths.iter().any(|path| place.starts_with(path)))
         };
         !self.args.ignore.iter().any(|rule| rule.code() == finding.code)
-            && (self.paths.is_empty() || is_named())
+            && (self.paths.is_empty() || file.is_empty() || is_named())
     }
 }
 

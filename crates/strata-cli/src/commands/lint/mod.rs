@@ -2,9 +2,12 @@
 
 mod args;
 mod facts;
+mod fix;
 mod linter;
 mod output;
+mod overlay;
 mod repository;
+mod since;
 
 use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
@@ -29,7 +32,7 @@ pub(crate) fn run(
     let sources = SourceMap::default();
     let (text, status) = lint(args, site, global, report, &sources).unwrap_or_else(|errors| {
         report.show(&errors, &sources);
-        (String::new(), Status::of_errors(&errors, &["io"]))
+        (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))
     });
     match io::stdout().lock().write_all(text.as_bytes()) {
         // `strata lint | head` must not look clean.
@@ -47,14 +50,27 @@ fn lint(
 ) -> Result<(String, Status), Diagnostics> {
     // Freeing a large site takes time, and the program is about to end.
     let linter = ManuallyDrop::new(Linter::new(args, site, report, sources)?);
-    let checked = ManuallyDrop::new(linter.check(Arc::new(Disk::unconfined()))?);
+    let (fixes, checked) = if args.fix || args.diff {
+        fix::plan(&linter)?
+    } else {
+        (fix::Fixes::default(), linter.check(Arc::new(Disk::unconfined()))?)
+    };
+    let checked = ManuallyDrop::new(checked);
     for notice in &checked.report.notices {
         report.show(&notice.clone().into(), checked.site.sources());
     }
     report.list_files(global.verbose, checked.site.sources());
-    let fails = checked.report.findings.iter().any(|finding| args.fails_on(finding));
-    Ok((
-        output::render(&linter, &checked, global),
-        if fails { Status::Found } else { Status::Success },
-    ))
+    if args.fix && !args.diff {
+        fixes.write()?;
+        report.show(&fixes.summary("fixed", &checked).into(), sources);
+    }
+    let text = if args.diff {
+        report.show(&fixes.summary("would fix", &checked).into(), sources);
+        fixes.diff(global.colors(&io::stdout()))
+    } else {
+        output::render(&linter, &checked, global)
+    };
+    let fails = args.diff && !text.is_empty()
+        || checked.report.findings.iter().any(|finding| args.fails_on(finding));
+    Ok((text, if fails { Status::Found } else { Status::Success }))
 }

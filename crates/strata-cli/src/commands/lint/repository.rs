@@ -24,9 +24,9 @@ impl Repository {
     }
 
     /// Returns a file's path from the root, or its absolute path if it is outside.
-    pub(super) fn path_of(&self, name: &str) -> PathBuf {
+    pub(super) fn path_of(&self, name: impl AsRef<Path>) -> String {
         let path = real(name);
-        path.strip_prefix(&self.root).unwrap_or(&path).to_owned()
+        path.strip_prefix(&self.root).unwrap_or(&path).display().to_string()
     }
 }
 

@@ -83,8 +83,15 @@ impl Findings<'_> {
             0 => format!("checked {files} without facts"),
             hosts => format!("checked {files} for {}", count(hosts, "host")),
         };
+        let since = self
+            .linter
+            .args
+            .since
+            .as_ref()
+            .map(|name| format!(" since `{name}`"))
+            .unwrap_or_default();
         let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
-            return format!("{checked}: no findings\n");
+            return format!("{checked}: no findings{since}\n");
         };
         let counts = [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
             let number = self.all.iter().filter(|finding| finding.severity == severity).count();
@@ -95,7 +102,7 @@ impl Findings<'_> {
             0 => String::new(),
             number => format!(" ({number} fixable with `--fix`)"),
         };
-        format!("{checked}: {counts}{fixable}; see `strata explain {}`\n", worst.code)
+        format!("{checked}: {counts}{since}{fixable}; see `strata explain {}`\n", worst.code)
     }
 
     fn place(&self, label: Option<&Label>) -> Option<Place> {
@@ -103,11 +110,7 @@ impl Findings<'_> {
         let (line, _) = file.line_column(range.start as u32);
         let before = file.text().get(file.line_start(line)?..range.start).unwrap_or_default();
         let column = before.trim_start_matches('\u{feff}').chars().count() + 1;
-        Some(Place {
-            file: self.linter.repository.path_of(file.name()).display().to_string(),
-            line,
-            column,
-        })
+        Some(Place { file: self.linter.repository.path_of(file.name()), line, column })
     }
 
     /// Everything that the text format says, without the source lines.

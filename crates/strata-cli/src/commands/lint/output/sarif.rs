@@ -33,13 +33,18 @@ fn rule(rule: Rule) -> Value {
 
 /// 3.27.
 fn result(finding: &Diagnostic, findings: &Findings<'_>) -> Value {
+    // GitHub rejects a whole log if one result has no location.
+    let place = findings.place(finding.primary.as_ref()).or_else(|| {
+        let file = findings.linter.repository.path_of(findings.linter.configs.first()?);
+        Some(Place { file, line: 1, column: 1 })
+    });
     // Single braces mark placeholders (3.11.5).
     let text = findings.description(finding).replace('{', "{{").replace('}', "}}");
     json!({
         "ruleId": finding.code,
         "level": finding.severity.name(),
         "message": {"text": text},
-        "locations": findings.place(finding.primary.as_ref()).iter().map(location).collect::<Value>(),
+        "locations": place.iter().map(location).collect::<Value>(),
     })
 }
 

@@ -1,0 +1,73 @@
+//! `--since`: the findings that an earlier revision already had.
+
+use std::collections::HashMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
+use strata_files::Files as _;
+use strata_sources::{Revision, RevisionError};
+
+use super::linter::{Checked, Linter, file_of};
+use super::repository::real;
+
+/// Counts findings by their identity.
+#[derive(Clone)]
+pub(super) struct Baseline {
+    revision: Arc<Revision>,
+    known: HashMap<Identity, usize>,
+}
+
+/// It has no line, because edits move lines.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Identity {
+    code: Code,
+    severity: Severity,
+    /// `None` if only one side has the file. This follows renames, even those not yet staged.
+    file: Option<PathBuf>,
+    key: Option<String>,
+    message: String,
+}
+
+impl Baseline {
+    pub(super) fn read(
+        name: &str,
+        linter: &Linter<'_>,
+        module_path: &[String],
+    ) -> Result<Self, Diagnostics> {
+        let revision = Revision::open(&linter.repository.root, name, module_path);
+        let revision = Arc::new(revision.map_err(|error| failed(&error))?);
+        let Checked { site, report } = linter.unfiltered(revision.clone())?;
+        if let Some(error) = revision.failure() {
+            return Err(failed(error));
+        }
+        let mut baseline = Self { revision, known: HashMap::new() };
+        for finding in &report.findings {
+            let identity = baseline.identity(finding, &file_of(finding, &site));
+            *baseline.known.entry(identity).or_default() += 1;
+        }
+        Ok(baseline)
+    }
+
+    /// Uses up a matching old finding, if one is left.
+    pub(super) fn take(&mut self, finding: &Diagnostic, file: &str) -> bool {
+        let left = self.known.get_mut(&self.identity(finding, file));
+        left.filter(|left| **left > 0).map(|left| *left -= 1).is_some()
+    }
+
+    fn identity(&self, finding: &Diagnostic, file: &str) -> Identity {
+        Identity {
+            code: finding.code,
+            severity: finding.severity,
+            file: Some(real(file)).filter(|real| real.exists() && self.revision.exists(file)),
+            key: finding.path.clone(),
+            message: finding.message.clone(),
+        }
+    }
+}
+
+fn failed(error: &RevisionError) -> Diagnostics {
+    let is_operational = matches!(error, RevisionError::Git(_) | RevisionError::Io(_));
+    let code = if is_operational { "io" } else { "site-revision" };
+    Diagnostic::error(code, error.message()).hint(error.help()).into()
+}
