@@ -1,0 +1,73 @@
+//! Tests of `strata lint` that need git, links or other programs. The rest are in `cases/lint.md`.
+
+#![cfg(target_os = "linux")]
+
+mod consumers;
+mod fix;
+mod since;
+
+use std::env;
+use std::path::Path;
+use std::process::{Command, Output};
+
+use tempfile::TempDir;
+
+const PROJECT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+/// A home directory with a copy of `examples/control`, in which scripts run.
+struct Scratch(TempDir);
+
+impl Scratch {
+    fn new() -> Self {
+        let scratch = Self(tempfile::tempdir().expect("a directory"));
+        std::fs::create_dir(scratch.0.path().join("control")).expect("it is writable");
+        scratch.run(r#"cp -R "$PROJECT/examples/control" .."#);
+        scratch
+    }
+
+    /// Returns `None` if the script `probe` finds a program missing, which is an error in CI.
+    #[expect(clippy::print_stderr, reason = "a skipped test must say so")]
+    fn with(probe: &str) -> Option<Self> {
+        let scratch = Self::new();
+        if scratch.output(probe).status.success() {
+            return Some(scratch);
+        }
+        assert!(env::var("CI").as_deref() != Ok("true"), "`{probe}` fails");
+        eprintln!("skipped: `{probe}` fails");
+        None
+    }
+
+    fn output(&self, script: &str) -> Output {
+        let programs = Path::new(env!("CARGO_BIN_EXE_strata")).with_file_name("");
+        let commit = "git init -qb main; git add -A; git -c user.name=T -c user.email=t@example.com commit -qm Test";
+        Command::new("sh")
+            .args(["-ec", &format!("exec 2>&1; commit() {{ {commit}; }}\n{script}")])
+            .current_dir(self.0.path().join("control"))
+            .env_clear()
+            .env("PATH", format!("{}:{}", programs.display(), env::var("PATH").expect("a PATH")))
+            .env("HOME", self.0.path())
+            .envs([("PROJECT", PROJECT), ("LANG", "C.UTF-8")])
+            .output()
+            .expect("a shell")
+    }
+
+    /// Returns standard output and standard error together.
+    #[track_caller]
+    fn expect(&self, status: i32, script: &str) -> String {
+        let output = self.output(script);
+        let text = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert_eq!(output.status.code(), Some(status), "{script}\n{text}");
+        text
+    }
+
+    #[track_caller]
+    fn run(&self, script: &str) -> String {
+        self.expect(0, script)
+    }
+
+    #[track_caller]
+    fn says(&self, status: i32, script: &str, wanted: &str) {
+        let text = self.expect(status, script);
+        assert!(text.contains(wanted), "no `{wanted}` in\n{text}");
+    }
+}

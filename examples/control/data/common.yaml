@@ -1,0 +1,2 @@
+classes: [profile::base]
+profile::base::timezone: UTC

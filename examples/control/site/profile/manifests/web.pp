@@ -1,0 +1,4 @@
+class profile::web (
+  Profile::Port $port,
+  Integer[1] $workers = 2,
+) {}

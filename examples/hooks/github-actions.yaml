@@ -1,0 +1,16 @@
+# Save as .github/workflows/strata.yaml. It annotates a pull request with the findings that it adds.
+name: Strata
+on: pull_request
+permissions:
+  contents: read
+jobs:
+  lint:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # HEAD is a merge commit whose first parent is the target branch.
+          fetch-depth: 2
+      - run: cargo install --locked --git https://strata.example/strata strata-cli
+      # To check the keys of third-party modules too, run `r10k puppetfile install` here.
+      - run: strata lint --since HEAD^ --format github
