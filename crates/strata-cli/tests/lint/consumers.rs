@@ -69,10 +69,11 @@ fn pre_commit_runs_the_hooks() {
     let Some(site) = Scratch::with("command -v pre-commit") else { return };
     site.run(r#"(mkdir ../hooks; cd ../hooks; cp "$PROJECT/.pre-commit-hooks.yaml" .; commit; git tag v0.1.0)
         sed "s,https:.*,$HOME/hooks," "$PROJECT/examples/hooks/pre-commit-config.yaml" >.pre-commit-config.yaml
+        echo "classes: [profile::base]" >data/roles/db.yaml
         commit; pre-commit install"#);
     site.says(1, "echo a=1 >a.hcl; commit", "files were modified");
     site.run("grep 'a = 1' a.hcl; commit");
-    site.says(1, "rm facts/web01*; commit", "data/roles/web.yaml");
+    site.says(1, "rm data/common.yaml; commit", "lint-missing-value");
 }
 
 #[test]

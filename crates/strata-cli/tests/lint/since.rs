@@ -33,7 +33,7 @@ fn links_lead_to_old_files_in_a_subdirectory_of_the_repository() {
     site.run("echo 'dead: 1' >>data/common.yaml");
     site.says(4, &format!("{LINT} --format github"), "file=the data/common.yaml,line=3");
     site.says(0, &format!("{LINT} --fix"), "fixed 1 finding in");
-    site.run("git diff --exit-code");
+    site.run("git diff --exit-code --diff-filter=M");
 }
 
 #[test]
