@@ -228,7 +228,7 @@ pub(crate) fn wrong_layer(version: u8, layer: &Layer, at: Origin) -> Diagnostics
     if version == 3 {
         diagnostic
             .note("`version` defaults to 3, which only the global layer supports")
-            .hint("add `version: 5` and convert the hierarchy to that format")
+            .hint("add `version: 5` and convert the hierarchy, or pass the file with `--global-config`")
             .into()
     } else {
         diagnostic.hint("set `version: 5` and convert the hierarchy to that format").into()

@@ -89,8 +89,12 @@ impl Hierarchy {
 
     /// Whether no host can read both sources, like two files of `roles/%{role}.yaml`.
     pub(crate) fn are_exclusive(&self, a: SourceId, b: SourceId) -> bool {
-        let place = |id| (self.source(id).level, self.source(id).slot.position);
-        a != b && place(a) == place(b) && self.level_of(a).has_plain_paths()
+        a != b && self.rank(a) == self.rank(b) && self.level_of(a).has_plain_paths()
+    }
+
+    /// Orders sources as far as that is known. The matches of one pattern have the same rank.
+    pub(crate) fn rank(&self, id: SourceId) -> (LevelId, usize) {
+        (self.source(id).level, self.source(id).slot.position)
     }
 
     fn read_levels(&mut self, tree: &Tree, hosts: &Hosts) {

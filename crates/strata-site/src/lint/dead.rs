@@ -104,7 +104,9 @@ fn fates(
         let others = cohort.chain.iter().filter(|other| {
             !site.hierarchy.are_exclusive(link.source, other.source) && is_left(other)
         });
-        let (above, below): (Vec<Link>, Vec<Link>) = others.partition(|other| **other < link);
+        let (above, below): (Vec<Link>, Vec<Link>) = others.partition(|other| {
+            site.hierarchy.rank(other.source) < site.hierarchy.rank(link.source)
+        });
         for strategy in [&cohort.strategy(None)?].into_iter().chain(merges) {
             let trial = Trial { site, cohort, strategy, link, value, above: &above, below: &below };
             match if matches!(strategy, Strategy::First) { trial.first() } else { trial.merged() } {

@@ -128,7 +128,7 @@ impl Site {
     /// Whether the data and options of a key's module are unknown.
     fn lacks_module_of(&self, key: &str) -> bool {
         key.split_once("::").is_some_and(|(module, _)| {
-            self.code.lacks_module(module)
+            self.lacks_module(module)
                 || self
                     .hierarchy
                     .invalid_layers
