@@ -100,9 +100,8 @@ impl Wildcard {
     }
 
     /// The first segment, if it is literal.
-    pub(super) fn module(&self) -> Option<&str> {
-        let whole = (self.0.len() == 1).then_some(&*self.0[0]);
-        self.0[0].split_once("::").map(|(module, _)| module).or(whole)
+    fn module(&self) -> Option<&str> {
+        self.0[0].split_once("::").map(|(module, _)| module)
     }
 
     /// Cuts a dotted key down to its root, which may be quoted.

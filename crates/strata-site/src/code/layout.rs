@@ -57,7 +57,8 @@ struct Finder<'a> {
 
 impl Layout {
     pub(super) fn find(tree: &Tree) -> Self {
-        let config = tree.layout().environment.as_deref().map(Path::new);
+        let config =
+            tree.layout().environment.as_ref().or(tree.layout().global.as_ref()).map(Path::new);
         let root = join(".", config.and_then(Path::parent).unwrap_or(Path::new(".")));
         let mut finder = Finder::new(tree.files());
         let mut modules = finder.modules(&root, &tree.layout().module_path);
@@ -78,6 +79,7 @@ impl Layout {
             layout.errors.extend(part.errors);
         }
         layout.modules.install(modules);
+        layout.errors.extend(layout.modules.overlooked(tree.files(), &root));
         layout
     }
 }
@@ -228,7 +230,7 @@ pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
     tidy
 }
 
-fn join(directory: &str, name: impl AsRef<Path>) -> String {
+pub(super) fn join(directory: &str, name: impl AsRef<Path>) -> String {
     let path = tidy(Path::new(directory).join(name)).to_string_lossy().into_owned();
     if path.is_empty() { ".".to_owned() } else { path }
 }

@@ -5,10 +5,12 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use hashbrown::HashSet;
+use strata_diagnostics::Diagnostic;
+use strata_files::Files;
 use strata_value::{Origin, Value};
 
-use super::layout::{Place, tidy};
-use super::{CodeFile, Wildcard};
+use super::CodeFile;
+use super::layout::{Place, join, tidy};
 use crate::Site;
 
 /// By convention, the key that lists a host's classes. A node classifier may read it instead of code.
@@ -19,8 +21,6 @@ pub(crate) struct Modules {
     pub installed: BTreeSet<String>,
     /// The modules that the Puppetfile lists, or that have a directory.
     pub expected: BTreeSet<String>,
-    /// The modules whose classes the site's own code declares.
-    declared: BTreeSet<String>,
     /// The modules that any code refers to in any way.
     mentioned: HashSet<String>,
     external: HashSet<PathBuf>,
@@ -40,14 +40,23 @@ impl Modules {
         }
     }
 
+    /// Finds profiles that only the server's settings put in the module path. They read most keys.
+    pub(super) fn overlooked(&self, files: &dyn Files, root: &str) -> Option<Diagnostic> {
+        let names = ["profile", "profiles"].into_iter().filter(|it| !self.installed.contains(*it));
+        let mut places = names.flat_map(|name| [".", "site", "site-modules"].map(|it| (it, name)));
+        let (base, name) = places
+            .find(|(base, name)| files.exists(&join(root, format!("{base}/{name}/manifests"))))?;
+        let message =
+            format!("the module `{name}` is in the repository, but not in the module path");
+        let hint =
+            format!("add `{base}` to `modulepath` in environment.conf, or set `--modulepath`");
+        Some(Diagnostic::error("puppet-no-code", message).hint(hint))
+    }
+
     pub(super) fn add_code(&mut self, files: &[CodeFile]) {
         for CodeFile { place, found, .. } in files {
             // `$settings::…` is built in.
             self.mentioned.extend(found.modules.iter().filter(|name| *name != "settings").cloned());
-            if !place.is_external {
-                let classes = found.declarations.iter().map(|it| Wildcard::new(&it.class));
-                self.declared.extend(classes.filter_map(|class| class.module().map(str::to_owned)));
-            }
             if place.is_main_manifest() {
                 let definitions = found.classes.iter().chain(&found.defined_types);
                 let own = definitions.map(|definition| module_of(&definition.name));
@@ -72,21 +81,26 @@ impl Site {
         self.code.lacks_module(name) || self.missing_modules().contains(name)
     }
 
+    /// The classes that the data or the site's own code names, whether or not they exist.
+    pub(crate) fn named_classes(&self) -> BTreeSet<String> {
+        let calls = self.code.files.iter().flat_map(|file| &file.found.lookups);
+        let keys = calls.filter_map(|call| call.included.and(call.key.as_literal()));
+        let keys: BTreeSet<_> = keys.chain([CLASSES]).collect();
+        let links = keys.into_iter().flat_map(|key| self.key(key.into()).values.clone());
+        let in_data = links
+            .filter_map(|link| self.definition(link))
+            .flat_map(|written| class_names(&written.entry.value));
+        let own = self.code.files.iter().filter(|file| !file.place.is_external);
+        let in_code = own.flat_map(|file| &file.found.declarations).map(|it| it.class.to_string());
+        in_data.map(|(class, _)| class).chain(in_code).collect()
+    }
+
     /// The modules that are not in the module path, although the site lists them or their classes.
     pub(crate) fn missing_modules(&self) -> &BTreeSet<String> {
         let modules = &self.code.modules;
         modules.missing.get_or_init(|| {
-            let mut names = &modules.expected | &modules.declared;
-            let calls = self.code.files.iter().flat_map(|file| &file.found.lookups);
-            let keys = calls.filter_map(|call| call.included.and(call.key.as_literal()));
-            for key in keys.chain([CLASSES]).collect::<BTreeSet<_>>() {
-                for written in
-                    self.key(key.into()).values.iter().filter_map(|it| self.definition(*it))
-                {
-                    let classes = class_names(&written.entry.value);
-                    names.extend(classes.iter().map(|(class, _)| module_of(class)));
-                }
-            }
+            let mut names = modules.expected.clone();
+            names.extend(self.named_classes().iter().map(|class| module_of(class)));
             names.retain(|name| is_module_name(name) && !modules.installed.contains(name));
             names
         })

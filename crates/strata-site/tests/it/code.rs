@@ -40,6 +40,12 @@ fn the_main_manifest_is_a_file_or_a_directory() {
 }
 
 #[test]
+fn profiles_outside_the_module_path_may_read_any_key() {
+    let files = [DATA, ("manifests/site.pp", WEB), ("profile/manifests/base.pp", "")];
+    assert_eq!((lint(&files), notices(&files)), (vec![], vec!["puppet-no-code"]));
+}
+
+#[test]
 fn a_repository_can_be_a_module() {
     let class = r#"class web { lookup("${module_name}::port") }"#;
     let files = [DATA, ("metadata.json", r#"{"name": "acme-web"}"#), ("manifests/init.pp", class)];

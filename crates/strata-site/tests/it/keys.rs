@@ -6,7 +6,7 @@ use crate::code::notices;
 use crate::{Files, lint, site};
 
 const WEB: &str = "
-class web ($port = 1, $user = 1, $users = 1) {}
+class web ($port = 1, $user = 1, $users = 1, $github_login = 1) {}
 class web::proxy ($port = 1) inherits web {}
 define web::vhost ($port = 1) {}
 ";
@@ -35,6 +35,9 @@ fn each_key_gets_one_rule_and_only_a_safe_fix() {
         ("web:port", "unknown-parameter+"),
         ("Web::port", "unknown-parameter+"),
         ("web::cache::port", "unused-key+"),
+        ("web::github_token", "unknown-parameter"),
+        ("web::githublogin", "unknown-parameter+"),
+        ("web::user::shell", "unused-key"),
         ("eth0:1", "unused-key+"),
         ("db::port", "unknown-module"),
     ] {
@@ -59,6 +62,9 @@ fn a_call_keeps_what_it_may_mean() {
         ("stale", "dns::lookup($x)", "unused-key+"),
         ("stale", r#"$k = "ssh_${x}" lookup($k)"#, "unused-key+"),
         ("stale", "if $x { $k = 'stale' } else { $k = 'b' } lookup($k)", ""),
+        ("lb::secret", "lookup($x)", ""),
+        ("limits", "include limits", "unknown-module"),
+        ("web::cache::port", "include web::cache", "unknown-parameter"),
         ("timzone", "lookup('timezone')", "unused-key"),
         ("acme::old", "lookup('acme::street')", "unused-key+"),
         ("acme::old", "lookup('acme::street') include acme", "unknown-module"),

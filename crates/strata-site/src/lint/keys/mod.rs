@@ -4,7 +4,7 @@ mod notices;
 mod parameters;
 mod uses;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_hiera::Layer;
@@ -33,6 +33,7 @@ enum Remedy {
 struct Checker<'s> {
     site: &'s Site,
     references: References<'s>,
+    named_classes: BTreeSet<String>,
     unknown_modules: BTreeMap<&'s str, Written<'s>>,
     /// The calls with wholly computed keys that kept `unused-key` silent.
     silencers: Vec<Span>,
@@ -43,6 +44,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let mut checker = Checker {
         site,
         references: References::new(site),
+        named_classes: site.named_classes(),
         unknown_modules: BTreeMap::new(),
         silencers: Vec::new(),
     };
@@ -88,10 +90,10 @@ impl<'s> Checker<'s> {
         if is_read || key == CLASSES || code.may_hide(key) {
             return None;
         }
-        if let Some(verdict) = parameters::check(site, key) {
+        if let Some(verdict) = parameters::check(site, key, &self.named_classes) {
             return Some(verdict);
         }
-        if let Some(module) = namespace(key).filter(|name| self.is_unknown_module(name)) {
+        if let Some(module) = self.unknown_module_of(key) {
             self.unknown_modules.entry(module).or_default().extend(written);
             return None;
         }
@@ -103,15 +105,17 @@ impl<'s> Checker<'s> {
         (!code.files.is_empty()).then(|| unused(site, key))
     }
 
-    /// A prefix that is read by name is only a way to group keys, unless the site says otherwise.
-    fn is_unknown_module(&self, name: &str) -> bool {
+    fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {
         let code = &self.site.code;
-        self.site.lacks_module(name)
-            || is_module_name(name)
-                && !code.files.is_empty()
-                && !code.modules.installed.contains(name)
-                && !code.calls.read_in(name)
-                && !self.references.read_in(name)
+        // Some modules read a plain key with their own name.
+        let name = namespace(key).unwrap_or(key);
+        // A prefix that is read by name, or may be, is only a way to group keys.
+        let is_group = code.calls.read_in(name)
+            || self.references.read_in(name)
+            || code.calls.of(key).next().is_some();
+        let looks_like_one = name != key && is_module_name(name) && !is_group;
+        let is_absent = !code.files.is_empty() && !code.modules.installed.contains(name);
+        (self.site.lacks_module(name) || looks_like_one && is_absent).then_some(name)
     }
 }
 
@@ -146,9 +150,15 @@ fn intended(site: &Site, key: &str) -> Option<String> {
         ));
     }
     let (prefix, last) = key.split_at(key.rfind("::").map_or(0, |at| at + 2));
+    if let Some(outer) = prefix
+        .strip_suffix("::")
+        .filter(|it| site.code.parameter(it).is_some() && site.code.class(it).is_none())
+    {
+        return Some(format!("`::` does not select part of a value: nest this under `{outer}`"));
+    }
     let siblings = site.code.calls.keys(prefix).map(|other| &other[prefix.len()..]);
-    let close =
-        format!("{prefix}{}", did_you_mean(last, siblings.filter(|it| !it.contains("::")))?);
+    let (close, _) = parameters::closest(last, siblings.filter(|it| !it.contains("::")))?;
+    let close = format!("{prefix}{close}");
     let is_set = site.key(close.as_str().into()).values.iter().any(|link| link.entry.is_some());
     (!is_set).then(|| format!("did you mean `{close}`?"))
 }

@@ -1,5 +1,6 @@
 //! `unknown-parameter`, for keys that nothing reads by name.
 
+use std::collections::BTreeSet;
 use std::iter::successors;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
@@ -13,12 +14,13 @@ use crate::lint::Rule;
 /// How many parent classes are searched. They can form a loop.
 const MAX_PARENTS: usize = 16;
 
-pub(super) fn check(site: &Site, key: &str) -> Option<Verdict> {
+pub(super) fn check(site: &Site, key: &str, named_classes: &BTreeSet<String>) -> Option<Verdict> {
     misspelled(site, key).or_else(|| {
         let (owner, name) = key.rsplit_once("::")?;
         match (site.code.class(owner), site.code.defined_type(owner)) {
             (Some(class), _) => Some(not_in_class(site, class.definition, key, name)),
             (_, Some(definition)) => Some(of_defined_type(definition, key)),
+            _ if named_classes.contains(owner) => of_absent_class(&site.code, owner),
             _ => of_close_class(&site.code, owner, name),
         }
     })
@@ -84,6 +86,14 @@ fn of_defined_type(definition: &Definition, key: &str) -> Verdict {
     (finding, Remedy::Manual)
 }
 
+/// The site still declares the class, so its keys are not leftovers.
+fn of_absent_class(code: &Code, class: &str) -> Option<Verdict> {
+    let module = namespace(class).unwrap_or(class);
+    let finding =
+        no_class(module, class).hint("add the class, or stop declaring it and remove its keys");
+    code.modules.installed.contains(module).then_some((finding, Remedy::Manual))
+}
+
 /// Looks for a class with a typo in one segment. Whole names would be close by their prefix alone.
 fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
     let module = namespace(class)?;
@@ -95,7 +105,7 @@ fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
         Some((format!("{before}{close}{after}"), is_only))
     });
     let (close, is_only) = candidates.next()?;
-    let finding = finding(format!("the module `{module}` has no class `{class}`"));
+    let finding = no_class(module, class);
     let key = format!("{close}::{name}");
     Some(match code.parameter(&key) {
         Some(_) => suggest(finding, key, is_only && candidates.next().is_none()),
@@ -107,9 +117,22 @@ fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
 }
 
 /// Returns the closest name, and whether no other is close.
-fn closest<'a>(name: &str, others: impl Iterator<Item = &'a str>) -> Option<(&'a str, bool)> {
-    let close: Vec<_> = others.filter_map(|other| did_you_mean(name, [other])).collect();
+pub(super) fn closest<'a>(
+    name: &str,
+    others: impl Iterator<Item = &'a str>,
+) -> Option<(&'a str, bool)> {
+    let close: Vec<_> = others.filter(|other| is_typo(name, other)).collect();
     Some((did_you_mean(name, close.iter().copied())?, close.len() == 1))
+}
+
+/// Shared words do not count, or `github_token` would be a typo of `github_login`.
+fn is_typo(name: &str, other: &str) -> bool {
+    let rest = |of: &str, without: &str| {
+        let words = of.split('_').filter(|word| !without.split('_').any(|shared| shared == *word));
+        words.collect::<Vec<_>>().join("_")
+    };
+    let is_close = |a: &str, b: &str| a == b || did_you_mean(a, [b]).is_some();
+    is_close(name, other) && is_close(&rest(name, other), &rest(other, name))
 }
 
 fn suggest(finding: Diagnostic, key: String, is_only: bool) -> Verdict {
@@ -119,6 +142,10 @@ fn suggest(finding: Diagnostic, key: String, is_only: bool) -> Verdict {
 
 fn names(class: &Definition) -> impl Iterator<Item = &str> {
     class.parameters.iter().map(|parameter| parameter.name.as_str())
+}
+
+fn no_class(module: &str, class: &str) -> Diagnostic {
+    finding(format!("the module `{module}` has no class `{class}`"))
 }
 
 fn finding(message: String) -> Diagnostic {

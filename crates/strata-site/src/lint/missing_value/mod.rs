@@ -96,7 +96,7 @@ impl Required<'_> {
             .at(cause.span, format!("this declares `{}`", self.class))
             .label(self.parameter.span, "it has no default")
             .path(key)
-            .hint(format!("set `{key}` in the data, or give the parameter a default"));
+            .hint("set it in the data; if a node classifier passes it, add `# strata: allow(missing-value)`");
         finding
             .notes
             .extend(site.hosts.describe(hosts).map(|hosts| format!("this affects {hosts}")));
