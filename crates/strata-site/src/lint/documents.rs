@@ -15,10 +15,9 @@ use crate::data_file::DataFile;
 
 pub(super) fn check(site: &Site, report: &mut Report) {
     let decrypted = decrypted_files(site);
-    let mut seen = HashSet::new();
     for file in site.hierarchy.files_in_use() {
         let name = file.text.name();
-        let Some(document) = file.document.as_ref().filter(|_| seen.insert(name)) else { continue };
+        let Some(document) = &file.document else { continue };
         let findings = &mut report.findings;
         findings.extend(document.warnings.iter().map(|warning| of_warning(site, file, warning)));
         findings.extend(document.later_data(&file.text).map(later_data));
@@ -112,6 +111,7 @@ fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic 
     if let (Rule::DuplicateKey, [loser]) = (rule, &warning.labels[..]) {
         let loser = offset(&file.text, loser.span);
         finding.fix = fix::remove_at(file, loser, "`--fix` removes the first one");
+        finding.hint = Some("remove one of them, or combine their values under one key".to_owned());
         // The keys inside a secret are secret too.
         let is_nested = file.outline().around(loser).count() > 1;
         if let Some(root) = root.filter(|root| is_nested && site.is_secret(*root)) {

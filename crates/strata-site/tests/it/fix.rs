@@ -52,6 +52,7 @@ fn only_the_entry_is_removed_from_yaml() {
         "«x: \"v\"  # one\n»  # two\na: 1\n",
         "---\n«x: [&i 1, *i]\n»...\n",
         "«x: &i 1\ny: *i\n»",
+        "«lookup_options:\n  a: {merge: deep}\n»a: {}\nlookup_options: {}\n",
         "  a: 1\n«  x: 1\n»",
         "a:\n- «k: 1\n  »j: 1\n«  k: 2\n»  k: 3\n",
         "«a: {k: 1, k: 2}\n»a: {«k: 1, »k: 2}\n",
@@ -129,7 +130,7 @@ fn data() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(14), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 128, rng_seed: RngSeed::Fixed(14), ..ProptestConfig::default() })]
 
     #[test]
     fn hosts_keep_their_values([node, web, db, common] in prop::array::uniform4(data()), has_facts: bool) {

@@ -42,36 +42,29 @@ struct Step<'a> {
 /// It leaves out a fix that would change other data or an external module, and a file that no longer
 /// has the contents that were linted. Their findings remain.
 pub fn changes(site: &Site, findings: &[Diagnostic]) -> Vec<Change> {
-    let mut files: HashMap<_, Vec<_>> = HashMap::new();
-    for file in site.hierarchy.files_in_use() {
-        files.entry(file.text.name()).or_default().push(file);
-    }
+    let files = site.hierarchy.files_in_use().map(|file| (file.text.name(), file)).collect();
     let steps = findings.iter().filter_map(|finding| Step::of(site, &files, finding));
     let (mut renames, removals): (Vec<_>, Vec<_>) =
         steps.partition(|step| step.becomes.is_some_and(|new| new != step.key));
     let mut claimed = HashMap::new();
     renames.retain(|step| *claimed.entry(step.becomes).or_insert(step.key) == step.key);
     // A rename changes what hosts get, so removals must be judged again after it.
-    let renamed = round(site, &renames);
-    if renamed.is_empty() { round(site, &removals) } else { renamed }
+    let changed = round(site, &renames);
+    if changed.is_empty() { round(site, &removals) } else { changed }
 }
 
 impl<'a> Step<'a> {
     fn of(
         site: &Site,
-        files: &HashMap<&str, Vec<&'a DataFile>>,
+        files: &HashMap<&str, &'a DataFile>,
         finding: &'a Diagnostic,
     ) -> Option<Self> {
         let edits = &finding.fix.as_ref()?.edits;
         let (source, at) = site.sources().resolve(location(finding))?;
-        let readings =
-            files.get(source.name()).filter(|_| !site.code.is_external(source.name()))?;
-        let file = *readings.iter().find(|file| file.text.base() == source.base())?;
+        let file = *files.get(source.name()).filter(|_| !site.code.is_external(source.name()))?;
         let key = file.outline().root(at.start)?;
         let becomes = match (Rule::named(finding.code)?, edits.first()?.text.as_str()) {
             (Rule::DuplicateKey, _) => Some(key),
-            // The value is redundant on one level, but another level reads the same text.
-            (Rule::Redundant, _) if readings.len() > 1 => return None,
             (_, "") => None,
             (_, name) => Some(Key::new(name)),
         };
