@@ -48,8 +48,10 @@ pub struct Tree {
     pub(crate) assumed_missing: BTreeSet<String>,
     /// Overrides the configured `datadir`.
     pub(crate) datadir: Option<String>,
+    /// See [`Self::in_checkout`].
+    pub(crate) is_checkout: bool,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
-    configs: RwLock<BTreeMap<String, Loaded<Config>>>,
+    pub(crate) configs: RwLock<BTreeMap<String, Loaded<Config>>>,
     data: RwLock<HashMap<(String, Format), Loaded<DataFile>>>,
     options: RwLock<Vec<(Map, Arc<KeyOptions>)>>,
     pub(crate) patterns: Patterns,
@@ -99,6 +101,7 @@ impl Tree {
             decrypt: None,
             assumed_missing: BTreeSet::new(),
             datadir: None,
+            is_checkout: false,
             directories: RwLock::default(),
             configs: RwLock::default(),
             data: RwLock::default(),
@@ -265,6 +268,9 @@ impl Tree {
                     errors
                 })?;
                 config.warnings.extend(document.warnings);
+                if self.is_checkout {
+                    self.relocate_datadirs(&mut config);
+                }
                 if let Some(directory) = self.datadir_of(layer) {
                     config.replace_datadir(directory);
                 }

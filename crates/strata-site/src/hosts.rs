@@ -37,7 +37,7 @@ const FROM_SERVER: [&str; 13] = [
 ];
 
 pub(crate) struct Hosts {
-    hosts: Vec<Host>,
+    by_id: Vec<Host>,
     pub all: Arc<[HostId]>,
     columns: Mutex<HashMap<String, Arc<OnceLock<Column>>>>,
 }
@@ -79,11 +79,11 @@ impl Hosts {
         } else {
             parallel::map(facts, host)
         };
-        Self { all: (0..hosts.len() as HostId).collect(), hosts, columns: Mutex::default() }
+        Self { all: (0..hosts.len() as HostId).collect(), by_id: hosts, columns: Mutex::default() }
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Host> {
-        self.hosts.iter()
+        self.by_id.iter()
     }
 
     pub(crate) fn have_facts(&self) -> bool {
@@ -158,7 +158,7 @@ impl Index<HostId> for Hosts {
     type Output = Host;
 
     fn index(&self, id: HostId) -> &Host {
-        &self.hosts[id as usize]
+        &self.by_id[id as usize]
     }
 }
 

@@ -35,6 +35,7 @@ impl Site {
     ///
     /// A site without facts has one host, whose variables are all unknown.
     pub fn new(tree: Tree, facts: &[Facts]) -> Self {
+        let tree = tree.in_checkout();
         let code = Arc::new(Code::read(&tree));
         let hosts = Hosts::new(&tree, facts, &code);
         let hierarchy = Hierarchy::new(&tree, &hosts);

@@ -1,6 +1,6 @@
 //! `datadir`: overriding it, and warning when it does not exist.
 
-use std::sync::PoisonError;
+use std::sync::{PoisonError, RwLock};
 
 use arcstr::ArcStr;
 use strata_diagnostics::Diagnostic;
@@ -9,7 +9,7 @@ use strata_value::Origin;
 use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::join;
+use crate::hierarchy::locations::{join, parent};
 use crate::host::Host;
 use crate::tree::Tree;
 use crate::warnings::used_at;
@@ -23,6 +23,33 @@ impl Tree {
     pub fn with_datadir(mut self, directory: impl Into<String>) -> Self {
         self.datadir = Some(directory.into());
         self
+    }
+
+    /// Treats the tree as a checkout of an environment that is deployed elsewhere.
+    ///
+    /// A `datadir` like `/etc/puppetlabs/code/environments/%{environment}/data` then means `data` next
+    /// to the environment's `hiera.yaml`, if that exists.
+    #[must_use]
+    pub fn in_checkout(mut self) -> Self {
+        (self.is_checkout, self.configs) = (true, RwLock::default());
+        self
+    }
+
+    pub(crate) fn relocate_datadirs(&self, config: &mut Config) {
+        const DEPLOYED: [&str; 3] =
+            ["%{environment}/", "%{::environment}/", "%{server_facts.environment}/"];
+        let root = self.layout.environment.as_deref().map_or(config.root.as_str(), parent);
+        for entry in config.hierarchy.iter_mut().filter(|entry| entry.datadir.text.starts_with('/'))
+        {
+            let Some((_, rest)) = entry.datadir.text.split_once("/environments/") else { continue };
+            let local = DEPLOYED
+                .iter()
+                .find_map(|name| rest.strip_prefix(name))
+                .map(|rest| join(root, rest));
+            if let Some(local) = local.filter(|local| self.has_directory(local)) {
+                entry.datadir.text = local.into();
+            }
+        }
     }
 
     /// The `datadir` override for a layer, if any.

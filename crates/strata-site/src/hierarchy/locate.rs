@@ -12,6 +12,7 @@ use strata_hiera::index::{AnyHost, Level, Place, Section};
 use strata_hiera::{Scope, Tree};
 
 use super::Failure;
+use super::absent::{Absent, absent};
 use crate::data_file::io_error;
 use crate::hosts::{HostId, Hosts};
 use crate::parallel;
@@ -70,20 +71,20 @@ impl<'a> Locator<'a> {
         let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
         let groups =
             if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
-        let is_elsewhere = lacks_datadir(self.tree, level);
+        for Absent { position, .. } in absent(self.tree, level) {
+            let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
+            located.readers.insert((slot, None), self.hosts.all.to_vec());
+        }
         // The last group has no hosts. It finds the files that are for none of them.
         for hosts in groups.iter().chain([&Vec::new()]) {
             let scope: &dyn Scope = hosts.first().map_or(&AnyHost, |first| &self.hosts[*first]);
-            let unknown = || vec![(Slot::default(), None)];
-            let found =
-                if is_elsewhere { Ok(unknown()) } else { self.files(level, scope, &mut matches) };
-            let found = found.unwrap_or_else(|errors| {
+            let found = self.files(level, scope, &mut matches).unwrap_or_else(|errors| {
                 located.failures.push(Failure {
                     layer: level.layer().clone(),
                     hosts: hosts[..].into(),
                     errors,
                 });
-                unknown()
+                vec![(Slot::default(), None)]
             });
             for (slot, path) in found {
                 located.paths.extend(path.clone());
@@ -109,7 +110,7 @@ impl<'a> Locator<'a> {
             match place {
                 Place::Elsewhere => found.push((slot, None)),
                 Place::Path(path) if self.tree.files().exists(&path) => {
-                    found.push((slot, Some(path)))
+                    found.push((slot, Some(path)));
                 }
                 Place::Path(_) => {}
                 Place::Pattern(parts) => {
@@ -131,24 +132,6 @@ impl<'a> Locator<'a> {
         paths.retain(|path| !self.fixed.contains(path));
         Ok(paths)
     }
-}
-
-/// Returns the part of a level's `datadir` that has no variables.
-pub(crate) fn fixed_datadir(level: &Level) -> &str {
-    let (datadir, _) = level.datadir();
-    match datadir.split_once("%{") {
-        Some((fixed, _)) => fixed.rsplit_once('/').map_or(".", |(directory, _)| directory),
-        None => datadir,
-    }
-}
-
-/// Whether a level's files are not on this machine, as with secrets in a repository of their own.
-pub(crate) fn lacks_datadir(tree: &Tree, level: &Level) -> bool {
-    let is_explicit = !level.datadir().1.is_none();
-    is_explicit
-        && !level.layer().is_module()
-        && level.paths().any(|(path, _)| !path.starts_with('/'))
-        && !tree.files().exists(fixed_datadir(level))
 }
 
 fn strict(parts: &[String]) -> String {

@@ -1,5 +1,6 @@
 //! Which hosts read which files, and in which order.
 
+mod absent;
 mod locate;
 
 use std::collections::BTreeMap;
@@ -13,8 +14,8 @@ use strata_hiera::{Layer, LookupKey, Tree};
 use crate::data_file::{DataFile, FileId};
 use crate::hosts::{HostId, Hosts};
 use crate::parallel;
+pub(crate) use absent::absent;
 use locate::{Located, Locator, Slot};
-pub(crate) use locate::{fixed_datadir, lacks_datadir};
 
 pub(crate) type LevelId = usize;
 

@@ -9,7 +9,7 @@ use strata_hiera::index::{Level, Section};
 use super::documents::{of_error, of_notice};
 use super::{Report, Rule, location};
 use crate::Site;
-use crate::hierarchy::{fixed_datadir, lacks_datadir};
+use crate::hierarchy::absent;
 
 pub(super) fn check(site: &Site, report: &mut Report) {
     let hierarchy = &site.hierarchy;
@@ -41,20 +41,27 @@ fn check_unknown(site: &Site, report: &mut Report) {
         if level.reader().is_none() {
             match level.function_error() {
                 Some(typo) => {
-                    report.findings.extend(typo.into_iter().map(|error| Rule::Syntax.adopt(error)))
+                    report.findings.extend(typo.into_iter().map(|error| Rule::Syntax.adopt(error)));
                 }
-                None if reported.insert(level.function().0) => {
-                    report.notices.push(cannot_run(level))
+                None if reported.insert(level.function().0.to_owned()) => {
+                    report.notices.push(cannot_run(level));
                 }
                 None => {}
             }
-        } else if lacks_datadir(&site.tree, level) && reported.insert(fixed_datadir(level)) {
-            let message = format!("the data directory `{}` does not exist", fixed_datadir(level));
-            let notice = Diagnostic::info("hiera-datadir", message).at(level.datadir().1, "");
-            if has_data {
-                report
-                    .notices
-                    .push(notice.note(SILENT).hint("to check it too, run Strata where it exists"));
+            continue;
+        }
+        for absent in absent(&site.tree, level)
+            .into_iter()
+            .filter(|absent| reported.insert(absent.path.clone()))
+        {
+            let notice = Diagnostic::info(
+                "site-absent-data",
+                format!("there is no data at `{}`", absent.path),
+            )
+            .at(absent.span, "");
+            if has_data || absent.position.is_some() || site.tree.files().exists(&absent.path) {
+                let hint = "check it out or generate it; if Puppet has no such data either, remove the path";
+                report.notices.push(notice.note(SILENT).hint(hint));
             } else {
                 report.findings.push(
                     Rule::Syntax

@@ -124,3 +124,26 @@ fn options_need_a_map_and_a_valid_type() {
     )];
     assert_eq!(lint(&files), ["merge-conflict data/common.yaml:2", "syntax data/common.yaml:3"]);
 }
+
+#[test]
+fn secret_and_generated_files_may_be_outside_the_repository() {
+    let findings = |path: &str| {
+        let hiera = format!("version: 5\nhierarchy: [{{name: All, paths: ['{path}', site.yaml]}}]");
+        lint(&[("hiera.yaml", &hiera), ("data/site.yaml", "a: \"%{lookup('token')}\"")])
+    };
+    for path in ["generated.yaml", "private/hosts/%{host}.yaml", "/etc/keys.yaml"] {
+        assert_eq!(findings(path), [""; 0], "{path}");
+    }
+    for path in ["common.yaml", "hosts/%{host}.yaml"] {
+        assert_eq!(findings(path), ["missing-reference data/site.yaml:1"], "{path}");
+    }
+}
+
+#[test]
+fn the_deployed_environment_is_the_checkout() {
+    let hiera = "version: 5\ndefaults: {data_hash: yaml_data, datadir: '/srv/environments/%{environment}/hiera'}";
+    assert_eq!(
+        lint(&[("hiera.yaml", hiera), ("hiera/common.yaml", "a: 1\na: 2")]),
+        ["duplicate-key hiera/common.yaml:2"]
+    );
+}

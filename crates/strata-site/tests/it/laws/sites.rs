@@ -96,7 +96,7 @@ pub(crate) fn answers_equal_lookups(choices: &[u8]) {
             }
         }
         answered.sort_unstable();
-        assert_eq!(answered, Vec::from_iter(0..case.hosts.len()));
+        assert_eq!(answered, (0..case.hosts.len()).collect::<Vec<_>>());
     }
 }
 
