@@ -60,8 +60,7 @@ impl Site {
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|finding| self.is_wanted(finding, settings));
         for finding in &mut findings {
-            finding.hide_source |=
-                finding.path.as_deref().is_some_and(|key| self.is_secret(Key::new(key)));
+            self.hide_secret(finding);
         }
         report.findings = allow::apply(self, settings, overlap::join(self, findings));
         report.findings.sort_by_cached_key(|finding| {
@@ -112,6 +111,11 @@ impl Site {
         let is_external = file.is_some_and(|file| self.code.is_external(file.name()));
         (finding.severity == Severity::Error || !is_external)
             && !settings.ignore.iter().any(|rule| rule.code() == finding.code)
+    }
+
+    fn hide_secret(&self, finding: &mut Diagnostic) {
+        finding.hide_source |=
+            finding.path.as_deref().is_some_and(|key| self.is_secret(Key::new(key)));
     }
 
     /// Whether a key is `Sensitive` by its options or its type, for any host.

@@ -135,7 +135,9 @@ impl Trial<'_> {
         let mut add =
             |found, hosts: &[HostId]| findings.add(found, if is_real { hosts } else { &[] });
         let (found, is_decided) = self.judge(None);
-        if found.is_empty() && is_decided || !self.cohort.depends_on_facts() {
+        // In a merge, facts can also remove a finding: a token may expand to a knockout.
+        let holds = found.is_empty() || matches!(self.strategy, Strategy::First);
+        if is_decided && holds || !self.cohort.depends_on_facts() {
             return add(found, &self.cohort.hosts);
         }
         for hosts in self.cohort.variants() {

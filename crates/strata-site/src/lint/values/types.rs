@@ -40,7 +40,8 @@ impl Trial<'_> {
     fn mismatch(&self, problem: Problem, declared: Span) -> Diagnostic {
         let Problem { mismatch: Mismatch { path, expected, found, hint }, origin, .. } = problem;
         let mut subject = self.key.to_owned();
-        if !self.site.is_secret(self.key.into()) {
+        let is_secret = self.site.is_secret(self.key.into());
+        if !is_secret {
             subject.extend(path.iter().map(|step| match step {
                 PathStep::Index(at) => format!(".{at}"),
                 PathStep::Entry(key) | PathStep::Key(key) => format!(".{key}"),
@@ -59,7 +60,9 @@ impl Trial<'_> {
         };
         finding.hint =
             hint.or_else(|| Some("change the value, or the type of the parameter".to_owned()));
-        if written.and_then(|(_, part)| part.as_str()).is_some_and(|text| text.contains("%{")) {
+        if !is_secret
+            && written.and_then(|(_, part)| part.as_str()).is_some_and(|text| text.contains("%{"))
+        {
             finding = finding.hint("a `%{…}` token always gives a string; check what it expands to, or use `alias` or `convert_to` for another type");
         }
         if problem.is_incomplete && self.chain.len() > 1 && matches!(self.strategy, Strategy::First)
