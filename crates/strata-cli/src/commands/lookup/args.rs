@@ -59,7 +59,7 @@ pub(crate) struct Args {
     /// The string to print if no key is found
     #[arg(long, value_name = "TEXT", allow_hyphen_values = true, help_heading = "Result")]
     pub(crate) default: Option<String>,
-    /// Check the value against a Puppet data type, for example `Array[String]`
+    /// Check the value against a Puppet data type, for example `Array[Stdlib::Port]`
     #[arg(short = 't', long = "type", value_name = "TYPE", help_heading = "Result")]
     pub(crate) value_type: Option<String>,
     /// Output format [default: json, pretty on a terminal]

@@ -1,5 +1,6 @@
 //! `strata lookup`: looks up keys in a Hiera 5 tree.
 
+mod aliases;
 mod all;
 mod args;
 mod facts;
@@ -99,9 +100,9 @@ impl Command<'_> {
 
     fn value(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let answer = match host.query(&keys, query) {
+        let answer = match aliases::query(self.tree, host, &keys, query) {
             Ok(answer) => answer,
-            Err(errors) => return Ok(self.failed(errors.diagnostics())),
+            Err(errors) => return Ok(self.failed(&errors)),
         };
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
