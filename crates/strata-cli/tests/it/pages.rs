@@ -50,7 +50,6 @@ const NO_EXAMPLE: &[&str] = &[
     "hcl-variables-not-allowed",
     "hiera-warnings",
     "internal",
-    "manifest-message",
     "limit-bytes",
     "limit-depth",
     "limit-digits",
@@ -61,9 +60,15 @@ const NO_EXAMPLE: &[&str] = &[
     "manifest-facts",
     "manifest-key",
     "manifest-limit",
+    "manifest-message",
     "merge-limit",
     "merge-nothing-to-remove",
     "output",
+    "puppet-computed-key",
+    "puppet-limit",
+    "puppet-no-code",
+    "puppet-syntax",
+    "site-absent-data",
     "site-fix",
     "site-fixed",
     "sops-decrypt",
@@ -97,8 +102,9 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     for known in ["usage", "hcl-single-quote", "expr-type"] {
         assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
-    // A package state of dpkg, which only looks like a code.
+    // A package state of dpkg and a directory, which only look like codes.
     found.remove("config-files");
+    found.remove("site-modules");
     let missing: Vec<&String> = found.difference(&codes).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }
 }

@@ -71,7 +71,14 @@ impl Findings<'_> {
     fn each(&self, format: strata_diagnostics::Format, color: bool) -> Vec<String> {
         let render = |finding: &Diagnostic| {
             let mut text = String::new();
-            Diagnostics::from(finding.clone()).render(self.sources, format, color, &mut text);
+            // For a reader, the message or the line already names the key.
+            let path = finding.path.clone().filter(|_| format == strata_diagnostics::Format::Json);
+            Diagnostics::from(Diagnostic { path, ..finding.clone() }).render(
+                self.sources,
+                format,
+                color,
+                &mut text,
+            );
             text
         };
         self.all.iter().map(render).collect()
