@@ -138,8 +138,11 @@ impl Site {
         let start = self.keys.all.partition_point(|key| key.name.as_str() < prefix);
         let siblings =
             self.keys.all[start..].iter().map_while(|key| key.name.as_str().strip_prefix(prefix));
-        did_you_mean(last, siblings.filter(|rest| !rest.contains("::")))
-            .map(|close| format!("{prefix}{close}"))
+        did_you_mean(
+            last,
+            siblings.filter(|rest| differ_in_one_spot(last, rest) && !rest.contains("::")),
+        )
+        .map(|close| format!("{prefix}{close}"))
     }
 
     /// Follows one of [`IndexedKey::values`].
@@ -175,4 +178,13 @@ impl Site {
         }
         inputs
     }
+}
+
+/// A linear test that spares most of thousands of keys the edit distance.
+fn differ_in_one_spot(a: &str, b: &str) -> bool {
+    const SPOT_BYTES: usize = 3;
+    let is_same = |(a, b): &(u8, u8)| a.eq_ignore_ascii_case(b);
+    let start = a.bytes().zip(b.bytes()).take_while(is_same).count();
+    let end = a.bytes().rev().zip(b.bytes().rev()).take_while(is_same).count();
+    start + end + SPOT_BYTES >= a.len().max(b.len())
 }
