@@ -30,6 +30,7 @@ pub(crate) fn unified(
     steps: Vec<DiffOp>,
     color: bool,
 ) -> String {
+    let name = crate::report::one_line(name);
     let [old, new] = texts.map(lines);
     let mut out = Painter { color, out: String::new() };
     out.line("1", &format!("--- {name}"));

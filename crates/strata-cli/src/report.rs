@@ -86,7 +86,7 @@ impl Report {
         }
         let mut out = io::stderr().lock();
         for name in names {
-            let _ = writeln!(out, "read {name}");
+            let _ = writeln!(out, "read {}", one_line(&name));
         }
     }
 
@@ -110,6 +110,11 @@ impl Report {
             }
         }
     }
+}
+
+/// Keeps a key or a file name from controlling a terminal, or from starting a command in a CI log.
+pub(crate) fn one_line(text: &str) -> String {
+    text.replace(char::is_control, " ")
 }
 
 /// The panic message may contain a secret, so only the location is shown.

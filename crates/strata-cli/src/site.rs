@@ -72,6 +72,7 @@ impl Site {
         if site.config.is_none() && site.environmentpath.is_none() {
             site.config = Some(directory.join("hiera.yaml")).filter(|config| config.is_file());
         }
+        reader.lint.directory = directory.display().to_string();
         Ok(Self { file: Some(path), lint: reader.lint, lint_errors: reader.lint_errors, ..site })
     }
 

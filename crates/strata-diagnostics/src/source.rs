@@ -295,18 +295,21 @@ impl SourceFile {
         self.line_starts().get(number.checked_sub(1)?).map(|start| *start as usize)
     }
 
-    /// Returns a 1-based line without its `\n` or `\r\n`.
+    /// Returns a 1-based line without its line break.
     pub fn line(&self, number: usize) -> Option<&str> {
         let starts = self.line_starts();
         let start = *starts.get(number.checked_sub(1)?)? as usize;
-        let end = starts.get(number).map_or(self.text.len(), |next| *next as usize);
-        let line = &self.text[start..end];
-        Some(line.strip_suffix('\n').map_or(line, |line| line.strip_suffix('\r').unwrap_or(line)))
+        let Some(next) = starts.get(number) else { return Some(&self.text[start..]) };
+        let line = &self.text[start..*next as usize - 1];
+        Some(line.strip_suffix('\r').unwrap_or(line))
     }
 
     fn line_starts(&self) -> &[u32] {
         self.line_starts.get_or_init(|| {
-            let ends = self.text.bytes().enumerate().filter(|(_, b)| *b == b'\n');
+            // A lone CR breaks a line in YAML 1.2 (section 5.4), but not in code.
+            let has_cr_lines = !self.text.contains('\n') && has_data_extension(&self.name);
+            let end = if has_cr_lines { b'\r' } else { b'\n' };
+            let ends = self.text.bytes().enumerate().filter(|(_, b)| *b == end);
             std::iter::once(0).chain(ends.map(|(at, _)| at as u32 + 1)).collect()
         })
     }

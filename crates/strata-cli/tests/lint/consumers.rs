@@ -42,7 +42,9 @@ print(suite.tests, suite.failures, suite.skipped)'";
 /// `act` runs the last step of the example workflow, with neither a network nor Docker.
 #[test]
 fn act_reads_the_annotations() {
-    let Some(site) = Scratch::with("command -v act; git --version; unshare -rn true") else {
+    let Some(site) =
+        Scratch::with("command -v act; git --version; unshare -n true || unshare -rn true")
+    else {
         return;
     };
     site.run(&format!("commit; {AWKWARD}; commit"));
@@ -51,7 +53,8 @@ fn act_reads_the_annotations() {
         r#"sed '/uses:/,/cargo install/d' "$PROJECT/examples/hooks/github-actions.yaml" >../job.yaml
         echo "        working-directory: $PWD" >>../job.yaml
         export ACT_DISABLE_VERSION_CHECK=1 DOCKER_HOST=unix://$HOME/no-docker
-        unshare -rn act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted \
+        unshare -n true || user=-r # Root needs no user namespace.
+        unshare -n $user act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted \
             --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#,
     );
     let records =

@@ -4,6 +4,7 @@
 
 mod consumers;
 mod fix;
+mod output;
 mod since;
 
 use std::env;

@@ -63,3 +63,9 @@ fn errors_say_why_a_revision_cannot_be_read() {
     site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,')");
     site.says(1, LINT, "cannot read the object");
 }
+
+#[test]
+fn everything_is_new_before_the_first_commit() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.says(4, &format!("git init -q; git add -A; {LINT}"), "1 error, 1 warning, 1 note since");
+}

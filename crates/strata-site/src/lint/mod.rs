@@ -13,6 +13,7 @@ mod missing_value;
 mod options;
 mod overlap;
 mod rule;
+mod secrets;
 mod surprise;
 mod tokens;
 mod unreachable;
@@ -35,6 +36,8 @@ pub struct Settings {
     pub ignore: Vec<Rule>,
     /// Keys that a rule leaves alone. For a finding that has no key, the glob matches its file.
     pub allow: Vec<(Rule, globset::GlobMatcher)>,
+    /// The directory that the globs for files start in. It is empty for the working directory.
+    pub directory: String,
 }
 
 /// The result of [`Site::lint`]. Locations refer to [`Site::sources`].
@@ -63,6 +66,7 @@ impl Site {
             self.hide_secret(finding);
         }
         report.findings = allow::apply(self, settings, overlap::join(self, findings));
+        secrets::hide_excerpts(self, &mut report.findings);
         report.findings.sort_by_cached_key(|finding| {
             let place = self.sources().resolve(location(finding));
             place.map(|(file, range)| (file.name().to_owned(), range.start))

@@ -18,6 +18,7 @@ fn a_comment_covers_its_line_and_the_entry_there() {
         ("a: no # @ it is Norway", (0, 0)),
         ("a: no # Norway # @", (0, 0)),
         ("#@\r\n# Norway\r\na: no\r\nb: no\r\n", (1, 0)),
+        ("b: no\r# @\ra: no\r", (1, 0)),
         ("a: # @\n  b:\n  - no\n  - on\nc: no", (1, 0)),
         ("a:\n- no # @\n- no", (1, 0)),
         ("a: 1 # @\nb: no", (1, 1)),

@@ -43,13 +43,13 @@ fn assert_removes(path: &str, marked: &str, others: &Files<'_>) {
 #[test]
 fn only_the_entry_is_removed_from_yaml() {
     for marked in [
-        "---\n# ü\n«x: 1 # why\n»\n# next\na: 1",
+        "---\n# ü\n«x: 1 »# why\n\n# next\na: 1",
         "a: 1\n«'x': 'one\n  two'»",
         "«x: |\n  one\n\n  # text\n»\n# comment\n«y: >-\n»a: 1\n",
-        "«x: [\n  1, # one\n]\n»# comment\n«y:\n»«z: [k: v]\n»a: 1\n",
-        "«x:\n- 1\n# inside\n- k: v\n»  # after\na: 1\n",
+        "«x: [\n  1, »# one\n«]\n»# comment\n«y:\n»«z: [k: v]\n»a: 1\n",
+        "«x:\n- 1\n»# inside\n«- k: v\n»  # after\na: 1\n",
         "«x:\n- 1\n-\n»a: 1\n",
-        "«x: \"v\"  # one\n»  # two\na: 1\n",
+        "«x: \"v\"  »# one\n  # two\na: 1\n",
         "---\n«x: [&i 1, *i]\n»...\n",
         "«x: &i 1\ny: *i\n»",
         "«lookup_options:\n  a: {merge: deep}\n»a: {}\nlookup_options: {}\n",
@@ -57,7 +57,9 @@ fn only_the_entry_is_removed_from_yaml() {
         "a:\n- «k: 1\n  »j: 1\n«  k: 2\n»  k: 3\n",
         "«a: {k: 1, k: 2}\n»a: {«k: 1, »k: 2}\n",
         "{«x: 1, »a: 1«, y: 2, z: [3]»}",
-        "{\n  a: 1«,» # one\n«  x: 2 # two\n»}",
+        "{\n  a: 1«,» # one\n  «x: 2 »# two\n}",
+        "a:\n- «k: 1 »# one\n  k: 2\n",
+        "a: |\n  text\n«x:\n  »# one\n«  k: 1 »# two",
     ] {
         assert_removes(COMMON, marked, &[]);
     }
@@ -82,6 +84,17 @@ fn a_fix_that_would_change_other_data_is_left_out() {
         "«y: 1\n»a: |\n  text\nx: 1\n  # comment\n«z: 1\n»",
         "a: |+\n  text\nx: 1\n\nb: 1\n",
         "x: 1\n---\na: 1\n",
+    ] {
+        assert_removes(COMMON, marked, &[]);
+    }
+}
+
+#[test]
+fn an_entry_with_an_allow_comment_stays() {
+    for marked in [
+        "«y: 1\n»# strata: allow(yaml-surprise)\nx: no\n«z: 1\n»a: no\n",
+        "«y: 1\n»x: 1 # strata: allow(unused-key)\nx: 2\n",
+        "x:\n- 1\n# strata: allow(yaml-surprise)\n- no\n",
     ] {
         assert_removes(COMMON, marked, &[]);
     }

@@ -8,16 +8,20 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
 
 use super::{Node, RevisionError};
 
-/// Returns the id of a commit. See `--verify` and `--quiet` in git-rev-parse(1).
-pub(super) fn commit(root: &Path, name: &str) -> Result<String, RevisionError> {
+/// Returns the id of a commit, or `None` for `HEAD` before the first commit.
+/// See `--verify` and `--quiet` in git-rev-parse(1).
+pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, RevisionError> {
     let is_shallow = run(root, &["rev-parse", "--is-shallow-repository"])?.starts_with(b"true");
+    let verify = |name: &str| git(root, &["rev-parse", "--verify", "--quiet", name]).output();
     // The first would be an option, the second a range.
     if !name.starts_with(['-', '^']) {
-        let found = git(root, &["rev-parse", "--verify", "--quiet", &format!("{name}^{{commit}}")])
-            .output()?;
+        let found = verify(&format!("{name}^{{commit}}"))?;
         if found.status.success() {
-            return Ok(String::from_utf8_lossy(&found.stdout).trim().to_owned());
+            return Ok(Some(String::from_utf8_lossy(&found.stdout).trim().to_owned()));
         }
+    }
+    if name == "HEAD" && !verify(name)?.status.success() {
+        return Ok(None);
     }
     let error = if is_shallow { RevisionError::Shallow } else { RevisionError::Unknown };
     Err(error(name.to_owned()))

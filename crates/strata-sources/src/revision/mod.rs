@@ -40,13 +40,14 @@ impl Revision {
     /// Opens the commit `name` in the work tree whose top directory is `root`.
     ///
     /// Untracked entries of the directories in `module_path` are taken as installed, and come from the
-    /// disk. Other untracked files are taken as new, and are absent.
+    /// disk. Other untracked files are taken as new, and are absent. Before the first commit, `HEAD` is empty.
     pub fn open(root: &Path, name: &str, module_path: &[String]) -> Result<Self, RevisionError> {
         if !root.join(".git").exists() {
             return Err(RevisionError::NoRepository(root.to_owned()));
         }
         let root = root.canonicalize()?;
-        let tracked = git::tree(&root, &git::commit(&root, name)?)?;
+        let tracked =
+            git::commit(&root, name)?.map_or(Ok(Vec::new()), |id| git::tree(&root, &id))?;
         let mut revision = Self {
             working_directory: std::env::current_dir()?,
             nodes: HashMap::from([(root.clone(), Node::Directory(BTreeSet::new()))]),

@@ -37,9 +37,11 @@ pub(super) fn read(
 
 fn no_facts(environment: Option<&str>, default: &Path) -> Diagnostic {
     let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
-    let message = format!(
-        "no facts{of}, so checks per host are skipped; save `facter --json` as `{}/HOST.json`, or pass `--facts`",
+    let hint = format!(
+        "save `facter --json` of all hosts as `{}/HOST.json`, or pass a PuppetDB export with `--facts`",
         default.display()
     );
-    Diagnostic::info("site-no-facts", message)
+    Diagnostic::info("site-no-facts", format!("no facts{of}, so checks per host are skipped"))
+        .note("if a host is left out, the data that only it reads looks unused")
+        .hint(hint)
 }

@@ -57,9 +57,13 @@ fn lint(
     };
     let checked = ManuallyDrop::new(checked);
     for notice in &checked.report.notices {
-        report.show(&notice.clone().into(), checked.site.sources());
+        report.show(&output::for_people(notice).into(), checked.site.sources());
     }
-    report.list_files(global.verbose, checked.site.sources());
+    if global.verbose {
+        // Threads read files in any order. Bare names are listed sorted.
+        checked.site.sources().names().into_iter().for_each(|name| sources.add_name(name));
+        report.list_files(true, sources);
+    }
     if args.fix && !args.diff {
         fixes.write()?;
         report.show(&fixes.summary("fixed", &checked).into(), sources);

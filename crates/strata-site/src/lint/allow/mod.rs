@@ -2,12 +2,14 @@
 
 mod comment;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::sync::Arc;
 
+use globset::GlobMatcher;
 use hashbrown::HashMap;
 use strata_codec::yaml::Outline;
-use strata_diagnostics::{Diagnostic, Severity, SourceFile};
+use strata_diagnostics::{Diagnostic, Edit, Severity, SourceFile};
 use strata_hiera::Layer;
 use strata_hiera::index::Reader;
 use strata_value::Key;
@@ -33,6 +35,8 @@ struct Comments {
     file: Arc<SourceFile>,
     outline: Outline,
     allows: Vec<Allow>,
+    /// The lines that they apply to.
+    lines: BTreeSet<usize>,
     /// For each line and rule that is allowed, whether there is such a finding.
     used: HashMap<(usize, Rule), bool>,
 }
@@ -41,12 +45,13 @@ pub(super) fn apply(site: &Site, settings: &Settings, findings: Vec<Joined>) -> 
     let mut filter = Filter { site, settings, files: BTreeMap::new() };
     let checked = filter.read_checked_files();
     let mut kept = Vec::new();
-    for Joined { finding, mut covered } in findings {
+    for Joined { mut finding, mut covered } in findings {
         covered.retain(|other| !filter.allows(other));
         if filter.allows(&finding) {
             // Allowing one rule must not hide that Puppet fails for another reason.
             kept.extend(covered.into_iter().find(|other| other.severity == Severity::Error));
         } else {
+            finding.fix.take_if(|fix| fix.edits.iter().any(|edit| filter.protects(edit)));
             kept.push(finding);
         }
     }
@@ -83,9 +88,34 @@ impl Filter<'_> {
         let Some(rule) = Rule::named(finding.code) else { return false };
         let file = self.site.sources().file_at(location(finding).start);
         let by_comment = file.as_ref().is_some_and(|file| self.has_comment(file, rule, finding));
-        let subject = finding.path.as_deref().or_else(|| Some(file.as_ref()?.name()));
         let mut globs = self.settings.allow.iter().filter(|(allowed, _)| *allowed == rule);
-        by_comment || subject.is_some_and(|subject| globs.any(|(_, glob)| glob.is_match(subject)))
+        by_comment
+            || globs.any(|(_, glob)| match &finding.path {
+                Some(key) => glob.is_match(key),
+                None => file.as_ref().is_some_and(|file| self.matches_file(glob, file.name())),
+            })
+    }
+
+    /// Tries the path as it is named, and with its links resolved.
+    fn matches_file(&self, glob: &GlobMatcher, name: &str) -> bool {
+        let (files, base) = (self.site.tree.files(), &self.settings.directory);
+        let matches = |name: &str, base: &str| {
+            Path::new(name).strip_prefix(base).is_ok_and(|path| glob.is_match(path))
+        };
+        matches(name, base)
+            || matches(
+                &files.identity(name),
+                &files.identity(if base.is_empty() { "." } else { base }),
+            )
+    }
+
+    /// Whether an edit removes a line with an `allow` comment, which would then apply to another key.
+    fn protects(&self, edit: &Edit) -> bool {
+        let Some((file, at)) = self.site.sources().resolve(edit.span) else { return false };
+        let Some(Some(comments)) = self.files.get(file.name()) else { return false };
+        let next = comments.lines.range(line_of(&file, at.start)..).next();
+        edit.text.trim().is_empty()
+            && next.and_then(|line| file.line_start(*line)).is_some_and(|start| start < at.end)
     }
 
     fn has_comment(&mut self, file: &Arc<SourceFile>, rule: Rule, finding: &Diagnostic) -> bool {
@@ -156,7 +186,8 @@ impl Comments {
             }
         }
         let used = allows.iter().filter_map(|it| Some(((it.line, it.rule?), false))).collect();
-        Some(Self { file, outline: layout, allows, used })
+        let lines = allows.iter().map(|it| it.line).collect();
+        Some(Self { file, outline: layout, allows, lines, used })
     }
 
     /// Marks the comments that allow a finding as used, and returns whether there are any.

@@ -35,11 +35,18 @@ pub(in crate::lint) fn remove_at(file: &DataFile, at: usize, title: &str) -> Opt
     let entry = written(outline, at).filter(|entry| !entry.is_shared)?;
     let (comma, range) =
         if entry.is_flow { in_flow(text, outline, entry)? } else { (None, in_block(text, entry)?) };
-    let mut ranges: Vec<_> = comma.map(|at| at..at + 1).into_iter().chain([range]).collect();
-    ranges.sort_unstable_by_key(|range| range.start);
-    let edits =
-        ranges.into_iter().map(|range| Edit { span: file.text.span(range), text: String::new() });
-    Some(Fix { title: title.to_owned(), edits: edits.collect() })
+    let edit = |range, text: &str| Edit { span: file.text.span(range), text: text.to_owned() };
+    let mut edits = Vec::from_iter(comma.map(|at| edit(at..at + 1, "")));
+    // Comments stay, at the indentation of the key.
+    let (mut from, indent) = (range.start, &text[range.start..entry.key.start]);
+    let comments = &outline.comments[outline.comments.partition_point(|it| it.start < from)..];
+    for comment in comments.iter().take_while(|it| it.start < range.end) {
+        edits.push(edit(from..comment.start, indent));
+        from = after_break(text, comment.end);
+    }
+    edits.extend((from < range.end).then(|| edit(from..range.end, "")));
+    edits.sort_unstable_by_key(|edit| edit.span);
+    Some(Fix { title: title.to_owned(), edits })
 }
 
 fn line_end(text: &str, at: usize) -> usize {
@@ -63,7 +70,8 @@ fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
     whole_lines(text, start..end).or_else(|| {
         // The dash of a list element stays. A key on the next line moves up to it.
         let next = text[after_break(text, end)..].trim_start_matches(BLANKS);
-        let end = if next.starts_with(['#', '\r', '\n']) { end } else { text.len() - next.len() };
+        let stays = next.starts_with(['#', '\r', '\n']) || text[start..end].contains('#');
+        let end = if stays { end } else { text.len() - next.len() };
         text[..start].trim_end_matches(BLANKS).ends_with('-').then_some(start..end)
     })
 }
@@ -121,5 +129,5 @@ fn after_blanks(text: &str, at: usize) -> usize {
 }
 
 fn after_break(text: &str, at: usize) -> usize {
-    text.len().min(at + if text[at..].starts_with("\r\n") { 2 } else { 1 })
+    at + ["\r\n", "\n", "\r"].into_iter().find(|it| text[at..].starts_with(it)).map_or(0, str::len)
 }

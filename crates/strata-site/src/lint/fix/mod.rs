@@ -63,7 +63,7 @@ impl<'a> Step<'a> {
         let (source, at) = site.sources().resolve(location(finding))?;
         let file = *files.get(source.name()).filter(|_| !site.code.is_external(source.name()))?;
         let key = file.outline().root(at.start)?;
-        let becomes = match (Rule::named(finding.code)?, edits.first()?.text.as_str()) {
+        let becomes = match (Rule::named(finding.code)?, edits.first()?.text.trim()) {
             (Rule::DuplicateKey, _) => Some(key),
             (_, "") => None,
             (_, name) => Some(Key::new(name)),

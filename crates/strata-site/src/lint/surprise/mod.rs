@@ -11,6 +11,7 @@ use strata_hiera::types::{Problem, Verdict};
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
 use super::documents::offset;
+use super::secrets::suggests_secret;
 use super::{Rule, span};
 use crate::Site;
 use crate::data_file::DataFile;
@@ -59,17 +60,6 @@ pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diag
         .iter()
         .map(|it| it.finding(file, has_secrets || secrets.contains(&it.at.start)))
         .collect()
-}
-
-fn suggests_secret(text: &str) -> bool {
-    const PARTS: [&str; 6] = ["passw", "phrase", "secret", "token", "credential", "private"];
-    const ENDINGS: [&str; 10] =
-        ["pass", "pw", "pwd", "pin", "key", "code", "psk", "salt", "otp", "community"];
-    let text = text.to_ascii_lowercase();
-    let words = text.split(|c: char| !c.is_ascii_alphabetic());
-    let mut words = words.flat_map(|word| [word, word.trim_end_matches('s')]);
-    PARTS.iter().any(|part| text.contains(part))
-        || words.any(|word| ENDINGS.iter().any(|ending| word.ends_with(ending)))
 }
 
 fn is_secret_file(file: &DataFile) -> bool {

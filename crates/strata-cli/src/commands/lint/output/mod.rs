@@ -11,6 +11,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
 
 use super::linter::{Checked, Linter};
 use crate::global::Global;
+use crate::report::one_line;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -47,6 +48,16 @@ pub(super) fn render(linter: &Linter<'_>, checked: &Checked, global: Global) -> 
     }
 }
 
+/// Keeps each part on one line, and drops the key, which the message or the excerpt already names.
+pub(super) fn for_people(finding: &Diagnostic) -> Diagnostic {
+    let mut shown = Diagnostic { path: None, ..finding.clone() };
+    let labels = shown.primary.iter_mut().chain(&mut shown.labels).map(|it| it.message.to_mut());
+    for part in labels.chain([&mut shown.message]).chain(&mut shown.notes).chain(&mut shown.hint) {
+        *part = one_line(part);
+    }
+    shown
+}
+
 pub(super) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
@@ -71,14 +82,9 @@ impl Findings<'_> {
     fn each(&self, format: strata_diagnostics::Format, color: bool) -> Vec<String> {
         let render = |finding: &Diagnostic| {
             let mut text = String::new();
-            // For a reader, the message or the line already names the key.
-            let path = finding.path.clone().filter(|_| format == strata_diagnostics::Format::Json);
-            Diagnostics::from(Diagnostic { path, ..finding.clone() }).render(
-                self.sources,
-                format,
-                color,
-                &mut text,
-            );
+            let is_json = format == strata_diagnostics::Format::Json;
+            let finding = if is_json { finding.clone() } else { for_people(finding) };
+            Diagnostics::from(finding).render(self.sources, format, color, &mut text);
             text
         };
         self.all.iter().map(render).collect()
@@ -132,6 +138,6 @@ impl Findings<'_> {
         let help = finding.hint.as_ref().or(finding.fix.as_ref().map(|fix| &fix.title));
         lines.extend(help.map(|help| format!("help: {help}")));
         let lines = lines.iter().filter(|line| !line.is_empty());
-        lines.map(|line| line.replace(char::is_control, " ")).collect::<Vec<_>>().join("\n")
+        lines.map(|line| one_line(line)).collect::<Vec<_>>().join("\n")
     }
 }

@@ -1,0 +1,49 @@
+//! What the output shows and leaves out.
+
+use crate::Scratch;
+
+#[test]
+fn names_control_neither_a_terminal_nor_a_ci_job() {
+    let site = Scratch::new();
+    site.run(r#"rm -r facts
+        printf '%s\n' '"a\e\n::error::x": 1' '::error::y: 1' >"$(printf 'data/roles/\033\n::error::.yaml')""#);
+    for option in ["--verbose", "--diff", "--format concise", "--format github"] {
+        let text = site.expect(4, &format!("strata lint {option}"));
+        let is_command = |line: &str| line.trim_start().starts_with("::error::");
+        assert!(!text.contains('\x1b') && !text.lines().any(is_command), "{text}");
+    }
+}
+
+#[test]
+fn excerpts_and_diffs_show_keys_but_no_secrets() {
+    let site = Scratch::new();
+    site.run(
+        r"cat >>data/common.yaml <<END
+lookup_options: {secret: {convert_to: Sensitive}}
+secret: {hunter2: 1, hunter2: 2}
+map:
+  twice: 1
+  twice: 2
+text: |
+  hunter2: 1
+text: |
+  hunter2: %{lookup('nothing')}
+END",
+    );
+    site.says(4, "strata lint --diff --select duplicate-key", "\n-  twice: …\n");
+    site.run(
+        r#"echo 'class profile::web ($password = "hunter2") {}' >site/profile/manifests/web.pp"#,
+    );
+    let text = site.expect(4, "strata lint || strata lint --diff");
+    assert!(!text.contains("hunter2"), "{text}");
+}
+
+#[test]
+fn allowed_files_are_relative_to_the_site_file() {
+    let site = Scratch::new();
+    site.run(r#"echo 'lint.allow.unreachable-file = ["data/x.*"]' >strata.toml; echo 'a: 1' >data/x.yml"#);
+    for options in ["", "--config $HOME/control", "--environmentpath $HOME -E control"] {
+        let lint = format!("strata lint --select unreachable-file {options}");
+        site.run(&format!("{lint}; cd data/roles; {lint}"));
+    }
+}
