@@ -7,4 +7,5 @@ mod laws;
 libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::answers_equal_lookups(choices);
     laws::dead_values_change_nothing(choices);
+    laws::failures_are_reported(choices);
 });

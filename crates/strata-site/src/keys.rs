@@ -55,10 +55,6 @@ pub(crate) struct Definition<'s> {
 pub(crate) struct Inputs<'s> {
     pub sources: BTreeSet<SourceId>,
     pub variables: BTreeSet<&'s str>,
-    /// The definitions that refer to other keys.
-    pub referrers: Vec<Definition<'s>>,
-    /// Whether any token is malformed.
-    pub are_malformed: bool,
 }
 
 impl Keys {
@@ -168,10 +164,8 @@ impl Site {
         while let Some(next) = pending.pop() {
             inputs.sources.extend(next.values.iter().chain(&next.options).map(|link| link.source));
             for definition in next.values.iter().filter_map(|link| self.definition(*link)) {
-                let Tokens { variables, keys, errors, .. } = definition.tokens;
-                inputs.are_malformed |= !errors.is_empty();
+                let Tokens { variables, keys, .. } = definition.tokens;
                 inputs.variables.extend(variables.iter().map(|used| used.name.as_str()));
-                inputs.referrers.extend((!keys.is_empty()).then_some(definition));
                 let roots = keys.iter().map(|used| used.name.root());
                 pending.extend(roots.filter(|root| seen.insert(*root)).map(|root| self.key(root)));
             }

@@ -66,6 +66,9 @@ pub struct Resolution {
     pub outcome: Outcome,
     /// The keys that tokens looked up, directly or through other keys.
     pub references: Vec<Reference>,
+    /// The tokens that led to a failure, outermost first: the root key of each, and the origin of
+    /// its string. Empty if the key's own value failed.
+    pub trail: Vec<(Key, Origin)>,
     /// The decisions of the key's own merge.
     pub decisions: DecisionLog,
 }
@@ -94,6 +97,7 @@ impl Tree {
         Resolution {
             outcome,
             references: run.references.unwrap_or_default(),
+            trail: run.trail,
             decisions: run.log.unwrap_or_default(),
         }
     }

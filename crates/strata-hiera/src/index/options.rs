@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fancy_regex::Regex;
-use strata_diagnostics::{Diagnostics, Severity};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Map, Value};
 
@@ -11,7 +11,7 @@ use super::Unknown;
 use crate::error::{Kind, error, span};
 use crate::lookup_options::entries::{Options, non_string_key, not_a_map};
 use crate::lookup_options::{checked_options, convert_to, merge};
-use crate::types::{self, ConvertError};
+use crate::types::{self, Aliases, ConvertError};
 use crate::{Layer, Tree};
 
 /// The reserved key that holds the options of other keys.
@@ -58,7 +58,10 @@ impl Tree {
         }
         let module = if let Layer::Module(name) = layer { Some(name.as_str()) } else { None };
         let map = checked_options(Some(written.value.clone()), module)?;
-        map.iter().flat_map(Map::iter).map(|entry| self.options_entry(entry)).collect()
+        let mut errors = Diagnostics::new();
+        let read = |entry| self.options_entry(entry).map_err(|error| errors.extend(error)).ok();
+        let entries = map.iter().flat_map(Map::iter).filter_map(read).collect();
+        if errors.is_empty() { Ok(entries) } else { Err(errors) }
     }
 
     fn options_entry(&self, entry: &Entry) -> Result<OptionsEntry, Diagnostics> {
@@ -132,28 +135,40 @@ impl OptionsEntry {
     }
 
     /// Returns errors for options that make lookups fail, and warnings for those without effect.
-    pub fn check(&self) -> Diagnostics {
+    pub fn check(&self, aliases: &Aliases) -> Diagnostics {
         let Some(options) = self.options.as_ref().filter(|_| !self.is_computed) else {
             return Diagnostics::new();
         };
-        if let Err(errors) = Self::strategy(Some(self)) {
-            return errors;
-        }
-        let mut all = options.warnings.clone();
+        let mut all = Self::strategy(Some(self)).err().unwrap_or_else(|| options.warnings.clone());
         if self.written.value.as_str().is_some() {
             let mut ignored = not_a_map(&self.written).note("Puppet ignores this entry");
             ignored.severity = Severity::Warning;
             all.push(ignored);
         } else if let Some(spec) = &options.convert_to
-            && let Err(failure @ (ConvertError::Type(_) | ConvertError::Spec { .. })) =
-                types::convert(spec, &Value::NULL)
+            && self.written.value.as_map().is_some()
         {
-            all.push(
-                error(Kind::Convert, failure.to_string())
-                    .at(span(spec.origin()), "")
-                    .hint("name a type, for example `convert_to: Sensitive`"),
+            all.extend(
+                invalid_target(spec, aliases).map(|error| error.at(span(spec.origin()), "")),
             );
         }
         all
     }
+}
+
+fn invalid_target(spec: &Value, aliases: &Aliases) -> Option<Diagnostic> {
+    const HINT: &str = "name a type, for example `convert_to: Sensitive`";
+    if let Err(failure @ (ConvertError::Type(_) | ConvertError::Spec { .. })) =
+        types::convert(spec, &Value::NULL)
+    {
+        return Some(error(Kind::Convert, failure.to_string()).hint(HINT));
+    }
+    // A qualified name may come from a module that is not installed.
+    let name = convert_to::aliases_in(spec)
+        .into_iter()
+        .find(|name| !name.contains("::") && aliases.check(name, &Value::NULL).is_unresolved)?;
+    let hint = types::nearest(&name).map(|close| format!("did you mean `{close}`?"));
+    Some(
+        error(Kind::Convert, format!("`{name}` is not a known type"))
+            .hint(hint.as_deref().unwrap_or(HINT)),
+    )
 }

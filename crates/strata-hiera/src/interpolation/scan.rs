@@ -97,6 +97,10 @@ impl Host<'_> {
                 return Err(self.not_in_path(function, at, run).into());
             }
             Token::Empty | Token::Call(Function::Literal, _) => {}
+            _ if at.token[2..].contains("%{") => {
+                let hint = "close it before the next `%{`; tokens cannot be nested";
+                return Err(self.unterminated(at, run).hint(hint).into());
+            }
             Token::Malformed => return Err(self.malformed(at, run).into()),
             Token::Variable(name) if name.contains('(') => {
                 return Err(self.malformed(at, run).into());

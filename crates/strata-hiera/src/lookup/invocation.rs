@@ -3,7 +3,7 @@
 use arcstr::ArcStr;
 use strata_diagnostics::Diagnostic;
 use strata_merge::DecisionLog;
-use strata_value::{Map, Origin, Value};
+use strata_value::{Key, Map, Origin, Value};
 
 use crate::error::{Kind, Outcome, error, span};
 use crate::explain::Reference;
@@ -22,6 +22,8 @@ pub(crate) struct Invocation<'q> {
     pub log: Option<DecisionLog>,
     /// Keys looked up by tokens, recorded only for explanations.
     pub references: Option<Vec<Reference>>,
+    /// See [`crate::index::Resolution::trail`].
+    pub trail: Vec<(Key, Origin)>,
     /// Set while interpolating `hiera.yaml`, where lookups are not allowed.
     pub in_location: bool,
     /// The current element of `mapped_paths`.

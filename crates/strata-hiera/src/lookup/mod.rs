@@ -21,12 +21,14 @@ use crate::error::{Kind, Outcome, error, span};
 use crate::explain::Reference;
 use crate::hierarchy::{Layer, Level, Provider};
 use crate::host::Host;
+use crate::index::Unknown;
 use crate::lookup::dig::dig;
 use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold;
 use crate::lookup_options::LOOKUP_OPTIONS;
-use crate::lookup_options::convert_to::{convert, is_secret};
+use crate::lookup_options::convert_to::{aliases_in, convert, is_secret};
+use crate::types::UNKNOWN;
 
 impl Host<'_> {
     /// Runs the nested lookup for a token.
@@ -43,7 +45,11 @@ impl Host<'_> {
         let log = run.log.take();
         let found = self.search(key, None, asked_at, run);
         run.log = log;
-        let found = found?;
+        let found = found.inspect_err(|errors| {
+            if self.index.is_some() && !Unknown::caused(errors) {
+                run.trail.insert(0, (key.root(), asked_at));
+            }
+        })?;
         if let Some(references) = &mut run.references {
             let found_at = found.as_ref().map(Value::origin);
             references.push(Reference { key: key.as_str().to_owned(), asked_at, found_at });
@@ -98,6 +104,10 @@ impl Host<'_> {
         };
         match (found, options.as_ref().and_then(|o| o.convert_to.as_ref())) {
             (Some(value), Some(spec)) => {
+                let needs_content = !is_secret && value.all_marks().contains(UNKNOWN);
+                if self.index.is_some() && (needs_content || !aliases_in(spec).is_empty()) {
+                    return Err(Unknown.into());
+                }
                 convert(key, &value, spec, options.as_deref()).map(Some).map_err(guard)
             }
             (found, _) => Ok(found),

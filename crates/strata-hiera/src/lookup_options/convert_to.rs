@@ -7,9 +7,8 @@ use strata_value::Value;
 
 use super::entries::Options;
 use crate::error::{Kind, Outcome, error, span};
-use crate::index::Unknown;
 use crate::lookup::dotted_key::LookupKey;
-use crate::types;
+use crate::types::{self, Type};
 
 pub(crate) fn convert(
     key: &LookupKey,
@@ -17,9 +16,6 @@ pub(crate) fn convert(
     spec: &Value,
     options: Option<&Options>,
 ) -> Outcome<Value> {
-    if !is_secret(options) && value.all_marks().contains(types::UNKNOWN) {
-        return Err(Unknown.into());
-    }
     types::convert(spec, value).map(|converted| converted.at(value.origin())).map_err(|failure| {
         let message = format!("`convert_to` failed for the key `{}`: {failure}", key.as_str());
         let mut diagnostic = error(Kind::Convert, message).at(span(value.origin()), "the value");
@@ -33,6 +29,16 @@ pub(crate) fn convert(
 /// Whether the value is converted to Sensitive. Messages must not quote its source lines.
 pub(crate) fn is_secret(options: Option<&Options>) -> bool {
     let spec = options.and_then(|options| options.convert_to.as_ref());
-    let name = spec.and_then(|spec| spec.as_str().or_else(|| spec.as_seq()?.first()?.as_str()));
-    name.is_some_and(|name| name.trim_start().starts_with("Sensitive"))
+    spec.and_then(target).is_some_and(|name| name.trim_start().starts_with("Sensitive"))
+}
+
+/// Lists the names in the target type that only Puppet code can define.
+pub(crate) fn aliases_in(spec: &Value) -> Vec<String> {
+    let Some(Ok(ty)) = target(spec).map(types::parse) else { return Vec::new() };
+    let name = |ty: &Type| if let Type::Unknown(name) = ty { Some(name.to_string()) } else { None };
+    ty.descendants().filter_map(name).collect()
+}
+
+fn target(spec: &Value) -> Option<&str> {
+    spec.as_str().or_else(|| spec.as_seq()?.first()?.as_str())
 }

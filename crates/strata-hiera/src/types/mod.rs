@@ -61,6 +61,7 @@ pub use ast::{Field, Range, Type};
 pub use convert::convert;
 pub use error::{ConvertError, TypeError};
 pub use mismatch::{Mismatch, PathStep, assert};
+pub(crate) use names::nearest;
 pub use parse::parse;
 pub use pattern::{BadPattern, Pattern};
 pub use semver::Version;

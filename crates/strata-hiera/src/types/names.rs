@@ -66,7 +66,7 @@ pub(super) fn is_resource_type(written: &str) -> bool {
 }
 
 /// Suggests a known name for a likely typo.
-pub(super) fn nearest(name: &str) -> Option<&'static str> {
+pub(crate) fn nearest(name: &str) -> Option<&'static str> {
     let wanted = name.trim_start_matches("::").to_ascii_lowercase();
     // Allow more typos in longer names, up to a third of the letters.
     let limit = (wanted.len() / 3).clamp(1, 3);

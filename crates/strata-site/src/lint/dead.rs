@@ -62,14 +62,20 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
         let (Some(definition), Some(uses)) = (definition, uses.remove(&link.entry)) else {
             continue;
         };
-        let is_left = |other: &Link| other.entry != link.entry && !removed.contains(&other.entry);
-        let finding = fates(site, &definition.entry.value, &uses, &merges, is_left)
-            .and_then(|fates| finding(site, definition, &fates));
-        if let Some(finding) = finding {
-            if finding.code == Rule::Redundant.code() {
-                removed.insert(link.entry);
-            }
-            findings.push(finding);
+        let judge = |removed: &HashSet<_>| {
+            let is_left =
+                |other: &Link| other.entry != link.entry && !removed.contains(&other.entry);
+            finding(
+                site,
+                definition,
+                &fates(site, &definition.entry.value, &uses, &merges, is_left)?,
+            )
+        };
+        let Some(finding) = judge(&removed) else { continue };
+        // If an equal value above hides this one, the finding there is enough.
+        if removed.is_empty() || judge(&HashSet::new()).is_some() {
+            removed.extend((finding.code == Rule::Redundant.code()).then_some(link.entry));
+            findings.push(finding.path(key.name.as_str()));
         }
     }
     findings

@@ -101,12 +101,13 @@ impl Site {
     fn check_key(&self, key: &IndexedKey) -> Vec<Diagnostic> {
         let inputs = self.inputs(key);
         let cohorts = self.cohorts(key, &inputs, []);
-        let mut findings = values::check(self, key, &inputs, &cohorts);
+        let mut findings = values::check(self, key, &cohorts);
+        findings.extend(dead::check(self, key, &cohorts));
         // A value that a merge drops is reported as that.
-        if !findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
-            findings.extend(dead::check(self, key, &cohorts));
+        if findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
+            findings.retain(|finding| finding.code != Rule::NeverWins.code());
         }
-        findings.into_iter().map(|finding| finding.path(key.name.as_str())).collect()
+        findings
     }
 
     /// In other people's modules, only errors are worth the user's time.

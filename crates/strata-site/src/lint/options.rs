@@ -15,7 +15,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         site.hierarchy.files.iter().flat_map(DataFile::entries).map(|(_, name, _)| name).collect();
     for file in site.hierarchy.files_in_use() {
         for entry in &file.options {
-            let problems = entry.check();
+            let problems = entry.check(&site.code.aliases);
             // A module declares options for the data of its users.
             if problems.is_empty() && !file.layer.is_module() && !may_match(site, entry, &keys) {
                 report.findings.push(unused(site, entry, &keys));

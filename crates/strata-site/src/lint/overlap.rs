@@ -1,7 +1,8 @@
 //! Joins findings that have one cause.
 //!
 //! Findings about one key on one line are one. So are a finding about a whole entry and a finding of
-//! an earlier rule anywhere in that entry. The earlier rule wins, and its notes say the rest.
+//! an earlier rule anywhere in that entry, and findings about a token that keys share through an anchor.
+//! The earlier rule wins, and its notes say the rest.
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostic;
@@ -22,6 +23,7 @@ pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
     findings.sort_by_cached_key(|finding| Rule::named(finding.code));
     let mut all: Vec<Joined> = Vec::new();
     let mut taken: HashMap<_, usize> = HashMap::new();
+    let mut tokens = HashMap::new();
     for finding in findings {
         let rule = Rule::named(finding.code);
         let place = site.sources().locate(location(&finding).start);
@@ -34,8 +36,15 @@ pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
         let entry = (entry, None);
         let is_about_entry =
             matches!(rule, Some(Rule::NeverWins | Rule::UnusedKey | Rule::Redundant));
-        if let Some(earlier) = taken.get(if is_about_entry { &entry } else { &line }) {
-            all[*earlier].cover(finding);
+        let is_about_token = finding.path.is_some()
+            && matches!(rule, Some(Rule::Syntax | Rule::MissingReference | Rule::UndefinedFact));
+        let earlier = taken.get(if is_about_entry { &entry } else { &line });
+        let mut at = earlier.copied().unwrap_or(all.len());
+        if is_about_token {
+            at = *tokens.entry(location(&finding)).or_insert(at);
+        }
+        if let Some(earlier) = all.get_mut(at) {
+            earlier.cover(finding);
         } else {
             taken.entry(entry).or_insert(all.len());
             taken.insert(line, all.len());

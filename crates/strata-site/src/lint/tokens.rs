@@ -19,7 +19,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         let findings = tokens.variables.iter().filter_map(|used| {
             let verdict =
                 verdicts.entry_ref(&used.name).or_insert_with(|| undefined(site, &used.name));
-            Some(verdict.clone()?.at(used.span, "this expands to nothing"))
+            Some(verdict.clone()?.at(used.span, ""))
         });
         findings.collect()
     };
@@ -48,14 +48,19 @@ fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
     if site.hosts.iter().any(|host| !host.knows(variable) || host.lookup(variable).is_some()) {
         return None;
     }
-    let finding = Rule::UndefinedFact.finding(format!("no host defines `{variable}`"));
+    let parent = site.hosts.iter().find_map(|host| host.defined_prefix(variable));
+    let effect = match &parent {
+        Some((_, parent)) if parent.as_str().is_some() => {
+            "the path leads into a string, so Puppet fails"
+        }
+        Some(_) => "the token expands to nothing",
+        None => "the token expands to nothing; in a value, it makes Puppet 8 fail",
+    };
+    let finding = Rule::UndefinedFact.finding(format!("no host defines `{variable}`")).note(effect);
     Some(match similar(site, variable) {
         Some(close) => finding.hint(format!("did you mean `{close}`?")),
-        None if variable.contains('.') => {
-            finding.hint("correct the name, or export the facts again")
-        }
+        None if parent.is_some() => finding.hint("correct the name, or export the facts again"),
         None => finding
-            .note("it is neither a fact nor set in Puppet code")
             .note("if a node classifier sets it, add `# strata: allow(undefined-fact)`")
             .hint(format!("correct the name; {ESCAPE}")),
     })

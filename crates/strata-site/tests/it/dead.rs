@@ -97,3 +97,27 @@ fn a_file_on_two_levels_does_not_repeat_itself() {
     let hiera = "version: 5\nhierarchy:\n- {name: Secret, lookup_key: eyaml_lookup_key, path: common.yaml}\n- {name: Plain, path: common.yaml}";
     assert_eq!(lint(&[("hiera.yaml", hiera), ("data/common.yaml", "a: 1")]), [""; 0]);
 }
+
+#[test]
+fn only_the_highest_of_equal_values_is_redundant() {
+    let files = [
+        ("facts/a", "role: web"),
+        ("data/nodes/a.yaml", "a: 1"),
+        ("data/common.yaml", "a: 1"),
+        ("data/roles/web.yaml", "a: 1"),
+    ];
+    assert_eq!(lint(&files), ["redundant data/nodes/a.yaml:1"]);
+}
+
+#[test]
+fn a_conflict_does_not_hide_a_redundant_value() {
+    let files = [
+        ("data/roles/db.yaml", "a: {k: 1}"),
+        ("data/common.yaml", "lookup_options: {a: {merge: deep}}\na: {k: 1}"),
+        ("data/roles/web.yaml", "a: [1]"),
+    ];
+    assert_eq!(
+        lint(&files),
+        ["redundant data/roles/db.yaml:1", "merge-conflict data/roles/web.yaml:1"]
+    );
+}

@@ -171,3 +171,116 @@ fn a_deep_merge_may_replace_placeholders() {
     ];
     assert_eq!(lint(&files), [""; 0]);
 }
+
+#[test]
+fn a_loop_through_a_role_needs_no_facts() {
+    let files = [
+        ("data/common.yaml", "a: \"%{lookup('b')}\""),
+        ("data/roles/web.yaml", "b: \"%{lookup('a')}\""),
+    ];
+    assert_eq!(lint(&files), ["missing-reference data/common.yaml:1"]);
+}
+
+#[test]
+fn a_loop_of_dotted_keys_is_one_finding() {
+    let files = [(
+        "data/common.yaml",
+        "a: \"%{lookup('c.x')}\"\nc: \"%{lookup('d.x')}\"\nb: \"%{lookup('c.x')}\"\nd: \"%{lookup('b.x')}\"",
+    )];
+    assert_eq!(lint(&files), ["missing-reference data/common.yaml:3"]);
+}
+
+#[test]
+fn a_missing_key_does_not_hide_a_loop() {
+    let files = [("data/common.yaml", "a:\n- \"%{lookup('b')}\"\n- \"%{lookup('a')}\"")];
+    assert_eq!(
+        lint(&files),
+        ["missing-reference data/common.yaml:2", "missing-reference data/common.yaml:3"]
+    );
+}
+
+#[test]
+fn a_missing_key_does_not_hide_another_wrong_part() {
+    let files = [
+        ("modules/app/manifests/init.pp", "class app (Array[Integer] $x) {}"),
+        ("data/common.yaml", "app::x:\n- \"%{alias('b')}\"\n- one"),
+    ];
+    assert_eq!(
+        lint(&files),
+        ["missing-reference data/common.yaml:2", "type-mismatch data/common.yaml:3"]
+    );
+}
+
+#[test]
+fn a_token_in_an_anchor_is_one_finding() {
+    let files = [("data/common.yaml", "a: &x \"%{lookup('c')}\"\nb: *x")];
+    assert_eq!(lint(&files), ["missing-reference data/common.yaml:1"]);
+}
+
+#[test]
+fn tokens_cannot_be_nested() {
+    let files = [("data/common.yaml", "a: '%{facts.%{role}}'")];
+    assert_eq!(lint(&files), ["syntax data/common.yaml:1"]);
+}
+
+#[test]
+fn convert_to_may_name_a_type_alias() {
+    let files = [("data/common.yaml", "lookup_options: {a: {convert_to: Stdlib::Port}}\na: '80'")];
+    assert_eq!(lint(&files), [""; 0]);
+}
+
+#[test]
+fn a_misspelled_conversion_is_one_finding() {
+    let files = [
+        ("data/common.yaml", "lookup_options: {a: {convert_to: Sensitiv}}\na: 1"),
+        ("data/roles/web.yaml", "a: 2"),
+    ];
+    assert_eq!(lint(&files), ["syntax data/common.yaml:1"]);
+}
+
+#[test]
+fn an_aliased_value_can_fail_to_convert() {
+    let files = [(
+        "data/common.yaml",
+        "lookup_options: {a: {convert_to: Integer}}\na: \"%{alias('b')}\"\nb: one\nc: \"%{lookup('a')}\"",
+    )];
+    assert_eq!(lint(&files), ["type-mismatch data/common.yaml:2"]);
+}
+
+#[test]
+fn a_merge_can_drop_an_aliased_value() {
+    let files = [
+        ("data/common.yaml", "lookup_options: {a: {merge: deep}}\na: \"%{alias('b')}\"\nb: {k: 1}"),
+        ("data/roles/web.yaml", "a: [1]"),
+    ];
+    assert_eq!(lint(&files), ["merge-conflict data/roles/web.yaml:1"]);
+}
+
+#[test]
+fn a_bad_knockout_prefix_is_reported_at_the_option() {
+    let files = [
+        (
+            "data/common.yaml",
+            "lookup_options: {a: {merge: {strategy: deep, knockout_prefix: ''}}}\na: [1]",
+        ),
+        ("data/roles/web.yaml", "a: [2]"),
+    ];
+    assert_eq!(lint(&files), ["syntax data/common.yaml:1"]);
+}
+
+#[test]
+fn all_bad_patterns_are_reported() {
+    let files = [("data/common.yaml", "lookup_options:\n  ^(: {}\n  ^a(: {}")];
+    assert_eq!(lint(&files), ["syntax data/common.yaml:2", "syntax data/common.yaml:3"]);
+}
+
+#[test]
+fn a_message_does_not_show_a_fact_that_is_a_key() {
+    let site = crate::site(&[
+        ("facts/a", "role: web"),
+        ("modules/app/manifests/init.pp", "class app (Hash[String, Array[String]] $x) {}"),
+        ("data/common.yaml", "app::x: {'%{role}': [1]}"),
+    ]);
+    let findings = site.lint(&crate::Settings::default()).findings;
+    assert_eq!(findings[0].message, "`app::x.*.0` expects String, found Integer");
+}

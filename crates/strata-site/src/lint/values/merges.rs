@@ -1,17 +1,16 @@
 //! `merge-conflict`: merges that fail or drop data.
 
-use strata_diagnostics::Diagnostic;
-use strata_hiera::index::Outcome;
+use strata_diagnostics::{Diagnostic, Span};
 use strata_merge::Decision;
-use strata_value::{Kind, Origin, Path, Value};
+use strata_value::{Kind, Path, Value};
 
 use super::Trial;
-use crate::lint::{Rule, location, span};
+use crate::lint::{Rule, span};
 
 impl Trial<'_> {
     pub(super) fn dropped(&self, path: &Path, decision: Decision) -> Option<Diagnostic> {
         let Decision::Replaced { kept, lost } = decision else { return None };
-        let ((kept_at, kept), (lost_at, lost)) = (self.written(kept)?, self.written(lost)?);
+        let ((kept_at, kept), (lost_at, lost)) = (self.part(kept)?, self.part(lost)?);
         // Inside a map, `false` is the usual way to switch a part off.
         if is_placeholder(lost) || !path.is_empty() && kept.as_bool() == Some(false) {
             return None;
@@ -34,23 +33,12 @@ impl Trial<'_> {
         Some(finding)
     }
 
-    pub(super) fn cannot_merge(&self, error: Diagnostic) -> Option<Diagnostic> {
-        // If a value fails by itself, the merge that fails is that of a key it refers to.
-        let fails_alone = |link: &_| {
-            matches!(
-                self.cohort.resolve(&[*link], Some(self.strategy), None).outcome,
-                Outcome::Failed(_)
-            )
-        };
-        if self.chain.iter().any(fails_alone) {
-            return None;
-        }
-        let at = self.written(Origin::at(location(&error).start)).map_or(self.top(), |(at, _)| at);
-        let file = self.site.sources().file_at(at.start)?;
-        let mut others = self.definitions().filter(|other| other.file.text.base() != file.base());
+    pub(super) fn cannot_merge(&self, error: Diagnostic, at: Span) -> Diagnostic {
+        let file = self.site.sources().file_at(at.start).map(|file| file.base());
+        let mut others = self.definitions().filter(|other| Some(other.file.text.base()) != file);
         let other = others.next().map(|other| span(other.entry.key_origin)).unwrap_or_default();
         let finding = Rule::MergeConflict.adopt(error).at(at, "").label(other, "merged with this");
-        Some(finding.note(format!("Puppet fails to look up `{}`", self.key)))
+        finding.note(format!("Puppet fails to look up `{}`", self.key))
     }
 }
 

@@ -3,14 +3,14 @@
 //! If a cohort only may read some files, each of them is tried alone with the certain ones. Each trial
 //! first leaves variables unknown. Facts are filled in only if the result could be wrong for some host.
 
+mod failures;
 mod merges;
 mod references;
 mod types;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Code, Diagnostic, Span};
-use strata_hiera::index::{Outcome, merge_strategy};
-use strata_hiera::{Kind, code};
+use strata_hiera::index::{Outcome, Resolution, merge_strategy};
 use strata_merge::Strategy;
 use strata_puppet::{Merge, Parameter};
 use strata_value::{Entry, Origin, Value};
@@ -19,14 +19,13 @@ use super::{Rule, location, span};
 use crate::Site;
 use crate::cohort::Cohort;
 use crate::hosts::HostId;
-use crate::keys::{Definition, IndexedKey, Inputs, Link};
+use crate::keys::{Definition, IndexedKey, Link};
 
 /// One way to look up the key.
 #[derive(Clone, Copy)]
 struct Trial<'a> {
     site: &'a Site,
     key: &'a str,
-    inputs: &'a Inputs<'a>,
     cohort: &'a Cohort<'a>,
     /// Not empty, and without unknown entries.
     chain: &'a [Link],
@@ -43,12 +42,7 @@ struct Findings {
     positions: HashMap<(Code, Span, String), usize>,
 }
 
-pub(super) fn check(
-    site: &Site,
-    key: &IndexedKey,
-    inputs: &Inputs<'_>,
-    cohorts: &[Cohort<'_>],
-) -> Vec<Diagnostic> {
+pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Vec<Diagnostic> {
     let key = key.name.as_str();
     let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key));
     let merges = merges_by_name(site, key);
@@ -57,16 +51,8 @@ pub(super) fn check(
     for cohort in cohorts {
         for (chain, is_complete) in chains(site, &cohort.chain) {
             let Some(strategy) = &cohort.strategy(Some(&chain)) else { continue };
-            let trial = Trial {
-                site,
-                key,
-                inputs,
-                cohort,
-                chain: &chain,
-                strategy,
-                parameter,
-                is_complete,
-            };
+            let trial =
+                Trial { site, key, cohort, chain: &chain, strategy, parameter, is_complete };
             trial.run(&mut findings);
             for strategy in &merges {
                 Trial { strategy, parameter: None, ..trial }.run(&mut findings);
@@ -83,7 +69,6 @@ pub(super) fn check(
             let trial = Trial {
                 site,
                 key,
-                inputs,
                 cohort,
                 chain: &[link],
                 strategy: &Strategy::First,
@@ -147,65 +132,32 @@ impl Trial<'_> {
 
     /// Returns the findings, and whether they are all there is, whatever the unknown variables are.
     fn judge(&self, host: Option<HostId>) -> (Vec<Diagnostic>, bool) {
-        let resolved = self.cohort.resolve(self.chain, Some(self.strategy), host);
-        if resolved.references.iter().any(|reference| reference.found_at.is_none()) {
-            // Anything else would only be a consequence.
-            return (
-                resolved
-                    .references
-                    .iter()
-                    .filter_map(|reference| self.missing(reference))
-                    .collect(),
-                true,
-            );
-        }
-        match resolved.outcome {
+        let Resolution { outcome, references, trail, decisions, .. } =
+            self.cohort.resolve(self.chain, Some(self.strategy), host);
+        let has_gaps = references.iter().any(|reference| reference.found_at.is_none());
+        let (mut found, is_decided) = match outcome {
             Outcome::Missing | Outcome::Unknown => (Vec::new(), false),
             Outcome::Failed(errors) => {
-                (errors.into_iter().filter_map(|error| self.failed(error)).collect(), true)
+                let report = |error| match self.in_loop(&trail) {
+                    // The failure may only be a consequence of a missing key.
+                    None if !has_gaps => Some(self.failed(error, &trail, host)?.path(self.key)),
+                    finding => finding,
+                };
+                (errors.into_iter().filter_map(report).collect(), true)
             }
             Outcome::Value(value) => {
-                let (mut found, is_decided) = self.mismatches(&value);
-                found.extend(
-                    resolved
-                        .decisions
-                        .iter()
-                        .filter_map(|(path, decision)| self.dropped(path, *decision)),
-                );
+                let (mut found, is_decided) = self.mismatches(&value, has_gaps);
+                let decisions = decisions.iter().filter(|_| !has_gaps);
+                found
+                    .extend(decisions.filter_map(|(path, decision)| self.dropped(path, *decision)));
                 (found, is_decided)
             }
+        };
+        found.extend(references.iter().filter_map(|reference| self.missing(reference)));
+        for finding in &mut found {
+            finding.path.get_or_insert_with(|| self.key.into());
         }
-    }
-
-    /// Reports an error of the lookup, unless that is up to another key or another rule.
-    fn failed(&self, error: Diagnostic) -> Option<Diagnostic> {
-        let is = |kind| error.code == code(kind);
-        let is_here = self.written(Origin::at(location(&error).start)).is_some();
-        if is(Kind::Recursion) {
-            self.in_loop(error)
-        } else if is(Kind::Dig) {
-            self.bad_segment(error)
-        } else if is(Kind::Convert) {
-            (is_here && self.has_valid_options()).then(|| Rule::TypeMismatch.adopt(error))
-        } else if error.code.starts_with("merge-") {
-            self.cannot_merge(error)
-        } else if is(Kind::Interpolation)
-            && !self.inputs.are_malformed
-            && !self.site.is_secret(self.key.into())
-        {
-            // The lookup exceeds a limit.
-            Some(Rule::Syntax.adopt(error).at(self.top(), ""))
-        } else {
-            None
-        }
-    }
-
-    fn has_valid_options(&self) -> bool {
-        let key = self.site.key(self.key.into());
-        !key.options
-            .iter()
-            .filter_map(|link| self.site.options_entry(*link))
-            .any(|entry| entry.check().has_errors())
+        (found, is_decided)
     }
 
     fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
@@ -220,21 +172,40 @@ impl Trial<'_> {
     /// Finds a part of the key's own values by its origin. Returns it with the location to report,
     /// which for a collection is its key.
     fn written(&self, origin: Origin) -> Option<(Span, &Value)> {
-        fn in_entry(entry: &Entry, origin: Origin) -> Option<(Span, &Value)> {
-            let is_collection = entry.value.as_map().is_some() || entry.value.as_seq().is_some();
-            if entry.key_origin == origin || is_collection && entry.value.origin() == origin {
-                return Some((span(entry.key_origin), &entry.value));
-            }
-            in_value(&entry.value, origin)
-        }
-        fn in_value(value: &Value, origin: Origin) -> Option<(Span, &Value)> {
-            match (value.as_map(), value.as_seq()) {
-                _ if value.origin() == origin => Some((span(origin), value)),
-                (Some(map), _) => map.iter().find_map(|entry| in_entry(entry, origin)),
-                (_, list) => list?.iter().find_map(|element| in_value(element, origin)),
-            }
-        }
         self.definitions().find_map(|definition| in_entry(definition.entry, origin))
+    }
+
+    /// Finds a part of a value that the key aliases. Returns it with the location of the token.
+    fn aliased(&self, origin: Origin) -> Option<(Span, &Value)> {
+        self.tokens().find_map(|token| {
+            let find = |link: &Link| in_entry(self.site.definition(*link)?.entry, origin);
+            Some((token.span, self.site.key(token.name.root()).values.iter().find_map(find)?.1))
+        })
+    }
+
+    fn part(&self, origin: Origin) -> Option<(Span, &Value)> {
+        self.written(origin).or_else(|| self.aliased(origin))
+    }
+
+    /// The location in the key's own values that is responsible for a part of the result.
+    fn locate(&self, origin: Origin) -> Span {
+        self.part(origin).map_or(self.top(), |(at, _)| at)
+    }
+}
+
+fn in_entry(entry: &Entry, origin: Origin) -> Option<(Span, &Value)> {
+    let is_collection = entry.value.as_map().is_some() || entry.value.as_seq().is_some();
+    if entry.key_origin == origin || is_collection && entry.value.origin() == origin {
+        return Some((span(entry.key_origin), &entry.value));
+    }
+    in_value(&entry.value, origin)
+}
+
+fn in_value(value: &Value, origin: Origin) -> Option<(Span, &Value)> {
+    match (value.as_map(), value.as_seq()) {
+        _ if value.origin() == origin => Some((span(origin), value)),
+        (Some(map), _) => map.iter().find_map(|entry| in_entry(entry, origin)),
+        (_, list) => list?.iter().find_map(|element| in_value(element, origin)),
     }
 }
 

@@ -3,9 +3,10 @@
 use strata_diagnostics::Diagnostic;
 use strata_hiera::index::Use;
 use strata_hiera::{LookupKey, Reference};
+use strata_value::{Key, Origin};
 
 use super::Trial;
-use crate::lint::{Rule, location, span};
+use crate::lint::{Rule, span};
 
 impl Trial<'_> {
     pub(super) fn missing(&self, reference: &Reference) -> Option<Diagnostic> {
@@ -48,64 +49,29 @@ impl Trial<'_> {
         }
     }
 
-    /// Reports a loop once, at the key in it whose name comes first.
-    pub(super) fn in_loop(&self, mut error: Diagnostic) -> Option<Diagnostic> {
-        let referrer = |at| {
-            self.inputs
-                .referrers
-                .iter()
-                .find(|written| written.tokens.keys.iter().any(|token| span(token.origin) == at))
+    /// Reports a loop that the key is part of.
+    ///
+    /// All members report it at the one whose name comes first, so their findings become one.
+    pub(super) fn in_loop(&self, trail: &[(Key, Origin)]) -> Option<Diagnostic> {
+        let own = Key::new(self.key);
+        let mut steps = trail[..=trail.iter().position(|(key, _)| *key == own)?].to_vec();
+        let (to_first, &(first, _)) =
+            steps.iter().enumerate().min_by_key(|(_, (key, _))| key.as_str())?;
+        steps.rotate_left(to_first + 1);
+        let hint = match steps.len() {
+            1 => {
+                "move the shared part to its own key; a token looks up the whole key, from the highest level"
+            }
+            _ => "break the loop by removing one of these references",
         };
-        let last = referrer(location(&error))?;
-        if error.labels.is_empty() && last.entry.key.as_str() != Some(self.key) {
-            // The chain is too long rather than a loop.
-            return Some(Rule::MissingReference.adopt(error).at(self.top(), ""));
-        }
-        let mut steps: Vec<_> = error.labels.drain(..).chain(error.primary.take()).collect();
-        let keys = steps.iter().filter_map(|step| referrer(step.span)?.entry.key.as_str());
-        let (own, first) = keys.enumerate().min_by_key(|(_, key)| *key)?;
-        let comes_back =
-            last.tokens.keys.iter().any(|token| token.name.root().as_str() == Some(self.key))
-                || self
-                    .tokens()
-                    .any(|token| steps[1..].iter().any(|step| step.span == span(token.origin)));
-        (first == self.key && comes_back).then(|| Diagnostic {
-            message: format!("`{}` refers to itself", self.key),
-            primary: Some(steps.remove(own)),
-            labels: steps,
-            ..Rule::MissingReference.adopt(error)
-        })
+        let mut labels = steps.iter().map(|(key, at)| (span(*at), format!("refers to `{key}`")));
+        let (at, label) = labels.next()?;
+        let finding = Rule::MissingReference.finding(format!("`{first}` refers to itself"));
+        let finding = finding.path(first.to_string()).at(at, label).hint(hint);
+        Some(labels.fold(finding, |finding, (at, label)| finding.label(at, label)))
     }
 
-    /// Reports a dotted key or variable that leads into a scalar.
-    pub(super) fn bad_segment(&self, error: Diagnostic) -> Option<Diagnostic> {
-        let at = location(&error);
-        if self
-            .definitions()
-            .any(|written| written.tokens.variables.iter().any(|token| token.span == at))
-        {
-            return (!self.site.is_secret(self.key.into())).then(|| Rule::Syntax.adopt(error));
-        }
-        let host = self.cohort.hosts[0];
-        let view = self.cohort.view(host, Some(self.chain));
-        let fails = |key: &LookupKey| {
-            matches!(
-                self.site.tree.resolve(key, None, &self.site.hosts[host], &view).outcome,
-                crate::Outcome::Failed(_)
-            )
-        };
-        let token = self
-            .tokens()
-            .find(|token| fails(&token.name) && !fails(&self.site.key(token.name.root()).name))?;
-        Some(
-            Rule::MissingReference
-                .adopt(error)
-                .at(token.span, "")
-                .label(at, "the value is set here"),
-        )
-    }
-
-    fn tokens(&self) -> impl Iterator<Item = &Use<LookupKey>> {
+    pub(super) fn tokens(&self) -> impl Iterator<Item = &Use<LookupKey>> {
         self.definitions().flat_map(|definition| &definition.tokens.keys)
     }
 }

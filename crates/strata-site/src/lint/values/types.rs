@@ -5,12 +5,13 @@ use strata_hiera::types::{Mismatch, PathStep, Problem};
 use strata_merge::Strategy;
 use strata_value::Value;
 
-use super::Trial;
+use super::{Trial, in_entry};
 use crate::lint::{Rule, span};
 
 impl Trial<'_> {
     /// Returns the findings, and whether the content of unknown strings could add none.
-    pub(super) fn mismatches(&self, value: &Value) -> (Vec<Diagnostic>, bool) {
+    /// With `has_gaps`, some token found no key.
+    pub(super) fn mismatches(&self, value: &Value, has_gaps: bool) -> (Vec<Diagnostic>, bool) {
         // Null selects the parameter's default. It also marks keys that other files must set.
         let parameter = self.parameter.filter(|parameter| {
             !value.is_null() || parameter.default.is_none() && self.is_complete
@@ -19,8 +20,42 @@ impl Trial<'_> {
             return (Vec::new(), true);
         };
         let verdict = self.site.code.aliases.check(&ty.text, value);
-        let certain = verdict.problems.into_iter().filter(|problem| !self.may_be_cured(problem));
+        let certain = verdict.problems.into_iter().filter(|problem| {
+            !self.may_be_cured(problem) && (!has_gaps || self.is_literal(problem))
+        });
         (certain.map(|problem| self.mismatch(problem, ty.span)).collect(), !verdict.needs_content)
+    }
+
+    /// Whether a problem is in a part that depends on no other key.
+    fn is_literal(&self, problem: &Problem) -> bool {
+        !problem.is_incomplete
+            && self.written(problem.origin).is_some()
+            && self.tokens().all(|token| token.origin != problem.origin)
+    }
+
+    /// Names a part of the value. `*` replaces steps that are not written in it: they vary by host,
+    /// and may reveal a fact or a secret.
+    fn subject(&self, path: &[PathStep]) -> String {
+        let mut parts: Vec<_> = self.definitions().map(|written| &written.entry.value).collect();
+        let mut names = vec![self.key.to_owned()];
+        for step in path {
+            let name = match step {
+                PathStep::Index(at) => {
+                    parts = parts
+                        .iter()
+                        .filter_map(|part| part.as_seq())
+                        .flat_map(|list| list.iter())
+                        .collect();
+                    matches!(self.strategy, Strategy::First).then(|| at.to_string())
+                }
+                PathStep::Entry(key) | PathStep::Key(key) => {
+                    parts = parts.iter().filter_map(|part| part.as_map()?.get(*key)).collect();
+                    (!parts.is_empty()).then(|| key.to_string())
+                }
+            };
+            names.push(name.unwrap_or_else(|| "*".to_owned()));
+        }
+        names.join(".")
     }
 
     /// Whether merging with other files could solve a problem.
@@ -39,14 +74,8 @@ impl Trial<'_> {
 
     fn mismatch(&self, problem: Problem, declared: Span) -> Diagnostic {
         let Problem { mismatch: Mismatch { path, expected, found, hint }, origin, .. } = problem;
-        let mut subject = self.key.to_owned();
         let is_secret = self.site.is_secret(self.key.into());
-        if !is_secret {
-            subject.extend(path.iter().map(|step| match step {
-                PathStep::Index(at) => format!(".{at}"),
-                PathStep::Entry(key) | PathStep::Key(key) => format!(".{key}"),
-            }));
-        }
+        let subject = self.subject(if is_secret { &[] } else { &path });
         let finding =
             Rule::TypeMismatch.finding(format!("`{subject}` expects {expected}, found {found}"));
         let written = self.written(origin);
@@ -56,8 +85,16 @@ impl Trial<'_> {
                 finding.at(span(origin), "")
             }
             Some((at, _)) => finding.at(at, ""),
-            None => finding.at(self.top(), "").label(span(origin), "the value comes from here"),
+            None => {
+                finding.at(self.locate(origin), "").label(span(origin), "the value comes from here")
+            }
         };
+        let owner = self.definitions().find(|own| in_entry(own.entry, origin).is_some());
+        if let Some(key) =
+            owner.map(|own| span(own.entry.key_origin)).filter(|key| key.start > span(origin).start)
+        {
+            finding = finding.label(key, "this uses the value through a YAML alias");
+        }
         finding.hint =
             hint.or_else(|| Some("change the value, or the type of the parameter".to_owned()));
         if !is_secret

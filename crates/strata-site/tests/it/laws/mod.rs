@@ -14,6 +14,11 @@ proptest! {
     }
 
     #[test]
+    fn failures_are_reported(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::failures_are_reported(&choices);
+    }
+
+    #[test]
     fn dead_values_change_nothing(choices in prop::collection::vec(any::<u8>(), 300)) {
         sites::dead_values_change_nothing(&choices);
     }

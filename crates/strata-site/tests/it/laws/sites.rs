@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use strata_hiera::diagnostics::Severity;
 use strata_hiera::files::Memory;
-use strata_hiera::{Dialect, Facts, LookupKey, Tree, Value};
+use strata_hiera::{Dialect, Facts, Kind, LookupKey, Tree, Value, code};
 use strata_site::lint::{Rule, Settings};
 use strata_site::{Outcome, Site};
 
@@ -34,7 +35,7 @@ const FILES: [&str; 10] = [
     "modules/m/data/default",
 ];
 const KEYS: [&str; 3] = ["m::a", "m::b", "c"];
-const VALUES: [&str; 18] = [
+const VALUES: [&str; 21] = [
     "1",
     "'1'",
     "web",
@@ -53,8 +54,13 @@ const VALUES: [&str; 18] = [
     "\"%{alias('m::b')}\"",
     "\"%{lookup('m::b.k')}\"",
     "{k: \"%{alias('c')}\"}",
+    "\"%{alias('m::a')}\"",
+    "[\"%{lookup('m::a.0')}\", \"%{lookup('c')}\"]",
+    "[1, p]",
 ];
-const OPTIONS: [&str; 8] = [
+const OPTIONS: [&str; 10] = [
+    "{merge: {strategy: deep, knockout_prefix: ''}}",
+    "{merge: {strategy: deep, sort_merged_arrays: true}}",
     "{merge: unique}",
     "{merge: hash}",
     "{merge: deep}",
@@ -119,6 +125,36 @@ pub(crate) fn dead_values_change_nothing(choices: &[u8]) {
                     "{rule:?}: {old:?} is now {new:?}\n{before:?}\n{after:?}"
                 );
             }
+        }
+    }
+}
+
+/// If a host's lookup fails, there is an error. This still holds after each error is fixed, so that
+/// one cannot stand in for another.
+///
+/// A variable that a host lacks is exempt: it is a warning, and only if no host has it.
+pub(crate) fn failures_are_reported(choices: &[u8]) {
+    let mut case = Case::new(choices);
+    // `%{facts.tags.0}` fails where the fact is a string.
+    case.hosts.retain(|host| host.values.get("tags".into()).unwrap().as_seq().is_some());
+    loop {
+        let site = Site::new(case.tree(), &case.hosts);
+        let mut findings = site.lint(&Settings::default()).findings.into_iter();
+        let Some(error) = findings.find(|finding| finding.severity == Severity::Error) else {
+            break;
+        };
+        let at = site.sources().locate(error.primary.unwrap().span.start).unwrap();
+        let lines = case.files.get_mut(at.file.name()).unwrap();
+        lines.remove(at.line.min(lines.len()) - 1);
+    }
+    let tree = case.tree();
+    for host in case.hosts.iter().map(|facts| tree.host(facts.clone())) {
+        for report in KEYS.iter().filter_map(|key| host.lookup(key).err()) {
+            let is_exempt = report
+                .diagnostics()
+                .iter()
+                .all(|error| error.code == code(Kind::UndefinedVariable));
+            assert!(is_exempt, "no finding for {report}\n{case:?}");
         }
     }
 }
