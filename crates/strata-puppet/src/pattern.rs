@@ -16,7 +16,7 @@ pub enum Part {
     /// Never empty, and never next to another literal.
     Literal(String),
     /// A variable in Hiera's notation: `$facts['os']['family']` is `facts.os.family`. It may be
-    /// local to the owner, but not to a lambda.
+    /// local to the owner, but not to a lambda or a function.
     Variable(String),
     /// Any other expression.
     Computed,

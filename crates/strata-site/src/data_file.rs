@@ -128,7 +128,7 @@ pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
     parts.map(|word| word.trim_matches(':')).filter(|word| !word.is_empty())
 }
 
-fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics> {
+pub(crate) fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics> {
     let contents = tree.files().read(path, u64::MAX).map_err(io_error)?;
     Ok(strata_codec::decode(
         path,

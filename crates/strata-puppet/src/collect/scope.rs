@@ -67,14 +67,20 @@ impl<'a> Scopes<'a> {
             .collect()
     }
 
+    /// Whether the name alone could be mistaken for another variable, of a class or the top scope.
+    fn is_ambiguous(&self, variable: &Expr<'_>) -> bool {
+        let name = variable.name();
+        let mut inner = self.0.iter().skip(1).filter(|scope| scope.variables.contains_key(name));
+        if variable.text.starts_with("::") {
+            return inner.next().is_some() || matches!(name, "name" | "title" | "module_name");
+        }
+        name.starts_with(|c: char| c.is_ascii_digit())
+            || inner.any(|scope| matches!(scope.kind, Kind::Lambda | Kind::Function))
+    }
+
     fn path(&self, expr: &Expr<'_>) -> Option<String> {
         match (expr.kind, &expr.children[..]) {
-            (Kind::Variable, _) => {
-                let mut lambdas = self.0.iter().filter(|scope| scope.kind == Kind::Lambda);
-                let is_local = lambdas.any(|scope| scope.variables.contains_key(&*expr.text))
-                    || expr.text.starts_with(|c: char| c.is_ascii_digit());
-                (!is_local).then(|| expr.name().to_owned())
-            }
+            (Kind::Variable, _) => (!self.is_ambiguous(expr)).then(|| expr.name().to_owned()),
             (Kind::Access, [target, key]) => {
                 let key =
                     key.string().filter(|key| key.bytes().all(|b| is_word(b) || b == b'-'))?;

@@ -105,7 +105,7 @@ impl Wildcard {
     }
 
     /// Cuts a dotted key down to its root, which may be quoted.
-    fn root(mut self) -> Self {
+    pub(super) fn root(mut self) -> Self {
         let end = if self.0[0].starts_with(['"', '\'']) { self.0[0].remove(0) } else { '.' };
         let cut = self.0.iter().enumerate().find_map(|(at, piece)| Some((at, piece.find(end)?)));
         if let Some((at, length)) = cut {
@@ -115,7 +115,7 @@ impl Wildcard {
         self
     }
 
-    fn precision(&self) -> Precision {
+    pub(super) fn precision(&self) -> Precision {
         match &self.0[..] {
             [_] => Precision::Exact,
             pieces if pieces.iter().any(|it| it.contains(char::is_alphanumeric)) => {

@@ -1,12 +1,12 @@
 //! One file of code.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_hiera::Tree;
 use strata_puppet::{Language, Signatures};
 
+use super::clues::Unparsed;
 use super::constants;
 use super::layout::Place;
 use crate::data_file::{io_error, words};
@@ -16,16 +16,11 @@ pub(crate) struct CodeFile {
     /// With constant variables filled in. Empty if the file was not parsed.
     pub found: Signatures,
     pub errors: Vec<Diagnostic>,
+    /// `None` if the file was not parsed.
+    pub(super) source: Option<Arc<SourceFile>>,
     pub(super) unparsed: Option<Unparsed>,
     /// Top-scope variables that the file may set besides its assignments.
     pub(super) variables: Vec<String>,
-}
-
-/// The clues in a file that was not parsed.
-pub(super) struct Unparsed {
-    pub words: BTreeSet<String>,
-    /// How its computed keys start.
-    prefixes: BTreeSet<String>,
 }
 
 impl CodeFile {
@@ -34,6 +29,7 @@ impl CodeFile {
             place: place.clone(),
             found: Signatures::default(),
             errors: Vec::new(),
+            source: None,
             unparsed: None,
             variables: Vec::new(),
         };
@@ -48,7 +44,10 @@ impl CodeFile {
         let path = &self.place.path;
         let Some(language) = self.place.language else {
             let text = lossy(bytes);
-            self.unparsed = arguments(&text).next().map(|_| Unparsed::new(&text));
+            let is_code = self.place.directory == "plans" || text.contains("<%");
+            if is_code && (text.contains("lookup") || text.contains("hiera")) {
+                self.unparsed = Some(Unparsed::new(&register(tree, path, &text)));
+            }
             return;
         };
         let source = match strata_codec::as_text(path, bytes) {
@@ -70,16 +69,17 @@ impl CodeFile {
             let strings = lines.flat_map(|line| line.split(['\'', '"']).skip(1).step_by(2));
             self.variables = strings.flat_map(words).map(str::to_owned).collect();
         }
+        self.source = Some(source);
     }
 
     fn fail(&mut self, source: &SourceFile, errors: Diagnostics) {
         let locate =
             |it: Diagnostic| if it.primary.is_some() { it } else { it.at(source.span(0..0), "") };
         self.errors = errors.into_iter().map(locate).collect();
-        let mut unparsed = Unparsed::new(source.text());
+        let mut unparsed = Unparsed::new(source);
         unparsed.words.extend(self.place.name.clone());
         if source.text().is_empty() {
-            unparsed.prefixes.insert(String::new());
+            unparsed.reads_any = Some(source.span(0..0));
         }
         if self.place.is_main_manifest() {
             self.variables = unparsed.words.iter().cloned().collect();
@@ -88,36 +88,9 @@ impl CodeFile {
     }
 }
 
-impl Unparsed {
-    fn new(text: &str) -> Self {
-        let prefix = |argument: &str| {
-            let key = argument.trim_start().trim_start_matches(['[', '"']);
-            let (prefix, rest) = key.split_at(key.find(['$', '#', '"', '\'', ')'])?);
-            rest.starts_with(['$', '#']).then(|| prefix.to_owned())
-        };
-        Self {
-            words: words(text).map(str::to_owned).collect(),
-            prefixes: arguments(text).filter_map(prefix).collect(),
-        }
-    }
-
-    pub(super) fn may_look_up(&self, key: &str) -> bool {
-        words(key).all(|word| self.words.contains(word))
-            || self.prefixes.iter().any(|prefix| key.starts_with(prefix))
-    }
-}
-
 /// Decodes what it can. That includes the ASCII characters in UTF-16.
 pub(super) fn lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
-}
-
-/// Lists the text after the `(` of anything that looks like a lookup.
-fn arguments(text: &str) -> impl Iterator<Item = &str> {
-    const CALLS: [&str; 6] =
-        ["lookup", "hiera", "hiera_array", "hiera_hash", "hiera_include", "call_function"];
-    let pairs = text.split('(').zip(text.split('(').skip(1));
-    pairs.filter(|(before, _)| CALLS.iter().any(|call| before.ends_with(call))).map(|pair| pair.1)
 }
 
 /// A file with a literal secret is never quoted, since any excerpt could show it.

@@ -57,9 +57,7 @@ struct Finder<'a> {
 
 impl Layout {
     pub(super) fn find(tree: &Tree) -> Self {
-        let config =
-            tree.layout().environment.as_ref().or(tree.layout().global.as_ref()).map(Path::new);
-        let root = join(".", config.and_then(Path::parent).unwrap_or(Path::new(".")));
+        let root = root(tree);
         let mut finder = Finder::new(tree.files());
         let mut modules = finder.modules(&root, &tree.layout().module_path);
         match finder.own_module(&root) {
@@ -69,8 +67,9 @@ impl Layout {
             }
             None => finder.environment(&root),
         }
+        let overlooked = finder.overlooked(&root, &modules);
         let mut layout = finder.layout;
-        for part in parallel::map(&modules, |module| {
+        for part in parallel::map(&[&modules[..], &overlooked].concat(), |module| {
             let mut finder = Finder::new(tree.files());
             finder.walk_all(module, &DIRECTORIES);
             finder.layout
@@ -79,7 +78,6 @@ impl Layout {
             layout.errors.extend(part.errors);
         }
         layout.modules.install(modules);
-        layout.errors.extend(layout.modules.overlooked(tree.files(), &root));
         layout
     }
 }
@@ -145,6 +143,31 @@ impl<'a> Finder<'a> {
         }
         self.layout.modules.expect(listed.iter().map(|it| &it.name).chain(found.keys()));
         found.into_values().flatten().collect()
+    }
+
+    /// Finds modules that only the server's settings put in the module path. Only their calls count.
+    fn overlooked(&mut self, root: &str, installed: &[Place]) -> Vec<Place> {
+        let files = self.files;
+        let find = |base: &str, name: &str| {
+            let path = join(base, name);
+            let is_new =
+                is_module_name(name) && installed.iter().all(|it| it.module() != Some(name));
+            (is_new && files.exists(&join(&path, "manifests"))).then(|| Place {
+                path,
+                name: Some(name.to_owned()),
+                ..Place::default()
+            })
+        };
+        let has_roles = |base: &String| {
+            ["profile", "profiles", "role"].iter().any(|it| find(base, it).is_some())
+        };
+        let bases = [".", "site", "site-modules", "dist", "modules"].map(|base| join(root, base));
+        let Some(base) = bases.into_iter().find(has_roles) else { return Vec::new() };
+        let found: Vec<_> =
+            self.list(&base).iter().flatten().filter_map(|it| find(&base, it)).collect();
+        self.layout.modules.expect(found.iter().filter_map(|it| it.name.as_ref()));
+        self.layout.modules.overlooked = Some(base);
+        found
     }
 
     /// Recognizes a repository that is a module. Some control repositories have metadata too.
@@ -217,6 +240,16 @@ impl<'a> Finder<'a> {
     }
 }
 
+/// Finds the environment's directory. A `hiera.yaml` that Puppet itself deploys lies deep inside it.
+fn root(tree: &Tree) -> String {
+    let config = tree.layout().environment.as_ref().or(tree.layout().global.as_ref());
+    let start = config.and_then(|it| Path::new(it).parent()).unwrap_or(Path::new("."));
+    let has = |directory: &Path, name| tree.files().exists(&join(".", directory.join(name)));
+    let is_root = |it: &&Path| has(it, "environment.conf") || has(it, "manifests/site.pp");
+    let above = start.ancestors().find(is_root).filter(|_| !has(start, "manifests"));
+    join(".", above.unwrap_or(start))
+}
+
 /// Resolves `.` and `..` lexically, as the paths of data files are.
 pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
     let mut tidy = PathBuf::new();
@@ -230,7 +263,7 @@ pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
     tidy
 }
 
-pub(super) fn join(directory: &str, name: impl AsRef<Path>) -> String {
+fn join(directory: &str, name: impl AsRef<Path>) -> String {
     let path = tidy(Path::new(directory).join(name)).to_string_lossy().into_owned();
     if path.is_empty() { ".".to_owned() } else { path }
 }

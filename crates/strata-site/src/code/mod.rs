@@ -1,6 +1,7 @@
 //! The Puppet code of a site, indexed by name.
 
 mod calls;
+mod clues;
 mod constants;
 mod file;
 mod layout;
@@ -8,9 +9,10 @@ mod modules;
 mod settings;
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use hashbrown::HashSet;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::Tree;
 use strata_hiera::types::Aliases;
 use strata_puppet::{Definition, Lookup, Owner, Parameter};
@@ -18,9 +20,9 @@ use strata_puppet::{Definition, Lookup, Owner, Parameter};
 use crate::parallel;
 use calls::Calls;
 pub(crate) use calls::{Precision, Wildcard};
+use clues::Unparsed;
 pub(crate) use constants::looked_up_key;
 pub(crate) use file::CodeFile;
-use file::Unparsed;
 use layout::Layout;
 use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
@@ -37,6 +39,8 @@ pub(crate) struct Code {
     /// Errors that concern no file of code, such as an unreadable directory.
     pub errors: Vec<Diagnostic>,
     unparsed: Vec<usize>,
+    strings: OnceLock<HashSet<String>>,
+    loaded_files: OnceLock<HashSet<String>>,
     classes: BTreeMap<String, Position>,
     defined_types: BTreeMap<String, Position>,
     top_variables: HashSet<String>,
@@ -99,11 +103,38 @@ impl Code {
 
     /// Whether code that could not be read may look up a root key.
     pub(crate) fn may_hide(&self, key: &str) -> bool {
+        !self.errors.is_empty()
+            || self.unparsed().any(|file| file.reads_any.is_some())
+            || self.may_hide_name(key)
+    }
+
+    /// Whether code that could not be read names a root key, or may define its class.
+    pub(crate) fn may_hide_name(&self, key: &str) -> bool {
         let class = key.rsplit_once("::").map(|(class, _)| class);
         let unknown = class.filter(|class| !self.classes.contains_key(*class));
-        !self.errors.is_empty()
-            || self.unparsed().any(|file| file.may_look_up(key))
+        self.unparsed().any(|file| file.may_name(key))
             || unknown.is_some_and(|class| self.may_hide_class(class))
+    }
+
+    /// Locates the calls that may read a root key although they spell out none of it.
+    pub(crate) fn blind_calls(&self, key: &str) -> Vec<Span> {
+        let calls = self.calls.of(key).filter(|(_, precision)| *precision == Precision::Nothing);
+        let unparsed = self.unparsed().filter_map(|file| file.reads_any);
+        calls.map(|(call, _)| call.span).chain(unparsed).collect()
+    }
+
+    /// Whether a root key is in the code as a string, which may end up in a lookup.
+    pub(crate) fn quotes(&self, key: &str) -> bool {
+        let roots = self.texts().flat_map(clues::strings).filter_map(|it| it.split('.').next());
+        self.strings.get_or_init(|| roots.map(str::to_owned).collect()).contains(key)
+    }
+
+    /// Whether the code may read a data file without Hiera, as `loadyaml` does.
+    pub(crate) fn loads(&self, path: &str) -> bool {
+        let ends =
+            self.loaded_files.get_or_init(|| self.texts().flat_map(clues::loaded_files).collect());
+        let path = format!("/{path}");
+        path.match_indices('/').any(|(at, _)| ends.contains(&path[at..]))
     }
 
     /// Whether code that could not be read may define or declare a class.
@@ -127,6 +158,10 @@ impl Code {
         self.modules.is_external(path)
     }
 
+    fn texts(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().filter_map(|file| Some(&**file.source.as_ref()?.text()))
+    }
+
     fn unparsed(&self) -> impl Iterator<Item = &Unparsed> {
         self.unparsed.iter().filter_map(|id| self.files[*id].unparsed.as_ref())
     }
@@ -139,6 +174,7 @@ impl Code {
             let is_loaded = |directory, name: &str| {
                 let home = (directory, name);
                 place.may_define(name)
+                    && !place.module().is_some_and(|module| self.modules.lacks(module))
                     && place.home().is_none_or(|own| own == home || !homes.contains(&home))
             };
             for (index, definitions) in [

@@ -5,12 +5,10 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use hashbrown::HashSet;
-use strata_diagnostics::Diagnostic;
-use strata_files::Files;
 use strata_value::{Origin, Value};
 
 use super::CodeFile;
-use super::layout::{Place, join, tidy};
+use super::layout::{Place, tidy};
 use crate::Site;
 
 /// By convention, the key that lists a host's classes. A node classifier may read it instead of code.
@@ -21,6 +19,8 @@ pub(crate) struct Modules {
     pub installed: BTreeSet<String>,
     /// The modules that the Puppetfile lists, or that have a directory.
     pub expected: BTreeSet<String>,
+    /// A directory of the repository that has its roles or profiles, but is not in the module path.
+    pub overlooked: Option<String>,
     /// The modules that any code refers to in any way.
     mentioned: HashSet<String>,
     external: HashSet<PathBuf>,
@@ -38,19 +38,6 @@ impl Modules {
             self.external.extend(module.is_external.then(|| tidy(module.path)));
             self.installed.extend(module.name);
         }
-    }
-
-    /// Finds profiles that only the server's settings put in the module path. They read most keys.
-    pub(super) fn overlooked(&self, files: &dyn Files, root: &str) -> Option<Diagnostic> {
-        let names = ["profile", "profiles"].into_iter().filter(|it| !self.installed.contains(*it));
-        let mut places = names.flat_map(|name| [".", "site", "site-modules"].map(|it| (it, name)));
-        let (base, name) = places
-            .find(|(base, name)| files.exists(&join(root, format!("{base}/{name}/manifests"))))?;
-        let message =
-            format!("the module `{name}` is in the repository, but not in the module path");
-        let hint =
-            format!("add `{base}` to `modulepath` in environment.conf, or set `--modulepath`");
-        Some(Diagnostic::error("puppet-no-code", message).hint(hint))
     }
 
     pub(super) fn add_code(&mut self, files: &[CodeFile]) {
@@ -76,6 +63,16 @@ impl Modules {
 }
 
 impl Site {
+    /// Whether a file is other people's. The environment's data never is, even in a fetched module.
+    pub(crate) fn is_third_party(&self, path: &str) -> bool {
+        let mut own = self.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
+        self.code.is_external(path)
+            && !own.any(|level| {
+                let (datadir, _) = level.datadir();
+                self.code.is_external(datadir) && tidy(path).starts_with(tidy(datadir))
+            })
+    }
+
     /// Whether the site uses a module that is not in the module path. It may have data and options.
     pub(crate) fn lacks_module(&self, name: &str) -> bool {
         self.code.lacks_module(name) || self.missing_modules().contains(name)

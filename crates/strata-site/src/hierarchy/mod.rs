@@ -2,9 +2,10 @@
 
 mod absent;
 mod locate;
+mod unnamed;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostics;
@@ -16,6 +17,7 @@ use crate::hosts::{HostId, Hosts};
 use crate::parallel;
 pub(crate) use absent::absent;
 use locate::{Located, Locator, Slot};
+pub(crate) use unnamed::EXTENSIONS;
 
 pub(crate) type LevelId = usize;
 
@@ -38,6 +40,7 @@ pub(crate) struct Hierarchy {
     pub invalid_layers: Vec<Layer>,
     /// Warnings about the `hiera.yaml` files.
     pub warnings: Diagnostics,
+    unnamed: OnceLock<unnamed::Unnamed>,
 }
 
 /// A file at one position of a level, with the hosts that read it there.

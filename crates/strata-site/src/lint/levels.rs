@@ -22,7 +22,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         let file = site.sources().file_at(location(warning).start);
         match of_notice(site, warning) {
             Some(finding) => report.findings.push(finding),
-            None if file.is_some_and(|file| site.code.is_external(file.name())) => {}
+            None if file.is_some_and(|file| site.is_third_party(file.name())) => {}
             None => report.notices.push(warning.clone()),
         }
     }
@@ -80,5 +80,5 @@ fn cannot_run(level: &Level) -> Diagnostic {
     Diagnostic::info(UnknownLevel::CODE, format!("the level `{}` is not checked", level.name()))
         .at(span, format!("Strata cannot run `{function}`"))
         .note(SILENT)
-        .hint("to treat it as empty, name it with `--assume-missing`")
+        .hint(format!("to treat it as empty, pass `--assume-missing '{}'`", level.name()))
 }

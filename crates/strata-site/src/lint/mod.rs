@@ -64,6 +64,8 @@ impl Site {
         findings.retain(|finding| self.is_wanted(finding, settings));
         for finding in &mut findings {
             self.hide_secret(finding);
+            let file = self.sources().file_at(location(finding).start);
+            finding.fix.take_if(|_| file.is_some_and(|file| self.code.is_external(file.name())));
         }
         report.findings = allow::apply(self, settings, overlap::join(self, findings));
         secrets::hide_excerpts(self, &mut report.findings);
@@ -113,8 +115,8 @@ impl Site {
     /// In other people's modules, only errors are worth the user's time.
     fn is_wanted(&self, finding: &Diagnostic, settings: &Settings) -> bool {
         let file = self.sources().file_at(location(finding).start);
-        let is_external = file.is_some_and(|file| self.code.is_external(file.name()));
-        (finding.severity == Severity::Error || !is_external)
+        let is_third_party = file.is_some_and(|file| self.is_third_party(file.name()));
+        (finding.severity == Severity::Error || !is_third_party)
             && !settings.ignore.iter().any(|rule| rule.code() == finding.code)
     }
 

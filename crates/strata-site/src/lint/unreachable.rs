@@ -4,14 +4,11 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, did_you_mean};
-use strata_files::escape_glob;
 use strata_hiera::index::{Level, Section};
 
 use super::{Report, Rule};
 use crate::Site;
-use crate::data_file::io_error;
-
-const EXTENSIONS: [&str; 4] = ["yaml", "yml", "eyaml", "json"];
+use crate::hierarchy::EXTENSIONS;
 
 pub(super) fn check(site: &Site, report: &mut Report) {
     let hierarchy = &site.hierarchy;
@@ -23,50 +20,13 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         let is_for_hosts = !level.layer().is_module()
             && level.section() == Section::Main
             && !level.is_assumed_missing();
-        if is_for_hosts && !read.contains(file.text.name()) {
+        if is_for_hosts && !read.contains(file.text.name()) && !site.code.loads(file.text.name()) {
             report.findings.push(for_no_host(level).at(file.text.span(0..0), "").hide_source());
         }
     }
-    let named: HashSet<&str> = hierarchy.files.iter().map(|file| file.text.name()).collect();
-    let mut others = data_files(site, report);
-    others.retain(|path| !named.contains(path.as_str()));
-    if !others.is_empty() {
-        let identity = |path: &str| site.tree.files().identity(path);
-        let named: HashSet<String> = named.into_iter().map(identity).collect();
-        others.retain(|path| !named.contains(&identity(path)));
-    }
-    report.findings.extend(others.iter().map(|path| unnamed(site, path)));
-}
-
-/// Lists the files that look like data, in the directories that hold only data.
-fn data_files(site: &Site, report: &mut Report) -> BTreeSet<String> {
-    let (files, levels) = (site.tree.files(), &site.hierarchy.levels);
-    // A custom function may find its files by itself, and a malformed path has its own finding.
-    let is_unclear = |level: &&Level| {
-        level.reader().is_none() && level.paths().next().is_some()
-            || !level.tokens().errors.is_empty()
-    };
-    let unclear: Vec<&str> =
-        levels.iter().filter(is_unclear).map(|level| level.datadir().0).collect();
-    let mut found = BTreeSet::new();
-    for directory in levels.iter().map(|level| level.datadir().0).collect::<BTreeSet<_>>() {
-        if unclear.contains(&directory) || files.exists(&format!("{directory}/hiera.yaml")) {
-            continue;
-        }
-        match files.glob(&format!("{}/**/*", escape_glob(directory.trim_end_matches('/')))) {
-            Ok(paths) => found.extend(paths.into_iter().filter(|path| is_data(path))),
-            Err(failure) => report
-                .findings
-                .extend(io_error(failure).into_iter().map(|error| Rule::Syntax.adopt(error))),
-        }
-    }
-    found
-}
-
-fn is_data(path: &str) -> bool {
-    path.rsplit_once('.').is_some_and(|(_, extension)| {
-        EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
-    })
+    let others = site.unnamed_files();
+    report.findings.extend(others.errors.iter().map(|error| Rule::Syntax.adopt(error.clone())));
+    report.findings.extend(others.unread.iter().map(|path| unnamed(site, path)));
 }
 
 fn for_no_host(level: &Level) -> Diagnostic {
@@ -101,7 +61,7 @@ fn unnamed(site: &Site, path: &str) -> Diagnostic {
             format!("move its keys to `{close}`, or remove it")
         }
         Some((close, template)) => format!("rename it to `{close}`, which matches `{template}`"),
-        None => "move or remove the file, or add a level for it to hiera.yaml".to_owned(),
+        None => "move or remove it, add a level for it, or start it with `# strata: allow(unreachable-file)`".to_owned(),
     };
     let start = site.sources().add_private(path, "".into()).span(0..0);
     Rule::UnreachableFile

@@ -1,5 +1,10 @@
 //! Finding and reading the Puppet code.
 
+use std::sync::Arc;
+
+use strata_files::Memory;
+use strata_hiera::Tree;
+use strata_site::Site;
 use strata_site::lint::Settings;
 
 use crate::{Files, lint, site};
@@ -36,13 +41,24 @@ fn the_main_manifest_is_a_file_or_a_directory() {
     }
     let files =
         [DATA, ("environment.conf", "manifest = x"), ("modules/web/manifests/init.pp", WEB)];
-    assert_eq!((lint(&files), notices(&files)), (vec![], vec!["io"]));
+    assert_eq!((lint(&files), notices(&files)), (vec![GONE[0].to_owned()], vec!["io"]));
 }
 
 #[test]
-fn profiles_outside_the_module_path_may_read_any_key() {
-    let files = [DATA, ("manifests/site.pp", WEB), ("profile/manifests/base.pp", "")];
+fn profiles_outside_the_module_path_keep_the_keys_that_they_read() {
+    let with = |code| [DATA, ("manifests/site.pp", WEB), ("profile/manifests/init.pp", code)];
+    assert_eq!(lint(&with("")), GONE);
+    let files = with("class profile { lookup('web::gone') }");
     assert_eq!((lint(&files), notices(&files)), (vec![], vec!["puppet-no-code"]));
+}
+
+#[test]
+fn the_main_manifest_is_found_above_a_deployed_hierarchy() {
+    let config = "modules/server/files/hiera.yaml";
+    let files = Memory::from_iter([DATA, (config, "version: 5"), ("manifests/site.pp", WEB)]);
+    let tree = Tree::open_in(config, Arc::new(files)).unwrap().with_datadir("data");
+    let findings = Site::new(tree, &[]).lint(&Settings::default()).findings;
+    assert_eq!(findings[0].code, "lint-unknown-parameter");
 }
 
 #[test]

@@ -62,6 +62,16 @@ fn a_call_keeps_what_it_may_mean() {
         ("stale", "dns::lookup($x)", "unused-key+"),
         ("stale", r#"$k = "ssh_${x}" lookup($k)"#, "unused-key+"),
         ("stale", "if $x { $k = 'stale' } else { $k = 'b' } lookup($k)", ""),
+        ("stale", "$k = 'b' lookup($::k)", ""),
+        ("web::mode", r#"lookup("${::name}::mode")"#, ""),
+        ("web::mode", r#"$x.each |$name| { lookup("${name}::mode") }"#, ""),
+        ("stale", "$k = 'b' $x.each |$y| { $k = $y lookup($k) }", ""),
+        ("stale", "lookup($inherited) $inherited = 'b'", ""),
+        ("stale", "$k = 'b' } function app::f($k) { lookup($k)", ""),
+        ("web::ports", "['web::ports.a'].each |$k| { lookup($k) }", ""),
+        ("web::mode", "getvar('web::mode')", "unknown-parameter"),
+        ("stale", r#"loadyaml("${x}/production/data/common.yaml")"#, ""),
+        ("stale", "loadyaml('/etc/app/common.yaml')", "unused-key+"),
         ("lb::secret", "lookup($x)", ""),
         ("limits", "include limits", "unknown-module"),
         ("web::cache::port", "include web::cache", "unknown-parameter"),
@@ -90,6 +100,45 @@ fn data_and_templates_use_keys_too() {
 }
 
 #[test]
+fn unparsed_code_hides_no_more_than_parsed_code() {
+    for (name, text, expected) in [
+        ("templates/a.epp", "<%= lookup($x) ] %>", "unknown-parameter syntax"),
+        ("templates/a.epp", r#"<%= lookup("${x}::mode") ] %>"#, "unused-key+ syntax"),
+        ("templates/a", r#"<%= scope.call_function('lookup', ["st#{x}"]) %>"#, "unknown-parameter"),
+        ("templates/a.php", "lookup($host)", "unknown-parameter unused-key+"),
+        ("templates/a.php", "<%= 1 %> nslookup($host)", "unknown-parameter unused-key+"),
+        ("plans/a.yaml", "return: lookup('stale')", "unknown-parameter"),
+    ] {
+        let found = rules("web::mode: 1\nstale: 1\n", &[(&format!("modules/web/{name}"), text)]);
+        assert_eq!(found, expected, "{text}");
+    }
+}
+
+#[test]
+fn files_outside_the_hierarchy_can_have_readers() {
+    let token = "a: \"%{lookup('base')}\"";
+    assert_eq!(rules("base: 1", &[("data/rspec/web.yaml", token)]), "");
+    let custom = "{version: 5, hierarchy: [{name: A, path: common.yaml}, {name: B, path: more, lookup_key: expand}]}";
+    assert_eq!(rules("base: 1", &[("hiera.yaml", custom), ("data/more/web.yaml", token)]), "");
+    let code = ("manifests/site.pp", "loadyaml('/srv/data/users.yaml')");
+    assert_eq!(rules("", &[code, ("data/users.yaml", "ann: 1")]), "");
+}
+
+#[test]
+fn fetched_data_of_the_environment_gets_findings_without_fixes() {
+    let files = [
+        (
+            "hiera.yaml",
+            "{version: 5, hierarchy: [{name: A, datadir: modules/ours/data, path: a.yaml}]}",
+        ),
+        ("Puppetfile", "mod 'ours'"),
+        ("modules/ours/data/a.yaml", "web::prot: 1\nstale: 1\n"),
+        ("modules/ours/data/b.yaml", ""),
+    ];
+    assert_eq!(rules("", &files), "unknown-parameter unused-key unreachable-file");
+}
+
+#[test]
 fn a_missing_module_may_read_plain_keys() {
     for evidence in [
         ("Puppetfile", "mod 'acme-db'"),
@@ -102,6 +151,14 @@ fn a_missing_module_may_read_plain_keys() {
             "unused-key unknown-module"
         );
     }
+}
+
+#[test]
+fn a_value_can_name_a_key() {
+    assert_eq!(rules("db::key: rules\nrules: 1", &[("Puppetfile", "mod 'db'")]), "unknown-module");
+    let data = "web::user: web::rules\nweb::rules: 1";
+    assert_eq!(rules(data, &[("manifests/site.pp", "lookup($web::user)")]), "");
+    assert_eq!(rules(data, &[]), "unknown-parameter");
 }
 
 #[test]

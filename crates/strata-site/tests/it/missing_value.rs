@@ -65,6 +65,7 @@ fn doubt_is_silent() {
         assert_eq!(missing(manifest, "job: db", HOSTS), "", "{manifest}");
     }
     assert_eq!(missing("include(lookup('classes') - $not)", "classes: [db]", HOSTS), "");
+    assert_eq!(missing("include db", "", &[("data/vagrant.yaml", "db::port: 1")]), "");
     let vault = "{version: 5, hierarchy: [{name: Vault, lookup_key: hiera_vault}]}";
     assert_eq!(missing("include db", "", &[("hiera.yaml", vault)]), "");
 }

@@ -65,7 +65,8 @@ pub(super) fn check(site: &Site, report: &mut Report) {
 /// Collects the keys that no class parameter reads, and reports those that nothing can read.
 fn without_parameter<'s>(site: &'s Site, report: &mut Report) -> BTreeMap<&'s str, Written<'s>> {
     let mut keys: BTreeMap<_, Written<'_>> = BTreeMap::new();
-    for file in site.hierarchy.files_in_use().filter(|it| !site.code.is_external(it.text.name())) {
+    let is_checked = |path| !site.is_third_party(path) && !site.code.loads(path);
+    for file in site.hierarchy.files_in_use().filter(|it| is_checked(it.text.name())) {
         let aliased = uses::aliased(file);
         for (_, key, entry) in file.entries().filter(|(_, key, _)| !aliased.contains(key)) {
             if let Layer::Module(module) = &file.layer
@@ -85,9 +86,11 @@ fn without_parameter<'s>(site: &'s Site, report: &mut Report) -> BTreeMap<&'s st
 impl<'s> Checker<'s> {
     fn judge(&mut self, key: &'s str, written: &Written<'s>) -> Option<Verdict> {
         let (site, code) = (self.site, &self.site.code);
+        let blind = code.blind_calls(key);
         let is_read = self.references.contains(key)
-            || code.calls.of(key).any(|(_, precision)| precision < Precision::Nothing);
-        if is_read || key == CLASSES || code.may_hide(key) {
+            || code.calls.of(key).any(|(_, precision)| precision < Precision::Nothing)
+            || !blind.is_empty() && (code.quotes(key) || self.references.values.contains_key(key));
+        if is_read || key == CLASSES || code.may_hide_name(key) {
             return None;
         }
         if let Some(verdict) = parameters::check(site, key, &self.named_classes) {
@@ -97,12 +100,13 @@ impl<'s> Checker<'s> {
             self.unknown_modules.entry(module).or_default().extend(written);
             return None;
         }
-        let calls: Vec<_> = code.calls.of(key).map(|(call, _)| call.span).collect();
-        if !calls.is_empty() {
-            self.silencers = calls;
+        if !blind.is_empty() {
+            self.silencers = blind;
             return None;
         }
-        (!code.files.is_empty()).then(|| unused(site, key))
+        let is_passed_on = self.references.values.get(key) == Some(&true);
+        (!code.files.is_empty() && code.errors.is_empty() && !is_passed_on)
+            .then(|| unused(site, key))
     }
 
     fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {
@@ -112,7 +116,7 @@ impl<'s> Checker<'s> {
         // A prefix that is read by name, or may be, is only a way to group keys.
         let is_group = code.calls.read_in(name)
             || self.references.read_in(name)
-            || code.calls.of(key).next().is_some();
+            || !code.blind_calls(key).is_empty();
         let looks_like_one = name != key && is_module_name(name) && !is_group;
         let is_absent = !code.files.is_empty() && !code.modules.installed.contains(name);
         (self.site.lacks_module(name) || looks_like_one && is_absent).then_some(name)
@@ -177,6 +181,9 @@ fn unknown_module(site: &Site, module: &str, written: &Written<'_>) -> Diagnosti
     let modules = &site.code.modules;
     let known = modules.installed.iter().chain(&modules.expected).map(String::as_str);
     let hint = match did_you_mean(module, known) {
+        _ if module == "puppet_enterprise" || module.starts_with("pe_") => {
+            "it comes with Puppet Enterprise; point to a copy with `--basemodulepath`".to_owned()
+        }
         _ if site.lacks_module(module) => {
             "install it, for example with `r10k puppetfile install`, or set `--modulepath`"
                 .to_owned()

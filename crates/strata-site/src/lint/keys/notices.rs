@@ -13,6 +13,7 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
         |error: &Diagnostic| error.clone().note("keys that this code may read are not checked");
     let notice = |error| Diagnostic { severity: Severity::Note, ..explain(error) };
     report.notices.extend(site.code.errors.iter().map(notice));
+    report.notices.extend(site.code.modules.overlooked.as_deref().map(|it| overlooked(site, it)));
     for file in &site.code.files {
         if file.place.is_external {
             report.notices.extend(file.errors.iter().map(notice));
@@ -22,6 +23,17 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
                 .extend(file.errors.iter().map(|error| Rule::Syntax.adopt(explain(error))));
         }
     }
+}
+
+fn overlooked(site: &Site, directory: &str) -> Diagnostic {
+    let others = site.tree.layout().module_path.iter().filter(|it| site.tree.files().exists(it));
+    let path = others.fold(directory.to_owned(), |path, other| format!("{path}:{other}"));
+    Diagnostic::info(
+        "puppet-no-code",
+        format!("the modules in `{directory}` are not in the module path"),
+    )
+    .note("the parameters of their classes are not checked")
+    .hint(format!("pass `--modulepath {path}`, or set `modulepath` in strata.toml"))
 }
 
 pub(super) fn no_code() -> Diagnostic {

@@ -14,6 +14,8 @@ use crate::lint::span;
 pub(super) struct References<'s> {
     keys: HashSet<&'s str>,
     namespaces: HashSet<&'s str>,
+    /// Strings that may be the names of keys, and whether a module that is not installed gets them.
+    pub values: HashMap<&'s str, bool>,
     /// The names in files and tokens that were not parsed.
     words: HashSet<String>,
 }
@@ -21,12 +23,19 @@ pub(super) struct References<'s> {
 impl<'s> References<'s> {
     pub(super) fn new(site: &'s Site) -> Self {
         let mut all = Self::default();
+        for text in &site.unnamed_files().read_otherwise {
+            let tokens = text.split("%{").skip(1).filter_map(|rest| rest.split('}').next());
+            all.words.extend(tokens.flat_map(words).map(str::to_owned));
+        }
         for file in &site.hierarchy.files {
             all.words.extend(file.words.iter().cloned());
             for (entry, tokens) in file.map.iter().zip(&file.tokens) {
                 for key in tokens.keys.iter().filter_map(|used| used.name.root().as_str()) {
                     all.keys.insert(key);
                     all.namespaces.extend(namespace(key));
+                }
+                if let (Some(key), Some(value)) = (entry.key.as_str(), entry.value.as_str()) {
+                    *all.values.entry(value).or_default() |= site.lacks_module_of(key);
                 }
                 if !tokens.errors.is_empty() {
                     entry.value.visit(&mut |_, part| {

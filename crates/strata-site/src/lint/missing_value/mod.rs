@@ -3,13 +3,14 @@
 mod declared;
 mod nodes;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
 use strata_puppet::{Declaration, Parameter};
 
 use super::{Report, Rule, span};
 use crate::Site;
 use crate::code::{Code, Wildcard};
+use crate::data_file::words;
 use crate::hosts::HostId;
 use crate::keys::{IndexedKey, Inputs};
 use declared::{Cause, SOME_HOST};
@@ -38,6 +39,9 @@ pub(super) fn check(site: &Site, report: &mut Report) {
 fn required(site: &Site) -> Vec<Required<'_>> {
     let (code, mut all) = (&site.code, Vec::new());
     let passing = passing(code);
+    // A value that only test data has stands in for one that the server keeps private.
+    let elsewhere: HashSet<_> =
+        site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
     let is_for_all = |source| site.hierarchy.source(source).hosts.len() == site.hosts.all.len();
     for class in code.classes("").filter(|class| !code.may_hide_class(class)) {
         let parameters = code.class(class).into_iter().flat_map(|it| &it.definition.parameters);
@@ -46,6 +50,7 @@ fn required(site: &Site) -> Vec<Required<'_>> {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
             if !key.values.iter().any(|link| is_for_all(link.source))
+                && !(key.values.is_empty() && elsewhere.contains(name.as_str()))
                 && !may_pass(&passing, class, parameter)
                 && !site.lacks_module_of(&name)
             {
@@ -96,7 +101,7 @@ impl Required<'_> {
             .at(cause.span, format!("this declares `{}`", self.class))
             .label(self.parameter.span, "it has no default")
             .path(key)
-            .hint("set it in the data; if a node classifier passes it, add `# strata: allow(missing-value)`");
+            .hint("set it in the data; if a node classifier or private data provides it, add `# strata: allow(missing-value)`");
         finding
             .notes
             .extend(site.hosts.describe(hosts).map(|hosts| format!("this affects {hosts}")));

@@ -1,0 +1,72 @@
+//! Guesses from the text of code what its signatures cannot tell.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use regex::Regex;
+use strata_diagnostics::{SourceFile, Span};
+use strata_puppet::Part;
+
+use super::{Precision, Wildcard};
+use crate::data_file::words;
+
+/// A call whose key is a variable, or a string in double quotes.
+static CALL: LazyLock<Regex> = LazyLock::new(|| {
+    let name = r"(?-u:\b)(?:function_)?(?:lookup|hiera(?:_array|_hash|_include)?)";
+    Regex::new(&format!(r#"{name}(?:\(|['"],)[\s\[]*(?:"([^"]*)"|[$@])"#)).expect("it is valid")
+});
+static INTERPOLATION: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"[$#]\{[^}]*\}?|\$[[:word:]:]+").expect("it is valid"));
+
+/// The clues in a file that was not parsed.
+#[derive(Default)]
+pub(super) struct Unparsed {
+    pub words: BTreeSet<String>,
+    /// A call that could read any key.
+    pub reads_any: Option<Span>,
+    computed: BTreeSet<Wildcard>,
+}
+
+impl Unparsed {
+    pub(super) fn new(source: &SourceFile) -> Self {
+        let text = source.text();
+        let mut clues = Self { words: words(text).map(str::to_owned).collect(), ..Self::default() };
+        for call in CALL.captures_iter(text) {
+            let pieces = INTERPOLATION.split(call.get(1).map_or("$key", |key| key.as_str()));
+            let parts = pieces.flat_map(|piece| [Part::Computed, Part::Literal(piece.into())]);
+            let key = Wildcard::new(&parts.skip(1).collect()).root();
+            match key.precision() {
+                Precision::Exact => {}
+                Precision::Partial => clues.computed.extend([key]),
+                Precision::Nothing => {
+                    clues.reads_any = call.get(0).map(|it| source.span(it.range()))
+                }
+            }
+        }
+        clues
+    }
+
+    pub(super) fn may_name(&self, key: &str) -> bool {
+        words(key).all(|word| self.words.contains(word))
+            || self.computed.iter().any(|pattern| pattern.matches(key))
+    }
+}
+
+/// Lists anything that could be a quoted string without spaces.
+pub(super) fn strings(text: &str) -> impl Iterator<Item = &str> {
+    text.split(['\'', '"']).filter(|piece| !piece.contains(char::is_whitespace))
+}
+
+/// Lists the ends of the paths that code may read without Hiera, such as `/data/users.yaml`.
+pub(super) fn loaded_files(text: &str) -> Vec<String> {
+    const READERS: [&str; 5] = ["loadyaml", "loadjson", "parseyaml", "parsejson", "YAML."];
+    if !READERS.iter().any(|reader| text.contains(reader)) {
+        return Vec::new();
+    }
+    let ends = strings(text).filter_map(|path| {
+        let end = path.rsplit('}').next()?;
+        let (start, _) = end.rmatch_indices('/').take(2).last()?;
+        Some(end[start..].to_owned())
+    });
+    ends.collect()
+}
