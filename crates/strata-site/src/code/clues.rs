@@ -52,6 +52,18 @@ impl Unparsed {
     }
 }
 
+/// Lists the variables that a Ruby function may set, as with `scope['role'] = name`.
+pub(super) fn ruby_variables(text: &str) -> Vec<String> {
+    let sets = |line: &&str| {
+        let after = line.split_once("scope[").and_then(|(_, rest)| rest.split_once(']'));
+        let after = after.map_or("", |(_, after)| after.trim_start_matches([' ', '\t', '|']));
+        line.contains("setvar") || after.starts_with('=') && !after[1..].starts_with(['=', '~'])
+    };
+    let strings =
+        text.lines().filter(sets).flat_map(|line| line.split(['\'', '"']).skip(1).step_by(2));
+    strings.flat_map(words).map(str::to_owned).collect()
+}
+
 /// Lists anything that could be a quoted string without spaces.
 pub(super) fn strings(text: &str) -> impl Iterator<Item = &str> {
     text.split(['\'', '"']).filter(|piece| !piece.contains(char::is_whitespace))

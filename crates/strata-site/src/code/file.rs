@@ -6,10 +6,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_hiera::Tree;
 use strata_puppet::{Language, Signatures};
 
-use super::clues::Unparsed;
+use super::clues::{self, Unparsed};
 use super::constants;
 use super::layout::Place;
-use crate::data_file::{io_error, words};
+use crate::data_file::io_error;
 
 pub(crate) struct CodeFile {
     pub place: Place,
@@ -64,10 +64,7 @@ impl CodeFile {
         if self.place.directory == "manifests" {
             constants::fill_in(&mut self.found, &source, self.place.module());
         } else if language == Language::Ruby {
-            let sets = |line: &&str| line.contains("setvar") || line.contains("topscope[");
-            let lines = source.text().lines().filter(sets);
-            let strings = lines.flat_map(|line| line.split(['\'', '"']).skip(1).step_by(2));
-            self.variables = strings.flat_map(words).map(str::to_owned).collect();
+            self.variables = clues::ruby_variables(source.text());
         }
         self.source = Some(source);
     }

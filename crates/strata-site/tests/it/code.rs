@@ -62,6 +62,21 @@ fn the_main_manifest_is_found_above_a_deployed_hierarchy() {
 }
 
 #[test]
+fn a_ruby_function_can_set_a_variable_of_the_hierarchy() {
+    for (ruby, count) in
+        [("scope['_role'] = a", 0), ("scope.setvar('_role', a)", 0), ("scope['_role'] == a", 2)]
+    {
+        let files = [
+            ("hiera.yaml", "{version: 5, hierarchy: [{name: A, path: 'roles/%{::_role}.yaml'}]}"),
+            ("data/roles/docs/builder.yaml", ""),
+            ("facts/a", "kernel: Linux"),
+            ("modules/util/lib/puppet/functions/role.rb", ruby),
+        ];
+        assert_eq!(lint(&files).len(), count, "{ruby}");
+    }
+}
+
+#[test]
 fn a_repository_can_be_a_module() {
     let class = r#"class web { lookup("${module_name}::port") }"#;
     let files = [DATA, ("metadata.json", r#"{"name": "acme-web"}"#), ("manifests/init.pp", class)];
