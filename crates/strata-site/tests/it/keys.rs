@@ -155,7 +155,7 @@ fn a_missing_module_may_read_plain_keys() {
 
 #[test]
 fn a_value_can_name_a_key() {
-    assert_eq!(rules("db::key: rules\nrules: 1", &[("Puppetfile", "mod 'db'")]), "unknown-module");
+    assert_eq!(rules("db::key: rules\nrules: 1", &[]), "unknown-module");
     let data = "web::user: web::rules\nweb::rules: 1";
     assert_eq!(rules(data, &[("manifests/site.pp", "lookup($web::user)")]), "");
     assert_eq!(rules(data, &[]), "unknown-parameter");

@@ -35,7 +35,8 @@ impl<'s> References<'s> {
                     all.namespaces.extend(namespace(key));
                 }
                 if let (Some(key), Some(value)) = (entry.key.as_str(), entry.value.as_str()) {
-                    *all.values.entry(value).or_default() |= site.lacks_module_of(key);
+                    *all.values.entry(value).or_default() |=
+                        namespace(key).is_some_and(|it| !site.code.modules.installed.contains(it));
                 }
                 if !tokens.errors.is_empty() {
                     entry.value.visit(&mut |_, part| {

@@ -49,8 +49,9 @@ fn required(site: &Site) -> Vec<Required<'_>> {
         for parameter in parameters.filter(|parameter| parameter.default.is_none()) {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
+            let is_private = key.values.is_empty() && elsewhere.contains(name.as_str());
             if !key.values.iter().any(|link| is_for_all(link.source))
-                && !(key.values.is_empty() && elsewhere.contains(name.as_str()))
+                && !is_private
                 && !may_pass(&passing, class, parameter)
                 && !site.lacks_module_of(&name)
             {
