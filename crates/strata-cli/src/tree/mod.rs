@@ -117,6 +117,12 @@ fn environment_config(
 
 /// Points to a tree above or below the working directory, if there is one.
 fn no_tree_here() -> Diagnostics {
+    let error = Diagnostic::error("usage", "cannot find `hiera.yaml`");
+    // In an environment without one, any other hiera.yaml belongs to tests or a module.
+    if Path::new("environment.conf").is_file() {
+        let hint = "pass the Puppet server's hiera.yaml with `--global-config FILE --datadir DIR`";
+        return error.hint(hint).into();
+    }
     let above = crate::site::find("hiera.yaml").map(|directory| text(&directory));
     let below = |parent: &str| Some(text(&Path::new(parent).join(trees_in(parent).first()?)));
     let Some(directory) =
@@ -124,7 +130,7 @@ fn no_tree_here() -> Diagnostics {
     else {
         return no_config(Path::new("hiera.yaml"), "--config");
     };
-    Diagnostic::error("usage", "cannot find `hiera.yaml`")
+    error
         .hint(format!("run Strata in `{directory}`, or pass `--config {directory}/hiera.yaml`"))
         .into()
 }

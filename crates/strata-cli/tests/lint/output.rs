@@ -47,3 +47,8 @@ fn allowed_files_are_relative_to_the_site_file() {
         site.run(&format!("{lint}; cd data/roles; {lint}"));
     }
 }
+
+#[test]
+fn an_environment_without_a_hierarchy_needs_the_global_one() {
+    Scratch::new().says(2, "mkdir spec; mv hiera.yaml spec; strata lint", "--global-config");
+}
