@@ -69,6 +69,8 @@ pub struct Resolution {
     /// The tokens that led to a failure, outermost first: the root key of each, and the origin of
     /// its string. Empty if the key's own value failed.
     pub trail: Vec<(Key, Origin)>,
+    /// Whether a token's lookup had an unknown result, and so may be missing or fail.
+    pub is_partial: bool,
     /// The decisions of the key's own merge.
     pub decisions: DecisionLog,
 }
@@ -92,12 +94,20 @@ impl Tree {
         let outcome = match host.search(key, merge, Origin::NONE, &mut run) {
             Ok(found) => found.map_or(Outcome::Missing, Outcome::Value),
             Err(errors) if Unknown::caused(&errors) => Outcome::Unknown,
+            // Unknown strings cannot be sorted, but the real ones can.
+            Err(errors)
+                if run.has_unknown_strings
+                    && errors.iter().any(|error| error.code == "merge-order") =>
+            {
+                Outcome::Unknown
+            }
             Err(errors) => Outcome::Failed(errors),
         };
         Resolution {
             outcome,
             references: run.references.unwrap_or_default(),
             trail: run.trail,
+            is_partial: run.is_partial,
             decisions: run.log.unwrap_or_default(),
         }
     }

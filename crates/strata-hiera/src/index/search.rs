@@ -3,11 +3,12 @@
 use strata_merge::Strategy;
 use strata_value::{Origin, Value};
 
-use super::{Found, Index, OptionsEntry, Reader, Section};
+use super::{Found, Index, OptionsEntry, Reader, Section, Unknown};
 use crate::backends::data_file::{is_rich_data, rejected};
 use crate::error::Outcome;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold_some;
+use crate::types::UNKNOWN;
 use crate::{Host, LookupKey};
 
 /// A merge only distinguishes one source from several.
@@ -54,7 +55,12 @@ impl Host<'_> {
         fold_some(strategy, levels, first.level.siblings().len(), run, |level, run| {
             let count = if level[0].is_only_location { 1 } else { SEVERAL };
             fold_some(strategy, level, count, run, |found, run| {
-                self.value_of(found, key, run).map(Some)
+                let value = self.value_of(found, key, run)?;
+                run.has_unknown_strings |= value.all_marks().contains(UNKNOWN);
+                if run.has_unknown_strings && has_unknown_knockout(&value, strategy) {
+                    return Err(Unknown.into());
+                }
+                Ok(Some(value))
             })
         })
     }
@@ -74,4 +80,13 @@ impl Host<'_> {
             _ => self.interpolate(&entry.value, run),
         }
     }
+}
+
+/// Whether a string such as `--%{role}` removes something unknown.
+fn has_unknown_knockout(value: &Value, strategy: &Strategy) -> bool {
+    let (Strategy::Deep(options) | Strategy::ReverseDeep(options)) = strategy else { return false };
+    let Some(knockout) = &options.knockout_prefix else { return false };
+    value.leaves().filter(|(_, leaf)| leaf.marks().contains(UNKNOWN)).any(|(_, leaf)| {
+        leaf.reveal(UNKNOWN).as_str().is_some_and(|text| text.starts_with(knockout.prefix()))
+    })
 }

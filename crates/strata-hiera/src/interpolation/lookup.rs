@@ -22,6 +22,7 @@ impl Host<'_> {
     ) -> Outcome<Resolved> {
         let found = match self.inner_lookup(key, at, run) {
             Err(errors) if self.index.is_some() && Unknown::caused(&errors) => {
+                run.is_partial = true;
                 Some(at.unresolved())
             }
             found => found?,

@@ -11,6 +11,7 @@ use crate::limits::{Budget, Limit, MAX_NAMES};
 
 /// A running lookup, shared with the nested lookups that its tokens start.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Invocation<'q> {
     /// Values that take priority over the data, by full key.
     pub overrides: Option<&'q Map>,
@@ -24,6 +25,10 @@ pub(crate) struct Invocation<'q> {
     pub references: Option<Vec<Reference>>,
     /// See [`crate::index::Resolution::trail`].
     pub trail: Vec<(Key, Origin)>,
+    /// See [`crate::index::Resolution::is_partial`].
+    pub is_partial: bool,
+    /// Whether a value from an index had a string whose content is unknown.
+    pub has_unknown_strings: bool,
     /// Set while interpolating `hiera.yaml`, where lookups are not allowed.
     pub in_location: bool,
     /// The current element of `mapped_paths`.

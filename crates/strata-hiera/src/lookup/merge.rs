@@ -61,6 +61,8 @@ pub(crate) fn fold_some<T>(
             }
         }
     }
+    // The trail belongs to `stopped`, not to an error of the merge.
+    let trail = std::mem::take(&mut run.trail);
     let mut log = run.log.take().unwrap_or_default();
     let mut fold = Fold::new(strategy, count, &mut log);
     for value in &found {
@@ -71,6 +73,7 @@ pub(crate) fn fold_some<T>(
         }
     }
     if let Some(diagnostics) = stopped {
+        run.trail = trail;
         return Err(diagnostics);
     }
     let merged = fold.finish().map_err(|failure| failed(run, &failure))?;

@@ -284,3 +284,31 @@ fn a_message_does_not_show_a_fact_that_is_a_key() {
     let findings = site.lint(&crate::Settings::default()).findings;
     assert_eq!(findings[0].message, "`app::x.*.0` expects String, found Integer");
 }
+
+#[test]
+fn facts_decide_a_path_into_a_map_with_computed_keys() {
+    let files = [
+        ("facts/a", "role: web"),
+        (
+            "data/common.yaml",
+            "a: {'%{role}': 1}\nb: \"%{lookup('a.db')}\"\nc: \"%{lookup('a.web')}\"",
+        ),
+    ];
+    assert_eq!(lint(&files), ["missing-reference data/common.yaml:2"]);
+}
+
+#[test]
+fn unknown_strings_may_be_sorted_or_knock_out() {
+    for (option, size) in [("sort_merged_arrays: true", 3), ("knockout_prefix: '--'", 1)] {
+        let class = format!("class app (Array[String, 1, {size}] $x) {{}}");
+        let common = format!(
+            "lookup_options: {{app::x: {{merge: {{strategy: deep, {option}}}}}}}\napp::x: [web]"
+        );
+        let files = [
+            ("modules/app/manifests/init.pp", &*class),
+            ("data/common.yaml", &common),
+            ("data/roles/web.yaml", "app::x: [a, '--%{role}']"),
+        ];
+        assert_eq!(lint(&files), [""; 0]);
+    }
+}

@@ -29,7 +29,9 @@ const SPLICED: Code = "hiera-spliced";
 impl Host<'_> {
     /// Appends a value to a string and returns the marks that the string inherits.
     pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
-        let is_inherited = (DECRYPTED | UNKNOWN).contains(value.all_marks());
+        // Without an index, an application may use the bit of `UNKNOWN` for a mark of its own.
+        let inherited = if self.index.is_some() { DECRYPTED | UNKNOWN } else { DECRYPTED };
+        let is_inherited = inherited.contains(value.all_marks());
         let (value, marks) =
             if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };
         if value.contains_marks() {

@@ -132,7 +132,7 @@ impl Trial<'_> {
 
     /// Returns the findings, and whether they are all there is, whatever the unknown variables are.
     fn judge(&self, host: Option<HostId>) -> (Vec<Diagnostic>, bool) {
-        let Resolution { outcome, references, trail, decisions, .. } =
+        let Resolution { outcome, references, trail, is_partial, decisions, .. } =
             self.cohort.resolve(self.chain, Some(self.strategy), host);
         let has_gaps = references.iter().any(|reference| reference.found_at.is_none());
         let (mut found, is_decided) = match outcome {
@@ -157,7 +157,7 @@ impl Trial<'_> {
         for finding in &mut found {
             finding.path.get_or_insert_with(|| self.key.into());
         }
-        (found, is_decided)
+        (found, is_decided && !is_partial)
     }
 
     fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
