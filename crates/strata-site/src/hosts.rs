@@ -90,6 +90,11 @@ impl Hosts {
         self[0].scope.is_some()
     }
 
+    /// Whether every host is known to lack a variable.
+    pub(crate) fn all_lack(&self, variable: &str) -> bool {
+        self.iter().all(|host| host.knows(variable) && host.lookup(variable).is_none())
+    }
+
     /// Splits hosts into groups that agree on some variables.
     pub(crate) fn by_variables(
         &self,

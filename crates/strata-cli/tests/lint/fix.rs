@@ -25,3 +25,14 @@ fn a_read_only_file_stops_all_writing() {
     site.says(1, "strata lint --fix", "it is read-only");
     site.run("grep dead data/common.yaml");
 }
+
+#[test]
+fn fixes_need_the_site_file_of_the_tree() {
+    let site = Scratch::new();
+    site.says(
+        2,
+        r#"touch strata.toml; cd ..; strata lint --fix --config "$OLDPWD""#,
+        "would ignore",
+    );
+    site.expect(4, "cd data; strata lint --fix");
+}

@@ -52,3 +52,11 @@ fn allowed_files_are_relative_to_the_site_file() {
 fn an_environment_without_a_hierarchy_needs_the_global_one() {
     Scratch::new().says(2, "mkdir spec; mv hiera.yaml spec; strata lint", "--global-config");
 }
+
+#[test]
+fn an_accidental_token_in_a_password_is_not_shown() {
+    let site = Scratch::new();
+    site.run("echo 'db_password: x%{tulip}y' >>data/common.yaml");
+    let output = site.run("strata lint --select undefined-fact 2>&1 || true");
+    assert!(output.contains("db_password") && !output.contains("tulip"), "{output}");
+}

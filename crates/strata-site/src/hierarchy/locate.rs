@@ -9,12 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
-use strata_hiera::{Scope, Tree};
+use strata_hiera::{Scope, Tree, Value};
 
 use super::Failure;
 use super::absent::{Absent, absent};
 use crate::data_file::io_error;
-use crate::hosts::{HostId, Hosts};
+use crate::hosts::{Host, HostId, Hosts};
 use crate::parallel;
 
 /// The place of a file among the locations of a level.
@@ -44,6 +44,12 @@ pub(super) struct Locator<'a> {
     matched: HashSet<String>,
 }
 
+/// A host for which a node classifier may set the top-scope variables that no facts have.
+struct Classified<'a> {
+    host: &'a Host,
+    unset: &'a [&'a str],
+}
+
 /// The files of each pattern.
 type Matches = HashMap<Vec<String>, Vec<String>>;
 
@@ -67,7 +73,8 @@ impl<'a> Locator<'a> {
 
     pub(super) fn locate(&self, level: &Level) -> Located {
         let (mut located, mut matches) = (Located::default(), Matches::new());
-        let variables = level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
+        let variables: BTreeSet<_> =
+            level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
         let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
         let groups =
             if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
@@ -75,9 +82,13 @@ impl<'a> Locator<'a> {
             let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
             located.readers.insert((slot, None), self.hosts.all.to_vec());
         }
+        let is_unset = |name: &&str| self.hosts.all_lack(name.split('.').next().unwrap_or(name));
+        let unset: Vec<_> = variables.iter().copied().filter(is_unset).collect();
         // The last group has no hosts. It finds the files that are for none of them.
         for hosts in groups.iter().chain([&Vec::new()]) {
-            let scope: &dyn Scope = hosts.first().map_or(&AnyHost, |first| &self.hosts[*first]);
+            let host =
+                hosts.first().map(|first| Classified { host: &self.hosts[*first], unset: &unset });
+            let scope: &dyn Scope = host.as_ref().map_or(&AnyHost, |host| host);
             let found = self.files(level, scope, &mut matches).unwrap_or_else(|errors| {
                 located.failures.push(Failure {
                     layer: level.layer().clone(),
@@ -131,6 +142,16 @@ impl<'a> Locator<'a> {
         paths.extend(glob(strict(parts))?);
         paths.retain(|path| !self.fixed.contains(path));
         Ok(paths)
+    }
+}
+
+impl Scope for Classified<'_> {
+    fn variable(&self, name: &str) -> Option<Value> {
+        self.host.variable(name)
+    }
+
+    fn knows(&self, reference: &str) -> bool {
+        !self.unset.contains(&reference) && self.host.knows(reference)
     }
 }
 

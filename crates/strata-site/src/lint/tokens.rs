@@ -4,7 +4,9 @@ use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::Scope as _;
 use strata_hiera::index::{Section, Tokens};
+use strata_value::Key;
 
+use super::secrets::suggests_secret;
 use super::{Report, Rule};
 use crate::Site;
 
@@ -31,7 +33,8 @@ pub(super) fn check(site: &Site, report: &mut Report) {
             let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
             for mut finding in malformed.chain(undefined_in(tokens)) {
                 // Such a token is probably part of a password.
-                if site.is_secret(entry.key) {
+                if site.is_secret(entry.key) || looks_accidental(entry.key, tokens) {
+                    finding.hide_source = true;
                     finding.message = format!(
                         "the secret `{}` contains a `%{{…}}` that cannot be resolved",
                         entry.key
@@ -44,8 +47,15 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     }
 }
 
+/// Whether a key is named like a secret, and none of its tokens names a key or a structured fact.
+fn looks_accidental(key: Key, tokens: &Tokens) -> bool {
+    key.as_str().is_some_and(suggests_secret)
+        && tokens.keys.is_empty()
+        && !tokens.variables.iter().any(|used| used.name.starts_with("facts."))
+}
+
 fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
-    if site.hosts.iter().any(|host| !host.knows(variable) || host.lookup(variable).is_some()) {
+    if !site.hosts.all_lack(variable) {
         return None;
     }
     let parent = site.hosts.iter().find_map(|host| host.defined_prefix(variable));

@@ -39,7 +39,6 @@ fn for_no_host(level: &Level) -> Diagnostic {
             "the level `{}` chooses files by `{variables}`, and no host gives this name",
             level.name()
         ))
-        .note("variables that a node classifier sets must be in the facts too")
         .hint("rename or remove the file, or add the facts of a host that reads it")
 }
 

@@ -147,3 +147,16 @@ fn the_deployed_environment_is_the_checkout() {
         ["duplicate-key hiera/common.yaml:2"]
     );
 }
+
+#[test]
+fn a_classifier_may_set_a_variable_that_no_facts_have() {
+    let hiera = "version: 5\nhierarchy: [{name: All, paths: [top.yaml, 'kinds/%{::kind}.yaml', common.yaml]}]";
+    let files = [
+        ("hiera.yaml", hiera),
+        ("facts/a", "role: web"),
+        ("data/top.yaml", "a: 1"),
+        ("data/kinds/desk.yaml", "a: 2"),
+        ("data/common.yaml", "a: 1"),
+    ];
+    assert_eq!(lint(&files), ["never-wins data/kinds/desk.yaml:1", "undefined-fact hiera.yaml:2"]);
+}

@@ -47,6 +47,9 @@ impl<'a> Linter<'a> {
         let home =
             configs.first().and_then(|config| Path::new(config).parent()).unwrap_or(Path::new(""));
         let repository = Repository::around(home, site)?;
+        if args.fix && !args.diff {
+            repository.check_site_file(home, site)?;
+        }
         let (hosts, messages) = facts::read(args, &tree, home, sources)?;
         report.show(&messages, sources);
         let settings = settings(args, site);

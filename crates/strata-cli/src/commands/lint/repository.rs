@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::input::{self, CHECK_PATH, ReadError};
-use crate::site::Site;
+use crate::site::{FILE_NAME, Site};
 
 pub(super) struct Repository {
     pub(super) root: PathBuf,
@@ -21,6 +21,22 @@ impl Repository {
         }
         let base = existing(&site.file.clone().unwrap_or_default().with_file_name("."))?;
         Ok(Self { root: if home.starts_with(&base) { base } else { home } })
+    }
+
+    /// Fails if the tree has a site file that was not read. It may list keys that fixes must keep.
+    pub(super) fn check_site_file(&self, home: &Path, site: &Site) -> Result<(), Diagnostics> {
+        let home = real(home);
+        let mut inside = home.ancestors().take_while(|directory| directory.starts_with(&self.root));
+        match inside.find(|directory| directory.join(FILE_NAME).exists()) {
+            Some(own) if site.file.as_ref().map(real) != Some(real(own.join(FILE_NAME))) => {
+                let error = Diagnostic::error(
+                    "usage",
+                    format!("`--fix` would ignore the tree's `{FILE_NAME}`"),
+                );
+                Err(error.hint(format!("run Strata in `{}`", own.display())).into())
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Returns a file's path from the root, or its absolute path if it is outside.

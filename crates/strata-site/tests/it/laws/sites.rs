@@ -194,7 +194,8 @@ impl Case {
         let host = |number| {
             let role = ["web", "db", "mail"][pick(3)];
             let tags = ["[]", "[x]", "[x, y]", "[y, x]", "y"][pick(5)];
-            let zone = ["zone: a", "zone: b", ""][pick(3)];
+            // A variable that no host has would be unknown.
+            let zone = ["zone: a", "zone: b", ""][pick(if number == 0 { 2 } else { 3 })];
             Facts::parse(&format!("role: {role}\ntags: {tags}\n{zone}"))
                 .unwrap()
                 .with_name(format!("h{number}"))
