@@ -64,7 +64,7 @@ fn the_main_manifest_is_found_above_a_deployed_hierarchy() {
 #[test]
 fn a_ruby_function_can_set_a_variable_of_the_hierarchy() {
     for (ruby, count) in
-        [("scope['_role'] = a", 0), ("scope.setvar('_role', a)", 0), ("scope['_role'] == a", 2)]
+        [("scope['_role'] = a", 0), ("scope.setvar('_role', a)", 0), ("scope['_role'] == a", 1)]
     {
         let files = [
             ("hiera.yaml", "{version: 5, hierarchy: [{name: A, path: 'roles/%{::_role}.yaml'}]}"),

@@ -173,3 +173,18 @@ fn data_without_code_is_not_unused() {
     let files = [("data/common.yaml", "motd: 1\nweb::port: 1")];
     assert_eq!((lint(&files), notices(&files)), (vec![], vec!["puppet-no-code"]));
 }
+
+#[test]
+fn a_typo_elsewhere_does_not_get_a_key_removed() {
+    let files = [
+        ("manifests/site.pp", "$url = lookup('url')"),
+        ("data/common.yaml", "url: \"%{lookup('sevrer')}\"\nserver: a\nproxy: b\nstale: c"),
+        ("data/roles/web.yml", "url: \"%{lookup('proxy')}\""),
+    ];
+    let findings = crate::site(&files).lint(&crate::Settings::default()).findings;
+    let fixable = findings.iter().filter(|finding| finding.fix.is_some());
+    assert_eq!(
+        fixable.filter_map(|finding| finding.path.as_deref()).collect::<Vec<_>>(),
+        ["stale"]
+    );
+}

@@ -106,7 +106,7 @@ impl<'s> Checker<'s> {
         }
         let is_passed_on = self.references.values.get(key) == Some(&true);
         (!code.files.is_empty() && code.errors.is_empty() && !is_passed_on)
-            .then(|| unused(site, key))
+            .then(|| unused(site, key, self.references.meant.contains(key)))
     }
 
     fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {
@@ -123,7 +123,7 @@ impl<'s> Checker<'s> {
     }
 }
 
-fn unused(site: &Site, key: &str) -> Verdict {
+fn unused(site: &Site, key: &str, is_meant: bool) -> Verdict {
     let finding = |message| Rule::UnusedKey.finding(message).hint(REMOVE);
     let is_installed =
         namespace(key).is_some_and(|name| site.code.modules.installed.contains(name));
@@ -141,6 +141,9 @@ fn unused(site: &Site, key: &str) -> Verdict {
     };
     match intended(site, key) {
         Some(hint) => (finding.hint(hint), Remedy::Manual),
+        None if is_meant => {
+            (finding.hint("a token looks up a similar name; correct one of them"), Remedy::Manual)
+        }
         None => (finding, remedy),
     }
 }

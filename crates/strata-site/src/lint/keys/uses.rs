@@ -6,7 +6,7 @@ use hashbrown::{HashMap, HashSet};
 
 use super::namespace;
 use crate::Site;
-use crate::data_file::{DataFile, words};
+use crate::data_file::{DataFile, read_text, words};
 use crate::lint::span;
 
 /// The keys that tokens look up, in any file that a level can name.
@@ -16,6 +16,8 @@ pub(super) struct References<'s> {
     namespaces: HashSet<&'s str>,
     /// Strings that may be the names of keys, and whether a module that is not installed gets them.
     pub values: HashMap<&'s str, bool>,
+    /// The keys that a misspelled token probably means.
+    pub meant: HashSet<String>,
     /// The names in files and tokens that were not parsed.
     words: HashSet<String>,
 }
@@ -23,7 +25,10 @@ pub(super) struct References<'s> {
 impl<'s> References<'s> {
     pub(super) fn new(site: &'s Site) -> Self {
         let mut all = Self::default();
-        for text in &site.unnamed_files().read_otherwise {
+        // A file with a wrong name needs its keys again once it is renamed.
+        let unnamed = site.unnamed_files();
+        let misnamed = unnamed.unread.iter().flat_map(|path| read_text(&site.tree, path));
+        for text in unnamed.read_otherwise.iter().cloned().chain(misnamed) {
             let tokens = text.split("%{").skip(1).filter_map(|rest| rest.split('}').next());
             all.words.extend(tokens.flat_map(words).map(str::to_owned));
         }
@@ -31,7 +36,9 @@ impl<'s> References<'s> {
             all.words.extend(file.words.iter().cloned());
             for (entry, tokens) in file.map.iter().zip(&file.tokens) {
                 for key in tokens.keys.iter().filter_map(|used| used.name.root().as_str()) {
-                    all.keys.insert(key);
+                    if all.keys.insert(key) && site.key(key.into()).values.is_empty() {
+                        all.meant.extend(site.similar_key(key));
+                    }
                     all.namespaces.extend(namespace(key));
                 }
                 if let (Some(key), Some(value)) = (entry.key.as_str(), entry.value.as_str()) {
