@@ -4,14 +4,14 @@ use strata_diagnostics::Diagnostic;
 
 use crate::error::{Kind, error};
 
-/// Nested lookups, as when the value of `%{lookup('a')}` contains `%{lookup('b')}`.
-pub(crate) const MAX_CHAIN: usize = 150;
+/// The limit on nested lookups, as when the value of `%{lookup('a')}` contains `%{lookup('b')}`.
+pub const MAX_CHAIN: usize = 150;
 /// Keys and variables being resolved at the same time.
 pub(crate) const MAX_NAMES: usize = 400;
 /// Nesting of lists and maps, summed over the chain of lookups.
 pub(crate) const MAX_DEPTH: usize = 500;
-/// Tokens resolved. Keys that each refer to the next one twice make this grow exponentially.
-pub(crate) const MAX_TOKENS: usize = 1_000_000;
+/// The limit on the tokens of one lookup. They double with each key that refers to the next twice.
+pub const MAX_TOKENS: usize = 1_000_000;
 /// Elements and entries visited during interpolation or included by `alias`.
 pub(crate) const MAX_ELEMENTS: usize = 10_000_000;
 /// Bytes inserted into strings.

@@ -16,6 +16,7 @@ use strata_merge::{DecisionLog, Strategy};
 use strata_value::{Entry, Key, Origin, Value};
 
 pub use crate::interpolation::scan::{Tokens, Use};
+pub use crate::limits::{MAX_CHAIN, MAX_TOKENS};
 use crate::lookup::invocation::Invocation;
 use crate::{Host, LookupKey, Reference, Scope, Tree, UnknownLevel};
 pub use level::{Level, Place, Reader, Section};

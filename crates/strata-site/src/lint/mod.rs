@@ -101,6 +101,9 @@ impl Site {
     }
 
     fn check_key(&self, key: &IndexedKey) -> Vec<Diagnostic> {
+        if let Some(finding) = tokens::too_many(self, key) {
+            return vec![finding];
+        }
         let inputs = self.inputs(key);
         let cohorts = self.cohorts(key, &inputs, []);
         let mut findings = values::check(self, key, &cohorts);

@@ -312,3 +312,10 @@ fn unknown_strings_may_be_sorted_or_knock_out() {
         assert_eq!(lint(&files), [""; 0]);
     }
 }
+
+#[test]
+fn references_that_multiply_are_refused_without_a_lookup() {
+    let many = |key: &str| format!("%{{lookup('{key}')}}").repeat(1001);
+    let data = format!("a: \"{}\"\nb: \"{}\"\nc: x", many("b"), many("c"));
+    assert_eq!(lint(&[("data/common.yaml", &data)]), ["syntax data/common.yaml:1"]);
+}
