@@ -55,12 +55,7 @@ impl DataFile {
         if let Some(reader) = file.reader
             && let Err(errors) = text.and_then(|_| file.parse(tree, reader))
         {
-            let start = file.text.span(0..0);
-            file.diagnostics.extend(
-                errors
-                    .into_iter()
-                    .map(|error| if error.primary.is_some() { error } else { error.at(start, "") }),
-            );
+            file.diagnostics.extend(located(errors, &file.text));
         }
         if file.document.is_none() {
             file.words = words(file.text.text()).map(str::to_owned).collect();
@@ -138,4 +133,11 @@ pub(crate) fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics
 
 pub(crate) fn io_error(failure: strata_files::FileError) -> Diagnostics {
     Diagnostic { hint: failure.hint, ..Diagnostic::error(code(Kind::Io), failure.message) }.into()
+}
+
+/// Puts errors that have no location at the start of their file.
+pub(crate) fn located(errors: Diagnostics, file: &SourceFile) -> impl Iterator<Item = Diagnostic> {
+    errors
+        .into_iter()
+        .map(|error| if error.primary.is_some() { error } else { error.at(file.span(0..0), "") })
 }

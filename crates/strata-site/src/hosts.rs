@@ -136,18 +136,19 @@ impl Hosts {
         gather(&self.all, &groups).into_iter().map(Arc::from).collect()
     }
 
-    /// Names some hosts for a message: `3 hosts (a, b, c)`.
-    pub(crate) fn describe(&self, hosts: &[HostId]) -> Option<String> {
+    /// Returns a note such as `this affects 3 hosts (a, b, c)`, if the hosts have names.
+    pub(crate) fn affected(&self, hosts: &[HostId]) -> Option<String> {
         const SHOWN: usize = 3;
         let names = hosts.iter().take(SHOWN).map(|host| self[*host].name.as_deref());
         let names = names.collect::<Option<Vec<_>>>()?.join(", ");
-        match hosts.len() {
-            0 => None,
-            1 => Some(names),
-            count if count == self.all.len() => Some(format!("all {count} hosts")),
-            count if count > SHOWN => Some(format!("{count} hosts ({names}, …)")),
-            count => Some(format!("{count} hosts ({names})")),
-        }
+        let named = match hosts.len() {
+            0 => return None,
+            1 => names,
+            count if count == self.all.len() => format!("all {count} hosts"),
+            count if count > SHOWN => format!("{count} hosts ({names}, …)"),
+            count => format!("{count} hosts ({names})"),
+        };
+        Some(format!("this affects {named}"))
     }
 
     fn column(&self, variable: &str) -> Column {

@@ -57,6 +57,14 @@ pub(crate) struct Inputs<'s> {
     pub variables: BTreeSet<&'s str>,
 }
 
+impl Link {
+    /// Returns a chain with this link added in search order.
+    pub(crate) fn added_to(self, chain: &[Self]) -> Vec<Self> {
+        let (above, below) = chain.split_at(chain.partition_point(|other| *other < self));
+        [above, &[self], below].concat()
+    }
+}
+
 impl Keys {
     pub(crate) fn new(hierarchy: &Hierarchy) -> Self {
         let mut keys = Self::default();

@@ -213,7 +213,7 @@ fn options_unknown(entry: &Entry) -> Diagnostic {
         .hint(format!("if there are none, add `{}`", flag(&entry.name.text)))
 }
 
-fn flag(level: &str) -> String {
+pub(crate) fn flag(level: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.' | '/' | ':');
     if level.chars().all(is_plain) {
         format!("--assume-missing {level}")

@@ -8,7 +8,7 @@ use strata_value::Value;
 
 use super::{AnyHost, Tokens, Use};
 use crate::backends::functions::{Backend, Format};
-use crate::backends::{data_file, invalid_entry};
+use crate::backends::{data_file, invalid_entry, unknown};
 use crate::config::{Config, Entry, Locations};
 use crate::error::span;
 use crate::hierarchy::locations::{GAP, MAX_FILES, Target, resolve, too_many_files};
@@ -175,6 +175,11 @@ impl Level {
     /// Whether the level is treated as empty; see [`Tree::with_assumed_missing`].
     pub fn is_assumed_missing(&self) -> bool {
         matches!(&self.backend, Backend::Unknown(unknown) if unknown.is_assumed_missing)
+    }
+
+    /// Returns the shell-quoted option that treats this level as empty.
+    pub fn flag(&self) -> String {
+        unknown::flag(self.name())
     }
 
     /// Whether the level is asked for a root key. Modules and `confine_to_keys` limit the keys.

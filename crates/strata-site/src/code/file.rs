@@ -9,7 +9,7 @@ use strata_puppet::{Language, Signatures};
 use super::clues::{self, Unparsed};
 use super::constants;
 use super::layout::Place;
-use crate::data_file::io_error;
+use crate::data_file::{io_error, located};
 
 pub(crate) struct CodeFile {
     pub place: Place,
@@ -70,9 +70,7 @@ impl CodeFile {
     }
 
     fn fail(&mut self, source: &SourceFile, errors: Diagnostics) {
-        let locate =
-            |it: Diagnostic| if it.primary.is_some() { it } else { it.at(source.span(0..0), "") };
-        self.errors = errors.into_iter().map(locate).collect();
+        self.errors = located(errors, source).collect();
         let mut unparsed = Unparsed::new(source);
         unparsed.words.extend(self.place.name.clone());
         if source.text().is_empty() {

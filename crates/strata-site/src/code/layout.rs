@@ -250,22 +250,13 @@ fn root(tree: &Tree) -> String {
     join(".", above.unwrap_or(start))
 }
 
-/// Resolves `.` and `..` lexically, as the paths of data files are.
+/// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.
 pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
-    let mut tidy = PathBuf::new();
-    for part in path.as_ref().components().filter(|part| *part != Component::CurDir) {
-        if part == Component::ParentDir && tidy.file_name().is_some() {
-            tidy.pop();
-        } else {
-            tidy.push(part);
-        }
-    }
-    tidy
+    Some(join(".", path)).filter(|path| path != ".").unwrap_or_default().into()
 }
 
 fn join(directory: &str, name: impl AsRef<Path>) -> String {
-    let path = tidy(Path::new(directory).join(name)).to_string_lossy().into_owned();
-    if path.is_empty() { ".".to_owned() } else { path }
+    strata_go::path::clean(&Path::new(directory).join(name).to_string_lossy())
 }
 
 fn is_inside(path: &Path, directory: &Path) -> bool {

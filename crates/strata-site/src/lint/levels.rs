@@ -80,5 +80,5 @@ fn cannot_run(level: &Level) -> Diagnostic {
     Diagnostic::info(UnknownLevel::CODE, format!("the level `{}` is not checked", level.name()))
         .at(span, format!("Strata cannot run `{function}`"))
         .note(SILENT)
-        .hint(format!("to treat it as empty, pass `--assume-missing '{}'`", level.name()))
+        .hint(format!("to treat it as empty, pass `{}`", level.flag()))
 }

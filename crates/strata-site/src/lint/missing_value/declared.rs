@@ -191,8 +191,7 @@ fn values(
             add(hosts[0], is_enough.then_some(&certain), hosts);
         }
         for link in others.into_iter().filter(|link| tried.insert(*link)) {
-            let (above, below) = certain.split_at(certain.partition_point(|other| *other < link));
-            add(cohort.hosts[0], Some(&[above, &[link], below].concat()), &[SOME_HOST]);
+            add(cohort.hosts[0], Some(&link.added_to(&certain)), &[SOME_HOST]);
         }
     }
     found

@@ -103,9 +103,7 @@ impl Required<'_> {
             .label(self.parameter.span, "it has no default")
             .path(key)
             .hint("set it in the data; if a node classifier or private data provides it, add `# strata: allow(missing-value)`");
-        finding
-            .notes
-            .extend(site.hosts.describe(hosts).map(|hosts| format!("this affects {hosts}")));
+        finding.notes.extend(site.hosts.affected(hosts));
         if self.parameter.ty.as_ref().is_some_and(|ty| ty.text.starts_with("Optional")) {
             finding =
                 finding.note("an `Optional` parameter is still required unless it has `= undef`");

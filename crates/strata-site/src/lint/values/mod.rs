@@ -101,10 +101,7 @@ fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
     let are_alternatives = uncertain
         .windows(2)
         .all(|pair| site.hierarchy.are_exclusive(pair[0].source, pair[1].source));
-    let with = |link: &Link| {
-        let (above, below) = certain.split_at(certain.partition_point(|other| other < link));
-        ([above, &[*link], below].concat(), are_alternatives)
-    };
+    let with = |link: &Link| (link.added_to(&certain), are_alternatives);
     let mut chains: Vec<_> =
         uncertain.iter().filter(|link| link.entry.is_some()).map(with).collect();
     if !certain.is_empty() {
@@ -225,9 +222,7 @@ impl Findings {
         let with_hosts = |(mut finding, mut hosts): (Diagnostic, Vec<HostId>)| {
             hosts.sort_unstable();
             hosts.dedup();
-            finding
-                .notes
-                .extend(site.hosts.describe(&hosts).map(|hosts| format!("this affects {hosts}")));
+            finding.notes.extend(site.hosts.affected(&hosts));
             finding
         };
         self.all.into_iter().map(with_hosts).collect()
