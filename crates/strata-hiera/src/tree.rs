@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::path::Path;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use strata_diagnostics::{Report, SourceMap};
 use strata_files::{Decrypt, Entries, Files};
@@ -19,6 +19,7 @@ use crate::error::{Kind, Outcome, error, file_error};
 use crate::hierarchy::Layer;
 use crate::hierarchy::locations::{join, parent};
 use crate::lookup_options::entries::{KeyOptions, Patterns};
+use crate::types::Aliases;
 use crate::{Dialect, Facts, Host, MapScope, Settings, environment_name};
 
 /// The locations of a site's three layers.
@@ -50,6 +51,8 @@ pub struct Tree {
     pub(crate) datadir: Option<String>,
     /// See [`Self::in_checkout`].
     pub(crate) is_checkout: bool,
+    load_aliases: fn(&Self) -> Aliases,
+    aliases: OnceLock<Aliases>,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
     pub(crate) configs: RwLock<BTreeMap<String, Loaded<Config>>>,
     data: RwLock<HashMap<(String, Format), Loaded<DataFile>>>,
@@ -102,6 +105,8 @@ impl Tree {
             assumed_missing: BTreeSet::new(),
             datadir: None,
             is_checkout: false,
+            load_aliases: |_| Aliases::default(),
+            aliases: OnceLock::new(),
             directories: RwLock::default(),
             configs: RwLock::default(),
             data: RwLock::default(),
@@ -144,6 +149,18 @@ impl Tree {
     pub fn with_decrypt(mut self, decrypt: Arc<dyn Decrypt>) -> Self {
         self.decrypt = Some(decrypt);
         self
+    }
+
+    /// Sets how to get the aliases for [`Query::value_type`](crate::Query::value_type). `load` runs
+    /// at most once, and only if the built-in types cannot decide.
+    #[must_use]
+    pub fn with_aliases(mut self, load: fn(&Self) -> Aliases) -> Self {
+        (self.load_aliases, self.aliases) = (load, OnceLock::new());
+        self
+    }
+
+    pub(crate) fn aliases(&self) -> &Aliases {
+        self.aliases.get_or_init(|| (self.load_aliases)(self))
     }
 
     /// The files read so far, for rendering diagnostics and resolving origins.

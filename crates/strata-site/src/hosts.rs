@@ -141,14 +141,14 @@ impl Hosts {
         const SHOWN: usize = 3;
         let names = hosts.iter().take(SHOWN).map(|host| self[*host].name.as_deref());
         let names = names.collect::<Option<Vec<_>>>()?.join(", ");
-        let named = match hosts.len() {
+        let subject = match hosts.len() {
             0 => return None,
             1 => names,
             count if count == self.all.len() => format!("all {count} hosts"),
             count if count > SHOWN => format!("{count} hosts ({names}, …)"),
             count => format!("{count} hosts ({names})"),
         };
-        Some(format!("this affects {named}"))
+        Some(format!("this affects {subject}"))
     }
 
     fn column(&self, variable: &str) -> Column {

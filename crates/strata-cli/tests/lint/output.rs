@@ -60,3 +60,13 @@ fn an_accidental_token_in_a_password_is_not_shown() {
     let output = site.run("strata lint --select undefined-fact 2>&1 || true");
     assert!(output.contains("db_password") && !output.contains("tulip"), "{output}");
 }
+
+#[test]
+fn an_explanation_knows_the_same_aliases() {
+    let site = Scratch::new();
+    site.says(
+        0,
+        "echo 'p: 80' >>data/common.yaml; strata lookup p --type Profile::Port --explain",
+        "p = 80",
+    );
+}

@@ -12,7 +12,8 @@ use crate::host::Host;
 use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::merge;
-use crate::types;
+use crate::tree::Tree;
+use crate::types::{self, Aliases, Mismatch};
 
 /// Options for [`Host::query`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -102,7 +103,7 @@ impl Host<'_> {
         let merge = query.merge.map(merge::strategy).transpose()?;
         let answer = self.first_found(keys, merge.as_ref(), query, run)?;
         if let (Some(answer), Some(expected)) = (&answer, query.value_type) {
-            check_type(expected, answer)?;
+            check_type(self.tree, expected, answer)?;
         }
         Ok(answer)
     }
@@ -142,10 +143,11 @@ impl Host<'_> {
     }
 }
 
-fn check_type(expected: &str, answer: &Answer) -> Outcome<()> {
-    let wrong = |message: String| {
+fn check_type(tree: &Tree, expected: &str, answer: &Answer) -> Outcome<()> {
+    let wrong = |mismatch: &Mismatch, origin: Origin| {
+        let message = format!("the value of `{}` has the wrong type: {mismatch}", answer.key);
         let diagnostic = error(Kind::ValueType, message)
-            .at(span(answer.value.origin()), "the value")
+            .at(span(origin.or(answer.value.origin())), "the value")
             .path(answer.key.as_str());
         let is_secret = answer.value.contains_marks();
         Diagnostics::from(if is_secret { diagnostic.hide_source() } else { diagnostic })
@@ -156,9 +158,17 @@ fn check_type(expected: &str, answer: &Answer) -> Outcome<()> {
             error(Kind::ValueType, message).hint("use a Puppet type such as `Array[String]`"),
         )
     })?;
-    types::assert(&ty, &answer.value).map_err(|mismatch| {
-        wrong(format!("the value of `{}` has the wrong type: {mismatch}", answer.key))
-    })
+    let Err(mismatch) = types::assert(&ty, &answer.value) else { return Ok(()) };
+    if Aliases::default().check(expected, &answer.value).is_unresolved {
+        let verdict = tree.aliases().check(expected, &answer.value);
+        if let Some(problem) = verdict.problems.iter().find(|problem| problem.is_enforced) {
+            return Err(wrong(&problem.mismatch, problem.origin));
+        }
+        if !verdict.is_unresolved {
+            return Ok(());
+        }
+    }
+    Err(wrong(&mismatch, Origin::NONE))
 }
 
 /// Adds the requested key to each diagnostic: as its path if the error is in the value, or as a

@@ -1,6 +1,5 @@
 //! `strata lookup`: looks up keys in a Hiera 5 tree.
 
-mod aliases;
 mod all;
 mod args;
 mod facts;
@@ -50,6 +49,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 fn open(args: &Args, of_host: Option<&str>, sources: &Arc<SourceMap>) -> Result<Tree, Diagnostics> {
     let tree = tree::open(&args.tree, of_host, Arc::new(Disk::unconfined()))?
         .with_sources(Arc::clone(sources))
+        .with_aliases(strata_site::type_aliases)
         .with_decrypt(Arc::new(HieraEyaml::new()));
     tree::check_assumed(&args.tree, &tree)?;
     Ok(tree)
@@ -100,9 +100,9 @@ impl Command<'_> {
 
     fn value(&self, host: &Host<'_>, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let answer = match aliases::query(self.tree, host, &keys, query) {
+        let answer = match host.query(&keys, query) {
             Ok(answer) => answer,
-            Err(errors) => return Ok(self.failed(&errors)),
+            Err(errors) => return Ok(self.failed(errors.diagnostics())),
         };
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
