@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
 use strata_files::Files;
-use strata_hiera::{Layout, Settings, Tree};
+use strata_hiera::{Layer, Layout, Settings, Tree};
 
 pub(crate) use options::{DialectName, TreeOptions};
 
@@ -20,7 +20,10 @@ pub(crate) fn open(
     files: Arc<dyn Files>,
 ) -> Result<Tree, Diagnostics> {
     let environment = environment_name(args, of_host);
-    let layout = layout(args, environment.as_deref(), &*files)?;
+    let mut layout = layout(args, environment.as_deref(), &*files)?;
+    if is_global_only(&layout, &files) {
+        layout.environment = None;
+    }
     let mut tree = Tree::from_layout(layout, files)
         .with_dialect(args.dialect())
         .with_assumed_missing(args.assume_missing.iter().cloned());
@@ -34,6 +37,13 @@ pub(crate) fn open(
         tree = tree.with_datadir(text(directory));
     }
     Ok(tree)
+}
+
+/// Whether one file is given for both layers but is not valid in an environment, as with Hiera 3.
+fn is_global_only(layout: &Layout, files: &Arc<dyn Files>) -> bool {
+    let both = layout.global.as_ref().zip(layout.environment.as_ref());
+    both.is_some_and(|(global, environment)| files.identity(global) == files.identity(environment))
+        && Tree::from_layout(layout.clone(), Arc::clone(files)).levels(&Layer::Environment).is_err()
 }
 
 /// Keeps paths as they were given, so that messages name files as the user does.
@@ -58,10 +68,6 @@ fn layout(
     settings.environmentpath.clone_from(&args.environmentpath);
     settings.working_directory = std::env::current_dir().ok();
     let module_path = settings.module_path(environment.as_deref(), files);
-    // Hiera 3 works only as the global layer, even if its hiera.yaml is in the control repository.
-    let identity = |config: &PathBuf| files.identity(&text(config));
-    let environment = environment
-        .filter(|config| global.iter().all(|global| identity(global) != identity(config)));
     Ok(Layout {
         global: global.as_deref().map(text),
         module_path: module_path.map_err(Report::into_diagnostics)?,

@@ -70,3 +70,12 @@ fn an_explanation_knows_the_same_aliases() {
         "p = 80",
     );
 }
+
+#[test]
+fn a_version_5_file_can_be_both_layers() {
+    Scratch::new().says(
+        0,
+        "strata lookup classes --global-config hiera.yaml --explain",
+        "\n  environment\n",
+    );
+}
