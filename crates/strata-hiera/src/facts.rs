@@ -76,16 +76,8 @@ impl Facts {
         self
     }
 
-    pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
-        let environment = environment
-            .or_else(|| string_at(&self.variables, "environment"))
-            .or(self.environment.as_deref())
-            // Puppet always has an environment.
-            .or(dialect.is_puppet().then_some("production"));
-        MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
-    }
-
-    fn trusted_variable(&self) -> Option<Value> {
+    /// Returns the variable `trusted`, or `None` if the host has neither a name nor a certificate.
+    pub fn trusted_variable(&self) -> Option<Value> {
         let name = self.name.as_deref().or_else(|| string_at(&self.values, "clientcert"));
         // PuppetDB stores certificate data as a fact. The name wins over it, because one host's
         // facts may stand in for another's.
@@ -98,6 +90,15 @@ impl Facts {
         let explicit = map_at(&self.variables, "trusted").cloned();
         let layers = [name.map(trusted_from_name), stored, self.trusted.clone(), explicit];
         layers.into_iter().flatten().reduce(|base, top| overlay(&base, &top)).map(Value::map)
+    }
+
+    pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
+        let environment = environment
+            .or_else(|| string_at(&self.variables, "environment"))
+            .or(self.environment.as_deref())
+            // Puppet always has an environment.
+            .or(dialect.is_puppet().then_some("production"));
+        MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
     }
 
     fn read(file: &SourceFile) -> Outcome<Self> {

@@ -33,7 +33,7 @@ pub(crate) use documents::{first_data, second_document};
 pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
 pub use outline::{Outline, WrittenEntry};
-pub use write::write;
+pub use write::{write, write_lines};
 
 use crate::limits::Budget;
 use crate::source::{ReadError, Source};

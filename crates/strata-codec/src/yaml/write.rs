@@ -1,6 +1,6 @@
 //! Writes YAML that means the same in versions 1.1 and 1.2.
 
-use strata_value::{CapsuleData, KeyName, Kind, Map, Seq, Value, json};
+use strata_value::{CapsuleData, KeyName, Kind, Map, Origin, Seq, Value, json};
 
 /// Longer keys need an explicit `?` (YAML 1.2.2, section 7.4.2).
 const LONGEST_KEY: usize = 1024;
@@ -9,63 +9,88 @@ const LONGEST_KEY: usize = 1024;
 ///
 /// Maps keep their order. Marked and unknown values are written as null, so handle them first.
 pub fn write(value: &Value) -> String {
-    let mut out = String::from("---");
-    node(value, 0, true, &mut out);
-    out.push('\n');
-    out
+    Writer::document(value).out
 }
 
-/// Writes a value after `---`, `key:` or `-`. Inside a list, a collection starts on the same line
-/// as its dash.
-fn node(value: &Value, indent: usize, own_line: bool, out: &mut String) {
-    match value.kind() {
-        Kind::Map(map) | Kind::Object(map) if !map.is_empty() => {
-            mapping(map, indent, own_line, out);
-        }
-        Kind::List(list) | Kind::Tuple(list) | Kind::Set(list) if !list.is_empty() => {
-            sequence(list, indent, own_line, out);
-        }
-        _ => {
-            out.push(' ');
-            scalar(value, indent, out);
+/// Like [`write()`], but returns the lines after `---`. A line that starts a scalar or an empty
+/// collection has its origin. A comment may follow any such line.
+pub fn write_lines(map: &Map) -> Vec<(String, Origin)> {
+    let Writer { out, origins } = Writer::document(&Value::map(map.clone()));
+    let (mut origins, mut end) = (origins.into_iter().peekable(), 0);
+    let lines = out.split_terminator('\n').map(|line| {
+        end += line.len() + 1;
+        (line.to_owned(), origins.next_if(|(at, _)| *at < end).map_or(Origin::NONE, |it| it.1))
+    });
+    lines.skip(1).collect()
+}
+
+struct Writer {
+    out: String,
+    /// The offset in `out` and the origin of each leaf.
+    origins: Vec<(usize, Origin)>,
+}
+
+impl Writer {
+    fn document(value: &Value) -> Self {
+        let mut writer = Self { out: String::from("---"), origins: Vec::new() };
+        writer.node(value, 0, true);
+        writer.out.push('\n');
+        writer
+    }
+
+    /// Writes a value after `---`, `key:` or `-`. Inside a list, a collection starts on the same
+    /// line as its dash.
+    fn node(&mut self, value: &Value, indent: usize, own_line: bool) {
+        match value.kind() {
+            Kind::Map(map) | Kind::Object(map) if !map.is_empty() => {
+                self.mapping(map, indent, own_line);
+            }
+            Kind::List(list) | Kind::Tuple(list) | Kind::Set(list) if !list.is_empty() => {
+                self.sequence(list, indent, own_line);
+            }
+            _ => {
+                self.out.push(' ');
+                self.origins.push((self.out.len(), value.origin()));
+                scalar(value, indent, &mut self.out);
+            }
         }
     }
-}
 
-fn mapping(map: &Map, indent: usize, own_line: bool, out: &mut String) {
-    for (at, entry) in map.iter().enumerate() {
-        start(at, indent, own_line, out);
-        let mut key = String::new();
-        match entry.key.name() {
-            KeyName::Text(text) => text_on_one_line(text, &mut key),
-            KeyName::Other(value) => scalar(value, indent, &mut key),
+    fn mapping(&mut self, map: &Map, indent: usize, own_line: bool) {
+        for (at, entry) in map.iter().enumerate() {
+            self.start(at, indent, own_line);
+            let mut key = String::new();
+            match entry.key.name() {
+                KeyName::Text(text) => text_on_one_line(text, &mut key),
+                KeyName::Other(value) => scalar(value, indent, &mut key),
+            }
+            if key.len() > LONGEST_KEY {
+                self.out.extend(["? ", &key, "\n", &"  ".repeat(indent)]);
+            } else {
+                self.out.push_str(&key);
+            }
+            self.out.push(':');
+            let in_list = entry.value.as_seq().is_some();
+            self.node(&entry.value, if in_list { indent } else { indent + 1 }, true);
         }
-        if key.len() > LONGEST_KEY {
-            out.extend(["? ", &key, "\n", &"  ".repeat(indent)]);
+    }
+
+    fn sequence(&mut self, list: &Seq, indent: usize, own_line: bool) {
+        for (at, element) in list.iter().enumerate() {
+            self.start(at, indent, own_line);
+            self.out.push('-');
+            self.node(element, indent + 1, false);
+        }
+    }
+
+    /// Starts an entry, either on a new line or after the preceding dash.
+    fn start(&mut self, at: usize, indent: usize, own_line: bool) {
+        if at == 0 && !own_line {
+            self.out.push(' ');
         } else {
-            out.push_str(&key);
+            self.out.push('\n');
+            self.out.push_str(&"  ".repeat(indent));
         }
-        out.push(':');
-        let in_list = matches!(entry.value.kind(), Kind::List(_) | Kind::Tuple(_) | Kind::Set(_));
-        node(&entry.value, if in_list { indent } else { indent + 1 }, true, out);
-    }
-}
-
-fn sequence(list: &Seq, indent: usize, own_line: bool, out: &mut String) {
-    for (at, element) in list.iter().enumerate() {
-        start(at, indent, own_line, out);
-        out.push('-');
-        node(element, indent + 1, false, out);
-    }
-}
-
-/// Starts an entry, either on a new line or after the preceding dash.
-fn start(at: usize, indent: usize, own_line: bool, out: &mut String) {
-    if at == 0 && !own_line {
-        out.push(' ');
-    } else {
-        out.push('\n');
-        out.push_str(&"  ".repeat(indent));
     }
 }
 

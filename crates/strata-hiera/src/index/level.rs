@@ -26,7 +26,7 @@ pub struct Level {
 }
 
 /// A list of levels in `hiera.yaml`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Section {
     /// `hierarchy`.
     Main,
@@ -154,6 +154,11 @@ impl Level {
     /// Whether each of the level's paths names one file for a host, unlike globs and mapped paths.
     pub fn has_plain_paths(&self) -> bool {
         matches!(self.entry().locations, Locations::Paths(_))
+    }
+
+    /// Whether the level is the only one in its list, which matters to `unique`.
+    pub fn is_only(&self) -> bool {
+        self.siblings().len() == 1
     }
 
     /// The tokens that the level's locations depend on.

@@ -129,6 +129,11 @@ impl OptionsEntry {
         }
     }
 
+    /// Whether the entry has tokens. An [`Index`](super::Index) cannot apply such an entry.
+    pub fn is_computed(&self) -> bool {
+        self.is_computed
+    }
+
     /// Whether the entry converts its keys to `Sensitive`.
     pub fn is_secret(&self) -> bool {
         convert_to::is_secret(self.options.as_deref())

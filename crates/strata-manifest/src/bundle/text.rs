@@ -126,15 +126,11 @@ impl Writer {
         Ok(())
     }
 
-    /// A user's password is always hidden. The mark is not stored, because it would change the digest.
     fn attributes(&self, resource: &Resource) -> Map {
-        if self.options.redact.is_none() || text_of(resource.ty) != "user" {
-            return resource.attributes.clone();
+        match self.options.redact {
+            Some(_) => resource.attributes_to_show(),
+            None => resource.attributes.clone(),
         }
-        resource.attributes.map_values(|_, entry| {
-            let is_secret = text_of(entry.key) == "password" && !entry.value.is_null();
-            entry.value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
-        })
     }
 
     /// Writes the paths of the outermost sensitive values.

@@ -13,6 +13,8 @@ pub enum RevisionError {
     Unknown(String),
     /// No commit has this name, and the clone lacks part of the history.
     Shallow(String),
+    /// The commits of this range have no common ancestor.
+    Unrelated(String),
     /// Git failed with this message.
     Git(String),
     /// Git cannot be started, or stopped answering.
@@ -35,6 +37,10 @@ impl RevisionError {
             Self::Shallow(name) => (
                 format!("cannot find the revision `{name}` in this shallow clone"),
                 "fetch it first; set `fetch-depth: 0` in GitHub Actions, or `GIT_DEPTH: 0` in GitLab",
+            ),
+            Self::Unrelated(range) => (
+                format!("the revisions of `{range}` have no common ancestor"),
+                "use `..` to compare them directly",
             ),
             Self::Git(why) => (format!("git failed: {why}"), "check the clone with `git fsck`"),
             Self::Io(why) => (format!("cannot run git: {why}"), "check that `git` is on `PATH`"),

@@ -11,7 +11,7 @@ use super::{Node, RevisionError};
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
 pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, RevisionError> {
-    let is_shallow = run(root, &["rev-parse", "--is-shallow-repository"])?.starts_with(b"true");
+    let is_shallow = is_shallow(root)?;
     let verify = |name: &str| git(root, &["rev-parse", "--verify", "--quiet", name]).output();
     // The first would be an option, the second a range.
     if !name.starts_with(['-', '^']) {
@@ -25,6 +25,22 @@ pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, Revision
     }
     let error = if is_shallow { RevisionError::Shallow } else { RevisionError::Unknown };
     Err(error(name.to_owned()))
+}
+
+/// Returns the best common ancestor of two commits. Git-merge-base(1) fails silently if there is none.
+pub(super) fn merge_base(root: &Path, names: [&str; 2]) -> Result<String, RevisionError> {
+    let id =
+        |name: &str| commit(root, name)?.ok_or_else(|| RevisionError::Unknown(name.to_owned()));
+    let found = git(root, &["merge-base", &id(names[0])?, &id(names[1])?]).output()?;
+    if found.status.success() {
+        return Ok(String::from_utf8_lossy(&found.stdout).trim().to_owned());
+    }
+    let error = if is_shallow(root)? { RevisionError::Shallow } else { RevisionError::Unrelated };
+    Err(error(names.join("...")))
+}
+
+fn is_shallow(root: &Path) -> Result<bool, RevisionError> {
+    Ok(run(root, &["rev-parse", "--is-shallow-repository"])?.starts_with(b"true"))
 }
 
 /// Lists a commit's files. See "Output format" in git-ls-tree(1).

@@ -42,10 +42,7 @@ impl Revision {
     /// Untracked entries of the directories in `module_path` are taken as installed, and come from the
     /// disk. Other untracked files are taken as new, and are absent. Before the first commit, `HEAD` is empty.
     pub fn open(root: &Path, name: &str, module_path: &[String]) -> Result<Self, RevisionError> {
-        if !root.join(".git").exists() {
-            return Err(RevisionError::NoRepository(root.to_owned()));
-        }
-        let root = root.canonicalize()?;
+        let root = work_tree(root)?;
         let tracked =
             git::commit(&root, name)?.map_or(Ok(Vec::new()), |id| git::tree(&root, &id))?;
         let mut revision = Self {
@@ -59,6 +56,11 @@ impl Revision {
             revision.add(&path, node);
         }
         Ok(revision)
+    }
+
+    /// Returns the id of the commit where two revisions diverge, which `A...B` starts at in git-diff(1).
+    pub fn merge_base(root: &Path, a: &str, b: &str) -> Result<String, RevisionError> {
+        git::merge_base(&work_tree(root)?, [a, b])
     }
 
     /// Returns the first failure of git during a read. After one, files may seem missing or broken.
@@ -173,6 +175,13 @@ impl Files for Revision {
     fn identity(&self, path: &str) -> String {
         self.find(path).map_or_else(|| path.to_owned(), |(real, _)| real)
     }
+}
+
+fn work_tree(root: &Path) -> Result<PathBuf, RevisionError> {
+    if !root.join(".git").exists() {
+        return Err(RevisionError::NoRepository(root.to_owned()));
+    }
+    Ok(root.canonicalize()?)
 }
 
 /// Lists the untracked paths that are not part of a change.
