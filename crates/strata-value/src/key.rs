@@ -4,6 +4,7 @@
 //! are never freed: a long-running program keeps every distinct key it has read or been asked for.
 //! String values are shared but not interned.
 
+use std::cell::Cell;
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::BuildHasher;
@@ -149,6 +150,13 @@ const FIRST_CHUNK_BITS: usize = 10;
 /// Set in the id of a non-string key.
 const NON_STRING: u32 = 1 << 31;
 
+const RECENT_KEYS: usize = 1024;
+
+thread_local! {
+    /// Keys by hash. Even a read lock makes threads wait for each other's cache line.
+    static RECENT: [Cell<Option<Key>>; RECENT_KEYS] = const { [const { Cell::new(None) }; RECENT_KEYS] };
+}
+
 fn table() -> &'static Table {
     static TABLE: OnceLock<Table> = OnceLock::new();
     TABLE.get_or_init(|| Table {
@@ -174,6 +182,21 @@ fn name_of(id: u32) -> KeyName {
 }
 
 fn intern(
+    kind: u32,
+    hash: u64,
+    same: impl Fn(KeyName) -> bool,
+    make: impl FnOnce() -> KeyName,
+) -> Key {
+    RECENT.with(|recent| {
+        let slot = &recent[hash as usize % RECENT_KEYS];
+        let known = slot.get().filter(|key| same(key.name()));
+        let key = known.unwrap_or_else(|| intern_shared(kind, hash, &same, make));
+        slot.set(Some(key));
+        key
+    })
+}
+
+fn intern_shared(
     kind: u32,
     hash: u64,
     same: impl Fn(KeyName) -> bool,
