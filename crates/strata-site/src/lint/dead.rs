@@ -193,8 +193,9 @@ impl Trial<'_> {
         let resolved = self.cohort.resolve(chain, Some(self.strategy), host);
         let Outcome::Value(value) = resolved.outcome else { return None };
         // An unknown string may turn out to be a duplicate or a knockout, which changes a merge.
-        let is_final =
-            matches!(self.strategy, Strategy::First) || !value.all_marks().contains(UNKNOWN);
+        let may_merge =
+            !matches!(self.strategy, Strategy::First) || !resolved.references.is_empty();
+        let is_final = !may_merge || !value.all_marks().contains(UNKNOWN);
         (is_final && resolved.references.iter().all(|reference| reference.found_at.is_some()))
             .then_some(value)
     }
