@@ -1,11 +1,14 @@
 //! Fuzzes the answers for a whole site against lookups for each host.
 #![no_main]
 
-#[path = "../../crates/strata-site/tests/it/laws/sites.rs"]
+#[path = "../../crates/strata-site/tests/it/laws/sites/mod.rs"]
 mod laws;
 
 libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::answers_equal_lookups(choices);
     laws::dead_values_change_nothing(choices);
     laws::failures_are_reported(choices);
+    laws::fleet::rows_equal_lookups(choices);
+    laws::fleet::diffs_equal_lookups(choices);
+    laws::fleet::tests_equal_lookups(choices);
 });

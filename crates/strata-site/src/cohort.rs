@@ -48,6 +48,10 @@ impl Site {
         self.hosts.by_sets(readers.chain(apart)).into_iter().map(cohort).collect()
     }
 
+    pub(crate) fn view(&self, host: HostId) -> View<'_> {
+        View { site: self, host, assumed: None }
+    }
+
     /// Selects the links to a host's sources. It walks the shorter list and searches the longer.
     fn links_of(&self, host: HostId, links: &[Link]) -> Vec<Link> {
         let sources = &self.hierarchy.sources_of[host as usize];

@@ -79,6 +79,10 @@ impl DataFile {
             && (self.text.text().is_empty() || words(key).all(|word| self.words.contains(word)))
     }
 
+    pub(crate) fn option_tokens(&self) -> Option<&Tokens> {
+        Some(&self.tokens[self.map.position(LOOKUP_OPTIONS.into())?])
+    }
+
     pub(crate) fn has_unknown_options(&self) -> bool {
         self.diagnostics.has_errors() && (self.may_hide(LOOKUP_OPTIONS) || !self.map.is_empty())
     }

@@ -39,11 +39,15 @@ const FROM_SERVER: [&str; 13] = [
 pub(crate) struct Hosts {
     by_id: Vec<Host>,
     pub all: Arc<[HostId]>,
-    columns: Mutex<HashMap<String, Arc<OnceLock<Column>>>>,
+    columns: Columns,
 }
 
-/// For each host, a number that stands for the value of one variable.
-type Column = Arc<[u32]>;
+/// A cache of columns that threads share.
+#[derive(Default)]
+pub(crate) struct Columns(Mutex<HashMap<String, Arc<OnceLock<Column>>>>);
+
+/// For each host, a number that stands for a value, such as that of a variable.
+pub(crate) type Column = Arc<[u32]>;
 
 pub(crate) struct Host {
     pub name: Option<String>,
@@ -51,7 +55,8 @@ pub(crate) struct Host {
     scope: Option<MapScope>,
     has_certificate: bool,
     has_environment: bool,
-    code: Arc<Code>,
+    /// The code that may set variables. Without it, a variable that the facts lack is undefined.
+    code: Option<Arc<Code>>,
 }
 
 /// Hosts with equal readings get the same result from a token.
@@ -65,21 +70,25 @@ enum Reading {
 }
 
 impl Hosts {
-    pub(crate) fn new(tree: &Tree, facts: &[Facts], code: &Arc<Code>) -> Self {
+    pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: Option<&Arc<Code>>) -> Self {
         let host = |facts: &Facts| Host {
             name: facts.name.clone(),
             scope: Some(tree.scope(facts)),
             has_certificate: facts.trusted.is_some()
                 || facts.values.get("trusted".into()).is_some(),
             has_environment: facts.environment.is_some() || tree.environment().is_some(),
-            code: Arc::clone(code),
+            code: code.cloned(),
         };
         let hosts = if facts.is_empty() {
             vec![Host { scope: None, ..host(&Facts::default()) }]
         } else {
-            parallel::map(facts, host)
+            parallel::map(facts, |facts| host(facts))
         };
-        Self { all: (0..hosts.len() as HostId).collect(), by_id: hosts, columns: Mutex::default() }
+        Self {
+            all: (0..hosts.len() as HostId).collect(),
+            by_id: hosts,
+            columns: Columns::default(),
+        }
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Host> {
@@ -88,6 +97,11 @@ impl Hosts {
 
     pub(crate) fn have_facts(&self) -> bool {
         self[0].scope.is_some()
+    }
+
+    /// Whether the facts and files are taken as complete, as `strata lookup` takes them.
+    pub(crate) fn are_complete(&self) -> bool {
+        self[0].code.is_none()
     }
 
     /// Whether every host is known to lack a variable.
@@ -101,13 +115,7 @@ impl Hosts {
         hosts: &[HostId],
         variables: &BTreeSet<&str>,
     ) -> Vec<Vec<HostId>> {
-        let mut groups = vec![0; hosts.len()];
-        for column in variables.iter().map(|name| self.column(name)) {
-            groups = numbered(
-                groups.iter().zip(hosts).map(|(group, host)| (*group, column[*host as usize])),
-            );
-        }
-        gather(hosts, &groups)
+        by_columns(hosts, variables.iter().map(|name| self.column(name)))
     }
 
     /// Splits all hosts into groups that each of the sets contains wholly or not at all.
@@ -151,12 +159,32 @@ impl Hosts {
         Some(format!("this affects {subject}"))
     }
 
+    /// Reads variables ahead of their use. One pass over the facts is much faster than one for each.
+    pub(crate) fn prefetch(&self, variables: &[&str]) {
+        let of_host =
+            |id: &HostId| variables.iter().map(|name| self[*id].reading(name, *id)).collect();
+        let readings: Vec<Vec<_>> = parallel::map(&self.all, of_host);
+        parallel::map(&(0..variables.len()).collect::<Vec<_>>(), |at| {
+            self.columns.get(variables[*at], || readings.iter().map(|of_host| &of_host[*at]));
+        });
+    }
+
     fn column(&self, variable: &str) -> Column {
-        let mut columns = self.columns.lock().unwrap_or_else(PoisonError::into_inner);
-        let cell = Arc::clone(columns.entry_ref(variable).or_default());
+        self.columns.get(variable, || self.all.iter().map(|id| self[*id].reading(variable, *id)))
+    }
+}
+
+impl Columns {
+    /// Returns the column of this name. On first use, it numbers the hosts' values.
+    pub(crate) fn get<I: Iterator<Item: Hash + Eq>>(
+        &self,
+        name: &str,
+        values: impl FnOnce() -> I,
+    ) -> Column {
+        let mut columns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cell = Arc::clone(columns.entry_ref(name).or_default());
         drop(columns);
-        let readings = self.all.iter().map(|id| self[*id].reading(variable, *id));
-        Arc::clone(cell.get_or_init(|| numbered(readings).into()))
+        Arc::clone(cell.get_or_init(|| numbered(values()).into()))
     }
 }
 
@@ -200,6 +228,7 @@ impl Scope for Host {
     }
 
     fn knows(&self, reference: &str) -> bool {
+        let Some(code) = &self.code else { return true };
         let mut segments = reference.split('.');
         let (written, next) = (segments.next().unwrap_or_default(), segments.next());
         let may_come_later = match (written.trim_start_matches("::"), next) {
@@ -216,15 +245,28 @@ impl Scope for Host {
                 name.contains("::")
                     || FROM_AGENT.contains(&name)
                     || FROM_SERVER.contains(&name)
-                    || self.code.sets_variable(written)
+                    || code.sets_variable(written)
             }
         };
         !may_come_later || self.lookup(reference).is_some()
     }
 }
 
+/// Splits hosts into groups that agree on all columns.
+pub(crate) fn by_columns(
+    hosts: &[HostId],
+    columns: impl IntoIterator<Item = Column>,
+) -> Vec<Vec<HostId>> {
+    let mut groups = vec![0; hosts.len()];
+    for column in columns {
+        let pairs = groups.iter().zip(hosts).map(|(group, host)| (*group, column[*host as usize]));
+        groups = numbered(pairs);
+    }
+    gather(hosts, &groups)
+}
+
 /// Gives equal items equal numbers, counting from zero.
-fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
+pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
     let mut numbers = HashMap::new();
     let number = |item| {
         let next = numbers.len() as u32;

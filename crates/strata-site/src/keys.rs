@@ -55,6 +55,8 @@ pub(crate) struct Definition<'s> {
 pub(crate) struct Inputs<'s> {
     pub sources: BTreeSet<SourceId>,
     pub variables: BTreeSet<&'s str>,
+    /// The root keys that tokens look up.
+    pub references: Vec<Key>,
 }
 
 impl Link {
@@ -171,14 +173,23 @@ impl Site {
         let mut pending = vec![Cow::Borrowed(key)];
         while let Some(next) = pending.pop() {
             inputs.sources.extend(next.values.iter().chain(&next.options).map(|link| link.source));
-            for definition in next.values.iter().filter_map(|link| self.definition(*link)) {
-                let Tokens { variables, keys, .. } = definition.tokens;
+            let of_values = next.values.iter().filter_map(|link| self.definition(*link));
+            let of_options = next.options.iter().filter_map(|link| self.option_tokens(*link));
+            for Tokens { variables, keys, .. } in of_values.map(|it| it.tokens).chain(of_options) {
                 inputs.variables.extend(variables.iter().map(|used| used.name.as_str()));
-                let roots = keys.iter().map(|used| used.name.root());
-                pending.extend(roots.filter(|root| seen.insert(*root)).map(|root| self.key(root)));
+                for root in keys.iter().map(|used| used.name.root()).filter(|it| seen.insert(*it)) {
+                    inputs.references.push(root);
+                    pending.push(self.key(root));
+                }
             }
         }
         inputs
+    }
+
+    /// For an entry with tokens, returns those of its file's `lookup_options`.
+    fn option_tokens(&self, link: Link) -> Option<&Tokens> {
+        self.options_entry(link).filter(|entry| entry.is_computed())?;
+        self.hierarchy.files[link.entry?.0].option_tokens()
     }
 }
 

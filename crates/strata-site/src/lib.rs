@@ -8,6 +8,8 @@
 //!
 //! Files cannot tell everything: Puppet code sets variables, some levels call Vault, and there may be
 //! no facts at all. Results that depend on such things are [`Outcome::Unknown`], never a guess.
+//! A [`Fleet`] shares work in the same way, but takes the facts as complete. It lists who gets which
+//! value, compares two states in a [`diff`], and runs [`test`](mod@test)s.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -31,14 +33,20 @@
 mod code;
 mod cohort;
 mod data_file;
+pub mod diff;
+mod fleet;
 mod hierarchy;
 mod hosts;
 mod keys;
 pub mod lint;
 pub mod parallel;
+mod select;
 mod site;
+pub mod test;
 
+pub use fleet::{Ciphertext, Error, Fleet, Location, Row, State};
 pub use hosts::HostId;
+pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name};
 pub use site::{Answer, Site};
 pub use strata_hiera::index::Outcome;
 

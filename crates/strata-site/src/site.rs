@@ -37,10 +37,15 @@ impl Site {
     pub fn new(tree: Tree, facts: &[Facts]) -> Self {
         let tree = tree.in_checkout();
         let code = Arc::new(Code::read(&tree));
-        let hosts = Hosts::new(&tree, facts, &code);
+        Self::index(tree, &Vec::from_iter(facts), Some(code))
+    }
+
+    /// Without code, the facts and files are taken as complete: a missing file or variable is empty.
+    pub(crate) fn index(tree: Tree, facts: &[&Facts], code: Option<Arc<Code>>) -> Self {
+        let hosts = Hosts::new(&tree, facts, code.as_ref());
         let hierarchy = Hierarchy::new(&tree, &hosts);
         let keys = Keys::new(&hierarchy);
-        Self { tree, code, hosts, hierarchy, keys }
+        Self { tree, code: code.unwrap_or_default(), hosts, hierarchy, keys }
     }
 
     /// The files that were read, for rendering diagnostics and resolving origins.
@@ -65,10 +70,7 @@ impl Site {
         for cohort in
             self.cohorts(&indexed, &inputs, failures.iter().map(|failure| &*failure.hosts))
         {
-            if let Some(failure) = failures
-                .iter()
-                .find(|failure| failure.hosts.binary_search(&cohort.hosts[0]).is_ok())
-            {
+            if let Some(failure) = failures.iter().find(|failure| failure.has(cohort.hosts[0])) {
                 answers.push(Answer {
                     hosts: cohort.hosts.to_vec(),
                     outcome: Outcome::Failed(failure.errors.clone()),
@@ -76,12 +78,8 @@ impl Site {
                 continue;
             }
             answers.extend(cohort.variants().iter().map(|hosts| {
-                let resolved = self.tree.resolve(
-                    key,
-                    None,
-                    &self.hosts[hosts[0]],
-                    &cohort.view(hosts[0], None),
-                );
+                let resolved =
+                    self.tree.resolve(key, None, &self.hosts[hosts[0]], &self.view(hosts[0]));
                 Answer { hosts: hosts.clone(), outcome: resolved.outcome }
             }));
         }

@@ -95,6 +95,12 @@ impl Code {
         self.class(class)?.definition.parameters.iter().find(|parameter| parameter.name == name)
     }
 
+    /// Whether the class parameter for a root key has a `Sensitive` type.
+    pub(crate) fn is_sensitive(&self, key: &str) -> bool {
+        let ty = self.parameter(key).and_then(|parameter| parameter.ty.as_ref());
+        ty.is_some_and(|ty| self.aliases.is_sensitive(&ty.text))
+    }
+
     /// The calls that read a root key or may do so, each with whether it names the key exactly.
     pub(crate) fn lookups(&self, key: &str) -> Vec<(&Lookup, bool)> {
         let calls = self.calls.of(key);

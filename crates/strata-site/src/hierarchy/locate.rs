@@ -78,11 +78,15 @@ impl<'a> Locator<'a> {
         let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
         let groups =
             if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
-        for Absent { position, .. } in absent(self.tree, level) {
+        let is_complete = self.hosts.are_complete();
+        let absent = if is_complete { Vec::new() } else { absent(self.tree, level) };
+        for Absent { position, .. } in absent {
             let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
             located.readers.insert((slot, None), self.hosts.all.to_vec());
         }
-        let is_unset = |name: &&str| self.hosts.all_lack(name.split('.').next().unwrap_or(name));
+        let is_unset = |name: &&str| {
+            !is_complete && self.hosts.all_lack(name.split('.').next().unwrap_or(name))
+        };
         let unset: Vec<_> = variables.iter().copied().filter(is_unset).collect();
         // The last group has no hosts. It finds the files that are for none of them.
         for hosts in groups.iter().chain([&Vec::new()]) {
@@ -92,6 +96,7 @@ impl<'a> Locator<'a> {
             let found = self.files(level, scope, &mut matches).unwrap_or_else(|errors| {
                 located.failures.push(Failure {
                     layer: level.layer().clone(),
+                    section: level.section(),
                     hosts: hosts[..].into(),
                     errors,
                 });

@@ -4,12 +4,12 @@ mod absent;
 mod locate;
 mod unnamed;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostics;
-use strata_hiera::index::{Level, Reader};
+use strata_hiera::index::{Level, Reader, Section};
 use strata_hiera::{Layer, LookupKey, Tree};
 
 use crate::data_file::{DataFile, FileId};
@@ -56,6 +56,8 @@ pub(crate) struct Source {
 /// Errors that make all lookups in a layer fail for some hosts.
 pub(crate) struct Failure {
     pub layer: Layer,
+    /// A lookup reaches `default_hierarchy` only if no other level has the key.
+    pub section: Section,
     pub hosts: Arc<[HostId]>,
     pub errors: Diagnostics,
 }
@@ -67,6 +69,8 @@ impl Hierarchy {
         let mut hierarchy =
             Self { sources_of: vec![Vec::new(); hosts.all.len()], ..Self::default() };
         hierarchy.read_levels(tree, hosts);
+        let used = hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
+        hosts.prefetch(&Vec::from_iter(used.map(|it| it.name.as_str()).collect::<BTreeSet<_>>()));
         let locator = Locator::new(tree, hosts, &hierarchy.levels);
         let located = parallel::map(&hierarchy.levels, |level| locator.locate(level));
         let ids = hierarchy.read_files(tree, &located);
@@ -104,7 +108,12 @@ impl Hierarchy {
     fn read_levels(&mut self, tree: &Tree, hosts: &Hosts) {
         let mut fail = |layer: Layer, errors| {
             self.invalid_layers.push(layer.clone());
-            self.failures.push(Failure { layer, hosts: Arc::clone(&hosts.all), errors });
+            self.failures.push(Failure {
+                layer,
+                section: Section::Main,
+                hosts: Arc::clone(&hosts.all),
+                errors,
+            });
         };
         let layers = match tree.layers() {
             Ok(layers) => layers,
@@ -179,6 +188,7 @@ impl Hierarchy {
             let hosts = if source.slot.is_certain { &source.hosts[..] } else { &[] };
             self.failures.push(Failure {
                 layer: level.layer().clone(),
+                section: level.section(),
                 hosts: hosts.into(),
                 errors,
             });
@@ -191,6 +201,15 @@ impl Hierarchy {
 }
 
 impl Failure {
+    pub(crate) fn has(&self, host: HostId) -> bool {
+        self.hosts.binary_search(&host).is_ok()
+    }
+
+    /// Whether every lookup of the key fails.
+    pub(crate) fn breaks(&self, key: &LookupKey) -> bool {
+        self.section == Section::Main && self.affects(key)
+    }
+
     pub(crate) fn affects(&self, key: &LookupKey) -> bool {
         !matches!(&self.layer, Layer::Module(name) if key.module() != Some(name))
     }

@@ -27,6 +27,7 @@ use crate::keys::IndexedKey;
 use crate::{Site, parallel};
 pub use fix::{Change, changes};
 pub use rule::Rule;
+pub(crate) use secrets::suggests_secret;
 
 /// Selects the findings to report.
 #[derive(Clone, Debug, Default)]
@@ -131,10 +132,9 @@ impl Site {
     /// Whether a key is `Sensitive` by its options or its type, for any host.
     fn is_secret(&self, key: Key) -> bool {
         let key = self.key(key);
-        let ty = self.code.parameter(key.name.as_str()).and_then(|parameter| parameter.ty.as_ref());
         key.options.iter().any(|link| {
             self.options_entry(*link).is_none_or(strata_hiera::index::OptionsEntry::is_secret)
-        }) || ty.is_some_and(|ty| self.code.aliases.is_sensitive(&ty.text))
+        }) || self.code.is_sensitive(key.name.as_str())
     }
 
     /// Whether the data and options of a key's module are unknown.

@@ -25,7 +25,7 @@ pub(super) fn hide_excerpts(site: &Site, findings: &mut [Diagnostic]) {
     }
 }
 
-pub(super) fn suggests_secret(text: &str) -> bool {
+pub(crate) fn suggests_secret(text: &str) -> bool {
     const PARTS: [&str; 6] = ["passw", "phrase", "secret", "token", "credential", "private"];
     const ENDINGS: [&str; 10] =
         ["pass", "pw", "pwd", "pin", "key", "code", "psk", "salt", "otp", "community"];

@@ -22,4 +22,19 @@ proptest! {
     fn dead_values_change_nothing(choices in prop::collection::vec(any::<u8>(), 300)) {
         sites::dead_values_change_nothing(&choices);
     }
+
+    #[test]
+    fn rows_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::fleet::rows_equal_lookups(&choices);
+    }
+
+    #[test]
+    fn diffs_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::fleet::diffs_equal_lookups(&choices);
+    }
+
+    #[test]
+    fn tests_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::fleet::tests_equal_lookups(&choices);
+    }
 }

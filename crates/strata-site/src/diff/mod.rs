@@ -1,0 +1,207 @@
+//! What changes between two states, and for which hosts. Start with [`Fleet::diff`].
+//!
+//! A key whose inputs are the same on both sides is never looked up. Any other key is looked up once
+//! per side for each group of hosts that agree on its files and variables on both sides.
+
+mod compare;
+mod fold;
+mod sites;
+mod tally;
+mod unchanged;
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+
+use hashbrown::HashMap;
+use strata_value::{Map, Value};
+
+#[cfg(doc)]
+use crate::Fleet;
+use crate::{HostId, Location, State, parallel};
+use compare::compare;
+use tally::{Tallied, Tally};
+
+/// The differences between two states. It contains no secret: each is replaced with a marked null.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Diff {
+    /// The number of hosts that were compared.
+    pub hosts: usize,
+    /// The number of hosts with a change other than [`Kind::StillFails`].
+    pub changed: usize,
+    /// The changes by the hosts they reach, most hosts first. A host may be in several groups.
+    pub groups: Vec<Group>,
+    /// The keys that may have changed, but whose value is [unknown](State::Unknown) for some host.
+    pub unknown: BTreeSet<String>,
+}
+
+/// The changes that reach exactly the same hosts.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Group {
+    /// The hosts, in ascending order.
+    pub hosts: Vec<HostId>,
+    /// The changes, sorted by key.
+    pub changes: Vec<Change>,
+}
+
+/// One difference, and where both values are written.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Change {
+    /// The difference.
+    pub edit: Edit,
+    /// Where the old value is written, for any of the hosts.
+    pub old_locations: BTreeSet<Location>,
+    /// Where the new value is written, for any of the hosts.
+    pub new_locations: BTreeSet<Location>,
+    /// Whether tokens such as `%{trusted.certname}` in the edit stand for each host's own value.
+    pub is_per_host: bool,
+}
+
+/// One difference between two values.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Edit {
+    /// The root key. It is `MODULE::*` for all keys of a module, and `*` for the whole host.
+    pub key: String,
+    /// The root key and the steps into its value, such as `users.alice.shell`.
+    pub path: String,
+    /// The kind of difference.
+    pub kind: Kind,
+    /// The old value at the path, or the member that a list loses.
+    pub old: State,
+    /// The new value at the path, or the member that a list gains.
+    pub new: State,
+    /// Tells apart equal members that a list gains or loses.
+    repeat: usize,
+}
+
+/// The kinds of [`Edit`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Kind {
+    /// A key, an entry of a map, or a host is new.
+    Added,
+    /// A key, an entry of a map, or a host is gone.
+    Removed,
+    /// A value is replaced.
+    Changed,
+    /// A list gains a member.
+    MemberAdded,
+    /// A list loses a member.
+    MemberRemoved,
+    /// The members that a list keeps are in another order. The edit has no values.
+    Reordered,
+    /// The lookup fails now, or fails in another way.
+    Fails,
+    /// The lookup failed, and succeeds now.
+    Recovers,
+    /// A broken file prevents the comparison on both sides.
+    StillFails,
+}
+
+/// The key of an edit that concerns a whole host.
+pub const WHOLE_HOST: &str = "*";
+
+impl Diff {
+    /// Compares one map per host and side, such as the resources of a bundle.
+    ///
+    /// `read` returns a host's old and new map, or `None` where the host does not exist. Marked
+    /// values are secret. If it fails for some hosts, the first error is returned.
+    pub fn of_maps<E: Send>(
+        names: &[&str],
+        read: impl Fn(HostId) -> Result<[Option<Map>; 2], E> + Sync,
+    ) -> Result<Self, E> {
+        let tally = Mutex::new(Tally::default());
+        let hosts: Vec<_> = (0..names.len() as HostId).collect();
+        let results = parallel::map(&hosts, |host| {
+            let edits = edits_of_maps(read(*host)?);
+            tally.lock().unwrap_or_else(PoisonError::into_inner).add(&[*host], edits, None);
+            Ok(())
+        });
+        results.into_iter().collect::<Result<(), E>>()?;
+        let (groups, tally) = (Groups::default(), tally.into_inner());
+        groups.add(fold::by_name(tally.unwrap_or_else(PoisonError::into_inner), names));
+        Ok(groups.finish(names.len(), BTreeSet::new()))
+    }
+
+    /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
+    /// count as [`Kind::Changed`].
+    pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
+        let mut groups: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
+        for (at, group) in self.groups.iter().enumerate() {
+            for Change { edit, .. } in &group.changes {
+                let kind = match edit.kind {
+                    Kind::Added | Kind::Removed if edit.path != edit.key => Kind::Changed,
+                    Kind::MemberAdded | Kind::MemberRemoved | Kind::Reordered => Kind::Changed,
+                    kind => kind,
+                };
+                groups.entry((edit.key.as_str(), kind)).or_default().insert(at);
+            }
+        }
+        let row = |((key, kind), groups): (_, BTreeSet<usize>)| {
+            (key, kind, count_hosts(self.hosts, groups.into_iter().map(|at| &self.groups[at])))
+        };
+        let mut rows: Vec<_> = groups.into_iter().map(row).collect();
+        rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
+        rows
+    }
+}
+
+impl Edit {
+    fn whole(key: &str, kind: Kind, old: State, new: State) -> Self {
+        Self { key: key.to_owned(), path: key.to_owned(), kind, old, new, repeat: 0 }
+    }
+}
+
+/// Collects changes from all threads. It stores each set of hosts once, which bounds the memory.
+#[derive(Default)]
+struct Groups(Mutex<HashMap<Vec<HostId>, Vec<Change>>>);
+
+impl Groups {
+    fn add(&self, tally: Tally) {
+        let all = tally.into_sorted();
+        let mut groups = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for Tallied { hosts, change, .. } in all {
+            groups.entry(hosts).or_default().push(change);
+        }
+    }
+
+    fn finish(self, hosts: usize, unknown: BTreeSet<String>) -> Diff {
+        let groups = self.0.into_inner().unwrap_or_else(PoisonError::into_inner).into_iter();
+        let mut groups: Vec<_> = groups.map(|(hosts, changes)| Group { hosts, changes }).collect();
+        groups.sort_unstable_by(|a, b| (b.hosts.len(), &a.hosts).cmp(&(a.hosts.len(), &b.hosts)));
+        for group in &mut groups {
+            group.changes.sort_by(|a, b| a.edit.key.cmp(&b.edit.key));
+        }
+        let changes =
+            |group: &&Group| group.changes.iter().any(|it| it.edit.kind != Kind::StillFails);
+        Diff { hosts, changed: count_hosts(hosts, groups.iter().filter(changes)), groups, unknown }
+    }
+}
+
+fn count_hosts<'g>(hosts: usize, groups: impl Iterator<Item = &'g Group>) -> usize {
+    let mut is_reached = vec![false; hosts];
+    for host in groups.flat_map(|group| &group.hosts) {
+        is_reached[*host as usize] = true;
+    }
+    is_reached.into_iter().filter(|is_reached| *is_reached).count()
+}
+
+fn edits_of_maps(maps: [Option<Map>; 2]) -> Vec<Edit> {
+    let host = |kind| vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)];
+    let (old, new) = match maps {
+        [Some(old), Some(new)] => (old, new),
+        [None, Some(_)] => return host(Kind::Added),
+        [Some(_), None] => return host(Kind::Removed),
+        [None, None] => return Vec::new(),
+    };
+    let state = |value: Option<&Value>| value.cloned().map_or(State::Missing, State::Value);
+    compare::keys(&old, &new)
+        .filter(|key| old.get(*key) != new.get(*key))
+        .flat_map(|key| {
+            compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))], false)
+        })
+        .collect()
+}

@@ -1,0 +1,73 @@
+//! Collects the hosts and the locations of equal edits.
+
+use std::collections::BTreeSet;
+
+use hashbrown::HashMap;
+use hashbrown::hash_map::Entry;
+use strata_diagnostics::SourceMap;
+
+use super::{Change, Edit, Kind};
+use crate::{HostId, State};
+
+#[derive(Default)]
+pub(super) struct Tally(HashMap<Edit, Tallied>);
+
+pub(super) struct Tallied {
+    /// In any order, until [`Tally::into_sorted`].
+    pub hosts: Vec<HostId>,
+    pub change: Change,
+    /// The first host, and the position among its edits. It does not depend on the order of work.
+    rank: (HostId, usize),
+}
+
+impl Tally {
+    /// Adds the edits that some hosts share. `sources` locate the old and the new values.
+    pub(super) fn add(
+        &mut self,
+        hosts: &[HostId],
+        edits: Vec<Edit>,
+        sources: Option<[&SourceMap; 2]>,
+    ) {
+        for (at, mut edit) in edits.into_iter().enumerate() {
+            let locate = |state: &State, side: usize| -> BTreeSet<_> {
+                sources.iter().flat_map(|sources| state.locations(sources[side])).collect()
+            };
+            let (old_locations, new_locations) = (locate(&edit.old, 0), locate(&edit.new, 1));
+            if edit.kind == Kind::Reordered {
+                (edit.old, edit.new) = (State::Missing, State::Missing);
+            }
+            let change = Change { edit, old_locations, new_locations, is_per_host: false };
+            self.merge(Tallied { hosts: hosts.to_vec(), change, rank: (hosts[0], at) });
+        }
+    }
+
+    pub(super) fn merge(&mut self, more: Tallied) {
+        match self.0.entry(more.change.edit.clone()) {
+            Entry::Vacant(vacant) => drop(vacant.insert(more)),
+            Entry::Occupied(occupied) => {
+                let known = occupied.into_mut();
+                known.hosts.extend(more.hosts);
+                known.change.old_locations.extend(more.change.old_locations);
+                known.change.new_locations.extend(more.change.new_locations);
+                if more.rank < known.rank {
+                    // Equal maps may list their keys in another order.
+                    (known.rank, known.change.edit) = (more.rank, more.change.edit);
+                }
+            }
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(super) fn into_sorted(self) -> Vec<Tallied> {
+        let mut all: Vec<_> = self.0.into_values().collect();
+        all.sort_unstable_by_key(|tallied| tallied.rank);
+        for tallied in &mut all {
+            tallied.hosts.sort_unstable();
+            tallied.hosts.dedup();
+        }
+        all
+    }
+}

@@ -1,0 +1,176 @@
+//! [`Fleet`]: what hosts get, as far as their facts and the files say.
+
+mod options;
+mod question;
+mod rows;
+mod secret;
+mod state;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_hiera::index::{Level, Section};
+use strata_hiera::{Facts, Kind, Tree, code};
+
+use crate::code::Code;
+use crate::hierarchy::absent;
+use crate::select::{DEFAULT_ENVIRONMENT, host_name};
+use crate::{HostId, Site};
+pub(crate) use question::{FleetQuestion, Question};
+pub use rows::Row;
+pub use secret::Ciphertext;
+pub(crate) use secret::{redacted, replace_leaves, with_secrets_marked};
+pub use state::{Error, Location, State};
+
+/// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].
+///
+/// A [`Site`] must prove its findings, so it treats a missing variable or file as unknown. A fleet
+/// gives each host the result of its own lookup, in which both are empty. Nothing is decrypted.
+pub struct Fleet {
+    pub(crate) facts: Arc<[Facts]>,
+    pub(crate) parts: Vec<Part>,
+    /// For each host, its part and its id there.
+    places: Vec<(usize, HostId)>,
+}
+
+/// The hosts of one tree.
+pub(crate) struct Part {
+    pub site: Site,
+    /// For each host of the site, its id in the fleet.
+    pub ids: Vec<HostId>,
+    /// Only needed to tell which values are secret.
+    code: OnceLock<Code>,
+}
+
+impl Fleet {
+    /// Creates a fleet whose hosts all read one tree.
+    pub fn new(tree: Tree, hosts: &Arc<[Facts]>) -> Self {
+        let ids = (0..hosts.len() as HostId).collect();
+        Self::of_parts(hosts, (!hosts.is_empty()).then_some((tree, ids)))
+    }
+
+    /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
+    pub fn of_environments<E>(
+        hosts: &Arc<[Facts]>,
+        mut open: impl FnMut(&str) -> Result<Tree, E>,
+    ) -> Result<Self, E> {
+        let mut members: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
+        for (id, host) in (0..).zip(hosts.iter()) {
+            let name = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
+            members.entry(name).or_default().push(id);
+        }
+        let parts = members.into_iter().map(|(name, ids)| Ok((open(name)?, ids)));
+        Ok(Self::of_parts(hosts, parts.collect::<Result<Vec<_>, E>>()?))
+    }
+
+    /// The hosts, in the order given. A [`HostId`] is a position in this list.
+    pub fn hosts(&self) -> &[Facts] {
+        &self.facts
+    }
+
+    /// Lists the [names](host_name) of the hosts.
+    pub fn names(&self) -> Vec<&str> {
+        self.facts.iter().map(host_name).collect()
+    }
+
+    /// Lists the root keys that some host has.
+    pub fn keys(&self) -> BTreeSet<&str> {
+        self.parts
+            .iter()
+            .flat_map(|part| part.site.keys())
+            .map(strata_hiera::LookupKey::as_str)
+            .collect()
+    }
+
+    /// Returns the tree that a host reads.
+    pub fn tree(&self, host: HostId) -> &Tree {
+        &self.place(host).0.site.tree
+    }
+
+    /// Lists the trees that the hosts read.
+    pub fn trees(&self) -> impl Iterator<Item = &Tree> {
+        self.parts.iter().map(|part| &part.site.tree)
+    }
+
+    /// Returns the options that treat as empty all levels whose functions Strata cannot run.
+    pub fn unknown_level_flags(&self) -> BTreeSet<String> {
+        let levels = self.parts.iter().flat_map(Part::levels);
+        levels.filter(|level| level.reader().is_none()).map(Level::flag).collect()
+    }
+
+    /// Warns of levels that are empty for all hosts, because a variable or the `datadir` is missing.
+    pub fn warnings(&self) -> Vec<Report> {
+        self.parts.iter().map(|part| Report::new(part.warnings(), part.site.sources())).collect()
+    }
+
+    /// Returns a host's part, and its id there.
+    pub(crate) fn place(&self, host: HostId) -> (&Part, HostId) {
+        let (part, local) = self.places[host as usize];
+        (&self.parts[part], local)
+    }
+
+    fn of_parts(
+        hosts: &Arc<[Facts]>,
+        parts: impl IntoIterator<Item = (Tree, Vec<HostId>)>,
+    ) -> Self {
+        let mut places = vec![(0, 0); hosts.len()];
+        let part = |(at, (tree, ids)): (usize, (Tree, Vec<HostId>))| {
+            for (local, id) in (0..).zip(&ids) {
+                places[*id as usize] = (at, local);
+            }
+            let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
+            let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
+            let mut site = Site::index(tree, &facts, None);
+            site.hierarchy.failures.extend(options::failures(&site));
+            Part { site, ids, code: OnceLock::new() }
+        };
+        let parts = parts.into_iter().enumerate().map(part).collect();
+        Self { facts: Arc::clone(hosts), parts, places }
+    }
+}
+
+impl Part {
+    /// Translates hosts of the site to hosts of the fleet.
+    pub(crate) fn in_fleet(&self, hosts: &[HostId]) -> Vec<HostId> {
+        hosts.iter().map(|host| self.ids[*host as usize]).collect()
+    }
+
+    fn code(&self) -> &Code {
+        self.code.get_or_init(|| Code::read(&self.site.tree))
+    }
+
+    fn levels(&self) -> impl Iterator<Item = &Level> {
+        let levels = self.site.hierarchy.levels.iter();
+        levels.filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
+    }
+
+    fn warnings(&self) -> Diagnostics {
+        let (mut warnings, mut seen) = (Diagnostics::new(), BTreeSet::new());
+        for level in self.levels().filter(|level| !level.layer().is_module()) {
+            for used in &level.tokens().variables {
+                if self.site.hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
+                    let message = format!("no host defines `{}`", used.name);
+                    warnings.push(
+                        Diagnostic::warning(code(Kind::UndefinedVariable), message)
+                            .at(used.span, "expands to nothing")
+                            .hint(
+                                "if Puppet code or a node classifier sets it, add it to the facts",
+                            ),
+                    );
+                }
+            }
+            for absent in absent(&self.site.tree, level) {
+                if absent.position.is_none() && seen.insert(absent.path.clone()) {
+                    let message = format!("there is no data at `{}`", absent.path);
+                    warnings.push(
+                        Diagnostic::warning("hiera-datadir", message)
+                            .at(absent.span, "")
+                            .hint("check it out, or point to the data with `--datadir DIR`"),
+                    );
+                }
+            }
+        }
+        warnings
+    }
+}

@@ -1,0 +1,59 @@
+//! Who gets which value of one key.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use hashbrown::HashMap;
+use strata_diagnostics::Diagnostics;
+use strata_hiera::LookupKey;
+use strata_value::Value;
+
+use super::question::Merge;
+use super::{Fleet, FleetQuestion, Location, State};
+use crate::HostId;
+
+/// One result of a lookup, with the hosts that get it.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Row {
+    /// The hosts, in ascending order.
+    pub hosts: Vec<HostId>,
+    /// Their result.
+    pub state: State,
+    /// Where the value is written, for any of the hosts.
+    pub locations: BTreeSet<Location>,
+}
+
+impl Fleet {
+    /// Looks up a key for all hosts, and returns one row per distinct result, most hosts first.
+    ///
+    /// `merge` and `default` are those of a [`Query`](strata_hiera::Query). Only an invalid `merge` is an error.
+    pub fn rows(
+        &self,
+        key: &LookupKey,
+        merge: Option<&Value>,
+        default: Option<&Value>,
+    ) -> Result<Vec<Row>, Diagnostics> {
+        let merge = merge.map(Merge::new).transpose()?;
+        let question = FleetQuestion::new(self, key, merge.as_ref());
+        let (mut rows, mut positions) = (Vec::new(), HashMap::new());
+        for hosts in question.groups() {
+            let state = match (question.state(hosts[0]), default) {
+                (State::Missing, Some(default)) => State::Value(default.clone()),
+                (state, _) => state,
+            };
+            let locations = question.locations(hosts[0], &state);
+            let at = *positions.entry(state.clone()).or_insert_with(|| {
+                rows.push(Row { hosts: Vec::new(), state, locations: BTreeSet::new() });
+                rows.len() - 1
+            });
+            rows[at].hosts.extend(hosts);
+            rows[at].locations.extend(locations);
+        }
+        for row in &mut rows {
+            row.hosts.sort_unstable();
+        }
+        rows.sort_unstable_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
+        Ok(rows)
+    }
+}

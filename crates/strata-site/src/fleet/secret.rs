@@ -1,0 +1,46 @@
+//! Marks and removes secrets.
+
+use std::convert::Infallible;
+
+use strata_hiera::{DECRYPTED, Decrypt, DecryptError};
+use strata_value::{Map, Marks, Value};
+
+/// Stands in for a private key: an encrypted string stays as it is, and is marked as a secret.
+#[derive(Clone, Copy, Debug)]
+pub struct Ciphertext;
+
+impl Decrypt for Ciphertext {
+    fn decrypt(
+        &self,
+        text: &str,
+        _: &Map,
+        _: &str,
+        _: bool,
+    ) -> Result<Option<Vec<u8>>, DecryptError> {
+        Ok(Some(text.into()))
+    }
+}
+
+/// Marks the value if its key is secret, and any ciphertext from a level that does not decrypt.
+pub(crate) fn with_secrets_marked(value: &Value, is_secret: bool) -> Value {
+    let is_encrypted = |leaf: &Value| {
+        leaf.reveal(Marks::SENSITIVE).as_str().is_some_and(|text| text.contains("ENC["))
+    };
+    replace_leaves(value, |leaf| is_encrypted(leaf).then(|| leaf.clone().marked(DECRYPTED)))
+        .marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
+}
+
+/// Replaces each secret with a null that keeps its marks and its origin.
+pub(crate) fn redacted(value: &Value) -> Value {
+    if !value.contains_marks() {
+        return value.clone();
+    }
+    replace_leaves(value, |leaf| {
+        leaf.contains_marks().then(|| Value::NULL.marked(leaf.all_marks()).at(leaf.origin()))
+    })
+}
+
+pub(crate) fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Value>) -> Value {
+    let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(change(leaf)));
+    changed
+}

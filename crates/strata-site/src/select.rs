@@ -1,0 +1,202 @@
+//! Selects hosts by name and by an Expr condition.
+
+use std::sync::Arc;
+
+use globset::{Glob, GlobMatcher};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
+use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
+use strata_hiera::Facts;
+use strata_value::{Key, Kind, Map, Path, Step, Value};
+
+use crate::parallel;
+
+/// The environment of a host that names none.
+pub const DEFAULT_ENVIRONMENT: &str = "production";
+
+const CODE: Code = "site-selection";
+
+pub(crate) const OPTIONAL_FACTS: &str =
+    "if some hosts lack a fact, use `?.` and `??`, for example `(facts.disks?.count ?? 0) > 1`";
+
+/// Names, globs and a condition. A host must match one of the names or globs, and the condition.
+///
+/// The default selects all hosts.
+#[derive(Default)]
+pub struct Selection {
+    /// Each name, with its matcher if it is a glob.
+    names: Vec<(String, Option<GlobMatcher>)>,
+    condition: Option<(Condition, Arc<SourceFile>)>,
+}
+
+/// An Expr program that gives a boolean.
+pub(crate) struct Condition {
+    pub program: Program,
+    /// The length of the source, in bytes.
+    length: usize,
+}
+
+/// Returns the name to show for a host. For facts without a name, it comes from the facts.
+pub fn host_name(host: &Facts) -> &str {
+    let fact = |steps: &[&str]| {
+        let path: Path = steps[1..].iter().map(|step| Step::from(*step)).collect();
+        path.get(host.values.get(steps[0].into())?)?.as_str()
+    };
+    let facts: [&[&str]; 3] = [&["clientcert"], &["networking", "fqdn"], &["fqdn"]];
+    host.name.as_deref().or_else(|| facts.into_iter().find_map(fact)).unwrap_or("(unnamed)")
+}
+
+impl Selection {
+    /// Compiles the arguments of `--node` and `--where`. The condition is added to `sources`.
+    pub fn new(
+        names: &[String],
+        condition: Option<&str>,
+        sources: &SourceMap,
+    ) -> Result<Self, Diagnostics> {
+        let name = |name: &String| match Self::is_glob(name).then(|| Glob::new(name)).transpose() {
+            Ok(glob) => Ok((name.clone(), glob.map(|glob| glob.compile_matcher()))),
+            Err(error) => {
+                let message = format!("`{name}` is not a valid glob: {}", error.kind());
+                Err(Diagnostic::error(CODE, message).hint("use `*` for any characters").into())
+            }
+        };
+        let compile = |text: &str| {
+            let file = sources.add("--where", text.into());
+            match Condition::new(text, &Condition::names()) {
+                Ok(condition) => Ok((condition, file)),
+                Err(error) => {
+                    Err(Diagnostics::from(error.diagnostic(file.span(error.range.clone()))))
+                }
+            }
+        };
+        Ok(Self {
+            names: names.iter().map(name).collect::<Result<_, Diagnostics>>()?,
+            condition: condition.map(compile).transpose()?,
+        })
+    }
+
+    /// Whether a name has wildcards.
+    pub fn is_glob(name: &str) -> bool {
+        name.contains(['*', '?', '[', '{'])
+    }
+
+    /// Returns the positions of the selected hosts. `environment` is for hosts that name none.
+    ///
+    /// It is an error if a name or the condition matches no host, or if the condition fails for one.
+    pub fn of(
+        &self,
+        hosts: &[Facts],
+        environment: Option<&str>,
+    ) -> Result<Vec<usize>, Diagnostics> {
+        let names: Vec<_> = hosts.iter().map(host_name).collect();
+        self.of_names(&names, environment, |at| Some(hosts[at].clone()))
+    }
+
+    /// Like [`Self::of`], but reads facts only if the condition needs them.
+    ///
+    /// A host without facts is selected, so that the caller meets its error again and reports it.
+    pub fn of_names(
+        &self,
+        names: &[&str],
+        environment: Option<&str>,
+        facts: impl Fn(usize) -> Option<Facts> + Sync,
+    ) -> Result<Vec<usize>, Diagnostics> {
+        let candidates = self.named(names)?;
+        let Some((condition, file)) = &self.condition else { return Ok(candidates) };
+        let results = parallel::map(&candidates, |at| {
+            facts(*at).map_or(Ok(true), |host| condition.holds(&variables(&host, environment)))
+        });
+        let mut selected = Vec::new();
+        for (at, result) in candidates.iter().zip(results) {
+            let holds = result.map_err(|error| {
+                let error = error.diagnostic(file.span(error.range.clone()));
+                let error = error.note(format!("for the host `{}`", names[*at]));
+                let hint = error.hint.clone().unwrap_or_else(|| OPTIONAL_FACTS.to_owned());
+                Diagnostics::from(error.hint(hint))
+            })?;
+            selected.extend(holds.then_some(*at));
+        }
+        if selected.is_empty() {
+            return Err(Diagnostic::error(CODE, "the condition matches no host")
+                .at(file.span(0..file.text().len()), "")
+                .hint("check the names and values of the facts; a missing fact is `nil`")
+                .into());
+        }
+        Ok(selected)
+    }
+
+    fn named(&self, names: &[&str]) -> Result<Vec<usize>, Diagnostics> {
+        let mut is_selected = vec![self.names.is_empty(); names.len()];
+        for (wanted, glob) in &self.names {
+            let mut is_used = false;
+            for (name, is_selected) in names.iter().zip(&mut is_selected) {
+                if name == wanted || glob.as_ref().is_some_and(|glob| glob.is_match(name)) {
+                    (*is_selected, is_used) = (true, true);
+                }
+            }
+            if !is_used {
+                return Err(no_match(wanted, names).into());
+            }
+        }
+        Ok((0..names.len()).filter(|at| is_selected[*at]).collect())
+    }
+}
+
+impl Condition {
+    /// Declares the variables that [`variables`] defines.
+    pub(crate) fn names() -> Names {
+        Names::new()
+            .variable("facts", Type::Map(Box::new(Type::Any)))
+            .variable("trusted", Type::Map(Box::new(Type::Any)))
+            .variable("name", Type::String)
+            .variable("environment", Type::String)
+    }
+
+    pub(crate) fn new(text: &str, names: &Names) -> Result<Self, ExprError> {
+        let program = strata_expr::compile(text, names)?;
+        match program.result_type() {
+            Type::Bool | Type::Any => Ok(Self { program, length: text.len() }),
+            _ => Err(not_a_condition(Stage::Type, text.len())),
+        }
+    }
+
+    /// `nil` is false, so that a boolean fact may be missing.
+    pub(crate) fn holds(&self, environment: &dyn Environment) -> Result<bool, ExprError> {
+        match self.program.evaluate(environment)?.unmark().0.kind() {
+            Kind::Bool(holds) => Ok(holds),
+            Kind::Null => Ok(false),
+            _ => Err(not_a_condition(Stage::Runtime, self.length)),
+        }
+    }
+}
+
+/// Returns the variables of a condition. `environment` is for a host that names none.
+pub(crate) fn variables(host: &Facts, environment: Option<&str>) -> Map {
+    let environment = host.environment.as_deref().or(environment).unwrap_or(DEFAULT_ENVIRONMENT);
+    let variables = [
+        ("facts", Value::map(host.values.clone())),
+        ("trusted", host.trusted_variable().unwrap_or_else(|| Value::map(Map::default()))),
+        ("name", Value::string(host_name(host))),
+        ("environment", Value::string(environment)),
+    ];
+    variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect()
+}
+
+fn not_a_condition(stage: Stage, length: usize) -> ExprError {
+    ExprError {
+        stage,
+        message: "the condition does not give a boolean".to_owned(),
+        range: 0..length,
+        hint: Some("compare the value, for example `facts.role == \"web\"`".to_owned()),
+    }
+}
+
+fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
+    let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
+    let in_full = names.iter().copied().find(|name| name.split('.').next() == Some(wanted));
+    if let Some(close) = in_full.or_else(|| did_you_mean(wanted, names.iter().copied())) {
+        error.hint(format!("did you mean `{close}`?"))
+    } else {
+        let example = names.first().copied().unwrap_or_default();
+        error.hint(format!("write a whole name such as `{example}`, or a glob in quotes"))
+    }
+}

@@ -1,0 +1,107 @@
+//! Tests of what hosts get. [`read`] a file of them, and run them with [`Fleet::test`].
+//!
+//! ```yaml
+//! - name: web servers speak TLS
+//!   where: facts.role == "web"
+//!   expect: {profile::web::port: 443}
+//!   absent: [profile::web::legacy]
+//!   assert: ['len(lookup("ntp::servers")) >= 2']
+//! ```
+
+mod expression;
+mod file;
+mod first;
+mod run;
+
+use strata_hiera::LookupKey;
+use strata_value::Value;
+
+#[cfg(doc)]
+use crate::Fleet;
+use crate::{HostId, Location, State};
+use expression::Expression;
+pub use file::read;
+pub use first::first;
+
+/// One test: the hosts it is for, and what must hold for each.
+pub struct Test {
+    name: String,
+    location: Location,
+    condition: Option<Expression>,
+    checks: Vec<Check>,
+}
+
+enum Check {
+    /// A key, its value or `None` if it must be absent, and where the test says so.
+    Value(LookupKey, Option<Value>, Location),
+    Assertion(Expression),
+}
+
+/// The result of one test. It contains no secret: each is replaced with a marked null.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Verdict {
+    /// The number of hosts that the test ran for.
+    pub hosts: usize,
+    /// The checks that fail, in the order of the file.
+    pub failures: Vec<Failure>,
+    /// Whether some check was left out, because a value is [unknown](State::Unknown).
+    pub is_incomplete: bool,
+}
+
+/// A check that fails for some hosts.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Failure {
+    /// Where the check is written.
+    pub location: Location,
+    /// Each problem with its hosts, most hosts first. [`Problem::NoHost`] has none.
+    pub problems: Vec<(Problem, Vec<HostId>)>,
+}
+
+/// One way in which a check fails.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Problem {
+    /// No host matches `where`.
+    NoHost,
+    /// A key has another value.
+    Value {
+        /// The expected value, or [`State::Missing`] for a key in `absent`.
+        expected: State,
+        /// The actual value. If both are maps, both are narrowed to the first entry that differs.
+        actual: Observed,
+    },
+    /// An assertion is false, or an assertion or `where` cannot be evaluated.
+    Condition {
+        /// The condition as written, or `None` if it reads a secret and so may quote one.
+        text: Option<String>,
+        /// The error, with any help.
+        error: Option<(String, Option<String>)>,
+        /// The keys that the condition looked up.
+        lookups: Vec<Observed>,
+    },
+}
+
+/// What a host gets for a key.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Observed {
+    /// The key, with any steps into its value.
+    pub key: String,
+    /// The result of the lookup.
+    pub state: State,
+    /// Where the value is written.
+    pub locations: Vec<Location>,
+}
+
+impl Test {
+    /// The test's `name`.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Where the test starts.
+    pub fn location(&self) -> &Location {
+        &self.location
+    }
+}
