@@ -42,12 +42,14 @@ pub trait Scope: Send + Sync {
 #[derive(Clone)]
 pub struct MapScope {
     variables: Map,
+    /// The variables that `variables` does not override. Sharing them keeps a scope cheap to build.
+    facts: Option<Map>,
 }
 
 impl MapScope {
     /// Creates a scope with exactly these variables, which usually include `facts` and `trusted`.
     pub fn new(variables: Map) -> Self {
-        Self { variables }
+        Self { variables, facts: None }
     }
 
     /// Builds Puppet's top scope, in which each fact is also a variable.
@@ -60,8 +62,8 @@ impl MapScope {
         trusted: Option<Value>,
         environment: Option<&str>,
     ) -> Self {
-        let mut all: Vec<(Key, Value)> = Vec::with_capacity(facts.len() + variables.len() + 3);
-        all.extend(facts.iter().chain(variables).map(|e| (e.key, e.value.clone())));
+        let mut all: Vec<(Key, Value)> = Vec::with_capacity(variables.len() + 4);
+        all.extend(variables.iter().map(|e| (e.key, e.value.clone())));
         all.push((Key::new("facts"), Value::map(facts.clone())));
         if let Some(trusted) = trusted {
             all.push((Key::new("trusted"), trusted));
@@ -73,12 +75,13 @@ impl MapScope {
             let server_facts: Map = server_facts.chain([entry.clone()]).collect();
             all.extend([entry, (Key::new("server_facts"), Value::map(server_facts))]);
         }
-        Self { variables: all.into_iter().collect() }
+        Self { variables: all.into_iter().collect(), facts: Some(facts.clone()) }
     }
 }
 
 impl Scope for MapScope {
     fn variable(&self, name: &str) -> Option<Value> {
-        self.variables.get(Key::new(name)).cloned()
+        let name = Key::new(name);
+        self.variables.get(name).or_else(|| self.facts.as_ref()?.get(name)).cloned()
     }
 }

@@ -159,14 +159,21 @@ impl Hosts {
         Some(format!("this affects {subject}"))
     }
 
-    /// Reads variables ahead of their use. One pass over the facts is much faster than one for each.
+    /// Reads variables ahead of their use, for a few hosts at a time, while their facts are in the cache.
     pub(crate) fn prefetch(&self, variables: &[&str]) {
-        let of_host =
-            |id: &HostId| variables.iter().map(|name| self[*id].reading(name, *id)).collect();
-        let readings: Vec<Vec<_>> = parallel::map(&self.all, of_host);
-        parallel::map(&(0..variables.len()).collect::<Vec<_>>(), |at| {
-            self.columns.get(variables[*at], || readings.iter().map(|of_host| &of_host[*at]));
+        const HOSTS_AT_ONCE: usize = 64;
+        let numbers: Vec<_> = variables.iter().map(|_| Mutex::new(HashMap::new())).collect();
+        let parts = parallel::map(&self.all.chunks(HOSTS_AT_ONCE).collect::<Vec<_>>(), |hosts| {
+            let part = |(name, numbers): (&&str, &Mutex<_>)| {
+                let readings: Vec<_> =
+                    hosts.iter().map(|id| self[*id].reading(name, *id)).collect();
+                numbered_in(&mut numbers.lock().unwrap_or_else(PoisonError::into_inner), readings)
+            };
+            variables.iter().zip(&numbers).map(part).collect::<Vec<_>>()
         });
+        for (at, name) in variables.iter().enumerate() {
+            self.columns.get(name, || parts.iter().flat_map(|part| &part[at]));
+        }
     }
 
     fn column(&self, variable: &str) -> Column {
@@ -267,12 +274,18 @@ pub(crate) fn by_columns(
 
 /// Gives equal items equal numbers, counting from zero.
 pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
-    let mut numbers = HashMap::new();
+    numbered_in(&mut HashMap::new(), items)
+}
+
+fn numbered_in<T: Hash + Eq>(
+    numbers: &mut HashMap<T, u32>,
+    items: impl IntoIterator<Item = T>,
+) -> Vec<u32> {
     let number = |item| {
         let next = numbers.len() as u32;
         *numbers.entry(item).or_insert(next)
     };
-    items.map(number).collect()
+    items.into_iter().map(number).collect()
 }
 
 /// Collects the hosts of each group, and orders the groups by their first host.

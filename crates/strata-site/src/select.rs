@@ -124,6 +124,18 @@ impl Selection {
         Ok(selected)
     }
 
+    /// Returns the error for a name or glob that matches none of `names`.
+    pub fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
+        let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
+        let in_full = names.iter().copied().find(|name| name.split('.').next() == Some(wanted));
+        if let Some(close) = in_full.or_else(|| did_you_mean(wanted, names.iter().copied())) {
+            error.hint(format!("did you mean `{close}`?"))
+        } else {
+            let example = names.first().copied().unwrap_or_default();
+            error.hint(format!("write a whole name, such as `{example}`"))
+        }
+    }
+
     fn named(&self, names: &[&str]) -> Result<Vec<usize>, Diagnostics> {
         let mut is_selected = vec![self.names.is_empty(); names.len()];
         for (wanted, glob) in &self.names {
@@ -134,7 +146,7 @@ impl Selection {
                 }
             }
             if !is_used {
-                return Err(no_match(wanted, names).into());
+                return Err(Self::no_match(wanted, names).into());
             }
         }
         Ok((0..names.len()).filter(|at| is_selected[*at]).collect())
@@ -187,16 +199,5 @@ fn not_a_condition(stage: Stage, length: usize) -> ExprError {
         message: "the condition does not give a boolean".to_owned(),
         range: 0..length,
         hint: Some("compare the value, for example `facts.role == \"web\"`".to_owned()),
-    }
-}
-
-fn no_match(wanted: &str, names: &[&str]) -> Diagnostic {
-    let error = Diagnostic::error(CODE, format!("no host matches `{wanted}`"));
-    let in_full = names.iter().copied().find(|name| name.split('.').next() == Some(wanted));
-    if let Some(close) = in_full.or_else(|| did_you_mean(wanted, names.iter().copied())) {
-        error.hint(format!("did you mean `{close}`?"))
-    } else {
-        let example = names.first().copied().unwrap_or_default();
-        error.hint(format!("write a whole name such as `{example}`, or a glob in quotes"))
     }
 }

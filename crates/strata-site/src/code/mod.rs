@@ -6,6 +6,7 @@ mod constants;
 mod file;
 mod layout;
 mod modules;
+mod sensitive;
 mod settings;
 
 use std::collections::BTreeMap;
@@ -26,6 +27,7 @@ pub(crate) use file::CodeFile;
 use layout::Layout;
 use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
+pub(crate) use sensitive::SensitiveParameters;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);
@@ -93,12 +95,6 @@ impl Code {
     pub(crate) fn parameter(&self, key: &str) -> Option<&Parameter> {
         let (class, name) = key.rsplit_once("::")?;
         self.class(class)?.definition.parameters.iter().find(|parameter| parameter.name == name)
-    }
-
-    /// Whether the class parameter for a root key has a `Sensitive` type.
-    pub(crate) fn is_sensitive(&self, key: &str) -> bool {
-        let ty = self.parameter(key).and_then(|parameter| parameter.ty.as_ref());
-        ty.is_some_and(|ty| self.aliases.is_sensitive(&ty.text))
     }
 
     /// The calls that read a root key or may do so, each with whether it names the key exactly.

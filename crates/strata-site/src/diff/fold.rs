@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use hashbrown::HashMap;
-use strata_value::{Key, Map, Value};
+use strata_value::{Entry, Key, Map, Value};
 
 use super::Edit;
 use super::tally::{Tallied, Tally};
@@ -50,13 +50,11 @@ fn fold<'n>(
     let all = tally.into_sorted();
     let template = |tallied: &Tallied| {
         let mut shared = variables(tallied.hosts[0]);
-        shared.retain(|(_, text)| !text.is_empty());
-        shared.sort_by_key(|(_, text)| Reverse(text.len()));
-        // Only strings that the edit contains are worth a look at the other hosts.
         shared.retain(|variable| {
-            with_tokens(&tallied.change.edit, std::slice::from_ref(variable)) != tallied.change.edit
+            mentions(&tallied.change.edit, &variable.1)
                 && tallied.hosts[1..].iter().all(|host| variables(*host).contains(variable))
         });
+        shared.sort_by_key(|(_, text)| Reverse(text.len()));
         (!shared.is_empty()).then(|| with_tokens(&tallied.change.edit, &shared))
     };
     let templates: Vec<_> = all.iter().map(template).collect();
@@ -64,14 +62,31 @@ fn fold<'n>(
     for template in templates.iter().flatten() {
         *counts.entry(template).or_default() += 1;
     }
+    let is_common: Vec<_> =
+        templates.iter().map(|it| it.as_ref().is_some_and(|it| counts[it] >= at_least)).collect();
+    drop(counts);
     let mut folded = Tally::default();
-    for (mut tallied, template) in all.into_iter().zip(&templates) {
-        if let Some(template) = template.as_ref().filter(|it| counts[it] >= at_least) {
-            (tallied.change.edit, tallied.change.is_per_host) = (template.clone(), true);
+    for ((mut tallied, template), is_common) in all.into_iter().zip(templates).zip(is_common) {
+        if let Some(template) = template.filter(|_| is_common) {
+            (tallied.change.edit, tallied.change.is_per_host) = (template, true);
         }
         folded.merge(tallied);
     }
     folded
+}
+
+fn mentions(edit: &Edit, text: &str) -> bool {
+    fn has(value: &Value, text: &str) -> bool {
+        let in_entry = |it: &Entry| {
+            it.key.as_str().is_some_and(|key| key.contains(text)) || has(&it.value, text)
+        };
+        value.as_str().is_some_and(|string| string.contains(text))
+            || value.as_seq().is_some_and(|list| list.iter().any(|member| has(member, text)))
+            || value.as_map().is_some_and(|map| map.iter().any(in_entry))
+    }
+    let mut values = edit.old.value().into_iter().chain(edit.new.value());
+    !text.is_empty()
+        && (edit.path[edit.key.len()..].contains(text) || values.any(|it| has(it, text)))
 }
 
 /// The variables must be sorted by length, longest first. The root key is never a template.
@@ -98,7 +113,18 @@ fn in_value(value: &Value, variables: &[Variable<'_>]) -> Value {
 }
 
 fn in_text(text: &str, variables: &[Variable<'_>]) -> String {
-    let Some(((name, value), shorter)) = variables.split_first() else { return text.to_owned() };
-    let parts: Vec<_> = text.split(value.as_str()).map(|part| in_text(part, shorter)).collect();
-    parts.join(&format!("%{{{name}}}"))
+    fn append(text: &str, variables: &[Variable<'_>], out: &mut String) {
+        let Some(((name, value), shorter)) = variables.split_first() else {
+            return out.push_str(text);
+        };
+        for (at, part) in text.split(value.as_str()).enumerate() {
+            if at > 0 {
+                out.extend(["%{", name, "}"]);
+            }
+            append(part, shorter, out);
+        }
+    }
+    let mut out = String::with_capacity(2 * text.len());
+    append(text, variables, &mut out);
+    out
 }

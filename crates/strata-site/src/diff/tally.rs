@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
-use hashbrown::hash_map::Entry;
 use strata_diagnostics::SourceMap;
 
 use super::{Change, Edit, Kind};
@@ -42,18 +41,16 @@ impl Tally {
     }
 
     pub(super) fn merge(&mut self, more: Tallied) {
-        match self.0.entry(more.change.edit.clone()) {
-            Entry::Vacant(vacant) => drop(vacant.insert(more)),
-            Entry::Occupied(occupied) => {
-                let known = occupied.into_mut();
-                known.hosts.extend(more.hosts);
-                known.change.old_locations.extend(more.change.old_locations);
-                known.change.new_locations.extend(more.change.new_locations);
-                if more.rank < known.rank {
-                    // Equal maps may list their keys in another order.
-                    (known.rank, known.change.edit) = (more.rank, more.change.edit);
-                }
-            }
+        let Some(known) = self.0.get_mut(&more.change.edit) else {
+            self.0.insert(more.change.edit.clone(), more);
+            return;
+        };
+        known.hosts.extend(more.hosts);
+        known.change.old_locations.extend(more.change.old_locations);
+        known.change.new_locations.extend(more.change.new_locations);
+        if more.rank < known.rank {
+            // Equal maps may list their keys in another order.
+            (known.rank, known.change.edit) = (more.rank, more.change.edit);
         }
     }
 

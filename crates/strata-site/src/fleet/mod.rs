@@ -13,7 +13,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_hiera::index::{Level, Section};
 use strata_hiera::{Facts, Kind, Tree, code};
 
-use crate::code::Code;
+use crate::code::SensitiveParameters;
 use crate::hierarchy::absent;
 use crate::select::{DEFAULT_ENVIRONMENT, host_name};
 use crate::{HostId, Site};
@@ -39,8 +39,7 @@ pub(crate) struct Part {
     pub site: Site,
     /// For each host of the site, its id in the fleet.
     pub ids: Vec<HostId>,
-    /// Only needed to tell which values are secret.
-    code: OnceLock<Code>,
+    sensitive: OnceLock<SensitiveParameters>,
 }
 
 impl Fleet {
@@ -99,6 +98,18 @@ impl Fleet {
         levels.filter(|level| level.reader().is_none()).map(Level::flag).collect()
     }
 
+    /// Whether some host reads a file that the name of its tree's environment leads to.
+    pub fn has_environment_data(&self) -> bool {
+        self.parts.iter().any(|Part { site: Site { tree, hierarchy, .. }, .. }| {
+            hierarchy.sources.iter().any(|source| {
+                let mut used = hierarchy.levels[source.level].tokens().variables.iter();
+                let path = source.file.map(|file| hierarchy.files[file].text.name());
+                used.any(|it| it.name.ends_with("environment"))
+                    && path.zip(tree.environment()).is_some_and(|(path, name)| path.contains(name))
+            })
+        })
+    }
+
     /// Warns of levels that are empty for all hosts, because a variable or the `datadir` is missing.
     pub fn warnings(&self) -> Vec<Report> {
         self.parts.iter().map(|part| Report::new(part.warnings(), part.site.sources())).collect()
@@ -123,7 +134,7 @@ impl Fleet {
             let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
             let mut site = Site::index(tree, &facts, None);
             site.hierarchy.failures.extend(options::failures(&site));
-            Part { site, ids, code: OnceLock::new() }
+            Part { site, ids, sensitive: OnceLock::new() }
         };
         let parts = parts.into_iter().enumerate().map(part).collect();
         Self { facts: Arc::clone(hosts), parts, places }
@@ -136,8 +147,10 @@ impl Part {
         hosts.iter().map(|host| self.ids[*host as usize]).collect()
     }
 
-    fn code(&self) -> &Code {
-        self.code.get_or_init(|| Code::read(&self.site.tree))
+    fn is_sensitive_parameter(&self, key: &str) -> bool {
+        let tree = &self.site.tree;
+        key.contains("::")
+            && self.sensitive.get_or_init(|| SensitiveParameters::new(tree)).has(key, tree)
     }
 
     fn levels(&self) -> impl Iterator<Item = &Level> {

@@ -99,7 +99,7 @@ impl<'f> Question<'f> {
     pub(crate) fn is_secret(&self) -> bool {
         *self.is_secret.get_or_init(|| {
             self.is_converted(&self.keys[0])
-                || self.keys.iter().any(|key| self.part.code().is_sensitive(key.name.as_str()))
+                || self.keys.iter().any(|key| self.part.is_sensitive_parameter(key.name.as_str()))
         })
     }
 

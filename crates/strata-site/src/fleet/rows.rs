@@ -9,7 +9,7 @@ use strata_hiera::LookupKey;
 use strata_value::Value;
 
 use super::question::Merge;
-use super::{Fleet, FleetQuestion, Location, State};
+use super::{Fleet, FleetQuestion, Location, State, with_secrets_marked};
 use crate::HostId;
 
 /// One result of a lookup, with the hosts that get it.
@@ -55,5 +55,10 @@ impl Fleet {
         }
         rows.sort_unstable_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
         Ok(rows)
+    }
+
+    /// Marks the secrets in a value of a key as [`Self::rows`] does. A lookup leaves some unmarked.
+    pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        with_secrets_marked(value, FleetQuestion::new(self, key, None).is_secret())
     }
 }

@@ -132,9 +132,10 @@ impl Site {
     /// Whether a key is `Sensitive` by its options or its type, for any host.
     fn is_secret(&self, key: Key) -> bool {
         let key = self.key(key);
+        let ty = self.code.parameter(key.name.as_str()).and_then(|parameter| parameter.ty.as_ref());
         key.options.iter().any(|link| {
             self.options_entry(*link).is_none_or(strata_hiera::index::OptionsEntry::is_secret)
-        }) || self.code.is_sensitive(key.name.as_str())
+        }) || ty.is_some_and(|ty| self.code.aliases.is_sensitive(&ty.text))
     }
 
     /// Whether the data and options of a key's module are unknown.

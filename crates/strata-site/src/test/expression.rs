@@ -68,7 +68,8 @@ impl Expression {
             variadic: false,
             result: Type::Any,
         });
-        let condition = Condition::new(text, &names)?;
+        let condition =
+            Condition::new(text, &names).map_err(|error| without_literal(error, text))?;
         let (mut variables, mut keys, mut is_dynamic) =
             (Vec::new(), Vec::new(), text.contains("$env"));
         for reference in condition.program.references() {
@@ -77,7 +78,7 @@ impl Expression {
                 Reference::Call { range, .. } if !may_look_up => {
                     let message = "`where` cannot look up keys".to_owned();
                     let hint =
-                        Some("move the condition to `assert`, as `not CONDITION or …`".to_owned());
+                        Some("select hosts by their facts, and check keys in `assert`".to_owned());
                     return Err(ExprError { stage: Stage::Type, message, range, hint });
                 }
                 Reference::Call { argument: None, .. } => is_dynamic = true,
@@ -203,6 +204,22 @@ impl Environment for Evaluation<'_> {
     }
 }
 
+/// Keeps an error from quoting something that a key's value is compared with, which may be a secret.
+fn without_literal(error: ExprError, text: &str) -> ExprError {
+    let (before, rest) = text.split_at_checked(error.range.start).unwrap_or_default();
+    let is_quoted = error.stage == Stage::Syntax
+        && rest.starts_with(|c: char| c.is_ascii_digit() || "\"'`".contains(c));
+    if !text.contains(LOOKUP) || !is_quoted && !before.trim_end().ends_with('=') {
+        return error;
+    }
+    let hint = "check the quotes of the value, and the operator before it";
+    ExprError {
+        message: "invalid or unexpected value".to_owned(),
+        hint: Some(hint.to_owned()),
+        ..error
+    }
+}
+
 /// Makes ciphertext something other than a string, so that no condition takes it for the secret.
 fn opaque(value: &Value) -> Value {
     if !value.all_marks().contains(DECRYPTED) {
@@ -211,7 +228,8 @@ fn opaque(value: &Value) -> Value {
     let (inner, marks) = value.unmark();
     if let Some(text) = inner.as_str() {
         let data = CapsuleData::Text(text.into());
-        return Value::capsule(Capsule { type_name: "encrypted", data }).marked(Marks::SENSITIVE);
+        return Value::capsule(Capsule { type_name: "an encrypted value", data })
+            .marked(Marks::SENSITIVE);
     }
     replace_leaves(&inner, |leaf| leaf.contains_marks().then(|| opaque(leaf))).marked(marks)
 }

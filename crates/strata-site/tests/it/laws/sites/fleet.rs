@@ -57,8 +57,8 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
             let kinds: Vec<_> = found.iter().map(|change| change.edit.kind).collect();
             match own.each_ref().map(|own| &own[host * KEYS.len() + at]) {
                 [Ok(_), Ok(_)] if is_broken => panic!("nothing is broken for {}", context()),
-                [Ok(old), Ok(new)] if found.iter().any(is_secret) => {
-                    assert_ne!(old, new, "{}", context())
+                [Ok(old), Ok(new)] if found.iter().copied().any(is_secret) => {
+                    assert_ne!(old, new, "{}", context());
                 }
                 [Ok(old), Ok(new)] => {
                     let maps = [old, new]
@@ -74,12 +74,12 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
                     assert_eq!(found.is_empty(), old == new, "{}", context());
                 }
                 _ if is_broken || diff.unknown.contains(key) && kinds.is_empty() => {
-                    assert_eq!(kinds, [])
+                    assert_eq!(kinds, []);
                 }
                 [Ok(_), Err(())] => assert_eq!(kinds, [Kind::Fails], "{}", context()),
                 [Err(()), Ok(_)] => assert_eq!(kinds, [Kind::Recovers], "{}", context()),
                 [Err(()), Err(())] => {
-                    assert!(matches!(kinds[..], [] | [Kind::Fails]), "{}", context())
+                    assert!(matches!(kinds[..], [] | [Kind::Fails]), "{}", context());
                 }
             }
         }
@@ -159,7 +159,7 @@ fn bare(found: &Found) -> Found {
     found.clone().map(|value| value.map(|value| value.unmark_deep().0))
 }
 
-fn is_secret(change: &&Change) -> bool {
+fn is_secret(change: &Change) -> bool {
     change.edit.old.has_secret() || change.edit.new.has_secret()
 }
 
