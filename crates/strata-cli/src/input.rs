@@ -1,8 +1,8 @@
 //! Reads input files, with `-` for standard input.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -96,6 +96,22 @@ fn opened(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
 
 pub(crate) fn file(path: &Path) -> Result<Vec<u8>, ReadError> {
     opened(path, MAX_BYTES)
+}
+
+/// Lists the visible entries of a directory that have one of these extensions, sorted.
+pub(crate) fn files_in(directory: &Path, extensions: &[&str]) -> io::Result<Vec<PathBuf>> {
+    let mut paths = Vec::new();
+    for entry in fs::read_dir(directory)? {
+        let (path, name) = entry.map(|entry| (entry.path(), entry.file_name()))?;
+        let extension = path.extension().unwrap_or_default();
+        if !name.as_encoded_bytes().starts_with(b".")
+            && extensions.iter().any(|it| extension.eq_ignore_ascii_case(it))
+        {
+            paths.push(path);
+        }
+    }
+    paths.sort_unstable();
+    Ok(paths)
 }
 
 pub(crate) fn standard() -> Result<Vec<u8>, ReadError> {

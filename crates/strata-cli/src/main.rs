@@ -1,9 +1,11 @@
 //! The `strata` program: parses the arguments, runs a command and sets the exit status.
 
+mod changes;
 mod commands;
 mod configuration;
 mod diff;
 mod evaluation;
+mod fleet;
 mod global;
 mod hosts;
 mod input;
@@ -11,6 +13,7 @@ mod interrupt;
 mod output;
 mod remote;
 mod report;
+mod repository;
 mod site;
 mod tree;
 mod typography;
@@ -38,6 +41,8 @@ struct Cli {
 enum Command {
     Lookup(Box<commands::lookup::Args>),
     Lint(Box<commands::lint::Args>),
+    Diff(Box<commands::diff::Args>),
+    Test(Box<commands::test::Args>),
     Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
@@ -85,10 +90,7 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
     };
     let site = match site {
         Ok(site) => site,
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(Status::of_errors(&errors, &["io"]));
-        }
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
     report.list_files(global.verbose, &sources);
     match command {
@@ -100,6 +102,8 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Explain(args) => commands::explain::run(&args),
         Command::Lookup(args) => commands::lookup::run(&args.in_site(&site)?, global, report),
         Command::Lint(args) => commands::lint::run(&args.in_site(&site)?, &site, global, report),
+        Command::Diff(args) => commands::diff::run(&args.in_site(&site)?, &site, global, report),
+        Command::Test(args) => commands::test::run(&args.in_site(&site)?, &site, global, report),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
         Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),

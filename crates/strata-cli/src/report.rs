@@ -71,6 +71,12 @@ impl Report {
         let _ = io::stderr().lock().write_all(text.as_bytes());
     }
 
+    /// Shows the errors that end a command. Only those of reading a file are operational.
+    pub(crate) fn errors(&self, errors: &Diagnostics, sources: &SourceMap) -> Status {
+        self.show(errors, sources);
+        Status::of_errors(errors, &["io"])
+    }
+
     /// Lists the files that were read, for `--verbose`.
     pub(crate) fn list_files(&self, is_wanted: bool, sources: &SourceMap) {
         if !is_wanted {

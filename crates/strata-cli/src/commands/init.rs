@@ -1,44 +1,71 @@
-//! `strata init`: writes a site file for the tree in the working directory.
+//! `strata init`: writes a site file and a first test for the tree in the working directory.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::Facts;
+use strata_site::Fleet;
 
+use super::test;
+use crate::fleet::{FleetOptions, disk};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
-use crate::site::FILE_NAME;
+use crate::site::{FILE_NAME, Site};
 use crate::tree::trees_in;
 
 /// Write a site file, so that other commands need no options
 ///
 /// Looks for a Hiera tree and for facts in the working directory, and describes them in
-/// `strata.toml`. An existing site file is never overwritten.
+/// `strata.toml`. Also writes a first test for `strata test`, unless there are tests. An existing
+/// file is never overwritten.
 #[derive(clap::Args)]
 pub(crate) struct Args;
 
 pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
-    let Err(error) = create(&Found::here()?.site_file()) else {
-        if !global.quiet {
-            writeln!(io::stdout().lock(), "wrote {FILE_NAME}")?;
+    let write = |path: &Path, text: &str| -> Result<Status, Failure> {
+        if let Err(error) = create(path, text) {
+            report.show(&cannot_write(path, &error).into(), &SourceMap::default());
+            return Ok(Status::Operational);
         }
-        return Ok(Status::Success);
+        if !global.quiet {
+            writeln!(io::stdout().lock(), "wrote {}", path.display())?;
+        }
+        Ok(Status::Success)
     };
-    let error = if error.kind() == io::ErrorKind::AlreadyExists {
-        Diagnostic::error("site-write", format!("`{FILE_NAME}` already exists"))
-            .hint("edit it, or remove it and run `strata init` again")
-    } else {
-        Diagnostic::error("site-write", format!("cannot write `{FILE_NAME}`: {error}"))
-            .hint("check the permissions of the directory and the free space")
-    };
-    report.show(&error.into(), &SourceMap::default());
-    Ok(Status::Operational)
+    let status = write(Path::new(FILE_NAME), &Found::here()?.site_file())?;
+    let tests = Path::new(test::DIRECTORY);
+    if status != Status::Success || !test::files_in(tests).is_ok_and(|files| files.is_empty()) {
+        return Ok(status);
+    }
+    write(&tests.join("site.yaml"), &strata_site::test::first(fleet(global).as_ref()))
 }
 
-fn create(text: &str) -> io::Result<()> {
-    let written = File::create_new(FILE_NAME)?.write_all(text.as_bytes());
-    written.or_else(|error| fs::remove_file(FILE_NAME).and(Err(error)))
+fn create(path: &Path, text: &str) -> io::Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let written = File::create_new(path)?.write_all(text.as_bytes());
+    written.or_else(|error| fs::remove_file(path).and(Err(error)))
+}
+
+fn cannot_write(path: &Path, error: &io::Error) -> Diagnostic {
+    if error.kind() == io::ErrorKind::AlreadyExists {
+        return Diagnostic::error("site-write", format!("`{}` already exists", path.display()))
+            .hint("edit it, or remove it and run `strata init` again");
+    }
+    Diagnostic::error("site-write", format!("cannot write `{}`: {error}", path.display()))
+        .hint("check the permissions of the directory and the free space")
+}
+
+/// Opens the new site. Its errors are left to the commands that use it, so `init` still succeeds.
+fn fleet(global: Global) -> Option<Fleet> {
+    let (sources, quiet) = (SourceMap::default(), Report::new(Global { quiet: true, ..global }));
+    let options = FleetOptions::default().in_site(&Site::load(&sources).ok()?).ok()?;
+    let mut hosts = options.hosts(&quiet, &sources).ok()?;
+    if hosts.is_empty() {
+        hosts.push(Facts::default());
+    }
+    options.open(&hosts.into(), &disk()).ok()
 }
 
 /// The parts of a site in the working directory.

@@ -5,6 +5,7 @@ pub(crate) mod bundle;
 pub(crate) mod compile;
 pub(crate) mod console;
 pub(crate) mod convert;
+pub(crate) mod diff;
 pub(crate) mod eval;
 pub(crate) mod explain;
 pub(crate) mod facts;
@@ -14,6 +15,7 @@ pub(crate) mod lint;
 pub(crate) mod lookup;
 pub(crate) mod render;
 pub(crate) mod resolve;
+pub(crate) mod test;
 pub(crate) mod validate;
 
 use std::time::{SystemTime, UNIX_EPOCH};

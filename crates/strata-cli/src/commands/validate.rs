@@ -64,7 +64,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.host = self.host.in_site(site, |facts| !self.explain_inputs && is_fleet(facts))?;
+        let (one, is_selected) =
+            (self.explain_inputs.then_some("--explain-inputs"), self.host.is_selected());
+        self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
         Ok(self)
     }
 

@@ -6,10 +6,10 @@ use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_manifest::{Failure, check_facts, limits};
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Value};
 
 use super::HostArgs;
-use crate::hosts::{self, FactOptions, HostFile, Reader};
+use crate::hosts::{self, FactOptions, HostFile, Reader, hiera_facts, the_one};
 use crate::input;
 use crate::report::Status;
 use crate::site::Site;
@@ -26,15 +26,19 @@ pub(crate) struct Host {
 
 /// Facts in a directory are read on demand, to save memory.
 enum Facts {
-    Read { source: String, facts: Map },
+    Read { source: String, host: hosts::Host },
     In(HostFile),
 }
 
 impl HostArgs {
-    /// Falls back on the site's facts: as `--hosts` if `wants_all` says so, otherwise as `--facts`.
+    /// Falls back on the site's facts, and decides between one host and a fleet.
+    ///
+    /// `wants_all` says whether facts are a fleet if the command line does not. `one` is the option
+    /// that needs a single host, if any.
     pub(crate) fn in_site(
         mut self,
         site: &Site,
+        one: Option<&'static str>,
         wants_all: impl Fn(&Path) -> bool,
     ) -> Result<Self, Diagnostics> {
         if self.from.facts.is_none() && self.from.hosts.is_none() {
@@ -43,45 +47,66 @@ impl HostArgs {
                     .note("`strata facts` prints the facts of the host that it runs on")
                     .hint("add `--facts FILE` or `--hosts DIR`, or set `facts` in strata.toml")
             })?;
-            if self.node.is_none() && wants_all(&facts) {
-                self.from.hosts = Some(facts);
-            } else {
-                self.from.facts = Some(facts);
-            }
+            let is_fleet = one.is_none() && wants_all(&facts);
+            *if is_fleet { &mut self.from.hosts } else { &mut self.from.facts } = Some(facts);
         }
+        if one.is_none() && self.select.is_broad() {
+            self.from.hosts = self.from.hosts.take().or_else(|| self.from.facts.take());
+        }
+        self.single_host_option = one;
         Ok(self)
     }
 
-    pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
-        let host = reader(sources)
-            .one(facts, self.node.as_deref(), &mut Diagnostics::new())
-            .map_err(failure)?;
-        let name = host.name.unwrap_or_default();
-        Ok(self.host(name, Facts::Read { source: input::name(facts), facts: host.facts }))
+    pub(crate) fn is_selected(&self) -> bool {
+        self.select.is_given()
     }
 
-    /// Returns the hosts in a directory or an inventory file.
-    pub(crate) fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
-        if from.is_dir() {
-            let files = hosts::files(from).map_err(failure)?;
-            return Ok(files
-                .into_iter()
-                .map(|file| self.host(file.name.clone(), Facts::In(file)))
-                .collect());
+    pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
+        if let Some(option) = self.single_host_option.filter(|_| self.select.is_broad()) {
+            return the_one(self.all(facts, sources)?, option).map_err(failure);
         }
-        let source = input::name(from);
+        let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
+        Ok(self.host(host.map_err(failure)?, facts))
+    }
+
+    /// Returns the selected hosts of a directory or an inventory file.
+    pub(crate) fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
+        let selection = self.select.compile(sources).map_err(failure)?;
+        let hosts = self.listed(from, sources)?;
+        let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
+        let facts = |at: usize| {
+            Some(hiera_facts(hosts[at].read(reader(sources).without_locations()).ok()?.1))
+        };
+        let selected = selection.of_names(&names, None, facts).map_err(failure)?;
+        let is_selected = |(at, _): &(usize, Host)| selected.binary_search(at).is_ok();
+        Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
+    }
+
+    fn listed(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
+        if from.is_dir() {
+            let given = || self.given.clone();
+            let host = |file: HostFile| Host {
+                name: file.name.clone(),
+                facts: Facts::In(file),
+                given: given(),
+            };
+            return Ok(hosts::files(from).map_err(failure)?.into_iter().map(host).collect());
+        }
         let all = reader(sources).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
-        let host = |host: &hosts::Host| {
-            let name = host.name.clone().filter(|name| is_file_name(name));
-            let name = name.ok_or_else(|| failure(nameless(&source).into()))?;
-            let facts = Facts::Read { source: source.clone(), facts: host.facts.clone() };
-            Ok(self.host(name, facts))
+        let host = |host: &hosts::Host| match &host.name {
+            Some(name) if is_file_name(name) => Ok(self.host(host.clone(), from)),
+            _ => Err(failure(nameless(&input::name(from)).into())),
         };
         all.all().iter().map(host).collect()
     }
 
-    fn host(&self, name: String, facts: Facts) -> Host {
-        Host { name, facts, given: self.given.clone() }
+    fn host(&self, host: hosts::Host, from: &Path) -> Host {
+        let name = host.name.clone().unwrap_or_default();
+        Host {
+            name,
+            facts: Facts::Read { source: input::name(from), host },
+            given: self.given.clone(),
+        }
     }
 }
 
@@ -109,15 +134,20 @@ impl Host {
     }
 
     fn facts_by(&self, reader: Reader<'_>) -> Result<Value, Failure> {
-        let (source, facts) = match &self.facts {
-            Facts::Read { source, facts } => (source.clone(), facts.clone()),
-            Facts::In(file) => (
-                file.path.display().to_string(),
-                reader.file(file, &mut Diagnostics::new()).map_err(failure)?.facts,
-            ),
+        let (source, host) = self.read(reader).map_err(failure)?;
+        check_facts(&source, &host.facts)
+    }
+
+    /// Returns the name of the facts file, and the host with `--fact` applied.
+    fn read(&self, reader: Reader<'_>) -> Result<(String, hosts::Host), Diagnostics> {
+        let (source, host) = match &self.facts {
+            Facts::Read { source, host } => (source.clone(), host.clone()),
+            Facts::In(file) => {
+                (file.path.display().to_string(), reader.file(file, &mut Diagnostics::new())?)
+            }
         };
-        let facts = self.given.over(with_facter_names(&facts)).map_err(failure)?;
-        check_facts(&source, &facts)
+        let facts = self.given.over(with_facter_names(&host.facts))?;
+        Ok((source, hosts::Host { facts, ..host }))
     }
 }
 

@@ -13,7 +13,7 @@ pub(crate) use fleet::Fleet;
 pub(crate) use hosts::Host;
 pub(crate) use project::Project;
 
-use crate::hosts::FactOptions;
+use crate::hosts::{FactOptions, SelectOptions};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct ProjectArgs {
@@ -32,11 +32,12 @@ pub(crate) struct ProjectArgs {
 pub(crate) struct HostArgs {
     #[command(flatten)]
     pub(crate) from: HostSource,
-    /// The host's name, which also selects it if the facts describe several
-    #[arg(long, value_name = "NAME", conflicts_with = "hosts", help_heading = "Hosts")]
-    node: Option<String>,
+    #[command(flatten)]
+    select: SelectOptions,
     #[command(flatten)]
     given: FactOptions,
+    #[arg(skip)]
+    single_host_option: Option<&'static str>,
 }
 
 #[derive(clap::Args, Debug)]

@@ -2,6 +2,7 @@
 
 mod directory;
 pub(crate) mod fleet;
+mod select;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
 
 pub(crate) use directory::{HostFile, files, only_host};
+pub(crate) use select::{SelectOptions, the_one};
 
 use crate::input;
 

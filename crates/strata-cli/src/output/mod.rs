@@ -1,8 +1,12 @@
 //! Output formats.
 
+pub(crate) mod brief;
+pub(crate) mod github;
 mod json;
+pub(crate) mod junit;
 mod notation;
 mod number;
+pub(crate) mod records;
 mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};
@@ -87,20 +91,21 @@ const REDACTED: &str = "Sensitive [value redacted]";
 
 /// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
 pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
+    redacted_as(value, revealed, REDACTED)
+}
+
+pub(crate) fn redacted_as(value: &Value, revealed: Marks, placeholder: &str) -> Value {
     if !value.contains_marks() {
         return value.clone();
     }
     let value = value.reveal(revealed);
+    let inner = |value: &Value| redacted_as(value, revealed, placeholder);
     match value.kind() {
-        Kind::Marked(_) => Value::string(REDACTED).at(value.origin()),
-        Kind::List(elements) => Value::list(each(elements, revealed)),
-        Kind::Tuple(elements) => Value::tuple(each(elements, revealed)),
-        Kind::Map(map) => Value::map(map.map_values(|_, e| redacted(&e.value, revealed))),
-        Kind::Object(map) => Value::object(map.map_values(|_, e| redacted(&e.value, revealed))),
+        Kind::Marked(_) => Value::string(placeholder).at(value.origin()),
+        Kind::List(elements) => Value::list(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Tuple(elements) => Value::tuple(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Map(map) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
+        Kind::Object(map) => Value::object(map.map_values(|_, entry| inner(&entry.value))),
         _ => value,
     }
-}
-
-fn each(elements: &[Value], revealed: Marks) -> Vec<Value> {
-    elements.iter().map(|element| redacted(element, revealed)).collect()
 }

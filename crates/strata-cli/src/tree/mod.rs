@@ -9,6 +9,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
 use strata_files::Files;
 use strata_hiera::{Layer, Layout, Settings, Tree};
+use strata_site::DEFAULT_ENVIRONMENT;
 
 pub(crate) use options::{DialectName, TreeOptions};
 
@@ -37,6 +38,30 @@ pub(crate) fn open(
         tree = tree.with_datadir(text(directory));
     }
     Ok(tree)
+}
+
+/// Returns the directory of hiera.yaml, or that of the environments if the default one is missing.
+pub(crate) fn home(args: &TreeOptions) -> Result<PathBuf, Diagnostics> {
+    if let Some(base) = args.environments() {
+        let own = base.join(args.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT));
+        return Ok(if own.is_dir() { own } else { base });
+    }
+    let config = environment_config(args, None)?.or_else(|| global_config(args));
+    Ok(config.as_deref().and_then(Path::parent).map(Path::to_owned).unwrap_or_default())
+}
+
+/// Fails if there is a directory of environments, and it lacks this one.
+pub(crate) fn check_environment(args: &TreeOptions, name: &str) -> Result<(), Diagnostics> {
+    let Some(base) = args.environments().filter(|base| !base.join(name).is_dir()) else {
+        return Ok(());
+    };
+    let message = format!("cannot find the environment `{name}` in `{}`", base.display());
+    let names = trees_in(&text(&base));
+    let hint = did_you_mean(name, names.iter().map(String::as_str)).map_or_else(
+        || "check `--environment`".to_owned(),
+        |close| format!("did you mean `{close}`?"),
+    );
+    Err(Diagnostic::error("usage", message).hint(hint).into())
 }
 
 /// Whether one file is given for both layers but is not valid in an environment, as with Hiera 3.
@@ -82,7 +107,7 @@ fn environment_name(args: &TreeOptions, of_host: Option<&str>) -> Option<String>
         return Some(name.clone());
     }
     if args.has_environments() {
-        return Some(of_host.unwrap_or("production").to_owned());
+        return Some(of_host.unwrap_or(DEFAULT_ENVIRONMENT).to_owned());
     }
     strata_hiera::environment_name(&config_file(args.config.as_deref()?)).map(str::to_owned)
 }
@@ -100,15 +125,10 @@ fn environment_config(
     args: &TreeOptions,
     name: Option<&str>,
 ) -> Result<Option<PathBuf>, Diagnostics> {
-    let environments = args.codedir.as_ref().map(|directory| directory.join("environments"));
-    if let Some(base) = args.environmentpath.as_ref().or(environments.as_ref()) {
-        let name = name.unwrap_or("production");
-        let directory = base.join(name);
-        if !directory.is_dir() {
-            let message = format!("cannot find the environment `{name}` in `{}`", base.display());
-            return Err(Diagnostic::error("usage", message).hint("check `--environment`").into());
-        }
-        return Ok(Some(directory.join("hiera.yaml")));
+    if let Some(base) = args.environments() {
+        let name = name.unwrap_or(DEFAULT_ENVIRONMENT);
+        check_environment(args, name)?;
+        return Ok(Some(base.join(name).join("hiera.yaml")));
     }
     match &args.config {
         Some(given) => {
@@ -159,11 +179,17 @@ fn no_directory(path: &Path) -> Diagnostics {
 }
 
 /// Rejects an `--assume-missing` that would have no effect.
-pub(crate) fn check_assumed(args: &TreeOptions, tree: &Tree) -> Result<(), Diagnostics> {
+pub(crate) fn check_assumed<'t>(
+    args: &TreeOptions,
+    trees: impl IntoIterator<Item = &'t Tree>,
+) -> Result<(), Diagnostics> {
     if args.assume_missing.is_empty() {
         return Ok(());
     }
-    let unknown = tree.unknown_levels();
+    let mut unknown: Vec<String> = Vec::new();
+    for name in trees.into_iter().flat_map(Tree::unknown_levels) {
+        unknown.extend((!unknown.contains(&name)).then_some(name));
+    }
     let Some(wrong) = args.assume_missing.iter().find(|name| !unknown.contains(name)) else {
         return Ok(());
     };

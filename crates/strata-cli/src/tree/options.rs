@@ -8,7 +8,7 @@ use strata_hiera::Dialect;
 
 use crate::site::Site;
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct TreeOptions {
     /// The environment's hiera.yaml, or its directory [default: hiera.yaml]
     #[arg(long, value_name = "FILE", help_heading = "Tree")]
@@ -90,6 +90,11 @@ impl TreeOptions {
 
     /// Whether the tree is one of several environments, each with its own hosts.
     pub(crate) fn has_environments(&self) -> bool {
-        self.environmentpath.is_some() || self.codedir.is_some()
+        self.environments().is_some()
+    }
+
+    pub(super) fn environments(&self) -> Option<PathBuf> {
+        let of_puppet = || self.codedir.as_ref().map(|directory| directory.join("environments"));
+        self.environmentpath.clone().or_else(of_puppet)
     }
 }

@@ -3,7 +3,7 @@
 //! A `console` block has commands, each followed by its standard output and then its standard
 //! error. A last line `…` omits the rest. A page starts in a scratch directory with a copy of
 //! `examples`, and `cd DIR` holds for the rest of the page. The only other commands are `strata`,
-//! `cat FILE` and `mkdir [-p] DIR…`.
+//! `cat FILE`, `mkdir [-p] DIR…` and `sed -i SCRIPT FILE`. For `strata diff`, the copy is committed.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -53,9 +53,15 @@ pub(crate) fn with_current_output(text: &str) -> Result<String, Failed> {
     const FENCE: &str = "\n```console";
     let copy = tempfile::tempdir()?;
     let scratch = copy.path().canonicalize()?;
-    if !Command::new("cp").arg("-R").args([&root().join("examples"), &scratch]).status()?.success()
-    {
-        return Err("cannot copy the examples".into());
+    succeed(Command::new("cp").arg("-R").args([&root().join("examples"), &scratch]))?;
+    if text.contains("\n$ strata diff") {
+        let user = "-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false";
+        for arguments in ["init -q", "add -A", &format!("{user} commit -qnm Examples")] {
+            let mut git = Command::new("git");
+            // A hook that runs the tests would point git to this project.
+            git.env_clear().envs(std::env::vars_os().filter(|(name, _)| name == "PATH"));
+            succeed(git.args(arguments.split(' ')).current_dir(&scratch))?;
+        }
     }
     let mut directory = scratch.clone();
     let mut parts = text.split(FENCE);
@@ -94,6 +100,14 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
             Ok(String::new())
         }
         ["cat", path] => Ok(fs::read_to_string(directory.join(path))?),
+        ["sed", "-i", script, path] => {
+            succeed(
+                Command::new("sed")
+                    .args(["-i", script])
+                    .arg(inside(&directory.join(path), scratch)?),
+            )?;
+            Ok(String::new())
+        }
         ["strata", arguments @ ..] => {
             xtask::guard::check(arguments, directory, scratch)?;
             let output = Command::new(env!("CARGO_BIN_EXE_strata"))
@@ -106,6 +120,10 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
         }
         _ => Err(format!("cannot run `{command}`").into()),
     }
+}
+
+fn succeed(command: &mut Command) -> Result<(), Failed> {
+    if command.status()?.success() { Ok(()) } else { Err(format!("{command:?} failed").into()) }
 }
 
 /// Resolves `..` in a path that may not exist yet, and fails if it leaves `scratch`.

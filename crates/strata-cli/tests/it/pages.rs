@@ -22,6 +22,7 @@ const NO_EXAMPLE: &[&str] = &[
     "config-type-depth",
     "config-unknown",
     "console-history",
+    "diff-unread",
     "document-query",
     "encoding",
     "eval-unknown",
@@ -102,7 +103,8 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     for known in ["usage", "hcl-single-quote", "expr-type"] {
         assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
-    // A package state of dpkg and a directory, which only look like codes.
+    // A package state of dpkg, a git command and a directory, which only look like codes.
+    found.remove("merge-base");
     found.remove("config-files");
     found.remove("site-modules");
     let missing: Vec<&String> = found.difference(&codes).collect();

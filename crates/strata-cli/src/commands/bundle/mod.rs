@@ -1,5 +1,6 @@
-//! `strata bundle`: shows, verifies and extracts bundles.
+//! `strata bundle`: shows, compares, verifies and extracts bundles.
 
+mod diff;
 mod outputs;
 
 use std::io::{self, Write as _};
@@ -9,8 +10,9 @@ use clap::{Subcommand, ValueEnum};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::bundle::Bundle;
 
+use crate::changes::FormatOptions;
 use crate::global::Global;
-use crate::input;
+use crate::input::{self, ReadError};
 use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
@@ -69,6 +71,18 @@ enum Command {
         #[arg(long, value_name = "DIR")]
         root: PathBuf,
     },
+    /// Show which resources and outputs differ between two bundles, or two directories of bundles
+    ///
+    /// Sensitive values are named but never shown. Exits with status 4 if there are differences.
+    #[command(after_help = "Example:\n  strata bundle diff deployed bundles --format markdown")]
+    Diff {
+        /// The old bundle, or a directory of `HOST.bundle` files; `-` is standard input
+        old: PathBuf,
+        /// The new bundle or directory
+        new: PathBuf,
+        #[command(flatten)]
+        format: FormatOptions,
+    },
     /// Check a bundle's integrity and print its digest
     ///
     /// Exits with status 2 if any byte has changed.
@@ -89,16 +103,21 @@ enum Form {
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let (Command::Show { file, .. }
-    | Command::Output { file, .. }
-    | Command::Extract { file, .. }
-    | Command::Verify { file }) = &args.command;
+    let file = match &args.command {
+        Command::Diff { old, new, format } => {
+            return diff::run([old, new], *format, global, report);
+        }
+        Command::Show { file, .. }
+        | Command::Output { file, .. }
+        | Command::Extract { file, .. }
+        | Command::Verify { file } => file,
+    };
     let sources = SourceMap::default();
     let fail = |(errors, status)| {
         report.show(&errors, &sources);
         Ok(status)
     };
-    let bundle = match read(file, &sources) {
+    let bundle = match bytes(file, &sources).and_then(|bytes| decode(&input::name(file), &bytes)) {
         Ok(bundle) => bundle,
         Err(failure) => return fail(failure),
     };
@@ -130,17 +149,26 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             writeln!(out, "{}", bundle.digest())?;
             out.flush()?;
         }
+        Command::Diff { .. } => unreachable!("it has returned above"),
     }
     Ok(Status::Success)
 }
 
-/// Reading a bundle also verifies it.
-fn read(path: &Path, sources: &SourceMap) -> Result<Bundle, (Diagnostics, Status)> {
+type Failed = (Diagnostics, Status);
+
+fn bytes(path: &Path, sources: &SourceMap) -> Result<Vec<u8>, Failed> {
     let name = input::name(path);
-    let bytes = input::read(path).map_err(|error| {
-        let (error, status) = error.diagnostic(&name, "io", input::CHECK_PATH);
-        (error.into(), status)
-    })?;
-    sources.add_name(name.as_str());
-    Bundle::read(&bytes).map_err(|damage| (damage.diagnostic(&name).into(), Status::Invalid))
+    let bytes = input::read(path).map_err(|error| unreadable(error, &name))?;
+    sources.add_name(name);
+    Ok(bytes)
+}
+
+/// Decoding a bundle also verifies it.
+fn decode(name: &str, bytes: &[u8]) -> Result<Bundle, Failed> {
+    Bundle::read(bytes).map_err(|damage| (damage.diagnostic(name).into(), Status::Invalid))
+}
+
+fn unreadable(error: ReadError, name: &str) -> Failed {
+    let (error, status) = error.diagnostic(name, "io", input::CHECK_PATH);
+    (error.into(), status)
 }

@@ -48,7 +48,7 @@ pub(crate) struct Args {
     #[arg(
         long,
         value_name = "OUT",
-        conflicts_with_all = ["facts", "node"],
+        conflicts_with = "facts",
         group = "destination",
         help_heading = "Result"
     )]
@@ -92,7 +92,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.host = self.host.in_site(site, |_| self.out_dir.is_some())?;
+        self.host = self.host.in_site(site, self.out.as_ref().map(|_| "--out"), |_| true)?;
         Ok(self)
     }
 

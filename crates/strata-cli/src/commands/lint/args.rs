@@ -6,8 +6,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_site::lint::Rule;
 
 use super::output::Format;
+use crate::fleet::FleetOptions;
 use crate::site::{Site, rule_named};
-use crate::tree::TreeOptions;
 
 /// Check Hiera data against the Puppet code and the hosts
 ///
@@ -43,21 +43,14 @@ pub(crate) struct Args {
     /// The format of the findings
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(super) format: Format,
-    /// The hosts: a directory with one facts file per host, an export from `puppet query`, or `-`
-    /// for standard input [default: `facts` next to hiera.yaml]
-    #[arg(short, long, value_name = "PATH")]
-    pub(super) facts: Option<PathBuf>,
     #[command(flatten)]
-    pub(super) tree: TreeOptions,
+    pub(super) fleet: FleetOptions,
 }
 
 impl Args {
     /// Takes the options that the command line leaves unset from the site file.
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.tree = self.tree.in_site(site)?;
-        if self.facts.is_none() {
-            self.facts = site.existing_facts()?;
-        }
+        self.fleet = self.fleet.in_site(site)?;
         if self.select.is_empty() {
             self.ignore.extend(&site.lint.ignore);
         } else {

@@ -12,8 +12,8 @@ use strata_site::lint::{self, Rule};
 use strata_sources::publish::{self, PublishError};
 
 use super::linter::{Checked, Linter};
-use super::output::count;
 use super::overlay::{Draft, Overlay};
+use crate::output::brief::count;
 use crate::report::one_line;
 use crate::{diff, interrupt};
 

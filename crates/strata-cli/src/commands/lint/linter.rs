@@ -1,23 +1,27 @@
 //! Lints one state of the files, and keeps the findings that the arguments ask for.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
 use strata_files::{Disk, Files};
-use strata_hiera::Facts;
+use strata_hiera::{Facts, Tree};
 use strata_site::Site;
 use strata_site::lint::{self, Rule, Settings};
 
-use super::repository::{Repository, existing, real};
+use super::Args;
 use super::since::Baseline;
-use super::{Args, facts};
+use crate::fleet::NO_FACTS;
 use crate::report::Report;
+use crate::repository::{Repository, existing, real};
 use crate::{site, tree};
 
 pub(super) struct Linter<'a> {
     pub(super) args: &'a Args,
     pub(super) hosts: Vec<Facts>,
+    /// The hosts of `--node` and `--where`.
+    pub(super) selected: Option<Vec<Facts>>,
     pub(super) repository: Repository,
     settings: Settings,
     /// The PATH arguments, resolved.
@@ -39,23 +43,24 @@ impl<'a> Linter<'a> {
         report: &Report,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        let tree = tree::open(&args.tree, None, Arc::new(Disk::unconfined()))?;
-        tree::check_assumed(&args.tree, &tree)?;
+        let tree = tree::open(&args.fleet.tree, None, Arc::new(Disk::unconfined()))?;
+        tree::check_assumed(&args.fleet.tree, [&tree])?;
         let paths = args.paths.iter().map(|path| existing(path)).collect::<Result<_, _>>()?;
         let layout = tree.layout();
         let configs: Vec<_> = layout.environment.iter().chain(&layout.global).cloned().collect();
-        let home =
-            configs.first().and_then(|config| Path::new(config).parent()).unwrap_or(Path::new(""));
+        let home = &tree::home(&args.fleet.tree)?;
         let repository = Repository::around(home, site)?;
         if args.fix && !args.diff {
             repository.check_site_file(home, site)?;
         }
-        let (hosts, messages) = facts::read(args, &tree, home, sources)?;
-        report.show(&messages, sources);
+        let hosts = hosts(args, &tree, report, sources)?;
+        let selected =
+            args.fleet.select.is_given().then(|| args.fleet.selected(hosts.clone(), sources));
         let settings = settings(args, site);
         let linter = Self {
             args,
             hosts,
+            selected: selected.transpose()?,
             repository,
             settings,
             paths,
@@ -68,8 +73,14 @@ impl<'a> Linter<'a> {
     }
 
     pub(super) fn unfiltered(&self, files: Arc<dyn Files>) -> Result<Checked, Diagnostics> {
-        let site = Site::new(tree::open(&self.args.tree, None, files)?, &self.hosts);
-        Ok(Checked { report: site.lint(&self.settings), site })
+        let lint = |hosts: &[Facts], files| {
+            let site = Site::new(tree::open(&self.args.fleet.tree, None, files)?, hosts);
+            Ok(Checked { report: site.lint(&self.settings), site })
+        };
+        let Some(selected) = &self.selected else { return lint(&self.hosts, files) };
+        let (mut checked, whole) = (lint(selected, Arc::clone(&files))?, lint(&self.hosts, files)?);
+        checked.confirm(&whole);
+        Ok(checked)
     }
 
     pub(super) fn check(&self, files: Arc<dyn Files>) -> Result<Checked, Diagnostics> {
@@ -99,6 +110,46 @@ impl<'a> Linter<'a> {
         !self.args.ignore.iter().any(|rule| rule.code() == finding.code)
             && (self.paths.is_empty() || file.is_empty() || is_named())
     }
+}
+
+impl Checked {
+    /// Drops the findings that hold only because hosts are left out, such as that of an unread file.
+    fn confirm(&mut self, whole: &Self) {
+        let identity = |finding: &Diagnostic, site: &Site| {
+            let place = finding.primary.as_ref().and_then(|it| site.sources().resolve(it.span));
+            (finding.code, place.map(|(file, range)| (file.name().to_owned(), range.start)))
+        };
+        let findings = whole.report.findings.iter();
+        let has_fix: HashMap<_, _> =
+            findings.map(|it| (identity(it, &whole.site), it.fix.is_some())).collect();
+        self.report.findings.retain_mut(|finding| {
+            let has_fix = has_fix.get(&identity(finding, &self.site));
+            finding.fix.take_if(|_| has_fix != Some(&true));
+            // An error needs only one host.
+            has_fix.is_some() || finding.severity == Severity::Error
+        });
+    }
+}
+
+fn hosts(
+    args: &Args,
+    tree: &Tree,
+    report: &Report,
+    sources: &SourceMap,
+) -> Result<Vec<Facts>, Diagnostics> {
+    let environment = tree.environment().filter(|_| args.fleet.tree.has_environments());
+    let hosts = args.fleet.read_hosts(environment, report, sources)?;
+    if hosts.is_empty() && args.fleet.select.is_given() {
+        return Err(args.fleet.no_hosts()?.into());
+    } else if hosts.is_empty() {
+        let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
+        let note =
+            Diagnostic::info(NO_FACTS, format!("no facts{of}, so checks per host are skipped"))
+                .note("if a host is left out, the data that only it reads looks unused")
+                .hint(args.fleet.facts_hint()?);
+        report.show(&note.into(), sources);
+    }
+    Ok(hosts)
 }
 
 /// Some ignored rules still run: `syntax` for hiera.yaml, and all that `unused-allow` asks about.

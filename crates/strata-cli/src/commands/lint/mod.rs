@@ -1,15 +1,13 @@
 //! `strata lint`: checks a site's data against its Puppet code and its hosts.
 
 mod args;
-mod facts;
 mod fix;
 mod linter;
 mod output;
 mod overlay;
-mod repository;
 mod since;
 
-use std::io::{self, Write as _};
+use std::io;
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
@@ -19,6 +17,7 @@ use strata_files::Disk;
 pub(crate) use args::Args;
 use linter::Linter;
 
+use crate::fleet;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::site::Site;
@@ -34,11 +33,7 @@ pub(crate) fn run(
         report.show(&errors, &sources);
         (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))
     });
-    match io::stdout().lock().write_all(text.as_bytes()) {
-        // `strata lint | head` must not look clean.
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
-        _ => Ok(status),
-    }
+    fleet::print(status, |out| out.write_all(text.as_bytes()))
 }
 
 fn lint(
@@ -60,9 +55,7 @@ fn lint(
         report.show(&output::for_people(notice).into(), checked.site.sources());
     }
     if global.verbose {
-        // Threads read files in any order. Bare names are listed sorted.
-        checked.site.sources().names().into_iter().for_each(|name| sources.add_name(name));
-        report.list_files(true, sources);
+        fleet::list_files([&**checked.site.sources()], report, sources);
     }
     if args.fix && !args.diff {
         fixes.write()?;

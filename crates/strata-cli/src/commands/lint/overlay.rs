@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_files::{Contents, Disk, Entries, FileError, Files};
 
-use super::repository::real;
+use crate::repository::real;
 
 /// Reads each file once, so that an edit saved meanwhile is never mistaken for the original.
 #[derive(Default)]

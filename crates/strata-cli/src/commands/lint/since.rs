@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
 use strata_files::Files as _;
-use strata_sources::{Revision, RevisionError};
+use strata_sources::Revision;
 
 use super::linter::{Checked, Linter, file_of};
-use super::repository::real;
+use crate::repository::{real, revision_error};
 
 /// Counts findings by their identity.
 #[derive(Clone)]
@@ -36,10 +36,10 @@ impl Baseline {
         module_path: &[String],
     ) -> Result<Self, Diagnostics> {
         let revision = Revision::open(&linter.repository.root, name, module_path);
-        let revision = Arc::new(revision.map_err(|error| failed(&error))?);
+        let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
         let Checked { site, report } = linter.unfiltered(revision.clone())?;
         if let Some(error) = revision.failure() {
-            return Err(failed(error));
+            return Err(revision_error(error));
         }
         let mut baseline = Self { revision, known: HashMap::new() };
         for finding in &report.findings {
@@ -64,10 +64,4 @@ impl Baseline {
             message: finding.message.clone(),
         }
     }
-}
-
-fn failed(error: &RevisionError) -> Diagnostics {
-    let is_operational = matches!(error, RevisionError::Git(_) | RevisionError::Io(_));
-    let code = if is_operational { "io" } else { "site-revision" };
-    Diagnostic::error(code, error.message()).hint(error.help()).into()
 }

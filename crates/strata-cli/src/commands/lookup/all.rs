@@ -1,8 +1,8 @@
 //! `--all`: every key of a host.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, Span};
-use strata_hiera::{Host, Query, UnknownLevel};
-use strata_value::{Key, Value};
+use strata_hiera::{Host, LookupKey, Query, UnknownLevel};
+use strata_value::{Map, Value};
 
 use super::{Command, status_of};
 use crate::report::{Failure, Status};
@@ -20,7 +20,7 @@ impl Command<'_> {
             let location = error.primary.as_ref().map(|label| label.span);
             unknown.iter().any(|level| Some(span(level)) == location)
         };
-        let mut found: Vec<(Key, Value)> = Vec::with_capacity(keys.len());
+        let mut found: Vec<(LookupKey, Value)> = Vec::with_capacity(keys.len());
         let mut errors = Diagnostics::new();
         let mut left_out = 0;
         let mut text = String::new();
@@ -35,7 +35,7 @@ impl Command<'_> {
                 }
             };
             match answer {
-                Ok(Some(answer)) => found.push((key.root(), answer.value)),
+                Ok(Some(answer)) => found.push((key.clone(), answer.value)),
                 Ok(None) => {}
                 Err(errors) if errors.iter().all(is_of_unknown) => left_out += 1,
                 // Otherwise one broken file would be reported for every key.
@@ -47,8 +47,11 @@ impl Command<'_> {
         self.report.show(&errors, self.tree.sources());
         if self.args.explain.is_some() {
             self.print_explanations(&text, values)?;
+        } else if self.args.blame {
+            self.blame(&found)?;
         } else if !found.is_empty() || errors.is_empty() {
-            self.print(&Value::map(found.into_iter().collect::<strata_value::Map>()))?;
+            let entries = found.into_iter().map(|(key, value)| (key.root(), value));
+            self.print(&Value::map(entries.collect::<Map>()))?;
         }
         Ok(if errors.is_empty() { Status::Success } else { status_of(&errors) })
     }

@@ -7,7 +7,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
 use strata_value::{Key, Map, Value};
 
-use crate::hosts::{FactOptions, is_fleet, only_host};
+use crate::fleet::FleetOptions;
+use crate::hosts::{FactOptions, SelectOptions, is_fleet, only_host};
 use crate::output::Format;
 use crate::site::Site;
 use crate::tree::TreeOptions;
@@ -15,7 +16,7 @@ use crate::tree::TreeOptions;
 /// Look up keys in a Hiera 5 tree
 ///
 /// With several keys, the first one found wins. A site file, `strata.toml`, supplies defaults for
-/// the tree, facts and dialect; `strata init` writes one.
+/// the tree, facts and dialect; `strata init` writes one. `--node NAME` also sets `trusted.certname`.
 #[derive(clap::Args, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct Args {
@@ -29,17 +30,19 @@ pub(crate) struct Args {
     #[command(flatten)]
     pub(crate) tree: TreeOptions,
 
-    /// The host's name; also sets `trusted.certname`
-    #[arg(short, long, value_name = "NAME", help_heading = "Host")]
-    pub(crate) node: Option<String>,
+    /// Show who gets which value; a glob, `--where` or several `--node` imply it
+    #[arg(long, help_heading = "Hosts")]
+    hosts: bool,
+    #[command(flatten)]
+    pub(crate) select: SelectOptions,
     /// Output of `facter`, `puppet facts` or `puppet query`: a file, `-` for standard input, or a
     /// directory with one file per host
-    #[arg(short, long, value_name = "FILE", help_heading = "Host")]
+    #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
     pub(crate) facts: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) fact: FactOptions,
     /// A JSON or YAML file of extra variables, which may include `facts` and `trusted`
-    #[arg(short, long, value_name = "FILE", help_heading = "Host")]
+    #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
     pub(crate) scope: Option<PathBuf>,
 
     /// The merge strategy; overrides `lookup_options`
@@ -76,6 +79,10 @@ pub(crate) struct Args {
     #[arg(long, value_enum, value_name = "leaves", num_args = 0..=1, require_equals = true,
         default_missing_value = "levels", help_heading = "Explanation")]
     pub(crate) explain: Option<Explain>,
+    /// Print the value as YAML, with the location of each line
+    #[arg(long, conflicts_with_all = ["explain", "explain_options", "format", "render_as", "hosts"],
+        help_heading = "Explanation")]
+    pub(crate) blame: bool,
     /// List the `lookup_options`, and mark those that apply to the key
     #[arg(long, alias = "explain_options", help_heading = "Explanation")]
     pub(crate) explain_options: bool,
@@ -134,13 +141,43 @@ impl Args {
     /// Takes the options that the command line leaves unset from the site file.
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
         self.tree = self.tree.in_site(site)?;
-        if self.facts.is_none() {
+        if self.facts.is_some() {
+            return Ok(self);
+        }
+        self.facts = site.existing_facts()?;
+        if !self.hosts && !self.select.is_given() {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
-            let is_ad_hoc = self.node.is_none() && (self.scope.is_some() || self.fact.is_given());
-            self.facts = site.existing_facts()?.filter(|facts| !(is_ad_hoc && is_fleet(facts)));
-            self.node = self.node.or_else(|| only_host(self.facts.as_deref()?));
+            let is_ad_hoc = self.scope.is_some() || self.fact.is_given();
+            self.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
+            self.select.node.extend(self.facts.as_deref().and_then(only_host));
         }
         Ok(self)
+    }
+
+    /// Whether to answer for all selected hosts.
+    pub(crate) fn wants_hosts(&self) -> bool {
+        self.hosts || self.select.is_broad() && self.single_host_option().is_none()
+    }
+
+    /// Returns an option that has a meaning only for one host.
+    pub(crate) fn single_host_option(&self) -> Option<&'static str> {
+        let options = [
+            ("--all", self.all),
+            ("--blame", self.blame),
+            ("--explain-options", self.explain_options),
+            ("--type", self.value_type.is_some()),
+            ("--strict", self.strict()),
+            ("KEY KEY…", self.keys.len() > 1),
+        ];
+        options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
+    }
+
+    pub(crate) fn fleet(&self) -> FleetOptions {
+        FleetOptions {
+            facts: self.facts.clone(),
+            select: self.select.clone(),
+            tree: self.tree.clone(),
+        }
     }
 
     pub(crate) fn strict(&self) -> bool {

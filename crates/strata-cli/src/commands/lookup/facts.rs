@@ -1,6 +1,5 @@
 //! Builds a host's variables from the arguments.
 
-use std::path::Path;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
@@ -9,35 +8,65 @@ use strata_hiera::{Facts, Kind, code};
 use strata_value::Map;
 
 use super::args::Args;
-use crate::hosts::{Host, Reader, hiera_facts};
+use crate::hosts::{Host, Reader, hiera_facts, the_one};
+use crate::report::Report;
 
 pub(super) fn read(
     args: &Args,
+    report: &Report,
     sources: &Arc<SourceMap>,
     warnings: &mut Diagnostics,
 ) -> Result<Facts, Diagnostics> {
-    let reader = Reader::new(Flavor::PsychObjects, sources)
-        .io_code(code(Kind::Io))
-        .in_environment(args.tree.environment.as_deref());
+    if let Some(option) = args.single_host_option().filter(|_| args.select.is_broad()) {
+        return the_one(selected(args, report, sources)?, option);
+    }
+    let name = args.select.node.first();
     let host = match &args.facts {
-        Some(path) => reader.one(path, args.node.as_deref(), warnings)?,
-        None => Host { name: args.node.clone(), ..Host::default() },
+        Some(path) => reader(args, sources).one(path, name.map(String::as_str), warnings)?,
+        None => Host { name: name.cloned(), ..Host::default() },
     };
-    let variables = match &args.scope {
-        Some(path) => variables(path, reader, warnings)?,
-        None => Map::default(),
-    };
-    let mut facts = hiera_facts(host).with_variables(&variables);
+    let variables = variables(args, sources, warnings)?;
+    overridden(hiera_facts(host), &variables, args)
+}
+
+/// Reads all selected hosts. `--scope` and `--fact` apply to each, before the selection.
+pub(super) fn selected(
+    args: &Args,
+    report: &Report,
+    sources: &SourceMap,
+) -> Result<Vec<Facts>, Diagnostics> {
+    let (options, mut warnings) = (args.fleet(), Diagnostics::new());
+    let mut hosts = options.some_hosts(report, sources)?;
+    if args.scope.is_some() || args.fact.is_given() {
+        let variables = variables(args, sources, &mut warnings)?;
+        report.show(&warnings, sources);
+        hosts = hosts
+            .into_iter()
+            .map(|host| overridden(host, &variables, args))
+            .collect::<Result<_, _>>()?;
+    }
+    options.selected(hosts, sources)
+}
+
+fn overridden(host: Facts, variables: &Map, args: &Args) -> Result<Facts, Diagnostics> {
+    let mut facts = host.with_variables(variables);
     facts.values = args.fact.over(facts.values)?;
     Ok(facts)
 }
 
+fn reader<'s>(args: &'s Args, sources: &'s SourceMap) -> Reader<'s> {
+    Reader::new(Flavor::PsychObjects, sources)
+        .io_code(code(Kind::Io))
+        .in_environment(args.tree.environment.as_deref())
+}
+
 fn variables(
-    path: &Path,
-    reader: Reader<'_>,
+    args: &Args,
+    sources: &SourceMap,
     warnings: &mut Diagnostics,
 ) -> Result<Map, Diagnostics> {
-    let document = reader.document(path)?;
+    let Some(path) = &args.scope else { return Ok(Map::default()) };
+    let document = reader(args, sources).document(path)?;
     warnings.extend(document.warnings);
     let value = document.value;
     match value.as_map() {

@@ -2,18 +2,21 @@
 
 mod all;
 mod args;
+mod blame;
 mod facts;
+mod hosts;
 mod options;
 
 use std::io::{self, Write as _};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
-use strata_files::Disk;
+use strata_files::{Decrypt, Disk};
 use strata_hiera::{
-    DECRYPTED, Detail, Explanation, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
+    DECRYPTED, Detail, Explanation, Facts, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
 };
 use strata_secrets::HieraEyaml;
+use strata_site::Ciphertext;
 use strata_value::{Marks, Value};
 
 pub(crate) use args::Args;
@@ -23,13 +26,16 @@ use crate::report::{Failure, Report, Status};
 use crate::{output, tree};
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+    if args.wants_hosts() {
+        return hosts::run(args, global, report);
+    }
     let sources = Arc::new(SourceMap::default());
     let failed = |errors: Diagnostics| {
         report.show(&errors, &sources);
         Ok(status_of(&errors))
     };
     let mut warnings = Diagnostics::new();
-    let facts = match facts::read(args, &sources, &mut warnings) {
+    let facts = match facts::read(args, report, &sources, &mut warnings) {
         Ok(facts) => facts,
         Err(errors) => return failed(errors),
     };
@@ -41,17 +47,21 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         return Ok(Status::Invalid);
     }
     match open(args, facts.environment.as_deref(), &sources) {
-        Ok(tree) => Command { args, global, report, tree: &tree }.run(&tree.host(facts)),
+        Ok(tree) => Command { args, global, report, tree: &tree, facts: &facts }
+            .run(&tree.host(facts.clone())),
         Err(errors) => failed(errors),
     }
 }
 
 fn open(args: &Args, of_host: Option<&str>, sources: &Arc<SourceMap>) -> Result<Tree, Diagnostics> {
+    // `--blame` hides secrets, so it needs no key.
+    let decrypt: Arc<dyn Decrypt> =
+        if args.blame && !args.reveal { Arc::new(Ciphertext) } else { Arc::new(HieraEyaml::new()) };
     let tree = tree::open(&args.tree, of_host, Arc::new(Disk::unconfined()))?
         .with_sources(Arc::clone(sources))
         .with_aliases(strata_site::type_aliases)
-        .with_decrypt(Arc::new(HieraEyaml::new()));
-    tree::check_assumed(&args.tree, &tree)?;
+        .with_decrypt(decrypt);
+    tree::check_assumed(&args.tree, [&tree])?;
     Ok(tree)
 }
 
@@ -60,6 +70,7 @@ struct Command<'a> {
     global: Global,
     report: &'a Report,
     tree: &'a Tree,
+    facts: &'a Facts,
 }
 
 impl Command<'_> {
@@ -117,7 +128,13 @@ impl Command<'_> {
                 return Ok(self.failed(&warnings));
             }
         }
-        self.print(&answer.value)?;
+        if self.args.blame {
+            let key = LookupKey::parse(&answer.key, host.dialect())
+                .map_err(|it| Diagnostics::from(*it))?;
+            self.blame(&[(key, answer.value)])?;
+        } else {
+            self.print(&answer.value)?;
+        }
         Ok(Status::Success)
     }
 

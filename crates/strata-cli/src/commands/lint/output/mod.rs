@@ -1,7 +1,5 @@
 //! The formats of findings.
 
-mod github;
-mod junit;
 mod sarif;
 
 use std::io;
@@ -11,7 +9,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
 
 use super::linter::{Checked, Linter};
 use crate::global::Global;
+use crate::output::brief::count;
+use crate::output::{github, junit};
 use crate::report::one_line;
+use crate::repository::Place;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -43,8 +44,8 @@ pub(super) fn render(linter: &Linter<'_>, checked: &Checked, global: Global) -> 
         Format::Concise => findings.each(Concise, false).concat(),
         Format::Json => findings.each(Json, false).concat(),
         Format::Sarif => sarif::render(&findings),
-        Format::Github => github::render(&findings),
-        Format::Junit => junit::render(&findings),
+        Format::Github => findings.all.iter().map(|it| findings.annotation(it)).collect(),
+        Format::Junit => findings.test_report(),
     }
 }
 
@@ -58,23 +59,10 @@ pub(super) fn for_people(finding: &Diagnostic) -> Diagnostic {
     shown
 }
 
-pub(super) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 struct Findings<'a> {
     all: &'a [Diagnostic],
     sources: &'a SourceMap,
     linter: &'a Linter<'a>,
-}
-
-/// A location as CI systems want it.
-struct Place {
-    /// From the root of the repository, or absolute.
-    file: String,
-    line: usize,
-    /// In code points.
-    column: usize,
 }
 
 impl Findings<'_> {
@@ -92,7 +80,7 @@ impl Findings<'_> {
 
     fn summary(&self, files: usize) -> String {
         let files = count(files, "data file");
-        let checked = match self.linter.hosts.len() {
+        let checked = match self.linter.selected.as_ref().unwrap_or(&self.linter.hosts).len() {
             0 => format!("checked {files} without facts"),
             hosts => format!("checked {files} for {}", count(hosts, "host")),
         };
@@ -116,6 +104,37 @@ impl Findings<'_> {
             number => format!(" ({number} fixable with `--fix`)"),
         };
         format!("{checked}: {counts}{since}{fixable}; see `strata explain {}`\n", worst.code)
+    }
+
+    fn annotation(&self, finding: &Diagnostic) -> String {
+        let level =
+            if finding.severity == Severity::Note { "notice" } else { finding.severity.name() };
+        let place = self.place(finding.primary.as_ref());
+        github::annotation(level, finding.code, place, &self.description(finding))
+    }
+
+    /// Each finding is a test case. Those that do not fail the run are skipped.
+    fn test_report(&self) -> String {
+        let case = |finding: &Diagnostic| {
+            let (place, message) = (self.place(finding.primary.as_ref()), finding.message.clone());
+            let at = place.as_ref().map(|it| format!("{}:{}:{}: ", it.file, it.line, it.column));
+            let name = at.unwrap_or_default() + &message;
+            let (is_failure, kind) = (self.linter.args.fails_on(finding), finding.severity.name());
+            let problem =
+                junit::Problem { is_failure, kind, message, details: self.description(finding) };
+            junit::Case { class: finding.code.to_owned(), name, place, problem: Some(problem) }
+        };
+        let mut cases: Vec<_> = self.all.iter().map(case).collect();
+        if cases.is_empty() {
+            // Jenkins rejects a report without tests.
+            cases.push(junit::Case {
+                class: "strata".into(),
+                name: "lint".into(),
+                place: None,
+                problem: None,
+            });
+        }
+        junit::report("strata lint", &cases)
     }
 
     fn place(&self, label: Option<&Label>) -> Option<Place> {

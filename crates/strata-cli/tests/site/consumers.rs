@@ -37,26 +37,69 @@ print(suite.tests, suite.failures, suite.skipped)'";
         let script = format!("strata lint --format junit {arguments} | {read}");
         site.says(0, &script, &format!("{counts} = {counts}"));
     }
+    site.run(
+        r#"printf '%s\n' '- {name: "<&\x01", expect: {"]]>": "\uFFFE"}}' '- absent: a' \
+            '- {where: facts.role == "web", absent: a}' >tests.yaml"#,
+    );
+    site.says(
+        0,
+        &format!("strata test tests.yaml --node 'db*' --format junit | {read}"),
+        "3 1 1 = 3 1 1",
+    );
 }
 
-/// `act` runs the last step of the example workflow, with neither a network nor Docker.
-#[test]
-fn act_reads_the_annotations() {
-    let Some(site) =
-        Scratch::with("command -v act; git --version; unshare -n true || unshare -rn true")
-    else {
-        return;
-    };
-    site.run(&format!("commit; {AWKWARD}; commit"));
-    let log = site.expect(
-        1,
-        r#"sed '/uses:/,/cargo install/d' "$PROJECT/examples/hooks/github-actions.yaml" >../job.yaml
-        echo "        working-directory: $PWD" >>../job.yaml
+/// Runs the steps of an example workflow that follow the installation, with neither a network nor Docker.
+fn act(workflow: &str) -> String {
+    format!(
+        r#"sed "/uses:/,/cargo install/d; s,^    steps:,    defaults: {{run: {{working-directory: $PWD}}}}\n&," \
+            "$PROJECT/examples/hooks/{workflow}" >../job.yaml
+        echo '{{"pull_request": {{"number": 7, "head": {{"repo": {{"full_name": "a/b"}}}}}}}}' >../event.json
         export ACT_DISABLE_VERSION_CHECK=1 DOCKER_HOST=unix://$HOME/no-docker
         unshare -n true || user=-r # Root needs no user namespace.
-        unshare -n $user act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted \
-            --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#,
+        unshare -n $user act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted -e ../event.json \
+            --env GITHUB_REPOSITORY=a/b --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#
+    )
+}
+
+const HAS_ACT: &str = "command -v act; git --version; unshare -n true || unshare -rn true";
+
+/// A script stands in for `gh`, which would need GitHub.
+#[test]
+fn act_posts_the_diff_and_annotates_the_tests() {
+    let Some(site) = Scratch::with(HAS_ACT) else { return };
+    site.run(
+        r#"strata init; commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit
+        mkdir ../bin; printf '#!/bin/sh\n{ echo "$1 $2 $3"; cat "$5"; } >%s\n' "$HOME/comment" >../bin/gh; chmod +x ../bin/gh"#,
     );
+    let log = site.expect(1, &format!("PATH=$HOME/bin:$PATH; {}", act("github-diff.yaml")));
+    assert!(log.contains(r#""file":"tests/site.yaml""#), "{log}");
+    site.says(0, "cat ../comment", "pr comment 7\n**1 of 2 hosts changes**\n");
+    site.says(0, "cat ../comment", r#"→ "Mars""#);
+}
+
+#[test]
+fn cmark_finds_no_markup_in_names_and_values() {
+    let Some(site) = Scratch::with("git --version; command -v cmark-gfm") else { return };
+    site.run(
+        r#"commit; echo 'role: db' >'facts/<img src=x>*a*.yaml'; echo 'a: 1' >'data/roles/`<img src=x>.yaml'
+        printf '%s\n' '"\n```\n<img src=x>": "\n```\n</details><img src=x>"' >>data/common.yaml"#,
+    );
+    for arguments in ["", "--stat", "--between '<img src=x>*a*' web01.example.com"] {
+        let html =
+            site.run(&format!("strata diff -q {arguments} --format markdown | cmark-gfm --unsafe"));
+        assert!(
+            html.contains("&lt;img src=x&gt;") && !html.contains("<img") && !html.contains("<em>"),
+            "{html}"
+        );
+        assert_eq!(html.matches("<details>").count(), html.matches("</details>").count());
+    }
+}
+
+#[test]
+fn act_reads_the_annotations() {
+    let Some(site) = Scratch::with(HAS_ACT) else { return };
+    site.run(&format!("commit; {AWKWARD}; commit"));
+    let log = site.expect(1, &act("github-actions.yaml"));
     let records =
         log.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
     let commands: Vec<_> = records.filter(|record| record["command"].is_string()).collect();

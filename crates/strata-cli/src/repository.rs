@@ -1,20 +1,30 @@
-//! The directory that reports are relative to, and that fixes stay in.
+//! The directory that reports are relative to, that fixes stay in, and that has the revisions.
 
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_sources::RevisionError;
 
 use crate::input::{self, CHECK_PATH, ReadError};
 use crate::site::{FILE_NAME, Site};
 
-pub(super) struct Repository {
-    pub(super) root: PathBuf,
+pub(crate) struct Repository {
+    pub(crate) root: PathBuf,
+}
+
+/// A location as CI systems want it.
+pub(crate) struct Place {
+    /// From the root of the repository, or absolute.
+    pub(crate) file: String,
+    pub(crate) line: usize,
+    /// In code points.
+    pub(crate) column: usize,
 }
 
 impl Repository {
     /// Finds the git work tree around `home`, the directory of hiera.yaml. Without one, the site
     /// file's directory or the working directory stands in, if it contains `home`.
-    pub(super) fn around(home: &Path, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn around(home: &Path, site: &Site) -> Result<Self, Diagnostics> {
         let home = existing(&home.join("."))?;
         if let Some(root) = home.ancestors().find(|directory| directory.join(".git").exists()) {
             return Ok(Self { root: root.to_owned() });
@@ -24,7 +34,7 @@ impl Repository {
     }
 
     /// Fails if the tree has a site file that was not read. It may list keys that fixes must keep.
-    pub(super) fn check_site_file(&self, home: &Path, site: &Site) -> Result<(), Diagnostics> {
+    pub(crate) fn check_site_file(&self, home: &Path, site: &Site) -> Result<(), Diagnostics> {
         let home = real(home);
         let mut inside = home.ancestors().take_while(|directory| directory.starts_with(&self.root));
         match inside.find(|directory| directory.join(FILE_NAME).exists()) {
@@ -40,21 +50,21 @@ impl Repository {
     }
 
     /// Returns a file's path from the root, or its absolute path if it is outside.
-    pub(super) fn path_of(&self, name: impl AsRef<Path>) -> String {
+    pub(crate) fn path_of(&self, name: impl AsRef<Path>) -> String {
         let path = real(name);
         path.strip_prefix(&self.root).unwrap_or(&path).display().to_string()
     }
 }
 
 /// Resolves a path that must exist.
-pub(super) fn existing(path: &Path) -> Result<PathBuf, Diagnostics> {
+pub(crate) fn existing(path: &Path) -> Result<PathBuf, Diagnostics> {
     path.canonicalize().map_err(|error| {
         ReadError::from(error).diagnostic(&input::name(path), "io", CHECK_PATH).0.into()
     })
 }
 
 /// Resolves as much of a path as exists, so that all names of a file compare equal.
-pub(super) fn real(name: impl AsRef<Path>) -> PathBuf {
+pub(crate) fn real(name: impl AsRef<Path>) -> PathBuf {
     let path = Path::new(".").join(name);
     let resolve = |start: &Path| {
         let mut real = start.canonicalize().ok()?;
@@ -62,4 +72,10 @@ pub(super) fn real(name: impl AsRef<Path>) -> PathBuf {
         Some(real)
     };
     path.ancestors().find_map(resolve).unwrap_or(path)
+}
+
+pub(crate) fn revision_error(error: &RevisionError) -> Diagnostics {
+    let is_operational = matches!(error, RevisionError::Git(_) | RevisionError::Io(_));
+    let code = if is_operational { "io" } else { "site-revision" };
+    Diagnostic::error(code, error.message()).hint(error.help()).into()
 }

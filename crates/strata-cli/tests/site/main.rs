@@ -1,8 +1,9 @@
-//! Tests of `strata lint` that need git, links or other programs. The rest are in `cases/lint.md`.
+//! Tests of `lint`, `diff` and `test` that need git, links or other programs. The rest are in `cases`.
 
 #![cfg(target_os = "linux")]
 
 mod consumers;
+mod diff;
 mod fix;
 mod output;
 mod since;

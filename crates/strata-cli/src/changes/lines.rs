@@ -1,0 +1,147 @@
+//! The lines that show changes to people.
+
+use similar::{Algorithm, ChangeTag, capture_diff_slices};
+use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
+use strata_value::Value;
+
+use crate::output::brief::{Brief, SENSITIVE, aligned, count, painted};
+use crate::report::one_line;
+
+/// The most changed lines to show of one string, unless `--verbose` is given.
+const MAX_LINES: usize = 10;
+/// Finding the changed lines is quadratic at worst.
+const MAX_COMPARED_LINES: usize = 10_000;
+
+pub(super) struct Line {
+    sign: char,
+    body: String,
+    locations: String,
+}
+
+impl Line {
+    pub(super) fn text(&self, color: bool) -> String {
+        let style = match self.sign {
+            '+' => "32",
+            '-' => "31",
+            '~' => "33",
+            '!' => "1;31",
+            _ => "",
+        };
+        let start = painted(&self.sign.to_string(), style, color);
+        let line = format!("{start} {}  {}", self.body, painted(&self.locations, "2", color));
+        line.trim_end().to_owned()
+    }
+
+    fn detail(body: &str) -> Self {
+        Self { sign: ' ', body: format!("  {body}"), locations: String::new() }
+    }
+}
+
+/// Returns the lines of each change. Members of a list that are written together share a line.
+pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>> {
+    let is_together = |a: &Change, b: &Change| {
+        matches!(a.edit.kind, Kind::MemberAdded | Kind::MemberRemoved)
+            && (a.edit.kind, &a.edit.path) == (b.edit.kind, &b.edit.path)
+            && (&a.old_locations, &a.new_locations) == (&b.old_locations, &b.new_locations)
+    };
+    let runs: Vec<_> = changes.chunk_by(is_together).collect();
+    let row = |run: &&[Change]| {
+        let values: Vec<_> = run.iter().map(|change| values(&change.edit, brief)).collect();
+        [subject(&run[0].edit), values.join(", "), locations(&run[0], brief)]
+    };
+    let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
+        let line =
+            Line { sign: sign(run[0].edit.kind), body: format!("{subject}  {values}"), locations };
+        [line].into_iter().chain(details(&run[0].edit, brief)).collect()
+    };
+    runs.iter().zip(aligned(runs.iter().map(row).collect())).map(lines).collect()
+}
+
+/// Returns a line for each root key, for `--stat`.
+pub(super) fn of_keys(diff: &Diff, has_hosts: bool) -> Vec<Vec<Line>> {
+    let keys = diff.by_key();
+    let row = |(key, kind, hosts): &(&str, Kind, usize)| {
+        [name(key, *kind), if has_hosts { count(*hosts, "host") } else { String::new() }]
+    };
+    let line = |((_, kind, _), row): (&(_, Kind, _), [String; 2])| {
+        vec![Line { sign: sign(*kind), body: row.join("  "), locations: String::new() }]
+    };
+    keys.iter().zip(aligned(keys.iter().map(row).collect())).map(line).collect()
+}
+
+const fn sign(kind: Kind) -> char {
+    match kind {
+        Kind::Added | Kind::MemberAdded => '+',
+        Kind::Removed | Kind::MemberRemoved => '-',
+        Kind::Changed | Kind::Reordered | Kind::Recovers => '~',
+        Kind::Fails | Kind::StillFails => '!',
+    }
+}
+
+fn subject(edit: &Edit) -> String {
+    let is_member = matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
+    name(&edit.path, edit.kind) + if is_member { "[]" } else { "" }
+}
+
+fn name(path: &str, kind: Kind) -> String {
+    match (path, kind) {
+        (WHOLE_HOST, Kind::Added) => "(new host)".to_owned(),
+        (WHOLE_HOST, Kind::Removed) => "(removed host)".to_owned(),
+        (WHOLE_HOST, _) => "(all keys)".to_owned(),
+        _ => one_line(path),
+    }
+}
+
+fn values(edit: &Edit, brief: Brief<'_>) -> String {
+    let error = || brief.state(&edit.new);
+    match (edit.kind, edit.old.value(), edit.new.value()) {
+        (Kind::Fails, ..) => error(),
+        (Kind::StillFails, ..) => format!("on both sides: {}", error()),
+        (Kind::Recovers, _, None) => "no longer fails".to_owned(),
+        (Kind::Recovers, _, Some(new)) => format!("no longer fails → {}", brief.value(new)),
+        (Kind::Reordered, ..) => "order changed".to_owned(),
+        (_, Some(old), Some(_)) if !old.marks().is_empty() => format!("{SENSITIVE} changed"),
+        (_, Some(_), Some(_)) if texts(edit).is_some() => "lines changed".to_owned(),
+        (_, Some(old), Some(new)) => brief.pair([old, new]).join(" → "),
+        (_, old, new) => old.or(new).map(|value| brief.value(value)).unwrap_or_default(),
+    }
+}
+
+fn locations(
+    Change { edit, old_locations, new_locations, .. }: &Change,
+    brief: Brief<'_>,
+) -> String {
+    let old = brief.locations_of(&edit.old, old_locations);
+    let new = brief.locations_of(&edit.new, new_locations);
+    match (old.is_empty() || edit.kind == Kind::StillFails, new.is_empty()) {
+        (true, _) => new,
+        (false, true) => format!("was {old}"),
+        (false, false) => format!("{new}, was {old}"),
+    }
+}
+
+/// Returns the help of an error, or the changed lines of a string.
+fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
+    if let Some(hint) = edit.new.error().and_then(|error| error.hint.as_ref()) {
+        return vec![Line::detail(&format!("help: {}", one_line(hint)))];
+    }
+    let Some([old, new]) = texts(edit) else { return Vec::new() };
+    let steps = capture_diff_slices(Algorithm::Myers, &old, &new);
+    let changes = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
+    let mut lines = changes.filter(|change| change.tag() != ChangeTag::Equal).map(|change| {
+        Line::detail(&format!("{} {}", change.tag(), brief.value(&Value::string(change.value()))))
+    });
+    let mut shown: Vec<_> =
+        lines.by_ref().take(if brief.is_verbose { usize::MAX } else { MAX_LINES }).collect();
+    let more = lines.count();
+    shown.extend((more > 0).then(|| Line::detail(&format!("… and {more} more"))));
+    shown
+}
+
+/// Returns the lines of both values if they are texts, such as the content of a file.
+fn texts(edit: &Edit) -> Option<[Vec<&str>; 2]> {
+    let texts = [edit.old.value()?.as_str()?, edit.new.value()?.as_str()?];
+    let lines = texts.map(crate::diff::lines);
+    let most = lines.iter().map(Vec::len).max()?;
+    (2..=MAX_COMPARED_LINES).contains(&most).then_some(lines)
+}

@@ -1,0 +1,80 @@
+//! A comment for a pull request, in GitHub Flavored Markdown.
+//!
+//! Keys and values appear only in code blocks. No line there can end its block, because each starts
+//! with a sign or a word (section 4.5 of the specification).
+
+use std::fmt::Write as _;
+
+use super::{Changes, Section};
+use crate::output::brief::count;
+use crate::output::junit::escape;
+use crate::report::one_line;
+
+const END: &str = "```\n\n</details>\n";
+
+/// Returns at most `limit` characters. Whole changes are left out to fit, and counted.
+pub(super) fn comment(
+    changes: &Changes<'_>,
+    sections: impl Iterator<Item = Section>,
+    limit: usize,
+) -> String {
+    let mut out = format!("**{}**\n", plain(&changes.headline()));
+    let mut room = limit.saturating_sub(length(&out) + length(&rest(usize::MAX >> 32)));
+    let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
+    let notes = notes(changes);
+    let notes = if fits(&notes) { notes } else { String::new() };
+    let mut left_out = 0;
+    for Section { heading, changes } in sections {
+        let summary = heading.map_or_else(
+            || count(changes.len(), "change"),
+            |(hosts, names)| {
+                format!(
+                    "{hosts}, {}: <code>{}</code>",
+                    count(changes.len(), "change"),
+                    escape(&names)
+                )
+            },
+        );
+        let start = format!("\n<details><summary>{summary}</summary>\n\n```diff\n");
+        let mut block = String::new();
+        for lines in &changes {
+            let text: String = lines.iter().map(|line| line.text(false) + "\n").collect();
+            if left_out == 0
+                && if block.is_empty() { fits(&format!("{start}{text}{END}")) } else { fits(&text) }
+            {
+                block += &text;
+            } else {
+                left_out += 1;
+            }
+        }
+        if !block.is_empty() {
+            out.extend([&start, &block, END]);
+        }
+    }
+    if left_out > 0 {
+        out += &rest(left_out);
+    }
+    out.chars().chain(notes.chars()).take(limit).collect()
+}
+
+fn rest(changes: usize) -> String {
+    format!("\n{} left out; run `strata diff` to see all.\n", count(changes, "more change"))
+}
+
+fn notes(changes: &Changes<'_>) -> String {
+    let mut text = String::new();
+    for note in &changes.notes {
+        let _ = writeln!(text, "note: {}", one_line(&note.message));
+    }
+    if text.is_empty() { text } else { format!("\n```text\n{text}```\n") }
+}
+
+/// Escapes the characters that could start markup in a name (section 6.1).
+fn plain(text: &str) -> String {
+    let escaped = |c| "\\`*_[]<>&~@#$".contains(c).then_some('\\').into_iter().chain([c]);
+    text.chars().flat_map(escaped).collect()
+}
+
+fn length(text: &str) -> usize {
+    text.chars().count()
+}

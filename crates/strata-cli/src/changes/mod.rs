@@ -1,0 +1,161 @@
+//! Prints the result of `strata diff` and `strata bundle diff`.
+
+mod json;
+mod lines;
+mod markdown;
+
+use std::io::{self, Write};
+
+use clap::ValueEnum;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_site::diff::{Diff, Kind};
+
+use crate::fleet;
+use crate::global::Global;
+use crate::output::brief::{Brief, count, painted};
+use crate::report::{Failure, Report, Status, one_line};
+use lines::Line;
+
+/// GitHub takes 65,536 characters in a comment. The rest is for the text around the diff.
+const DEFAULT_LIMIT: usize = 60_000;
+
+#[derive(clap::Args, Clone, Copy, Debug)]
+pub(crate) struct FormatOptions {
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    /// Show only the keys that change, and for how many hosts
+    #[arg(long)]
+    stat: bool,
+    /// With `--format markdown`: the most characters to print [default: 60000]
+    #[arg(long, value_name = "CHARACTERS")]
+    limit: Option<usize>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// Each change once, under the hosts that it reaches
+    Text,
+    /// A comment for a pull request
+    #[value(alias = "md")]
+    Markdown,
+    /// One object, with all hosts and whole values
+    Json,
+}
+
+pub(crate) struct Changes<'a> {
+    pub(crate) diff: &'a Diff,
+    pub(crate) names: &'a [&'a str],
+    /// The names of the two sides, if they are one pair rather than many hosts.
+    pub(crate) pair: Option<[&'a str; 2]>,
+    /// Things that were not compared.
+    pub(crate) notes: Vec<Diagnostic>,
+}
+
+/// A heading and its lines.
+struct Section {
+    /// The number of hosts and their names.
+    heading: Option<(String, String)>,
+    /// The lines of each change.
+    changes: Vec<Vec<Line>>,
+}
+
+impl FormatOptions {
+    pub(crate) fn check(self) -> Result<(), Diagnostics> {
+        if self.limit.is_some() && self.format != Format::Markdown {
+            let error = Diagnostic::error("usage", "`--limit` requires `--format markdown`");
+            return Err(error
+                .hint("add `--format markdown`, or shorten the output with `--stat`")
+                .into());
+        }
+        Ok(())
+    }
+}
+
+impl Changes<'_> {
+    pub(crate) fn print(
+        &self,
+        options: FormatOptions,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Failure> {
+        let status = match (self.diff.groups.is_empty(), self.diff.unknown.is_empty()) {
+            (false, _) => Status::Found,
+            (true, false) => Status::Operational,
+            (true, true) => Status::Success,
+        };
+        let sections =
+            || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
+        let status = fleet::print(status, |out| match options.format {
+            Format::Text => self.text(sections(), global.colors(&io::stdout()), out),
+            Format::Markdown => {
+                let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
+                out.write_all(markdown::comment(self, sections(), limit).as_bytes())
+            }
+            Format::Json => json::write(self, options.stat, out),
+        })?;
+        for note in &self.notes {
+            report.show(&note.clone().into(), &SourceMap::default());
+        }
+        Ok(status)
+    }
+
+    fn headline(&self) -> String {
+        let Diff { hosts, changed, groups, unknown, .. } = self.diff;
+        let unknown = match unknown.len() {
+            0 => String::new(),
+            keys => format!("; {} may differ", count(keys, "unknown value")),
+        };
+        let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
+            return match changed {
+                0 => format!("no host changes ({hosts} compared){unknown}"),
+                1 => format!("1 of {} changes{unknown}", count(*hosts, "host")),
+                _ => format!("{changed} of {hosts} hosts change{unknown}"),
+            };
+        };
+        let changes = groups.iter().flat_map(|group| &group.changes);
+        match changes.filter(|change| change.edit.kind != Kind::StillFails).count() {
+            0 => format!("no differences between {old} and {new}{unknown}"),
+            changes => format!("{} between {old} and {new}{unknown}", count(changes, "difference")),
+        }
+    }
+
+    fn sections<'s>(
+        &'s self,
+        is_stat: bool,
+        brief: Brief<'s>,
+    ) -> Box<dyn Iterator<Item = Section> + 's> {
+        if is_stat && !self.diff.groups.is_empty() {
+            let changes = lines::of_keys(self.diff, self.pair.is_none());
+            return Box::new([Section { heading: None, changes }].into_iter());
+        }
+        Box::new(self.diff.groups.iter().map(move |group| {
+            Section {
+                heading: self
+                    .pair
+                    .is_none()
+                    .then(|| (count(group.hosts.len(), "host"), brief.hosts(&group.hosts))),
+                changes: lines::of_changes(&group.changes, brief),
+            }
+        }))
+    }
+
+    fn text(
+        &self,
+        sections: impl Iterator<Item = Section>,
+        color: bool,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let gap = if self.diff.groups.is_empty() { "" } else { "\n" };
+        writeln!(out, "{}{gap}", painted(&self.headline(), "1", color))?;
+        for Section { heading, changes } in sections {
+            if let Some((count, names)) = heading {
+                writeln!(out, "{}  {names}", painted(&count, "1", color))?;
+            }
+            for line in changes.iter().flatten() {
+                writeln!(out, "  {}", line.text(color))?;
+            }
+        }
+        Ok(())
+    }
+}

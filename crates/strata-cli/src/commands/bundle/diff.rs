@@ -1,0 +1,110 @@
+//! `strata bundle diff`: compares two bundles, or two directories of them.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_manifest::{Catalog, Resource};
+use strata_site::diff::Diff;
+use strata_value::{Key, Map, Value};
+
+use super::{Failed, bytes, decode, unreadable};
+use crate::changes::{Changes, FormatOptions};
+use crate::fleet::natural_order;
+use crate::global::Global;
+use crate::input;
+use crate::output::records::list;
+use crate::report::{Failure, Report, Status};
+
+/// A host's old and new bundle.
+type Paths = [Option<PathBuf>; 2];
+
+pub(super) fn run(
+    sides: [&Path; 2],
+    format: FormatOptions,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    format.check()?;
+    let (sources, sides_named) = (SourceMap::default(), sides.map(input::name));
+    let compared = hosts(sides).and_then(|hosts| {
+        let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
+        let diff = Diff::of_maps(&names, |host| maps(&hosts[host as usize].1, &sources))?;
+        Ok((hosts, diff))
+    });
+    let (hosts, diff) = match compared {
+        Ok(compared) => compared,
+        Err((errors, status)) => {
+            report.show(&errors, &sources);
+            return Ok(status);
+        }
+    };
+    report.list_files(global.verbose, &sources);
+    let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
+    let pair = (!sides[0].is_dir()).then(|| sides_named.each_ref().map(String::as_str));
+    Changes { diff: &diff, names: &names, pair, notes: Vec::new() }.print(format, global, report)
+}
+
+fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
+    if !sides.iter().any(|side| side.is_dir()) {
+        return Ok(vec![(stem(sides[1]), sides.map(|side| Some(side.to_owned())))]);
+    }
+    if let Some(file) = sides.iter().find(|side| side.is_file()) {
+        let message = format!("cannot compare the file `{}` with a directory", file.display());
+        return Err(usage(message, "name two bundles, or two directories of bundles"));
+    }
+    let mut hosts: BTreeMap<String, Paths> = BTreeMap::new();
+    for (side, directory) in sides.into_iter().enumerate() {
+        let paths = input::files_in(directory, &["bundle"]);
+        for path in paths.map_err(|error| unreadable(error.into(), &input::name(directory)))? {
+            hosts.entry(stem(&path)).or_default()[side] = Some(path.clone());
+        }
+    }
+    if hosts.is_empty() {
+        let message = "neither directory has a `.bundle` file".to_owned();
+        return Err(usage(message, "name directories that `strata compile --out-dir` wrote"));
+    }
+    let mut hosts = Vec::from_iter(hosts);
+    hosts.sort_by_cached_key(|(name, _)| natural_order(name));
+    Ok(hosts)
+}
+
+fn maps(paths: &Paths, sources: &SourceMap) -> Result<[Option<Map>; 2], Failed> {
+    let read = |path: &Option<PathBuf>| {
+        path.as_deref().map(|path| Ok((input::name(path), bytes(path, sources)?))).transpose()
+    };
+    let map = |(name, bytes): &(String, Vec<u8>)| {
+        Ok::<_, Failed>(entries(decode(name, bytes)?.catalog()))
+    };
+    let files: [Result<_, Failed>; 2] = paths.each_ref().map(read);
+    let [old, new] = files;
+    let (old, new) = (old?, new?);
+    let old_map = old.as_ref().map(map).transpose()?;
+    if old.as_ref().zip(new.as_ref()).is_some_and(|(old, new)| old.1 == new.1) {
+        return Ok([old_map.clone(), old_map]);
+    }
+    Ok([old_map, new.as_ref().map(map).transpose()?])
+}
+
+/// Lists the resources by id, and the outputs. An attribute that uses an asset has its digest.
+fn entries(catalog: &Catalog) -> Map {
+    let resource = |resource: &Resource| {
+        let attributes = resource.attributes_to_show();
+        let attributes = attributes.iter().map(|entry| (entry.key, entry.value.clone()));
+        let ids = list(resource.depends_on.iter().map(|id| Value::string(&**id)));
+        let dependencies = (!resource.depends_on.is_empty()).then(|| (Key::new("depends_on"), ids));
+        let all: Map = attributes.chain(dependencies).collect();
+        (Key::new(&resource.id), Value::map(all))
+    };
+    let outputs = catalog.outputs.iter();
+    let outputs = outputs.map(|it| (Key::new(&format!("output.{}", it.name)), it.value.clone()));
+    catalog.resources.iter().map(resource).chain(outputs).collect()
+}
+
+fn stem(path: &Path) -> String {
+    path.file_stem().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn usage(message: String, hint: &str) -> Failed {
+    (Diagnostics::from(Diagnostic::error("usage", message).hint(hint)), Status::Invalid)
+}

@@ -1,0 +1,141 @@
+//! `strata diff`: what a change does, and to which hosts.
+
+mod sides;
+
+use std::mem::ManuallyDrop;
+
+use globset::{Glob, GlobMatcher};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
+use strata_site::diff::Diff;
+
+use crate::changes::{Changes, FormatOptions};
+use crate::fleet::{self, FleetOptions};
+use crate::global::Global;
+use crate::output::brief::count;
+use crate::report::{Failure, Report, Status, one_line};
+use crate::site::Site;
+use crate::tree;
+use sides::Sides;
+
+/// Show what a change does, and to which hosts
+///
+/// Compares every key of every host, each merged by its own options. By default, the last commit is
+/// compared with the working tree. The facts are always those of the working tree. It needs no
+/// private key, and shows no secret. The exit status is 4 if there are differences.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    /// One git revision to compare with the working tree, two revisions, `A..B` or `A...B`
+    #[arg(value_name = "REVISION", num_args = 0..=2)]
+    revisions: Vec<String>,
+    /// Compare two hosts, or two environments, instead of revisions
+    #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
+        action = clap::ArgAction::Set)]
+    between: Vec<String>,
+    /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable
+    #[arg(long, value_name = "GLOB", value_parser = glob)]
+    key: Vec<GlobMatcher>,
+    #[command(flatten)]
+    format: FormatOptions,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  strata diff
+  strata diff origin/production...HEAD --format markdown
+  strata diff --key 'nginx::*' --where 'facts.role == \"web\"'
+  strata diff --between web1.example.com web2.example.com";
+
+/// The most files that a note names.
+const MAX_NAMED: usize = 3;
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Site,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    args.format.check()?;
+    let sources = SourceMap::default();
+    let (sides, diff) = match args.compare(site, report, &sources) {
+        // Freeing a large site takes time, and the program is about to end.
+        Ok((sides, diff)) => (ManuallyDrop::new(sides), ManuallyDrop::new(diff)),
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
+    };
+    if global.verbose {
+        fleet::list_files(sides.fleets.iter().flat_map(fleet::sources_of), report, &sources);
+    }
+    let [old, new] = sides.fleets.each_ref().map(strata_site::Fleet::names);
+    let pair = sides.is_pair.then(|| [old[0], new[0]]);
+    let notes = args.notes(&sides, &diff);
+    Changes { diff: &diff, names: &new, pair, notes }.print(args.format, global, report)
+}
+
+impl Args {
+    pub(crate) fn in_site(self, site: &Site) -> Result<Self, Diagnostics> {
+        Ok(Self { fleet: self.fleet.in_site(site)?, ..self })
+    }
+
+    fn compare(
+        &self,
+        site: &Site,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Result<(Sides, Diff), Diagnostics> {
+        let sides = match &self.between[..] {
+            [a, b] => Sides::between([a, b], &self.fleet, report, sources)?,
+            _ => Sides::of_revisions(&self.revisions, &self.fleet, site, report, sources)?,
+        };
+        let [old, new] = &sides.fleets;
+        tree::check_assumed(&self.fleet.tree, old.trees().chain(new.trees()))?;
+        let diff =
+            old.diff(new, |key| self.key.is_empty() || self.key.iter().any(|it| it.is_match(key)));
+        sides.check()?;
+        fleet::warn(new, report);
+        Ok((sides, diff))
+    }
+
+    /// Lists the reasons why the diff may show less than the user expects.
+    fn notes(&self, sides: &Sides, diff: &Diff) -> Vec<Diagnostic> {
+        let [old, new] = &sides.fleets;
+        let keys = &old.keys() | &new.keys();
+        let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| glob.is_match(key)));
+        let mut notes: Vec<_> =
+            unused.map(|glob| no_key(glob.glob().glob(), keys.iter().copied())).collect();
+        if !diff.unknown.is_empty() {
+            let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
+            notes.push(fleet::unknown(message, &[old, new]));
+        }
+        if self.between.is_empty() && !self.fleet.select.is_given() {
+            notes.extend(unread(&old.unread_changes(new)));
+        }
+        notes
+    }
+}
+
+fn glob(text: &str) -> Result<GlobMatcher, String> {
+    Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
+}
+
+fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str>) -> Diagnostic {
+    let hint = did_you_mean(glob, keys).map_or_else(
+        || "write a whole root key, with `*` for any characters".to_owned(),
+        |close| format!("did you mean `{}`?", one_line(close)),
+    );
+    Diagnostic::warning("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
+}
+
+fn unread(files: &[&str]) -> Option<Diagnostic> {
+    let named: Vec<_> =
+        files.iter().take(MAX_NAMED).map(|file| format!("`{}`", one_line(file))).collect();
+    let more = match files.len() - named.len() {
+        0 => String::new(),
+        more => format!(" and {more} more"),
+    };
+    let message =
+        format!("no host reads {}: {}{more}", count(files.len(), "changed file"), named.join(", "));
+    let hint = "check the file names against the hierarchy, and that the facts cover all hosts";
+    (!files.is_empty()).then(|| Diagnostic::info("diff-unread", message).hint(hint))
+}

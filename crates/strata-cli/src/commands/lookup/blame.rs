@@ -1,0 +1,48 @@
+//! `--blame`: values as YAML, with the location of each line as a comment.
+
+use std::io::{self, Write as _};
+
+use strata_hiera::{DECRYPTED, LookupKey};
+use strata_site::Fleet;
+use strata_value::{Key, Marks, Origin, Value};
+
+use super::Command;
+use crate::fleet::disk;
+use crate::output::brief::{SENSITIVE, aligned, painted};
+use crate::output::redacted_as;
+use crate::report::{Failure, one_line};
+use crate::tree;
+
+impl Command<'_> {
+    pub(super) fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
+        let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { Marks::NONE };
+        let tree = tree::open(&self.args.tree, self.facts.environment.as_deref(), disk())?;
+        let alone = Fleet::new(tree, &[self.facts.clone()].into());
+        let entry = |(key, value): &(LookupKey, Value)| {
+            (
+                Key::new(key.as_str()),
+                redacted_as(&alone.with_secrets_marked(key, value), revealed, SENSITIVE),
+            )
+        };
+        let lines = strata_codec::yaml::write_lines(&found.iter().map(entry).collect());
+        let located =
+            lines.iter().filter_map(|(line, origin)| Some([line.clone(), self.comment(*origin)?]));
+        let mut located = aligned(located.collect()).into_iter();
+        let color = self.global.colors(&io::stdout());
+        let mut out = io::BufWriter::new(io::stdout().lock());
+        for (line, origin) in &lines {
+            match origin.address().and_then(|_| located.next()) {
+                Some([line, comment]) => {
+                    writeln!(out, "{line}  {}", painted(&comment, "2", color))?;
+                }
+                None => writeln!(out, "{line}")?,
+            }
+        }
+        Ok(out.flush()?)
+    }
+
+    fn comment(&self, origin: Origin) -> Option<String> {
+        let at = self.tree.sources().locate(origin.address()?);
+        Some(at.map(|at| format!("# {}:{}", one_line(at.file.name()), at.line)).unwrap_or_default())
+    }
+}

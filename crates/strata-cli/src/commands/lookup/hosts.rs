@@ -1,0 +1,168 @@
+//! `--hosts`: who gets which value.
+
+use std::fmt::Write as _;
+use std::io;
+use std::mem::ManuallyDrop;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
+use strata_hiera::{Explanation, LookupKey, Query};
+use strata_site::{Fleet, Row, State};
+use strata_value::{Marks, Value};
+
+use super::{Args, facts};
+use crate::global::Global;
+use crate::output::brief::{Brief, aligned, count, painted};
+use crate::output::records::{self, list, number, record};
+use crate::report::{Failure, Report, Status, one_line};
+use crate::{fleet, output};
+
+struct Table<'a> {
+    args: &'a Args,
+    key: LookupKey,
+    merge: Option<Value>,
+    fleet: Fleet,
+    rows: Vec<Row>,
+}
+
+pub(super) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+    if let Some(option) = args.single_host_option() {
+        let error = Diagnostic::error("usage", format!("`--hosts` cannot be used with `{option}`"));
+        return Err(Failure::Usage(
+            error.hint("look up one key, or select one host with `--node`").into(),
+        ));
+    }
+    let sources = SourceMap::default();
+    let table = match Table::new(args, report, &sources) {
+        // Freeing a large site takes time, and the program is about to end.
+        Ok(table) => ManuallyDrop::new(table),
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
+    };
+    let (status, messages) = table.verdict();
+    if args.wants_data() {
+        output::print(&table.record(), args.format(), global)?;
+    } else {
+        fleet::print(status, |out| out.write_all(table.text(global).as_bytes()))?;
+    }
+    report.show(&messages, &sources);
+    if global.verbose {
+        fleet::list_files(fleet::sources_of(&table.fleet), report, &sources);
+    }
+    Ok(status)
+}
+
+impl<'a> Table<'a> {
+    fn new(args: &'a Args, report: &Report, sources: &SourceMap) -> Result<Self, Diagnostics> {
+        let key = LookupKey::parse(&args.keys[0], args.tree.dialect()).map_err(|error| *error)?;
+        let merge = args.merge_option()?;
+        let fleet =
+            args.fleet().open_disk(&facts::selected(args, report, sources)?.into(), report)?;
+        let default = args.default.as_deref().map(Value::string);
+        let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
+        for row in rows.iter_mut().filter(|_| args.reveal) {
+            if let State::Value(value) = &mut row.state {
+                *value = output::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
+            }
+        }
+        Ok(Self { args, key, merge, fleet, rows })
+    }
+
+    /// The status is that of `lookup` for the worst row, but some hosts may lack the key.
+    fn verdict(&self) -> (Status, Diagnostics) {
+        let hosts = |wanted: State| {
+            self.rows.iter().find(|row| row.state == wanted).map(|row| row.hosts.len())
+        };
+        let unknown = hosts(State::Unknown).map(|hosts| {
+            fleet::unknown(
+                format!("the value is unknown for {}", count(hosts, "host")),
+                &[&self.fleet],
+            )
+        });
+        if self.rows.iter().any(|row| row.state.error().is_some()) {
+            (Status::Invalid, unknown.map(Diagnostics::from).unwrap_or_default())
+        } else if let Some(note) = unknown {
+            (Status::Operational, note.into())
+        } else if hosts(State::Missing) == Some(self.fleet.hosts().len()) {
+            (Status::NotFound, self.not_found().into())
+        } else {
+            (Status::Success, Diagnostics::new())
+        }
+    }
+
+    fn not_found(&self) -> Diagnostic {
+        let (root, keys) = (self.key.root().to_string(), self.fleet.keys());
+        let hint = match did_you_mean(&root, keys.iter().copied()) {
+            _ if keys.contains(root.as_str()) => format!("look up `{root}` to see its value"),
+            Some(close) => format!("did you mean `{}`?", one_line(close)),
+            None => "add `--explain` to see which levels were searched".to_owned(),
+        };
+        Diagnostic::error("hiera-not-found", format!("no host has the key `{}`", self.key.as_str()))
+            .hint(hint)
+    }
+
+    fn text(&self, global: Global) -> String {
+        let (names, color) = (self.fleet.names(), global.colors(&io::stdout()));
+        let brief = Brief { names: &names, is_verbose: global.verbose };
+        let cells = |row: &Row| {
+            let locations = brief.locations_of(&row.state, &row.locations);
+            [
+                count(row.hosts.len(), "host"),
+                brief.state(&row.state),
+                locations,
+                brief.hosts(&row.hosts),
+            ]
+        };
+        let mut out = String::new();
+        let lines = aligned(self.rows.iter().map(cells).collect());
+        for (row, [count, state, locations, hosts]) in self.rows.iter().zip(lines) {
+            let (count, locations) = (painted(&count, "1", color), painted(&locations, "2", color));
+            let _ = writeln!(out, "{count}  {state}  {locations}  {hosts}");
+            if let Some(hint) = row.state.error().and_then(|error| error.hint.as_ref()) {
+                let _ = writeln!(out, "  help: {}", one_line(hint));
+            }
+            if let Some(detail) = self.args.explain {
+                let (explanation, sources) = self.explain(row);
+                let text = explanation.text(detail.into(), sources).replace('\n', "\n  ");
+                let _ =
+                    writeln!(out, "  for {}: {}\n", brief.hosts(&row.hosts[..1]), text.trim_end());
+            }
+        }
+        out
+    }
+
+    fn record(&self) -> Value {
+        let names = self.fleet.names();
+        let row = |row: &Row| {
+            let mut fields = records::state(&row.state);
+            fields.push(("locations", records::locations(&row.locations)));
+            fields.push(("hosts", records::hosts(&row.hosts, &names)));
+            if self.args.explain.is_some() {
+                let (explanation, sources) = self.explain(row);
+                fields.push(("explanation", explanation.to_value(sources)));
+            }
+            record(fields)
+        };
+        record([
+            ("hosts", number(names.len())),
+            ("key", Value::string(self.key.as_str())),
+            ("values", list(self.rows.iter().map(row))),
+        ])
+    }
+
+    /// Explains the value of a row's first host.
+    fn explain(&self, row: &Row) -> (Explanation, &SourceMap) {
+        let tree = self.fleet.tree(row.hosts[0]);
+        let host = tree.host(self.fleet.hosts()[row.hosts[0] as usize].clone());
+        let default = self.args.default.as_deref().map(Value::string);
+        let query =
+            Query { merge: self.merge.as_ref(), default: default.as_ref(), ..Query::default() };
+        let mut explanation = host.explain(&self.key, &query);
+        // The row knows of secrets that a lookup does not, such as `Sensitive` parameters.
+        if let (Ok(Some(answer)), State::Value(value)) = (&mut explanation.result, &row.state)
+            && value.contains_marks()
+        {
+            answer.value = answer.value.clone().marked(Marks::SENSITIVE);
+            (explanation.difference, explanation.decisions) = (None, Vec::new());
+        }
+        (explanation, tree.sources())
+    }
+}

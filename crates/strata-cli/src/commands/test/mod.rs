@@ -1,0 +1,167 @@
+//! `strata test`: checks what hosts get against files of tests.
+
+mod output;
+mod problem;
+
+use std::io;
+use std::mem::ManuallyDrop;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::Facts;
+use strata_site::test::{self, Test, Verdict};
+use strata_site::{Fleet, HostId};
+
+use crate::fleet::{self, FleetOptions, NO_FACTS};
+use crate::global::Global;
+use crate::input::{self, CHECK_PATH, ReadError};
+use crate::output::brief::{Brief, count};
+use crate::report::{Failure, Report, Status};
+use crate::repository::Repository;
+use crate::site::Site;
+use crate::tree;
+use output::{Format, Results};
+
+pub(crate) const DIRECTORY: &str = "tests";
+
+/// Check that hosts get the values you rely on
+///
+/// Runs the tests in `tests/*.yaml` next to the site file, for all hosts. It needs no private key,
+/// and shows no secret. The exit status is 4 if a test fails.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLE)]
+pub(crate) struct Args {
+    /// Files of tests, or directories of them [default: tests]
+    #[arg(value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+const EXAMPLE: &str = r#"A file of tests:
+  - name: web servers speak TLS
+    where: facts.role == "web"
+    expect:
+      profile::web::port: 443
+    absent: [profile::web::legacy]
+    assert:
+      - len(lookup("ntp::servers")) >= 2"#;
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Site,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let sources = SourceMap::default();
+    match args.test(site, global, report, &sources) {
+        Ok((text, status)) => fleet::print(status, |out| out.write_all(text.as_bytes())),
+        Err(errors) => Ok(report.errors(&errors, &sources)),
+    }
+}
+
+impl Args {
+    pub(crate) fn in_site(self, site: &Site) -> Result<Self, Diagnostics> {
+        Ok(Self { fleet: self.fleet.in_site(site)?, ..self })
+    }
+
+    fn test(
+        &self,
+        site: &Site,
+        global: Global,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Result<(String, Status), Diagnostics> {
+        let home = tree::home(&self.fleet.tree)?;
+        let tests =
+            self.read(site.file.as_deref().and_then(Path::parent).unwrap_or(&home), sources)?;
+        let (fleet, selected) = self.open(report, sources)?;
+        // Freeing a large site takes time, and the program is about to end.
+        let fleet = ManuallyDrop::new(fleet);
+        let verdicts = fleet.test(&tests, &selected);
+        if global.verbose {
+            fleet::list_files(fleet::sources_of(&fleet), report, sources);
+        }
+        let incomplete = verdicts.iter().filter(|verdict| verdict.is_incomplete).count();
+        if incomplete > 0 {
+            let message = format!("cannot finish {}", count(incomplete, "test"));
+            report.show(&fleet::unknown(message, &[&fleet]).into(), sources);
+        }
+        let results = Results {
+            all: tests.iter().zip(&verdicts).collect(),
+            hosts: selected.len(),
+            brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
+            repository: Repository::around(&home, site)?,
+        };
+        Ok((results.render(self.format, global.colors(&io::stdout())), status(&verdicts)))
+    }
+
+    fn read(&self, base: &Path, sources: &SourceMap) -> Result<Vec<Test>, Diagnostics> {
+        let default = [base.join(DIRECTORY)];
+        let (mut tests, mut errors) = (Vec::new(), Diagnostics::new());
+        for given in if self.files.is_empty() { &default[..] } else { &self.files } {
+            let is_directory = self.files.is_empty() || given.is_dir();
+            let paths = if is_directory { files_in(given)? } else { vec![given.clone()] };
+            if paths.is_empty() {
+                errors.push(no_tests(given));
+            }
+            for path in paths {
+                let file = input::source(&path, sources);
+                match file.and_then(|file| test::read(&file, self.fleet.tree.dialect())) {
+                    Ok(more) => tests.extend(more),
+                    Err(more) => errors.extend(more),
+                }
+            }
+        }
+        if errors.is_empty() { Ok(tests) } else { Err(errors) }
+    }
+
+    /// Opens all hosts, because a `where` must match one of them, and returns those selected.
+    fn open(
+        &self,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Result<(Fleet, Vec<HostId>), Diagnostics> {
+        let mut hosts = self.fleet.hosts(report, sources)?;
+        if hosts.is_empty() {
+            if self.fleet.select.is_given() {
+                return Err(self.fleet.no_hosts()?.into());
+            }
+            let note =
+                Diagnostic::info(NO_FACTS, "no facts, so the tests run for one host without any");
+            report.show(&note.hint(self.fleet.facts_hint()?).into(), sources);
+            hosts.push(Facts::default());
+        }
+        let selected = self.fleet.select.compile(sources)?.of(&hosts, self.fleet.environment())?;
+        let selected = selected.into_iter().map(|at| at as HostId).collect();
+        Ok((self.fleet.open_disk(&hosts.into(), report)?, selected))
+    }
+}
+
+/// Lists the YAML files in a directory, which need not exist.
+pub(crate) fn files_in(directory: &Path) -> Result<Vec<PathBuf>, Diagnostics> {
+    match input::files_in(directory, &["yaml", "yml"]) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        listed => listed.map_err(|error| {
+            ReadError::from(error).diagnostic(&input::name(directory), "io", CHECK_PATH).0.into()
+        }),
+    }
+}
+
+fn no_tests(directory: &Path) -> Diagnostic {
+    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.display()))
+        .hint("add a `.yaml` file there; `strata test --help` shows an example")
+}
+
+fn status(verdicts: &[Verdict]) -> Status {
+    if verdicts.iter().any(|verdict| !verdict.failures.is_empty()) {
+        Status::Found
+    } else if verdicts.iter().any(|verdict| verdict.is_incomplete) {
+        Status::Operational
+    } else {
+        Status::Success
+    }
+}

@@ -1,0 +1,163 @@
+//! The formats of test results.
+
+use clap::ValueEnum;
+use strata_site::Location;
+use strata_site::test::{Failure, Test, Verdict};
+use strata_value::Value;
+
+use super::problem::{self, problems};
+use crate::output::brief::{self, Brief, count, painted};
+use crate::output::records::{self, list, number, record};
+use crate::output::{github, junit};
+use crate::report::one_line;
+use crate::repository::{Place, Repository};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Format {
+    /// The failures and a summary
+    Text,
+    /// An XML test report, for GitLab and Jenkins
+    Junit,
+    /// Annotations in GitHub Actions
+    Github,
+    /// One object, with all hosts and whole values
+    Json,
+}
+
+pub(super) struct Results<'a> {
+    pub(super) all: Vec<(&'a Test, &'a Verdict)>,
+    pub(super) hosts: usize,
+    pub(super) brief: Brief<'a>,
+    pub(super) repository: Repository,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Failed,
+    Passed,
+    /// A value is unknown.
+    Unknown,
+    /// None of its hosts is selected.
+    Skipped,
+}
+
+impl Outcome {
+    const ALL: [Self; 4] = [Self::Failed, Self::Passed, Self::Unknown, Self::Skipped];
+
+    fn of(verdict: &Verdict) -> Self {
+        match verdict {
+            _ if !verdict.failures.is_empty() => Self::Failed,
+            Verdict { is_incomplete: true, .. } => Self::Unknown,
+            Verdict { hosts: 0, .. } => Self::Skipped,
+            _ => Self::Passed,
+        }
+    }
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Failed => "failed",
+            Self::Passed => "passed",
+            Self::Unknown => "unknown",
+            Self::Skipped => "skipped",
+        }
+    }
+}
+
+impl Results<'_> {
+    pub(super) fn render(&self, format: Format, color: bool) -> String {
+        let each = self.all.iter().copied();
+        match format {
+            Format::Text => {
+                each.map(|(test, it)| self.text(test, it, color)).chain([self.summary()]).collect()
+            }
+            Format::Github => {
+                each.map(|(test, it)| self.annotations(test, it)).chain([self.summary()]).collect()
+            }
+            Format::Junit => junit::report(
+                "strata test",
+                &each.map(|(test, it)| self.case(test, it)).collect::<Vec<_>>(),
+            ),
+            Format::Json => {
+                let tests: Vec<_> =
+                    each.map(|(test, it)| brief::json(&self.record(test, it))).collect();
+                format!("{{\"hosts\":{},\"tests\":[{}]}}\n", self.hosts, tests.join(","))
+            }
+        }
+    }
+
+    fn summary(&self) -> String {
+        let counts = Outcome::ALL.into_iter().filter_map(|outcome| {
+            let tests =
+                self.all.iter().filter(|(_, verdict)| Outcome::of(verdict) == outcome).count();
+            (tests > 0).then(|| format!("{tests} {}", outcome.name()))
+        });
+        let counts = counts.collect::<Vec<_>>().join(", ");
+        format!(
+            "ran {} for {}: {counts}\n",
+            count(self.all.len(), "test"),
+            count(self.hosts, "host")
+        )
+    }
+
+    fn text(&self, test: &Test, verdict: &Verdict, color: bool) -> String {
+        if verdict.failures.is_empty() {
+            return String::new();
+        }
+        let (failed, name) =
+            (painted("failed", "1;31", color), painted(&one_line(test.name()), "1", color));
+        format!("{failed}: {name}\n  {}\n\n", self.details(verdict).replace('\n', "\n  "))
+    }
+
+    fn annotations(&self, test: &Test, verdict: &Verdict) -> String {
+        let name = one_line(test.name());
+        let annotation = |failure: &Failure| {
+            let message = format!("{name}: {}", problems(failure, self.brief).join("\n"));
+            github::annotation("error", &name, Some(self.place(&failure.location)), &message)
+        };
+        verdict.failures.iter().map(annotation).collect()
+    }
+
+    fn case(&self, test: &Test, verdict: &Verdict) -> junit::Case {
+        let (outcome, place) = (Outcome::of(verdict), self.place(test.location()));
+        let message = match (outcome, verdict.failures.first()) {
+            (_, Some(failure)) => Some(problems(failure, self.brief)[0].replace("\n  ", "; ")),
+            (Outcome::Unknown, _) => Some("a value is unknown".to_owned()),
+            (Outcome::Skipped, _) => Some("none of its hosts is selected".to_owned()),
+            _ => None,
+        };
+        let problem = message.map(|message| junit::Problem {
+            is_failure: outcome == Outcome::Failed,
+            kind: outcome.name(),
+            message,
+            details: self.details(verdict),
+        });
+        let namesakes = self.all.iter().filter(|(other, _)| other.name() == test.name()).count();
+        let line = if namesakes > 1 { format!(" (line {})", place.line) } else { String::new() };
+        let name = one_line(test.name()) + &line;
+        junit::Case { class: place.file.clone(), name, place: Some(place), problem }
+    }
+
+    fn record(&self, test: &Test, verdict: &Verdict) -> Value {
+        let failures =
+            verdict.failures.iter().flat_map(|it| problem::records(it, self.brief.names));
+        record([
+            ("name", Value::string(test.name())),
+            ("location", records::location(test.location())),
+            ("status", Value::string(Outcome::of(verdict).name())),
+            ("hosts", number(verdict.hosts)),
+            ("failures", list(failures)),
+        ])
+    }
+
+    fn details(&self, verdict: &Verdict) -> String {
+        let lines = verdict.failures.iter().flat_map(|failure| {
+            let location = self.brief.locations([&failure.location]);
+            problems(failure, self.brief).into_iter().map(move |text| format!("{location}: {text}"))
+        });
+        lines.collect::<Vec<_>>().join("\n")
+    }
+
+    fn place(&self, location: &Location) -> Place {
+        Place { file: self.repository.path_of(&location.file), line: location.line, column: 1 }
+    }
+}

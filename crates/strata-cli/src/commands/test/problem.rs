@@ -1,0 +1,108 @@
+//! Describes why a check fails.
+
+use strata_hiera::DECRYPTED;
+use strata_site::test::{Failure, Observed, Problem};
+use strata_site::{HostId, State};
+use strata_value::Value;
+
+use crate::output::brief::{Brief, count};
+use crate::output::records::{self, list, record};
+use crate::report::one_line;
+
+/// The most problems to show of one check, unless `--verbose` is given.
+const MAX_PROBLEMS: usize = 3;
+
+/// Returns a paragraph for each problem: its hosts, and indented lines that say what is wrong.
+pub(super) fn problems(failure: &Failure, brief: Brief<'_>) -> Vec<String> {
+    let mut all = failure.problems.iter();
+    let shown = all.by_ref().take(if brief.is_verbose { usize::MAX } else { MAX_PROBLEMS });
+    let paragraph = |(problem, hosts): &(Problem, Vec<HostId>)| {
+        let lines = who(hosts, brief).into_iter().chain(lines(problem, brief));
+        lines.map(|line| one_line(line.trim_end())).collect::<Vec<_>>().join("\n  ")
+    };
+    let mut paragraphs: Vec<_> = shown.map(paragraph).collect();
+    let more = all.map(|(_, hosts)| hosts.len()).sum();
+    paragraphs.extend((more > 0).then(|| format!("{}, in other ways", count(more, "more host"))));
+    paragraphs
+}
+
+pub(super) fn records(failure: &Failure, names: &[&str]) -> Vec<Value> {
+    let observed = |it: &Observed| {
+        let locations = ("locations", records::locations(&it.locations));
+        record(
+            [vec![("key", Value::string(&it.key))], records::state(&it.state), vec![locations]]
+                .concat(),
+        )
+    };
+    let string = |text: Option<&String>| text.map_or(Value::NULL, Value::string);
+    let one = |(problem, hosts): &(Problem, Vec<HostId>)| {
+        let (kind, fields) = match problem {
+            Problem::NoHost => ("no-host", Vec::new()),
+            Problem::Value { expected, actual } => (
+                "value",
+                vec![("expected", record(records::state(expected))), ("actual", observed(actual))],
+            ),
+            Problem::Condition { text, error, lookups } => {
+                let error = ("error", string(error.as_ref().map(|(message, _)| message)));
+                let lookups = ("lookups", list(lookups.iter().map(observed)));
+                ("condition", vec![("condition", string(text.as_ref())), error, lookups])
+            }
+        };
+        let location = ("location", records::location(&failure.location));
+        let common =
+            [("problem", Value::string(kind)), location, ("hosts", records::hosts(hosts, names))];
+        record(common.into_iter().chain(fields))
+    };
+    failure.problems.iter().map(one).collect()
+}
+
+fn who(hosts: &[HostId], brief: Brief<'_>) -> Option<String> {
+    let first = brief.hosts(hosts.get(..1)?);
+    Some(if hosts.len() == 1 { first } else { format!("{first} and {} more", hosts.len() - 1) })
+}
+
+fn lines(problem: &Problem, brief: Brief<'_>) -> Vec<String> {
+    match problem {
+        Problem::NoHost => vec!["no host matches `where`".to_owned()],
+        Problem::Value { expected, actual } => {
+            let wants_value = expected.value().is_some();
+            let what = match (expected.value(), &actual.state) {
+                (Some(expected), State::Value(actual)) => {
+                    format!("expected {}", brief.pair([expected, actual]).join(", got "))
+                }
+                (Some(_), State::Missing) => {
+                    format!("expected {}, but it was not found", brief.state(expected))
+                }
+                (Some(_), actual) => {
+                    format!("expected {}, got {}", brief.state(expected), brief.state(actual))
+                }
+                (None, actual) => format!("expected it to be absent, got {}", brief.state(actual)),
+            };
+            let mut lines = vec![format!("{}: {what}  {}", actual.key, places(actual, brief))];
+            let is_encrypted =
+                actual.state.value().is_some_and(|it| it.marks().contains(DECRYPTED));
+            let hint = "help: the value is encrypted; assert `lookup(KEY) != nil` instead";
+            lines.extend((is_encrypted && wants_value).then(|| hint.to_owned()));
+            lines
+        }
+        Problem::Condition { text, error, lookups } => {
+            let text = text.as_deref().unwrap_or("(a condition that reads a secret)");
+            let mut lines = vec![match error {
+                Some((message, _)) => format!("{text}: {message}"),
+                None => format!("{text} is false"),
+            }];
+            let found = lookups.iter().filter(|it| error.is_none() || it.state != State::Missing);
+            lines.extend(found.map(|it| {
+                format!("{} = {}  {}", it.key, brief.state(&it.state), places(it, brief))
+            }));
+            lines.extend(
+                error.iter().filter_map(|(_, hint)| Some(format!("help: {}", hint.as_ref()?))),
+            );
+            lines
+        }
+    }
+}
+
+fn places(observed: &Observed, brief: Brief<'_>) -> String {
+    brief.locations_of(&observed.state, &observed.locations)
+}

@@ -1,0 +1,125 @@
+//! Short forms of hosts, values and locations, for reports that should fit a screen.
+
+use strata_site::{HostId, Location, State};
+use strata_value::{Value, json};
+
+use crate::report::one_line;
+
+/// The placeholder for a secret.
+pub(crate) const SENSITIVE: &str = "(sensitive)";
+
+/// The most characters of a value, unless `--verbose` is given.
+const WIDTH: usize = 100;
+const MAX_NAMES: usize = 5;
+const MAX_LOCATIONS: usize = 3;
+
+/// Formats the parts of a report.
+#[derive(Clone, Copy)]
+pub(crate) struct Brief<'a> {
+    /// The names of all hosts.
+    pub(crate) names: &'a [&'a str],
+    /// Whether to show values and locations in full.
+    pub(crate) is_verbose: bool,
+}
+
+impl Brief<'_> {
+    pub(crate) fn hosts(self, hosts: &[HostId]) -> String {
+        let name = |host: &HostId| one_line(self.names[*host as usize]);
+        match hosts {
+            [first, .., last] if hosts.len() > MAX_NAMES => {
+                format!("{} … {}", name(first), name(last))
+            }
+            _ => hosts.iter().map(name).collect::<Vec<_>>().join(", "),
+        }
+    }
+
+    pub(crate) fn value(self, value: &Value) -> String {
+        self.cut(&text(value))
+    }
+
+    pub(crate) fn state(self, state: &State) -> String {
+        match state {
+            State::Value(value) => self.value(value),
+            State::Missing => "(not found)".to_owned(),
+            State::Unknown => "(unknown)".to_owned(),
+            State::Failed(error) => one_line(&format!("error[{}]: {}", error.code, error.message)),
+        }
+    }
+
+    /// Shortens two values so that the place where they differ stays visible.
+    pub(crate) fn pair(self, values: [&Value; 2]) -> [String; 2] {
+        const CONTEXT: usize = 20;
+        let [a, b] = values.map(text);
+        let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).count();
+        let skipped = if self.is_verbose || same < WIDTH - CONTEXT { 0 } else { same - CONTEXT };
+        let start = if skipped == 0 { "" } else { "…" };
+        [a, b].map(|text| {
+            self.cut(&start.chars().chain(text.chars().skip(skipped)).collect::<String>())
+        })
+    }
+
+    pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
+        let mut all = all.into_iter();
+        let shown = all.by_ref().take(if self.is_verbose { usize::MAX } else { MAX_LOCATIONS });
+        let shown = shown.map(|it| one_line(&it.to_string())).collect::<Vec<_>>().join(", ");
+        match all.count() {
+            0 => shown,
+            more => format!("{shown} and {more} more"),
+        }
+    }
+
+    /// Lists where a value is written, or else where its error is.
+    pub(crate) fn locations_of<'l>(
+        self,
+        state: &'l State,
+        all: impl IntoIterator<Item = &'l Location>,
+    ) -> String {
+        self.locations(all.into_iter().chain(state.error().and_then(|it| it.location.as_ref())))
+    }
+
+    fn cut(self, text: &str) -> String {
+        match text.char_indices().nth(WIDTH).filter(|_| !self.is_verbose) {
+            Some((end, _)) => format!("{}…", &text[..end]),
+            None => text.to_owned(),
+        }
+    }
+}
+
+pub(crate) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// Returns compact JSON with secrets redacted. A value that JSON cannot hold becomes a description.
+pub(crate) fn json(value: &Value) -> String {
+    let redact = Some(SENSITIVE.to_owned());
+    let options = json::Options { redact, non_finite_as_text: true, ..json::Options::default() };
+    let text =
+        json::write(value, &options).unwrap_or_else(|_| format!("\"({})\"", value.kind_phrase()));
+    json::printable(&text).into_owned()
+}
+
+fn text(value: &Value) -> String {
+    if value.marks().is_empty() { json(value) } else { SENSITIVE.to_owned() }
+}
+
+/// Pads each cell but the last to the width of its column. A long cell does not widen the others.
+pub(crate) fn aligned<const N: usize>(mut rows: Vec<[String; N]>) -> Vec<[String; N]> {
+    const MAX_WIDTH: usize = 56;
+    for column in 0..N - 1 {
+        let widths = rows.iter().map(|row| row[column].chars().count());
+        let width = widths.filter(|width| *width <= MAX_WIDTH).max().unwrap_or(0);
+        for row in &mut rows {
+            row[column] = format!("{:width$}", row[column]);
+        }
+    }
+    rows
+}
+
+/// Applies an SGR style (ECMA-48, 8.3.117) if `color` is set.
+pub(crate) fn painted(text: &str, style: &str, color: bool) -> String {
+    if color && !text.is_empty() && !style.is_empty() {
+        format!("\x1b[{style}m{text}\x1b[0m")
+    } else {
+        text.to_owned()
+    }
+}
