@@ -4,13 +4,14 @@ mod apply;
 mod baseline;
 mod cases;
 mod ccm;
+mod fleets;
 mod hcl;
 mod hiera5;
-mod lint;
 mod manifest;
 mod process;
 mod puppet;
 mod site;
+
 mod vectors;
 
 use std::fmt::Write as _;
@@ -95,8 +96,9 @@ const SUITES: &[(&str, Runner)] = &[
     ("puppet/templates", puppet::code::run_templates),
     ("puppet/types", puppet::types::run_verdicts),
     ("puppet/types:locations", puppet::types::run_locations),
-    ("sites", lint::run_cases),
-    ("sites:generated", lint::run_generated),
+    ("sites", fleets::run_cases),
+    ("sites:generated", fleets::run_generated),
+    ("sites:diff", fleets::run_diffs),
     ("cases", cases::run),
     ("apply", apply::run),
 ];

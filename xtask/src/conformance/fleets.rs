@@ -1,4 +1,4 @@
-//! The `sites` and `sites:generated` suites: `strata lint` on handwritten and generated sites.
+//! The `sites` suites: questions about handwritten and generated sites.
 //!
 //! The scripts in `conformance/sites/tools` judge the findings.
 
@@ -16,7 +16,10 @@ const GENERATED: &[&str] = &[
     "--seed 4 --hosts 100 --keys 400 --modules 15 --levels 12",
 ];
 
-/// Runs the cases whose command is `lint`.
+/// The values of `gen_site.py --change`.
+const CHANGES: [&str; 6] =
+    ["role-value", "move-key", "new-level", "rename-file", "fact-use", "merge-options"];
+
 pub(super) fn run_cases(dir: &Path, suite: &mut Suite) -> Result<(), String> {
     let program = process::program()?;
     let mut cases = fs::read_dir(dir)
@@ -26,15 +29,24 @@ pub(super) fn run_cases(dir: &Path, suite: &mut Suite) -> Result<(), String> {
     cases.sort();
     for case in &cases {
         let name = case.file_name().unwrap_or_default().to_string_lossy();
-        let command = fs::read(case.join("command")).map_err(|e| format!("{name}: {e}"))?;
-        if command.starts_with(b"lint") {
-            let mut script = tool("run_cases.py");
-            script.arg(case).args(["--failures", "--strata"]).arg(&program);
-            vectors::check(suite, &name, || output(&mut script, 0).map(drop));
+        let mut script = tool("run_cases.py");
+        script.arg(case).args(["--failures", "--strata"]).arg(&program);
+        vectors::check(suite, &name, || output(&mut script, 0).map(drop));
+    }
+    Ok(())
+}
+
+/// Compares `strata diff` with one lookup process per host and side.
+pub(super) fn run_diffs(_: &Path, suite: &mut Suite) -> Result<(), String> {
+    let program = path::absolute(process::program()?).map_err(|e| e.to_string())?;
+    for seed in 1..=3 {
+        for change in CHANGES {
+            let arguments = format!("{change} --hosts 200 --seed {seed}");
+            let mut script = python("tools/check_diff.py");
+            script.arg(&program).args(arguments.split(' '));
+            vectors::check(suite, &arguments, || output(&mut script, 0).map(drop));
         }
     }
-    let others = cases.len() - suite.total;
-    suite.note = (others > 0).then(|| format!("{others} cases of other commands were not run"));
     Ok(())
 }
 
@@ -60,9 +72,12 @@ fn check_generated(program: &Path, arguments: &str, status: i32) -> Result<(), S
 }
 
 fn tool(name: &str) -> Command {
-    let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../conformance/sites/tools");
+    python(&format!("conformance/sites/tools/{name}"))
+}
+
+fn python(script: &str) -> Command {
     let mut command = Command::new("python3");
-    command.arg("-B").arg(tools.join(name));
+    command.arg("-B").arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(script));
     command
 }
 
