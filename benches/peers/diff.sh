@@ -4,7 +4,7 @@
 # Usage: benches/peers/diff.sh [OPTION...]    options of gen_site.py, such as --hosts 100 --keys 300
 #
 # Prints the median wall time and the peak memory, with warm files. The peer is oracle_diff.py, which runs one lookup
-# process per host and side, and so takes minutes; PEER=no skips it. Both must give the same result.
+# process per host and side, and keeps every value. So that comparison has only 1,000 hosts. Both must agree.
 # Needs Python, git and GNU time. Builds the release binary, unless STRATA_PROGRAM names one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -68,4 +68,4 @@ YAML
 done >tests/all.yaml
 measure '100 tests' 0 '^ran 100 tests .*: 100 passed' test
 
-[ "${PEER:-yes}" = no ] || "$project/tools/check_diff.py" "$strata" role-value "${size[@]}"
+"$project/tools/check_diff.py" "$strata" role-value "${size[@]}" --hosts 1000

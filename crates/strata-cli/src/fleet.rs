@@ -1,7 +1,6 @@
 //! The options that describe a whole site: its tree, its hosts, and a selection of them.
 
 use std::collections::BTreeSet;
-use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -10,9 +9,9 @@ use strata_files::{Disk, Files};
 use strata_hiera::{Facts, UnknownLevel};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, host_name};
 
-use crate::hosts::{self, SelectOptions};
+use crate::hosts::{self, SelectOptions, natural_order};
 use crate::output::brief::count;
-use crate::report::{Failure, Report, Status};
+use crate::report::Report;
 use crate::site::Site;
 use crate::tree::{self, TreeOptions};
 
@@ -222,41 +221,6 @@ pub(crate) fn unknown(message: String, fleets: &[&Fleet]) -> Diagnostic {
         .hint(format!("to treat it as empty, pass `{}`", Vec::from_iter(flags).join(" ")))
 }
 
-/// Lists the files that were read, for `--verbose`.
-pub(crate) fn list_files<'s>(
-    read: impl IntoIterator<Item = &'s SourceMap>,
-    report: &Report,
-    sources: &SourceMap,
-) {
-    // Threads read files in any order. Bare names are listed sorted.
-    read.into_iter().flat_map(SourceMap::names).for_each(|name| sources.add_name(name));
-    report.list_files(true, sources);
-}
-
 pub(crate) fn sources_of(fleet: &Fleet) -> impl Iterator<Item = &SourceMap> {
     fleet.trees().map(|tree| &**tree.sources())
-}
-
-/// Writes a result whose status matters even if the reader leaves early, as in `strata diff | head`.
-pub(crate) fn print(
-    status: Status,
-    write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>,
-) -> Result<Status, Failure> {
-    let mut out = io::BufWriter::with_capacity(1 << 16, io::stdout().lock());
-    match write(&mut out).and_then(|()| out.flush()) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
-        _ => Ok(status),
-    }
-}
-
-/// Sorts `web2` before `web10`.
-pub(crate) fn natural_order(name: &str) -> Vec<u8> {
-    let mut key = Vec::with_capacity(2 * name.len() + 8);
-    for run in name.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
-        if run[0].is_ascii_digit() {
-            key.extend([b'0', run.len().min(255) as u8]);
-        }
-        key.extend(run);
-    }
-    key
 }

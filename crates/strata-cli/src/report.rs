@@ -96,6 +96,16 @@ impl Report {
         }
     }
 
+    /// Like [`Self::list_files`], for files that threads read in any order. It lists them sorted.
+    pub(crate) fn list_sorted<'s>(
+        &self,
+        read: impl IntoIterator<Item = &'s SourceMap>,
+        sources: &SourceMap,
+    ) {
+        read.into_iter().flat_map(SourceMap::names).for_each(|name| sources.add_name(name));
+        self.list_files(true, sources);
+    }
+
     pub(crate) fn failure(&self, failure: Failure) -> Status {
         match failure {
             Failure::Usage(diagnostics) => {

@@ -58,7 +58,7 @@ pub(super) fn comment(
 }
 
 fn rest(changes: usize) -> String {
-    format!("\n{} left out; run `strata diff` to see all.\n", count(changes, "more change"))
+    format!("\n{} left out; the text format shows all.\n", count(changes, "more change"))
 }
 
 fn notes(changes: &Changes<'_>) -> String {

@@ -10,9 +10,9 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::diff::{Diff, Kind};
 
-use crate::fleet;
 use crate::global::Global;
 use crate::output::brief::{Brief, count, painted};
+use crate::output::print_result;
 use crate::report::{Failure, Report, Status, one_line};
 use lines::Line;
 
@@ -86,7 +86,7 @@ impl Changes<'_> {
         };
         let sections =
             || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
-        let status = fleet::print(status, |out| match options.format {
+        let status = print_result(status, |out| match options.format {
             Format::Text => self.text(sections(), global.colors(&io::stdout()), out),
             Format::Markdown => {
                 let limit = options.limit.unwrap_or(DEFAULT_LIMIT);

@@ -125,6 +125,18 @@ pub(crate) fn hiera_facts(host: Host) -> Facts {
     facts
 }
 
+/// Sorts `web2` before `web10`.
+pub(crate) fn natural_order(name: &str) -> Vec<u8> {
+    let mut key = Vec::with_capacity(2 * name.len() + 8);
+    for run in name.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
+        if run[0].is_ascii_digit() {
+            key.extend([b'0', run.len().min(255) as u8]);
+        }
+        key.extend(run);
+    }
+    key
+}
+
 /// Whether `facts` is a directory of hosts, or a file that lists several.
 ///
 /// An unreadable file counts as one host, and fails when the command reads it.

@@ -20,7 +20,7 @@ pub(crate) use notation::notation;
 pub(crate) use number::exact_numbers;
 
 use crate::global::Global;
-use crate::report::Failure;
+use crate::report::{Failure, Status};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
@@ -69,6 +69,18 @@ pub(crate) fn print(value: &Value, format: Format, global: Global) -> Result<(),
     out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(())
+}
+
+/// Writes a result whose status matters even if the reader leaves early, as in `strata diff | head`.
+pub(crate) fn print_result(
+    status: Status,
+    write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>,
+) -> Result<Status, Failure> {
+    let mut out = io::BufWriter::with_capacity(1 << 16, io::stdout().lock());
+    match write(&mut out).and_then(|()| out.flush()) {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
+        _ => Ok(status),
+    }
 }
 
 fn cannot(format: &str, why: impl std::fmt::Display) -> Diagnostics {

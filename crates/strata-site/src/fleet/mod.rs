@@ -177,9 +177,9 @@ impl Part {
                 if absent.position.is_none() && seen.insert(absent.path.clone()) {
                     let message = format!("there is no data at `{}`", absent.path);
                     warnings.push(
-                        Diagnostic::warning("hiera-datadir", message)
-                            .at(absent.span, "")
-                            .hint("check it out, or point to the data with `--datadir DIR`"),
+                        Diagnostic::warning("hiera-datadir", message).at(absent.span, "").hint(
+                            "check it out, or correct `datadir`; until then, its levels are empty",
+                        ),
                     );
                 }
             }

@@ -10,8 +10,8 @@ use strata_value::{Key, Map, Value};
 
 use super::{Failed, bytes, decode, unreadable};
 use crate::changes::{Changes, FormatOptions};
-use crate::fleet::natural_order;
 use crate::global::Global;
+use crate::hosts::natural_order;
 use crate::input;
 use crate::output::records::list;
 use crate::report::{Failure, Report, Status};

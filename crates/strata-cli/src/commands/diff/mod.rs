@@ -65,7 +65,7 @@ pub(crate) fn run(
         Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
     if global.verbose {
-        fleet::list_files(sides.fleets.iter().flat_map(fleet::sources_of), report, &sources);
+        report.list_sorted(sides.fleets.iter().flat_map(fleet::sources_of), &sources);
     }
     let [old, new] = sides.fleets.each_ref().map(strata_site::Fleet::names);
     let pair = sides.is_pair.then(|| [old[0], new[0]]);

@@ -17,7 +17,6 @@ use strata_files::Disk;
 pub(crate) use args::Args;
 use linter::Linter;
 
-use crate::fleet;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::site::Site;
@@ -33,7 +32,7 @@ pub(crate) fn run(
         report.show(&errors, &sources);
         (String::new(), Status::of_errors(&errors, &["io", fix::CANNOT_FIX]))
     });
-    fleet::print(status, |out| out.write_all(text.as_bytes()))
+    crate::output::print_result(status, |out| out.write_all(text.as_bytes()))
 }
 
 fn lint(
@@ -55,7 +54,7 @@ fn lint(
         report.show(&output::for_people(notice).into(), checked.site.sources());
     }
     if global.verbose {
-        fleet::list_files([&**checked.site.sources()], report, sources);
+        report.list_sorted([&**checked.site.sources()], sources);
     }
     if args.fix && !args.diff {
         fixes.write()?;

@@ -41,11 +41,11 @@ pub(super) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
     } else {
-        fleet::print(status, |out| out.write_all(table.text(global).as_bytes()))?;
+        output::print_result(status, |out| out.write_all(table.text(global).as_bytes()))?;
     }
     report.show(&messages, &sources);
     if global.verbose {
-        fleet::list_files(fleet::sources_of(&table.fleet), report, &sources);
+        report.list_sorted(fleet::sources_of(&table.fleet), &sources);
     }
     Ok(status)
 }

@@ -58,7 +58,9 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     match args.test(site, global, report, &sources) {
-        Ok((text, status)) => fleet::print(status, |out| out.write_all(text.as_bytes())),
+        Ok((text, status)) => {
+            crate::output::print_result(status, |out| out.write_all(text.as_bytes()))
+        }
         Err(errors) => Ok(report.errors(&errors, &sources)),
     }
 }
@@ -83,7 +85,7 @@ impl Args {
         let fleet = ManuallyDrop::new(fleet);
         let verdicts = fleet.test(&tests, &selected);
         if global.verbose {
-            fleet::list_files(fleet::sources_of(&fleet), report, sources);
+            report.list_sorted(fleet::sources_of(&fleet), sources);
         }
         let incomplete = verdicts.iter().filter(|verdict| verdict.is_incomplete).count();
         if incomplete > 0 {
