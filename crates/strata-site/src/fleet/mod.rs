@@ -27,6 +27,24 @@ pub use state::{Error, Location, State};
 ///
 /// A [`Site`] must prove its findings, so it treats a missing variable or file as unknown. A fleet
 /// gives each host the result of its own lookup, in which both are empty. Nothing is decrypted.
+///
+/// ```
+/// use std::sync::Arc;
+/// use strata_hiera::{Facts, Tree, files::Memory};
+/// use strata_site::Fleet;
+///
+/// let hosts = ["web", "db"].map(|role| Facts::from([("role", role)])).into();
+/// let fleet = |data: &str| {
+///     let config = "{version: 5, hierarchy: [{name: Role, path: '%{role}.yaml'}]}";
+///     let files = Memory::from_iter([("hiera.yaml", config), ("data/web.yaml", data)]);
+///     Tree::open_in(".", Arc::new(files)).map(|tree| Fleet::new(tree, &hosts))
+/// };
+///
+/// let diff = fleet("port: 80")?.diff(&fleet("port: 443")?, |_| true);
+/// assert_eq!(diff.groups[0].hosts, [0]);
+/// assert_eq!(diff.groups[0].changes[0].edit.path, "port");
+/// # Ok::<(), strata_hiera::Report>(())
+/// ```
 pub struct Fleet {
     pub(crate) facts: Arc<[Facts]>,
     pub(crate) parts: Vec<Part>,
