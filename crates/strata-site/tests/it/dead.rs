@@ -121,3 +121,19 @@ fn a_conflict_does_not_hide_a_redundant_value() {
         ["redundant data/roles/db.yaml:1", "merge-conflict data/roles/web.yaml:1"]
     );
 }
+
+/// For this host the merge behind the alias gives `[a]`, and the role's list is `[a, a]`.
+#[test]
+fn an_alias_is_not_redundant_if_its_merge_drops_a_duplicate() {
+    let findings = lint(&[
+        ("facts/web1", "{role: web, zone: a}"),
+        ("data/nodes/web1.yaml", "list: \"%{alias('zones')}\""),
+        ("data/roles/web.yaml", "list: ['%{facts.zone}', a]"),
+        (
+            "data/common.yaml",
+            "zones: ['%{facts.zone}', a]\nlookup_options: {zones: {merge: unique}}",
+        ),
+        ("manifests/site.pp", "lookup('list')"),
+    ]);
+    assert_eq!(findings, ["never-wins data/roles/web.yaml:1"]);
+}
