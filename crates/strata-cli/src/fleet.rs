@@ -51,7 +51,7 @@ impl FleetOptions {
         report: &Report,
         sources: &SourceMap,
     ) -> Result<Vec<Facts>, Diagnostics> {
-        let default = tree::home(&self.tree)?.join("facts");
+        let default = self.default_facts()?;
         let path = self.facts.as_ref().or_else(|| default.is_dir().then_some(&default));
         let (mut hosts, messages) =
             path.map(|path| hosts::fleet::read(path, environment, sources)).unwrap_or_default();
@@ -110,6 +110,10 @@ impl FleetOptions {
         Ok(hosts)
     }
 
+    pub(crate) fn default_facts(&self) -> Result<PathBuf, Diagnostics> {
+        Ok(tree::home(&self.tree)?.join("facts"))
+    }
+
     pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
         Ok(Diagnostic::error(NO_FACTS, "there are no facts, and so no hosts")
             .hint(self.facts_hint()?))
@@ -118,7 +122,7 @@ impl FleetOptions {
     pub(crate) fn facts_hint(&self) -> Result<String, Diagnostics> {
         Ok(format!(
             "save `facter --json` of all hosts as `{}/HOST.json`, or pass a PuppetDB export with `--facts`",
-            tree::home(&self.tree)?.join("facts").display()
+            self.default_facts()?.display()
         ))
     }
 

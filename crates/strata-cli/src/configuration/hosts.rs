@@ -9,7 +9,7 @@ use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Key, Value};
 
 use super::HostArgs;
-use crate::hosts::{self, FactOptions, HostFile, Reader, hiera_facts, the_one};
+use crate::hosts::{self, FactOptions, HostFile, Reader, hiera_facts, is_one_host, the_one};
 use crate::input;
 use crate::report::Status;
 use crate::site::Site;
@@ -50,8 +50,12 @@ impl HostArgs {
             let is_fleet = one.is_none() && wants_all(&facts);
             *if is_fleet { &mut self.from.hosts } else { &mut self.from.facts } = Some(facts);
         }
-        if one.is_none() && self.select.is_broad() {
-            self.from.hosts = self.from.hosts.take().or_else(|| self.from.facts.take());
+        if self.select.is_broad() {
+            // With no hosts to select from, `--node` names the only one.
+            self.select.is_literal = self.from.facts.as_deref().is_some_and(is_one_host);
+            if one.is_none() && !self.select.is_literal {
+                self.from.hosts = self.from.hosts.take().or_else(|| self.from.facts.take());
+            }
         }
         self.single_host_option = one;
         Ok(self)
@@ -62,17 +66,26 @@ impl HostArgs {
     }
 
     pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
-        if let Some(option) = self.single_host_option.filter(|_| self.select.is_broad()) {
-            return the_one(self.all(facts, sources)?, option).map_err(failure);
+        let only = || {
+            let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
+            Ok(self.host(host.map_err(failure)?, facts))
+        };
+        if !self.select.is_broad() {
+            return only();
         }
-        let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
-        Ok(self.host(host.map_err(failure)?, facts))
+        let hosts =
+            if self.select.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
+        let option = self.single_host_option.unwrap_or("--facts");
+        the_one(self.selected(hosts, sources)?, option).map_err(failure)
     }
 
     /// Returns the selected hosts of a directory or an inventory file.
     pub(crate) fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
+        self.selected(self.listed(from, sources)?, sources)
+    }
+
+    fn selected(&self, hosts: Vec<Host>, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
         let selection = self.select.compile(sources).map_err(failure)?;
-        let hosts = self.listed(from, sources)?;
         let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
         let facts = |at: usize| {
             Some(hiera_facts(hosts[at].read(reader(sources).without_locations()).ok()?.1))

@@ -146,6 +146,11 @@ pub(crate) fn is_fleet(facts: &Path) -> bool {
     facts.is_dir() || reader.all(facts).is_ok_and(|hosts| hosts.all().len() > 1)
 }
 
+/// Whether `facts` is a regular file with one host. A pipe does not count, because it can be read only once.
+pub(crate) fn is_one_host(facts: &Path) -> bool {
+    facts.is_file() && !is_fleet(facts)
+}
+
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct FactOptions {
     /// Override a fact, for example `role=db` or `os.family=Debian`; repeatable

@@ -12,6 +12,9 @@ pub(crate) struct SelectOptions {
     /// Select hosts by an Expr condition over `facts`, `trusted`, `name` and `environment`
     #[arg(long = "where", value_name = "EXPR", help_heading = "Hosts")]
     condition: Option<String>,
+    /// Whether a lone `--node` is a name even if it looks like a glob.
+    #[arg(skip)]
+    pub(crate) is_literal: bool,
 }
 
 impl SelectOptions {
@@ -27,7 +30,7 @@ impl SelectOptions {
     /// Returns the name if it is the whole selection. It also names a host whose facts do not.
     pub(crate) fn name(&self) -> Option<&str> {
         match (&self.node[..], &self.condition) {
-            ([name], None) if !Selection::is_glob(name) => Some(name),
+            ([name], None) if self.is_literal || !Selection::is_glob(name) => Some(name),
             _ => None,
         }
     }

@@ -8,7 +8,7 @@ use strata_hiera::Detail;
 use strata_value::{Key, Map, Value};
 
 use crate::fleet::FleetOptions;
-use crate::hosts::{FactOptions, SelectOptions, is_fleet, only_host};
+use crate::hosts::{FactOptions, SelectOptions, is_fleet, is_one_host, only_host};
 use crate::output::Format;
 use crate::site::Site;
 use crate::tree::TreeOptions;
@@ -141,15 +141,19 @@ impl Args {
     /// Takes the options that the command line leaves unset from the site file.
     pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
         self.tree = self.tree.in_site(site)?;
-        if self.facts.is_some() {
-            return Ok(self);
+        if self.facts.is_none() {
+            self.facts = site.existing_facts()?;
+            if !self.hosts && !self.select.is_given() {
+                // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
+                let is_ad_hoc = self.scope.is_some() || self.fact.is_given();
+                self.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
+                self.select.node.extend(self.facts.as_deref().and_then(only_host));
+            }
         }
-        self.facts = site.existing_facts()?;
-        if !self.hosts && !self.select.is_given() {
-            // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
-            let is_ad_hoc = self.scope.is_some() || self.fact.is_given();
-            self.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
-            self.select.node.extend(self.facts.as_deref().and_then(only_host));
+        if !self.hosts && self.select.is_broad() {
+            // With no hosts to select from, `--node` names the only one.
+            let has_default = self.fleet().default_facts()?.is_dir();
+            self.select.is_literal = self.facts.as_deref().map_or(!has_default, is_one_host);
         }
         Ok(self)
     }
