@@ -156,12 +156,14 @@ impl<'a> Table<'a> {
         let query =
             Query { merge: self.merge.as_ref(), default: default.as_ref(), ..Query::default() };
         let mut explanation = host.explain(&self.key, &query);
-        // The row knows of secrets that a lookup does not, such as `Sensitive` parameters.
-        if let (Ok(Some(answer)), State::Value(value)) = (&mut explanation.result, &row.state)
-            && value.contains_marks()
-        {
-            answer.value = answer.value.clone().marked(Marks::SENSITIVE);
-            (explanation.difference, explanation.decisions) = (None, Vec::new());
+        // A lookup does not know every secret, such as a `Sensitive` parameter. The result of another
+        // dialect could show one even where this lookup fails.
+        explanation.difference = None;
+        if let Ok(Some(answer)) = &mut explanation.result {
+            answer.value = self.fleet.with_secrets_marked(&self.key, &answer.value);
+            if !answer.value.marks().is_empty() {
+                explanation.decisions.clear();
+            }
         }
         (explanation, tree.sources())
     }
