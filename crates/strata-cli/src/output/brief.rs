@@ -91,11 +91,26 @@ pub(crate) fn count(number: usize, noun: &str) -> String {
 
 /// Returns compact JSON with secrets redacted. A value that JSON cannot hold becomes a description.
 pub(crate) fn json(value: &Value) -> String {
-    let redact = Some(SENSITIVE.to_owned());
-    let options = json::Options { redact, non_finite_as_text: true, ..json::Options::default() };
-    let text =
-        json::write(value, &options).unwrap_or_else(|_| format!("\"({})\"", value.kind_phrase()));
+    let text = to_json(value).unwrap_or_else(|| format!("\"{}\"", description(value)));
     json::printable(&text).into_owned()
+}
+
+/// Replaces a value that JSON cannot hold with a description, so that the record around it stays whole.
+pub(crate) fn writable(value: &Value) -> Value {
+    if to_json(value).is_some() { value.clone() } else { Value::string(description(value)) }
+}
+
+fn to_json(value: &Value) -> Option<String> {
+    let redact = Some(SENSITIVE.to_owned());
+    json::write(
+        value,
+        &json::Options { redact, non_finite_as_text: true, ..json::Options::default() },
+    )
+    .ok()
+}
+
+fn description(value: &Value) -> String {
+    format!("({})", value.kind_phrase())
 }
 
 fn text(value: &Value) -> String {

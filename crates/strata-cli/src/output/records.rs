@@ -3,7 +3,7 @@
 use strata_site::{Error, HostId, Location, State};
 use strata_value::{Key, Map, Marks, Value};
 
-use super::brief::SENSITIVE;
+use super::brief::{SENSITIVE, writable};
 
 pub(crate) type Field = (&'static str, Value);
 
@@ -44,10 +44,10 @@ pub(crate) fn error(error: &Error) -> Value {
 pub(crate) fn state(state: &State) -> Vec<Field> {
     let flag = |name| (name, Value::bool(true));
     match state {
-        State::Value(value) if value.contains_marks() => {
-            vec![("value", super::redacted_as(value, Marks::NONE, SENSITIVE)), flag("sensitive")]
+        State::Value(value) => {
+            let shown = ("value", super::redacted_as(&writable(value), Marks::NONE, SENSITIVE));
+            [shown].into_iter().chain(value.contains_marks().then(|| flag("sensitive"))).collect()
         }
-        State::Value(value) => vec![("value", value.clone())],
         State::Missing => vec![flag("missing")],
         State::Unknown => vec![flag("unknown")],
         State::Failed(failure) => vec![("error", error(failure))],
