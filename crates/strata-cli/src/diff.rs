@@ -1,8 +1,8 @@
 //! Unified diffs for `--diff`.
 
-use std::fmt::Write as _;
-
 use similar::{DiffOp, DiffTag, group_diff_ops};
+
+use crate::output::brief::painted;
 
 const CONTEXT: usize = 3;
 
@@ -64,12 +64,7 @@ struct Painter {
 
 impl Painter {
     fn line(&mut self, style: &str, text: &str) {
-        // Writing to a `String` cannot fail.
-        let _ = if self.color && !style.is_empty() {
-            writeln!(self.out, "\x1b[{style}m{text}\x1b[0m")
-        } else {
-            writeln!(self.out, "{text}")
-        };
+        self.out.extend([&painted(text, style, self.color), "\n"]);
     }
 
     fn content(&mut self, style: &str, sign: char, lines: &[&str]) {

@@ -131,8 +131,7 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
     let mut lines = changes.filter(|change| change.tag() != ChangeTag::Equal).map(|change| {
         Line::detail(&format!("{} {}", change.tag(), brief.value(&Value::string(change.value()))))
     });
-    let mut shown: Vec<_> =
-        lines.by_ref().take(if brief.is_verbose { usize::MAX } else { MAX_LINES }).collect();
+    let mut shown: Vec<_> = lines.by_ref().take(brief.at_most(MAX_LINES)).collect();
     let more = lines.count();
     shown.extend((more > 0).then(|| Line::detail(&format!("… and {more} more"))));
     shown

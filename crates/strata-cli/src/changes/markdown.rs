@@ -19,7 +19,7 @@ pub(super) fn comment(
     limit: usize,
 ) -> String {
     let mut out = format!("**{}**\n", plain(&changes.headline()));
-    let mut room = limit.saturating_sub(length(&out) + length(&rest(usize::MAX >> 32)));
+    let mut room = limit.saturating_sub(length(&out) + length(&rest(u32::MAX as usize)));
     let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
     let notes = notes(changes);
     let notes = if fits(&notes) { notes } else { String::new() };
@@ -39,9 +39,8 @@ pub(super) fn comment(
         let mut block = String::new();
         for lines in &changes {
             let text: String = lines.iter().map(|line| line.text(false) + "\n").collect();
-            if left_out == 0
-                && if block.is_empty() { fits(&format!("{start}{text}{END}")) } else { fits(&text) }
-            {
+            let needed = if block.is_empty() { &format!("{start}{text}{END}") } else { &text };
+            if left_out == 0 && fits(needed) {
                 block += &text;
             } else {
                 left_out += 1;

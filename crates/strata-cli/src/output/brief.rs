@@ -33,6 +33,11 @@ impl Brief<'_> {
         }
     }
 
+    /// Returns how many items to show.
+    pub(crate) const fn at_most(self, items: usize) -> usize {
+        if self.is_verbose { usize::MAX } else { items }
+    }
+
     pub(crate) fn value(self, value: &Value) -> String {
         self.cut(&text(value))
     }
@@ -60,7 +65,7 @@ impl Brief<'_> {
 
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
         let mut all = all.into_iter();
-        let shown = all.by_ref().take(if self.is_verbose { usize::MAX } else { MAX_LOCATIONS });
+        let shown = all.by_ref().take(self.at_most(MAX_LOCATIONS));
         let shown = shown.map(|it| one_line(&it.to_string())).collect::<Vec<_>>().join(", ");
         match all.count() {
             0 => shown,

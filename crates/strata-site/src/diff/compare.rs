@@ -1,11 +1,11 @@
 //! Finds the smallest edits between two values: maps by key, lists by member.
 
 use hashbrown::HashMap;
-use strata_value::{Key, Map, Marks, Step, Value};
+use strata_value::{Key, Map, Step, Value};
 
 use super::{Edit, Kind};
 use crate::State;
-use crate::fleet::{redacted, with_secrets_marked};
+use crate::fleet::{hidden_if, redacted, with_secrets_marked};
 
 /// Returns the edits between two results of a key, which differ and are known.
 ///
@@ -113,10 +113,6 @@ impl Edits<'_> {
             repeat,
         });
     }
-}
-
-fn hidden_if(is_secret: bool, value: &Value) -> Value {
-    value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
 }
 
 /// For each member of a list, whether the other list has it too. Repeats count.

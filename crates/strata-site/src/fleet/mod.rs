@@ -20,7 +20,7 @@ use crate::{HostId, Site};
 pub(crate) use question::{FleetQuestion, Question};
 pub use rows::Row;
 pub use secret::Ciphertext;
-pub(crate) use secret::{redacted, replace_leaves, with_secrets_marked};
+pub(crate) use secret::{hidden_if, redacted, replace_leaves, with_secrets_marked};
 pub use state::{Error, Location, State};
 
 /// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].

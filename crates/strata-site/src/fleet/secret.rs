@@ -26,8 +26,13 @@ pub(crate) fn with_secrets_marked(value: &Value, is_secret: bool) -> Value {
     let is_encrypted = |leaf: &Value| {
         leaf.reveal(Marks::SENSITIVE).as_str().is_some_and(|text| text.contains("ENC["))
     };
-    replace_leaves(value, |leaf| is_encrypted(leaf).then(|| leaf.clone().marked(DECRYPTED)))
-        .marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
+    let marked =
+        replace_leaves(value, |leaf| is_encrypted(leaf).then(|| leaf.clone().marked(DECRYPTED)));
+    hidden_if(is_secret, &marked)
+}
+
+pub(crate) fn hidden_if(is_secret: bool, value: &Value) -> Value {
+    value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
 }
 
 /// Replaces each secret with a null that keeps its marks and its origin.

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 
 use hashbrown::HashMap;
 use strata_hiera::LookupKey;
-use strata_value::{Marks, Step, Value};
+use strata_value::{Step, Value};
 
 use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict};
-use crate::fleet::{FleetQuestion, redacted};
+use crate::fleet::{FleetQuestion, hidden_if, redacted};
 use crate::hosts::by_columns;
 use crate::{Fleet, HostId, Location, State, parallel};
 
@@ -94,11 +94,10 @@ fn check_value(
         expected = wanted.get(step);
         state = actual.get(step).cloned().map_or(State::Missing, State::Value);
     }
-    let marks =
-        if question.is_secret() || state.has_secret() { Marks::SENSITIVE } else { Marks::NONE };
+    let is_secret = question.is_secret() || state.has_secret();
     Truth::Fails(Problem::Value {
         expected: expected
-            .map_or(State::Missing, |it| State::Value(redacted(&it.clone().marked(marks)))),
+            .map_or(State::Missing, |it| State::Value(redacted(&hidden_if(is_secret, it)))),
         actual: Observed {
             key,
             locations: question.locations(host, &state),

@@ -4,7 +4,9 @@ use std::fmt::Write as _;
 
 use strata_diagnostics::{Report, SourceMap};
 use strata_hiera::{Host, LookupKey};
-use strata_value::{Key, Map, Origin, Value, json};
+use strata_value::{Origin, Value, json};
+
+use crate::output::records::record;
 
 /// Returns the options as text and as data. Without a key, module options are omitted.
 pub(super) fn explain(
@@ -27,7 +29,7 @@ pub(super) fn explain(
         let mark = if Some(entry.key) == applies { '*' } else { ' ' };
         let location = location(entry.key_origin, sources);
         let _ = writeln!(text, "  {mark} {}  {shown}  {location}", entry.key);
-        rows.push(object([
+        rows.push(record([
             ("pattern", Value::string(entry.key.to_string())),
             ("options", entry.value.clone()),
             ("from", Value::string(location)),
@@ -37,14 +39,10 @@ pub(super) fn explain(
     if options.is_empty() {
         let _ = writeln!(text, "  none");
     }
-    Ok((text, object([("lookup_options", Value::list(rows))])))
+    Ok((text, record([("lookup_options", Value::list(rows))])))
 }
 
 fn location(origin: Origin, sources: &SourceMap) -> String {
     let found = origin.address().and_then(|address| sources.locate(address));
     found.map_or_else(String::new, |l| format!("{}:{}:{}", l.file.name(), l.line, l.column))
-}
-
-fn object<const N: usize>(fields: [(&str, Value); N]) -> Value {
-    Value::map(fields.into_iter().map(|(name, v)| (Key::new(name), v)).collect::<Map>())
 }

@@ -15,7 +15,7 @@ const MAX_PROBLEMS: usize = 3;
 /// Returns a paragraph for each problem: its hosts, and indented lines that say what is wrong.
 pub(super) fn problems(failure: &Failure, brief: Brief<'_>) -> Vec<String> {
     let mut all = failure.problems.iter();
-    let shown = all.by_ref().take(if brief.is_verbose { usize::MAX } else { MAX_PROBLEMS });
+    let shown = all.by_ref().take(brief.at_most(MAX_PROBLEMS));
     let paragraph = |(problem, hosts): &(Problem, Vec<HostId>)| {
         let lines = who(hosts, brief).into_iter().chain(lines(problem, brief));
         lines.map(|line| one_line(line.trim_end())).collect::<Vec<_>>().join("\n  ")
