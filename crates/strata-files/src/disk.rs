@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use crate::glob::{self, Candidate, Entry, Kind, Walkable};
 use crate::limits::MAX_FILE_BYTES;
+use crate::path::PathExt as _;
 use crate::{Contents, Entries, FileError, Files, SourceError};
 
 /// Files on disk.
@@ -120,7 +121,7 @@ impl Files for Disk {
 
     fn identity(&self, path: &str) -> String {
         let real = self.resolve(path).ok().flatten().and_then(|path| fs::canonicalize(path).ok());
-        real.map_or_else(|| path.to_owned(), |real| real.to_string_lossy().into_owned())
+        real.map_or_else(|| path.to_owned(), |real| real.slashed().into_owned())
     }
 }
 
@@ -155,11 +156,19 @@ fn nearest_ancestor(path: &Path) -> Option<PathBuf> {
 fn open(path: &Path) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.read(true);
-    #[cfg(target_os = "linux")]
+    #[cfg(any(target_os = "linux", target_os = "macos"))]
     {
-        use std::os::unix::fs::OpenOptionsExt as _;
-        const O_NONBLOCK: i32 = 0o4000;
-        options.custom_flags(O_NONBLOCK);
+        const O_NONBLOCK: i32 = if cfg!(target_os = "linux") { 0o4000 } else { 4 };
+        std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, O_NONBLOCK);
+    }
+    #[cfg(windows)]
+    {
+        // Without it, a directory seems to be a file without permissions (`CreateFileW`, "Directories").
+        const FILE_FLAG_BACKUP_SEMANTICS: u32 = 0x0200_0000;
+        std::os::windows::fs::OpenOptionsExt::custom_flags(
+            &mut options,
+            FILE_FLAG_BACKUP_SEMANTICS,
+        );
     }
     options.open(path)
 }
@@ -208,6 +217,8 @@ fn read_dir(path: &str, real: &Path, limit: usize) -> Result<Option<Vec<Entry>>,
 fn optional<T>(path: &str, result: io::Result<T>) -> Result<Option<T>, SourceError> {
     result.map(Some).or_else(|error| match error.kind() {
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => Ok(None),
+        // A name with `::` or `*`, which a fact can produce, cannot exist there.
+        io::ErrorKind::InvalidFilename if cfg!(windows) => Ok(None),
         _ => Err(io_error(path, error)),
     })
 }

@@ -4,6 +4,8 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::{fmt, io};
 
+use crate::path::PathExt as _;
+
 /// The error type of [`Files`](crate::Files). Never contains file contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FileError {
@@ -122,7 +124,7 @@ impl SourceError {
     /// Describes the problem. `Display` prints this followed by the [`help`](Self::help).
     pub fn message(&self) -> String {
         match self {
-            Self::Outside { path, root } => format!("`{path}` is outside `{}`", root.display()),
+            Self::Outside { path, root } => format!("`{path}` is outside `{}`", root.slashed()),
             Self::Directory { path } => format!("`{path}` is a directory, not a file"),
             Self::NotRegular { path } => format!("`{path}` is not a regular file"),
             Self::Denied { path } => format!("cannot read `{path}`: permission denied"),

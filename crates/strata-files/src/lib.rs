@@ -2,6 +2,7 @@
 //!
 //! * [`Files`] reads and lists files, and fails with a [`FileError`].
 //! * [`Memory`] serves files from memory. `Disk` (feature `disk`) serves the real file system.
+//! * [`path`] handles their paths, which have `/` between names on every system.
 //! * [`Decrypt`] and [`DecryptSops`] decrypt eyaml values and sops files.
 //!
 //! The traits live below both their users and their implementations, so neither depends on the other.
@@ -31,6 +32,7 @@ mod files;
 mod glob;
 pub mod limits;
 mod memory;
+pub mod path;
 
 pub use decrypt::{Decrypt, DecryptError, DecryptSops};
 #[cfg(feature = "disk")]

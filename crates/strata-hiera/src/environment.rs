@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Report};
 use strata_files::Files;
+use strata_files::path::{PathExt as _, clean, split_list};
 
 const DEFAULT_CODEDIR: &str = "/etc/puppetlabs/code";
 const DEFAULT_CONFDIR: &str = "/etc/puppetlabs/puppet";
@@ -15,9 +16,9 @@ const VENDOR_MODULES: &str = "/opt/puppetlabs/puppet/modules";
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Settings {
-    /// Module directories, separated by `:`. Overrides `environment.conf`.
+    /// Module directories, separated by `:` or, on Windows, `;`. Overrides `environment.conf`.
     pub modulepath: Option<String>,
-    /// Module directories for all environments, separated by `:`.
+    /// Module directories for all environments, separated in the same way.
     pub basemodulepath: Option<String>,
     /// The directory that contains `environments` and the shared `modules`.
     pub codedir: Option<PathBuf>,
@@ -46,12 +47,12 @@ impl Settings {
         files: &dyn Files,
     ) -> Result<Vec<String>, Report> {
         if let Some(path) = &self.modulepath {
-            return Ok(split(path));
+            return Ok(split_list(path));
         }
         let environment = config.map(parent);
         let codedir = environment.as_deref().and_then(|directory| self.find_codedir(directory));
         let base = match (&self.basemodulepath, &codedir) {
-            (Some(path), _) => split(path),
+            (Some(path), _) => split_list(path),
             (None, Some(codedir)) => vec![join(codedir, "modules"), VENDOR_MODULES.to_owned()],
             (None, None) => Vec::new(),
         };
@@ -60,7 +61,7 @@ impl Settings {
         let codedir = codedir.as_deref().unwrap_or(Path::new(DEFAULT_CODEDIR));
         let confdir = self.confdir.as_deref().unwrap_or(Path::new(DEFAULT_CONFDIR));
         let mut directories = Vec::new();
-        for entry in split(configured.as_deref().unwrap_or(DEFAULT_MODULEPATH)) {
+        for entry in split_list(configured.as_deref().unwrap_or(DEFAULT_MODULEPATH)) {
             // Puppet's documentation of environment.conf allows these settings in a path.
             match leading_setting(&entry) {
                 Some(("basemodulepath", _)) => directories.extend_from_slice(&base),
@@ -78,7 +79,7 @@ impl Settings {
     fn find_codedir(&self, environment: &Path) -> Option<PathBuf> {
         self.codedir.clone().or_else(|| self.environmentpath.as_deref().map(parent)).or_else(|| {
             let absolute = self.working_directory.clone().unwrap_or_default().join(environment);
-            let absolute = PathBuf::from(strata_go::path::clean(&absolute.to_string_lossy()));
+            let absolute = PathBuf::from(clean(&absolute.slashed()));
             is_in_environments(&absolute).then(|| parent(&parent(environment)))
         })
     }
@@ -134,9 +135,5 @@ fn parent(path: &Path) -> PathBuf {
 }
 
 fn join(directory: &Path, name: &str) -> String {
-    directory.join(name).to_string_lossy().into_owned()
-}
-
-fn split(path: &str) -> Vec<String> {
-    path.split(':').filter(|entry| !entry.is_empty()).map(str::to_owned).collect()
+    directory.join(name).slashed().into_owned()
 }

@@ -9,6 +9,7 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use strata_diagnostics::{Report, SourceMap};
+use strata_files::path::{PathExt as _, join, parent};
 use strata_files::{Decrypt, Entries, Files};
 use strata_value::Map;
 
@@ -17,7 +18,6 @@ use crate::backends::functions::{Format, Functions};
 use crate::config::{Config, is_quotable};
 use crate::error::{Kind, Outcome, error, file_error};
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::{join, parent};
 use crate::lookup_options::entries::{KeyOptions, Patterns};
 use crate::types::Aliases;
 use crate::{Dialect, Facts, Host, MapScope, Settings, environment_name};
@@ -195,10 +195,10 @@ impl Tree {
 
     fn discover(path: &Path, settings: &Settings, files: Arc<dyn Files>) -> Result<Self, Report> {
         let inside = path.join("hiera.yaml");
-        let is_directory = files.exists(&inside.to_string_lossy())
-            || matches!(files.list(&path.to_string_lossy(), Entries::All), Ok(Some(_)));
+        let is_directory = files.exists(&inside.slashed())
+            || matches!(files.list(&path.slashed(), Entries::All), Ok(Some(_)));
         let config = if is_directory { &inside } else { path };
-        let name = config.to_string_lossy().into_owned();
+        let name = config.slashed().into_owned();
         if !files.exists(&name) {
             return Err(error(Kind::Config, format!("cannot find `{name}`"))
                 .hint("pass a hiera.yaml, or the directory that contains it")

@@ -103,7 +103,7 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
-    /// `path` is `/` or empty, so the first name needs no separator.
+    /// `path` is a root or empty, so the first name needs no separator.
     fn start(path: &str) -> Self {
         Self { path: path.to_owned(), kind: Kind::Unknown, via_listing: false, depth: 0 }
     }

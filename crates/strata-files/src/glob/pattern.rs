@@ -5,12 +5,11 @@ use std::ops::Range;
 use super::braces;
 use super::wild::Wild;
 use crate::error::SourceError;
+use crate::path::root;
 
 #[derive(Debug)]
 pub(super) struct Pattern {
     pub(super) text: String,
-    /// `/` for an absolute pattern, otherwise empty.
-    pub(super) start: &'static str,
     /// The main pattern, followed by its brace alternatives.
     lists: Vec<Vec<Segment>>,
 }
@@ -47,12 +46,8 @@ impl Cursor {
 
 impl Pattern {
     pub(super) fn compile(text: &str) -> Result<Pattern, SourceError> {
-        let (start, rest) = match text.strip_prefix('/') {
-            Some(rest) => ("/", rest),
-            None => ("", text),
-        };
         let mut lists = vec![Vec::new()];
-        let (mut first, with_braces) = segments(rest);
+        let (mut first, with_braces) = segments(&text[root(text).len()..]);
         if let Some(rest) = with_braces {
             for alternative in braces::expand(rest)? {
                 lists.push(segments(&alternative).0);
@@ -60,7 +55,7 @@ impl Pattern {
             first.push(Segment::Alternatives(1..lists.len()));
         }
         lists[0] = first;
-        Ok(Pattern { text: text.to_owned(), start, lists })
+        Ok(Pattern { text: text.to_owned(), lists })
     }
 
     pub(super) fn segment(&self, cursor: Cursor) -> Option<&Segment> {

@@ -5,10 +5,11 @@ use std::collections::HashSet;
 use super::pattern::{Cursor, Pattern, Segment};
 use super::{Candidate, Entry, Kind, Walkable, limit};
 use crate::limits::{MAX_DEPTH, MAX_ENTRIES, MAX_MATCHES};
+use crate::path::root;
 
 pub(super) fn walk<W: Walkable>(files: &W, pattern: &Pattern) -> Result<Vec<String>, W::Error> {
     let mut walk = Walk { files, pattern, visited: 0, matches: Vec::new() };
-    walk.visit(&Candidate::start(pattern.start), vec![Cursor::START])?;
+    walk.visit(&Candidate::start(root(&pattern.text)), vec![Cursor::START])?;
     Ok(walk.matches)
 }
 

@@ -8,11 +8,11 @@ mod v5;
 
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::{join, parent};
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::{join, parent};
 
 pub(crate) use secrets::is_quotable;
 

@@ -1,5 +1,6 @@
 //! `hiera.yaml` version 4, which Puppet still accepts in environments and modules.
 
+use strata_files::path::join;
 use strata_value::{Map, Origin};
 
 use super::check::{Errors, Struct};
@@ -9,7 +10,6 @@ use super::{
 };
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::join;
 
 pub(super) fn read(
     path: &str,

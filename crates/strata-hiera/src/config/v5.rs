@@ -1,6 +1,7 @@
 //! `hiera.yaml` version 5.
 
 use strata_diagnostics::Diagnostic;
+use strata_files::path::join;
 use strata_value::{Map, Origin, Value};
 
 use super::check::{Errors, Struct, is_data, list};
@@ -9,7 +10,6 @@ use super::{
 };
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::join;
 
 pub(super) const TOP: [&str; 5] =
     ["version", "defaults", "hierarchy", "plan_hierarchy", "default_hierarchy"];

@@ -4,12 +4,12 @@ use std::sync::{PoisonError, RwLock};
 
 use arcstr::ArcStr;
 use strata_diagnostics::Diagnostic;
+use strata_files::path::{is_absolute, join, parent};
 use strata_value::Origin;
 
 use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
 use crate::hierarchy::Layer;
-use crate::hierarchy::locations::{join, parent};
 use crate::host::Host;
 use crate::tree::Tree;
 use crate::warnings::used_at;
@@ -39,8 +39,7 @@ impl Tree {
         const DEPLOYED: [&str; 3] =
             ["%{environment}/", "%{::environment}/", "%{server_facts.environment}/"];
         let root = self.layout.environment.as_deref().map_or(config.root.as_str(), parent);
-        for entry in config.hierarchy.iter_mut().filter(|entry| entry.datadir.text.starts_with('/'))
-        {
+        for entry in config.hierarchy.iter_mut().filter(|entry| is_absolute(&entry.datadir.text)) {
             let Some((_, rest)) = entry.datadir.text.split_once("/environments/") else { continue };
             let local = DEPLOYED
                 .iter()
@@ -105,7 +104,7 @@ impl Host<'_> {
     /// Warns if an explicit `datadir` does not exist. A missing file is normal, but a missing
     /// directory leaves the level empty for every host.
     pub(crate) fn check_datadir(&self, layer: &Layer, config: &Config, entry: &Entry, path: &str) {
-        let is_below = |path: &Template| !path.text.starts_with('/');
+        let is_below = |path: &Template| !is_absolute(&path.text);
         let is_used = match &entry.locations {
             Locations::Paths(paths) | Locations::Globs(paths) => paths.iter().any(is_below),
             Locations::Mapped { template, .. } => is_below(template),

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::join;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use crate::backends::data_file::DataFile;
@@ -269,39 +270,4 @@ pub(crate) fn options_with_location(options: &Map, target: &Target) -> Map {
         .map(|e| (e.key, e.value.clone()))
         .chain([(Key::new(key), Value::string(text.as_str()))])
         .collect()
-}
-
-/// Joins paths like Ruby's `Pathname`: an absolute `path` replaces `base`, and `..` steps up.
-pub(crate) fn join(base: &str, path: &str) -> String {
-    if path.starts_with('/') {
-        return path.to_owned();
-    }
-    strata_go::path::join(if base.is_empty() { "." } else { base }, path)
-}
-
-pub(crate) fn parent(path: &str) -> &str {
-    match path.rfind('/') {
-        Some(0) => "/",
-        Some(at) => &path[..at],
-        None => ".",
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_are_joined_lexically() {
-        assert_eq!(join("/e/data", "a/b.yaml"), "/e/data/a/b.yaml");
-        assert_eq!(join("/e/data", "../x.yaml"), "/e/x.yaml");
-        assert_eq!(join("/e/data", "/abs.yaml"), "/abs.yaml");
-        assert_eq!(join("/", "../a"), "/a");
-        assert_eq!(join(".", "data"), "data");
-        assert_eq!(join("data", "../x.yaml"), "x.yaml");
-        assert_eq!(join("..", "../x.yaml"), "../../x.yaml");
-        assert_eq!(join("data", ".."), ".");
-        assert_eq!(parent("/e/hiera.yaml"), "/e");
-        assert_eq!(parent("hiera.yaml"), ".");
-    }
 }

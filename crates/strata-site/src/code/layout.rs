@@ -5,6 +5,7 @@ use std::path::{Component, Path, PathBuf};
 
 use hashbrown::HashSet;
 use strata_diagnostics::Diagnostic;
+use strata_files::path::{PathExt as _, clean};
 use strata_files::{Entries, FileError, Files};
 use strata_hiera::Tree;
 use strata_puppet::Language;
@@ -256,7 +257,7 @@ pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
 }
 
 fn join(directory: &str, name: impl AsRef<Path>) -> String {
-    strata_go::path::clean(&Path::new(directory).join(name).to_string_lossy())
+    clean(&Path::new(directory).join(name).slashed())
 }
 
 fn is_inside(path: &Path, directory: &Path) -> bool {

@@ -9,6 +9,7 @@
 
 use strata_diagnostics::Span;
 use strata_files::Entries;
+use strata_files::path::is_absolute;
 use strata_hiera::Tree;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 
@@ -34,7 +35,7 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     };
     let (datadir, span) = level.datadir();
     let fixed = if datadir.contains("%{") { fixed_directory(datadir) } else { datadir };
-    if !span.is_none() && level.paths().any(|(path, _)| !path.starts_with('/')) && is_empty(fixed) {
+    if !span.is_none() && level.paths().any(|(path, _)| !is_absolute(path)) && is_empty(fixed) {
         return vec![Absent { path: fixed.to_owned(), span, position: None }];
     }
     // An error here is reported when the level is located.
