@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::is_key_material;
+use strata_files::path::PathExt as _;
 use strata_files::{Decrypt, DecryptError};
 use strata_value::{Key, Map};
 
@@ -90,11 +91,7 @@ impl KeyOptions {
         let text = |name: &str| options.get(Key::new(name))?.as_str().map(str::to_owned);
         let key = text("pkcs7_private_key").map(|key| {
             let path = Path::new(root).join(&key);
-            if is_key_material(&key) && !path.exists() {
-                key
-            } else {
-                path.to_string_lossy().into_owned()
-            }
+            if is_key_material(&key) && !path.exists() { key } else { path.slashed().into_owned() }
         });
         let variable = text("pkcs7_private_key_env_var");
         Self { key, variable, base64_variable: text("pkcs7_b64_private_key_env_var") }

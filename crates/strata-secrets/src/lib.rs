@@ -10,7 +10,6 @@
 pub mod eyaml;
 mod hiera;
 mod secret;
-#[cfg(unix)]
 pub mod sops;
 
 pub use hiera::HieraEyaml;
@@ -29,7 +28,6 @@ mod compat {
         }
     }
 
-    #[cfg(unix)]
     #[doc(hidden)]
     impl crate::sops::SopsError {
         pub fn hint(&self) -> Option<&'static str> {

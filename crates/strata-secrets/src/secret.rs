@@ -40,11 +40,9 @@ impl fmt::Debug for Secret {
 }
 
 /// A buffer that wipes its old allocation when it grows.
-#[cfg(unix)]
 #[derive(Default)]
 pub(crate) struct SecretBuffer(Zeroizing<Vec<u8>>);
 
-#[cfg(unix)]
 impl SecretBuffer {
     pub(crate) fn extend(&mut self, bytes: &[u8]) {
         let needed = self.0.len() + bytes.len();

@@ -45,13 +45,9 @@ pub mod limits;
 mod nats;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod net;
-#[cfg(unix)]
 mod nofollow;
-#[cfg(unix)]
 mod project;
-#[cfg(unix)]
 pub mod publish;
-#[cfg(unix)]
 mod revision;
 pub mod temporary;
 #[cfg(any(feature = "http", feature = "nats"))]
@@ -66,8 +62,6 @@ pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 pub use http::HttpFailure;
 #[cfg(feature = "nats")]
 pub use nats::{NatsFailure, NatsOptions};
-#[cfg(unix)]
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
-#[cfg(unix)]
 pub use revision::{Revision, RevisionError};
 pub use strata_files::SourceError;

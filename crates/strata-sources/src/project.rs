@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::{fmt, io};
 
+use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
 use zeroize::Zeroizing;
 
@@ -96,6 +97,6 @@ impl Files for ConfigurationFiles {
     fn display(&self, path: &str) -> String {
         let directory = self.directory.as_path();
         let here = directory.as_os_str().is_empty() || directory == Path::new(".");
-        if here { path.to_owned() } else { directory.join(path).display().to_string() }
+        if here { path.to_owned() } else { directory.join(path).slashed().into_owned() }
     }
 }

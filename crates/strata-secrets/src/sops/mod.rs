@@ -1,31 +1,40 @@
 //! Decrypts layers by running `sops`.
 //!
-//! Ciphertext and plaintext travel through pipes, never through files or arguments. `sops` runs in
-//! its own process group, which cannot outlive this process. It inherits the environment to find
-//! its keys, and may prompt for a passphrase on the terminal. Its standard error is discarded
+//! Ciphertext and plaintext travel through pipes, never through files or arguments. On Unix, `sops`
+//! runs in its own process group, which cannot outlive this process. It inherits the environment to
+//! find its keys, and may prompt for a passphrase on the terminal. Its standard error is discarded
 //! because it can reveal details of the keys.
 
 mod error;
-mod exchange;
-mod group;
-mod terminal;
+#[cfg(unix)]
+mod unix;
+#[cfg(windows)]
+mod windows;
 
 use std::ffi::OsString;
-use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use rustix::process::Signal;
 use zeroize::Zeroizing;
 
 pub use error::SopsError;
 
-use exchange::{Timer, exchange};
-use group::Group;
+#[cfg(unix)]
+use unix::run;
+#[cfg(windows)]
+use windows::run;
 
 /// The default timeout for one decryption: 30 seconds.
 pub const TIME_LIMIT: Duration = Duration::from_secs(30);
+
+/// How long an interrupt may go unnoticed.
+const TICK: Duration = Duration::from_millis(100);
+
+/// The maximum polling interval for a child that has closed its output but not yet exited.
+const PAUSE: Duration = Duration::from_millis(10);
+
+const CHUNK: usize = 64 * 1024;
 
 /// Runs the `sops` program.
 #[derive(Clone, Debug)]
@@ -59,8 +68,8 @@ impl Sops {
     /// Decrypts a layer to at most `limit` bytes of JSON, which is not validated. `cipher` is JSON
     /// if `json` is set, and YAML otherwise.
     ///
-    /// The timeout stops applying if `sops` prompts the user. Setting `interrupt` kills `sops`, and
-    /// Ctrl-C at its prompt sets `interrupt`.
+    /// Setting `interrupt` kills `sops`. On Unix, the timeout stops applying if `sops` prompts the
+    /// user, and Ctrl-C at its prompt sets `interrupt`.
     pub fn decrypt(
         &self,
         cipher: &[u8],
@@ -76,17 +85,26 @@ impl Sops {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null());
-        let mut group = Group::start(&mut command).map_err(SopsError::not_started)?;
-        let plain = exchange(&mut group, cipher, limit, &timer)?;
-        let status = group.end()?;
-        if status.success() {
-            return Ok(plain);
-        }
-        if status.signal() == Some(Signal::INT.as_raw()) {
-            // Ctrl-C reaches only the foreground group, but the user means to stop the whole run.
-            interrupt.store(true, Ordering::Relaxed);
+        run(&mut command, cipher, limit, &timer)
+    }
+}
+
+struct Timer<'a> {
+    start: Instant,
+    limit: Duration,
+    interrupt: &'a AtomicBool,
+}
+
+impl Timer<'_> {
+    /// Fails on timeout or interrupt. The timeout stops applying once the child prompts the user.
+    fn remaining(&self, has_prompted: bool) -> Result<Duration, SopsError> {
+        if self.interrupt.load(Ordering::Relaxed) {
             return Err(SopsError::Interrupted);
         }
-        Err(SopsError::Failed(status))
+        if has_prompted {
+            return Ok(Duration::MAX);
+        }
+        let remaining = self.limit.saturating_sub(self.start.elapsed());
+        if remaining.is_zero() { Err(SopsError::Late(self.limit)) } else { Ok(remaining) }
     }
 }

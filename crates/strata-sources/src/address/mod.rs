@@ -45,6 +45,10 @@ impl Address {
         if text.is_empty() {
             return Err(AddressError::Empty);
         }
+        // A drive letter would read as a scheme.
+        if cfg!(windows) && strata_files::path::is_absolute(text) {
+            return Ok(Address::File(text.to_owned()));
+        }
         let malformed = |why| AddressError::Malformed { address: redact(text), why };
         let url = url::parse(text).map_err(malformed)?;
         match url.scheme.as_str() {

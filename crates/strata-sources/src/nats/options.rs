@@ -64,13 +64,14 @@ pub struct NatsOptions {
 impl NatsOptions {
     /// Reads the same variables as the `nats` CLI: `NATS_URL`, `NATS_USER`, `NATS_PASSWORD`,
     /// `NATS_TOKEN`, `NATS_CREDS`, `NATS_NKEY`, `NATS_JWT`, `NATS_SEED`, `NATS_CERT`, `NATS_KEY`,
-    /// `NATS_CA`, `NATS_SOCKS_PROXY`, `NATS_TIMEOUT`, `NATS_CONTEXT`, `XDG_CONFIG_HOME` and `HOME`.
+    /// `NATS_CA`, `NATS_SOCKS_PROXY`, `NATS_TIMEOUT`, `NATS_CONTEXT`, `XDG_CONFIG_HOME`, and `HOME`
+    /// or `USERPROFILE`.
     ///
     /// Empty variables are ignored. A user without a password is treated as a token.
     pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> NatsOptions {
         let text = |name: &str| variable(name).filter(|value| !value.is_empty());
         let path = |name: &str| text(name).map(PathBuf::from);
-        let home = path("HOME");
+        let home = path("HOME").or_else(|| path("USERPROFILE"));
         let config = path("XDG_CONFIG_HOME")
             .filter(|directory| directory.is_absolute())
             .or_else(|| home.as_ref().map(|home| home.join(".config")));

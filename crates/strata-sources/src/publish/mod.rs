@@ -3,17 +3,19 @@
 //! The contents are written and synced before the file gets its name. Where the file system allows,
 //! it has no name at all until then, so a killed writer leaves neither a partial bundle nor its
 //! secrets. Elsewhere it has a random temporary name, which a killed writer leaves behind.
+//!
+//! Windows has no modes. There, a file gets the permissions that its directory passes on.
 
 #[cfg(target_os = "linux")]
 mod linux;
 mod replace;
 
 use std::ffi::OsStr;
-use std::fs::{File, Permissions};
+use std::fs::File;
 use std::io::{self, Write as _};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
+use strata_files::path::PathExt as _;
 use tempfile::NamedTempFile;
 
 pub use replace::replace;
@@ -52,15 +54,15 @@ impl PublishError {
     fn describe(&self) -> (String, String) {
         let (message, help): (String, &str) = match self {
             Self::Exists { path } => (
-                format!("`{}` already exists", path.display()),
+                format!("`{}` already exists", path.slashed()),
                 "remove it, or choose a different name",
             ),
             Self::Changed { path } => (
-                format!("`{}` was changed by another program", path.display()),
+                format!("`{}` was changed by another program", path.slashed()),
                 "run the command again",
             ),
             Self::Io { path, source } => (
-                format!("cannot write `{}`: {source}", path.display()),
+                format!("cannot write `{}`: {source}", path.slashed()),
                 "check that the directory exists, is writable and has free space",
             ),
         };
@@ -95,6 +97,7 @@ pub fn create_new(path: &Path, content: &[u8]) -> Result<(), PublishError> {
 /// to overlap their waits for the disk.
 #[derive(Debug)]
 pub struct Publisher {
+    #[cfg(unix)]
     directory: File,
     path: PathBuf,
 }
@@ -106,12 +109,15 @@ impl Publisher {
     }
 
     fn at(path: &Path) -> io::Result<Self> {
-        let here = path.as_os_str().is_empty();
-        let directory = File::open(if here { Path::new(".") } else { path })?;
+        let directory = Path::new(".").join(path);
         if !directory.metadata()?.is_dir() {
             return Err(io::ErrorKind::NotADirectory.into());
         }
-        Ok(Self { directory, path: path.to_owned() })
+        Ok(Self {
+            #[cfg(unix)]
+            directory: File::open(directory)?,
+            path: path.to_owned(),
+        })
     }
 
     /// Creates a file with mode 0600, regardless of the umask. Its name is durable only after
@@ -139,18 +145,20 @@ impl Publisher {
 
     /// Syncs the directory, making all files created so far durable.
     pub fn sync(&self) -> Result<(), PublishError> {
-        match self.directory.sync_all() {
-            // Some file systems cannot sync directories.
-            Err(error) if error.kind() != io::ErrorKind::InvalidInput => {
-                Err(PublishError::new(self.path.clone(), error))
-            }
-            _ => Ok(()),
+        // Windows and some file systems cannot sync directories.
+        #[cfg(unix)]
+        if let Err(error) = self.directory.sync_all()
+            && error.kind() != io::ErrorKind::InvalidInput
+        {
+            return Err(PublishError::new(self.path.clone(), error));
         }
+        Ok(())
     }
 }
 
 fn write_and_sync(mut file: &File, content: &[u8]) -> io::Result<()> {
-    file.set_permissions(Permissions::from_mode(0o600))?;
+    #[cfg(unix)]
+    file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
     file.write_all(content)?;
     file.sync_all()
 }
@@ -164,7 +172,7 @@ fn create_via_temporary(directory: &Path, name: &OsStr, content: &[u8]) -> io::R
     Ok(())
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use std::fs;
     use std::os::unix::fs::PermissionsExt as _;

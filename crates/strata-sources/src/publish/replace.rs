@@ -2,7 +2,6 @@
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{MetadataExt as _, fchown};
 use std::path::Path;
 
 use tempfile::{Builder, TempPath};
@@ -35,6 +34,7 @@ fn replace_unless_changed(path: &Path, read: &[u8], content: &[u8]) -> io::Resul
     }
     let write = |mut file: &File| {
         file.write_all(content)?;
+        #[cfg(unix)]
         keep_owner(file, &before)?;
         file.set_permissions(before.permissions())?;
         file.sync_data()
@@ -88,7 +88,10 @@ fn write_temporary(
 
 /// Only root can change a file's owner. Other users end up owning the new file, as with most
 /// editors.
+#[cfg(unix)]
 fn keep_owner(file: &File, before: &Metadata) -> io::Result<()> {
+    use std::os::unix::fs::{MetadataExt as _, fchown};
+
     let now = file.metadata()?;
     let owner = Some(before.uid()).filter(|owner| *owner != now.uid());
     let group = Some(before.gid()).filter(|group| *group != now.gid());

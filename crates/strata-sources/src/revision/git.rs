@@ -1,8 +1,6 @@
 //! Runs `git`. None of these commands changes the index or the work tree.
 
-use std::ffi::OsStr;
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
-use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
 
@@ -53,7 +51,7 @@ pub(super) fn tree(root: &Path, commit: &str) -> Result<Vec<(PathBuf, Node)>, Re
             b"160000" => Node::OnDisk,
             _ => Node::File(id),
         };
-        Some((root.join(OsStr::from_bytes(fields.next()?)), node))
+        Some((root.join(path(fields.next()?)), node))
     };
     let entries: Option<_> = records(&run(root, &["ls-tree", "-rz", commit])?).map(entry).collect();
     entries.ok_or_else(|| RevisionError::Git("unexpected output of `ls-tree`".to_owned()))
@@ -63,7 +61,16 @@ pub(super) fn tree(root: &Path, commit: &str) -> Result<Vec<(PathBuf, Node)>, Re
 pub(super) fn untracked(root: &Path, options: &[&str]) -> Result<Vec<PathBuf>, RevisionError> {
     let list = ["ls-files", "-z", "--others", "--directory", "--exclude-standard"];
     let output = run(root, &[&list, options].concat())?;
-    Ok(records(&output).map(|path| root.join(OsStr::from_bytes(path))).collect())
+    Ok(records(&output).map(|name| root.join(path(name))).collect())
+}
+
+/// Decodes a path as git stores it. On Windows, that is UTF-8.
+pub(super) fn path(bytes: &[u8]) -> PathBuf {
+    #[cfg(unix)]
+    let name: &std::ffi::OsStr = std::os::unix::ffi::OsStrExt::from_bytes(bytes);
+    #[cfg(windows)]
+    let name = String::from_utf8_lossy(bytes).into_owned();
+    name.into()
 }
 
 /// One process that reads all files. See "Batch output" in git-cat-file(1).

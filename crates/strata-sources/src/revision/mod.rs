@@ -5,11 +5,12 @@ mod git;
 
 use std::collections::{BTreeSet, HashMap};
 use std::ffi::OsString;
-use std::os::unix::ffi::OsStringExt as _;
+use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use strata_files::limits::MAX_FILE_BYTES;
+use strata_files::path::PathExt as _;
 use strata_files::{Cause, Contents, Disk, Entries, FileError, Files, SourceError};
 
 pub use error::RevisionError;
@@ -46,7 +47,7 @@ impl Revision {
         let tracked =
             git::commit(&root, name)?.map_or(Ok(Vec::new()), |id| git::tree(&root, &id))?;
         let mut revision = Self {
-            working_directory: std::env::current_dir()?,
+            working_directory: canonical(Path::new("."))?,
             nodes: HashMap::from([(root.clone(), Node::Directory(BTreeSet::new()))]),
             objects: Mutex::new(git::Objects::start(&root)?),
             failure: OnceLock::new(),
@@ -100,7 +101,7 @@ impl Revision {
         self.walk(&mut real, Path::new(path), &mut links)?;
         // The working directory may be newer than the commit.
         let exists = real.ancestors().all(|step| self.node(step).is_some());
-        Some((real.to_string_lossy().into_owned(), self.node(&real).filter(|_| exists)?))
+        Some((real.slashed().into_owned(), self.node(&real).filter(|_| exists)?))
     }
 
     /// Moves `real` along a path. Links may lead out of the repository and back in.
@@ -112,9 +113,7 @@ impl Revision {
             }
             real.push(part);
             let target = match self.node(real)? {
-                Node::Link(id) => {
-                    Some(OsString::from_vec(self.blob(id, MAX_FILE_BYTES).ok()?.into_vec()).into())
-                }
+                Node::Link(id) => Some(git::path(&self.blob(id, MAX_FILE_BYTES).ok()?)),
                 Node::OnDisk => real.read_link().ok(),
                 _ => None,
             };
@@ -181,12 +180,18 @@ fn work_tree(root: &Path) -> Result<PathBuf, RevisionError> {
     if !root.join(".git").exists() {
         return Err(RevisionError::NoRepository(root.to_owned()));
     }
-    Ok(root.canonicalize()?)
+    Ok(canonical(root)?)
+}
+
+/// On Windows, git and users write paths without the prefix that `canonicalize` adds.
+fn canonical(path: &Path) -> io::Result<PathBuf> {
+    let path = path.canonicalize()?;
+    Ok(if cfg!(windows) { (*path.slashed()).into() } else { path })
 }
 
 /// Lists the untracked paths that are not part of a change.
 fn installed(root: &Path, module_path: &[String]) -> Result<Vec<PathBuf>, RevisionError> {
-    let real = |path: &Path| path.canonicalize().ok();
+    let real = |path: &Path| canonical(path).ok();
     let modules: Vec<_> = module_path.iter().filter_map(|path| real(Path::new(path))).collect();
     let mut paths = git::untracked(root, &["--ignored"])?;
     for path in git::untracked(root, &[])? {

@@ -1,17 +1,17 @@
-//! Reads files under a directory without following symbolic links.
+//! Opens each path component relative to its parent, with `O_NOFOLLOW`.
 //!
-//! Each path component is opened relative to its parent with `O_NOFOLLOW`. Reads therefore stay
-//! inside the root even if someone swaps a file for a link concurrently. Special files are rejected
-//! without blocking.
+//! Reads stay inside the root even if someone swaps a file for a link concurrently. Special files
+//! are rejected without blocking.
 
-use std::fs::File;
-use std::io::{self, Read as _};
+use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::path::Path;
 
-use rustix::fs::{AtFlags, CWD, Dir, FileType, Mode, OFlags, fstat, openat, statat};
+use rustix::fs::{AtFlags, CWD, Dir, FileType, Mode, OFlags, openat, statat};
 use rustix::io::Errno;
-use strata_files::{Cause, Entries, FileError};
+use strata_files::Entries;
+
+use super::{ReadError, components, read_open};
 
 /// `O_PATH` allows passing through a directory without permission to list it.
 #[cfg(target_os = "linux")]
@@ -21,20 +21,6 @@ const TRAVERSE: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::C
 
 #[derive(Debug)]
 pub(crate) struct Root(OwnedFd);
-
-/// Path components are numbered from 1.
-#[derive(Debug)]
-pub(crate) enum ReadError {
-    Link(usize),
-    NoDirectory(usize),
-    Outside,
-    Directory,
-    /// A pipe, socket or device.
-    Special,
-    TooLarge(u64),
-    NotUtf8,
-    Io(io::Error),
-}
 
 impl Root {
     /// Links in the path to the root itself are followed.
@@ -59,7 +45,7 @@ impl Root {
         let flags =
             OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
         match openat(directory, *name, flags, Mode::empty()) {
-            Ok(file) => read_open(file, limit).map(Some),
+            Ok(file) => read_open(file.into(), limit).map(Some),
             Err(Errno::NOENT) => Ok(None),
             Err(Errno::LOOP) => Err(ReadError::Link(components.len())),
             Err(error) => Err(error.into()),
@@ -128,15 +114,6 @@ impl AsFd for DirFd<'_> {
     }
 }
 
-fn components(path: &str) -> Result<Vec<&str>, ReadError> {
-    let component = |name: &&str| *name != ".";
-    let components: Vec<&str> = path.split('/').filter(component).collect();
-    if components.iter().any(|name| name.is_empty() || *name == "..") {
-        return Err(ReadError::Outside);
-    }
-    Ok(components)
-}
-
 /// Returns `None` if the name does not exist.
 fn kind(directory: BorrowedFd<'_>, name: &str) -> Result<Option<FileType>, ReadError> {
     match statat(directory, name, AtFlags::SYMLINK_NOFOLLOW) {
@@ -146,69 +123,8 @@ fn kind(directory: BorrowedFd<'_>, name: &str) -> Result<Option<FileType>, ReadE
     }
 }
 
-fn read_open(file: OwnedFd, limit: u64) -> Result<Vec<u8>, ReadError> {
-    let stat = fstat(&file)?;
-    if FileType::from_raw_mode(stat.st_mode) != FileType::RegularFile {
-        return Err(ReadError::Special);
-    }
-    let size = u64::try_from(stat.st_size).unwrap_or(0);
-    if size > limit {
-        return Err(ReadError::TooLarge(limit));
-    }
-    // The spare byte detects the end of the file without growing the buffer.
-    let mut bytes = Vec::with_capacity(usize::try_from(size).unwrap_or(0).saturating_add(1));
-    File::from(file).take(limit.saturating_add(1)).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit { Err(ReadError::TooLarge(limit)) } else { Ok(bytes) }
-}
-
 impl From<Errno> for ReadError {
     fn from(error: Errno) -> Self {
         Self::Io(error.into())
-    }
-}
-
-impl From<io::Error> for ReadError {
-    fn from(error: io::Error) -> Self {
-        Self::Io(error)
-    }
-}
-
-impl From<ReadError> for FileError {
-    fn from(error: ReadError) -> Self {
-        let cause = match &error {
-            ReadError::Directory | ReadError::Io(_) => Cause::Operation,
-            _ => Cause::Configuration,
-        };
-        let (message, help) = match error {
-            ReadError::TooLarge(limit) => return Self::larger_than(limit),
-            ReadError::Link(at) => (
-                format!("component {at} of its path is a symbolic link"),
-                "replace the link with a copy of its target",
-            ),
-            ReadError::NoDirectory(at) => {
-                (format!("component {at} of its path is not a directory"), "check the path")
-            }
-            ReadError::Outside => (
-                "its path contains `..` or an empty component".to_owned(),
-                "use a relative path inside the directory, with one `/` between names",
-            ),
-            ReadError::Directory => {
-                ("it is a directory".to_owned(), "specify a file in the directory")
-            }
-            ReadError::Special => (
-                "it is a pipe, socket or device, not a regular file".to_owned(),
-                "copy its contents to a regular file",
-            ),
-            ReadError::NotUtf8 => {
-                ("it contains a name that is not valid UTF-8".to_owned(), "rename the file")
-            }
-            ReadError::Io(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                (error.to_string(), "check the permissions of the file and its parent directories")
-            }
-            ReadError::Io(error) => {
-                (error.to_string(), "check the path and the file system it is on")
-            }
-        };
-        Self::new(cause, message).with_help(help)
     }
 }

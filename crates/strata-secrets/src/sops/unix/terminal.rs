@@ -12,8 +12,8 @@ use nix::sys::signal::{SigSet, SigmaskHow, Signal as Blocked};
 use rustix::process::{Pid, Signal, getpgrp, kill_process_group};
 use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetpgrp, tcsetattr, tcsetpgrp};
 
-use super::error::SopsError;
 use super::group::{Group, State};
+use crate::sops::SopsError;
 
 /// Only one child prompts at a time. The others stay stopped.
 static PROMPT_LOCK: Mutex<()> = Mutex::new(());

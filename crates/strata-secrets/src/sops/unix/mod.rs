@@ -1,54 +1,49 @@
-//! Writes a child's input and reads its output, with a timeout.
+//! Runs a child in its own process group, writes its input and reads its output.
 //!
 //! One thread polls non-blocking pipes. With a thread per pipe, a grandchild that inherited a pipe
 //! could block that thread forever.
 
+mod group;
+mod terminal;
+
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd};
-use std::process::ChildStdin;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::os::unix::process::ExitStatusExt as _;
+use std::process::{ChildStdin, Command};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{OFlags, fcntl_getfl, fcntl_setfl};
+use rustix::process::Signal;
 use zeroize::Zeroizing;
 
-use super::error::SopsError;
-use super::group::{Group, State};
-use super::terminal::Terminal;
+use super::{CHUNK, PAUSE, SopsError, TICK, Timer};
 use crate::secret::SecretBuffer;
 
-/// How long an interrupt may go unnoticed.
-const TICK: Duration = Duration::from_millis(100);
+use group::{Group, State};
+use terminal::Terminal;
 
-/// The maximum polling interval for a child that has closed its output but not yet exited.
-const PAUSE: Duration = Duration::from_millis(10);
-
-const CHUNK: usize = 64 * 1024;
-
-pub(super) struct Timer<'a> {
-    pub(super) start: Instant,
-    pub(super) limit: Duration,
-    pub(super) interrupt: &'a AtomicBool,
-}
-
-impl Timer<'_> {
-    /// Fails on timeout or interrupt. The timeout stops applying once the child prompts the user.
-    fn remaining(&self, terminal: &Terminal) -> Result<Duration, SopsError> {
-        if self.interrupt.load(Ordering::Relaxed) {
-            return Err(SopsError::Interrupted);
-        }
-        if terminal.prompted {
-            return Ok(Duration::MAX);
-        }
-        let remaining = self.limit.saturating_sub(self.start.elapsed());
-        if remaining.is_zero() { Err(SopsError::Late(self.limit)) } else { Ok(remaining) }
+pub(super) fn run(
+    command: &mut Command,
+    input: &[u8],
+    limit: u64,
+    timer: &Timer<'_>,
+) -> Result<Zeroizing<Vec<u8>>, SopsError> {
+    let mut group = Group::start(command).map_err(SopsError::not_started)?;
+    let plain = exchange(&mut group, input, limit, timer)?;
+    let status = group.end()?;
+    if status.signal() == Some(Signal::INT.as_raw()) {
+        // Ctrl-C reaches only the foreground group, but the user means to stop the whole run.
+        timer.interrupt.store(true, Ordering::Relaxed);
+        return Err(SopsError::Interrupted);
     }
+    if status.success() { Ok(plain) } else { Err(SopsError::Failed(status)) }
 }
 
 /// Returns the child's output after it has closed the pipe and exited. The child does not have to
 /// read its input.
-pub(super) fn exchange(
+fn exchange(
     group: &mut Group,
     input: &[u8],
     limit: u64,
@@ -62,7 +57,7 @@ pub(super) fn exchange(
     let mut chunk = Zeroizing::new(vec![0; CHUNK]);
     let mut terminal = Terminal::default();
     loop {
-        let remaining = timer.remaining(&terminal)?;
+        let remaining = timer.remaining(terminal.prompted)?;
         wait(stdout.as_fd(), feed.as_ref().map(|feed| feed.pipe.as_fd()), remaining)?;
         terminal.serve(group)?;
         feed = match feed {
@@ -82,7 +77,7 @@ pub(super) fn exchange(
     let mut pause = Duration::from_micros(100);
     while !matches!(group.state()?, State::Ended) {
         terminal.serve(group)?;
-        std::thread::sleep(pause.min(timer.remaining(&terminal)?));
+        std::thread::sleep(pause.min(timer.remaining(terminal.prompted)?));
         pause = PAUSE.min(pause * 2);
     }
     Ok(plain.into_bytes())
