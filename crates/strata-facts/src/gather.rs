@@ -57,8 +57,8 @@ pub(crate) fn gather(
         deadline: Instant::now() + timeout * 3 / 4,
     };
     let families = Family::ALL.map(|family| {
-        let started = family.is_selected(options).then(|| start_family(family, &context));
-        (family, started)
+        let is_wanted = family.is_selected(options) && family.is_available();
+        (family, is_wanted.then(|| start_family(family, &context)))
     });
     let others: Vec<Part> = providers
         .iter()
@@ -66,6 +66,7 @@ pub(crate) fn gather(
         .chain([start_files(options, jobs, read_files)])
         .collect();
     let mut all = Gathered { facts: empty_map(), warnings: Diagnostics::new() };
+    all.warnings.extend(unavailable(options));
     for (family, started) in families {
         let facts = match started {
             Some(part) => part.finish(deadline, last_good, &mut all.warnings),
@@ -79,6 +80,16 @@ pub(crate) fn gather(
         all.add(&name, &facts);
     }
     all
+}
+
+/// Names all families that this operating system lacks, in one message.
+fn unavailable(options: &Options) -> Option<Diagnostic> {
+    let missing =
+        Family::ALL.into_iter().filter(|it| it.is_selected(options) && !it.is_available());
+    let names: Vec<_> = missing.map(Family::name).collect();
+    let message = format!("these facts are empty on this system: `{}`", names.join("`, `"));
+    let hint = "to work with a Linux host's facts, save its `strata facts` and pass `--host-facts`";
+    (!names.is_empty()).then(|| Diagnostic::info(code::PLATFORM, message).hint(hint))
 }
 
 fn start_family(family: Family, context: &Context) -> Part {

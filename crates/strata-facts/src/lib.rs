@@ -8,8 +8,11 @@
 //! * [`with_facter_names`] adds Facter's names, such as `os.family`, to gathered facts.
 //!
 //! Facts are one map of plain data. The built-in families are `host`, `network`, `partition`, `cpu`
-//! and `memory`, and their keys are always present. Gathering never fails: problems become
+//! and `memory`, and their keys are always present. On macOS and Windows, some are empty.
+//! Gathering never fails: problems become
 //! warnings, which never show file contents.
+
+#![cfg_attr(windows, allow(dead_code, reason = "most families need `/proc`"))]
 
 mod facter;
 mod families;
@@ -38,5 +41,6 @@ mod code {
     pub(crate) const SYNTAX: Code = "facts-syntax";
     pub(crate) const HOST: Code = "facts-host";
     pub(crate) const GATHER: Code = "facts-gather";
+    pub(crate) const PLATFORM: Code = "facts-platform";
     pub(crate) const LATE: Code = "facts-late";
 }

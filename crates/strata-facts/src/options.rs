@@ -29,8 +29,8 @@ pub struct Options {
 }
 
 impl Options {
-    /// The default system directory.
-    pub const SYSTEM_CONFIG_DIRECTORY: &str = "/etc/choria/ccm";
+    /// The default system directory. Windows has none.
+    pub const SYSTEM_CONFIG_DIRECTORY: &str = if cfg!(windows) { "" } else { "/etc/choria/ccm" };
     /// The default time limit.
     pub const DEADLINE: Duration = Duration::from_secs(2);
 
@@ -72,6 +72,7 @@ impl Default for Options {
         let set = |name: &str| {
             std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
         };
-        Self::new(set("XDG_CONFIG_HOME").or_else(|| set("HOME").map(|home| home.join(".config"))))
+        let home = set("HOME").or_else(|| set("USERPROFILE"));
+        Self::new(set("XDG_CONFIG_HOME").or_else(|| Some(home?.join(".config"))))
     }
 }

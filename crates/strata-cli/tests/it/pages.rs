@@ -29,6 +29,7 @@ const NO_EXAMPLE: &[&str] = &[
     "facts-file",
     "facts-gather",
     "facts-late",
+    "facts-platform",
     "facts-query",
     "facts-syntax",
     "fetch",

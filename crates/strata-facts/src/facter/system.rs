@@ -37,14 +37,21 @@ const GUESTS: &[(&str, &str)] =
 
 /// Returns the top-level facts, including legacy ones.
 pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
+    let system = text(info, "os");
     let (name, family) = distribution(info);
     let machine = text(info, "kernelArch");
     let architecture = match machine {
         "x86_64" if family == "Debian" => "amd64",
+        "x86_64" if system == "windows" => "x64",
         "i486" | "i586" | "i686" => "i386",
         other => other,
     };
-    let version = text(info, "platformVersion");
+    let kernel = text(info, "kernelVersion");
+    let (kernel, version) = match system {
+        "darwin" => (kernel, kernel),
+        "windows" => windows_release(info, kernel),
+        _ => (kernel, text(info, "platformVersion")),
+    };
     // Ubuntu's major version has two parts, for example `24.04`.
     let major = if name == "Ubuntu" { version } else { part(version, 0) };
     let minor = if name == "Ubuntu" { "" } else { part(version, 1) };
@@ -56,19 +63,19 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
         ("name", some(&name)),
         ("release", record(release.into_iter().filter(|(_, part)| !part.is_null()))),
     ];
-    let kernel = text(info, "kernelVersion");
     let number = kernel.find(|c: char| !(c.is_ascii_digit() || c == '.')).unwrap_or(kernel.len());
     let number = kernel[..number].trim_end_matches('.');
     let major_kernel = number.match_indices('.').nth(1).map_or(number, |(end, _)| &number[..end]);
     let guest = guest(info);
+    let detected = |value| if has_distributions(system) { value } else { Value::NULL };
     let mut names = vec![
         ("os", record(os.into_iter().filter(|(_, value)| !value.is_null()))),
-        ("kernel", some(&capitalized(text(info, "os")))),
+        ("kernel", some(&kernel_name(system))),
         ("kernelrelease", some(kernel)),
         ("kernelversion", some(number)),
         ("kernelmajversion", some(major_kernel)),
-        ("virtual", Value::string(guest.unwrap_or("physical"))),
-        ("is_virtual", Value::bool(guest.is_some())),
+        ("virtual", detected(Value::string(guest.unwrap_or("physical")))),
+        ("is_virtual", detected(Value::bool(guest.is_some()))),
         ("architecture", some(architecture)),
         ("hardwaremodel", some(machine)),
         ("operatingsystem", some(&name)),
@@ -81,7 +88,27 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     names
 }
 
+/// Virtual machines are only detected on such systems.
+fn has_distributions(system: &str) -> bool {
+    !matches!(system, "darwin" | "windows")
+}
+
+fn kernel_name(system: &str) -> String {
+    if system == "windows" { system.to_owned() } else { capitalized(system) }
+}
+
+/// Returns the kernel's version, such as `10.0.20348`, and the release, such as `2022` or `11`.
+fn windows_release<'i>(info: &'i Map, kernel: &'i str) -> (&'i str, &'i str) {
+    let end = kernel.match_indices(['.', ' ']).nth(2).map_or(kernel.len(), |(at, _)| at);
+    let is_number = |word: &&str| word.bytes().all(|byte| byte.is_ascii_digit());
+    (&kernel[..end], text(info, "platform").split(' ').find(is_number).unwrap_or_default())
+}
+
 fn distribution(info: &Map) -> (String, String) {
+    let system = text(info, "os");
+    if !has_distributions(system) {
+        return (kernel_name(system), kernel_name(system));
+    }
     let called = |names: &[(&str, &str)], name: &str| {
         names.iter().find(|(ours, _)| *ours == name).map(|(_, theirs)| (*theirs).to_owned())
     };

@@ -1,58 +1,45 @@
 //! The `host` family: host name, kernel, platform and uptime.
 
+use std::ffi::OsStr;
+
 use strata_value::Value;
 
 use super::{platform, record, virtualization};
 use crate::host_files::HostFiles;
 
 pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
-    let kernel = Kernel::of_this_host()?;
-    let platform = platform::of(files);
+    let kernel =
+        nix::sys::utsname::uname().map_err(|reason| format!("`uname` failed: {reason}"))?;
+    let names = [kernel.nodename(), kernel.release(), kernel.machine()].map(OsStr::to_string_lossy);
+    Ok(record([("info", info(files, std::env::consts::OS, names.each_ref().map(|name| &**name)))]))
+}
+
+/// `os` is Rust's name for the system. Facts that only Linux provides are left out elsewhere.
+fn info(files: &HostFiles, os: &str, [host, release, machine]: [&str; 3]) -> Value {
+    let is_linux = os == "linux";
+    let (os, platform) = match os {
+        "macos" => ("darwin", platform::of_macos(files)),
+        _ => (os, platform::of(files)),
+    };
     let (system, role) = virtualization::of(files);
-    let text = |text: &str| Value::string(text);
-    let info = record([
-        ("hostname", text(&kernel.host)),
-        ("uptime", Value::int(uptime(&files.text("proc/uptime")))),
-        ("bootTime", Value::int(boot_time(&files.text("proc/stat")))),
-        ("procs", Value::int(processes(files))),
-        ("os", text(std::env::consts::OS)),
+    let text = |text: &str| Some(Value::string(text));
+    let of_linux = |value| is_linux.then_some(value);
+    let facts = [
+        ("hostname", text(host)),
+        ("uptime", of_linux(Value::int(uptime(&files.text("proc/uptime"))))),
+        ("bootTime", of_linux(Value::int(boot_time(&files.text("proc/stat"))))),
+        ("procs", of_linux(Value::int(processes(files)))),
+        ("os", text(os)),
         ("platform", text(&platform.name)),
         ("platformFamily", text(platform.family)),
         ("platformVersion", text(&platform.version)),
-        ("kernelVersion", text(&kernel.release)),
-        ("kernelArch", text(&kernel.machine)),
-        ("virtualizationSystem", text(system)),
-        ("virtualizationRole", text(role)),
-        ("hostId", text(&host_id(files))),
-    ]);
-    Ok(record([("info", info)]))
-}
-
-struct Kernel {
-    host: String,
-    release: String,
-    machine: String,
-}
-
-impl Kernel {
-    #[cfg(unix)]
-    fn of_this_host() -> Result<Self, String> {
-        let names =
-            nix::sys::utsname::uname().map_err(|reason| format!("`uname` failed: {reason}"))?;
-        let text = |name: &std::ffi::OsStr| name.to_string_lossy().into_owned();
-        Ok(Self {
-            host: text(names.nodename()),
-            release: text(names.release()),
-            machine: text(names.machine()),
-        })
-    }
-
-    #[cfg(not(unix))]
-    #[expect(clippy::unnecessary_wraps, reason = "the Unix version can fail")]
-    fn of_this_host() -> Result<Self, String> {
-        let host = std::env::var("COMPUTERNAME").unwrap_or_default();
-        Ok(Self { host, release: String::new(), machine: std::env::consts::ARCH.to_owned() })
-    }
+        ("kernelVersion", text(release)),
+        ("kernelArch", text(machine)),
+        ("virtualizationSystem", of_linux(Value::string(system))),
+        ("virtualizationRole", of_linux(Value::string(role))),
+        ("hostId", of_linux(Value::string(host_id(files)))),
+    ];
+    record(facts.into_iter().filter_map(|(name, value)| Some((name, value?))))
 }
 
 /// Parses `/proc/uptime`, dropping the fraction of a second.
@@ -90,6 +77,29 @@ fn grouped(id: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn macos_is_darwin_and_has_only_what_it_can_tell() {
+        let root = tempfile::tempdir().expect("a directory");
+        let directory = root.path().join("System/Library/CoreServices");
+        std::fs::create_dir_all(&directory).expect("made");
+        let plist = "<dict>\n\t<key>ProductName</key>\n\t<string>macOS</string>\n\
+                     \t<key>ProductVersion</key>\n\t<string>14.5</string>\n</dict>\n";
+        std::fs::write(directory.join("SystemVersion.plist"), plist).expect("written");
+        let expected = [
+            ("hostname", "mac.local"),
+            ("os", "darwin"),
+            ("platform", "darwin"),
+            ("platformFamily", "Standalone Workstation"),
+            ("platformVersion", "14.5"),
+            ("kernelVersion", "23.5.0"),
+            ("kernelArch", "arm64"),
+        ];
+        assert_eq!(
+            info(&HostFiles::below(root.path()), "macos", ["mac.local", "23.5.0", "arm64"]),
+            record(expected.map(|(name, value)| (name, Value::string(value))))
+        );
+    }
 
     #[test]
     fn times_are_whole_seconds() {

@@ -1,15 +1,20 @@
 //! The built-in fact families.
 
 mod cpu;
+#[cfg(unix)]
 mod host;
 mod interfaces;
 mod memory;
 mod mounts;
 mod network;
 mod partition;
+#[cfg(unix)]
 mod platform;
 mod swap;
+#[cfg(unix)]
 mod virtualization;
+#[cfg(windows)]
+mod windows;
 
 use std::time::Instant;
 
@@ -68,6 +73,15 @@ impl Family {
         }
     }
 
+    /// Whether Strata can gather the family on this operating system.
+    pub(crate) const fn is_available(self) -> bool {
+        match self {
+            Self::Host => true,
+            Self::Network => cfg!(unix),
+            Self::Partition | Self::Cpu | Self::Memory => cfg!(target_os = "linux"),
+        }
+    }
+
     /// Returns the family's keys with empty values, for when it is disabled or fails.
     pub(crate) fn empty(self) -> Value {
         match self {
@@ -83,6 +97,9 @@ impl Family {
         let files = &context.files;
         let whole = |facts| Ok((facts, Diagnostics::new()));
         match self {
+            #[cfg(windows)]
+            Self::Host => whole(windows::host()?),
+            #[cfg(unix)]
             Self::Host => whole(host::gather(files)?),
             Self::Network => whole(network::gather(files)?),
             Self::Partition => partition::gather(context),

@@ -62,14 +62,16 @@ fn interface(interface: &Interface) -> Value {
     let network = |network: &Network| {
         record([("addr", Value::string(format!("{}/{}", network.address, network.prefix)))])
     };
-    record([
+    let facts = [
         ("index", Value::int(interface.index)),
         ("mtu", Value::int(interface.mtu)),
         ("name", Value::string(interface.name.as_str())),
         ("hardwareAddr", Value::string(interface.hardware.as_str())),
         ("flags", strings(interface.flags.iter().copied())),
         ("addrs", Value::list(interface.networks.iter().map(network).collect::<Vec<_>>())),
-    ])
+    ];
+    // The MTU comes from `/sys`.
+    record(facts.into_iter().filter(|(name, _)| *name != "mtu" || cfg!(target_os = "linux")))
 }
 
 /// Whether other hosts may use an address.

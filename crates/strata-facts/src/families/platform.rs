@@ -76,6 +76,16 @@ pub(super) fn of(files: &HostFiles) -> Platform {
     Platform { name, family, version }
 }
 
+/// Uses the names of gopsutil, which Choria CCM gathers its facts with.
+pub(super) fn of_macos(files: &HostFiles) -> Platform {
+    let plist = files.text("System/Library/CoreServices/SystemVersion.plist");
+    let after_key =
+        plist.split_once("<key>ProductVersion</key>").map(|(_, rest)| rest.trim_start());
+    let version = after_key.and_then(|rest| rest.strip_prefix("<string>")?.split('<').next());
+    let version = version.unwrap_or_default().to_owned();
+    Platform { name: "darwin".to_owned(), family: "Standalone Workstation", version }
+}
+
 fn name_and_version(files: &HostFiles) -> (String, String) {
     let line = |name: &str| files.line(&format!("etc/{name}"));
     let named = |name: &str, version: String| (name.to_owned(), version);

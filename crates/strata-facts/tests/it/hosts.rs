@@ -124,6 +124,37 @@ fn unknown_forms_are_rejected_and_not_quoted() {
 }
 
 #[test]
+fn macos_and_windows_get_their_facter_names() {
+    let names = |os: &str, platform: &str, kernel: &str, machine: &str| {
+        let text = format!(
+            r#"{{"host": {{"info": {{"os": "{os}", "platform": "{platform}", "platformFamily": "Server",
+                "platformVersion": "14.5", "kernelVersion": "{kernel}", "kernelArch": "{machine}"}}}}}}"#
+        );
+        let facts = with_facter_names(&one(&text, None).facts);
+        assert_eq!(fact(&facts, "is_virtual"), None);
+        ["os.name", "os.family", "os.release.major", "os.architecture", "kernel", "kernelrelease"]
+            .map(|path| fact(&facts, path).unwrap().as_str().unwrap().to_owned())
+    };
+    assert_eq!(
+        names("darwin", "darwin", "23.5.0", "arm64"),
+        ["Darwin", "Darwin", "23", "arm64", "Darwin", "23.5.0"]
+    );
+    assert_eq!(
+        names(
+            "windows",
+            "Microsoft Windows Server 2022 Standard",
+            "10.0.20348.2527 Build 20348.2527",
+            "x86_64"
+        ),
+        ["windows", "windows", "2022", "x64", "windows", "10.0.20348"]
+    );
+    assert_eq!(
+        names("windows", "Microsoft Windows 11 Pro", "10.0.22631 Build 22631", "x86_64"),
+        ["windows", "windows", "11", "x64", "windows", "10.0.22631"]
+    );
+}
+
+#[test]
 fn gathered_facts_gain_facter_names() {
     let text = r#"{
         "host": {"info": {"hostname": "web1.example.com", "os": "linux", "platform": "rocky",
