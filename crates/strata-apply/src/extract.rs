@@ -10,8 +10,10 @@ use strata_value::{Key, Map, Value};
 use crate::change::{Context as _, Result, Step as _};
 use crate::host::Host;
 use crate::properties::{Dialect, Properties};
-use crate::types::path::{Access, PathStep, missing_directories};
-use crate::types::{self, Desired, Reader};
+use crate::schema::path::Access;
+use crate::schema::{self, Reader};
+use crate::types::Desired;
+use crate::types::path::{PathStep, missing_directories};
 use crate::{Mode, Options, source};
 
 const FAILED: Code = "bundle-extract";
@@ -25,7 +27,7 @@ pub fn extract(catalog: &Catalog, root: &Path) -> Result<(), Diagnostics> {
     let (mut list, mut errors) = (Vec::new(), Diagnostics::new());
     for declared in &catalog.resources {
         let ty = declared.ty.as_str().filter(|ty| ["directory", "file", "symlink"].contains(ty));
-        let Some(reader) = ty.and_then(types::reader) else { continue };
+        let Some(reader) = ty.and_then(schema::reader) else { continue };
         match read(declared, reader, catalog) {
             Ok(resource) => list.extend(resource),
             Err(more) => errors.extend(more),

@@ -6,6 +6,8 @@
 //! steps that remove the difference. Applying performs the steps and checks again. Planning only
 //! records their effects, so that later checks see the host as it will be.
 //!
+//! The engine needs Unix. On Windows, the crate only validates: see [`Warnings`].
+//!
 //! ```
 //! use strata_apply::{Mode, Options, Outcome, Resources, Run};
 //! use strata_manifest::{Catalog, Resource};
@@ -30,20 +32,31 @@
 //! assert_eq!(events[0].outcome, Outcome::Created);
 //! ```
 
+#![cfg_attr(not(unix), allow(dead_code, reason = "only the engine uses what the schemas read"))]
+
+#[cfg(unix)]
 mod change;
 mod diff;
+#[cfg(unix)]
 mod extract;
+#[cfg(unix)]
 mod health;
+#[cfg(unix)]
 mod host;
 mod options;
 mod properties;
+#[cfg(unix)]
 mod run;
+mod schema;
 mod secret;
 mod source;
+#[cfg(unix)]
 mod types;
 
+#[cfg(unix)]
 pub use extract::extract;
 pub use options::{Diffs, Mode, Options};
+#[cfg(unix)]
 pub use run::{Event, Outcome, Run};
 pub use source::*;
 pub use strata_diagnostics::messages::APPLY as PAGES;

@@ -11,7 +11,7 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, did_you_mean};
 use strata_manifest::Catalog;
 use strata_value::{Entry, Kind, Map, Marks, Value};
 
-use crate::host::Content;
+use crate::schema::path::Content;
 use crate::secret::{Secrets, Text};
 
 const UNKNOWN: Code = "resource-property";
@@ -155,7 +155,7 @@ impl<'a> Properties<'a> {
     /// Reads an absolute path in any spelling.
     pub(crate) fn absolute_path(&mut self, name: &'static str) -> Option<PathBuf> {
         let path = self.parse(name, "an absolute path", |value| {
-            scalar(value).map(PathBuf::from).filter(|path| path.is_absolute())
+            scalar(value).filter(|path| path.starts_with('/')).map(PathBuf::from)
         })?;
         if self.is_secret(name) {
             self.secrets.add_path(&path);

@@ -4,7 +4,6 @@
 //! (`nsswitch.conf(5)`) also answers for accounts that are not in those files.
 
 use std::collections::{BTreeMap, HashMap};
-use std::fmt;
 use std::path::Path;
 use std::rc::Rc;
 
@@ -12,18 +11,15 @@ use nix::errno::Errno;
 use nix::unistd::{Group, User};
 
 use super::Host;
+use super::locate::own_program;
 use crate::change::{Problem, Result};
 use crate::properties::suggestion;
+use crate::schema::account::{Database, is_number, parse_id};
+use crate::schema::command::Command;
 
 /// Indexed by [`Database`].
 #[derive(Clone, Default)]
 pub(crate) struct Accounts([Table; 2]);
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Database {
-    Users,
-    Groups,
-}
 
 /// A user or a group. The fields of the other kind are empty.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -90,8 +86,13 @@ impl Host {
             return Ok(local.cloned());
         }
         if !table.remote.contains_key(key) {
-            table.remote.insert(key.to_owned(), database.ask_name_service(key)?);
+            let answer = match database.ask_name_service(key)? {
+                None if cfg!(target_feature = "crt-static") => self.ask_getent(database, key)?,
+                answer => answer,
+            };
+            self.table(database)?.remote.insert(key.to_owned(), answer);
         }
+        let table = self.table(database)?;
         // The name service does not know the plan.
         Ok(table.remote[key].clone().filter(|account| !table.planned.contains_key(&account.name)))
     }
@@ -130,6 +131,23 @@ impl Host {
         Ok(self.files.read_or_empty("/etc/shadow")?.lines().any(|line| line.starts_with(&start)))
     }
 
+    /// A static program cannot load the modules of the name service, but `getent(1)` can.
+    fn ask_getent(&self, database: Database, key: &str) -> Result<Option<Account>> {
+        const NOT_FOUND: i32 = 2;
+        let mut shown = key.to_owned();
+        self.secrets.hide(&mut shown);
+        // Other users can read a program's arguments.
+        let is_argument = shown == key && !key.starts_with('-');
+        let Some(getent) = own_program("getent").filter(|_| is_argument) else { return Ok(None) };
+        let table = if database == Database::Users { "passwd" } else { "group" };
+        let output = self.query(&Command::system(&getent.to_string_lossy()).args([table, key]))?;
+        if output.status == NOT_FOUND {
+            return Ok(None);
+        }
+        let account = output.success()?.text.lines().find_map(|line| database.parse(line));
+        Ok(account.map(|account| Account { is_remote: true, password: String::new(), ..account }))
+    }
+
     fn table(&mut self, database: Database) -> Result<&mut Table> {
         let is_planned = self.files.planned_in(Path::new(database.path())).next().is_some();
         let version = Some((self.generation, self.pending.change.clone().filter(|_| is_planned)));
@@ -161,10 +179,6 @@ impl Table {
 impl Database {
     pub(crate) fn path(self) -> &'static str {
         if self == Self::Users { "/etc/passwd" } else { "/etc/group" }
-    }
-
-    pub(crate) fn id_name(self) -> &'static str {
-        if self == Self::Users { "uid" } else { "gid" }
     }
 
     /// Skips comments, NIS references and lines without ids, as the C library does.
@@ -205,19 +219,4 @@ impl Database {
                 .help("check the services in `/etc/nsswitch.conf`")),
         })
     }
-}
-
-impl fmt::Display for Database {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if *self == Self::Users { "user" } else { "group" })
-    }
-}
-
-/// Refuses the highest id, which means "leave unchanged" to `chown(2)`.
-pub(crate) fn parse_id(digits: &str) -> Option<u32> {
-    digits.parse().ok().filter(|id| is_number(digits) && *id != u32::MAX)
-}
-
-pub(crate) fn is_number(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }

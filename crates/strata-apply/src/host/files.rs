@@ -9,13 +9,13 @@ use std::fs;
 use std::io::{self, Cursor, ErrorKind, Read};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Component, Path, PathBuf};
-use std::sync::Arc;
 
 use rustix::fs::{Access, OFlags};
 use rustix::io::Errno;
 
 use super::disk;
 use crate::change::{Context as _, Problem, Result};
+use crate::schema::path::Content;
 
 /// The limit of Linux.
 const MAX_LINKS: usize = 40;
@@ -58,12 +58,6 @@ pub(crate) struct Attributes {
     pub(crate) gid: u32,
     /// The permissions, with setuid, setgid and sticky.
     pub(crate) mode: u32,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct Content {
-    pub(crate) bytes: Arc<[u8]>,
-    pub(crate) is_secret: bool,
 }
 
 #[derive(Clone)]

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use rustix::process::geteuid;
 
-use super::{Command, FileKind, Files, Host};
+use super::{FileKind, Files, Host};
 use crate::change::{Problem, Result};
+use crate::schema::command::Command;
 
 /// The search path of `ccm` (vector `exec/environment-inherited`).
 pub(super) const PATH: &str = "/usr/bin:/bin:/usr/sbin:/sbin:/usr/local/bin:/usr/local/sbin";

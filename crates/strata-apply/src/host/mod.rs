@@ -19,8 +19,8 @@ use crate::types::{package::Packages, service::Units};
 use crate::{Mode, Options};
 
 use accounts::Accounts;
-pub(crate) use command::{Command, Output};
-pub(crate) use files::{Attributes, Content, Entry, FileKind, Files, Metadata};
+pub(crate) use command::Output;
+pub(crate) use files::{Attributes, Entry, FileKind, Files, Metadata};
 pub(crate) use lock::Lock;
 pub(crate) use pending::Pending;
 

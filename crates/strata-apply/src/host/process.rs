@@ -18,8 +18,9 @@ use std::{env, thread};
 use rustix::process::{Pid, Signal, geteuid, kill_process, kill_process_group};
 
 use super::locate::{PATH, extended_path, own_program};
-use super::{Command, Host, Output};
+use super::{Host, Output};
 use crate::change::{Context as _, Problem, Result};
+use crate::schema::command::Command;
 
 /// Only the end of a longer output is kept.
 const MAX_OUTPUT_BYTES: u64 = 1 << 20;

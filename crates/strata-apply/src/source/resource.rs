@@ -6,12 +6,12 @@ use std::rc::Rc;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 
 use crate::Mode;
-use crate::change::Result;
-use crate::health::HealthCheck;
-use crate::host::Host;
 use crate::properties::{Properties, one_of, suggestion};
+use crate::schema::command::HealthCheck;
+use crate::schema::{Desired, Reader};
 use crate::secret::Secrets;
-use crate::types::{Desired, Reader};
+#[cfg(unix)]
+use crate::{change::Result, host::Host};
 
 /// Validated resources, in the order in which they run.
 #[derive(Default)]
@@ -24,6 +24,7 @@ pub struct Resources<'a> {
 }
 
 /// Decides, when a resource is due, whether it is managed.
+#[cfg(unix)]
 pub(crate) type Gate<'a> = Rc<dyn Fn(&mut Host) -> Result<bool> + 'a>;
 
 /// Indices refer to earlier resources in the list.
@@ -33,6 +34,7 @@ pub(crate) struct Resource<'a> {
     pub(crate) other_id: Option<String>,
     pub(crate) span: Span,
     pub(crate) body: Body<'a>,
+    #[cfg(unix)]
     pub(crate) gates: Vec<Gate<'a>>,
     pub(crate) requires: Vec<usize>,
     /// A subscription to a group lists its members.
@@ -63,6 +65,7 @@ impl<'a> Resource<'a> {
             other_id: None,
             span: Span::NONE,
             body,
+            #[cfg(unix)]
             gates: Vec::new(),
             requires: Vec::new(),
             subscribes: Vec::new(),
@@ -94,6 +97,7 @@ impl<'a> Resource<'a> {
         }
     }
 
+    #[cfg(unix)]
     pub(crate) fn paths(&self) -> Vec<std::path::PathBuf> {
         match &self.body {
             Body::Single(desired) => desired.paths(),

@@ -2,26 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use super::path::{self, Absent, Access, PathStep, SETGID};
+use super::path::{self, PathStep, SETGID};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
 use crate::host::{Attributes, FileKind, Host};
-use crate::properties::Properties;
-
-struct Directory {
-    path: PathBuf,
-    absent: Option<Absent>,
-    access: Access,
-    purge: bool,
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("provider", &[("posix", ())]);
-    let path = p.managed_path();
-    let absent = Absent::read(p, &path);
-    Box::new(Directory { path, absent, access: Access::read(p), purge: p.flag("purge") })
-}
+use crate::schema::path::Directory;
 
 impl Desired for Directory {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

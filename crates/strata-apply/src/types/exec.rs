@@ -3,73 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use strata_value::Value;
-
 use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
 use crate::change::{Change, Problem, Result, Step};
-use crate::host::{Command, Host};
-use crate::properties::{Properties, scalar};
-
-#[derive(Clone)]
-struct Exec {
-    command: Command,
-    creates: Option<PathBuf>,
-    onlyif: Option<Command>,
-    unless: Option<Command>,
-    refresh_only: bool,
-    returns: Vec<u8>,
-    logs_output: bool,
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("ensure", &[("present", ())]);
-    p.instead_of("env", "write `environment`");
-    let is_shell = p.choice("provider", &[("posix", false), ("shell", true)]).unwrap_or(false);
-    let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
-    let expected = "a list of `NAME=value` strings or, in HCL, a map";
-    let mut environment = p.parse("environment", expected, variables).unwrap_or_default();
-    environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
-        let path =
-            scalar(value).filter(|path| path.split(':').all(|part| part.starts_with('/')))?;
-        Some(("PATH".to_owned(), path))
-    }));
-    let is_named = p.is_manifest() && p.value("name").is_some() && p.value("command").is_none();
-    let main = if is_named { "name" } else { "command" };
-    p.require(main);
-    let [command, onlyif, unless] = [main, "onlyif", "unless"].map(|name| {
-        let mut command = Command::read(p, name, is_shell)?;
-        command.environment.extend(environment.iter().cloned());
-        command.hides_output |= p.is_secret("environment");
-        (command.directory, command.timeout) = (directory.clone(), timeout);
-        Some(command)
-    });
-    let returns = p.parse("returns", "a list of exit statuses from 0 to 255", |value| {
-        let list = value.as_seq().filter(|list| !list.is_empty())?;
-        list.iter().map(|status| status.as_int()?.try_into().ok()).collect()
-    });
-    Box::new(Exec {
-        command: command.unwrap_or_default(),
-        creates: p.absolute_path("creates"),
-        onlyif,
-        unless,
-        refresh_only: p.flag("refreshonly"),
-        returns: returns.unwrap_or_else(|| vec![0]),
-        logs_output: p.flag("logoutput"),
-    })
-}
-
-fn variables(value: &Value) -> Option<Vec<(String, String)>> {
-    let pair = |name: &str, value: &str| {
-        (!name.is_empty() && !name.contains(['=', '\0']))
-            .then(|| (name.to_owned(), value.to_owned()))
-    };
-    if let Some(map) = value.as_map() {
-        return map.iter().map(|entry| pair(entry.key.as_str()?, &scalar(&entry.value)?)).collect();
-    }
-    let split = |line| scalar(line)?.split_once('=').and_then(|(name, value)| pair(name, value));
-    value.as_seq()?.iter().map(split).collect()
-}
+use crate::host::Host;
+use crate::schema::command::Exec;
 
 impl Desired for Exec {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {

@@ -1,20 +1,13 @@
 //! The `group` type.
 
-use super::user::{Edit, Identity, require_local};
+use super::user::{Edit, require_local};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
 use crate::host::Host;
 use crate::host::accounts::Account;
-use crate::host::accounts::Database::{Groups, Users};
-use crate::properties::Properties;
-
-struct Group(Identity);
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.instead_of("members", "add the group to `groups` of each `user`");
-    Box::new(Group(Identity::read(p, Groups)))
-}
+use crate::schema::account::Database::{Groups, Users};
+use crate::schema::account::Group;
 
 /// Adding or removing a user can do the same to a group.
 pub(super) fn key(name: &str) -> String {

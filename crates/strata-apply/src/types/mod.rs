@@ -16,26 +16,6 @@ use std::time::Duration;
 
 use crate::change::{Change, Result};
 use crate::host::Host;
-use crate::properties::Properties;
-
-/// Reads a resource. If it records an error, its result is discarded.
-pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
-
-pub(crate) const TYPES: [(&str, Reader); 9] = [
-    ("archive", archive::read),
-    ("directory", directory::read),
-    ("exec", exec::read),
-    ("file", file::read),
-    ("group", group::read),
-    ("package", package::read),
-    ("service", service::read),
-    ("symlink", symlink::read),
-    ("user", user::read),
-];
-
-pub(crate) fn reader(ty: &str) -> Option<Reader> {
-    TYPES.iter().find(|(name, _)| *name == ty).map(|(_, read)| *read)
-}
 
 /// The state that one resource describes.
 pub(crate) trait Desired {

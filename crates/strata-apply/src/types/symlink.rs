@@ -2,30 +2,12 @@
 
 use std::path::PathBuf;
 
-use super::path::{self, Absent, PathStep};
+use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::{Change, Result};
 use crate::host::{FileKind, Host};
-use crate::properties::Properties;
-
-struct Symlink {
-    path: PathBuf,
-    /// `None` if the link is to be absent.
-    target: Option<String>,
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("provider", &[("posix", ())]);
-    let (path, target, is_present) = (p.managed_path(), p.string("target"), p.is_present());
-    if is_present {
-        p.require("target");
-    }
-    if target.as_deref() == Some("") {
-        p.invalid("target", "`target` is empty", "give the path that the link points to");
-    }
-    Box::new(Symlink { path, target: target.filter(|_| is_present) })
-}
+use crate::schema::path::{Absent, Symlink};
 
 impl Desired for Symlink {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

@@ -1,5 +1,6 @@
 //! Loads the resources of a bundle.
 
+#[cfg(unix)]
 mod host;
 mod warnings;
 
@@ -12,7 +13,7 @@ use strata_value::{Key, Value};
 
 use super::resource::{Body, Resource, Resources, unknown_type};
 use crate::properties::{Dialect, Properties};
-use crate::types::{self, TYPES};
+use crate::schema::{self, TYPES};
 
 pub use warnings::Warnings;
 
@@ -78,7 +79,7 @@ impl<'c> Loader<'c> {
     fn read<'a>(&self, at: usize, span: Span, is_brief: bool) -> Option<Loaded<'a>> {
         let declared = &self.catalog.resources[at];
         let (ty, label) = (declared.ty.as_str()?, declared.name.as_str().unwrap_or_default());
-        let read = types::reader(ty)?;
+        let read = schema::reader(ty)?;
         let dialect = Dialect::Bundle { catalog: self.catalog };
         let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
         p.is_brief = is_brief;

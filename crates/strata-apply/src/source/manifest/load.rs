@@ -9,8 +9,8 @@ use strata_value::{Key, Map, Value};
 
 use super::scope::Scope;
 use super::{child, gate, scaffold, single};
-use crate::health::HealthCheck;
 use crate::properties::{Dialect, Properties, scalar, suggestion};
+use crate::schema::command::HealthCheck;
 use crate::secret::{HIDDEN, Text};
 use crate::source::resource::{Body, Gate, Resource, unknown_type};
 use crate::{Mode, Resources};
@@ -224,7 +224,7 @@ impl<'a> Item<'a> {
         let error = unknown_type(kind, &ResourceKind::ALL.map(ResourceKind::name));
         let error = match kind {
             "directory" => error.hint("write a `file` with `ensure: directory`"),
-            _ if crate::types::reader(kind).is_some() => {
+            _ if crate::schema::reader(kind).is_some() => {
                 error.hint("only bundles have this type; use an `exec`")
             }
             _ => error,

@@ -11,8 +11,8 @@ use super::late::Late;
 use super::load::{Item, Loader};
 use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::schema;
 use crate::source::resource::{Resource, unknown_type};
-use crate::types;
 
 /// Stands for a string that is not rendered yet. It is a valid path, command and variable.
 const PLACEHOLDER: &str = "/?=?";
@@ -155,7 +155,7 @@ fn read<'a>(item: &Item<'_>, map: &Map) -> Result<Resource<'a>, Diagnostics> {
             p.require(name);
         }
     }
-    let reader = types::reader(if is_directory { "directory" } else { kind });
+    let reader = schema::reader(if is_directory { "directory" } else { kind });
     Resource::read(&item.id, reader.ok_or_else(|| unknown_type(kind, &[]))?, p)
 }
 

@@ -14,6 +14,7 @@ use rawzip::{CompressionMethod, CreatorSystem, ZipArchive, ZipFileHeaderRecord};
 use tar::EntryType;
 
 use super::stage::{MAX_PATH_BYTES, Member, Stage};
+use crate::schema::archive::Format;
 
 /// Limits the headers of one tar entry, which are read into memory, and the padding at the end.
 const MAX_HEADER_BYTES: u64 = 16 << 20;
@@ -21,21 +22,7 @@ const MAX_HEADER_BYTES: u64 = 16 << 20;
 /// RFC 1952, section 2.3.1.
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Format {
-    Tar,
-    TarGz,
-    Zip,
-}
-
 impl Format {
-    pub(super) fn of(name: &str) -> Option<Self> {
-        let name = name.to_ascii_lowercase();
-        [(".tar", Self::Tar), (".tar.gz", Self::TarGz), (".tgz", Self::TarGz), (".zip", Self::Zip)]
-            .into_iter()
-            .find_map(|(extension, format)| name.ends_with(extension).then_some(format))
-    }
-
     pub(super) fn unpack(self, mut file: &File, stage: &mut Stage) -> io::Result<()> {
         if self == Self::Zip {
             return unzip(file.try_clone()?, stage);

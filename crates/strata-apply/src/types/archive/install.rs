@@ -10,7 +10,8 @@ use super::stage::{self, Stage};
 use super::{Archive, marker};
 use crate::change::{Context as _, Problem, Result, Step};
 use crate::host::disk::{self, Temporary};
-use crate::host::{Attributes, Content, Entry, FileKind, Host, Metadata};
+use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
+use crate::schema::path::Content;
 use crate::types::path::{self, PathStep};
 
 pub(super) struct Install {

@@ -8,67 +8,16 @@ mod stage;
 
 use std::path::{Path, PathBuf};
 
-use super::path::{self, Absent, Access, PathStep};
+use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::change::{Change, Context as _, Result};
 use crate::host::disk::Temporary;
 use crate::host::{Attributes, Entry, FileKind, Host};
-use crate::properties::Properties;
+use crate::schema::archive::{Archive, NoArchive};
+use crate::schema::path::Absent;
 use crate::{Outcome, diff};
 
-use formats::Format;
 use install::{Destination, Install};
-use source::Source;
-
-#[derive(Clone)]
-struct Archive {
-    path: PathBuf,
-    format: Format,
-    source: Source,
-    access: Access,
-    extract_parent: Option<PathBuf>,
-    creates: Option<PathBuf>,
-    cleanup: bool,
-}
-
-/// An archive with `ensure = "absent"`.
-struct NoArchive {
-    path: PathBuf,
-    extract_parent: Option<PathBuf>,
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("provider", &[("http", ())]);
-    p.instead_of("user", "write `owner`, or `username` for the server");
-    let (path, is_present) = (p.managed_path(), p.is_present());
-    let format = Format::of(&path.to_string_lossy());
-    if format.is_none() && path.is_absolute() {
-        let name = if p.is_manifest() { "name" } else { "path" };
-        let help = "use a name that ends in `.tar`, `.tar.gz`, `.tgz` or `.zip`";
-        p.invalid(name, "unsupported type of archive", help);
-    }
-    let source = Source::read(p, format);
-    let access = Access { owner: p.string("owner"), group: p.string("group"), mode: None };
-    let (extract_parent, creates) = (p.clean_path("extract_parent"), p.clean_path("creates"));
-    let cleanup = p.flag("cleanup");
-    if cleanup && !(p.has("extract_parent") && p.has("creates")) {
-        let help = "set both, so that later runs can tell that the archive was extracted";
-        p.invalid("cleanup", "`cleanup` needs `extract_parent` and `creates`", help);
-    }
-    if is_present && !p.has("source") {
-        p.require("url");
-    }
-    if is_present && p.is_manifest() {
-        p.require("owner");
-        p.require("group");
-    }
-    match (source, format) {
-        (Some(source), Some(format)) if is_present => {
-            Box::new(Archive { path, format, source, access, extract_parent, creates, cleanup })
-        }
-        _ => Box::new(NoArchive { path, extract_parent }),
-    }
-}
 
 impl Desired for Archive {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

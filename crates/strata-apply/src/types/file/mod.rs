@@ -5,70 +5,13 @@ mod write;
 use std::hash::BuildHasher as _;
 use std::path::PathBuf;
 
-use super::path::{self, Absent, Access};
+use super::path;
 use super::{Desired, Refresh};
 use crate::change::{Change, Result};
-use crate::host::{Attributes, Command, Content, Entry, FileKind, Host};
-use crate::properties::{Properties, scalar};
+use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::schema::path::{Content, File, Source};
 
 use write::Write;
-
-struct File {
-    path: PathBuf,
-    source: Option<Source>,
-    access: Access,
-    validate: Option<Command>,
-    in_place: bool,
-}
-
-enum Source {
-    Given(Content),
-    /// Another file of the host.
-    Copy(PathBuf),
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("provider", &[("posix", ())]);
-    let file = File {
-        path: p.managed_path(),
-        source: read_source(p),
-        access: Access::read(p),
-        validate: Command::read(p, "validate", false),
-        in_place: p.flag("in_place"),
-    };
-    if file.validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
-        let help = "write `%` for its path, for example `visudo -cf %`";
-        p.invalid("validate", "`validate` does not name the new file", help);
-    }
-    if p.value("ensure").is_some_and(|ensure| matches!(ensure.as_str(), Some("directory" | "link")))
-        && !p.is_manifest()
-    {
-        let help = "use the type `directory` or `symlink`";
-        p.invalid("ensure", "`ensure` must be `present` or `absent`", help);
-    } else if let Some(absent) = Absent::read(p, &file.path) {
-        return Box::new(absent);
-    }
-    Box::new(file)
-}
-
-fn read_source(p: &mut Properties<'_>) -> Option<Source> {
-    if p.has("content") && p.has("source") {
-        p.invalid("source", "a file cannot have both `content` and `source`", "remove one of them");
-    }
-    let source = if p.is_manifest() {
-        p.absolute_path("source").map(Source::Copy)
-    } else {
-        p.asset("source").map(Source::Given)
-    };
-    let bytes =
-        p.parse("content", "a string", |value| match strata_expr::value::string_bytes(value) {
-            Some(bytes) => Some(bytes.into()),
-            None => Some(scalar(value)?.into_bytes().into()),
-        });
-    bytes
-        .map(|bytes| Source::Given(Content { bytes, is_secret: p.is_secret("content") }))
-        .or(source)
-}
 
 impl Desired for File {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

@@ -7,7 +7,9 @@ use rustix::fs::OFlags;
 
 use crate::change::{Change, Context as _, Problem, Result, Step};
 use crate::host::disk::{self, Temporary};
-use crate::host::{Attributes, Command, Content, Entry, FileKind, Host, Metadata};
+use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
+use crate::schema::command::Command;
+use crate::schema::path::Content;
 use crate::types::path;
 use crate::{Diffs, Outcome, diff};
 

@@ -2,7 +2,8 @@
 
 use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
 use crate::change::{Problem, Result};
-use crate::host::{Command, Host, Output};
+use crate::host::{Host, Output};
+use crate::schema::command::Command;
 
 const UPDATE: &str = "apk update";
 

@@ -3,7 +3,9 @@
 use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
 use super::{isolate, version};
 use crate::change::{Problem, Result};
-use crate::host::{Command, Host, Output};
+use crate::host::{Host, Output};
+use crate::schema::command::Command;
+use crate::schema::package::is_version;
 
 /// Answers from the index as it is. dnf 5 would silently skip a repository that has none.
 const READ_ONLY: [&str; 4] =
@@ -68,7 +70,7 @@ impl Manager for Dnf {
         let words: Vec<_> =
             output.text.split_whitespace().take_while(|word| *word != "Obsoleting").collect();
         let mut found = ByName::new();
-        for row in words.windows(2).filter(|row| version::is_valid(row[1])) {
+        for row in words.windows(2).filter(|row| is_version(row[1])) {
             if let Some((name, _)) = row[0].rsplit_once('.').filter(|(_, arch)| *arch != "src") {
                 found.extend([name, row[0]].map(|name| (name.into(), without_zero_epoch(row[1]))));
             }

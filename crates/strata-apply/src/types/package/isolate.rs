@@ -7,7 +7,8 @@ use std::path::Path;
 use std::{io, panic, thread};
 
 use crate::change::Result;
-use crate::host::{Command, Host, Output};
+use crate::host::{Host, Output};
+use crate::schema::command::Command;
 
 pub(super) fn query(host: &Host, command: &Command) -> Result<Output> {
     let var = host.files.on_disk(&host.files.target(Path::new("/var"))?.path);

@@ -14,59 +14,18 @@ use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::{Change, Problem, ProblemKind, Result};
 use crate::host::Host;
-use crate::properties::Properties;
+use crate::schema::package::{Ensure, PROVIDERS, Package, Provider};
 
 use manager::{Goal, Installed, Manager, Request};
 pub(crate) use state::Packages;
 use transaction::Transaction;
 
-/// In order of preference.
-const MANAGERS: [(&str, &dyn Manager); 3] =
-    [("apt", &apt::Apt), ("dnf", &dnf::Dnf), ("apk", &apk::Apk)];
-
-struct Package {
-    name: String,
-    ensure: Ensure,
-    provider: Option<&'static dyn Manager>,
-    allows_removal: bool,
-}
-
-#[derive(PartialEq)]
-enum Ensure {
-    Present,
-    Latest,
-    Absent,
-    Version(String),
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.instead_of("version", "write the version in `ensure`, for example `ensure = \"1.2-1\"`");
-    p.require_public("name");
-    p.require_public("ensure");
-    let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
-    // A leading `-` would be an option, and a leading `~` one of `apt-patterns(7)`.
-    if !name.starts_with(|c: char| c.is_ascii_alphanumeric()) || !name.chars().all(is_allowed) {
-        let help = "start with a letter or digit, then use letters, digits and `._+:~-`; \
-                    a version goes in `ensure`";
-        p.invalid("name", "`name` is not a valid package name", help);
+const fn manager(provider: Provider) -> &'static dyn Manager {
+    match provider {
+        Provider::Apt => &apt::Apt,
+        Provider::Dnf => &dnf::Dnf,
+        Provider::Apk => &apk::Apk,
     }
-    let expected = "`present`, `latest`, `absent` or a quoted version, such as \"1.2\"";
-    let ensure = p.parse("ensure", expected, |value| match value.as_str()? {
-        "present" => Some(Ensure::Present),
-        "latest" => Some(Ensure::Latest),
-        "absent" => Some(Ensure::Absent),
-        text => version::is_valid(text).then(|| Ensure::Version(text.to_owned())),
-    });
-    Box::new(Package {
-        name,
-        ensure: ensure.unwrap_or(Ensure::Present),
-        provider: p.choice("provider", &MANAGERS),
-        allows_removal: p.flag("allow_removal"),
-    })
-}
-
-fn is_allowed(c: char) -> bool {
-    c.is_ascii_alphanumeric() || "._+:~-".contains(c)
 }
 
 fn key(name: &str) -> String {
@@ -114,8 +73,9 @@ impl Desired for Package {
 impl Package {
     /// Finds the package manager, and adds the name to its queries.
     fn register(&self, host: &mut Host) -> Result<&'static dyn Manager> {
-        let mut all = MANAGERS.iter().map(|(_, manager)| *manager);
-        let manager = self.provider.or_else(|| all.find(|m| host.has_program(m.program())));
+        let mut all = PROVIDERS.iter().map(|(_, provider)| manager(*provider));
+        let manager =
+            self.provider.map(manager).or_else(|| all.find(|m| host.has_program(m.program())));
         let manager = manager.ok_or_else(|| {
             Problem::new("cannot find a package manager")
                 .help("add the directory of `apt-get`, `dnf` or `apk` to `PATH`")

@@ -9,7 +9,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use crate::change::{Context as _, Problem, Result};
-use crate::host::{Command, Host, Output};
+use crate::host::{Host, Output};
+use crate::schema::command::Command;
 
 const PATH: &str = "/usr/sbin/policy-rc.d";
 

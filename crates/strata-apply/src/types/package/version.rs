@@ -1,12 +1,5 @@
 //! Versions, which all three package managers write as `[EPOCH:]VERSION[-REVISION]`.
 
-/// Requires a digit, so that a word such as `installed` is not taken for a version.
-pub(super) fn is_valid(text: &str) -> bool {
-    text.starts_with(|c: char| c.is_ascii_alphanumeric())
-        && text.contains(|c: char| c.is_ascii_digit())
-        && text.chars().all(|c| super::is_allowed(c) || c == '^')
-}
-
 /// An epoch or revision that `wanted` leaves out matches any.
 pub(super) fn matches(wanted: &str, version: &str) -> bool {
     let (epoch, version) = version.split_once(':').unwrap_or(("0", version));

@@ -1,30 +1,15 @@
 //! Paths that must not exist.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::PathStep;
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
 use crate::host::{Entry, Host, disk};
-use crate::properties::Properties;
+use crate::schema::path::Absent;
 use crate::types::{Desired, Refresh};
 
-/// A path with `ensure = "absent"`.
-pub(crate) struct Absent {
-    pub(crate) path: PathBuf,
-    pub(crate) force: bool,
-}
-
 impl Absent {
-    /// Reads `ensure` and `force`. Returns `None` if the path is to be present.
-    pub(crate) fn read(p: &mut Properties<'_>, path: &Path) -> Option<Self> {
-        let (is_present, force) = (p.is_present(), p.flag("force"));
-        if is_present && force {
-            p.invalid("force", "`force` only applies when `ensure` is `absent`", "remove it");
-        }
-        (!is_present).then(|| Self { path: path.to_owned(), force })
-    }
-
     fn require_no_mount(&self, host: &Host, entry: &Entry) -> Result<()> {
         if disk::is_mount_point(&host.files, &entry.path) {
             let message = format!("`{}` is a mount point", entry.path.display());

@@ -3,35 +3,11 @@
 use super::PathStep;
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
-use crate::host::accounts::Database;
 use crate::host::{Attributes, Entry, Host};
-use crate::properties::Properties;
-
-/// The managed attributes of a path.
-#[derive(Clone, Default)]
-pub(crate) struct Access {
-    pub(crate) owner: Option<String>,
-    pub(crate) group: Option<String>,
-    pub(crate) mode: Option<u32>,
-}
+use crate::schema::account::Database;
+use crate::schema::path::Access;
 
 impl Access {
-    pub(crate) fn read(p: &mut Properties<'_>) -> Self {
-        p.instead_of("user", "write `owner`");
-        let [owner, group] = ["owner", "group"].map(|name| {
-            let account = p.string(name)?;
-            if account.is_empty() {
-                p.invalid(
-                    name,
-                    format!("`{name}` is empty"),
-                    "give a name or an id, or leave it out",
-                );
-            }
-            Some(account)
-        });
-        Self { owner, group, mode: read_mode(p) }
-    }
-
     /// Lays the managed attributes over `base`.
     pub(crate) fn over(&self, base: Attributes, host: &mut Host) -> Result<Attributes> {
         let mut id = |database, name: &Option<String>, base| {
@@ -43,21 +19,6 @@ impl Access {
             mode: self.mode.unwrap_or(base.mode),
         })
     }
-}
-
-fn read_mode(p: &mut Properties<'_>) -> Option<u32> {
-    let value = p.value("mode")?;
-    let Some(text) = value.as_str() else {
-        p.invalid("mode", "`mode` must be a string", "quote the mode, for example \"0644\"");
-        return None;
-    };
-    let digits = text.strip_prefix("0o").or(text.strip_prefix("0O")).unwrap_or(text);
-    let is_valid = matches!(digits.len(), 3 | 4) && !digits.starts_with('+');
-    let mode = u32::from_str_radix(digits, 8).ok().filter(|_| is_valid);
-    if mode.is_none() {
-        p.invalid("mode", "`mode` must be 3 or 4 octal digits", "for example \"0644\"");
-    }
-    mode
 }
 
 /// Describes a change of attributes, and fails if this user cannot make it.

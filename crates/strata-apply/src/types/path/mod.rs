@@ -9,8 +9,7 @@ use std::path::{Path, PathBuf};
 use crate::change::{Problem, Result};
 use crate::host::{Attributes, Entry, FileKind, Host};
 
-pub(crate) use absent::Absent;
-pub(crate) use access::{Access, attribute_actions, check_attributes, require_allowed};
+pub(crate) use access::{attribute_actions, check_attributes, require_allowed};
 pub(crate) use step::{PathStep, label};
 
 pub(crate) const SETGID: u32 = 0o2000;

@@ -6,7 +6,9 @@ use rustix::fs::OFlags;
 
 use crate::change::{Context as _, Result, Step};
 use crate::host::disk::{self, Temporary};
-use crate::host::{Attributes, Command, Content, FileKind, Host, Metadata};
+use crate::host::{Attributes, FileKind, Host, Metadata};
+use crate::schema::command::Command;
+use crate::schema::path::Content;
 
 /// A change to a resolved path, other than its content.
 pub(crate) enum PathStep {

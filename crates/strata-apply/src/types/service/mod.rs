@@ -1,6 +1,5 @@
 //! The `service` type.
 
-mod name;
 mod openrc;
 mod systemctl;
 mod systemd;
@@ -12,37 +11,14 @@ use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
 use crate::host::Host;
-use crate::properties::Properties;
+use crate::schema::service::{Manager, Name, Service, Verb};
 
-use name::Name;
-use unit::{Activity, Install, Unit, Verb};
+use unit::{Activity, Install, Unit};
+use units::Job;
 pub(crate) use units::Units;
-use units::{Job, Manager};
 
 /// Precedes the name of a service in the record of owed refreshes.
 pub(crate) const UNIT: &str = "service#";
-
-struct Service {
-    name: Name,
-    provider: Option<Manager>,
-    runs: bool,
-    enable: Option<bool>,
-    refresh: Verb,
-}
-
-pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.instead_of("running", "write `ensure = \"running\"` or `ensure = \"stopped\"`");
-    p.instead_of("enabled", "write `enable`");
-    let providers = [("systemd", Manager::Systemd), ("openrc", Manager::OpenRc)];
-    let refreshes = [("restart", Verb::Restart), ("reload", Verb::Reload)];
-    Box::new(Service {
-        name: Name::read(p),
-        provider: p.choice("provider", &providers),
-        runs: p.choice("ensure", &[("running", true), ("stopped", false)]).unwrap_or(true),
-        enable: p.bool("enable"),
-        refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
-    })
-}
 
 impl Desired for Service {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {

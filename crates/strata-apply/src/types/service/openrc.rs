@@ -10,7 +10,8 @@ use super::unit_files::{entries, file_name};
 use super::units::{PATIENCE, wait_while};
 use super::{Activity, Install, Name, Unit, Verb};
 use crate::change::{Problem, Result};
-use crate::host::{Command, Host};
+use crate::host::Host;
+use crate::schema::command::Command;
 
 const STATE: &str = "/run/openrc";
 

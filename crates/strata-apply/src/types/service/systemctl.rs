@@ -11,7 +11,8 @@ use super::unit::{Definition, Obstacle};
 use super::unit_files::UnitFiles;
 use super::{Activity, Install, Name, Unit};
 use crate::change::{Problem, Result};
-use crate::host::{Command, Files, Host};
+use crate::host::{Files, Host};
+use crate::schema::command::Command;
 
 const PROPERTIES: &str = "--property=Id,Names,LoadState,ActiveState,SubState,Job,UnitFileState,\
     InactiveExitTimestampMonotonic,InvocationID,NeedDaemonReload,FragmentPath,DropInPaths,\

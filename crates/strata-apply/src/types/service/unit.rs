@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::Name;
 use crate::change::{Problem, Result};
+use crate::schema::service::Verb;
 
 #[derive(Clone, Default)]
 pub(super) struct Unit {
@@ -63,16 +64,6 @@ pub(super) enum Install {
     Enabled,
     /// There is nothing to enable or disable. Holds systemd's word, such as `static`.
     Fixed(String),
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Verb {
-    Start,
-    Stop,
-    Restart,
-    Reload,
-    Enable,
-    Disable,
 }
 
 impl Verb {

@@ -10,6 +10,7 @@ use super::systemd::{self, Systemd};
 use super::{Activity, Install, Name, Unit, Verb};
 use crate::change::{Problem, Result, Step};
 use crate::host::Host;
+use crate::schema::service::Manager;
 
 /// The default timeout of systemd (`systemd-system.conf(5)`).
 pub(super) const PATIENCE: Duration = Duration::from_secs(90);
@@ -29,12 +30,6 @@ struct Planned {
     install: Option<Install>,
     /// The state that the job of another resource may leave the unit in, and that resource.
     side_effect: Option<(Activity, Rc<str>)>,
-}
-
-#[derive(Clone, Copy)]
-pub(super) enum Manager {
-    Systemd,
-    OpenRc,
 }
 
 pub(super) struct Job {

@@ -4,10 +4,12 @@ use std::path::{Path, PathBuf};
 
 use super::shadow::Settings;
 use crate::change::{Change, Problem, Result, Step};
-use crate::host::accounts::{Account, Database};
-use crate::host::{Attributes, Content, FileKind, Host, Metadata};
+use crate::host::accounts::Account;
+use crate::host::{Attributes, FileKind, Host, Metadata};
+use crate::schema::account::Database;
+use crate::schema::path::{Absent, Content};
 use crate::types::Desired as _;
-use crate::types::path::{self, Absent};
+use crate::types::path::{self};
 
 /// The files that `useradd --create-home` makes, for the rest of a plan.
 pub(super) struct NewHome(Vec<(PathBuf, Metadata, Content)>);

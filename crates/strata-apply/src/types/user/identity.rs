@@ -4,36 +4,10 @@ use super::shadow::{self, Edit};
 use crate::Outcome;
 use crate::change::{Change, Problem, Result};
 use crate::host::Host;
-use crate::host::accounts::{Account, Database, is_number, parse_id};
-use crate::properties::{Properties, scalar};
-
-/// `useradd(8)` and `groupadd(8)`, "Caveats".
-const MAX_NAME_BYTES: usize = 32;
-
-pub(crate) struct Identity {
-    database: Database,
-    pub(crate) name: String,
-    id: Option<u32>,
-    pub(crate) is_present: bool,
-    pub(super) is_system: bool,
-}
+use crate::host::accounts::Account;
+use crate::schema::account::{Database, Identity};
 
 impl Identity {
-    pub(crate) fn read(p: &mut Properties<'_>, database: Database) -> Self {
-        p.choice("provider", &[("shadow", ())]);
-        p.require_public("name");
-        p.require_public(database.id_name());
-        let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
-        if !is_name(&name) {
-            let help =
-                "set `name` to at most 32 letters, digits and `._@-`, starting with a letter";
-            p.invalid("name", format!("the name is not valid for a {database}"), help);
-        }
-        let expected = "a whole number from 0 to 4294967294";
-        let id = p.parse(database.id_name(), expected, |value| parse_id(&scalar(value)?));
-        Self { database, name, id, is_present: p.is_present(), is_system: p.flag("system") }
-    }
-
     /// Looks up the account. Fails as unknown if it is missing but may appear before its turn.
     pub(crate) fn find(&self, host: &mut Host) -> Result<Option<Account>> {
         let account = host.account(self.database, &self.name)?;
@@ -104,13 +78,4 @@ pub(crate) fn require_local(database: Database, account: &Account) -> Result<()>
     let (name, path) = (&account.name, database.path());
     Err(Problem::new(format!("cannot change the {database} `{name}`, which is not in `{path}`"))
         .help("change it in the directory service that provides it"))
-}
-
-/// A name must not read as an option, an id or a relative path. Samba's machines end in `$`.
-fn is_name(name: &str) -> bool {
-    let stem = name.strip_suffix('$').unwrap_or(name);
-    stem.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_')
-        && stem.chars().all(|c| c.is_ascii_alphanumeric() || "._@-".contains(c))
-        && name.len() <= MAX_NAME_BYTES
-        && !is_number(name)
 }

@@ -2,7 +2,6 @@
 
 mod home;
 mod identity;
-mod schema;
 mod shadow;
 
 use std::collections::BTreeSet;
@@ -13,12 +12,11 @@ use crate::Outcome;
 use crate::change::{Change, Result};
 use crate::host::Host;
 use crate::host::accounts::Account;
-use crate::host::accounts::Database::{Groups, Users};
+use crate::schema::account::Database::{Groups, Users};
+use crate::schema::account::{LOCKS, User};
 
 use home::NewHome;
-pub(super) use identity::{Identity, require_local};
-use schema::User;
-pub(super) use schema::read;
+pub(super) use identity::require_local;
 pub(super) use shadow::Edit;
 use shadow::Settings;
 
@@ -49,7 +47,7 @@ impl Desired for User {
     fn prepare(&self, host: &mut Host) -> Result<()> {
         // A hash is a secret even without a mark.
         if let Some(hash) = &self.password {
-            host.secrets.add(hash.trim_start_matches(schema::LOCKS));
+            host.secrets.add(hash.trim_start_matches(LOCKS));
         }
         Ok(())
     }

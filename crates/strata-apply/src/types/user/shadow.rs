@@ -6,8 +6,10 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use crate::change::{Problem, Result, Step};
-use crate::host::accounts::{Account, Database};
-use crate::host::{Command, Host};
+use crate::host::Host;
+use crate::host::accounts::Account;
+use crate::schema::account::Database;
+use crate::schema::command::Command;
 
 /// A call of one of the programs, and its effects on accounts.
 pub(crate) struct Edit {

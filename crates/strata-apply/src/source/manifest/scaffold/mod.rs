@@ -18,9 +18,9 @@ use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
 use crate::change::{Problem, Result};
 use crate::properties::Properties;
+use crate::schema::path::Absent;
 use crate::source::{Body, Resource};
 use crate::types::Desired;
-use crate::types::path::Absent;
 
 use parts::{Prune, Purge, declare};
 use post::Post;

@@ -8,8 +8,9 @@ use strata_value::{Key, Map, Value};
 use crate::change::{Change, Problem, ProblemKind, Result};
 use crate::host::{Entry, Host, disk};
 use crate::properties::{Dialect, Properties};
-use crate::types::path::Absent;
-use crate::types::{self, Desired, Refresh, directory};
+use crate::schema;
+use crate::schema::path::Absent;
+use crate::types::{Desired, Refresh, directory};
 
 /// Returns a file or directory, as if a manifest had declared it.
 pub(super) fn declare(
@@ -21,7 +22,7 @@ pub(super) fn declare(
     let map: Map =
         properties.into_iter().chain([name]).map(|(name, value)| (Key::new(name), value)).collect();
     let mut p = Properties::new(ty, "", &map, Span::NONE, Dialect::Manifest);
-    let desired = types::reader(ty).map(|read| read(&mut p)).filter(|_| p.finish().is_empty());
+    let desired = schema::reader(ty).map(|read| read(&mut p)).filter(|_| p.finish().is_empty());
     desired.ok_or_else(|| Problem::certain(format!("`{}` is not a valid {ty}", path.display())))
 }
 

@@ -16,8 +16,9 @@ use super::parts::declare;
 use crate::Diffs;
 use crate::change::{Change, Context as _, Problem, Result, Step};
 use crate::host::disk::{self, Temporary};
-use crate::host::{Attributes, Command, Entry, FileKind, Host};
+use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::properties::Properties;
+use crate::schema::command::Command;
 use crate::secret::Text;
 use crate::types::{Desired, Refresh, path};
 

@@ -11,20 +11,20 @@ const MAX_BYTES: usize = 255;
 
 /// `web` and `web.service` are the same name. It displays as `web`.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Name {
+pub(crate) struct Name {
     stem: String,
     kind: &'static str,
 }
 
 impl Name {
-    pub(super) fn new(text: &str) -> Self {
+    pub(crate) fn new(text: &str) -> Self {
         let split = |kind| Some((text.strip_suffix(kind)?.strip_suffix('.')?, kind));
         let (stem, kind) = KINDS.split(' ').find_map(split).unwrap_or((text, "service"));
         Self { stem: stem.to_owned(), kind }
     }
 
     /// Refuses what a program would take for an option, a pattern or a path.
-    pub(super) fn read(p: &mut Properties<'_>) -> Self {
+    pub(crate) fn read(p: &mut Properties<'_>) -> Self {
         p.require_public("name");
         let name = Self::new(p.string("name").as_deref().unwrap_or(p.label));
         let full = name.full();
@@ -41,22 +41,22 @@ impl Name {
         name
     }
 
-    pub(super) fn full(&self) -> String {
+    pub(crate) fn full(&self) -> String {
         format!("{}.{}", self.stem, self.kind)
     }
 
-    pub(super) fn is_service(&self) -> bool {
+    pub(crate) fn is_service(&self) -> bool {
         self.kind == "service"
     }
 
     /// Returns `web@` for `web@1`.
-    pub(super) fn template(&self) -> Option<Self> {
+    pub(crate) fn template(&self) -> Option<Self> {
         let (prefix, _) = self.stem.split_once('@')?;
         Some(Self { stem: format!("{prefix}@"), ..*self })
     }
 
     /// Returns the name that this one stands for, given the name of its unit file.
-    pub(super) fn defined_by(&self, file_name: &str) -> Self {
+    pub(crate) fn defined_by(&self, file_name: &str) -> Self {
         let mut name = Self::new(file_name);
         if name.stem.ends_with('@') {
             name.stem.extend(self.stem.split_once('@').map(|(_, instance)| instance));
@@ -65,7 +65,7 @@ impl Name {
     }
 
     /// Returns the names of the directories with drop-ins, the most specific first.
-    pub(super) fn drop_in_directories(&self) -> Vec<String> {
+    pub(crate) fn drop_in_directories(&self) -> Vec<String> {
         let prefix = self.stem.split('@').next().unwrap_or_default();
         let families = prefix.rmatch_indices('-').map(|(at, _)| &prefix[..=at]);
         let mut names = vec![self.full()];
@@ -75,7 +75,7 @@ impl Name {
         names.into_iter().map(|name| name + ".d").collect()
     }
 
-    pub(super) fn init_script(&self) -> PathBuf {
+    pub(crate) fn init_script(&self) -> PathBuf {
         Path::new("/etc/init.d").join(self.to_string())
     }
 }

@@ -1,0 +1,145 @@
+//! The properties of a `user` and a `group`.
+
+use std::fmt;
+
+use strata_value::Value;
+
+use super::Desired;
+use crate::properties::{Properties, scalar};
+
+/// `useradd(8)` and `groupadd(8)`, "Caveats".
+const MAX_NAME_BYTES: usize = 32;
+
+/// No password matches a hash that starts with one of these (`shadow(5)`).
+pub(crate) const LOCKS: [char; 2] = ['!', '*'];
+
+pub(crate) struct User {
+    pub(crate) identity: Identity,
+    pub(crate) group: Option<String>,
+    pub(crate) groups: Vec<String>,
+    pub(crate) home: Option<String>,
+    pub(crate) shell: Option<String>,
+    pub(crate) comment: Option<String>,
+    pub(crate) password: Option<String>,
+    pub(crate) creates_home: bool,
+    pub(crate) removes_home: bool,
+}
+
+pub(crate) struct Group(pub(crate) Identity);
+
+pub(crate) struct Identity {
+    pub(crate) database: Database,
+    pub(crate) name: String,
+    pub(crate) id: Option<u32>,
+    pub(crate) is_present: bool,
+    pub(crate) is_system: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Database {
+    Users,
+    Groups,
+}
+
+pub(super) fn read_user(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.instead_of("gid", "write `group`, which takes a name or an id");
+    p.instead_of("managehome", "write `create_home` or `remove_home`");
+    for name in ["group", "groups", "home", "shell", "comment"] {
+        p.require_public(name);
+    }
+    let [home, shell] = ["home", "shell"].map(|name| {
+        p.parse(name, "an absolute path without `:` or control characters", |value| {
+            field(value).filter(|path| path.starts_with('/'))
+        })
+    });
+    let groups = p.parse("groups", "a list of group names or ids", |value| {
+        value.as_seq()?.iter().map(group).collect()
+    });
+    Box::new(User {
+        identity: Identity::read(p, Database::Users),
+        group: p.parse("group", "a group name or id", group),
+        groups: groups.unwrap_or_default(),
+        home,
+        shell,
+        comment: p.parse("comment", "a string without `:` or control characters", field),
+        password: read_password(p),
+        creates_home: p.bool("create_home").unwrap_or(true),
+        removes_home: p.flag("remove_home"),
+    })
+}
+
+pub(super) fn read_group(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.instead_of("members", "add the group to `groups` of each `user`");
+    Box::new(Group(Identity::read(p, Database::Groups)))
+}
+
+impl Identity {
+    pub(crate) fn read(p: &mut Properties<'_>, database: Database) -> Self {
+        p.choice("provider", &[("shadow", ())]);
+        p.require_public("name");
+        p.require_public(database.id_name());
+        let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+        if !is_name(&name) {
+            let help =
+                "set `name` to at most 32 letters, digits and `._@-`, starting with a letter";
+            p.invalid("name", format!("the name is not valid for a {database}"), help);
+        }
+        let expected = "a whole number from 0 to 4294967294";
+        let id = p.parse(database.id_name(), expected, |value| parse_id(&scalar(value)?));
+        Self { database, name, id, is_present: p.is_present(), is_system: p.flag("system") }
+    }
+}
+
+impl Database {
+    pub(crate) fn id_name(self) -> &'static str {
+        if self == Self::Users { "uid" } else { "gid" }
+    }
+}
+
+impl fmt::Display for Database {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if *self == Self::Users { "user" } else { "group" })
+    }
+}
+
+/// Refuses the highest id, which means "leave unchanged" to `chown(2)`.
+pub(crate) fn parse_id(digits: &str) -> Option<u32> {
+    digits.parse().ok().filter(|id| is_number(digits) && *id != u32::MAX)
+}
+
+pub(crate) fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// A name must not read as an option, an id or a relative path. Samba's machines end in `$`.
+fn is_name(name: &str) -> bool {
+    let stem = name.strip_suffix('$').unwrap_or(name);
+    stem.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_')
+        && stem.chars().all(|c| c.is_ascii_alphanumeric() || "._@-".contains(c))
+        && name.len() <= MAX_NAME_BYTES
+        && !is_number(name)
+}
+
+/// Takes only the `$id$salt$hash` formats of `crypt(5)`. A DES hash looks like a plain password.
+fn read_password(p: &mut Properties<'_>) -> Option<String> {
+    let password =
+        field(&p.value("password")?).filter(|password| match password.trim_start_matches(LOCKS) {
+            "" => !password.is_empty(),
+            hash => hash.starts_with('$') && hash.matches('$').count() >= 3 && !hash.contains(' '),
+        });
+    if password.is_none() {
+        let help = "use the output of `openssl passwd -6` without its newline, or \"!\" to lock it";
+        p.invalid("password", "`password` must be a hash", help);
+    }
+    password
+}
+
+/// A colon or a newline would start another field or account in `passwd(5)`.
+fn field(value: &Value) -> Option<String> {
+    scalar(value).filter(|text| !text.contains(|c: char| c == ':' || c.is_control()))
+}
+
+/// Less strict than for new groups: a directory service may have `domain users`.
+fn group(value: &Value) -> Option<String> {
+    field(value).filter(|name| !name.is_empty() && !name.starts_with('-') && !name.contains(','))
+}

@@ -1,0 +1,171 @@
+//! Commands, and the properties of an `exec` and a health check.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use strata_value::Value;
+
+use super::Desired;
+use crate::properties::{Properties, scalar};
+use crate::secret::Text;
+
+#[derive(Clone, Default)]
+pub(crate) struct Command {
+    /// The program and its arguments.
+    pub(crate) words: Vec<String>,
+    pub(crate) environment: Vec<(String, String)>,
+    pub(crate) directory: Option<PathBuf>,
+    /// Zero disables the timeout, as in `ccm`.
+    pub(crate) timeout: Option<Duration>,
+    pub(crate) hides_output: bool,
+    /// The command as the source has it. Strata's own commands have none, and inherit its environment.
+    pub(crate) written: Option<Text>,
+    pub(crate) input: Option<Vec<u8>>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Exec {
+    pub(crate) command: Command,
+    pub(crate) creates: Option<PathBuf>,
+    pub(crate) onlyif: Option<Command>,
+    pub(crate) unless: Option<Command>,
+    pub(crate) refresh_only: bool,
+    pub(crate) returns: Vec<u8>,
+    pub(crate) logs_output: bool,
+}
+
+pub(crate) struct HealthCheck {
+    pub(crate) name: Option<String>,
+    pub(crate) command: Command,
+    pub(crate) is_goss: bool,
+    pub(crate) tries: u32,
+    pub(crate) pause: Duration,
+}
+
+impl Command {
+    /// A program that Strata starts on its own account. Never pass it a secret as an argument.
+    pub(crate) fn system(program: &str) -> Self {
+        Self::default().args([program])
+    }
+
+    /// Splits a command line into words, or hands it to `/bin/sh`.
+    pub(crate) fn parse(line: Text, is_shell: bool) -> Result<Self, &'static str> {
+        let shell = || Self::default().args(["/bin/sh", "-c"]);
+        let command = match (is_shell, line.is_secret) {
+            (false, _) => Self::default().args(strata_ccm::words::split(line.reveal())?),
+            (true, false) => shell().args([line.reveal()]),
+            // Other users can read a process's arguments, but not its environment.
+            (true, true) => shell()
+                .args(["eval \"unset STRATA_SCRIPT; $STRATA_SCRIPT\""])
+                .env("STRATA_SCRIPT", line.reveal()),
+        };
+        Ok(Self { hides_output: line.is_secret, written: Some(line), ..command })
+    }
+
+    pub(crate) fn read(p: &mut Properties<'_>, name: &'static str, is_shell: bool) -> Option<Self> {
+        let invalid = |reason| format!("`{name}` is not a valid command: {reason}");
+        Self::parse(p.text(name)?, is_shell)
+            .map_err(|reason| p.invalid(name, invalid(reason), "quote its words as in a shell"))
+            .ok()
+    }
+
+    pub(crate) fn args(mut self, arguments: impl IntoIterator<Item: Into<String>>) -> Self {
+        self.words.extend(arguments.into_iter().map(Into::into));
+        self
+    }
+
+    pub(crate) fn env(mut self, name: &str, value: &str) -> Self {
+        self.environment.push((name.to_owned(), value.to_owned()));
+        self
+    }
+
+    pub(crate) fn stdin(self, input: impl Into<Vec<u8>>) -> Self {
+        Self { input: Some(input.into()), ..self }
+    }
+}
+
+pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("ensure", &[("present", ())]);
+    p.instead_of("env", "write `environment`");
+    let is_shell = p.choice("provider", &[("posix", false), ("shell", true)]).unwrap_or(false);
+    let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
+    let expected = "a list of `NAME=value` strings or, in HCL, a map";
+    let mut environment = p.parse("environment", expected, variables).unwrap_or_default();
+    environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
+        let path =
+            scalar(value).filter(|path| path.split(':').all(|part| part.starts_with('/')))?;
+        Some(("PATH".to_owned(), path))
+    }));
+    let is_named = p.is_manifest() && p.value("name").is_some() && p.value("command").is_none();
+    let main = if is_named { "name" } else { "command" };
+    p.require(main);
+    let [command, onlyif, unless] = [main, "onlyif", "unless"].map(|name| {
+        let mut command = Command::read(p, name, is_shell)?;
+        command.environment.extend(environment.iter().cloned());
+        command.hides_output |= p.is_secret("environment");
+        (command.directory, command.timeout) = (directory.clone(), timeout);
+        Some(command)
+    });
+    let returns = p.parse("returns", "a list of exit statuses from 0 to 255", |value| {
+        let list = value.as_seq().filter(|list| !list.is_empty())?;
+        list.iter().map(|status| status.as_int()?.try_into().ok()).collect()
+    });
+    Box::new(Exec {
+        command: command.unwrap_or_default(),
+        creates: p.absolute_path("creates"),
+        onlyif,
+        unless,
+        refresh_only: p.flag("refreshonly"),
+        returns: returns.unwrap_or_else(|| vec![0]),
+        logs_output: p.flag("logoutput"),
+    })
+}
+
+fn variables(value: &Value) -> Option<Vec<(String, String)>> {
+    let pair = |name: &str, value: &str| {
+        (!name.is_empty() && !name.contains(['=', '\0']))
+            .then(|| (name.to_owned(), value.to_owned()))
+    };
+    if let Some(map) = value.as_map() {
+        return map.iter().map(|entry| pair(entry.key.as_str()?, &scalar(&entry.value)?)).collect();
+    }
+    let split = |line| scalar(line)?.split_once('=').and_then(|(name, value)| pair(name, value));
+    value.as_seq()?.iter().map(split).collect()
+}
+
+impl HealthCheck {
+    pub(crate) fn read_all(properties: &mut Properties<'_>) -> Vec<Self> {
+        let name = if properties.is_manifest() { "health_checks" } else { "health_check" };
+        properties.blocks(name, Self::read)
+    }
+
+    fn read(p: &mut Properties<'_>) -> Self {
+        p.choice("format", &[(if p.has("goss_rules") { "goss" } else { "nagios" }, ())]);
+        if p.has("command") == p.has("goss_rules") {
+            let message = "a health check needs either `command` or `goss_rules`";
+            p.invalid("command", message, "set exactly one of them");
+        }
+        let goss = p.parse("goss_rules", "a map or a string of YAML", goss_file).map(|rules| {
+            let mut goss = Command::system("goss").args(["--gossfile", "-", "validate"]);
+            goss.hides_output = p.is_secret("goss_rules");
+            goss.stdin(rules)
+        });
+        let is_goss = goss.is_some();
+        let mut command = Command::read(p, "command", false).or(goss).unwrap_or_default();
+        command.timeout = p.duration("timeout");
+        Self {
+            name: p.string("name"),
+            command,
+            is_goss,
+            tries: p.number("tries").unwrap_or(1),
+            pause: p.duration("try_sleep").unwrap_or(Duration::from_secs(1)),
+        }
+    }
+}
+
+fn goss_file(rules: &Value) -> Option<String> {
+    match rules.as_str() {
+        Some(text) => Some(text.to_owned()),
+        None => rules.as_map().map(|_| strata_codec::yaml::write(rules)),
+    }
+}

@@ -1,0 +1,67 @@
+//! The properties of a `package`.
+
+use super::Desired;
+use crate::properties::Properties;
+
+pub(crate) struct Package {
+    pub(crate) name: String,
+    pub(crate) ensure: Ensure,
+    pub(crate) provider: Option<Provider>,
+    pub(crate) allows_removal: bool,
+}
+
+#[derive(PartialEq)]
+pub(crate) enum Ensure {
+    Present,
+    Latest,
+    Absent,
+    Version(String),
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Provider {
+    Apt,
+    Dnf,
+    Apk,
+}
+
+/// In order of preference.
+pub(crate) const PROVIDERS: [(&str, Provider); 3] =
+    [("apt", Provider::Apt), ("dnf", Provider::Dnf), ("apk", Provider::Apk)];
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.instead_of("version", "write the version in `ensure`, for example `ensure = \"1.2-1\"`");
+    p.require_public("name");
+    p.require_public("ensure");
+    let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+    // A leading `-` would be an option, and a leading `~` one of `apt-patterns(7)`.
+    if !name.starts_with(|c: char| c.is_ascii_alphanumeric()) || !name.chars().all(is_allowed) {
+        let help = "start with a letter or digit, then use letters, digits and `._+:~-`; \
+                    a version goes in `ensure`";
+        p.invalid("name", "`name` is not a valid package name", help);
+    }
+    let expected = "`present`, `latest`, `absent` or a quoted version, such as \"1.2\"";
+    let ensure = p.parse("ensure", expected, |value| match value.as_str()? {
+        "present" => Some(Ensure::Present),
+        "latest" => Some(Ensure::Latest),
+        "absent" => Some(Ensure::Absent),
+        text => is_version(text).then(|| Ensure::Version(text.to_owned())),
+    });
+    Box::new(Package {
+        name,
+        ensure: ensure.unwrap_or(Ensure::Present),
+        provider: p.choice("provider", &PROVIDERS),
+        allows_removal: p.flag("allow_removal"),
+    })
+}
+
+/// Requires a digit, so that a word such as `installed` is not taken for a version.
+pub(crate) fn is_version(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && text.contains(|c: char| c.is_ascii_digit())
+        && text.chars().all(|c| is_allowed(c) || c == '^')
+}
+
+fn is_allowed(c: char) -> bool {
+    c.is_ascii_alphanumeric() || "._+:~-".contains(c)
+}

@@ -1,0 +1,161 @@
+//! The properties of a `file`, `directory` and `symlink`.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::Desired;
+use super::command::Command;
+use crate::properties::{Properties, scalar};
+
+pub(crate) struct File {
+    pub(crate) path: PathBuf,
+    pub(crate) source: Option<Source>,
+    pub(crate) access: Access,
+    pub(crate) validate: Option<Command>,
+    pub(crate) in_place: bool,
+}
+
+pub(crate) enum Source {
+    Given(Content),
+    /// Another file of the host.
+    Copy(PathBuf),
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Content {
+    pub(crate) bytes: Arc<[u8]>,
+    pub(crate) is_secret: bool,
+}
+
+pub(crate) struct Directory {
+    pub(crate) path: PathBuf,
+    pub(crate) absent: Option<Absent>,
+    pub(crate) access: Access,
+    pub(crate) purge: bool,
+}
+
+pub(crate) struct Symlink {
+    pub(crate) path: PathBuf,
+    /// `None` if the link is to be absent.
+    pub(crate) target: Option<String>,
+}
+
+/// A path with `ensure = "absent"`.
+pub(crate) struct Absent {
+    pub(crate) path: PathBuf,
+    pub(crate) force: bool,
+}
+
+/// The managed attributes of a path.
+#[derive(Clone, Default)]
+pub(crate) struct Access {
+    pub(crate) owner: Option<String>,
+    pub(crate) group: Option<String>,
+    pub(crate) mode: Option<u32>,
+}
+
+pub(super) fn read_file(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let file = File {
+        path: p.managed_path(),
+        source: read_source(p),
+        access: Access::read(p),
+        validate: Command::read(p, "validate", false),
+        in_place: p.flag("in_place"),
+    };
+    if file.validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
+        let help = "write `%` for its path, for example `visudo -cf %`";
+        p.invalid("validate", "`validate` does not name the new file", help);
+    }
+    if p.value("ensure").is_some_and(|ensure| matches!(ensure.as_str(), Some("directory" | "link")))
+        && !p.is_manifest()
+    {
+        let help = "use the type `directory` or `symlink`";
+        p.invalid("ensure", "`ensure` must be `present` or `absent`", help);
+    } else if let Some(absent) = Absent::read(p, &file.path) {
+        return Box::new(absent);
+    }
+    Box::new(file)
+}
+
+fn read_source(p: &mut Properties<'_>) -> Option<Source> {
+    if p.has("content") && p.has("source") {
+        p.invalid("source", "a file cannot have both `content` and `source`", "remove one of them");
+    }
+    let source = if p.is_manifest() {
+        p.absolute_path("source").map(Source::Copy)
+    } else {
+        p.asset("source").map(Source::Given)
+    };
+    let bytes =
+        p.parse("content", "a string", |value| match strata_expr::value::string_bytes(value) {
+            Some(bytes) => Some(bytes.into()),
+            None => Some(scalar(value)?.into_bytes().into()),
+        });
+    bytes
+        .map(|bytes| Source::Given(Content { bytes, is_secret: p.is_secret("content") }))
+        .or(source)
+}
+
+pub(super) fn read_directory(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let path = p.managed_path();
+    let absent = Absent::read(p, &path);
+    Box::new(Directory { path, absent, access: Access::read(p), purge: p.flag("purge") })
+}
+
+pub(super) fn read_symlink(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.choice("provider", &[("posix", ())]);
+    let (path, target, is_present) = (p.managed_path(), p.string("target"), p.is_present());
+    if is_present {
+        p.require("target");
+    }
+    if target.as_deref() == Some("") {
+        p.invalid("target", "`target` is empty", "give the path that the link points to");
+    }
+    Box::new(Symlink { path, target: target.filter(|_| is_present) })
+}
+
+impl Absent {
+    /// Reads `ensure` and `force`. Returns `None` if the path is to be present.
+    pub(crate) fn read(p: &mut Properties<'_>, path: &Path) -> Option<Self> {
+        let (is_present, force) = (p.is_present(), p.flag("force"));
+        if is_present && force {
+            p.invalid("force", "`force` only applies when `ensure` is `absent`", "remove it");
+        }
+        (!is_present).then(|| Self { path: path.to_owned(), force })
+    }
+}
+
+impl Access {
+    pub(crate) fn read(p: &mut Properties<'_>) -> Self {
+        p.instead_of("user", "write `owner`");
+        let [owner, group] = ["owner", "group"].map(|name| {
+            let account = p.string(name)?;
+            if account.is_empty() {
+                p.invalid(
+                    name,
+                    format!("`{name}` is empty"),
+                    "give a name or an id, or leave it out",
+                );
+            }
+            Some(account)
+        });
+        Self { owner, group, mode: read_mode(p) }
+    }
+}
+
+fn read_mode(p: &mut Properties<'_>) -> Option<u32> {
+    let value = p.value("mode")?;
+    let Some(text) = value.as_str() else {
+        p.invalid("mode", "`mode` must be a string", "quote the mode, for example \"0644\"");
+        return None;
+    };
+    let digits = text.strip_prefix("0o").or(text.strip_prefix("0O")).unwrap_or(text);
+    let is_valid = matches!(digits.len(), 3 | 4) && !digits.starts_with('+');
+    let mode = u32::from_str_radix(digits, 8).ok().filter(|_| is_valid);
+    if mode.is_none() {
+        p.invalid("mode", "`mode` must be 3 or 4 octal digits", "for example \"0644\"");
+    }
+    mode
+}

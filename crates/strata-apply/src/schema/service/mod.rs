@@ -1,0 +1,46 @@
+//! The properties of a `service`.
+
+mod name;
+
+use super::Desired;
+use crate::properties::Properties;
+
+pub(crate) use name::Name;
+
+pub(crate) struct Service {
+    pub(crate) name: Name,
+    pub(crate) provider: Option<Manager>,
+    pub(crate) runs: bool,
+    pub(crate) enable: Option<bool>,
+    pub(crate) refresh: Verb,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Manager {
+    Systemd,
+    OpenRc,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Verb {
+    Start,
+    Stop,
+    Restart,
+    Reload,
+    Enable,
+    Disable,
+}
+
+pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
+    p.instead_of("running", "write `ensure = \"running\"` or `ensure = \"stopped\"`");
+    p.instead_of("enabled", "write `enable`");
+    let providers = [("systemd", Manager::Systemd), ("openrc", Manager::OpenRc)];
+    let refreshes = [("restart", Verb::Restart), ("reload", Verb::Reload)];
+    Box::new(Service {
+        name: Name::read(p),
+        provider: p.choice("provider", &providers),
+        runs: p.choice("ensure", &[("running", true), ("stopped", false)]).unwrap_or(true),
+        enable: p.bool("enable"),
+        refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
+    })
+}
