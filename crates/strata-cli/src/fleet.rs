@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_files::{Disk, Files};
 use strata_hiera::{Facts, UnknownLevel};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, host_name};
@@ -122,7 +123,7 @@ impl FleetOptions {
     pub(crate) fn facts_hint(&self) -> Result<String, Diagnostics> {
         Ok(format!(
             "save `facter --json` of all hosts as `{}/HOST.json`, or pass a PuppetDB export with `--facts`",
-            self.default_facts()?.display()
+            self.default_facts()?.slashed()
         ))
     }
 

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
+use strata_files::path::PathExt as _;
 
 use crate::report::Status;
 
@@ -66,7 +67,7 @@ pub(crate) fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>
 }
 
 pub(crate) fn name(path: &Path) -> String {
-    if path == Path::new("-") { "<stdin>".to_owned() } else { redact_url(&path.to_string_lossy()) }
+    if path == Path::new("-") { "<stdin>".to_owned() } else { redact_url(&path.slashed()) }
 }
 
 pub(crate) fn read(path: &Path) -> Result<Vec<u8>, ReadError> {
@@ -85,8 +86,15 @@ pub(crate) fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
     limited(io::stdin().lock(), 0, limit)
 }
 
+/// Windows reports a directory as a lack of permissions.
+pub(crate) fn open(path: &Path) -> io::Result<File> {
+    let is_directory = || cfg!(windows) && path.is_dir();
+    File::open(path)
+        .map_err(|error| if is_directory() { io::ErrorKind::IsADirectory.into() } else { error })
+}
+
 fn opened(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
-    let file = File::open(path)?;
+    let file = open(path)?;
     let size = file.metadata()?.len();
     if size > limit {
         return Err(ReadError::TooLarge(limit));

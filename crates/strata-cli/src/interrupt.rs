@@ -7,13 +7,11 @@
 //!
 //! A second signal ends the program at once.
 
-use std::fs;
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
-use signal_hook::iterator::Signals;
+use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::{flag as on_signal, low_level};
 use strata_sources::temporary;
 
@@ -21,7 +19,7 @@ static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 /// Makes signals set the flag instead of ending the program.
 pub(crate) fn catch() -> io::Result<()> {
-    signals().try_for_each(set_flag)
+    system::signals().try_for_each(set_flag)
 }
 
 /// Like [`catch`], for Ctrl-C only. At the prompt, the line editor handles the key.
@@ -36,9 +34,9 @@ pub(crate) fn finish_files() -> io::Result<()> {
         return Ok(());
     }
     catch()?;
-    let mut signals = Signals::new(signals())?;
+    let wait = system::waiter()?;
     thread::spawn(move || {
-        if let Some(signal) = signals.forever().next() {
+        if let Some(signal) = wait() {
             let _no_files = temporary::finish();
             // This only fails for unknown signals.
             let _ = low_level::emulate_default_handler(signal);
@@ -64,17 +62,54 @@ fn set_flag(signal: i32) -> io::Result<()> {
     Ok(())
 }
 
-fn signals() -> impl Iterator<Item = i32> {
-    let hangup = (!hangup_is_ignored()).then_some(SIGHUP);
-    [SIGINT, SIGTERM, SIGQUIT].into_iter().chain(hangup)
+#[cfg(unix)]
+mod system {
+    use std::fs;
+
+    use signal_hook::consts::{SIGHUP, SIGQUIT};
+    use signal_hook::iterator::Signals;
+
+    use super::{SIGINT, SIGTERM, io};
+
+    pub(super) fn waiter() -> io::Result<impl FnOnce() -> Option<i32>> {
+        let mut signals = Signals::new(signals())?;
+        Ok(move || signals.forever().next())
+    }
+
+    pub(super) fn signals() -> impl Iterator<Item = i32> {
+        let hangup = (!hangup_is_ignored()).then_some(SIGHUP);
+        [SIGINT, SIGTERM, SIGQUIT].into_iter().chain(hangup)
+    }
+
+    /// Whether the program runs under `nohup` or similar.
+    ///
+    /// Only Linux reports this, as `SigIgn` in `/proc/self/status` (proc(5)).
+    fn hangup_is_ignored() -> bool {
+        let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
+        let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+        let mask = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+        mask.is_some_and(|mask| mask >> (SIGHUP - 1) & 1 == 1)
+    }
 }
 
-/// Whether the program runs under `nohup` or similar.
-///
-/// Only Linux reports this, as `SigIgn` in `/proc/self/status` (proc(5)).
-fn hangup_is_ignored() -> bool {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let mask = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-    mask.is_some_and(|mask| mask >> (SIGHUP - 1) & 1 == 1)
+#[cfg(windows)]
+mod system {
+    use std::time::Duration;
+
+    use super::{INTERRUPTED, Ordering, SIGINT, SIGTERM, io, thread};
+
+    /// `signal_hook` cannot wait for a signal on Windows.
+    #[expect(clippy::unnecessary_wraps, reason = "the Unix version can fail")]
+    pub(super) fn waiter() -> io::Result<impl FnOnce() -> Option<i32>> {
+        Ok(|| {
+            while !INTERRUPTED.load(Ordering::Relaxed) {
+                thread::sleep(Duration::from_millis(50));
+            }
+            Some(SIGINT)
+        })
+    }
+
+    pub(super) fn signals() -> impl Iterator<Item = i32> {
+        [SIGINT, SIGTERM].into_iter()
+    }
 }

@@ -1,9 +1,12 @@
 //! The `strata` program: parses the arguments, runs a command and sets the exit status.
 
+#![cfg_attr(windows, allow(dead_code, reason = "the options of `plan` and `apply` go unused"))]
+
 mod changes;
 mod commands;
 mod configuration;
 mod diff;
+mod directories;
 mod evaluation;
 mod fleet;
 mod global;
@@ -20,6 +23,7 @@ mod typography;
 
 use std::process::ExitCode;
 
+use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use strata_diagnostics::SourceMap;
 
@@ -27,9 +31,17 @@ use global::Global;
 use report::{Failure, Report, Status};
 use site::Site;
 
+/// The release and, if known, its commit.
+const VERSION: &str = env!("STRATA_VERSION");
+
+/// The allocator of musl has one lock for all threads.
+#[cfg(target_env = "musl")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Resolve layered configuration data, and show where every value comes from
 #[derive(Parser)]
-#[command(name = "strata", version, arg_required_else_help = true, max_term_width = 100)]
+#[command(name = "strata", bin_name = "strata", version = VERSION, arg_required_else_help = true, max_term_width = 100)]
 struct Cli {
     #[command(flatten)]
     global: Global,
@@ -37,7 +49,9 @@ struct Cli {
     command: Command,
 }
 
+// Describing every command would take most of the time of a start.
 #[derive(Subcommand)]
+#[command(defer = true)]
 enum Command {
     Lookup(Box<commands::lookup::Args>),
     Lint(Box<commands::lint::Args>),
@@ -57,12 +71,22 @@ enum Command {
     Bundle(commands::bundle::Args),
     Plan(Box<commands::apply::PlanArgs>),
     Apply(Box<commands::apply::ApplyArgs>),
+    Completions(commands::completions::Args),
+    Man(commands::man::Args),
 }
 
 fn arguments() -> Cli {
     let mut command = Cli::command();
     let words: Vec<_> = std::env::args_os().collect();
-    let parsed = command.try_get_matches_from_mut(&words);
+    let parsed = command.try_get_matches_from_mut(&words).or_else(|error| {
+        if error.kind() == ErrorKind::DisplayVersion {
+            return Err(error);
+        }
+        // Help and suggestions need the other commands too.
+        command = Cli::command();
+        command.build();
+        command.try_get_matches_from_mut(&words)
+    });
     let parsed =
         parsed.or_else(|error| commands::apply::retry_bare_diff(&mut command, &words, error));
     let changed = typography::check(&mut command, parsed.as_ref(), &words);
@@ -80,11 +104,12 @@ fn main() -> ExitCode {
 fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure> {
     let sources = SourceMap::default();
     let site = match command {
-        // The first two help with a broken site file, so it must not stop them. The others work on
-        // the real host, so a site's facts must not reach them.
-        Command::Init(_) | Command::Explain(_) | Command::Plan(_) | Command::Apply(_) => {
+        // A broken site file must not stop these.
+        Command::Init(_) | Command::Explain(_) | Command::Completions(_) | Command::Man(_) => {
             Ok(Site::default())
         }
+        // These work on the real host, so a site's facts must not reach them.
+        Command::Plan(_) | Command::Apply(_) => Ok(Site::default()),
         Command::Lint(_) => Site::load(&sources).and_then(Site::for_lint),
         _ => Site::load(&sources),
     };
@@ -110,7 +135,15 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Validate(args) => commands::validate::run(&args.in_site(&site)?, global, report),
         Command::Compile(args) => commands::compile::run(&args.in_site(&site)?, global, report),
         Command::Bundle(args) => commands::bundle::run(&args, global, report),
+        Command::Completions(args) => commands::completions::run(&args),
+        Command::Man(args) => commands::man::run(&args, report),
+        #[cfg(windows)]
+        Command::Plan(_) => Err(commands::apply::needs_unix("plan")),
+        #[cfg(windows)]
+        Command::Apply(_) => Err(commands::apply::needs_unix("apply")),
+        #[cfg(unix)]
         Command::Plan(args) => commands::apply::plan(&args, global, report),
+        #[cfg(unix)]
         Command::Apply(args) => commands::apply::apply(&args, global, report),
     }
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_sources::{Address, FetchError, Fetcher, Options};
 
+use crate::directories;
 use crate::{input, interrupt};
 
 /// The message code for a failed fetch.
@@ -63,7 +64,7 @@ impl Args {
     pub(crate) fn options(&self) -> Options {
         let mut options = Options::default();
         options.offline = self.offline;
-        options.cache = cache();
+        options.cache = directories::cache().map(|cache| cache.join("documents"));
         options.ca_file.clone_from(&self.ca_file);
         options.proxy_from_environment = true;
         if let Some(seconds) = self.timeout {
@@ -128,13 +129,6 @@ pub(crate) fn diagnostic(error: &FetchError, fetcher: &Fetcher) -> Diagnostics {
         diagnostic = diagnostic.note(format!("the server says: {message}"));
     }
     diagnostic.into()
-}
-
-/// The cache is under `XDG_CACHE_HOME` or `~/.cache`.
-fn cache() -> Option<PathBuf> {
-    let base = variable("XDG_CACHE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
-    let home = || variable("HOME").map(|home| PathBuf::from(home).join(".cache"));
-    base.or_else(home).map(|base| base.join("strata").join("documents"))
 }
 
 fn variable(name: &str) -> Option<String> {

@@ -51,6 +51,11 @@ impl Report {
         }
     }
 
+    /// Drops warnings, as `--quiet` does.
+    pub(crate) const fn quiet() -> Self {
+        Self { format: Format::Concise, color: false, quiet: true, begun: Cell::new(false) }
+    }
+
     /// With `--quiet`, shows errors only.
     pub(crate) fn show(&self, diagnostics: &Diagnostics, sources: &SourceMap) {
         let shown: Diagnostics = diagnostics
@@ -140,9 +145,13 @@ pub(crate) fn panic(info: &std::panic::PanicHookInfo<'_>) {
         io::stderr().lock(),
         "error[internal]: this is a bug in strata {}{}\n\
          help: please report it with the command and the files that trigger it",
-        env!("CARGO_PKG_VERSION"),
+        crate::VERSION,
         location.unwrap_or_default()
     );
+    // The same status as after unwinding, instead of a signal and a core dump.
+    #[cfg(panic = "abort")]
+    #[expect(clippy::exit, reason = "nothing returns to `main`")]
+    std::process::exit(101);
 }
 
 /// The exit status.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::PathExt as _;
 use strata_sources::RevisionError;
 
 use crate::input::{self, CHECK_PATH, ReadError};
@@ -43,7 +44,7 @@ impl Repository {
                     "usage",
                     format!("`--fix` would ignore the tree's `{FILE_NAME}`"),
                 );
-                Err(error.hint(format!("run Strata in `{}`", own.display())).into())
+                Err(error.hint(format!("run Strata in `{}`", own.slashed())).into())
             }
             _ => Ok(()),
         }
@@ -52,7 +53,7 @@ impl Repository {
     /// Returns a file's path from the root, or its absolute path if it is outside.
     pub(crate) fn path_of(&self, name: impl AsRef<Path>) -> String {
         let path = real(name);
-        path.strip_prefix(&self.root).unwrap_or(&path).display().to_string()
+        path.strip_prefix(&self.root).unwrap_or(&path).slashed().into_owned()
     }
 }
 

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum as _;
 use globset::Glob;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
+use strata_files::path::{PathExt as _, split_list};
 use strata_site::lint::{self, Rule};
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
@@ -72,7 +73,7 @@ impl Site {
         if site.config.is_none() && site.environmentpath.is_none() {
             site.config = Some(directory.join("hiera.yaml")).filter(|config| config.is_file());
         }
-        reader.lint.directory = directory.display().to_string();
+        reader.lint.directory = directory.slashed().into_owned();
         Ok(Self { file: Some(path), lint: reader.lint, lint_errors: reader.lint_errors, ..site })
     }
 
@@ -93,7 +94,7 @@ impl Site {
             (Some(path), Some(file)) if matches!(path.try_exists(), Ok(false)) => {
                 let message = format!("`{}` does not exist", input::name(path));
                 let hint =
-                    format!("change `{setting}` in `{}`, or pass `--{setting}`", file.display());
+                    format!("change `{setting}` in `{}`, or pass `--{setting}`", file.slashed());
                 Err(Diagnostic::error("site-setting", message).hint(hint).into())
             }
             _ => Ok(path.map(Path::to_owned)),
@@ -232,9 +233,8 @@ impl Reader<'_> {
             let hint = "list the directories, or set `modulepath` in environment.conf instead";
             self.error(value.span, "`$` settings are not expanded in the site file", hint);
         }
-        let parts =
-            parts.iter().flat_map(|(part, _)| part.split(':')).filter(|part| !part.is_empty());
-        let parts = parts.map(|part| self.directory.join(part).display().to_string());
+        let parts = parts.iter().flat_map(|(part, _)| split_list(part));
+        let parts = parts.map(|part| self.directory.join(part).slashed().into_owned());
         parts.collect::<Vec<_>>().join(":")
     }
 

@@ -5,12 +5,14 @@ use std::io::{self, Write as _};
 use strata_diagnostics::messages::{page, pages};
 use strata_diagnostics::{Diagnostic, did_you_mean};
 
+use crate::commands::completions::candidates;
 use crate::report::{Failure, Status};
 
 /// Explain a message code, with examples
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// The code, for example `hcl-single-quote`; omit it to list all codes
+    #[arg(add = candidates::codes())]
     code: Option<String>,
 }
 

@@ -5,6 +5,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::Fleet;
 
@@ -30,7 +31,7 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
             return Ok(Status::Operational);
         }
         if !global.quiet {
-            writeln!(io::stdout().lock(), "wrote {}", path.display())?;
+            writeln!(io::stdout().lock(), "wrote {}", path.slashed())?;
         }
         Ok(Status::Success)
     };
@@ -50,10 +51,10 @@ fn create(path: &Path, text: &str) -> io::Result<()> {
 
 fn cannot_write(path: &Path, error: &io::Error) -> Diagnostic {
     if error.kind() == io::ErrorKind::AlreadyExists {
-        return Diagnostic::error("site-write", format!("`{}` already exists", path.display()))
+        return Diagnostic::error("site-write", format!("`{}` already exists", path.slashed()))
             .hint("edit it, or remove it and run `strata init` again");
     }
-    Diagnostic::error("site-write", format!("cannot write `{}`: {error}", path.display()))
+    Diagnostic::error("site-write", format!("cannot write `{}`: {error}", path.slashed()))
         .hint("check the permissions of the directory and the free space")
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod apply;
 pub(crate) mod bundle;
 pub(crate) mod compile;
+pub(crate) mod completions;
 pub(crate) mod console;
 pub(crate) mod convert;
 pub(crate) mod diff;
@@ -13,6 +14,7 @@ pub(crate) mod fmt;
 pub(crate) mod init;
 pub(crate) mod lint;
 pub(crate) mod lookup;
+pub(crate) mod man;
 pub(crate) mod render;
 pub(crate) mod resolve;
 pub(crate) mod test;

@@ -5,6 +5,7 @@ use std::path::Path;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
+use strata_files::path::PathExt as _;
 use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Key, Value};
 
@@ -156,7 +157,7 @@ impl Host {
         let (source, host) = match &self.facts {
             Facts::Read { source, host } => (source.clone(), host.clone()),
             Facts::In(file) => {
-                (file.path.display().to_string(), reader.file(file, &mut Diagnostics::new())?)
+                (file.path.slashed().into_owned(), reader.file(file, &mut Diagnostics::new())?)
             }
         };
         let facts = self.given.over(with_facter_names(&host.facts))?;

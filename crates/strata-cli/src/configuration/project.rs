@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 
 use strata_apply::Warnings;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_manifest::{Catalog, Cause, Configuration, Explanation, Failure, Inputs, limits};
 use strata_secrets::sops::Sops;
@@ -39,10 +40,10 @@ impl<'s> Project<'s> {
         let manifest = args
             .data_hierarchy
             .as_deref()
-            .map(|path| read(path).map(|text| sources.add(path.display().to_string(), text)));
+            .map(|path| read(path).map(|text| sources.add(path.slashed().into_owned(), text)));
         // A vars file may contain secrets, so messages never quote it.
         let vars_file = args.vars_file.as_deref().map(|path| {
-            read(path).map(|text| sources.add_private(path.display().to_string(), text))
+            read(path).map(|text| sources.add_private(path.slashed().into_owned(), text))
         });
         let (manifest, vars_file) = (manifest.transpose()?, vars_file.transpose()?);
         let directory =
@@ -121,7 +122,7 @@ impl Files for RecordedFiles {
 }
 
 fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
-    let message = format!("cannot open the directory `{}`: {error}", directory.display());
+    let message = format!("cannot open the directory `{}`: {error}", directory.slashed());
     let code = match error.kind() {
         io::ErrorKind::NotFound => "config-directory-missing",
         _ => "io",
@@ -129,7 +130,7 @@ fn cannot_open(directory: &Path, error: &io::Error) -> Failure {
     let hint = match (error.kind(), directory.parent()) {
         (io::ErrorKind::NotADirectory, Some(above)) => {
             let above = if above.as_os_str().is_empty() { Path::new(".") } else { above };
-            format!("pass the file's directory instead: `{}`", above.display())
+            format!("pass the file's directory instead: `{}`", above.slashed())
         }
         _ => "check the path and its permissions".to_owned(),
     };

@@ -1,15 +1,16 @@
 //! Reads the manifest and the vars file, which must be regular files.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Read as _};
 use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
+use strata_files::path::PathExt as _;
 use strata_manifest::{Cause, Failure};
 
 pub(super) fn text(path: &Path, limit: u64) -> Result<Arc<str>, Failure> {
-    let name = path.display().to_string();
+    let name = path.slashed().into_owned();
     let bytes = bytes(path, limit).map_err(|error| error.diagnostic(&name, limit))?;
     strata_codec::decode(&name, bytes)
         .map_err(|error| Failure { diagnostics: vec![error], cause: Cause::Configuration })
@@ -68,6 +69,6 @@ fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
         return Err(ReadError::Special);
     }
     let mut bytes = Vec::with_capacity(found.len().min(limit) as usize + 1);
-    File::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
+    crate::input::open(path)?.take(limit + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > limit { Err(ReadError::TooLarge) } else { Ok(bytes) }
 }

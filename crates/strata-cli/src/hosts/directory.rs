@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::PathExt as _;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct HostFile {
@@ -40,7 +41,7 @@ pub(super) fn file(
     let mut files = listed(directory)?;
     let mut names: Vec<&str> = files.iter().map(|file| file.name.as_str()).collect();
     names.dedup();
-    strata_facts::choose(&names, wanted, &directory.display().to_string())
+    strata_facts::choose(&names, wanted, &directory.slashed())
         .map_err(|error| Diagnostics::from(*error))?;
     files.retain(|file| Some(file.name.as_str()) == wanted);
     let of = |environment| files.iter().find(|file| file.environment.as_deref() == environment);
@@ -60,11 +61,11 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
 pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let mut files = Vec::new();
     add(directory, None, &mut files).map_err(|error| {
-        let message = format!("cannot read the directory `{}`: {error}", directory.display());
+        let message = format!("cannot read the directory `{}`: {error}", directory.slashed());
         Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
     if files.is_empty() {
-        let message = format!("no facts files in `{}`", directory.display());
+        let message = format!("no facts files in `{}`", directory.slashed());
         return Err(Diagnostic::error("manifest-hosts", message)
             .hint("add a file for each host: `HOST.json`, `HOST.yaml` or `HOST.yml`")
             .into());
@@ -100,7 +101,7 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
 #[cold]
 fn two_files(one: &HostFile, other: &HostFile, hint: &str) -> Diagnostics {
     Diagnostic::error("manifest-hosts", format!("the host `{}` has two facts files", one.name))
-        .note(format!("they are `{}` and `{}`", one.path.display(), other.path.display()))
+        .note(format!("they are `{}` and `{}`", one.path.slashed(), other.path.slashed()))
         .hint(hint)
         .into()
 }

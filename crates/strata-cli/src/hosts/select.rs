@@ -4,10 +4,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::Facts;
 use strata_site::Selection;
 
+use crate::commands::completions::candidates;
+
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct SelectOptions {
     /// Select a host by name, or several by a glob such as `'web*'`; repeatable
-    #[arg(short, long, value_name = "NAME", help_heading = "Hosts")]
+    #[arg(short, long, value_name = "NAME", help_heading = "Hosts", add = candidates::hosts())]
     pub(crate) node: Vec<String>,
     /// Select hosts by an Expr condition over `facts`, `trusted`, `name` and `environment`
     #[arg(long = "where", value_name = "EXPR", help_heading = "Hosts")]

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
 use strata_files::Files;
+use strata_files::path::PathExt as _;
 use strata_hiera::{Layer, Layout, Settings, Tree};
 use strata_site::DEFAULT_ENVIRONMENT;
 
@@ -55,7 +56,7 @@ pub(crate) fn check_environment(args: &TreeOptions, name: &str) -> Result<(), Di
     let Some(base) = args.environments().filter(|base| !base.join(name).is_dir()) else {
         return Ok(());
     };
-    let message = format!("cannot find the environment `{name}` in `{}`", base.display());
+    let message = format!("cannot find the environment `{name}` in `{}`", base.slashed());
     let names = trees_in(&text(&base));
     let hint = did_you_mean(name, names.iter().map(String::as_str)).map_or_else(
         || "check `--environment`".to_owned(),
@@ -163,17 +164,17 @@ fn no_tree_here() -> Diagnostics {
 
 fn no_config(path: &Path, flag: &str) -> Diagnostics {
     let of = if flag == "--config" { "the environment" } else { "the global layer" };
-    Diagnostic::error("usage", format!("cannot find `{}`", path.display()))
+    Diagnostic::error("usage", format!("cannot find `{}`", path.slashed()))
         .hint(format!("pass {of}'s hiera.yaml with `{flag}`"))
         .into()
 }
 
 fn text(path: &Path) -> String {
-    path.to_string_lossy().into_owned()
+    path.slashed().into_owned()
 }
 
 fn no_directory(path: &Path) -> Diagnostics {
-    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.display()))
+    Diagnostic::error("usage", format!("cannot find the directory `{}`", path.slashed()))
         .hint("check `--datadir`")
         .into()
 }

@@ -6,6 +6,7 @@ use clap::ValueEnum;
 use strata_diagnostics::Diagnostics;
 use strata_hiera::Dialect;
 
+use crate::commands::completions::candidates;
 use crate::site::Site;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -25,7 +26,7 @@ pub(crate) struct TreeOptions {
     /// A directory of environments; `--environment` selects one
     #[arg(long, value_name = "DIR", conflicts_with = "config", help_heading = "Tree")]
     pub(super) environmentpath: Option<PathBuf>,
-    /// Module directories, separated by `:` [default: from environment.conf, or modules]
+    /// Module directories, separated by `:` or, on Windows, `;` [default: from environment.conf, or modules]
     #[arg(long, value_name = "DIRS", help_heading = "Tree")]
     pub(super) modulepath: Option<String>,
     /// Module directories shared by all environments, `$basemodulepath` in environment.conf
@@ -39,7 +40,7 @@ pub(crate) struct TreeOptions {
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     pub(super) assume_missing: Vec<String>,
     /// The environment's name, `%{environment}`
-    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree")]
+    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     pub(crate) environment: Option<String>,
     /// The rules to follow where implementations differ [default: hiera]
     #[arg(long, value_enum, help_heading = "Tree")]
@@ -93,7 +94,7 @@ impl TreeOptions {
         self.environments().is_some()
     }
 
-    pub(super) fn environments(&self) -> Option<PathBuf> {
+    pub(crate) fn environments(&self) -> Option<PathBuf> {
         let of_puppet = || self.codedir.as_ref().map(|directory| directory.join("environments"));
         self.environmentpath.clone().or_else(of_puppet)
     }

@@ -54,7 +54,8 @@ impl Site {
         let program = words.iter().position(|word| word == "strata");
         let program = program.ok_or_else(|| format!("`{command}` does not run `strata`"))?;
         xtask::guard::check(&words[program + 1..], self.directory(), self.directory())?;
-        let mut process = Command::new(env!("CARGO_BIN_EXE_strata"));
+        let other = std::env::var_os("STRATA_PROGRAM");
+        let mut process = Command::new(other.unwrap_or(env!("CARGO_BIN_EXE_strata").into()));
         process.args(&words[program + 1..]).current_dir(&self.directory).stdin(Stdio::null());
         for name in ["NO_COLOR", "CLICOLOR_FORCE", "COLUMNS"] {
             process.env_remove(name);

@@ -23,7 +23,7 @@
 //! `--root` inside the directory.
 //!
 //! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output. Review the
-//! diff before you commit it.
+//! diff before you commit it. `STRATA_PROGRAM` names another build to run the cases with.
 
 mod console;
 mod document;
@@ -35,6 +35,8 @@ mod piped;
 #[cfg(target_os = "linux")]
 mod secrets;
 mod servers;
+#[cfg(unix)]
+mod shells;
 #[cfg(unix)]
 mod terminal;
 
@@ -69,6 +71,8 @@ fn main() -> ExitCode {
     trials.extend(secrets::trials());
     #[cfg(target_os = "linux")]
     trials.extend(guard::trials());
+    #[cfg(unix)]
+    trials.extend(shells::trials());
     trials.extend(pages::trials());
     trials.extend(servers::trials());
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()

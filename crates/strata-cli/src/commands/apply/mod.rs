@@ -1,22 +1,21 @@
 //! `strata plan` and `strata apply`.
 
+#[cfg(unix)]
 mod print;
+#[cfg(unix)]
+mod run;
+#[cfg(unix)]
 mod source;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use clap::ValueEnum;
-use strata_apply::{Diffs, Mode, Options, Outcome, Resources, Run};
-use strata_diagnostics::SourceMap;
 
-use crate::global::Global;
-use crate::interrupt;
-use crate::report::{Failure, Report, Status};
+use crate::commands::render::ContextArgs;
 
-use print::{Format, Printer};
+#[cfg(unix)]
+pub(crate) use run::{apply, plan};
 
 /// Show what `strata apply` would change on this host
 ///
@@ -45,7 +44,7 @@ pub(crate) struct PlanArgs {
     #[arg(long)]
     no_guards: bool,
     #[command(flatten)]
-    source: source::Args,
+    source: SourceArgs,
 }
 
 /// Bring this host to the state that a bundle or a Choria CCM manifest describes
@@ -70,6 +69,31 @@ pub(crate) struct ApplyArgs {
     wait: u32,
     #[command(flatten)]
     plan: PlanArgs,
+}
+
+#[derive(clap::Args, Debug)]
+#[group(skip)]
+struct SourceArgs {
+    /// A bundle or a manifest; `-` is standard input. A manifest and its files can also be a
+    /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
+    #[arg(value_name = "SOURCE")]
+    file: PathBuf,
+    /// Skip resources of unknown types instead of refusing the source
+    #[arg(long)]
+    skip_unknown: bool,
+    /// Accept a bundle that was compiled for another host
+    #[arg(long)]
+    any_host: bool,
+    #[command(flatten, next_help_heading = "Manifests")]
+    context: ContextArgs,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// One line per change
+    Text,
+    /// One object per resource, then a summary
+    Json,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -97,69 +121,10 @@ pub(crate) fn retry_bare_diff(
     command.try_get_matches_from_mut(words).or(Err(error))
 }
 
-pub(crate) fn plan(args: &PlanArgs, global: Global, report: &Report) -> Result<Status, Failure> {
-    args.run(Options::new(Mode::Plan), global, report)
-}
-
-pub(crate) fn apply(args: &ApplyArgs, global: Global, report: &Report) -> Result<Status, Failure> {
-    let mut options = Options::new(match (args.noop, args.monitor_only) {
-        (true, _) => Mode::Plan,
-        (_, true) => Mode::Monitor,
-        _ => Mode::Apply,
-    });
-    options.wait = Duration::from_secs(args.wait.into());
-    args.plan.run(options, global, report)
-}
-
-impl PlanArgs {
-    fn run(
-        &self,
-        mut options: Options,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
-        options.only.clone_from(&self.only);
-        options.root.clone_from(&self.root);
-        options.guards = !self.no_guards;
-        options.interrupt = Some(interrupt::flag());
-        options.diffs = self.diff.map_or(options.diffs, |diff| match diff {
-            Diff::Public => Diffs::Public,
-            Diff::All => Diffs::All,
-            Diff::None => Diffs::None,
-        });
-        let printer = Printer::new(self.format, options.mode, global);
-        self.source.load(options, global, report, |resources, options, sources| {
-            execute(resources, options, printer, sources, report)
-        })
-    }
-}
-
-fn execute(
-    resources: &Resources<'_>,
-    options: &Options,
-    mut printer: Printer,
-    sources: &SourceMap,
-    report: &Report,
-) -> Result<Status, Failure> {
-    interrupt::catch()?;
-    let mut run = match Run::start(resources, options) {
-        Ok(run) => run,
-        Err(errors) => {
-            report.show(&errors, sources);
-            return Ok(Status::of_errors(&errors, Run::OPERATIONAL));
-        }
-    };
-    let (mut has_failed, mut has_work) = (false, false);
-    for event in &mut run {
-        has_failed |= event.outcome == Outcome::Failed;
-        has_work |= !event.noop && (event.changed || event.outcome == Outcome::Unknown);
-        printer.event(&event);
-    }
-    let is_interrupted = interrupt::flag().load(Ordering::Relaxed);
-    printer.finish(&run, is_interrupted)?;
-    Ok(match options.mode {
-        _ if has_failed || is_interrupted => Status::Operational,
-        Mode::Plan if has_work => Status::Found,
-        _ => Status::Success,
-    })
+/// Refuses a command that works on a host's files, accounts and services.
+#[cfg(windows)]
+pub(crate) fn needs_unix(command: &str) -> crate::report::Failure {
+    let message = format!("`strata {command}` is not available on Windows");
+    let error = strata_diagnostics::Diagnostic::error("usage", message);
+    strata_diagnostics::Diagnostics::from(error.hint("run it on the Linux host, or in WSL")).into()
 }

@@ -5,20 +5,13 @@ use std::io::{self, Write as _};
 use serde_json::{Value as Json, json};
 use strata_apply::{Event, Mode, Outcome, Run};
 
+use super::Format;
 use crate::global::Global;
 
 const RED: &str = "31";
 const GREEN: &str = "32";
 const YELLOW: &str = "33";
 const CYAN: &str = "36";
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum Format {
-    /// One line per change
-    Text,
-    /// One object per resource, then a summary
-    Json,
-}
 
 /// Each outcome with its name in the JSON summary, and its words in a plan.
 const COUNTS: [(Outcome, &str, &str); 8] = [

@@ -1,7 +1,6 @@
 //! Reads the bundle or manifest to apply.
 
 use std::io::{self, Write as _};
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_apply::{ManifestSource, Options, Resources};
@@ -10,7 +9,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
 use strata_sources::Fetcher;
 
-use crate::commands::render::{ContextArgs, Outside};
+use super::SourceArgs;
+use crate::commands::render::Outside;
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
 use crate::remote;
@@ -22,29 +22,12 @@ const BUNDLE_START: &[u8] = b"catalog.json\0";
 const COMPILE: &str =
     "compile the project with `strata compile DIR --out FILE`, then pass that file";
 
-#[derive(clap::Args, Debug)]
-#[group(skip)]
-pub(super) struct Args {
-    /// A bundle or a manifest; `-` is standard input. A manifest and its files can also be a
-    /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
-    #[arg(value_name = "SOURCE")]
-    file: PathBuf,
-    /// Skip resources of unknown types instead of refusing the source
-    #[arg(long)]
-    skip_unknown: bool,
-    /// Accept a bundle that was compiled for another host
-    #[arg(long)]
-    any_host: bool,
-    #[command(flatten, next_help_heading = "Manifests")]
-    context: ContextArgs,
-}
-
 enum Source {
     Bundle(Resources<'static>),
     Manifest(Arc<SourceFile>),
 }
 
-impl Args {
+impl SourceArgs {
     /// Validates the source and calls `run` with its resources.
     pub(super) fn load(
         &self,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_value::{Key, Map, Value};
@@ -50,7 +51,7 @@ fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
         return Ok(vec![(stem(sides[1]), sides.map(|side| Some(side.to_owned())))]);
     }
     if let Some(file) = sides.iter().find(|side| side.is_file()) {
-        let message = format!("cannot compare the file `{}` with a directory", file.display());
+        let message = format!("cannot compare the file `{}` with a directory", file.slashed());
         return Err(usage(message, "name two bundles, or two directories of bundles"));
     }
     let mut hosts: BTreeMap<String, Paths> = BTreeMap::new();

@@ -13,7 +13,6 @@ use strata_manifest::bundle::Bundle;
 use crate::changes::FormatOptions;
 use crate::global::Global;
 use crate::input::{self, ReadError};
-use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
 
@@ -136,9 +135,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                 Err(failure) => return fail(failure),
             }
         }
+        #[cfg(windows)]
+        Command::Extract { .. } => return Err(super::apply::needs_unix("bundle extract")),
+        #[cfg(unix)]
         Command::Extract { ref root, .. } => {
             // A signal waits for the end, so that no temporary file is left.
-            interrupt::catch()?;
+            crate::interrupt::catch()?;
             if let Err(errors) = strata_apply::extract(bundle.catalog(), root) {
                 let status = Status::of_errors(&errors, &["bundle-extract"]);
                 return fail((errors, status));

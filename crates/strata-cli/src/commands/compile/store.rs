@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use strata_diagnostics::Diagnostic;
+use strata_files::path::PathExt as _;
 use strata_manifest::bundle::{Bundle, Encoded};
 use strata_manifest::{Cause, Failure};
 use strata_sources::publish::{self, PublishError, Publisher};
@@ -29,7 +30,7 @@ impl<'a> Store<'a> {
         if let Err(error) = fs::create_dir(directory)
             && error.kind() != io::ErrorKind::AlreadyExists
         {
-            let message = format!("cannot create the directory `{}`: {error}", directory.display());
+            let message = format!("cannot create the directory `{}`: {error}", directory.slashed());
             let hint = "check that its parent exists and is writable";
             return Err(operational(Diagnostic::error("io", message).hint(hint)));
         }
@@ -66,7 +67,7 @@ impl<'a> Store<'a> {
         } else {
             // Without the file's name, all hosts share one error.
             let message =
-                format!("a different bundle already exists in `{}`", self.directory.display());
+                format!("a different bundle already exists in `{}`", self.directory.slashed());
             return Err(refusal(message, "pass `--replace` to replace it"));
         }
         Ok(())
@@ -125,18 +126,18 @@ fn existing(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
 }
 
 fn in_the_way(path: &Path, wanted: &str) -> Failure {
-    let message = format!("`{}` already exists and is not {wanted}", path.display());
+    let message = format!("`{}` already exists and is not {wanted}", path.slashed());
     refusal(message, "remove it, or choose another name")
 }
 
 fn write_error(error: PublishError) -> Failure {
     match error {
         PublishError::Exists { path } => refusal(
-            format!("`{}` already exists", path.display()),
+            format!("`{}` already exists", path.slashed()),
             "choose another name, or pass `--replace` if it is a bundle",
         ),
         PublishError::Io { path, source } => refusal(
-            format!("cannot write `{}`: {source}", path.display()),
+            format!("cannot write `{}`: {source}", path.slashed()),
             "check that its directory exists, is writable and has free space",
         ),
         other => refusal(other.message(), "run the command again"),

@@ -1,17 +1,19 @@
 //! Reads console input from a terminal or a pipe, and keeps the history.
 
+use std::fs;
 use std::io::{self, BufRead as _};
 use std::path::{Path, PathBuf};
-use std::{env, fs};
 
 use rustyline::Editor;
 use rustyline::error::ReadlineError;
 use rustyline::history::DefaultHistory;
 use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_value::Map;
 
 use super::editor::{self, Assistant};
 use super::line;
+use crate::directories;
 use crate::global::Global;
 use crate::report::{Failure, Report};
 
@@ -42,7 +44,11 @@ impl Input {
         report: &Report,
     ) -> Result<Self, Failure> {
         let mut editor = editor::editor(global).map_err(failure)?;
-        let mut kept = if with_history { history_path() } else { None };
+        let mut kept = if with_history {
+            directories::state().map(|state| state.join("console-history"))
+        } else {
+            None
+        };
         if let Some(path) = &kept {
             let loaded = prepare_history(path).and_then(|()| match editor.load_history(path) {
                 Err(ReadlineError::Io(error)) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -50,7 +56,7 @@ impl Input {
                 Ok(()) => Ok(()),
             });
             if let Err(error) = loaded {
-                let message = format!("cannot use the history file `{}`: {error}", path.display());
+                let message = format!("cannot use the history file `{}`: {error}", path.slashed());
                 let warning = Diagnostic::warning("console-history", message)
                     .hint("check its permissions, or use `--no-history`");
                 report.show(&warning.into(), &SourceMap::default());
@@ -110,15 +116,6 @@ fn piped() -> Result<Next, Failure> {
             return Ok(Next::Text(text));
         }
     }
-}
-
-/// The history is in the XDG state directory, or its Windows equivalent.
-fn history_path() -> Option<PathBuf> {
-    let absolute = |name| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let state = absolute("XDG_STATE_HOME")
-        .or_else(|| absolute("HOME").map(|home| home.join(".local/state")))
-        .or_else(|| absolute("LOCALAPPDATA"))?;
-    Some(state.join("strata/console-history"))
 }
 
 /// Creates the directory and makes the file private, because entries may contain secrets.

@@ -9,6 +9,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
 use strata_site::diff::Diff;
 
 use crate::changes::{Changes, FormatOptions};
+use crate::commands::completions::candidates;
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::count;
@@ -33,7 +34,7 @@ pub(crate) struct Args {
         action = clap::ArgAction::Set)]
     between: Vec<String>,
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable
-    #[arg(long, value_name = "GLOB", value_parser = glob)]
+    #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
     #[command(flatten)]
     format: FormatOptions,

@@ -5,8 +5,10 @@ use std::path::{Path, PathBuf};
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::{Gathered, Manager, Options};
+use strata_files::path::PathExt as _;
 use strata_value::Map;
 
+use crate::commands::completions::candidates;
 use crate::hosts::{Reader, is_fleet};
 use crate::site::Site;
 
@@ -19,7 +21,7 @@ pub(in crate::commands) struct HostArgs {
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     host_facts: Option<PathBuf>,
     /// The host to use, if the facts describe several
-    #[arg(long, value_name = "NAME", help_heading = "Facts")]
+    #[arg(long, value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
     node: Option<String>,
 }
 
@@ -57,7 +59,7 @@ impl HostArgs {
         let Gathered { facts, warnings } = manager.cached();
         for path in manager.files() {
             // Lets `--verbose` list the file.
-            sources.add_private(path.display().to_string(), "".into());
+            sources.add_private(path.slashed().into_owned(), "".into());
         }
         Ok((facts.as_map().cloned().unwrap_or_default(), warnings))
     }

@@ -7,6 +7,7 @@ use std::thread;
 
 use strata_diagnostics::Diagnostic;
 use strata_edit::format::format_file;
+use strata_files::path::PathExt as _;
 use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
@@ -77,7 +78,7 @@ pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, color: bool) -> Vec<
 }
 
 fn format_path(path: &Path, wanted: Wanted, color: bool) -> Outcome {
-    let name = path.display().to_string();
+    let name = path.slashed().into_owned();
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
         Err(error) => {

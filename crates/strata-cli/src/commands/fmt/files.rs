@@ -6,6 +6,7 @@ use std::sync::{Mutex, PoisonError};
 
 use ignore::{WalkBuilder, WalkState};
 use strata_diagnostics::Diagnostic;
+use strata_files::path::PathExt as _;
 
 use super::language::has_hcl_extension;
 use crate::input::CHECK_PATH;
@@ -36,7 +37,7 @@ pub(super) fn find(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {
 }
 
 fn cannot_read(path: &Path, why: &str) -> Diagnostic {
-    Diagnostic::error("fmt-read", format!("cannot read `{}`: {why}", path.display()))
+    Diagnostic::error("fmt-read", format!("cannot read `{}`: {why}", path.slashed()))
         .hint(CHECK_PATH)
 }
 

@@ -6,6 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_site::lint::Rule;
 
 use super::output::Format;
+use crate::commands::completions::candidates;
 use crate::fleet::FleetOptions;
 use crate::site::{Site, rule_named};
 
@@ -23,10 +24,10 @@ pub(crate) struct Args {
     #[arg(value_name = "PATH")]
     pub(super) paths: Vec<PathBuf>,
     /// Check only these rules, even if the site file ignores them; repeatable
-    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named)]
+    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named, add = candidates::rules())]
     pub(super) select: Vec<Rule>,
     /// Skip these rules; repeatable
-    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named)]
+    #[arg(long, value_name = "RULE", value_delimiter = ',', value_parser = rule_named, add = candidates::rules())]
     pub(super) ignore: Vec<Rule>,
     /// Show only findings that this git commit, branch or tag does not have
     #[arg(long, value_name = "REVISION")]

@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
 use strata_value::{Key, Map, Value};
 
+use crate::commands::completions::candidates;
 use crate::fleet::FleetOptions;
 use crate::hosts::{FactOptions, SelectOptions, is_fleet, is_one_host, only_host};
 use crate::output::Format;
@@ -21,7 +22,7 @@ use crate::tree::TreeOptions;
 #[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct Args {
     /// Keys to look up; dots dig into a value, for example `profile::users.alice.uid`
-    #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"])]
+    #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"], add = candidates::keys())]
     pub(crate) keys: Vec<String>,
     /// Print every key of the host, each merged by its own options
     #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "merge", "explain_options"])]
@@ -46,7 +47,7 @@ pub(crate) struct Args {
     pub(crate) scope: Option<PathBuf>,
 
     /// The merge strategy; overrides `lookup_options`
-    #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge")]
+    #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge", add = candidates::strategies())]
     pub(crate) merge: Option<String>,
     /// With `--merge deep`: the prefix that removes a value from lower levels
     #[arg(long, aliases = ["knock-out-prefix", "knock_out_prefix", "knockout_prefix"],

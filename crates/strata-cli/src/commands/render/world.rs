@@ -1,15 +1,13 @@
 //! Gives templates access to files and NATS.
 
 use std::cell::{Cell, RefCell};
-use std::fs::DirEntry;
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_apply::ManifestFiles;
 use strata_ccm::environment::World;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_expr::value::string_of_bytes;
+use strata_files::path::PathExt as _;
 use strata_sources::{Archive, Fetcher};
 use strata_value::Value;
 
@@ -90,10 +88,14 @@ impl Outside {
     }
 }
 
-impl ManifestFiles for Outside {
+#[cfg(unix)]
+impl strata_apply::ManifestFiles for Outside {
     fn list(&self, directory: &Path) -> Result<Vec<(PathBuf, bool)>, String> {
+        use std::fs::DirEntry;
+        use std::io::ErrorKind;
+
         let directory: PathBuf = Path::new(".").join(&self.dir).join(directory).iter().collect();
-        let failed = |why| format!("cannot list `{}`: {why}", directory.display());
+        let failed = |why| format!("cannot list `{}`: {why}", directory.slashed());
         let Some(archive) = &self.archive else {
             let entry =
                 |entry: DirEntry| Ok((entry.file_name().into(), entry.file_type()?.is_dir()));
@@ -124,11 +126,11 @@ impl World for Outside {
         match input::file(&path) {
             Ok(bytes) => Ok(string_of_bytes(bytes)),
             Err(ReadError::Failed(why)) => {
-                self.failed(format!("cannot read `{}`: {why}", path.display()))
+                self.failed(format!("cannot read `{}`: {why}", path.slashed()))
             }
             Err(ReadError::TooLarge(_)) => {
                 let limit = input::MAX_BYTES;
-                Err(format!("`{}` is larger than {limit} bytes", path.display()))
+                Err(format!("`{}` is larger than {limit} bytes", path.slashed()))
             }
         }
     }

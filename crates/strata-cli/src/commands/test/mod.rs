@@ -8,6 +8,7 @@ use std::mem::ManuallyDrop;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::test::{self, Test, Verdict};
 use strata_site::{Fleet, HostId};
@@ -154,7 +155,7 @@ pub(crate) fn files_in(directory: &Path) -> Result<Vec<PathBuf>, Diagnostics> {
 }
 
 fn no_tests(directory: &Path) -> Diagnostic {
-    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.display()))
+    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.slashed()))
         .hint("add a `.yaml` file there; `strata test --help` shows an example")
 }
 

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use strata_diagnostics::Diagnostic;
+use strata_files::path::root;
 use strata_site::lint::Rule;
 
 use super::{Findings, Place};
@@ -57,10 +58,16 @@ fn location(place: &Place) -> Value {
 
 /// 3.10, which asks for the percent-encoding of RFC 3986.
 fn uri(path: &str) -> String {
-    let scheme = if path.starts_with('/') { "file://" } else { "" };
+    // RFC 8089, appendices E.2 and E.3, have the forms for drives and shares.
+    let (start, path) = match root(path) {
+        "" => (String::new(), path),
+        "/" => ("file://".to_owned(), path),
+        share if share.starts_with("//") => ("file:".to_owned(), path),
+        drive => (format!("file:///{drive}"), &path[drive.len()..]),
+    };
     let encode = |byte: u8| {
         let is_plain = byte.is_ascii_alphanumeric() || b"/-._~".contains(&byte);
         if is_plain { char::from(byte).to_string() } else { format!("%{byte:02X}") }
     };
-    scheme.to_owned() + &path.bytes().map(encode).collect::<String>()
+    start + &path.bytes().map(encode).collect::<String>()
 }

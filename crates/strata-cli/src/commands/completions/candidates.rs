@@ -1,0 +1,136 @@
+//! The values that arguments can have, including those from the site.
+//!
+//! Errors mean no candidates, because a message would garble the prompt.
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use clap::{ArgMatches, CommandFactory as _, Parser};
+use clap_complete::{ArgValueCandidates, CompletionCandidate};
+use strata_diagnostics::{Diagnostics, SourceMap, messages};
+use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_site::lint::Rule;
+
+use crate::fleet::{self, FleetOptions};
+use crate::report::Report;
+use crate::site::Site;
+use crate::{directories, tree};
+
+/// The words before the cursor. `clap_complete` does not pass them on.
+static CONTEXT: OnceLock<Vec<String>> = OnceLock::new();
+
+pub(super) fn set_context(words: &[String]) {
+    CONTEXT.get_or_init(|| words.to_vec());
+}
+
+/// The keys of the selected hosts.
+pub(crate) fn keys() -> ArgValueCandidates {
+    from_site(|options| {
+        let sources = SourceMap::default();
+        let mut hosts = options.hosts(&Report::quiet(), &sources).unwrap_or_default();
+        if hosts.is_empty() {
+            let mut host = Facts::default();
+            host.name = options.select.name().map(str::to_owned);
+            hosts.push(host);
+        }
+        let hosts: Arc<[Facts]> = options.selected(hosts, &sources)?.into();
+        let fleet = options.open(&hosts, &fleet::disk())?;
+        // Without quotes, a dot would dig into a value.
+        let written =
+            |key: &str| if key.contains('.') { format!("\"{key}\"") } else { key.to_owned() };
+        Ok(fleet.keys().into_iter().map(written).collect())
+    })
+}
+
+pub(crate) fn hosts() -> ArgValueCandidates {
+    from_site(|options| {
+        let hosts = options.read_hosts(
+            options.own_environment(),
+            &Report::quiet(),
+            &SourceMap::default(),
+        )?;
+        Ok(hosts.into_iter().filter_map(|host| host.name).collect())
+    })
+}
+
+pub(crate) fn environments() -> ArgValueCandidates {
+    from_site(|options| {
+        let base = options.tree.environments();
+        Ok(base.map(|base| tree::trees_in(&base.slashed())).unwrap_or_default())
+    })
+}
+
+pub(crate) fn strategies() -> ArgValueCandidates {
+    ArgValueCandidates::new(|| {
+        ["first", "unique", "hash", "deep"].map(CompletionCandidate::new).into()
+    })
+}
+
+pub(crate) fn rules() -> ArgValueCandidates {
+    ArgValueCandidates::new(|| Rule::ALL.iter().map(|rule| rule.name().into()).collect())
+}
+
+pub(crate) fn codes() -> ArgValueCandidates {
+    let described =
+        |page: messages::Page| CompletionCandidate::new(page.code).help(Some(page.title.into()));
+    ArgValueCandidates::new(move || messages::pages().map(|page| described(*page)).collect())
+}
+
+pub(crate) fn commands() -> ArgValueCandidates {
+    ArgValueCandidates::new(|| {
+        crate::Cli::command().get_subcommands().map(|it| it.get_name().into()).collect()
+    })
+}
+
+fn from_site(list: fn(&FleetOptions) -> Result<Vec<String>, Diagnostics>) -> ArgValueCandidates {
+    ArgValueCandidates::new(move || {
+        let names = options().and_then(|options| list(&options).ok());
+        names.into_iter().flatten().map(CompletionCandidate::new).collect()
+    })
+}
+
+/// The options that describe the site, whichever command has them.
+#[derive(Parser)]
+#[command(no_binary_name = true, args_override_self = true)]
+struct Typed {
+    #[command(flatten)]
+    options: FleetOptions,
+}
+
+fn options() -> Option<FleetOptions> {
+    let command = crate::Cli::command().ignore_errors(true);
+    let matches = command.try_get_matches_from(CONTEXT.get()?).ok()?;
+    let (_, matches) = matches.subcommand()?;
+    let typed = Typed::command();
+    let same =
+        typed.get_arguments().filter_map(|arg| Some((arg.get_id().as_str(), arg.get_long()?)));
+    let mut words = Vec::new();
+    for (id, long) in same.chain([("hosts", "facts"), ("host_facts", "facts")]) {
+        for value in values(matches, id) {
+            words.push([format!("--{long}=").into(), value].into_iter().collect::<OsString>());
+        }
+    }
+    let options = Typed::try_parse_from(words).ok()?.options;
+    options.in_site(&Site::load(&SourceMap::default()).ok()?).ok()
+}
+
+fn values(matches: &ArgMatches, id: &str) -> Vec<OsString> {
+    // The same id is a switch in other commands.
+    if matches.try_get_one::<bool>(id).is_ok() {
+        return Vec::new();
+    }
+    let expanded = |value: &Path| match value.strip_prefix("~").ok().zip(directories::home()) {
+        Some((rest, home)) => home.join(rest),
+        None => value.to_owned(),
+    };
+    let values = matches.try_get_raw(id).into_iter().flatten().flatten();
+    // Reading standard input would wait for the user.
+    values
+        .filter(|value| *value != "-")
+        .map(Path::new)
+        .map(expanded)
+        .map(PathBuf::into_os_string)
+        .collect()
+}
