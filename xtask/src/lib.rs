@@ -1,7 +1,10 @@
-//! Development tasks that compare Strata with the reference implementations.
+//! Development tasks that compare Strata with the reference implementations, and package it.
 
+#[cfg(unix)]
 pub mod compare;
+#[cfg(unix)]
 pub mod conformance;
+pub mod dist;
 pub mod guard;
 
 /// Compiles and runs the examples in the library manual.

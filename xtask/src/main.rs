@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use xtask::dist::{self, Target};
+#[cfg(unix)]
 use xtask::{compare, conformance};
 
 /// Development tasks for Strata
@@ -17,6 +19,7 @@ struct Cli {
 #[derive(Subcommand)]
 enum Task {
     /// Run the conformance suites and check the results against `conformance.toml`
+    #[cfg(unix)]
     Conformance {
         /// Directory of suites (default: `conformance`, then `../shared/conformance`)
         dir: Option<PathBuf>,
@@ -32,6 +35,7 @@ enum Task {
         failures: bool,
     },
     /// Compare Strata with hashicorp/hcl on random expressions (requires Go)
+    #[cfg(unix)]
     Compare {
         /// Number of expressions
         #[arg(long, default_value_t = 100_000)]
@@ -43,15 +47,30 @@ enum Task {
         #[arg(long, default_value_t = 20)]
         show: usize,
     },
+    /// Build the program and its packages, with checksums and a bill of materials
+    Dist {
+        /// Build for this target (repeatable; default: this machine, with musl on Linux)
+        #[arg(long = "target", value_name = "TRIPLE")]
+        targets: Vec<Target>,
+        /// Directory for the packages (default: `dist`)
+        #[arg(long, value_name = "DIR")]
+        out: Option<PathBuf>,
+        /// Build nothing; write the formula, recipe and checksums for the packages that are there
+        #[arg(long, conflicts_with = "targets")]
+        index: bool,
+    },
 }
 
 #[expect(clippy::print_stderr, reason = "a command-line program")]
 fn main() -> ExitCode {
     let done = match Cli::parse().task {
+        #[cfg(unix)]
         Task::Conformance { dir, suites, corpus, failures } => {
             run_conformance(&conformance::Options { dir, suites, corpus }, failures)
         }
+        #[cfg(unix)]
         Task::Compare { count, seed, show } => run_compare(compare::Options { count, seed }, show),
+        Task::Dist { targets, out, index } => run_dist(targets, out, index),
     };
     match done {
         Ok(true) => ExitCode::SUCCESS,
@@ -63,6 +82,7 @@ fn main() -> ExitCode {
     }
 }
 
+#[cfg(unix)]
 #[expect(clippy::print_stdout, reason = "a command-line program")]
 fn run_conformance(options: &conformance::Options, failures: bool) -> Result<bool, String> {
     let report = conformance::run(options)?;
@@ -70,6 +90,7 @@ fn run_conformance(options: &conformance::Options, failures: bool) -> Result<boo
     Ok(report.is_good())
 }
 
+#[cfg(unix)]
 #[expect(clippy::print_stdout, reason = "a command-line program")]
 fn run_compare(options: compare::Options, show: usize) -> Result<bool, String> {
     let outcome = compare::run(options)?;
@@ -80,4 +101,18 @@ fn run_compare(options: compare::Options, show: usize) -> Result<bool, String> {
     let differences = outcome.differences.len();
     println!("{values} values, {errors} errors, {known} known differences, {differences} others");
     Ok(differences == 0)
+}
+
+#[expect(clippy::print_stdout, reason = "a command-line program")]
+fn run_dist(mut targets: Vec<Target>, out: Option<PathBuf>, index: bool) -> Result<bool, String> {
+    if targets.is_empty() {
+        targets.push(
+            Target::native().ok_or("there are no packages for this machine; pass `--target`")?,
+        );
+    }
+    let paths = if index { dist::index(out) } else { dist::run(&targets, out) };
+    for path in paths.map_err(|error| error.to_string())? {
+        println!("{}", path.display());
+    }
+    Ok(true)
 }

@@ -1,0 +1,129 @@
+//! Builds the program, and has it write its manual and completions.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde_json::Value as Json;
+
+use super::archive::File;
+use super::sbom::Crates;
+use super::{Contents, ROOT, Result, System, Target, cargo, list, name, output, read};
+
+/// Where each shell looks for completions. PowerShell looks nowhere.
+const COMPLETIONS: [(&str, &str); 4] = [
+    ("bash", "share/bash-completion/completions/strata"),
+    ("fish", "share/fish/vendor_completions.d/strata.fish"),
+    ("powershell", "share/strata/strata.ps1"),
+    ("zsh", "share/zsh/site-functions/_strata"),
+];
+
+/// Fails now instead of after minutes of building.
+pub(super) fn require_tools(target: Target) -> Result<()> {
+    let triple = target.triple();
+    let library = rustc(&["--print", "target-libdir", "--target", &triple])?;
+    if !Path::new(&library).exists() {
+        return Err(format!("Rust lacks the target; run `rustup target add {triple}`").into());
+    }
+    let has_compiler = env::var_os(format!("CC_{}", triple.replace('-', "_"))).is_some();
+    let mut tools = Vec::new();
+    match target.system {
+        System::Linux => tools.extend([("dpkg-deb", "dpkg"), ("rpmbuild", "rpm")]),
+        System::Windows => tools.push(("x86_64-w64-mingw32-gcc", "gcc-mingw-w64-x86-64")),
+        System::MacOs => {}
+    }
+    if target.system == System::Linux && Target::native() == Some(target) && !has_compiler {
+        tools.push(("musl-gcc", "musl-tools"));
+    }
+    tools.retain(|(program, _)| Command::new(program).arg("--version").output().is_err());
+    let (programs, packages): (Vec<_>, Vec<_>) = tools.into_iter().unzip();
+    if programs.is_empty() {
+        return Ok(());
+    }
+    let (programs, packages) = (programs.join("`, `"), packages.join(" "));
+    Err(format!("cannot find `{programs}`; on Debian, run `apt-get install {packages}`").into())
+}
+
+pub(super) fn contents(target: Target) -> Result<Contents> {
+    let (time, path) = (time()?, program(target)?);
+    let strata = if Target::native() == Some(target) {
+        path.clone()
+    } else {
+        executable(cargo("build").args(["--profile", "quick", "--package", "strata-cli"]), &[])?
+    };
+    let pages = tempfile::tempdir()?;
+    output(Command::new(&strata).args(["man", "--out"]).arg(pages.path()))?;
+    let mut shared = Vec::new();
+    for page in list(pages.path())? {
+        shared.push(File::new(name(&page), read(&page)?).below("share/man/man1"));
+    }
+    for (shell, path) in COMPLETIONS {
+        shared.push(File::new(path, output(Command::new(&strata).args(["completions", shell]))?));
+    }
+    let crates = Crates::of(target)?;
+    let own = |name| {
+        Ok::<_, Box<dyn std::error::Error>>(File::new(name, read(&Path::new(ROOT).join(name))?))
+    };
+    let licenses = vec![own("LICENSE-APACHE")?, own("LICENSE-MIT")?, crates.notices()?];
+    let program = File { mode: 0o755, ..File::new(name(&path), read(&path)?) };
+    let sbom = crates.sbom(&program, &rustc(&["--version"])?);
+    Ok(Contents { target, time, program, licenses, shared, sbom })
+}
+
+/// Follows the specification of `SOURCE_DATE_EPOCH` at reproducible-builds.org.
+fn time() -> Result<u64> {
+    let of_commit = || {
+        let log = ["-C", ROOT, "log", "-1", "--no-show-signature", "--format=%ct"];
+        output(Command::new("git").args(log))
+            .map_err(|_| "set `SOURCE_DATE_EPOCH`, or build in a git clone")
+    };
+    let time = env::var("SOURCE_DATE_EPOCH").or_else(|_| of_commit())?;
+    Ok(time.trim().parse().map_err(|_| "`SOURCE_DATE_EPOCH` must be a number of seconds")?)
+}
+
+fn program(target: Target) -> Result<PathBuf> {
+    let home = env::var_os("CARGO_HOME").map(PathBuf::from);
+    let home = home.or_else(|| Some(env::home_dir()?.join(".cargo"))).unwrap_or_default();
+    let home = home.display();
+    // With the component `rust-src`, paths in the standard library are those on this machine.
+    let (sysroot, about) = (rustc(&["--print", "sysroot"])?, rustc(&["-vV"])?);
+    let commit =
+        about.lines().find_map(|line| line.strip_prefix("commit-hash: ")).unwrap_or_default();
+    let mut flags = vec![
+        format!("--remap-path-prefix={home}=/cargo"),
+        format!("--remap-path-prefix={sysroot}/lib/rustlib/src/rust=/rustc/{commit}"),
+    ];
+    let mut build = cargo("rustc");
+    build.args(["--profile", "dist", "--package", "strata-cli", "--bin", "strata"]);
+    build.args(["--target", &target.triple()]);
+    build.env("CFLAGS", format!("-ffile-prefix-map={home}=/cargo"));
+    let link: &[&str] = match target.system {
+        System::Linux => {
+            // Without relocations, the program is 0.5 MB smaller and starts faster.
+            flags.push("-Crelocation-model=static".to_owned());
+            &[
+                "-Clinker=rust-lld",
+                "-Clink-arg=--icf=all",
+                "-Clink-arg=--script=xtask/src/dist/linux.ld",
+            ]
+        }
+        System::Windows => &["-Clink-arg=-Wl,--no-insert-timestamp"],
+        System::MacOs => &[],
+    };
+    build.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
+    executable(&mut build, link)
+}
+
+/// Runs a build, with `flags` for the program itself.
+fn executable(build: &mut Command, flags: &[&str]) -> Result<PathBuf> {
+    let messages =
+        output(build.args(["--message-format", "json-render-diagnostics", "--"]).args(flags))?;
+    let mut messages = messages.lines().filter_map(|line| serde_json::from_str::<Json>(line).ok());
+    let path = messages.find_map(|message| message["executable"].as_str().map(PathBuf::from));
+    Ok(path.ok_or("cargo did not report the path of strata")?)
+}
+
+fn rustc(arguments: &[&str]) -> Result<String> {
+    let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+    Ok(output(rustc.current_dir(ROOT).args(arguments))?.trim().to_owned())
+}
