@@ -41,7 +41,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Resolve layered configuration data, and show where every value comes from
 #[derive(Parser)]
-#[command(name = "strata", bin_name = "strata", version = VERSION, arg_required_else_help = true, max_term_width = 100)]
+#[command(name = "strata", bin_name = "strata", version = VERSION)]
+#[command(arg_required_else_help = true, max_term_width = 100)]
 struct Cli {
     #[command(flatten)]
     global: Global,
@@ -96,6 +97,12 @@ fn arguments() -> Cli {
 
 fn main() -> ExitCode {
     std::panic::set_hook(Box::new(report::panic));
+    // A console of Windows shows escape codes as text until this switches them on.
+    #[cfg(windows)]
+    drop((
+        anstream::AutoStream::always_ansi(std::io::stdout()),
+        anstream::AutoStream::always_ansi(std::io::stderr()),
+    ));
     let cli = arguments();
     let report = Report::new(cli.global);
     run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()

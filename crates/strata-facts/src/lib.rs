@@ -9,8 +9,7 @@
 //!
 //! Facts are one map of plain data. The built-in families are `host`, `network`, `partition`, `cpu`
 //! and `memory`, and their keys are always present. On macOS and Windows, some are empty.
-//! Gathering never fails: problems become
-//! warnings, which never show file contents.
+//! Gathering never fails: problems become warnings, which never show file contents.
 
 #![cfg_attr(windows, allow(dead_code, reason = "most families need `/proc`"))]
 

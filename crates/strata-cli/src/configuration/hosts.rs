@@ -170,9 +170,10 @@ fn reader(sources: &SourceMap) -> Reader<'_> {
     Reader::new(Flavor::Strict, sources).at_most(limits::MAX_FACTS)
 }
 
-/// Bundles are named after their hosts.
+/// Bundles are named after their hosts. On Windows, `:` would start a data stream of another file.
 fn is_file_name(name: &str) -> bool {
     Path::new(name).file_name().is_some_and(|file| file == name)
+        && !(cfg!(windows) && name.contains(':'))
 }
 
 #[cold]

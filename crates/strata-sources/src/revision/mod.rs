@@ -121,6 +121,12 @@ impl Revision {
                 *links = links.checked_sub(1)?;
                 real.pop();
                 self.walk(real, &target, links)?;
+            } else if !cfg!(target_os = "linux")
+                && !self.nodes.contains_key(real)
+                && real.has_root()
+            {
+                // In another letter case or on a mapped drive, the repository would come from the disk.
+                *real = canonical(real).unwrap_or_else(|_| real.clone());
             }
         }
         Some(())

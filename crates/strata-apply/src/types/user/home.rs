@@ -9,7 +9,7 @@ use crate::host::{Attributes, FileKind, Host, Metadata};
 use crate::schema::account::Database;
 use crate::schema::path::{Absent, Content};
 use crate::types::Desired as _;
-use crate::types::path::{self};
+use crate::types::path;
 
 /// The files that `useradd --create-home` makes, for the rest of a plan.
 pub(super) struct NewHome(Vec<(PathBuf, Metadata, Content)>);
