@@ -61,9 +61,7 @@ pub(super) fn contents(target: Target) -> Result<Contents> {
         shared.push(File::new(path, output(Command::new(&strata).args(["completions", shell]))?));
     }
     let crates = Crates::of(target)?;
-    let own = |name| {
-        Ok::<_, Box<dyn std::error::Error>>(File::new(name, read(&Path::new(ROOT).join(name))?))
-    };
+    let own = |name| read(&Path::new(ROOT).join(name)).map(|text| File::new(name, text));
     let licenses = vec![own("LICENSE-APACHE")?, own("LICENSE-MIT")?, crates.notices()?];
     let program = File { mode: 0o755, ..File::new(name(&path), read(&path)?) };
     let sbom = crates.sbom(&program, &rustc(&["--version"])?);
@@ -96,7 +94,9 @@ fn program(target: Target) -> Result<PathBuf> {
     let mut build = cargo("rustc");
     build.args(["--profile", "dist", "--package", "strata-cli", "--bin", "strata"]);
     build.args(["--target", &target.triple()]);
-    build.env("CFLAGS", format!("-ffile-prefix-map={home}=/cargo"));
+    build
+        .env("CFLAGS", format!("\"-ffile-prefix-map={home}=/cargo\""))
+        .env("CC_SHELL_ESCAPED_FLAGS", "1");
     let link: &[&str] = match target.system {
         System::Linux => {
             // Without relocations, the program is 0.5 MB smaller and starts faster.

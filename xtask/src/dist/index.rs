@@ -10,6 +10,7 @@ use super::{
 };
 
 const CHECKSUMS: &str = "SHA256SUMS";
+const FORMULA: &str = "strata.rb";
 const RECIPE: &str = "Containerfile";
 
 /// Removes the files of an earlier run, and no others.
@@ -54,7 +55,7 @@ pub(super) fn write(out: &Path) -> Result<Vec<PathBuf>> {
         sources.iter().map(|(system, name)| formula_sources(out, &targets, *system, name));
     let sources = sources.collect::<Result<String>>()?;
     if !sources.is_empty() {
-        File::new("strata.rb", fill(include_str!("strata.rb")).replace("@SOURCES@", &sources))
+        File::new(FORMULA, fill(include_str!("strata.rb")).replace("@SOURCES@", &sources))
             .write(out)?;
     }
     let mut paths = released(out)?;
@@ -82,10 +83,14 @@ fn formula_sources(out: &Path, targets: &[Target], system: System, name: &str) -
     Ok(if blocks.is_empty() { blocks } else { format!("\n  on_{name} do\n{blocks}  end\n") })
 }
 
+/// Lists the files that belong to this version's release.
 fn released(out: &Path) -> Result<Vec<PathBuf>> {
+    let number = VERSION.split('-').next().unwrap_or_default();
+    let starts = ["strata-", "strata_", "strata_cli-"].map(|start| format!("{start}{number}"));
+    let is_ours = |name: &str| {
+        [FORMULA, RECIPE].contains(&name) || starts.iter().any(|start| name.starts_with(start))
+    };
     let mut paths = list(out)?;
-    paths.retain(|path| {
-        path.is_file() && (name(path).starts_with("strata") || name(path) == RECIPE)
-    });
+    paths.retain(|path| path.is_file() && is_ours(&name(path)));
     Ok(paths)
 }
