@@ -94,9 +94,9 @@ fn program(target: Target) -> Result<PathBuf> {
     let mut build = cargo("rustc");
     build.args(["--profile", "dist", "--package", "strata-cli", "--bin", "strata"]);
     build.args(["--target", &target.triple()]);
-    build
-        .env("CFLAGS", format!("\"-ffile-prefix-map={home}=/cargo\""))
-        .env("CC_SHELL_ESCAPED_FLAGS", "1");
+    // Otherwise mimalloc asks for a huge page, and every start waits for the kernel to clear it.
+    build.env("CFLAGS", format!("-DMI_NO_THP \"-ffile-prefix-map={home}=/cargo\""));
+    build.env("CC_SHELL_ESCAPED_FLAGS", "1");
     let link: &[&str] = match target.system {
         System::Linux => {
             // Without relocations, the program is 0.5 MB smaller and starts faster.
