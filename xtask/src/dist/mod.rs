@@ -11,12 +11,11 @@ mod sbom;
 mod target;
 mod wheel;
 
-use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use sha2::{Digest as _, Sha256};
+use crate::sha256;
 
 use archive::File;
 use target::System;
@@ -52,7 +51,7 @@ pub fn run(targets: &[Target], out: Option<PathBuf>) -> Result<Vec<PathBuf>> {
     let mut packages = Vec::new();
     for target in targets {
         let contents = build::contents(*target)?;
-        packages.extend([bundle(&contents)?, wheel::build(&contents)?]);
+        packages.extend([plain_archive(&contents)?, wheel::build(&contents)?]);
         if target.system == System::Linux {
             packages.extend([linux::deb(&contents)?, linux::rpm(&contents)?]);
         }
@@ -76,8 +75,8 @@ fn default_directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("dist")
 }
 
-/// The plain archive. `[package.metadata.binstall]` of `strata-cli` and the index rely on its layout.
-fn bundle(contents: &Contents) -> Result<File> {
+/// `[package.metadata.binstall]` of `strata-cli` and the index rely on its layout.
+fn plain_archive(contents: &Contents) -> Result<File> {
     let files = [&contents.program].into_iter().chain(&contents.licenses).chain(&contents.shared);
     let files: Vec<_> = files.map(|file| file.below(&contents.target.stem())).collect();
     let pack =
@@ -121,12 +120,4 @@ fn name(path: &Path) -> String {
 
 fn cannot(verb: &str, path: &Path) -> impl Fn(std::io::Error) -> String {
     move |error| format!("cannot {verb} `{}`: {error}", path.display())
-}
-
-fn sha256(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().fold(String::new(), |mut text, byte| {
-        // Writing to a `String` cannot fail.
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }

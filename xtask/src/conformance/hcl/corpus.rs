@@ -4,18 +4,17 @@
 //! location of its first error if it does not parse. `corpus/format` checks each file in
 //! `formatted.sha256`.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 use strata_syntax::{json as hcl_json, parse_body};
 
 use super::location::{Locator, first_error, first_json_error, same_first_error};
 use super::structure::{json_properties, native};
 use crate::conformance::Suite;
 use crate::conformance::vectors::{check, difference, read};
+use crate::sha256;
 
 pub(crate) fn run(dir: &Path) -> Result<[Suite; 2], String> {
     let suite = |name: &str| Suite { name: name.to_owned(), ..Suite::default() };
@@ -74,11 +73,4 @@ fn check_format(dir: &Path, name: &str, hash: &str) -> Result<(), String> {
 
 fn text(dir: &Path, name: &str) -> Result<String, String> {
     fs::read_to_string(dir.join(name)).map_err(|e| e.to_string())
-}
-
-fn sha256(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().fold(String::new(), |mut hex, byte| {
-        let _ = write!(hex, "{byte:02x}");
-        hex
-    })
 }
