@@ -66,9 +66,13 @@ fn page(command: &Command) -> Man {
 fn find<'c>(parent: &'c Command, name: &str) -> Result<&'c Command, Diagnostics> {
     parent.find_subcommand(name).ok_or_else(|| {
         let error = Diagnostic::error("usage", format!("unknown command `{name}`"));
+        let parent_name = parent.get_bin_name().unwrap_or(parent.get_name());
         match did_you_mean(name, parent.get_subcommands().map(Command::get_name)) {
             Some(close) => error.hint(format!("did you mean `{close}`?")),
-            None => error.hint("`strata --help` lists all commands"),
+            None if parent.has_subcommands() => {
+                error.hint(format!("`{parent_name} --help` lists the commands"))
+            }
+            None => error.hint(format!("remove it; `{parent_name}` has only one page")),
         }
         .into()
     })
