@@ -71,7 +71,7 @@ fn in_terminal(shell: &[&str], setup: &str) -> Result<(), Failed> {
     Ok(())
 }
 
-/// `TabExpansion2` is the function behind the Tab key.
+/// PowerShell calls `TabExpansion2` when the user presses Tab.
 fn powershell() -> Result<(), Failed> {
     let script = r#"
         strata completions powershell | Out-String | Invoke-Expression

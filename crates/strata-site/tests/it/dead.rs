@@ -122,7 +122,7 @@ fn a_conflict_does_not_hide_a_redundant_value() {
     );
 }
 
-/// For this host the merge behind the alias gives `[a]`, and the role's list is `[a, a]`.
+/// For this host, the aliased key merges to `[a]`, and the role's list is `[a, a]`.
 #[test]
 fn an_alias_is_not_redundant_if_its_merge_drops_a_duplicate() {
     let findings = lint(&[
