@@ -9,7 +9,7 @@
 //!   [`parse_traversal_partial`] parse plain strings.
 //! * [`ast`] has a typed view for each grammar production.
 //! * [`json`] parses the JSON syntax, and [`schema`] reads bodies in either syntax.
-//! * [`lex`] returns only the tokens.
+//! * [`lex`] returns only the tokens, and a [`Lexer`] yields them one by one.
 //! * [`Positions`] converts byte offsets to lines and columns.
 //! * [`pages()`] explains each message code.
 //!
@@ -61,7 +61,7 @@ mod tree;
 
 pub use error::{ErrorKind, SyntaxError};
 pub use kind::SyntaxKind;
-pub use lexer::{MAX_TEXT, Token, is_identifier, lex, lex_template};
+pub use lexer::{Lexer, MAX_TEXT, Spaced, Token, is_identifier, lex, lex_template};
 pub use pages::{page, pages};
 pub use parsed::Parsed;
 pub use parser::{

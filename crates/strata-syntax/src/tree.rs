@@ -54,21 +54,11 @@ impl Tree {
         (index < self.nodes.len()).then_some(NodeRef { tree: self, index: index as u32 })
     }
 
-    /// Returns a node's start offset, or the source length for an index past the last node.
+    /// Returns the start of the first token at or after an index, or the source length.
     #[inline]
     pub(crate) fn start_of(&self, index: usize) -> u32 {
-        match self.nodes.get(index).map(|node| node.start()) {
-            Some(Some(start)) => start,
-            Some(None) => self.start_of_large(index),
-            None => self.text.len() as u32,
-        }
-    }
-
-    /// A large node stores no start, so use that of its first descendant that does.
-    #[cold]
-    fn start_of_large(&self, index: usize) -> u32 {
         let nodes = self.nodes.get(index..).unwrap_or_default();
-        nodes.iter().find_map(|node| node.start()).unwrap_or(0)
+        nodes.iter().find_map(|node| node.start()).unwrap_or(self.text.len() as u32)
     }
 
     /// Iterates over all tokens. Concatenating them reproduces the source.

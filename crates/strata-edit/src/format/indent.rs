@@ -7,11 +7,11 @@ const STEP: u32 = 2;
 ///
 /// A line that opens several brackets adds only one level, which ends when they are all closed.
 #[derive(Debug, Default)]
-pub(super) struct Indents(Vec<u32>);
+pub(super) struct Indents(Vec<u64>);
 
 impl Indents {
     /// Returns the indentation of a line that opens `net` more brackets than it closes.
-    pub(super) fn next_line(&mut self, net: i32) -> u32 {
+    pub(super) fn next_line(&mut self, net: i64) -> u32 {
         if net < 0 {
             self.close(net.unsigned_abs());
         }
@@ -22,7 +22,7 @@ impl Indents {
         spaces
     }
 
-    fn close(&mut self, mut brackets: u32) {
+    fn close(&mut self, mut brackets: u64) {
         while brackets > 0
             && let Some(opened) = self.0.last_mut()
         {

@@ -1,15 +1,18 @@
 //! Computes the whitespace between tokens.
+//!
+//! Most gaps are already right, and cost one table lookup. Only the others, and the tokens that
+//! alignment depends on, touch the state of the line.
 
 use strata_syntax::SyntaxKind::{
-    self, BlockComment, ByteOrderMark, Equal, Ident, LineComment, Newline, Whitespace,
+    self, BlockComment, ByteOrderMark, EndOfFile, Equal, HeredocOpen, Ident, LineComment, Newline,
 };
-use strata_syntax::{Token, lex};
-use unicode_segmentation::UnicodeSegmentation as _;
+use strata_syntax::{Lexer, Spaced};
 
-use super::align::{Cells, Chain};
+use super::align::Runs;
 use super::indent::Indents;
 use super::line::Line;
-use super::spacing::{Spacing, is_sign_after, spacing, would_merge};
+use super::spacing::{Spacing, brackets, is_sign_after, settled_gap, spacing, would_merge};
+use super::width::Ruler;
 use super::{FREE_GROWTH, MAX_GROWTH};
 
 /// The range between two tokens, and the number of spaces it should contain.
@@ -20,167 +23,193 @@ pub(super) struct Gap {
     pub(super) spaces: u32,
 }
 
-/// Returns the gaps that need changing, in order, or none if they would exceed the growth limit.
-pub(super) fn changed_gaps(text: &str) -> Vec<Gap> {
-    let mut layout = Layout::new(text);
-    layout.run(&lex(text));
-    let mut gaps = layout.gaps;
-    gaps.retain(|gap| !has_spaces(text, gap.start, gap.end, gap.spaces));
-    let grown: u64 = gaps.iter().map(|gap| u64::from(gap.spaces)).sum();
-    if grown > FREE_GROWTH + MAX_GROWTH * text.len() as u64 {
-        gaps.clear();
-    }
-    gaps
-}
+/// Gaps are handed over in batches, while their text is still in the cache.
+const BATCH: usize = 256;
 
-#[inline]
-fn has_spaces(text: &str, start: u32, end: u32, spaces: u32) -> bool {
-    end - start == spaces
-        && text.as_bytes()[start as usize..end as usize].iter().all(|b| *b == b' ')
+/// Passes the gaps that need changing to `change`, in order. Stops and returns `false` before they
+/// exceed the growth limit.
+pub(super) fn changed_gaps(text: &str, change: &mut dyn FnMut(&[Gap])) -> bool {
+    let has_tabs = memchr::memchr(b'\t', text.as_bytes()).is_some();
+    let mut layout = Layout {
+        text,
+        has_tabs,
+        gaps: Vec::new(),
+        line: Line::default(),
+        ruler: Ruler::new(text),
+        indents: Indents::default(),
+        runs: Runs::default(),
+    };
+    let is_spaces = |gap: &Gap| {
+        let bytes = || &text.as_bytes()[gap.start as usize..gap.end as usize];
+        !has_tabs && gap.start > 0 || bytes().iter().all(|byte| *byte == b' ')
+    };
+    let mut room = FREE_GROWTH + MAX_GROWTH * text.len() as u64;
+    let mut lexer = Lexer::new(text);
+    loop {
+        let is_done = layout.batch(&mut lexer);
+        layout.gaps.retain(|gap| gap.end - gap.start != gap.spaces || !is_spaces(gap));
+        let grown = layout.gaps.iter().map(|gap| u64::from(gap.spaces)).sum();
+        let Some(left) = room.checked_sub(grown) else { return false };
+        room = left;
+        change(&layout.gaps);
+        layout.gaps.clear();
+        if is_done {
+            return true;
+        }
+    }
 }
 
 struct Layout<'t> {
     text: &'t str,
-    /// Whether every byte takes exactly one column.
-    plain: bool,
+    has_tabs: bool,
+    /// The gaps that may need changing.
     gaps: Vec<Gap>,
     line: Line,
+    ruler: Ruler<'t>,
     indents: Indents,
-    chain: Chain,
+    runs: Runs,
 }
 
-impl<'t> Layout<'t> {
-    fn new(text: &'t str) -> Self {
-        Self {
-            text,
-            plain: text.is_ascii() && memchr::memchr(b'\r', text.as_bytes()).is_none(),
-            gaps: Vec::with_capacity(text.len() / 16),
-            line: Line::default(),
-            indents: Indents::default(),
-            chain: Chain::default(),
+/// The line so far.
+#[derive(Clone, Copy)]
+struct Left {
+    /// The last token, or a newline if there is none.
+    kind: SyntaxKind,
+    start: u32,
+    /// The token before that, or a newline.
+    before: SyntaxKind,
+    /// Brackets opened minus brackets closed.
+    net: i64,
+}
+
+impl Layout<'_> {
+    /// Lays out whole runs of aligned lines, and returns whether it reached the end of the text.
+    fn batch(&mut self, lexer: &mut Lexer<'_>) -> bool {
+        const START: Left = Left { kind: Newline, start: 0, before: Newline, net: 0 };
+        let (bytes, mut left) = (self.text.as_bytes(), START);
+        loop {
+            let token = lexer.next_token();
+            let Spaced { gap, start, end, kind } = token;
+            let is_right = i64::from(start - gap) == settled_gap(left.kind, kind)
+                && !(self.has_tabs && bytes.get(gap as usize) == Some(&b'\t'));
+            if !is_right {
+                match kind {
+                    EndOfFile => {
+                        self.end_text(token, left.net);
+                        return true;
+                    }
+                    Newline => {
+                        self.newline(token, left.net);
+                        if self.gaps.len() >= BATCH && self.runs.is_empty() {
+                            return false;
+                        }
+                        left = START;
+                        continue;
+                    }
+                    ByteOrderMark => continue,
+                    _ if left.kind == Newline => self.start_line(token),
+                    LineComment | BlockComment if self.is_trailing(token) => {
+                        self.trailing_comment(token);
+                        continue;
+                    }
+                    _ => self.token(left, token),
+                }
+            }
+            self.ruler.note(start, end);
+            left = Left { kind, start, before: left.kind, net: left.net + brackets(kind) };
         }
     }
 
-    fn run(&mut self, tokens: &[Token]) {
-        let mut gap_start = 0;
-        let mut start = 0;
-        let mut rest = tokens.iter();
-        while let Some(Token { kind, end }) = rest.next().copied() {
-            match kind {
-                Whitespace | ByteOrderMark => {}
-                Newline => {
-                    self.newline(gap_start, start);
-                    gap_start = end;
-                }
-                LineComment | BlockComment if self.is_trailing(kind, rest.as_slice()) => {
-                    self.line.comment = Some(self.gap(gap_start, start, 1));
-                    gap_start = end;
-                }
-                _ => {
-                    self.token(kind, gap_start, start, end);
-                    gap_start = end;
-                }
-            }
-            start = end;
-        }
-        self.end_line();
-        self.chain.close(&mut self.gaps);
-        // Whitespace at the end of the file is kept, as one space per byte.
-        self.gap(gap_start, start, start - gap_start);
+    /// A byte order mark is part of the first gap.
+    fn gap(&mut self, token: Spaced, spaces: u32) -> u32 {
+        self.gaps.push(Gap { start: self.gap_start(token), end: token.start, spaces });
+        self.gaps.len() as u32 - 1
+    }
+
+    fn gap_start(&self, token: Spaced) -> u32 {
+        if token.gap == 3 && self.text.starts_with('\u{feff}') { 0 } else { token.gap }
+    }
+
+    fn start_line(&mut self, token: Spaced) {
+        self.line.first = Some(self.gap(token, 0));
+        self.line.heredoc = (token.kind == HeredocOpen).then_some(0);
+        self.ruler.start_line(token.start);
     }
 
     /// As in Go HCL, a `/* */` comment only counts as trailing at the end of the file.
-    fn is_trailing(&self, kind: SyntaxKind, rest: &[Token]) -> bool {
-        let ends = kind == LineComment || rest.iter().all(|token| token.kind == Whitespace);
-        ends && self.line.first.is_some()
+    fn is_trailing(&self, token: Spaced) -> bool {
+        token.kind == LineComment
+            || self.text[token.end as usize..].bytes().all(|byte| matches!(byte, b' ' | b'\t'))
     }
 
-    fn gap(&mut self, start: u32, end: u32, spaces: u32) -> usize {
-        self.gaps.push(Gap { start, end, spaces });
-        self.gaps.len() - 1
+    fn trailing_comment(&mut self, token: Spaced) {
+        self.line.comment = Some((self.gap(token, 1), self.ruler.width(token.gap)));
     }
 
-    #[inline]
-    fn token(&mut self, kind: SyntaxKind, gap_start: u32, start: u32, end: u32) {
-        let Some((last, last_start)) = self.line.last else {
-            let gap = self.gap(gap_start, start, 0);
-            self.line.first = Some(gap);
-            let width = self.width(start, end);
-            self.line.push(kind, start, width);
-            return;
-        };
-        let apart = match spacing(last, kind) {
+    /// Handles any token but the first of its line.
+    fn token(&mut self, left: Left, token: Spaced) {
+        let Spaced { gap, start, kind, .. } = token;
+        let before = Some(left.before).filter(|before| *before != Newline);
+        let apart = match spacing(left.kind, kind) {
             Spacing::Joined => false,
             Spacing::Apart => true,
-            Spacing::Minus => !is_sign_after(self.line.before),
+            Spacing::Minus => !is_sign_after(before),
             Spacing::Word => {
-                self.line.before == Some(Ident)
-                    && self.text[last_start as usize..gap_start as usize] == *"in"
+                left.before == Ident && self.text[left.start as usize..gap as usize] == *"in"
             }
         };
-        let spaces = u32::from(apart || self.must_stay(kind, gap_start, start));
-        self.line.width = self.line.width.saturating_add(spaces);
+        let must_stay = || would_merge(before, left.kind, kind, &self.text[start as usize..]);
+        let spaces = u32::from(apart || gap != start && must_stay());
         if kind == Equal && self.line.equal.is_none() {
-            let gap = self.gap(gap_start, start, spaces);
-            self.line.note_equal(gap, spaces);
-        } else if !has_spaces(self.text, gap_start, start, spaces) {
-            self.gap(gap_start, start, spaces);
+            let (gap, lead) = (self.gap(token, spaces), self.ruler.width(gap));
+            self.line.note_equal(gap, lead, spaces, left.net);
+        } else if start - gap != spaces || self.has_tabs {
+            self.gap(token, spaces);
         }
-        let width = self.width(start, end);
-        self.line.push(kind, start, width);
-    }
-
-    /// Checks whether removing a gap would merge two tokens.
-    fn must_stay(&self, right: SyntaxKind, gap_start: u32, start: u32) -> bool {
-        let Some((left, _)) = self.line.last.filter(|_| gap_start != start) else { return false };
-        would_merge(self.line.before, left, right, &self.text[start as usize..])
+        if kind == HeredocOpen {
+            self.line.heredoc.get_or_insert(left.net);
+        }
+        self.ruler.resize(start - gap, spaces);
     }
 
     /// Ends a line and trims trailing whitespace, unless that would turn a stray `\r` into `\r\n`.
-    fn newline(&mut self, gap_start: u32, start: u32) {
-        if gap_start != start {
-            let stays = self.text[..gap_start as usize].ends_with('\r');
-            self.gap(gap_start, start, u32::from(stays));
+    fn newline(&mut self, token: Spaced, net: i64) {
+        if self.gap_start(token) != token.start {
+            let stays = self.text[..token.gap as usize].ends_with('\r');
+            self.gap(token, u32::from(stays));
         }
-        self.end_line();
+        self.end_line(net);
+    }
+
+    /// Whitespace at the end of the file is kept, as one space per byte.
+    fn end_text(&mut self, token: Spaced, net: i64) {
+        self.end_line(net);
+        self.runs.push(None, None, &mut self.gaps);
+        self.gap(token, token.start - self.gap_start(token));
     }
 
     /// Indents the finished line, then adds it to the alignment run or closes the run.
-    fn end_line(&mut self) {
+    fn end_line(&mut self, net: i64) {
         let line = std::mem::take(&mut self.line);
-        let Some(first) = line.first else {
-            self.chain.close(&mut self.gaps);
-            return;
-        };
-        let indent = self.indents.next_line(line.net_indent()).max(self.min_indent(first));
-        self.gaps[first].spaces = indent;
-        let assignment = line.assignment();
-        if assignment.is_none() && line.comment.is_none() {
-            self.chain.close(&mut self.gaps);
-            return;
+        let Some(first) = line.first else { return self.runs.push(None, None, &mut self.gaps) };
+        let indent = self.indents.next_line(line.net_indent(net)).max(self.min_indent(first));
+        self.gaps[first as usize].spaces = indent;
+        let assignment = line.assignment(net);
+        if let Some(equal) = assignment {
+            self.gaps[equal.gap as usize].spaces = indent.saturating_add(equal.lead);
         }
-        self.chain.push(Cells {
-            lead: indent.saturating_add(assignment.map_or(line.width, |equal| equal.lead)),
-            assign: assignment.map(|equal| (equal.gap, line.width - equal.start)),
-            comment: line.comment,
-        });
+        if let Some((gap, width)) = line.comment {
+            self.gaps[gap as usize].spaces =
+                assignment.map_or(indent.saturating_add(width), |equal| width - equal.start);
+        }
+        let comment = line.comment.map(|(gap, _)| gap);
+        self.runs.push(assignment.map(|equal| equal.gap), comment, &mut self.gaps);
     }
 
     /// Keeps one space before a stray U+FEFF, which would become a byte order mark at the start of
     /// the file.
-    fn min_indent(&self, first: usize) -> u32 {
-        let Gap { start, end, .. } = self.gaps[first];
+    fn min_indent(&self, first: u32) -> u32 {
+        let Gap { start, end, .. } = self.gaps[first as usize];
         u32::from(start == 0 && end != 0 && self.text[end as usize..].starts_with('\u{feff}'))
     }
-
-    fn width(&self, start: u32, end: u32) -> u32 {
-        if self.plain { end - start } else { columns(&self.text[start as usize..end as usize]) }
-    }
-}
-
-fn columns(token: &str) -> u32 {
-    if token.is_ascii() && !token.contains('\r') {
-        return token.len() as u32;
-    }
-    token.graphemes(true).count() as u32
 }

@@ -19,6 +19,7 @@ mod indent;
 mod layout;
 mod line;
 mod spacing;
+mod width;
 
 use std::borrow::Cow;
 
@@ -28,9 +29,9 @@ use strata_syntax::SyntaxKind::{
     QuotedNewline, SequenceClose,
 };
 use strata_syntax::{Tree, lex};
-use unicode_segmentation::UnicodeSegmentation as _;
 
 use layout::{Gap, changed_gaps};
+pub(crate) use width::columns;
 
 /// The maximum growth from formatting, as a multiple of the input size, on top of [`FREE_GROWTH`].
 ///
@@ -46,20 +47,16 @@ pub const FREE_GROWTH: u64 = 1 << 20;
 /// This never fails: invalid source is formatted according to its tokens. A byte order mark is
 /// removed. Input that would exceed [`MAX_GROWTH`] is returned unchanged.
 pub fn format(text: &str) -> Cow<'_, str> {
-    let gaps = changed_gaps(text);
-    if gaps.is_empty() {
-        return Cow::Borrowed(text);
-    }
-    let grown: usize = gaps.iter().map(|gap| gap.spaces as usize).sum();
-    let mut out = String::with_capacity(text.len() + grown);
-    let mut done = 0;
-    for gap in &gaps {
-        out.push_str(&text[done..gap.start as usize]);
-        push_spaces(&mut out, gap.spaces as usize);
-        done = gap.end as usize;
-    }
-    out.push_str(&text[done..]);
-    Cow::Owned(out)
+    let (mut out, mut done) = (None, 0);
+    let fits = changed_gaps(text, &mut |gaps| {
+        for gap in gaps {
+            let out = out.get_or_insert_with(|| String::with_capacity(text.len() / 8 * 9));
+            out.push_str(&text[done..gap.start as usize]);
+            push_spaces(out, gap.spaces as usize);
+            done = gap.end as usize;
+        }
+    });
+    out.filter(|_| fits).map_or(Cow::Borrowed(text), |out| Cow::Owned(out + &text[done..]))
 }
 
 /// Formats a parsed file, or returns `None` if it has errors. Use this before overwriting a file.
@@ -95,7 +92,9 @@ pub fn edits(text: &str, origin: u32) -> Vec<Edit> {
         span: Span::new(origin.saturating_add(gap.start), origin.saturating_add(gap.end)),
         text: " ".repeat(gap.spaces as usize),
     };
-    changed_gaps(text).iter().map(edit).collect()
+    let mut edits = Vec::new();
+    let fits = changed_gaps(text, &mut |gaps| edits.extend(gaps.iter().map(edit)));
+    if fits { edits } else { Vec::new() }
 }
 
 /// Returns whether all quotes, heredocs and template sequences are properly closed.
@@ -123,11 +122,6 @@ pub fn literals_are_clear(text: &str) -> bool {
         after_less = is_less;
     }
     (quotes, heredocs, sequences) == (0, 0, 0)
-}
-
-/// Returns the width of a name, as the formatter measures it.
-pub(crate) fn columns(text: &str) -> usize {
-    if text.is_ascii() { text.len() } else { text.graphemes(true).count() }
 }
 
 fn push_spaces(out: &mut String, mut count: usize) {

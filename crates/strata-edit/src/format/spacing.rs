@@ -24,13 +24,30 @@ pub(super) enum Spacing {
 
 #[inline]
 pub(super) fn spacing(left: SyntaxKind, right: SyntaxKind) -> Spacing {
-    TABLE[left as usize % KINDS][right as usize % KINDS]
+    TABLE[left as usize % KINDS][right as usize % KINDS].0
+}
+
+/// Returns the number of spaces between two tokens, or -1 if their kinds alone do not settle it, or
+/// if the second affects more than its gap.
+#[inline]
+pub(super) fn settled_gap(left: SyntaxKind, right: SyntaxKind) -> i64 {
+    TABLE[left as usize % KINDS][right as usize % KINDS].1.into()
 }
 
 /// Returns 1 for an opening bracket, -1 for a closing one, and otherwise 0.
 #[inline]
-pub(super) fn brackets(kind: SyntaxKind) -> i32 {
-    i32::from(opens(kind)) - i32::from(closes(kind))
+pub(super) fn brackets(kind: SyntaxKind) -> i64 {
+    static BRACKETS: [i8; KINDS] = {
+        let mut table = [0; KINDS];
+        let mut at = 0;
+        while at < TOKEN_KINDS.len() {
+            let kind = TOKEN_KINDS[at];
+            table[kind as usize] = opens(kind) as i8 - closes(kind) as i8;
+            at += 1;
+        }
+        table
+    };
+    BRACKETS[kind as usize % KINDS].into()
 }
 
 /// Checks whether a minus after this token is unary. `None` means that the minus comes first.
@@ -86,7 +103,7 @@ const fn closes(kind: SyntaxKind) -> bool {
 /// At least the number of token kinds, and a power of two so that indexing needs no bounds check.
 const KINDS: usize = 64;
 
-/// The token kinds that have table entries. All others default to one space.
+/// The token kinds that have table entries. All others default to one space, unsettled.
 #[rustfmt::skip]
 const TOKEN_KINDS: [SyntaxKind; 50] = [
     Newline, Ident, Number, LBrace, RBrace, LBracket, RBracket, LParen, RParen, QuoteOpen,
@@ -98,14 +115,21 @@ const TOKEN_KINDS: [SyntaxKind; 50] = [
 ];
 
 /// Precomputes [`rule`], replacing a dozen branches per token with one load.
-static TABLE: [[Spacing; KINDS]; KINDS] = {
-    let mut table = [[Spacing::Apart; KINDS]; KINDS];
+static TABLE: [[(Spacing, i8); KINDS]; KINDS] = {
+    let mut table = [[(Spacing::Apart, -1); KINDS]; KINDS];
     let mut left = 0;
     while left < TOKEN_KINDS.len() {
         let mut right = 0;
         while right < TOKEN_KINDS.len() {
             let pair = (TOKEN_KINDS[left], TOKEN_KINDS[right]);
-            table[pair.0 as usize][pair.1 as usize] = rule(pair.0, pair.1);
+            let spacing = rule(pair.0, pair.1);
+            let settled = match (pair, spacing) {
+                ((Newline, _) | (_, Newline | Equal | HeredocOpen | BlockComment), _)
+                | (_, Spacing::Minus | Spacing::Word) => -1,
+                (_, Spacing::Joined) => 0,
+                (_, Spacing::Apart) => 1,
+            };
+            table[pair.0 as usize][pair.1 as usize] = (spacing, settled);
             right += 1;
         }
         left += 1;

@@ -2,39 +2,65 @@
 
 use memchr::{memchr, memmem};
 
-use super::identifier::{identifier_len, is_continue};
+use super::identifier::{continuation_len, identifier_len};
+use super::scan::{BLANKS, DIGITS, WORD, skip};
 use super::{Lexer, Mode};
 use crate::SyntaxKind::{self, *};
 
-/// The ASCII characters that can continue an identifier.
-static WORD: [bool; 256] = {
-    let mut table = [false; 256];
-    let mut byte = 0;
-    while byte < 128 {
-        let b = byte as u8;
-        table[byte] = b.is_ascii_alphanumeric() || b == b'_' || b == b'-';
-        byte += 1;
+/// The tokens of one byte.
+static SINGLE: [SyntaxKind; 256] = {
+    let mut table = [Invalid; 256];
+    let bytes = b"\n,[]()?*+-%~^;`'";
+    #[rustfmt::skip]
+    let kinds = [
+        Newline, Comma, LBracket, RBracket, LParen, RParen, Question, Star, Plus, Minus, Percent,
+        Tilde, Caret, Semicolon, Backtick, Apostrophe,
+    ];
+    let mut at = 0;
+    while at < bytes.len() {
+        table[bytes[at] as usize] = kinds[at];
+        at += 1;
     }
     table
 };
 
 impl Lexer<'_> {
+    /// Returns the next byte after any whitespace, or 0 at the end of input.
     #[inline(always)]
-    #[expect(clippy::inline_always, reason = "saves a tenth of the parser's instructions")]
+    pub(super) fn skip_whitespace(&mut self) -> u8 {
+        let is_blank = |byte| matches!(byte, b' ' | b'\t');
+        let mut first = self.peek(0);
+        if is_blank(first) {
+            self.at += 1;
+            first = self.peek(0);
+            if is_blank(first) {
+                self.at = skip(self.bytes, self.at, BLANKS);
+                first = self.peek(0);
+            }
+        }
+        first
+    }
+
+    #[inline(always)]
     pub(super) fn code(&mut self, first: u8) -> SyntaxKind {
+        let single = SINGLE[usize::from(first)];
         match first {
-            b'a'..=b'z' | b'A'..=b'Z' | b'_' => self.word(1),
-            b' ' if !matches!(self.peek(1), b' ' | b'\t') => self.take(1, Whitespace),
-            b' ' | b'\t' => self.whitespace(),
-            b'\n' => self.take(1, Newline),
-            b'\r' if self.peek(1) == b'\n' => self.take(2, Newline),
+            b'a'..=b'z' | b'A'..=b'Z' | b'_' => self.word(),
+            b'\n' | b',' | b'[' | b']' | b'(' | b')' | b'?' | b'*' | b'+' | b'-' | b'%' => {
+                self.take(1, single)
+            }
             b'0'..=b'9' => self.number(),
             b'"' => {
                 self.push(Mode::Quoted);
                 self.take(1, QuoteOpen)
             }
-            b'#' => self.line_comment(),
-            b'/' => self.slash(),
+            b'=' => match self.peek(1) {
+                b'=' => self.take(2, EqualEqual),
+                b'>' => self.take(2, FatArrow),
+                _ => self.take(1, Equal),
+            },
+            b'.' if self.peek(1) == b'.' && self.peek(2) == b'.' => self.take(3, Ellipsis),
+            b'.' => self.take(1, Dot),
             b'{' => {
                 if let Mode::Sequence { braces } = &mut self.mode {
                     *braces += 1;
@@ -42,30 +68,41 @@ impl Lexer<'_> {
                 self.take(1, LBrace)
             }
             b'}' => self.close_brace(1),
+            b':' => self.pair(b':', ColonColon, Colon),
+            b'!' => self.pair(b'=', BangEqual, Bang),
+            b'>' => self.pair(b'=', GreaterEqual, Greater),
+            b'&' => self.pair(b'&', AndAnd, Ampersand),
+            b'|' => self.pair(b'|', OrOr, Pipe),
+            b'<' if self.peek(1) == b'<' => self.heredoc_open(),
+            b'<' => self.pair(b'=', LessEqual, Less),
+            b'#' => self.line_comment(),
+            b'/' => self.slash(),
             b'~' if self.peek(1) == b'}' => self.close_brace(2),
-            b'<' => self.less(),
-            _ if first.is_ascii() => self.punctuation(first),
+            b'\r' => self.pair(b'\n', Newline, Invalid),
+            0 if self.at == self.bytes.len() => EndOfFile,
+            0..0x80 => self.take(1, single),
             _ => self.beyond_ascii(),
         }
     }
 
-    fn whitespace(&mut self) -> SyntaxKind {
-        let rest = &self.bytes[self.at..];
-        // Most whitespace is indentation, so skip eight spaces at a time.
-        let indent = rest.chunks_exact(8).take_while(|chunk| *chunk == b"        ").count() * 8;
-        let more = rest[indent..].iter().position(|b| !matches!(b, b' ' | b'\t'));
-        self.take(more.map_or(rest.len(), |more| indent + more), Whitespace)
+    /// Consumes a name if one starts here with an ASCII letter, and returns whether it did.
+    #[inline(always)]
+    pub(crate) fn name(&mut self) -> bool {
+        self.peek(0).is_ascii_alphabetic() && self.word() == Ident
     }
 
-    /// Finishes an identifier whose first `len` bytes are already checked.
-    #[inline]
-    fn word(&mut self, len: usize) -> SyntaxKind {
-        let rest = &self.bytes[self.at + len..];
-        let more = rest.iter().position(|b| !WORD[usize::from(*b)]).unwrap_or(rest.len());
-        self.at += len + more;
+    /// Lexes a token of two bytes if `second` follows, and otherwise a token of one.
+    #[inline(always)]
+    fn pair(&mut self, second: u8, long: SyntaxKind, short: SyntaxKind) -> SyntaxKind {
+        let is_long = self.peek(1) == second;
+        self.take(1 + usize::from(is_long), if is_long { long } else { short })
+    }
+
+    #[inline(always)]
+    fn word(&mut self) -> SyntaxKind {
+        self.at = skip(self.bytes, self.at + 1, WORD);
         if self.peek(0) >= 0x80 {
-            let rest = &self.text[self.at..];
-            self.at += rest.find(|c| !is_continue(c)).unwrap_or(rest.len());
+            self.at += continuation_len(&self.text[self.at..]);
         }
         Ident
     }
@@ -82,10 +119,15 @@ impl Lexer<'_> {
     /// Lexes any sequence of digits, dots and exponents that does not end in a dot.
     ///
     /// This accepts malformed numbers such as `1.2.3`, so that the parser can report them whole.
-    #[inline]
+    #[inline(always)]
     fn number(&mut self) -> SyntaxKind {
-        let mut end = 1;
-        let mut ahead = 1;
+        self.at = skip(self.bytes, self.at + 1, DIGITS);
+        self.unusual = matches!(self.peek(0), b'.' | b'e' | b'E');
+        if self.unusual { self.fraction() } else { Number }
+    }
+
+    fn fraction(&mut self) -> SyntaxKind {
+        let (mut end, mut ahead) = (0, 0);
         loop {
             match self.peek(ahead) {
                 b'0'..=b'9' => ahead += 1,
@@ -129,6 +171,7 @@ impl Lexer<'_> {
         }
     }
 
+    #[inline(always)]
     fn close_brace(&mut self, len: usize) -> SyntaxKind {
         // `~}` is never a plain brace, which lets the parser report a stray one precisely.
         let other = if len == 1 { RBrace } else { SequenceClose };
@@ -145,13 +188,8 @@ impl Lexer<'_> {
         }
     }
 
-    /// Lexes `<`, `<=` or a heredoc opener: `<<`, an optional `-`, an identifier and a newline.
-    fn less(&mut self) -> SyntaxKind {
-        match self.peek(1) {
-            b'=' => return self.take(2, LessEqual),
-            b'<' => {}
-            _ => return self.take(1, Less),
-        }
+    /// Lexes `<<`, an optional `-`, an identifier and a newline. Anything else is just `<`.
+    fn heredoc_open(&mut self) -> SyntaxKind {
         let marker = self.at + 2 + usize::from(self.peek(2) == b'-');
         let len = identifier_len(&self.text[marker..]);
         let line_end = match self.bytes.get(marker + len..) {
@@ -165,44 +203,5 @@ impl Lexer<'_> {
         self.push(Mode::Heredoc { marker: marker as u32, len: len as u32, line_start: true });
         self.at = marker + len + line_end;
         HeredocOpen
-    }
-
-    #[inline]
-    fn punctuation(&mut self, first: u8) -> SyntaxKind {
-        let second = self.peek(1);
-        let (len, kind) = match (first, second) {
-            (b'=', b'=') => (2, EqualEqual),
-            (b'=', b'>') => (2, FatArrow),
-            (b'=', _) => (1, Equal),
-            (b'.', b'.') if self.peek(2) == b'.' => (3, Ellipsis),
-            (b'.', _) => (1, Dot),
-            (b',', _) => (1, Comma),
-            (b'[', _) => (1, LBracket),
-            (b']', _) => (1, RBracket),
-            (b'(', _) => (1, LParen),
-            (b')', _) => (1, RParen),
-            (b':', b':') => (2, ColonColon),
-            (b':', _) => (1, Colon),
-            (b'?', _) => (1, Question),
-            (b'!', b'=') => (2, BangEqual),
-            (b'!', _) => (1, Bang),
-            (b'&', b'&') => (2, AndAnd),
-            (b'&', _) => (1, Ampersand),
-            (b'|', b'|') => (2, OrOr),
-            (b'|', _) => (1, Pipe),
-            (b'>', b'=') => (2, GreaterEqual),
-            (b'>', _) => (1, Greater),
-            (b'*', _) => (1, Star),
-            (b'+', _) => (1, Plus),
-            (b'-', _) => (1, Minus),
-            (b'%', _) => (1, Percent),
-            (b'~', _) => (1, Tilde),
-            (b'^', _) => (1, Caret),
-            (b';', _) => (1, Semicolon),
-            (b'`', _) => (1, Backtick),
-            (b'\'', _) => (1, Apostrophe),
-            _ => (1, Invalid),
-        };
-        self.take(len, kind)
     }
 }

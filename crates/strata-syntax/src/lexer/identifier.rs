@@ -14,20 +14,13 @@ pub fn is_identifier(text: &str) -> bool {
 
 /// Returns the length of the leading identifier, or 0.
 pub(super) fn identifier_len(text: &str) -> usize {
-    let mut chars = text.char_indices();
-    match chars.next() {
-        Some((_, first)) if is_start(first) => {}
-        _ => return 0,
-    }
-    chars.find(|(_, c)| !is_continue(*c)).map_or(text.len(), |(at, _)| at)
+    let first = text.chars().next().filter(|first| *first == '_' || is_id_start(*first));
+    first.map_or(0, |first| first.len_utf8() + continuation_len(&text[first.len_utf8()..]))
 }
 
-fn is_start(c: char) -> bool {
-    c == '_' || is_id_start(c)
-}
-
-pub(super) fn is_continue(c: char) -> bool {
-    c == '-' || is_id_continue(c)
+/// Returns the length of the leading characters that can continue an identifier.
+pub(super) fn continuation_len(text: &str) -> usize {
+    text.find(|c| c != '-' && !is_id_continue(c)).unwrap_or(text.len())
 }
 
 #[cfg(test)]

@@ -4,8 +4,11 @@
 //! errors. The lexer is modal: quotes and heredocs switch to template rules, and `${` switches
 //! back. It does not depend on the parser, so it can be used alone, for example for highlighting.
 
+#![expect(clippy::inline_always, reason = "a call per token would double the instructions")]
+
 mod code;
 mod identifier;
+mod scan;
 mod template;
 
 use crate::SyntaxKind;
@@ -35,30 +38,48 @@ pub fn lex_template(text: &str) -> Vec<Token> {
 fn collect(mut lexer: Lexer<'_>) -> Vec<Token> {
     let mut tokens = Vec::with_capacity(lexer.bytes.len() / 4);
     loop {
-        let kind = lexer.next_kind();
+        let Spaced { gap, start, end, kind } = lexer.next_token();
+        if gap != start {
+            tokens.push(Token { kind: SyntaxKind::Whitespace, end: start });
+        }
         if kind == SyntaxKind::EndOfFile {
             return tokens;
         }
-        tokens.push(Token { kind, end: lexer.at as u32 });
+        tokens.push(Token { kind, end });
     }
 }
 
 /// The maximum input length in bytes, so that offsets fit in a `u32`.
 pub const MAX_TEXT: usize = u32::MAX as usize - 1;
 
-pub(crate) struct Lexer<'t> {
+/// A token other than whitespace, and the whitespace before it. All offsets are in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Spaced {
+    /// The end of the previous token.
+    pub gap: u32,
+    /// The end of the whitespace, which is `gap` if there is none.
+    pub start: u32,
+    /// The offset just past the token.
+    pub end: u32,
+    /// The kind of token.
+    pub kind: SyntaxKind,
+}
+
+/// Produces the tokens of [`lex`] one at a time, without storing them.
+#[derive(Clone, Debug)]
+pub struct Lexer<'t> {
     text: &'t str,
     bytes: &'t [u8],
     at: usize,
     mode: Mode,
     outer: Vec<Mode>,
-    /// Whether the last quoted literal contained a backslash.
-    escaped: bool,
+    /// Whether the last quoted literal had a backslash, or the last number more than digits.
+    unusual: bool,
     /// There is no `*/` at or after this offset. Remembering that avoids repeated searches.
     no_comment_end: usize,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 enum Mode {
     Code,
     /// Code inside `${ }` or `%{ }`, with the number of open braces.
@@ -77,7 +98,8 @@ enum Mode {
 }
 
 impl<'t> Lexer<'t> {
-    pub(crate) fn new(text: &'t str) -> Self {
+    /// Starts at the beginning of a body or expression.
+    pub fn new(text: &'t str) -> Self {
         Self::with_mode(text, Mode::Code)
     }
 
@@ -94,32 +116,28 @@ impl<'t> Lexer<'t> {
             at: 0,
             mode,
             outer: Vec::new(),
-            escaped: false,
+            unusual: false,
             no_comment_end: usize::MAX,
         }
     }
 
-    /// Returns the end of the last token.
-    pub(crate) fn offset(&self) -> u32 {
-        self.at as u32
-    }
-
     #[inline]
-    pub(crate) fn has_escape(&self) -> bool {
-        self.escaped
+    pub(crate) fn is_unusual(&self) -> bool {
+        self.unusual
     }
 
     /// Lexes one token. At the end of input, keeps returning [`SyntaxKind::EndOfFile`].
     #[inline(always)]
-    #[expect(clippy::inline_always, reason = "saves a tenth of the parser's instructions")]
-    pub(crate) fn next_kind(&mut self) -> SyntaxKind {
-        let Some(first) = self.bytes.get(self.at).copied() else {
-            return SyntaxKind::EndOfFile;
+    pub fn next_token(&mut self) -> Spaced {
+        let gap = self.at;
+        let (start, kind) = match self.mode {
+            Mode::Code | Mode::Sequence { .. } => {
+                let first = self.skip_whitespace();
+                (self.at, self.code(first))
+            }
+            _ => (gap, self.literal()),
         };
-        match self.mode {
-            Mode::Code | Mode::Sequence { .. } => self.code(first),
-            _ => self.literal(first),
-        }
+        Spaced { gap: gap as u32, start: start as u32, end: self.at as u32, kind }
     }
 
     /// Rewinds to a newline inside quotes and continues as if the string had been closed before it.
@@ -148,11 +166,13 @@ impl<'t> Lexer<'t> {
         kind
     }
 
+    #[inline]
     fn push(&mut self, mode: Mode) {
         self.outer.push(self.mode);
         self.mode = mode;
     }
 
+    #[inline]
     fn pop(&mut self) {
         if let Some(outer) = self.outer.pop() {
             self.mode = outer;

@@ -1,24 +1,14 @@
 //! Lexing of literal text in quotes, heredocs and standalone templates.
 
-use memchr::memchr3;
-
+use super::scan::{ENDS_PLAIN_TEXT, ENDS_QUOTED_TEXT, find};
 use super::{Lexer, Mode};
 use crate::SyntaxKind::{self, *};
 
-static ENDS_TEXT: [bool; 256] = {
-    let mut table = [false; 256];
-    let ends = *b"\"$%\\\r\n";
-    let mut at = 0;
-    while at < ends.len() {
-        table[ends[at] as usize] = true;
-        at += 1;
-    }
-    table
-};
-
 impl Lexer<'_> {
     /// Lexes literal text or the delimiter that ends it.
-    pub(super) fn literal(&mut self, first: u8) -> SyntaxKind {
+    #[inline(always)]
+    pub(super) fn literal(&mut self) -> SyntaxKind {
+        let Some(first) = self.bytes.get(self.at).copied() else { return EndOfFile };
         if matches!(first, b'$' | b'%') && self.peek(1) == b'{' {
             return self.sequence_open(first);
         }
@@ -32,7 +22,20 @@ impl Lexer<'_> {
         }
     }
 
+    /// After an opening quote, consumes plain text and the closing quote if nothing else is between
+    /// them. Returns the offset of the closing quote.
+    #[inline(always)]
+    pub(crate) fn plain_string(&mut self) -> Option<u32> {
+        let end = find(self.bytes, self.at, ENDS_QUOTED_TEXT);
+        (end > self.at && self.bytes.get(end) == Some(&b'"')).then(|| {
+            self.at = end + 1;
+            self.pop();
+            end as u32
+        })
+    }
+
     /// Lexes `${` or `%{`, with an optional `~`.
+    #[inline(always)]
     fn sequence_open(&mut self, first: u8) -> SyntaxKind {
         if let Mode::Heredoc { line_start, .. } = &mut self.mode {
             *line_start = false;
@@ -59,6 +62,7 @@ impl Lexer<'_> {
         if joined { 2 } else { 1 }
     }
 
+    #[inline(always)]
     fn quoted(&mut self, first: u8) -> SyntaxKind {
         match first {
             b'"' => {
@@ -80,28 +84,20 @@ impl Lexer<'_> {
     }
 
     /// Lexes up to an unescaped quote, `$` or `%`, or up to a newline.
-    #[inline]
+    #[inline(always)]
     fn quoted_text(&mut self) -> SyntaxKind {
-        let rest = &self.bytes[self.at..];
-        let mut len = 0;
-        self.escaped = false;
+        let start = self.at;
+        self.unusual = false;
         loop {
-            let plain = rest[len..].iter().position(|byte| ENDS_TEXT[usize::from(*byte)]);
-            let Some(plain) = plain else {
-                len = rest.len();
-                break;
-            };
-            len += plain;
-            // Skipping one byte after a backslash is enough, as continuation bytes are never ASCII.
-            let escape =
-                rest[len] == b'\\' && !matches!(rest.get(len + 1), None | Some(b'\r' | b'\n'));
-            if !escape {
-                break;
+            self.at = find(self.bytes, self.at, ENDS_QUOTED_TEXT);
+            match self.bytes.get(self.at..) {
+                // Skipping one byte is enough, as continuation bytes are never ASCII.
+                Some([b'\\', next, ..]) if !matches!(next, b'\r' | b'\n') => self.at += 2,
+                _ => break,
             }
-            self.escaped = true;
-            len += 2;
+            self.unusual = true;
         }
-        if len == 0 { self.take(1, Invalid) } else { self.take(len, QuotedText) }
+        if self.at == start { self.take(1, Invalid) } else { QuotedText }
     }
 
     /// Lexes the rest of a heredoc line, or the closing marker.
@@ -114,25 +110,26 @@ impl Lexer<'_> {
         if matches!(first, b'$' | b'%') {
             return self.heredoc_sign(first);
         }
+        let content = find(self.bytes, self.at, ENDS_PLAIN_TEXT) - self.at;
         let rest = &self.bytes[self.at..];
-        let end = memchr3(b'\n', b'$', b'%', rest).unwrap_or(rest.len());
-        let ends_line = rest.get(end) == Some(&b'\n');
-        let content = if ends_line && end > 0 && rest[end - 1] == b'\r' { end - 1 } else { end };
-        if let Some(stray) = memchr::memchr(b'\r', &rest[..content]) {
-            return self.stray_carriage_return(stray, rest.len());
-        }
-        if !ends_line {
+        let newline = line_end(rest, content);
+        if newline == 0 {
             self.set_line_start(false);
-            return self.take(end, PlainText);
+            // As in Go HCL, a lone carriage return makes the rest of the input invalid.
+            let is_stray = content == 0;
+            return if is_stray {
+                self.take(rest.len(), Invalid)
+            } else {
+                self.take(content, PlainText)
+            };
         }
-        let line = &self.text[self.at..self.at + content];
-        if line_start && line.trim() == &self.text[marker] {
+        if line_start && self.text[self.at..self.at + content].trim() == &self.text[marker] {
             self.pop();
             // Leave the newline after the marker, which ends the enclosing item.
             return self.take(content, HeredocClose);
         }
         self.set_line_start(true);
-        self.take(end + 1, PlainText)
+        self.take(content + newline, PlainText)
     }
 
     fn heredoc_sign(&mut self, first: u8) -> SyntaxKind {
@@ -146,12 +143,6 @@ impl Lexer<'_> {
         let end = line_end(&self.bytes[self.at..], escape);
         self.set_line_start(end > 0);
         self.take(escape + end, PlainText)
-    }
-
-    /// As in Go HCL, a lone carriage return makes the rest of the input invalid.
-    fn stray_carriage_return(&mut self, before: usize, rest: usize) -> SyntaxKind {
-        self.set_line_start(false);
-        if before > 0 { self.take(before, PlainText) } else { self.take(rest, Invalid) }
     }
 
     fn set_line_start(&mut self, value: bool) {
@@ -172,14 +163,11 @@ impl Lexer<'_> {
             };
             return self.take(len, PlainText);
         }
-        let end = memchr3(b'\n', b'$', b'%', rest).unwrap_or(rest.len());
-        let ends_line = rest.get(end) == Some(&b'\n');
-        let content = if ends_line && end > 0 && rest[end - 1] == b'\r' { end - 1 } else { end };
-        match memchr::memchr(b'\r', &rest[..content]) {
-            // As in Go HCL, the rest of the input becomes one token.
-            Some(0) => self.take(rest.len(), PlainText),
-            Some(stray) => self.take(stray, PlainText),
-            None => self.take(end + usize::from(ends_line), PlainText),
+        let content = find(rest, 0, ENDS_PLAIN_TEXT);
+        match content + line_end(rest, content) {
+            // As in Go HCL, the rest of the input after a lone carriage return becomes one token.
+            0 => self.take(rest.len(), PlainText),
+            len => self.take(len, PlainText),
         }
     }
 }

@@ -122,6 +122,9 @@ impl Parser<'_> {
 
     /// Parses a quoted label or traversal key, which cannot contain template sequences.
     pub(super) fn label(&mut self) {
+        if self.plain_string(Label) {
+            return;
+        }
         let mark = self.open();
         let open = (self.start, self.end);
         self.bump();

@@ -58,6 +58,7 @@ impl Parser<'_> {
     /// `Attribute | Block`; both begin with a name.
     fn item(&mut self, in_block: bool) {
         self.recovery = false;
+        self.build.make_room(self.start);
         let mark = self.open();
         let name = (self.start, self.end);
         self.bump();

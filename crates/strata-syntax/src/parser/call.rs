@@ -6,6 +6,7 @@ use crate::error::ErrorKind;
 
 impl Parser<'_> {
     /// `FunctionCall = Identifier ("::" Identifier)* "(" arguments ")"`.
+    #[inline(never)]
     pub(super) fn call(&mut self) {
         let name = (self.start, self.end);
         self.bump();

@@ -6,6 +6,7 @@ use crate::error::ErrorKind;
 
 impl Parser<'_> {
     /// `"[" (Expression ("," Expression)* ","?)? "]"`, or a `for` expression.
+    #[inline(never)]
     pub(super) fn tuple(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);
@@ -51,6 +52,7 @@ impl Parser<'_> {
     }
 
     /// `"{" (item (("," | Newline) item)* …)? "}"`, or a `for` expression.
+    #[inline(never)]
     pub(super) fn object(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);

@@ -37,11 +37,12 @@ impl Parser<'_> {
             self.error_here(ErrorKind::TooDeep);
         }
         self.set_recovery();
-        self.build.empty(Missing, self.start);
+        self.build.empty(Missing);
     }
 
     /// `Conditional = Expression "?" Expression ":" Expression`, starting after the condition. The
     /// last expression may be another conditional.
+    #[inline(never)]
     fn conditional(&mut self, mark: Mark) {
         let question = (self.start, self.end);
         let wrap = self.build.wrap(mark);

@@ -100,6 +100,6 @@ impl Parser<'_> {
     fn ranged_expression(&mut self) -> (u32, u32) {
         let start = self.start;
         self.expression();
-        (start, self.build.significant_end().max(start))
+        (start, self.build.trivia_start().unwrap_or(self.start).max(start))
     }
 }

@@ -4,6 +4,8 @@
 //! first error and its location match Go HCL. After an error, the parser skips to the end of the
 //! item's line and continues.
 
+#![expect(clippy::inline_always, reason = "calls would be a third of the instructions")]
+
 mod block;
 mod body;
 mod builder;
@@ -23,7 +25,7 @@ use std::sync::Arc;
 
 use crate::SyntaxKind::{self, *};
 use crate::error::{ErrorKind, SyntaxError};
-use crate::lexer::{Lexer, MAX_TEXT};
+use crate::lexer::{Lexer, MAX_TEXT, Spaced};
 use crate::tree::Tree;
 use builder::{Builder, Mark};
 pub use bytes::{parse_body_bytes, parse_expression_bytes, parse_template_bytes};
@@ -88,12 +90,12 @@ fn parse(text: Arc<str>, entry: Entry) -> Tree {
     if text.len() > MAX_TEXT {
         let error = SyntaxError::new(ErrorKind::TooLarge, 0, 0);
         let mut nodes = Builder::default();
-        nodes.open(0);
+        nodes.open();
         return Tree { text: "".into(), nodes: nodes.finish(root), errors: vec![error] };
     }
     let lexer = if root == BareTemplate { Lexer::template(&text) } else { Lexer::new(&text) };
     let mut parser = Parser::new(&text, lexer, newlines);
-    parser.build.open(0);
+    parser.build.open();
     parser.advance();
     match entry {
         Entry::File => parser.file(),
@@ -165,8 +167,14 @@ impl<'t> Parser<'t> {
         self.current == kind
     }
 
+    #[inline]
     fn at_word(&self, word: &str) -> bool {
-        self.current == Ident && self.current_text() == word
+        self.current == Ident && self.current_bytes() == word.as_bytes()
+    }
+
+    #[inline]
+    fn current_bytes(&self) -> &'t [u8] {
+        &self.text.as_bytes()[self.start as usize..self.end as usize]
     }
 
     fn current_text(&self) -> &'t str {
@@ -178,14 +186,16 @@ impl<'t> Parser<'t> {
         self.bump_as(self.current);
     }
 
-    #[inline]
+    // This is the parser's hottest function, so the lexer must be inlined into it.
+    #[inline(never)]
     fn bump_as(&mut self, kind: SyntaxKind) {
         if self.current != EndOfFile {
-            self.build.token(kind, self.start, self.end);
-            self.advance();
+            self.build.token(kind, self.start);
+            self.next_significant();
         }
     }
 
+    #[inline]
     fn eat(&mut self, kind: SyntaxKind) -> bool {
         let found = self.at(kind);
         if found {
@@ -194,29 +204,47 @@ impl<'t> Parser<'t> {
         found
     }
 
-    /// Moves to the next significant token, adding any trivia to the tree.
-    // This is the parser's hottest loop, so the lexer must be inlined into it.
+    /// Moves on from a lookahead token that is already in the tree.
     #[inline(never)]
     fn advance(&mut self) {
+        self.next_significant();
+    }
+
+    /// Moves to the next significant token, adding any trivia to the tree.
+    #[inline(always)]
+    fn next_significant(&mut self) {
+        if !self.next_token() {
+            self.skip_trivia();
+        }
+    }
+
+    /// Returns whether the new lookahead is an ordinary token.
+    #[inline(always)]
+    fn next_token(&mut self) -> bool {
+        let Spaced { gap, start, end, kind } = self.lexer.next_token();
+        (self.current, self.start, self.end) = (kind, start, end);
+        if gap != start {
+            self.build.trivia(Whitespace, gap);
+        }
         // Kinds are ordered: trivia, newline, ordinary tokens, error tokens.
-        let least = Newline as u8 + u8::from(!self.newlines);
-        loop {
-            let start = self.lexer.offset();
-            let kind = self.lexer.next_kind();
-            let end = self.lexer.offset();
-            if (kind as u8) < least {
-                self.build.trivia(kind, start);
-                continue;
+        (Ident..QuotedNewline).contains(&kind) || kind == Newline && self.newlines
+    }
+
+    #[inline(never)]
+    fn skip_trivia(&mut self) {
+        while self.current <= Newline {
+            self.build.trivia(self.current, self.start);
+            if self.next_token() {
+                return;
             }
-            (self.current, self.start, self.end) = (kind, start, end);
-            if kind >= QuotedNewline && kind != EndOfFile {
-                self.invalid_token(kind);
-            }
-            return;
+        }
+        if self.current != EndOfFile {
+            self.invalid_token(self.current);
         }
     }
 
     /// Sets whether newlines are significant, and returns the previous setting.
+    #[inline]
     fn set_newlines(&mut self, newlines: bool) -> bool {
         let before = std::mem::replace(&mut self.newlines, newlines);
         if !newlines && self.at(Newline) {
@@ -235,12 +263,12 @@ impl<'t> Parser<'t> {
 
     #[inline]
     fn mark(&self) -> Mark {
-        self.build.mark(self.start)
+        self.build.mark()
     }
 
     #[inline]
     fn open(&mut self) -> Mark {
-        self.build.open(self.start)
+        self.build.open()
     }
 
     #[inline]

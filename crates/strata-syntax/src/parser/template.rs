@@ -30,24 +30,30 @@ struct Template {
 
 impl Parser<'_> {
     /// `"…"`
+    #[inline(never)]
     pub(super) fn quoted_template(&mut self) {
+        if self.plain_string(QuotedTemplate) {
+            return;
+        }
         let mark = self.open();
         let open = (self.start, self.end);
         self.bump();
-        let first = (self.start, self.end);
-        // Fast path: most strings are a single literal.
-        if self.at(QuotedText) {
-            self.quoted_text();
-        }
-        if self.at(QuoteClose) {
-            self.bump();
-        } else {
-            self.parts(open, first, QuoteClose);
-        }
+        self.parts(open, (self.start, self.end), QuoteClose);
         self.close(mark, QuotedTemplate);
     }
 
+    /// The fast path for strings and labels, most of which are a single literal.
+    #[inline(always)]
+    pub(super) fn plain_string(&mut self, kind: SyntaxKind) -> bool {
+        let Some(close) = self.lexer.plain_string() else { return false };
+        let tokens = [(QuoteOpen, self.start), (QuotedText, self.end), (QuoteClose, close)];
+        self.build.phrase(kind, tokens);
+        self.advance();
+        true
+    }
+
     /// `<<EOT … EOT`
+    #[inline(never)]
     pub(super) fn heredoc(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);
@@ -62,6 +68,7 @@ impl Parser<'_> {
     }
 
     /// Parses the template's parts and its closing token.
+    #[inline(never)]
     fn parts(&mut self, open: (u32, u32), first: (u32, u32), closing: SyntaxKind) {
         let mut template = Template { closing, first, directives: Vec::new() };
         let newlines = self.newlines;
@@ -149,6 +156,7 @@ impl Parser<'_> {
     }
 
     /// Parses one `%{ … }` marker.
+    #[inline(never)]
     fn directive(&mut self, template: &mut Template) {
         let marker = self.mark();
         let mark = self.open();
@@ -194,12 +202,12 @@ impl Parser<'_> {
 
     /// Parses the keyword and its operands. The flag is `false` if they are malformed.
     fn directive_head(&mut self, open: (u32, u32)) -> Option<(SyntaxKind, bool)> {
-        let kind = match (self.current, self.current_text()) {
-            (Ident, "if") => IfMarker,
-            (Ident, "else") => ElseMarker,
-            (Ident, "endif") => EndIfMarker,
-            (Ident, "for") => ForMarker,
-            (Ident, "endfor") => EndForMarker,
+        let kind = match (self.current, self.current_bytes()) {
+            (Ident, b"if") => IfMarker,
+            (Ident, b"else") => ElseMarker,
+            (Ident, b"endif") => EndIfMarker,
+            (Ident, b"for") => ForMarker,
+            (Ident, b"endfor") => EndForMarker,
             (kind, _) => {
                 if !self.recovery {
                     self.error_here_with(

@@ -6,6 +6,7 @@ use crate::error::ErrorKind;
 
 impl Parser<'_> {
     /// `ExprTerm`
+    #[inline(always)]
     pub(super) fn term(&mut self) {
         match self.current {
             Ident => self.name(),
@@ -19,6 +20,7 @@ impl Parser<'_> {
         }
     }
 
+    #[inline(never)]
     fn expected_term(&mut self) {
         if !self.recovery {
             self.error_here(match self.current {
@@ -27,7 +29,7 @@ impl Parser<'_> {
             });
         }
         self.set_recovery();
-        self.build.empty(Missing, self.start);
+        self.build.empty(Missing);
     }
 
     /// Parses a term that starts with an identifier: a variable, keyword literal or function call.
@@ -48,8 +50,7 @@ impl Parser<'_> {
         }
         let mark = self.mark();
         let name = (self.start, self.end);
-        let kind = word_kind(self.current_text());
-        self.bump_as(kind);
+        self.bump_as(self.word_kind());
         // Whitespace may separate the name from the parenthesis.
         if matches!(self.current, LParen | ColonColon) {
             let wrap = self.build.wrap(mark);
@@ -60,6 +61,7 @@ impl Parser<'_> {
     }
 
     /// `"(" Expression ")"`, ignoring newlines.
+    #[inline(never)]
     fn parenthesized(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);
@@ -79,14 +81,14 @@ impl Parser<'_> {
         }
         self.close(mark, Parenthesised);
     }
-}
 
-#[inline]
-fn word_kind(text: &str) -> SyntaxKind {
-    match text.as_bytes() {
-        b"true" => True,
-        b"false" => False,
-        b"null" => Null,
-        _ => Variable,
+    #[inline(always)]
+    pub(super) fn word_kind(&self) -> SyntaxKind {
+        match self.current_bytes() {
+            b"true" => True,
+            b"false" => False,
+            b"null" => Null,
+            _ => Variable,
+        }
     }
 }

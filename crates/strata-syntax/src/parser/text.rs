@@ -9,7 +9,7 @@ impl Parser<'_> {
     #[inline]
     pub(super) fn quoted_text(&mut self) {
         debug_assert!(self.at(QuotedText));
-        if self.lexer.has_escape() {
+        if self.lexer.is_unusual() {
             self.escapes();
         }
         self.bump();
@@ -28,7 +28,7 @@ impl Parser<'_> {
 
     #[inline]
     pub(super) fn number(&mut self) {
-        if !is_number(self.current_text().as_bytes()) {
+        if self.lexer.is_unusual() && !is_number(self.current_bytes()) {
             self.error_here(ErrorKind::InvalidNumber);
         }
         self.bump_as(Number);

@@ -9,7 +9,7 @@ use crate::error::ErrorKind;
 
 impl Parser<'_> {
     /// Parses a term and any steps after it, which form one flat node.
-    #[inline]
+    #[inline(always)]
     pub(super) fn term_with_steps(&mut self) {
         // Fast path: a step usually follows its name without whitespace.
         let step_follows = || match self.byte_after(0) {
@@ -19,7 +19,7 @@ impl Parser<'_> {
         };
         if self.at(Ident) && step_follows() {
             let mark = self.open();
-            self.term();
+            self.bump_as(self.word_kind());
             self.steps();
             return self.close(mark, Traversal);
         }
@@ -37,6 +37,11 @@ impl Parser<'_> {
         let mut splat = None;
         loop {
             match self.current {
+                // Fast path: most steps are a name directly after the dot.
+                Dot if self.lexer.name() => {
+                    self.build.phrase(AttributeStep, [(Dot, self.start), (Ident, self.end)]);
+                    self.advance();
+                }
                 Dot => self.dot_step(&mut splat),
                 LBracket => {
                     splat = None;
@@ -48,6 +53,7 @@ impl Parser<'_> {
     }
 
     /// Parses `.name`, `.0` or `.*`. `splat` is the range of the `*` that this step continues.
+    #[inline(never)]
     fn dot_step(&mut self, splat: &mut Option<(u32, u32)>) {
         let mark = self.open();
         self.bump();
@@ -85,6 +91,7 @@ impl Parser<'_> {
     }
 
     /// `[key]` or `[*]`.
+    #[inline(never)]
     fn bracket_step(&mut self) {
         let mark = self.open();
         let open = (self.start, self.end);
