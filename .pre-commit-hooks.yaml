@@ -10,7 +10,7 @@
 
 - id: strata-fmt
   name: strata fmt
-  description: Format HCL files
+  description: Format HCL files, with the rules of terraform fmt for those of Terraform
   entry: strata fmt
   language: system
   files: \.(hcl|nomad|tf|tfbackend|tfvars|tofu)$

@@ -1,13 +1,16 @@
 //! Unified diffs for `--diff`.
 
-use similar::{DiffOp, DiffTag, group_diff_ops};
+use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 
 use crate::output::brief::painted;
 
 const CONTEXT: usize = 3;
 
-/// Formatting never adds or removes a line, so lines are compared by position.
+/// Formatting seldom adds or removes a line, so lines are usually compared by position.
 pub(crate) fn formatted(name: &str, old: &str, new: &str, color: bool) -> String {
+    if old.lines().count() != new.lines().count() {
+        return unified(name, "formatted", [old, new], steps(old, new), color);
+    }
     let same: Vec<_> = lines(old).iter().zip(lines(new)).map(|(old, new)| *old == new).collect();
     let mut next = 0;
     let steps = same.chunk_by(bool::eq).map(|run| {
@@ -20,6 +23,11 @@ pub(crate) fn formatted(name: &str, old: &str, new: &str, color: bool) -> String
         }
     });
     unified(name, "formatted", [old, new], steps.collect(), color)
+}
+
+/// Finds the steps between the [`lines`] of two texts.
+pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
+    capture_diff_slices(Algorithm::Patience, &lines(old), &lines(new))
 }
 
 /// Shows the steps between the [`lines`] of an old and a new text.

@@ -17,6 +17,7 @@ mod output;
 mod remote;
 mod report;
 mod repository;
+mod single_dash;
 mod site;
 mod tree;
 mod typography;
@@ -78,7 +79,8 @@ enum Command {
 
 fn arguments() -> Cli {
     let mut command = Cli::command();
-    let words: Vec<_> = std::env::args_os().collect();
+    let mut words: Vec<_> = std::env::args_os().collect();
+    single_dash::respell(&mut words);
     let parsed = command.try_get_matches_from_mut(&words).or_else(|error| {
         if error.kind() == ErrorKind::DisplayVersion {
             return Err(error);

@@ -93,7 +93,7 @@ fn source(text: &str) -> Result<String, EditError> {
     })
 }
 
-fn fits_in_attribute(text: &str) -> bool {
+pub(crate) fn fits_in_attribute(text: &str) -> bool {
     let tree = parse_body(format!("x = {text}\n"));
     let mut items = tree.root().significant();
     tree.errors().is_empty() && items.next().is_some_and(|item| item.kind() == Attribute)

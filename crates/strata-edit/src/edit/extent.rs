@@ -102,7 +102,7 @@ pub(super) fn leaves_after(node: NodeRef<'_>) -> impl Iterator<Item = NodeRef<'_
 }
 
 /// Checks that only spaces separate a node from the next newline, as a heredoc requires.
-pub(super) fn ends_its_line(node: NodeRef<'_>) -> bool {
+pub(crate) fn ends_its_line(node: NodeRef<'_>) -> bool {
     let mut after = leaves_after(node).filter(|leaf| leaf.kind() != Whitespace);
     after.next().is_some_and(|leaf| leaf.kind() == Newline)
 }

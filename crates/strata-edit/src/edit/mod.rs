@@ -62,5 +62,7 @@ pub use error::{EditError, ValueError};
 pub use expression::Expr;
 #[cfg(feature = "convert")]
 pub(crate) use expression::embeddable;
+pub(crate) use expression::fits_in_attribute;
+pub(crate) use extent::ends_its_line;
 pub use path::{BlockPath, BlockStep, ItemName};
 pub use slot::Position;

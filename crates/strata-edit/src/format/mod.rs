@@ -5,7 +5,8 @@
 //! errors.
 //!
 //! Only the spaces between tokens change: indentation, spacing, and the alignment of `=` and
-//! trailing comments. Line breaks, comments and literals are preserved.
+//! trailing comments. Line breaks, comments and literals are preserved. [`format_terraform`] adds
+//! the rewrites of `terraform fmt`.
 //!
 //! ```
 //! use strata_edit::format::format;
@@ -19,6 +20,7 @@ mod indent;
 mod layout;
 mod line;
 mod spacing;
+mod terraform;
 mod width;
 
 use std::borrow::Cow;
@@ -31,6 +33,7 @@ use strata_syntax::SyntaxKind::{
 use strata_syntax::{Tree, lex};
 
 use layout::{Gap, changed_gaps};
+pub use terraform::format_terraform;
 pub(crate) use width::columns;
 
 /// The maximum growth from formatting, as a multiple of the input size, on top of [`FREE_GROWTH`].

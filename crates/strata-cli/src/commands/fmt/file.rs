@@ -6,32 +6,37 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use strata_diagnostics::Diagnostic;
-use strata_edit::format::format_file;
+use strata_edit::format::{format_file, format_terraform};
 use strata_files::path::PathExt as _;
 use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
-use super::language::is_other_language;
+use super::language::{is_other_language, is_terraform};
 use crate::diff;
 use crate::input::{self, CHECK_PATH};
 use crate::report::Status;
 
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Wanted {
+    /// Whether to rewrite the file.
+    pub(super) write: bool,
+    pub(super) shown: Shown,
+    pub(super) color: bool,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wanted {
-    /// Rewrite the file.
-    Change,
-    /// Only report whether it would change.
-    Verdict,
-    /// Show what would change.
+pub(super) enum Shown {
+    Nothing,
     Difference,
+    Content,
 }
 
 pub(super) struct Outcome {
     pub(super) name: String,
     /// Whether it changed, or would.
     pub(super) changes: bool,
-    /// Empty without `--diff`.
-    pub(super) difference: String,
+    /// What [`Wanted::shown`] asks for.
+    pub(super) shown: String,
     /// The syntax tree, if it has errors.
     pub(super) errors: Option<Tree>,
     /// Any other error, with its exit status.
@@ -41,13 +46,12 @@ pub(super) struct Outcome {
 impl Outcome {
     fn failed(name: String, failure: Diagnostic, status: Status) -> Self {
         let failure = Some((Box::new(failure), status));
-        let difference = String::new();
-        Self { name, changes: false, difference, errors: None, failure }
+        Self { name, changes: false, shown: String::new(), errors: None, failure }
     }
 }
 
 /// The outcomes are in the order of `paths`.
-pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, color: bool) -> Vec<Outcome> {
+pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted) -> Vec<Outcome> {
     // Counting the cores takes longer than formatting a small file.
     let threads = match paths.len() {
         0 | 1 => 1,
@@ -59,7 +63,7 @@ pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, color: bool) -> Vec<
         loop {
             let at = next.fetch_add(1, Ordering::Relaxed);
             let Some(path) = paths.get(at) else { return outcomes };
-            outcomes.push((at, format_path(path, wanted, color)));
+            outcomes.push((at, format_path(path, wanted)));
         }
     };
     let mut outcomes = thread::scope(|scope| {
@@ -77,7 +81,7 @@ pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted, color: bool) -> Vec<
     outcomes.into_iter().map(|(_, outcome)| outcome).collect()
 }
 
-fn format_path(path: &Path, wanted: Wanted, color: bool) -> Outcome {
+fn format_path(path: &Path, wanted: Wanted) -> Outcome {
     let name = path.slashed().into_owned();
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
@@ -86,13 +90,14 @@ fn format_path(path: &Path, wanted: Wanted, color: bool) -> Outcome {
             return Outcome::failed(name, failure, status);
         }
     };
-    if is_other_language(path, &bytes) {
+    let target = std::fs::read_link(path).ok();
+    if target.as_deref().into_iter().chain([path]).any(|path| is_other_language(path, &bytes)) {
         let failure = Diagnostic::error("fmt-language", format!("`{name}` is not HCL"))
             .hint("pass only HCL files, or their directory");
         return Outcome::failed(name, failure, Status::Invalid);
     }
-    let (layout, outcome) = format_bytes(name, &bytes, wanted, color);
-    match layout.filter(|_| wanted == Wanted::Change) {
+    let (layout, outcome) = format_bytes(name, path, &bytes, wanted);
+    match layout.filter(|_| wanted.write) {
         Some(layout) => match publish::replace(path, &bytes, layout.as_bytes()) {
             Ok(()) => outcome,
             Err(error) => {
@@ -126,9 +131,9 @@ fn write_error(name: &str, error: &PublishError) -> Diagnostic {
 /// This is the only place that decides whether a file may change: it must parse without errors.
 pub(super) fn format_bytes(
     name: String,
+    path: &Path,
     bytes: &[u8],
     wanted: Wanted,
-    color: bool,
 ) -> (Option<String>, Outcome) {
     let text = match strata_codec::as_text(&name, bytes) {
         Ok(text) => text,
@@ -139,15 +144,16 @@ pub(super) fn format_bytes(
         }
     };
     let tree = parse_body(text);
-    let layout = match format_file(&tree) {
+    let layout = match if is_terraform(path) { format_terraform(&tree) } else { format_file(&tree) } {
         Some(Cow::Owned(layout)) => Some(layout),
         _ => None,
     };
-    let difference = match &layout {
-        Some(layout) if wanted == Wanted::Difference => diff::formatted(&name, text, layout, color),
+    let shown = match (wanted.shown, &layout) {
+        (Shown::Difference, Some(layout)) => diff::formatted(&name, text, layout, wanted.color),
+        (Shown::Content, _) => layout.as_deref().unwrap_or(text).to_owned(),
         _ => String::new(),
     };
     let changes = layout.is_some();
     let errors = Some(tree).filter(|tree| !tree.errors().is_empty());
-    (layout, Outcome { name, changes, difference, errors, failure: None })
+    (layout, Outcome { name, changes, shown, errors, failure: None })
 }

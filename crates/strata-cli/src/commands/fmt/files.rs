@@ -13,9 +13,9 @@ use crate::input::CHECK_PATH;
 
 /// Returns the sorted, distinct files and any read errors.
 ///
-/// A file in `paths` may have any extension. Directory searches skip hidden files, ignored files
-/// and symbolic links.
-pub(super) fn find(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {
+/// A file in `paths` may have any extension. Directory searches skip hidden and ignored files. Like
+/// Terraform, they include links to files, but do not follow links to directories.
+pub(super) fn find(paths: &[PathBuf], is_recursive: bool) -> (Vec<PathBuf>, Vec<Diagnostic>) {
     let mut files = Vec::new();
     let mut failures = Vec::new();
     let mut directories = Vec::new();
@@ -28,7 +28,7 @@ pub(super) fn find(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {
         }
     }
     if let Some((first, others)) = directories.split_first() {
-        walk(first, others, &mut files, &mut failures);
+        walk(first, others, is_recursive, &mut files, &mut failures);
     }
     files.sort_unstable();
     files.dedup();
@@ -44,6 +44,7 @@ fn cannot_read(path: &Path, why: &str) -> Diagnostic {
 fn walk(
     first: &Path,
     others: &[&PathBuf],
+    is_recursive: bool,
     files: &mut Vec<PathBuf>,
     failures: &mut Vec<Diagnostic>,
 ) {
@@ -53,14 +54,19 @@ fn walk(
     }
     // Honor `.gitignore` even outside a repository, but not the user's global settings.
     walk.require_git(false).git_global(false).ignore(false);
+    walk.max_depth((!is_recursive).then_some(1));
     let found = Mutex::new((files, failures));
     walk.build_parallel().run(|| {
         Box::new(|entry| {
             let mut found = found.lock().unwrap_or_else(PoisonError::into_inner);
             match entry {
                 Ok(entry) => {
-                    let is_file = entry.file_type().is_some_and(|kind| kind.is_file());
-                    if is_file && has_hcl_extension(entry.path()) {
+                    let is_file = entry.file_type().is_some_and(|kind| {
+                        // A dangling link stays in, so that reading it reports the error.
+                        let target = || fs::metadata(entry.path()).map_or(true, |it| it.is_file());
+                        has_hcl_extension(entry.path()) && (kind.is_file() || kind.is_symlink() && target())
+                    });
+                    if is_file {
                         let path = entry.into_path();
                         let short = path.strip_prefix(".").map(Path::to_path_buf);
                         found.0.push(short.unwrap_or(path));

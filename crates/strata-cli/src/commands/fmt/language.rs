@@ -51,6 +51,13 @@ pub(super) fn has_hcl_extension(path: &Path) -> bool {
     path.extension().and_then(OsStr::to_str).is_some_and(|extension| is_among(extension, &HCL))
 }
 
+/// Whether `terraform fmt` or `tofu fmt` would format the file.
+pub(super) fn is_terraform(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    let tests = [".tftest.hcl", ".tofutest.hcl", ".tfmock.hcl", ".tfquery.hcl"];
+    [".tf", ".tofu", ".tfvars"].iter().chain(&tests).any(|ending| name.ends_with(ending))
+}
+
 /// Whether messages may quote the file. Variables and unknown files can hold secrets.
 pub(super) fn is_code(path: &Path) -> bool {
     let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();

@@ -15,12 +15,15 @@ use crate::input;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
 
-use file::{Outcome, Wanted};
+use file::{Outcome, Shown, Wanted};
 
 /// Format HCL files
 ///
-/// Only white space changes. Directories are searched for HCL files, skipping hidden files and
-/// those in `.gitignore`.
+/// Terraform's files get the result of `terraform fmt`, which also rewrites some labels, types and
+/// strings. In other files, only white space changes. Directories are searched for HCL files,
+/// skipping hidden files and those in `.gitignore`.
+///
+/// The options of `terraform fmt` also work with one dash. As there, `-diff` writes the files too.
 ///
 /// A file with syntax errors is reported and left unchanged, and the exit status is 2. The same
 /// goes for files in other languages, including HCL JSON.
@@ -29,6 +32,7 @@ use file::{Outcome, Wanted};
 /// edit saved during formatting is kept. Symbolic links are followed; other hard links keep the old
 /// content. The size limit is 256 MiB.
 #[derive(clap::Args, Debug)]
+#[command(args_override_self = true)]
 pub(crate) struct Args {
     /// Files and directories [default: the working directory]; `-` reads standard input and writes
     /// standard output
@@ -40,14 +44,30 @@ pub(crate) struct Args {
     /// Write nothing; show what would change
     #[arg(long)]
     diff: bool,
+    /// Rewrite the files [default: true, unless `--diff` is given]
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    write: Option<bool>,
+    /// List the files that change; with `--write=false --list=false`, print the formatted text
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    list: Option<bool>,
+    /// Search subdirectories [default: true]
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    recursive: Option<bool>,
+    /// Format standard input by the rules for this file name, for example `main.tf`
+    #[arg(long, value_name = "NAME")]
+    stdin_filename: Option<PathBuf>,
 }
 
 impl Args {
-    fn wanted(&self) -> Wanted {
-        match (self.diff, self.check) {
-            (true, _) => Wanted::Difference,
-            (false, true) => Wanted::Verdict,
-            (false, false) => Wanted::Change,
+    fn writes(&self) -> bool {
+        !self.check && self.write.unwrap_or(!self.diff)
+    }
+
+    fn shown(&self) -> Shown {
+        match (self.diff, self.write, self.list) {
+            (true, ..) => Shown::Difference,
+            (_, Some(false), Some(false)) if !self.check => Shown::Content,
+            _ => Shown::Nothing,
         }
     }
 }
@@ -62,9 +82,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     }
     interrupt::finish_files()?;
     let here = [PathBuf::from(".")];
-    let (paths, failures) = files::find(if args.paths.is_empty() { &here } else { &args.paths });
-    let color = global.colors(&io::stdout());
-    let outcomes = file::format_all(&paths, args.wanted(), color);
+    let paths = if args.paths.is_empty() { &here[..] } else { &args.paths };
+    let (paths, failures) = files::find(paths, args.recursive != Some(false));
+    let outcomes = file::format_all(&paths, run.wanted());
     run.print(&outcomes)?;
     for failure in failures {
         run.fail(failure, Status::Operational);
@@ -85,6 +105,11 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
+    fn wanted(&self) -> Wanted {
+        let color = self.global.colors(&io::stdout());
+        Wanted { write: self.args.writes(), shown: self.args.shown(), color }
+    }
+
     /// Echoes input that cannot be formatted, so that an editor loses nothing.
     fn standard_input(mut self) -> Result<Status, Failure> {
         if self.args.paths.len() > 1 {
@@ -102,10 +127,9 @@ impl Run<'_> {
                 return Ok(self.end(&sources));
             }
         };
-        let color = self.global.colors(&io::stdout());
-        let (layout, outcome) =
-            file::format_bytes(name.to_owned(), &bytes, self.args.wanted(), color);
-        if self.args.wanted() == Wanted::Change {
+        let path = self.args.stdin_filename.as_deref().unwrap_or(Path::new(""));
+        let (layout, outcome) = file::format_bytes(name.to_owned(), path, &bytes, self.wanted());
+        if !self.args.check && !self.args.diff {
             let text = layout.as_ref().map_or(&*bytes, String::as_bytes);
             io::stdout().lock().write_all(text)?;
         } else {
@@ -116,14 +140,14 @@ impl Run<'_> {
     }
 
     fn print(&self, outcomes: &[Outcome]) -> io::Result<()> {
-        let wanted = self.args.wanted();
+        let is_quiet = self.args.diff || self.args.writes() && self.global.quiet;
+        let lists = self.args.list.unwrap_or(!is_quiet);
         let mut out = io::BufWriter::new(io::stdout().lock());
-        for outcome in outcomes.iter().filter(|outcome| outcome.changes) {
-            match wanted {
-                Wanted::Difference => out.write_all(outcome.difference.as_bytes())?,
-                Wanted::Change if self.global.quiet => {}
-                Wanted::Change | Wanted::Verdict => writeln!(out, "{}", outcome.name)?,
+        for outcome in outcomes {
+            if lists && outcome.changes {
+                writeln!(out, "{}", outcome.name)?;
             }
+            out.write_all(outcome.shown.as_bytes())?;
         }
         out.flush()
     }

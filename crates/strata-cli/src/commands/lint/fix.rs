@@ -5,7 +5,6 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use similar::{Algorithm, capture_diff_slices};
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_site::lint::{self, Rule};
@@ -76,8 +75,7 @@ impl Fixes {
                     .replace("\r\n", "\n")
                     .replace('\r', "\n")
             });
-            let steps =
-                capture_diff_slices(Algorithm::Patience, &diff::lines(&old), &diff::lines(&new));
+            let steps = diff::steps(&old, &new);
             let [old, new] = [old, new].map(|text| masked(&text, &self.with_duplicates));
             diff::unified(name, "fixed", [&old, &new], steps, color)
         };

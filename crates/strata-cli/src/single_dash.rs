@@ -1,0 +1,36 @@
+//! Accepts Terraform's spelling of its options, such as `-check` and `-var-file=FILE`.
+
+use std::ffi::OsString;
+
+/// Rewrites the options of `fmt`, `eval` and `console`. `words` starts with the program's name.
+pub(crate) fn respell(words: &mut Vec<OsString>) {
+    let command = words.get(1).and_then(|word| word.to_str());
+    let Some(command) = ["fmt", "eval", "console"].into_iter().find(|it| Some(*it) == command) else {
+        return;
+    };
+    let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
+    let mut defaults = Vec::new();
+    let mut respelled = Vec::with_capacity(words.len());
+    for word in words.drain(..end) {
+        let option = word.to_str().and_then(|word| word.strip_prefix('-')).unwrap_or_default();
+        let (name, value) = option.split_at(option.find('=').unwrap_or(option.len()));
+        respelled.push(match (command, name, value) {
+            ("fmt", "check" | "diff", "=false") => continue,
+            ("fmt", "check", "" | "=true") => "--check".into(),
+            ("fmt", "diff", "" | "=true") => {
+                defaults = vec!["--write", "--list"];
+                "--diff".into()
+            }
+            ("fmt", "write" | "list" | "recursive", _) | ("eval" | "console", "var-file", _) => {
+                format!("-{option}").into()
+            }
+            ("eval" | "console", "var", _) => format!("--set{value}").into(),
+            (_, "no-color", "") => "--color=never".into(),
+            _ => word,
+        });
+    }
+    // Unlike `--diff`, Terraform's `-diff` still writes and lists the files.
+    defaults.retain(|name| !respelled.iter().any(|it| it.as_encoded_bytes().starts_with(name.as_bytes())));
+    respelled.extend(defaults.into_iter().map(OsString::from));
+    words.splice(..0, respelled);
+}
