@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
 use strata_files::path::PathExt as _;
+use strata_syntax::Tree;
 
 use crate::report::Status;
 
@@ -64,6 +65,19 @@ pub(crate) fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>
     let bytes = bytes(path).map_err(|failure| Diagnostics::from(*failure))?;
     let text = strata_codec::decode(&name, bytes)?;
     Ok(sources.add(name, text))
+}
+
+/// Returns the syntax errors of an HCL file, and says if they come from its version.
+pub(crate) fn syntax_errors(tree: &Tree, file: &SourceFile) -> Diagnostics {
+    let mut errors = tree.diagnostics(file);
+    if tree.is_hcl_1() {
+        errors.push(
+            Diagnostic::info("hcl-version-1", format!("`{}` is valid HCL 1, but not HCL 2", file.name()))
+                .note("Terraform 0.11, Vault and Consul read HCL 1, and Strata reads only HCL 2")
+                .hint("leave the file as it is for such a program, or fix the errors to upgrade it"),
+        );
+    }
+    errors
 }
 
 pub(crate) fn name(path: &Path) -> String {

@@ -4,7 +4,9 @@ use std::ffi::OsString;
 
 /// Rewrites the options of `fmt`, `eval` and `console`. `words` starts with the program's name.
 pub(crate) fn respell(words: &mut Vec<OsString>) {
-    let command = words.get(1).and_then(|word| word.to_str());
+    let takes_value = |word: &OsString| ["--color", "--message-format", "--log-format"].iter().any(|it| word == it);
+    let is_operand = |pair: &&[OsString]| !takes_value(&pair[0]) && !pair[1].as_encoded_bytes().starts_with(b"-");
+    let command = words.windows(2).find(is_operand).and_then(|pair| pair[1].to_str());
     let Some(command) = ["fmt", "eval", "console"].into_iter().find(|it| Some(*it) == command) else {
         return;
     };
@@ -22,7 +24,7 @@ pub(crate) fn respell(words: &mut Vec<OsString>) {
                 "--diff".into()
             }
             ("fmt", "write" | "list" | "recursive", _) | ("eval" | "console", "var-file", _) => {
-                format!("-{option}").into()
+                format!("--{option}").into()
             }
             ("eval" | "console", "var", _) => format!("--set{value}").into(),
             (_, "no-color", "") => "--color=never".into(),

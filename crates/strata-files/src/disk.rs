@@ -55,6 +55,11 @@ impl Disk {
         self.resolve(path).ok().flatten().is_some_and(|real| real.is_file())
     }
 
+    /// Returns whether `path` is inside the root once links are resolved. It need not exist.
+    pub fn contains(&self, path: &str) -> bool {
+        !matches!(self.resolve(path), Err(SourceError::Outside { .. }))
+    }
+
     /// Returns whether anything exists at `path`. Always `false` outside the root.
     pub fn exists(&self, path: &str) -> bool {
         self.resolve(path).ok().flatten().is_some_and(|real| real.exists())

@@ -49,6 +49,7 @@ mod decode;
 mod error;
 pub mod json;
 mod kind;
+mod legacy;
 mod lexer;
 mod message;
 mod node;

@@ -1,26 +1,24 @@
 //! Evaluates whole HCL files.
 
 use strata_diagnostics::Diagnostics;
-use strata_edit::convert::body_to_data;
-use strata_eval::{Compiler, Program, Scope};
-use strata_syntax::ast::{Body, Expression, Item};
+use strata_edit::convert::{Conversion, Dialect, Texts};
+use strata_syntax::ast::{Body, Item};
 use strata_syntax::json::Document;
 use strata_syntax::{Parsed, Tree, schema};
 use strata_value::{Key, Map, Value};
 
-use super::run;
 
-/// Returns an object of the attributes, with blocks nested under their types and labels.
-pub(crate) fn native_body(tree: &Parsed, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-    if !tree.errors().is_empty() {
-        return Err(tree.diagnostics());
-    }
-    let file = tree.file();
-    let mut value = |expression: Expression<'_>| run(&Program::of_native(expression, file), scope);
-    match Body::cast(tree.root()) {
-        Some(body) => body_to_data(body, file, &mut value),
-        None => Ok(Value::NULL),
-    }
+/// Evaluates an attribute.
+pub(crate) type Evaluate<'f> = dyn FnMut(schema::Expression<'_>) -> Result<Value, Diagnostics> + 'f;
+
+/// Returns an object of the attributes, with blocks nested under their types and labels. The types and
+/// references in Terraform's files are not evaluated.
+pub(crate) fn native_body(tree: &Parsed, evaluate: &mut Evaluate<'_>) -> Result<Value, Diagnostics> {
+    let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) else {
+        return Err(crate::input::syntax_errors(tree, tree.file()));
+    };
+    let conversion = Dialect::of_file(tree.file().name()).into_iter().fold(Conversion::new(Texts::Plain), Conversion::dialect);
+    conversion.body_to_data(body, tree.file(), &mut |it| evaluate(schema::Expression::Native(it)))
 }
 
 /// Whether text that was parsed as a body starts with an attribute or a block header
@@ -36,12 +34,7 @@ pub(crate) fn begins_body(tree: &Tree) -> bool {
     is_item && tree.errors().first().is_none_or(|error| error.start as usize >= start)
 }
 
-/// Evaluates a JSON body. Its strings are literal unless `templates` is set.
-pub(crate) fn json_body(
-    document: &Parsed<Document>,
-    templates: bool,
-    scope: &Scope<'_>,
-) -> Result<Value, Diagnostics> {
+pub(crate) fn json_body(document: &Parsed<Document>, evaluate: &mut Evaluate<'_>) -> Result<Value, Diagnostics> {
     if !document.errors().is_empty() {
         return Err(document.diagnostics());
     }
@@ -52,10 +45,7 @@ pub(crate) fn json_body(
     let mut entries = Vec::with_capacity(attributes.len());
     for attribute in &attributes {
         let Some(expression) = attribute.expression else { continue };
-        let compiler = Compiler::new(file);
-        let mut compiler = if templates { compiler } else { compiler.without_templates() };
-        let root = compiler.add(expression);
-        match run(&compiler.finish(root), scope) {
+        match evaluate(expression) {
             Ok(value) => entries.push((Key::new(&attribute.name), value)),
             Err(more) => errors.extend(more),
         }

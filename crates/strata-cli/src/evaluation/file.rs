@@ -4,11 +4,11 @@ use std::path::Path;
 
 use strata_codec::{Limits, decode, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
-use strata_eval::{DataError, of_data};
-use strata_syntax::{Parsed, json, parse_body};
+use strata_eval::{Compiler, DataError, of_data};
+use strata_syntax::{Parsed, json, parse_body, schema};
 use strata_value::{Map, Value};
 
-use super::{begins_body, json_body, native_body};
+use super::{begins_body, json_body, native_body, run};
 use crate::input::{self, Notation};
 
 /// Strings in JSON and YAML are literal. HCL expressions may call functions, but see no variables.
@@ -19,9 +19,14 @@ pub(super) fn variables(path: &Path, sources: &SourceMap) -> Result<Map, Diagnos
     file.hide_values();
     let text = file.text().as_ref();
     let scope = super::functions_alone();
+    let evaluate = &mut |expression: schema::Expression<'_>| {
+        let mut compiler = Compiler::new(&file).without_templates();
+        let root = compiler.add(expression);
+        run(&compiler.finish(root), &scope)
+    };
     let value = match Notation::of_path(path).unwrap_or_else(|| notation_of(text)) {
-        Notation::Hcl => native_body(&Parsed::body(file), &scope)?,
-        Notation::Json => json_body(&Parsed::json(file), false, &scope)?,
+        Notation::Hcl => native_body(&Parsed::body(file.clone()), evaluate)?,
+        Notation::Json => json_body(&Parsed::json(file.clone()), evaluate)?,
         Notation::Yaml => yaml(&file)?,
     };
     Ok(value.as_map().cloned().unwrap_or_default())

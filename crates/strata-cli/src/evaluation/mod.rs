@@ -1,7 +1,11 @@
 //! HCL evaluation, shared by `eval`, `console` and `render`.
 
 mod body;
+mod context;
 mod file;
+mod options;
+mod system;
+mod unknown;
 mod variables;
 
 use std::sync::Arc;
@@ -9,9 +13,13 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_eval::{Program, Scope, functions};
 use strata_syntax::{Parsed, Tree, parse_expression, parse_template};
+use strata_terraform::Expression;
 use strata_value::{Map, Value};
 
 pub(crate) use body::{begins_body, json_body, native_body};
+pub(crate) use context::{Context, Place, all_functions};
+pub(crate) use options::ModuleOptions;
+pub(crate) use unknown::{placeholder, replace_unknown};
 pub(crate) use variables::{Variables, with};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,15 +47,8 @@ fn functions_alone() -> Scope<'static> {
 }
 
 /// `file` is what messages quote. In the console it also has the `name =` that the tree lacks.
-pub(crate) fn evaluate(
-    tree: &Tree,
-    file: &SourceFile,
-    scope: &Scope<'_>,
-) -> Result<Value, Diagnostics> {
-    if !tree.errors().is_empty() {
-        return Err(tree.diagnostics(file));
-    }
-    run(&Program::of_tree(tree, file), scope)
+pub(crate) fn compile(tree: &Tree, file: &SourceFile) -> Result<Expression, Diagnostics> {
+    if tree.errors().is_empty() { Ok(Expression::of_tree(tree, file)) } else { Err(tree.diagnostics(file)) }
 }
 
 pub(crate) fn render(file: &Arc<SourceFile>, scope: &Scope<'_>) -> Result<Value, Diagnostics> {

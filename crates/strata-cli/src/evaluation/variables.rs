@@ -6,7 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_syntax::{Tree, is_identifier};
 use strata_value::{Entry, Key, Map, Origin};
 
-use super::{Text, evaluate, file, scope};
+use super::{Text, compile, file, scope};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Variables {
@@ -47,7 +47,7 @@ impl Variables {
         for (name, expression) in &self.var {
             let file = sources.add(format!("--var {name}"), expression.as_str().into());
             let tree = Text::Expression.parse(expression);
-            match evaluate(&tree, &file, &scope(variables.clone())) {
+            match compile(&tree, &file).and_then(|it| it.evaluate(&scope(variables.clone()))) {
                 Ok(value) => variables = with(&variables, name, value),
                 Err(more) if is_perhaps_text(&tree, &more) => {
                     errors.push(no_expression(name, &file));
@@ -69,6 +69,7 @@ fn no_expression(name: &str, file: &SourceFile) -> Diagnostic {
     Diagnostic::error("hcl-unknown-variable", message)
         .at(file.span(0..0), "")
         .hint(format!("if it is a string, put it in quotes twice: `--var '{name}=\"…\"'`"))
+        .note("in a Terraform module, `-var` with one dash takes a string without quotes")
         .hide_source()
 }
 

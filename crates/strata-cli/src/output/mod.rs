@@ -16,7 +16,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_edit::convert::{map_to_body, value_to_expression};
 use strata_value::{Kind, Marks, Value};
 
-pub(crate) use notation::notation;
+pub(crate) use notation::{notation, verbatim};
 pub(crate) use number::exact_numbers;
 
 use crate::global::Global;

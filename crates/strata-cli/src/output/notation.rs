@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use strata_edit::convert::quote;
 use strata_eval::type_expression::type_string;
 use strata_syntax::is_identifier;
-use strata_value::{CapsuleData, Kind, Map, Marks, Value};
+use strata_value::{Capsule, CapsuleData, Kind, Map, Marks, Value};
 
 const WIDTH: usize = 80;
 
@@ -18,6 +18,13 @@ pub(crate) fn notation(value: &Value) -> String {
     write(value, 0, 0, &mut out);
     out
 }
+
+/// Returns a value that [`notation`] writes as this text.
+pub(crate) fn verbatim(text: &str) -> Value {
+    Value::capsule(Capsule { type_name: VERBATIM, data: CapsuleData::Text(text.into()) })
+}
+
+const VERBATIM: &str = "verbatim";
 
 /// `column` is the number of characters already on the line.
 fn write(value: &Value, indent: usize, column: usize, out: &mut String) {
@@ -78,8 +85,12 @@ fn scalar(value: &Value) -> String {
         Kind::Marked(marked) if marked.marks().contains(Marks::SENSITIVE) => {
             "(sensitive)".to_owned()
         }
+        Kind::Marked(marked) if marked.marks().contains(strata_terraform::EPHEMERAL) => {
+"(ephemeral)".to_owned()
+}
         Kind::Marked(_) => "(marked)".to_owned(),
         Kind::Capsule(capsule) => match &capsule.data {
+            CapsuleData::Text(text) if capsule.type_name == VERBATIM => text.to_string(),
             CapsuleData::Text(text) => quote(text),
             CapsuleData::Bytes(bytes) => format!("({} bytes)", bytes.len()),
         },

@@ -1,13 +1,15 @@
 //! Reads JSON into values, keeping numbers exact.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_syntax::Parsed;
-use strata_syntax::json::{Document, Value as Json, ValueKind};
+use strata_syntax::json::{Document, Property, Value as Json, ValueKind};
 use strata_value::{Key, Map, Origin, Value};
 
-use super::structure::duplicate_name;
+use super::hints::Hints;
+use super::schema::{Conversion, Place, Shape};
+use super::structure::{duplicate_name, one_or_tuple};
 use super::to_data::number;
 use super::{Options, Texts};
 
@@ -18,6 +20,7 @@ use super::{Options, Texts};
 ///
 /// With [`Texts::Templates`], the file is a body (HCL JSON specification, "Structural Elements").
 /// The objects in a top-level array then form one body, and repeated block properties are combined.
+/// If that would reorder blocks, the body stays an array of objects.
 pub fn from_json(parsed: &Parsed<Document>, options: &Options) -> Result<Value, Report> {
     json_to_data(parsed, parsed.file(), options).map_err(|errors| parsed.report(errors))
 }
@@ -28,75 +31,116 @@ pub fn json_to_data(
     file: &SourceFile,
     options: &Options,
 ) -> Result<Value, Diagnostics> {
-    if !document.errors().is_empty() {
-        return Err(document.diagnostics(file));
+    Conversion::from(options).read_document(document, file)
+}
+
+impl Conversion {
+    /// Converts a JSON file to a value, as [`from_json`] does.
+    pub fn read_json(&self, parsed: &Parsed<Document>) -> Result<Value, Diagnostics> {
+        self.read_document(parsed, parsed.file())
     }
-    let mut reader = Reader { file, options, errors: Diagnostics::new() };
-    let root = document.root();
-    let value = match options.texts {
-        Texts::Templates => reader.root(root),
-        Texts::Plain => reader.value(root),
-    };
-    if reader.errors.is_empty() { Ok(value) } else { Err(reader.errors) }
+
+    fn read_document(&self, document: &Document, file: &SourceFile) -> Result<Value, Diagnostics> {
+        if !document.errors().is_empty() {
+            return Err(document.diagnostics(file));
+        }
+        let mut reader = Reader { file, conversion: self, errors: Diagnostics::new() };
+        let root = document.root();
+        let value = match objects(root).filter(|_| self.texts == Texts::Templates) {
+            Some(objects) => reader.body(&objects, self.file()),
+            None => reader.value(root),
+        };
+        if reader.errors.is_empty() { Ok(value) } else { Err(reader.errors) }
+    }
+}
+
+/// Returns the objects of a body, which is an object or an array of objects.
+fn objects(json: Json<'_>) -> Option<Vec<Json<'_>>> {
+    let all = if json.kind() == ValueKind::Array { json.elements().collect() } else { vec![json] };
+    all.iter().all(|json| json.kind() == ValueKind::Object).then_some(all)
+}
+
+fn shape(json: Json<'_>) -> Shape {
+    match json.kind() {
+        ValueKind::Object => Shape::object(json.properties().map(Property::name)),
+        ValueKind::Array => Shape::array(json.elements().map(shape)),
+        ValueKind::Null => Shape::Nothing,
+        _ => Shape::Other,
+    }
 }
 
 /// The parser's depth limit bounds this reader's recursion.
 struct Reader<'a> {
     file: &'a SourceFile,
-    options: &'a Options,
+    conversion: &'a Conversion,
     errors: Diagnostics,
 }
 
 impl Reader<'_> {
-    fn root(&mut self, root: Json<'_>) -> Value {
-        let is_object = |value: Json<'_>| value.kind() == ValueKind::Object;
-        if is_object(root) {
-            self.body([root])
-        } else if root.kind() == ValueKind::Array && root.elements().all(is_object) {
-            self.body(root.elements())
-        } else {
-            self.value(root)
-        }
-    }
-
-    /// Combines objects into one body.
-    fn body<'t>(&mut self, objects: impl IntoIterator<Item = Json<'t>>) -> Value {
-        let mut indexes: HashMap<Key, usize> = HashMap::new();
-        let mut entries: Vec<(Key, Vec<Value>)> = Vec::new();
-        for property in objects.into_iter().flat_map(Json::properties) {
-            let name = property.name();
-            let labels = self.options.blocks.get(&*name);
-            let value = match labels {
-                Some(labels) => self.blocks(property.value(), *labels),
-                None => self.value(property.value()),
-            };
-            let key = Key::new(&name);
-            let index = *indexes.entry(key).or_insert(entries.len());
-            match entries.get_mut(index) {
-                None => entries.push((key, vec![value])),
-                Some((_, values)) if labels.is_some() || self.options.is_comment(&name) => {
-                    values.push(value);
+    /// Combines objects into one, or into several if one would reorder blocks.
+    fn body(&mut self, objects: &[Json<'_>], place: Place<'_>) -> Value {
+        let mut parts: Vec<Vec<(Key, Vec<Value>)>> = Vec::new();
+        let (mut entries, mut indexes) = (Vec::new(), HashMap::new());
+        let (mut attributes, mut last_block) = (HashSet::new(), 0);
+        for object in objects {
+            let hints = self.hints(*object);
+            for property in object.properties() {
+                let (name, json) = (property.name(), property.value());
+                let (key, labels) = (Key::new(&name), hints.labels(place, &name, shape(json)));
+                let value = match labels {
+                    Some(labels) => self.blocks(json, labels, place.block(&name)),
+                    None => self.value(json),
+                };
+                if labels.is_some() && indexes.get(&key).is_some_and(|at| *at < last_block) {
+                    parts.push(std::mem::take(&mut entries));
+                    indexes.clear();
                 }
-                Some(_) => {
+                let index = *indexes.entry(key).or_insert(entries.len());
+                if labels.is_some() {
+                    last_block = index;
+                } else if !self.conversion.is_comment(&name) && !attributes.insert(key) {
                     self.errors.push(duplicate_name(&name, property.name_range(), self.file));
+                }
+                match entries.get_mut(index) {
+                    Some((_, values)) => Vec::push(values, value),
+                    None => entries.push((key, vec![value])),
                 }
             }
         }
-        let entries = entries.into_iter().map(|(key, values)| (key, combine(values)));
-        Value::object(entries.collect::<Map>())
+        let object = |entries: Vec<(Key, Vec<Value>)>| {
+            let entries = entries.into_iter().map(|(key, values)| (key, combine(values)));
+            Value::object(entries.collect::<Map>())
+        };
+        one_or_tuple(parts.into_iter().chain([entries]).map(object).collect())
+    }
+
+    fn hints(&mut self, object: Json<'_>) -> Hints {
+        let comment = object.properties().find(|it| it.name() == "//");
+        let comment = comment.filter(|_| self.conversion.has_dialect());
+        comment.and_then(|it| Hints::read(&self.value(it.value()))).unwrap_or_default()
     }
 
     /// Reads the blocks of one type, with `labels` levels of labels remaining.
-    fn blocks(&mut self, json: Json<'_>, labels: usize) -> Value {
+    fn blocks(&mut self, json: Json<'_>, labels: usize, place: Place<'_>) -> Value {
         let value = match json.kind() {
             ValueKind::Array => {
-                let elements = json.elements().map(|element| self.blocks(element, labels));
+                let elements = json.elements().map(|element| match objects(element) {
+                    Some(objects) if labels == 0 => {
+                        let body = self.body(&objects, place);
+                        self.placed(body, element)
+                    }
+                    _ => self.blocks(element, labels, place),
+                });
                 Value::tuple(elements.collect::<Vec<Value>>())
             }
-            ValueKind::Object if labels == 0 => self.body([json]),
+            ValueKind::Object if labels == 0 => match self.body(&[json], place) {
+                parts if parts.as_seq().is_some() => Value::tuple(vec![parts]),
+                body => body,
+            },
             ValueKind::Object => {
                 let entries = json.properties().map(|property| {
-                    (Key::new(&property.name()), self.blocks(property.value(), labels - 1))
+                    let label = property.name();
+                    (Key::new(&label), self.blocks(property.value(), labels - 1, place.labeled(&label)))
                 });
                 by_label(entries.collect())
             }
@@ -108,7 +152,7 @@ impl Reader<'_> {
     fn value(&mut self, json: Json<'_>) -> Value {
         let value = match json.kind() {
             ValueKind::Object => {
-                let mut names = std::collections::HashSet::new();
+                let mut names = HashSet::new();
                 let mut entries = Vec::new();
                 for property in json.properties() {
                     let name = property.name();
@@ -139,7 +183,7 @@ impl Reader<'_> {
 
 /// Groups blocks by label. If a label repeats, uses an array to preserve their order.
 fn by_label(entries: Vec<(Key, Value)>) -> Value {
-    let names: std::collections::HashSet<Key> = entries.iter().map(|(key, _)| *key).collect();
+    let names: HashSet<Key> = entries.iter().map(|(key, _)| *key).collect();
     if names.len() == entries.len() {
         return Value::object(entries.into_iter().collect::<Map>());
     }

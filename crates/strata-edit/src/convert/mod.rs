@@ -5,6 +5,7 @@
 //! expression's value.
 //!
 //! HCL JSON ([`Texts::Templates`]) preserves every expression. Plain data can only hold literals.
+//! A [`Conversion`] also knows the files of Terraform and other programs.
 //!
 //! ```
 //! use strata_edit::convert::{Options, Texts, data_to_hcl, from_hcl};
@@ -24,8 +25,11 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod dialect;
 mod from_data;
+mod hints;
 mod json;
+mod schema;
 mod structure;
 mod template;
 mod to_data;
@@ -33,9 +37,11 @@ mod value;
 
 pub use crate::edit::ValueError;
 pub use crate::quote::quote;
+pub use dialect::Dialect;
+pub use schema::{Conversion, Converted};
 pub use from_data::{Options, data_to_hcl};
 pub use json::{from_json, json_to_data};
 pub use strata_diagnostics::messages::CONVERT as PAGES;
 pub use structure::body_to_data;
-pub use to_data::{Texts, from_hcl, hcl_to_data};
+pub use to_data::{Constant, Texts, from_hcl, hcl_to_data};
 pub use value::{map_to_body, value_to_expression};

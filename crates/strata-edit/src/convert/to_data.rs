@@ -6,7 +6,8 @@ use strata_syntax::ast::{self, Body, Expression, UnaryOperator};
 use strata_syntax::{NodeRef, Parsed, Tree, parse_expression};
 use strata_value::{BigNumber, Key, Map, Value};
 
-use super::structure::{body_to_data, duplicate_name, too_deep};
+use super::schema::{ALIASES, Conversion, Converted, Role};
+use super::structure::{duplicate_name, too_deep};
 use super::template::{bare_source, literal, pieces};
 
 /// How to interpret strings in data.
@@ -18,7 +19,7 @@ pub enum Texts {
     Plain,
 }
 
-/// Converts an HCL file to a value, structured as [`body_to_data`] describes.
+/// Converts an HCL file to a value, structured as [`body_to_data`](super::body_to_data) describes.
 ///
 /// Comments are dropped. A non-literal expression becomes the string `${…}` with
 /// [`Texts::Templates`], or a `convert-…` error with [`Texts::Plain`]. A file that holds a single
@@ -29,27 +30,103 @@ pub fn from_hcl(parsed: &Parsed, texts: Texts) -> Result<Value, Report> {
 
 /// Like [`from_hcl`], for callers that keep the tree and its file apart.
 pub fn hcl_to_data(tree: &Tree, file: &SourceFile, texts: Texts) -> Result<Value, Diagnostics> {
-    let mut convert = |expression: Expression<'_>| {
-        let mut converter = Converter { file, texts, errors: Diagnostics::new() };
+    Ok(Conversion::new(texts).read_tree(tree, file, &|_| None)?.value)
+}
+
+/// Evaluates an expression that uses no variable or function, or returns `None`.
+pub type Constant<'f> = dyn Fn(Expression<'_>) -> Option<Value> + 'f;
+
+impl Conversion {
+    /// Converts an HCL file to a value, as [`from_hcl`] does.
+    ///
+    /// JSON cannot hold an expression where the dialect takes strings literally, as in the default
+    /// of a variable. `constant` gives the value of one such as `60 * 60`.
+    pub fn read_hcl(
+        &self,
+        parsed: &Parsed,
+        constant: &Constant<'_>,
+    ) -> Result<Converted<Value>, Diagnostics> {
+        self.read_tree(parsed, parsed.file(), constant)
+    }
+
+    fn read_tree(
+        &self,
+        tree: &Tree,
+        file: &SourceFile,
+        constant: &Constant<'_>,
+    ) -> Result<Converted<Value>, Diagnostics> {
+        let convert = &mut |it: Expression<'_>, role| self.attribute(it, role, file, constant);
+        if let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) {
+            return self.structure(body, file, self.has_dialect(), convert);
+        }
+        let alone = parse_expression(std::sync::Arc::clone(tree.text()));
+        if !alone.errors().is_empty() {
+            return Err(tree.diagnostics(file));
+        }
+        let expression = alone.root().expressions().find_map(Expression::cast);
+        let value = expression.map_or(Ok(Value::NULL), |it| convert(it, Role::Value))?;
+        if value.depth() > Value::MAX_DEPTH {
+            return Err(too_deep(0..0, file).into());
+        }
+        Ok(Converted { value, notes: Diagnostics::new() })
+    }
+
+    pub(super) fn attribute(
+        &self,
+        expression: Expression<'_>,
+        role: Role,
+        file: &SourceFile,
+        constant: &Constant<'_>,
+    ) -> Result<Value, Diagnostics> {
+        let texts = match role {
+            Role::Bare => return Ok(bare(expression)),
+            Role::Value => self.texts,
+            Role::Literal | Role::Requirement => Texts::Plain,
+        };
+        let mut converter = Converter { file, texts, role, errors: Diagnostics::new() };
         let value = converter.expression(expression);
-        if converter.errors.is_empty() { Ok(value) } else { Err(converter.errors) }
+        match role {
+            _ if converter.errors.is_empty() => Ok(value),
+            Role::Literal => constant(expression).ok_or(converter.errors),
+            // An object may repeat a key in native syntax, but not in JSON.
+            Role::Value if self.has_dialect() && texts == Texts::Templates => {
+                Ok(converter.code(expression))
+            }
+            _ => Err(converter.errors),
+        }
+    }
+}
+
+/// Converts an expression to HCL JSON. What JSON cannot hold stays code in a string.
+#[cfg(feature = "select")]
+pub(crate) fn expression_to_data(expression: Expression<'_>, file: &SourceFile) -> Value {
+    let (texts, role, errors) = (Texts::Templates, Role::Value, Diagnostics::new());
+    let mut converter = Converter { file, texts, role, errors };
+    let value = converter.expression(expression);
+    if converter.errors.is_empty() { value } else { converter.code(expression) }
+}
+
+/// Converts references, keywords or a type to their source, within any lists and objects.
+pub(super) fn bare(expression: Expression<'_>) -> Value {
+    let source = |expression: Expression<'_>| match expression {
+        // Before 0.12, Terraform had these in quotes.
+        Expression::Template(it) => literal(&pieces(it)).unwrap_or_else(|| it.node().text().into()),
+        _ => expression.node().text().to_owned(),
     };
-    if tree.errors().is_empty() {
-        return Body::cast(tree.root())
-            .map_or(Ok(Value::NULL), |body| body_to_data(body, file, &mut convert));
+    match expression {
+        Expression::Tuple(tuple) => Value::tuple(tuple.elements().map(bare).collect::<Vec<_>>()),
+        Expression::Object(object) => {
+            let entry = |it: ast::ObjectItem<'_>| Some((Key::new(&source(it.key()?)), bare(it.value()?)));
+            Value::object(object.items().filter_map(entry).collect::<Map>())
+        }
+        _ => Value::string(source(expression)),
     }
-    let alone = parse_expression(std::sync::Arc::clone(tree.text()));
-    if !alone.errors().is_empty() {
-        return Err(tree.diagnostics(file));
-    }
-    let expression = alone.root().expressions().find_map(Expression::cast);
-    let value = expression.map_or(Ok(Value::NULL), convert)?;
-    if value.depth() > Value::MAX_DEPTH { Err(too_deep(0..0, file).into()) } else { Ok(value) }
 }
 
 struct Converter<'f> {
     file: &'f SourceFile,
     texts: Texts,
+    role: Role,
     errors: Diagnostics,
 }
 
@@ -105,7 +182,8 @@ impl Converter<'_> {
         for item in object.items() {
             let (Some(key), Some(value)) = (item.key(), item.value()) else { continue };
             let name = self.key(item, key);
-            let value = self.expression(value);
+            let is_bare = self.role == Role::Requirement && name == ALIASES;
+            let value = if is_bare { bare(value) } else { self.expression(value) };
             if !seen.insert(name.clone()) {
                 self.errors.push(duplicate_name(&name, key.range(), self.file));
             }

@@ -134,12 +134,16 @@ impl<'e> Evaluation<'e> {
                 _ => nodes.last().map_or(site.start_span, |node| self.code.span(*node)),
             },
         };
-        // `try` and `can` must not catch a disabled function, or results would depend on features.
+        // `try` and `can` must not catch these, or results would depend on features and options.
+        let is_final = |code| matches!(code, FUNCTION_DISABLED | FunctionError::REFUSED);
         let disabled = match error.code {
-            Some(FUNCTION_DISABLED) => {
+            Some(code) if is_final(code) => {
                 Some(message::call_failed(site, error, None, span, show_values))
             }
-            _ => error.cause.iter().find(|cause| cause.code == FUNCTION_DISABLED).cloned(),
+            _ => error.cause.iter().find(|cause| is_final(cause.code)).map(|cause| {
+                let hidden = || FunctionError::new("a call within it is not carried out").code(cause.code);
+                if show_values { cause.clone() } else { message::call_failed(site, &hidden(), None, span, false) }
+            }),
         };
         if let Some(disabled) = disabled {
             self.errors.exhaust(disabled);

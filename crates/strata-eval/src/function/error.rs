@@ -27,6 +27,10 @@ pub struct FunctionError {
 }
 
 impl FunctionError {
+    /// The code for a call that this program will not carry out, although it is valid. `try` and `can`
+    /// do not catch it, because their fallback would be a wrong result.
+    pub const REFUSED: Code = "hcl-function-refused";
+
     /// Creates an error about the call as a whole.
     pub fn new(message: impl Into<String>) -> Self {
         let (path, message) = (Path::ROOT, message.into().into_boxed_str());

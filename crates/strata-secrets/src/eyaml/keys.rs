@@ -96,7 +96,7 @@ fn fields(certificate: &[u8]) -> der::Result<(Recipient, &[u8])> {
     Ok((Recipient { issuer, serial }, content.whole()?))
 }
 
-fn private_key(text: &str) -> Result<PrivateKey, EyamlError> {
+pub(super) fn private_key(text: &str) -> Result<PrivateKey, EyamlError> {
     let bad = |reason| EyamlError::BadKey { kind: KeyKind::Private, reason };
     let block = pem::find(text, |label| label.ends_with("PRIVATE KEY")).ok_or_else(|| {
         if text.contains("CERTIFICATE-----") || text.contains("PUBLIC KEY-----") {

@@ -8,6 +8,7 @@
 //! `eyaml_lookup_key`.
 
 mod asn1;
+mod bare;
 mod encrypt;
 mod envelope;
 mod error;
@@ -17,6 +18,7 @@ mod pem;
 mod text;
 mod token;
 
+pub use bare::rsa_decrypt;
 pub use encrypt::encrypt;
 pub use error::{EyamlError, KeyKind};
 pub use key_files::{KeySources, load_keys, load_keys_with_base64};

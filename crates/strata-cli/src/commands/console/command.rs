@@ -60,9 +60,12 @@ impl Session<'_> {
                 Err(error) => self.report_errors(&(*error).into()),
             },
             Command::Functions => self.print(&help::functions(argument))?,
-            Command::Variables => self.print(&help::variables(self.variables()))?,
+            Command::Variables => {
+ self.load();
+ self.print(&help::variables(&self.variables()))?;
+}
             Command::Type => {
-                if let Some(value) = self.value(text, offset) {
+                if let Some((_, value)) = self.value(text, offset) {
                     self.print(&type_string(&value.ty()))?;
                 }
             }

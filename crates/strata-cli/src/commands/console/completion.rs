@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use strata_eval::functions;
 use strata_syntax::{SyntaxKind, is_identifier, lex};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::command::COMMANDS;
+use crate::evaluation::all_functions;
 use super::help::{arguments, signature};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ pub(super) fn hint(before: &str) -> Option<String> {
     let name = before.strip_suffix('(')?;
     let tokens = tokens(name);
     let Some(Reference::Name(range)) = reference(&tokens, name) else { return None };
-    functions::terraform().get(Key::new(&name[range])).map(arguments)
+    all_functions().get(Key::new(&name[range])).map(arguments)
 }
 
 /// Completes command names, and function names after `:help`.
@@ -66,7 +66,7 @@ fn command(before: &str) -> Option<(usize, Vec<Candidate>)> {
         }
         Some(("help", prefix)) => {
             let prefix = prefix.trim_start();
-            let names = functions::terraform().names().into_iter();
+            let names = all_functions().names().into_iter();
             let names = names.filter(|name| name.starts_with(prefix)).map(Candidate::plain);
             Some((before.len() - prefix.len(), names.collect()))
         }
@@ -187,7 +187,7 @@ fn names(prefix: &str, variables: &Map) -> Vec<Candidate> {
     let sorted = variables.sorted();
     let known = sorted.iter().filter_map(|entry| entry.key.as_str());
     let known = known.filter(|name| name.starts_with(prefix)).map(Candidate::plain);
-    let table = functions::terraform();
+    let table = all_functions();
     let callable = table.names().into_iter().filter(|name| name.starts_with(prefix));
     let callable = callable.filter_map(|name| {
         let shown = signature(name, table.get(Key::new(name))?);

@@ -4,10 +4,11 @@ use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_eval::type_expression::type_string;
-use strata_eval::{Body, Function, Parameter, functions};
+use strata_eval::{Body, Function, Parameter};
 use strata_value::{Key, Map};
 
 use super::command::COMMANDS;
+use crate::evaluation::all_functions;
 
 pub(super) fn overview() -> String {
     let mut text = String::from("Type an expression to evaluate it, for example `upper(\"a\")`.\n");
@@ -26,7 +27,7 @@ pub(super) fn overview() -> String {
 }
 
 pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
-    let table = functions::terraform();
+    let table = all_functions();
     let Some(function) = table.get(Key::new(name)) else {
         let error = Diagnostic::error("usage", format!("unknown function `{name}`"));
         return Err(Box::new(match did_you_mean(name, table.names()) {
@@ -46,7 +47,7 @@ pub(super) fn function(name: &str) -> Result<String, Box<Diagnostic>> {
 
 pub(super) fn functions(part: &str) -> String {
     let part = part.to_lowercase();
-    let table = functions::terraform();
+    let table = all_functions();
     let rows: Vec<(String, String)> = table
         .names()
         .into_iter()

@@ -71,12 +71,12 @@ impl Input {
     }
 
     /// Reads until an entry is complete.
-    pub(super) fn next(&mut self, variables: &Map) -> Result<Next, Failure> {
+    pub(super) fn next(&mut self, variables: impl FnOnce() -> Map) -> Result<Next, Failure> {
         match self {
             Self::Pipe => piped(),
             Self::Terminal { editor, history } => {
                 if let Some(assistant) = editor.helper_mut() {
-                    assistant.variables = variables.clone();
+                    assistant.variables = variables();
                 }
                 match editor.readline(PROMPT) {
                     Ok(text) => {

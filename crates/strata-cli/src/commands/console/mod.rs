@@ -9,10 +9,12 @@ mod line;
 mod session;
 
 use std::io::{self, IsTerminal as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use strata_diagnostics::SourceMap;
 
-use crate::evaluation::Variables;
+use crate::evaluation::{Context, ModuleOptions, Place, Variables};
 use crate::global::Global;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
@@ -26,27 +28,32 @@ use session::{Flow, Session};
 /// Tab completes variables, attributes and functions; `:help` lists the commands. Ctrl-C discards
 /// the line or stops an evaluation. Ctrl-D exits.
 ///
+/// In a directory with a Terraform module, expressions see its variables, locals and files.
+///
 /// The history is saved verbatim to `strata/console-history` under `XDG_STATE_HOME` or
 /// `~/.local/state`, readable only by you. Start a line with a space to keep it out.
 ///
 /// Piped input is read without prompts; the exit status is 2 if any of it fails.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    #[command(flatten)]
-    variables: Variables,
+    /// The directory of a Terraform module [default: the working directory]
+    #[arg(value_name = "DIR")]
+    directory: Option<PathBuf>,
     /// Do not read or save the history
     #[arg(long)]
     no_history: bool,
+    #[command(flatten)]
+    variables: Variables,
+    #[command(flatten)]
+    module: ModuleOptions,
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let sources = SourceMap::default();
-    let variables = match args.variables.load(&sources) {
-        Ok(variables) => variables,
-        Err(errors) => {
-            report.show(&errors, &sources);
-            return Ok(Status::of_errors(&errors, &["io"]));
-        }
+    let sources = Arc::<SourceMap>::default();
+    let place = args.directory.as_deref().map_or(Place::Within(Path::new(".")), Place::Module);
+    let mut session = match Context::new(place, &args.variables, &args.module, &sources) {
+        Ok(context) => Session::new(context, report),
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
     let on_terminal = io::stdin().is_terminal() && io::stdout().is_terminal();
     let mut input = if on_terminal {
@@ -54,13 +61,14 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         if !global.quiet {
             greet()?;
         }
+        // Completion needs the names.
+        session.load();
         Input::terminal(global, !args.no_history, report)?
     } else {
         Input::pipe()
     };
-    let mut session = Session::new(variables, sources, report);
     loop {
-        match input.next(session.variables())? {
+        match input.next(|| session.variables())? {
             Next::Text(text) => {
                 if session.enter(&text)? == Flow::End {
                     break;

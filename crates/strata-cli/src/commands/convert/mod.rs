@@ -2,14 +2,13 @@
 
 mod read;
 
-use std::collections::BTreeMap;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 
+use strata_codec::{Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_edit::convert::{Options, Texts, data_to_hcl};
+use strata_edit::convert::{Conversion, Dialect, Texts};
 use strata_syntax::parse_body;
-use strata_value::Value;
 
 use crate::global::Global;
 use crate::input::{self, Notation};
@@ -21,6 +20,9 @@ use crate::report::{Failure, Report, Status};
 /// Nothing is evaluated. When converting to or from HCL, JSON means HCL JSON: its strings are
 /// templates, so `"${var.x}"` is the expression `var.x`. With `--plain` or YAML, strings are
 /// literal and expressions are errors.
+///
+/// The file's name selects the rules of Terraform, Packer, Nomad or Bake: which names are blocks, and
+/// which attributes are references or types.
 ///
 /// Comments are dropped, with a note. Only the `"//"` properties of HCL JSON become HCL comments.
 ///
@@ -39,10 +41,30 @@ pub(crate) struct Args {
     /// Treat JSON strings as literals, not templates
     #[arg(long)]
     plain: bool,
-    /// Properties that become blocks in HCL, each with its number of labels, for example `resource=2`; all
-    /// others become attributes
+    /// Properties that become blocks in HCL, each with its number of labels, for example `service=1`
     #[arg(long, value_name = "TYPE[=LABELS]", value_delimiter = ',', value_parser = block)]
     blocks: Vec<(String, usize)>,
+    /// The program that reads the file [default: from the file name]
+    #[arg(long, value_enum, value_name = "PROGRAM")]
+    dialect: Option<Program>,
+    /// The output of `tofu providers schema -json`, which names the blocks of each resource
+    #[arg(long, value_name = "FILE")]
+    schema: Option<PathBuf>,
+    /// Keep the order of all blocks, even if a body then becomes an array of objects
+    #[arg(long)]
+    keep_order: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Program {
+    #[value(alias = "tofu", alias = "opentofu")]
+    Terraform,
+    Tftest,
+    Tfvars,
+    Packer,
+    Nomad,
+    Bake,
+    None,
 }
 
 fn block(text: &str) -> Result<(String, usize), String> {
@@ -75,6 +97,34 @@ impl Args {
         }
     }
 
+    fn dialect(&self) -> Option<Dialect> {
+        match self.dialect {
+            None => Dialect::of_file(&self.file.to_string_lossy()),
+            Some(Program::Terraform) => Some(Dialect::Terraform),
+            Some(Program::Tftest) => Some(Dialect::TerraformTest),
+            Some(Program::Tfvars) => Some(Dialect::Variables),
+            Some(Program::Packer) => Some(Dialect::Packer),
+            Some(Program::Nomad) => Some(Dialect::Nomad),
+            Some(Program::Bake) => Some(Dialect::Bake),
+            Some(Program::None) => None,
+        }
+    }
+
+    fn conversion(&self, from: Notation, sources: &SourceMap) -> Result<Conversion, Diagnostics> {
+        let plain = Conversion::new(self.texts(from)).blocks(self.blocks.iter().cloned().collect());
+        let conversion = self.dialect().into_iter().fold(plain, Conversion::dialect);
+        let conversion = if self.keep_order { conversion.keeping_order() } else { conversion };
+        let Some(path) = &self.schema else { return Ok(conversion) };
+        let file = input::source(path, sources)?;
+        file.hide_values();
+        let schemas = json::read(&file, json::Mode::Strict, &Limits::default())?.value;
+        conversion.providers(&schemas).ok_or_else(|| {
+            Diagnostic::error("usage", format!("`{}` has no `provider_schemas`", file.name()))
+                .hint("run `tofu init`, then save the output of `tofu providers schema -json`")
+                .into()
+        })
+    }
+
     fn check(&self, from: Notation) -> Result<(), Diagnostics> {
         let usage = |message: &str, hint: &str| {
             Err(Diagnostic::error("usage", message).hint(hint.to_owned()).into())
@@ -84,6 +134,9 @@ impl Args {
         }
         if !self.blocks.is_empty() && self.to != Notation::Hcl {
             return usage("`--blocks` requires `--to hcl`", "remove `--blocks`");
+        }
+        if self.schema.is_some() && self.dialect() != Some(Dialect::Terraform) {
+            return usage("`--schema` is for Terraform's modules", "add `--dialect terraform`");
         }
         Ok(())
     }
@@ -99,8 +152,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let from = args.notation()?;
     args.check(from)?;
     let sources = SourceMap::default();
-    let blocks: BTreeMap<String, usize> = args.blocks.iter().cloned().collect();
-    let options = Options { texts: args.texts(from), blocks };
+    let conversion = match args.conversion(from, &sources) {
+        Ok(conversion) => conversion,
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
+    };
     let bytes = match input::bytes(&args.file) {
         Ok(bytes) => bytes,
         Err(error) => {
@@ -111,9 +166,16 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let mut out = io::stdout().lock();
     let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
     let text =
-        read::value(&args.file, bytes, (from, args.to), &options, &sources).and_then(|document| {
+        read::value(&args.file, bytes, (from, args.to), &conversion, &sources).and_then(|document| {
             report.show(&document.warnings, &sources);
-            write(&document.value, args.to, &options, style)
+            match args.to {
+                Notation::Json => output::value(&document.value, Format::Json, style),
+                Notation::Yaml => output::value(&document.value, Format::Yaml, style),
+                Notation::Hcl => conversion.write_hcl(&document.value).map(|written| {
+                    report.show(&written.notes, &sources);
+                    written.value
+                }),
+            }
         });
     match text {
         Ok(text) => {
@@ -128,18 +190,5 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             report.show(&errors, &sources);
             Ok(Status::Invalid)
         }
-    }
-}
-
-fn write(
-    value: &Value,
-    to: Notation,
-    options: &Options,
-    style: Style,
-) -> Result<String, Diagnostics> {
-    match to {
-        Notation::Json => output::value(value, Format::Json, style),
-        Notation::Yaml => output::value(value, Format::Yaml, style),
-        Notation::Hcl => data_to_hcl(value, options),
     }
 }

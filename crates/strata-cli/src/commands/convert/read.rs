@@ -4,9 +4,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_codec::{Limits, decode, json, yaml};
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, Span};
-use strata_edit::convert::{Options, from_hcl, from_json};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, Span};
+use strata_edit::convert::Conversion;
+use strata_eval::{Program, Scope};
 use strata_syntax::Parsed;
+use strata_syntax::ast::Expression;
 use strata_value::Value;
 
 use crate::input::{self, Notation};
@@ -20,7 +22,7 @@ pub(super) fn value(
     path: &Path,
     bytes: Vec<u8>,
     (from, to): (Notation, Notation),
-    options: &Options,
+    conversion: &Conversion,
     sources: &SourceMap,
 ) -> Result<Document, Diagnostics> {
     let name = input::name(path);
@@ -30,14 +32,17 @@ pub(super) fn value(
     let mut document = match from {
         Notation::Hcl => {
             let tree = Parsed::body(Arc::clone(&file));
-            let value = from_hcl(&tree, options.texts).map_err(Report::into_diagnostics)?;
+            let constant = |it: Expression<'_>| Program::of_native(it, &file).evaluate(&Scope::new()).ok();
+            let converted = conversion.read_hcl(&tree, &constant).map_err(|errors| {
+                if tree.errors().is_empty() { errors } else { input::syntax_errors(&tree, &file) }
+            })?;
             let comments = tree.leaves().filter(|leaf| leaf.kind().is_comment());
-            let warnings = no_comments(comments.map(|comment| file.span(comment.range())));
-            return Ok(Document { value, warnings });
+            let mut warnings = no_comments(comments.map(|comment| file.span(comment.range())));
+            warnings.extend(converted.notes);
+            return Ok(Document { value: converted.value, warnings });
         }
         Notation::Json if to == Notation::Hcl => {
-            let value =
-                from_json(&Parsed::json(file), options).map_err(Report::into_diagnostics)?;
+            let value = conversion.read_json(&Parsed::json(file))?;
             return Ok(Document { value, warnings: Diagnostics::new() });
         }
         Notation::Json => json::read(&file, json::Mode::Strict, &limits)?,

@@ -1,16 +1,20 @@
 //! Decides whether the argument is an expression, a template or a file.
 
-use std::path::Path;
+use std::borrow::Cow;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_codec::decode;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
-use strata_eval::Scope;
+use strata_edit::convert::Dialect;
 use strata_syntax::Parsed;
+use strata_syntax::ast::{Attribute, Block};
+use strata_terraform::Expression;
 use strata_value::Value;
 
 use super::Args;
-use crate::evaluation::{Text, begins_body, evaluate, json_body, native_body};
+use super::unknown::Unknown;
+use crate::evaluation::{Context, Place, Text, begins_body, compile, json_body, native_body};
 use crate::input::{self, Notation};
 
 pub(super) struct Input {
@@ -20,6 +24,8 @@ pub(super) struct Input {
     notation: Option<Notation>,
     /// The argument looks like a file name, but no such file exists.
     looks_like_file: bool,
+    /// The directory of a file of attributes and blocks.
+    directory: Option<PathBuf>,
 }
 
 impl Input {
@@ -34,39 +40,59 @@ impl Input {
         let path = args.file.as_deref().or(is_file.then_some(Path::new(given)));
         let Some(path) = path else {
             let file = sources.add("<expression>", given.into());
-            return Ok(Self { file, text, notation: None, looks_like_file: named.is_some() });
+            return Ok(Self { file, text, notation: None, looks_like_file: named.is_some(), directory: None });
         };
         let name = input::name(path);
         let bytes = input::bytes(path).map_err(|error| *error)?;
         let file = sources.add(name.as_str(), decode(&name, bytes)?);
         file.hide_values_of_data();
         let notation = Notation::of_path(path).filter(|n| names_file(*n) && !args.template);
-        Ok(Self { file, text, notation, looks_like_file: false })
+        let directory = notation.and(path.parent()).map(|it| Path::new(".").join(it));
+        Ok(Self { file, text, notation, looks_like_file: false, directory })
     }
 
-    pub(super) fn value(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-        self.evaluated(scope).map_err(|errors| {
+    pub(super) fn place(&self) -> Place<'_> {
+        match &self.directory {
+            None => Place::Within(Path::new(".")),
+            Some(directory) if self.is_terraform() => Place::Within(directory),
+            Some(directory) => Place::Beside(directory),
+        }
+    }
+
+    fn is_terraform(&self) -> bool {
+        Dialect::of_file(self.file.name()) == Some(Dialect::Terraform)
+    }
+
+    pub(super) fn value(&self, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+        self.evaluated(context, unknown).map_err(|errors| {
+            // Many attributes can fail on the same local.
             let mut explained = Diagnostics::new();
-            explained.extend(errors.into_iter().map(|error| self.explained(error)));
+            errors.into_iter().for_each(|error| explained.push_once(self.explained(error)));
             explained
         })
     }
 
     /// The start of the text decides between a body and an expression. The file extension breaks
     /// ties.
-    fn evaluated(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-        let source = self.file.text();
-        if self.notation == Some(Notation::Json) {
-            return json_body(&Parsed::json(Arc::clone(&self.file)), true, scope);
+    fn evaluated(&self, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+        if self.notation != Some(Notation::Json) {
+            let tree = self.text.parse(self.file.text());
+            let is_broken = self.text == Text::Expression && !tree.errors().is_empty();
+            let body = is_broken.then(|| Parsed::body(Arc::clone(&self.file)));
+            let Some(body) = body.filter(|it| self.notation == Some(Notation::Hcl) || begins_body(it)) else {
+                return unknown.evaluate(context, &compile(&tree, &self.file)?);
+            };
+            return self.body(&body, context, unknown);
         }
-        let tree = self.text.parse(source);
-        if self.text == Text::Expression && !tree.errors().is_empty() {
-            let body = Parsed::body(Arc::clone(&self.file));
-            if self.notation == Some(Notation::Hcl) || begins_body(&body) {
-                return native_body(&body, scope);
-            }
+        let document = Parsed::json(Arc::clone(&self.file));
+        json_body(&document, &mut |it| unknown.evaluate(context, &Expression::new(it, &self.file)))
+    }
+
+    fn body(&self, body: &Parsed, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+        if self.is_terraform() && body.errors().is_empty() {
+            context.add_instance_names(iterators(body));
         }
-        evaluate(&tree, &self.file, scope)
+        native_body(body, &mut |it| unknown.evaluate(context, &Expression::new(it, &self.file)))
     }
 
     /// Adds advice about this command's options.
@@ -88,4 +114,13 @@ impl Input {
         let offset = |address: u32| address.checked_sub(self.file.base()).map(|at| at as usize);
         self.file.text().get(offset(span.start)?..offset(span.end)?).filter(|_| is_missing)
     }
+}
+
+/// Returns the names that the `dynamic` blocks of a file define.
+fn iterators(tree: &Parsed) -> impl Iterator<Item = Cow<'_, str>> {
+    let blocks = tree.root().descendants().filter_map(Block::cast);
+    blocks.filter(|block| block.block_type() == "dynamic").filter_map(|block| {
+        let named = block.body()?.attribute("iterator").and_then(Attribute::expression);
+        named.map(|it| it.node().text().into()).or_else(|| Some(block.labels().next()?.value()))
+    })
 }

@@ -1,25 +1,31 @@
 //! `strata eval`: evaluates an HCL expression, template or file.
 
 mod input;
+mod unknown;
 
 use std::io::{self, Write as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_eval::type_expression::type_string;
 use strata_value::{Marks, Value};
 
-use crate::evaluation::{Variables, scope};
+use crate::evaluation::{Context, ModuleOptions, Place, Variables};
 use crate::global::Global;
 use crate::output::{self, Format, exact_numbers, redacted};
 use crate::report::{Failure, Report, Status};
 
 use input::Input;
+use unknown::Unknown;
 
 /// Evaluate an HCL expression, template or file
 ///
 /// A file evaluates to an object, with blocks nested under their types and labels. Variables come
 /// from `--vars` and `--var`. To list the functions, type `:functions` in `strata console`.
+///
+/// In a directory with a Terraform module, expressions also see its variables, locals and files. A
+/// value that needs a provider is printed as a placeholder, with a warning.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// An expression, or an HCL or HCL JSON file; `-` reads either from standard input
@@ -30,6 +36,9 @@ pub(crate) struct Args {
         value_parser = expression
     )]
     input: Option<String>,
+    /// The directory of a Terraform module [default: that of the file, or the working directory]
+    #[arg(value_name = "DIR", value_parser = directory)]
+    directory: Option<PathBuf>,
     /// The rest of an unquoted expression that the shell split into words
     #[arg(hide = true, value_parser = cut_off)]
     rest: Vec<String>,
@@ -41,6 +50,8 @@ pub(crate) struct Args {
     template: bool,
     #[command(flatten)]
     variables: Variables,
+    #[command(flatten)]
+    module: ModuleOptions,
     /// Print the type instead of the value
     #[arg(long = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
     show_type: bool,
@@ -62,15 +73,27 @@ fn expression(text: &str) -> Result<String, String> {
     }
 }
 
+fn directory(text: &str) -> Result<PathBuf, String> {
+    match Path::new(text) {
+        path if path.is_dir() => Ok(path.to_owned()),
+        _ => Err("expected a directory after one expression; quote all of it, for example 'port + 1'".to_owned()),
+    }
+}
+
 fn cut_off(_: &str) -> Result<String, String> {
     Err("expected one expression; quote all of it, for example 'port + 1'".to_owned())
 }
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    let sources = SourceMap::default();
+    let (sources, mut unknown) = (Arc::<SourceMap>::default(), Unknown::default());
+    unknown.stays = args.show_type;
     let value = Input::of(args, &sources).and_then(|input| {
-        let variables = args.variables.load(&sources)?;
-        input.value(&scope(variables))
+        let place = args.directory.as_deref().map_or_else(|| input.place(), Place::Module);
+        let mut context = Context::new(place, &args.variables, &args.module, &sources)?;
+        let value = input.value(&mut context, &mut unknown);
+        context.warnings.extend(unknown.warning().filter(|_| value.is_ok()));
+        report.show(&context.warnings, &sources);
+        value
     });
     report.list_files(global.verbose, &sources);
     let shown = value.and_then(|value| args.shown(&value));
@@ -104,7 +127,7 @@ impl Args {
         if value.contains_unknown() {
             return Err(unknown(value).into());
         }
-        let revealed = if self.reveal { Marks::SENSITIVE } else { Marks::NONE };
+        let revealed = if self.reveal { Marks::SENSITIVE | strata_terraform::EPHEMERAL } else { Marks::NONE };
         Ok(Shown::Value(exact_numbers(&redacted(value, revealed))))
     }
 }

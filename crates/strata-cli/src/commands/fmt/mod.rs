@@ -169,7 +169,7 @@ impl Run<'_> {
             if file.name() != STANDARD_INPUT.1 && !language::is_code(Path::new(file.name())) {
                 file.hide_values();
             }
-            self.errors.extend(tree.diagnostics(&file));
+            self.errors.extend(input::syntax_errors(&tree, &file));
             self.raise_status(Status::Invalid);
         }
     }

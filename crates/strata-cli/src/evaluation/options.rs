@@ -1,0 +1,91 @@
+//! The options for Terraform's modules.
+
+use std::path::{Path, PathBuf};
+
+use clap::{ArgMatches, Command, Error, FromArgMatches};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::Disk;
+use strata_files::path::PathExt as _;
+use strata_terraform::Input;
+
+use crate::input;
+
+#[derive(clap::Args, Debug)]
+#[group(skip)]
+#[command(next_help_heading = "Terraform")]
+struct Declared {
+    /// A `.tfvars` or `.tfvars.json` file; also `-var-file`
+    #[arg(long, value_name = "FILE")]
+    var_file: Vec<PathBuf>,
+    /// Set a variable of the module as Terraform does, for example `zone=eu`; also `-var`
+    #[arg(long, value_name = "NAME=VALUE")]
+    set: Vec<String>,
+    /// Let `file` and similar functions read a directory outside the module
+    #[arg(long, value_name = "DIR")]
+    allow_read: Vec<PathBuf>,
+}
+
+/// Like [`Declared`], but it knows the order of files and variables, because the last one wins.
+#[derive(Debug, Default)]
+pub(crate) struct ModuleOptions {
+    settings: Vec<Setting>,
+    allow_read: Vec<PathBuf>,
+}
+
+#[derive(Debug)]
+enum Setting {
+    File(PathBuf),
+    Variable(String),
+}
+
+impl clap::Args for ModuleOptions {
+    fn augment_args(command: Command) -> Command {
+        Declared::augment_args(command)
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Declared::augment_args_for_update(command)
+    }
+}
+
+impl FromArgMatches for ModuleOptions {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, Error> {
+        let Declared { var_file, set, allow_read } = Declared::from_arg_matches(matches)?;
+        let positions = |id| matches.indices_of(id).into_iter().flatten();
+        let files = positions("var_file").zip(var_file.into_iter().map(Setting::File));
+        let mut all: Vec<_> = files.chain(positions("set").zip(set.into_iter().map(Setting::Variable))).collect();
+        all.sort_by_key(|(position, _)| *position);
+        Ok(Self { settings: all.into_iter().map(|(_, setting)| setting).collect(), allow_read })
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), Error> {
+        Self::from_arg_matches(matches).map(|new| *self = new)
+    }
+}
+
+impl ModuleOptions {
+    pub(super) fn inputs(&self, sources: &SourceMap) -> Result<Vec<Input>, Diagnostics> {
+        let input = |setting: &Setting| match setting {
+            Setting::File(path) => input::source(path, sources).map(Input::File),
+            Setting::Variable(text) => {
+                // The text is not quoted, because it may be a secret.
+                let (name, value) = text.split_once('=').ok_or_else(|| {
+                    Diagnostic::error("usage", "`-var` needs a name and a value").hint("write `-var zone=eu`")
+                })?;
+                Ok(Input::Variable(name.to_owned(), sources.add_private(format!("-var {name}"), value.into())))
+            }
+        };
+        self.settings.iter().map(input).collect()
+    }
+
+    /// Returns the directories that functions may read.
+    pub(super) fn allowed(&self, module: &Path) -> Result<Vec<Disk>, Diagnostics> {
+        let confined = |directory: &Path| {
+            Disk::confined_to(directory).map_err(|why| {
+                let message = format!("cannot read `{}`: {why}", directory.slashed());
+                Diagnostic::error("io", message).hint(input::CHECK_PATH).into()
+            })
+        };
+        self.allow_read.iter().map(PathBuf::as_path).chain([module]).map(confined).collect()
+    }
+}

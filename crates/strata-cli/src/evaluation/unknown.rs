@@ -1,0 +1,42 @@
+//! Replaces unknown values with what they are.
+
+use strata_terraform::Cause;
+use strata_value::{Kind, Step, Value};
+
+/// Replaces each unknown value with the result of `replace` for its path.
+pub(crate) fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
+    walk(value, &mut Vec::new(), replace)
+}
+
+fn walk(value: &Value, path: &mut Vec<Step>, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
+    if !value.contains_unknown() {
+        return value.clone();
+    }
+    if !value.is_known() {
+        return replace(path, value);
+    }
+    let mut inner = |step: Step, value: &Value| {
+        path.push(step);
+        let value = walk(value, path, replace);
+        path.pop();
+        value
+    };
+    match value.kind() {
+        Kind::List(all) | Kind::Tuple(all) | Kind::Set(all) => {
+            Value::tuple(all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>())
+        }
+        Kind::Map(map) | Kind::Object(map) => {
+            Value::object(map.iter().map(|it| (it.key, inner(Step::Key(it.key), &it.value))).collect::<strata_value::Map>())
+        }
+        Kind::Marked(_) => walk(&value.unmark().0, path, replace).marked(value.marks()),
+        _ => value.clone(),
+    }
+}
+
+/// For example `(known after apply: resource aws_instance.web.id)`. Terraform's console has the same
+/// words before the colon.
+pub(crate) fn placeholder(causes: &[Cause]) -> String {
+    let named: Vec<String> = causes.iter().take(3).map(Cause::to_string).collect();
+    let (colon, more) = (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });
+    format!("(known after apply{colon}{}{more})", named.join(", "))
+}

@@ -1,0 +1,174 @@
+//! Reads what the files of a module declare (Terraform, "Files and configuration structure").
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_files::{Entries, FileError, Files, path};
+use strata_syntax::Parsed;
+use strata_syntax::schema::{Block, Body, Schema, SchemaError};
+
+use crate::variable::Variable;
+use crate::{Expression, Source};
+
+/// Whether a directory has configuration files.
+pub fn has_module(files: &dyn Files, directory: &str) -> bool {
+    names(files, directory).is_ok_and(|names| names.iter().any(|name| stem(name).is_some()))
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Declarations {
+    pub(crate) variables: BTreeMap<String, Variable>,
+    pub(crate) locals: BTreeMap<String, Expression>,
+    /// The addresses of resources, data sources and module calls, split at their dots.
+    pub(crate) objects: BTreeMap<Vec<String>, Source>,
+}
+
+impl Declarations {
+    /// `names` are the entries of the directory.
+    pub(crate) fn read(
+        files: &dyn Files,
+        directory: &str,
+        names: &[String],
+        sources: &SourceMap,
+    ) -> Result<Self, Diagnostics> {
+        let mut reader = Reader::default();
+        let is_override = |stem: &str| stem == "override" || stem.ends_with("_override");
+        // OpenTofu reads `main.tofu` instead of `main.tf`.
+        let replaced: BTreeSet<String> = names.iter().filter_map(|name| {
+            let (stem, rest) = name.rsplit_once(".tofu")?;
+            Some(format!("{stem}.tf{rest}"))
+        }).collect();
+        for overrides in [false, true] {
+            let is_due = |name: &&String| stem(name).is_some_and(|it| is_override(it) == overrides);
+            for name in names.iter().filter(is_due).filter(|name| !replaced.contains(*name)) {
+                let read = source(files, &path::join(directory, name), sources).and_then(|file| {
+                    with_body(&file, |body| reader.file(&body, &file, overrides))
+                });
+                reader.errors.extend(read.err().into_iter().flatten());
+            }
+        }
+        if reader.errors.is_empty() { Ok(reader.found) } else { Err(reader.errors) }
+    }
+}
+
+#[derive(Default)]
+struct Reader {
+    found: Declarations,
+    /// The location of each variable and local, by its address.
+    spans: BTreeMap<String, Span>,
+    errors: Diagnostics,
+}
+
+impl Reader {
+    fn file(&mut self, body: &Body<'_>, file: &SourceFile, overrides: bool) {
+        let named = ["variable", "module"].iter().fold(Schema::new(), |all, it| all.block(*it, ["name"]));
+        let typed = ["resource", "data", "ephemeral"].iter().fold(named, |all, it| all.block(*it, ["type", "name"]));
+        let (content, _, errors) = body.partial_content(&typed.block("locals", [""; 0]));
+        self.errors.extend(diagnostics(&errors, file));
+        for block in &content.blocks {
+            let (prefix, source) = match &*block.block_type {
+                "variable" => {
+                    self.variable(block, file, overrides);
+                    continue;
+                }
+                "locals" => {
+                    self.locals(block, file, overrides);
+                    continue;
+                }
+                "module" => (Some("module"), Source::Module),
+                "data" => (Some("data"), Source::Data),
+                "ephemeral" => (Some("ephemeral"), Source::Resource),
+                _ => (None, Source::Resource),
+            };
+            let address = prefix.into_iter().chain(block.labels.iter().map(|label| &*label.value));
+            self.found.objects.insert(address.map(str::to_owned).collect(), source);
+        }
+    }
+
+    fn variable(&mut self, block: &Block<'_>, file: &SourceFile, overrides: bool) {
+        let Some(label) = block.labels.first() else { return };
+        let span = file.span(label.range.clone());
+        self.declare(format!("var.{}", label.value), span, overrides);
+        let variables = &mut self.found.variables;
+        let variable = variables.entry(label.value.to_string()).or_insert_with(|| Variable::new(span));
+        variable.read(&block.body, file, &mut self.errors);
+    }
+
+    fn locals(&mut self, block: &Block<'_>, file: &SourceFile, overrides: bool) {
+        let (attributes, errors) = block.body.just_attributes();
+        self.errors.extend(diagnostics(&errors, file));
+        for attribute in attributes {
+            self.declare(format!("local.{}", attribute.name), file.span(attribute.name_range), overrides);
+            let expression = attribute.expression.map(|it| Expression::new(it, file));
+            self.found.locals.extend(expression.map(|it| (attribute.name.into_owned(), it)));
+        }
+    }
+
+    fn declare(&mut self, address: String, span: Span, overrides: bool) {
+        let error = |problem| Diagnostic::error("module-declaration", format!("`{address}` {problem}"));
+        match (self.spans.get(&address), overrides) {
+            (Some(first), false) => self.errors.push(
+                error("is declared twice")
+                    .at(span, "")
+                    .label(*first, "first declared here")
+                    .hint("rename or remove one of them"),
+            ),
+            (None, true) => self.errors.push(
+                error("overrides nothing").at(span, "").hint("declare it in an ordinary file"),
+            ),
+            _ => drop(self.spans.insert(address, span)),
+        }
+    }
+}
+
+/// Lists the files of a directory in order, except hidden ones such as an editor's locks.
+pub(crate) fn names(files: &dyn Files, directory: &str) -> Result<Vec<String>, Diagnostics> {
+    let mut names = files.list(directory, Entries::Files).map_err(unreadable)?.unwrap_or_default();
+    names.retain(|name| !name.starts_with('.'));
+    Ok(names)
+}
+
+/// Returns the name of a configuration file without its extensions.
+fn stem(name: &str) -> Option<&str> {
+    let name = name.strip_suffix(".json").unwrap_or(name);
+    name.strip_suffix(".tf").or_else(|| name.strip_suffix(".tofu"))
+}
+
+pub(crate) fn source(
+    files: &dyn Files,
+    path: &str,
+    sources: &SourceMap,
+) -> Result<Arc<SourceFile>, Diagnostics> {
+    let name = files.display(path);
+    let Some(bytes) = files.read(path, u64::MAX).map_err(unreadable)? else {
+        let error = Diagnostic::error("io", format!("cannot read `{name}`: it does not exist"));
+        return Err(error.hint("check the path, and the target if it is a link").into());
+    };
+    let text = strata_codec::decode(&name, bytes.into_vec())?;
+    Ok(sources.add(name, text))
+}
+
+fn unreadable(error: FileError) -> Diagnostics {
+    let code = if error.too_large { "limit-bytes" } else { "io" };
+    error.hint.into_iter().fold(Diagnostic::error(code, error.message), Diagnostic::hint).into()
+}
+
+/// Parses a file in the syntax that its name implies.
+pub(crate) fn with_body<T>(
+    file: &Arc<SourceFile>,
+    read: impl FnOnce(Body<'_>) -> T,
+) -> Result<T, Diagnostics> {
+    let failed = strata_diagnostics::Report::into_diagnostics;
+    if file.name().rsplit('.').next() == Some("json") {
+        return Ok(read(Body::of_json(&*Parsed::json(Arc::clone(file)).check().map_err(failed)?)));
+    }
+    Ok(read(Body::of_tree(&*Parsed::body(Arc::clone(file)).check().map_err(failed)?)))
+}
+
+pub(crate) fn diagnostics<'e>(
+    errors: &'e [SchemaError],
+    file: &'e SourceFile,
+) -> impl Iterator<Item = Diagnostic> + 'e {
+    errors.iter().map(|error| error.diagnostic(file))
+}

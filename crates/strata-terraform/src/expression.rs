@@ -1,0 +1,145 @@
+//! Compiled expressions, and what they refer to.
+
+use std::ops::Range;
+
+use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_eval::static_analysis::{self as read, MapKey, StepKind};
+use strata_eval::{Program, Scope};
+use strata_syntax::{Tree, ast, schema};
+use strata_value::{Key, Step, Value};
+
+use crate::functions::namespaced;
+
+/// An expression that is ready to be evaluated, in a module or outside one.
+#[derive(Clone, Debug)]
+pub struct Expression {
+    program: Program,
+    pub(crate) span: Span,
+    pub(crate) references: Vec<Reference>,
+    /// The functions with `::` in their names that it may call.
+    pub(crate) namespaced: Vec<String>,
+    parts: Part,
+}
+
+/// A name and the constant steps after it.
+#[derive(Clone, Debug)]
+pub(crate) struct Reference {
+    pub(crate) root: Key,
+    pub(crate) steps: Vec<Step>,
+    pub(crate) span: Span,
+    range: Range<usize>,
+}
+
+/// An expression, with its elements if it is a list or an object in brackets.
+#[derive(Clone, Debug, Default)]
+struct Part {
+    range: Range<usize>,
+    elements: Vec<(Step, Part)>,
+}
+
+impl Expression {
+    /// Compiles an expression that was parsed from `file`.
+    pub fn new(syntax: schema::Expression<'_>, file: &SourceFile) -> Self {
+        let references = read::variables(syntax).into_iter().map(|traversal| Reference {
+            root: Key::new(traversal.root().unwrap_or_default()),
+            steps: traversal.steps.iter().skip(1).map_while(|it| step(&it.kind)).collect(),
+            span: file.span(traversal.range.clone()),
+            range: traversal.range,
+        });
+        let source = file.text().get(syntax.range()).filter(|it| it.contains("::"));
+        let is_separator = |c: char| !c.is_alphanumeric() && !matches!(c, '_' | '-' | ':');
+        let words = source.unwrap_or_default().split(is_separator).map(|it| it.trim_start_matches(['-', ':']));
+        Self {
+            program: Program::of(syntax, file),
+            span: file.span(syntax.range()),
+            references: references.collect(),
+            namespaced: words.filter(|word| word.contains("::")).map(str::to_owned).collect(),
+            parts: Part::of(syntax),
+        }
+    }
+
+    /// Compiles a tree from `parse_expression` or `parse_template` that has no errors.
+    pub fn of_tree(tree: &Tree, file: &SourceFile) -> Self {
+        let mut nodes = std::iter::once(tree.root()).chain(tree.root().expressions());
+        match nodes.find_map(ast::Expression::cast) {
+            Some(expression) => Self::new(schema::Expression::Native(expression), file),
+            None => {
+                let (references, namespaced, parts) = Default::default();
+                let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
+                Self { program, span, references, namespaced, parts }
+            }
+        }
+    }
+
+    /// Whether it refers to something that `scope` lacks, and so needs a module.
+    pub fn needs_module(&self, scope: &Scope<'_>) -> bool {
+        self.references.iter().any(|reference| match scope.variable(reference.root) {
+            Some(var) if reference.root.as_str() == Some("var") => {
+                reference.steps.first().is_some_and(|name| var.step(*name).is_none())
+            }
+            found => found.is_none(),
+        })
+    }
+
+    /// Evaluates it with the variables and functions of `scope` alone.
+    pub fn evaluate(&self, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
+        let namespaced = namespaced(&self.namespaced, scope);
+        self.program.evaluate(&scope.child().with_functions(&namespaced)).map_err(all)
+    }
+
+    /// Returns the references that the value at `path` comes from. If one is that value, or contains
+    /// it, the rest of the path comes with it.
+    pub(crate) fn references_at<'e>(
+        &'e self,
+        mut path: &'e [Step],
+    ) -> impl Iterator<Item = (&'e Reference, &'e [Step])> {
+        let mut part = &self.parts;
+        while let Some((step, rest)) = path.split_first()
+            && let Some((_, element)) = part.elements.iter().rfind(|(it, _)| it == step)
+        {
+            (part, path) = (element, rest);
+        }
+        let within = self.references.iter().filter(|it| part.range.contains(&it.range.start));
+        within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
+    }
+}
+
+impl Reference {
+    /// Returns the name at a step, whether written as `.name` or `["name"]`.
+    pub(crate) fn name(&self, at: usize) -> Option<Key> {
+        if let Some(Step::Key(name)) = self.steps.get(at) { Some(*name) } else { None }
+    }
+}
+
+impl Part {
+    fn of(syntax: schema::Expression<'_>) -> Self {
+        let list = read::list(syntax).unwrap_or_default().into_iter().enumerate();
+        let list = list.map(|(at, element)| (Step::from(at), element));
+        let map = read::map(syntax).unwrap_or_default().into_iter().filter_map(|pair| {
+            let name = match pair.key {
+                MapKey::Native(item) => Key::new(item.key()?.node().text().trim_matches('"')),
+                MapKey::Json(property) => Key::new(&property.name()),
+            };
+            Some((Step::Key(name), pair.value))
+        });
+        let elements = list.chain(map).map(|(step, element)| (step, Self::of(element))).collect();
+        Self { range: syntax.range(), elements }
+    }
+}
+
+fn step(kind: &StepKind) -> Option<Step> {
+    match kind {
+        StepKind::Attribute(name) => Some(Step::Key(Key::new(name))),
+        StepKind::Index(key) => match key.as_str() {
+            Some(name) => Some(Step::Key(Key::new(name))),
+            None => usize::try_from(key.as_int()?).ok().map(Step::from),
+        },
+        _ => None,
+    }
+}
+
+pub(crate) fn all(errors: Vec<strata_diagnostics::Diagnostic>) -> Diagnostics {
+    let mut all = Diagnostics::new();
+    all.extend(errors);
+    all
+}

@@ -1,0 +1,99 @@
+//! The functions of Terraform 1.11 and OpenTofu 1.11 that `strata_eval` leaves out.
+
+mod files;
+mod fileset;
+mod impure;
+mod pure;
+mod template;
+
+use std::sync::{Arc, Weak};
+
+use strata_diagnostics::SourceMap;
+use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter, Scope};
+use strata_value::{Key, Type, Value};
+
+use crate::Host;
+
+/// Returns every function of Terraform and OpenTofu, for the module in `directory`.
+///
+/// Templates are added to `sources`, so that errors can point into them.
+pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) -> Arc<Functions> {
+    Arc::new_cyclic(|all| {
+        let (directory, all) = (directory.to_owned(), Weak::clone(all));
+        let context = Arc::new(Context { host, directory, sources, all, templates: Default::default() });
+        let mut table = Table { functions: strata_eval::functions::terraform().clone(), context };
+        for builtin in pure::TABLE {
+            table.functions.insert(builtin.name, Function::Builtin(builtin));
+        }
+        files::define(&mut table);
+        fileset::define(&mut table);
+        template::define(&mut table);
+        impure::define(&mut table);
+        table.functions
+    })
+}
+
+struct Context {
+    host: Arc<dyn Host>,
+    directory: String,
+    sources: Arc<SourceMap>,
+    /// The finished table, for templates.
+    all: Weak<Functions>,
+    templates: std::sync::Mutex<template::Nesting>,
+}
+
+struct Table {
+    functions: Functions,
+    context: Arc<Context>,
+}
+
+/// A parameter's name, type and description. A name that ends in `...` is optional.
+type Described = (&'static str, Type, &'static str);
+
+impl Table {
+    fn define(
+        &mut self,
+        (name, description): (&str, &str),
+        (parameters, result): (&[Described], Type),
+        body: impl Fn(&Context, &[Value]) -> Result<Value, FunctionError> + Send + Sync + 'static,
+    ) {
+        let (optional, required): (Vec<_>, Vec<_>) = parameters.iter().partition(|it| it.0.ends_with("..."));
+        let context = Arc::clone(&self.context);
+        let function = Custom {
+            description: description.to_owned(),
+            parameters: required.into_iter().map(parameter).collect(),
+            variadic: optional.into_iter().next().map(parameter),
+            result: Box::new(move |_| Ok(result.clone())),
+            body: Box::new(move |arguments| body(&context, arguments)),
+        };
+        self.functions.insert(name, Function::Custom(Arc::new(function)));
+    }
+}
+
+fn parameter((name, ty, description): &Described) -> OwnedParameter {
+    let (name, description) = (name.trim_end_matches('.').to_owned(), (*description).to_owned());
+    OwnedParameter { name, description, ty: ty.clone(), accepts: Accepts::default() }
+}
+
+/// A string argument, whose type was checked before the call.
+fn text(arguments: &[Value], at: usize) -> &str {
+    arguments.get(at).and_then(Value::as_str).unwrap_or_default()
+}
+
+/// Whether a function belongs to a provider that would have to run.
+pub(crate) fn is_provided(name: &str) -> bool {
+    name.starts_with("provider::") && !name.starts_with("provider::terraform::")
+}
+
+/// Defines `core::NAME` as the function `NAME`, and the functions of providers as unknown.
+pub(crate) fn namespaced(names: &[String], scope: &Scope<'_>) -> Functions {
+    let mut functions = Functions::new();
+    for name in names {
+        if let Some(function) = name.strip_prefix("core::").and_then(|it| scope.function(Key::new(it))) {
+            functions.insert(name, function.clone());
+        } else if is_provided(name) {
+            functions.insert(name, Function::Builtin(&pure::PROVIDED));
+        }
+    }
+    functions
+}

@@ -1,0 +1,128 @@
+//! The values of variables (Terraform, "Variable definition precedence").
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span, did_you_mean};
+use strata_files::path;
+use strata_syntax::{Parsed, ast, schema};
+use strata_value::{Key, Map, Value};
+
+use crate::Host;
+use crate::declarations::{diagnostics, source, with_body};
+use crate::variable::{Assigned, Variable, constant};
+
+/// What the caller adds to the module's own files and the environment.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Inputs {
+    /// The options of Terraform's command line, in order.
+    pub options: Vec<Input>,
+    /// Names that all expressions see. They can stand in for resources, and win over everything.
+    /// Each is also available under `var`, as is each entry of one called `var`.
+    pub given: Map,
+}
+
+/// An option that sets variables.
+#[derive(Clone, Debug)]
+pub enum Input {
+    /// `-var-file=FILE`
+    File(Arc<SourceFile>),
+    /// `-var NAME=VALUE`. The file holds only the value.
+    Variable(String, Arc<SourceFile>),
+}
+
+pub(crate) struct Assignments<'m> {
+    variables: &'m BTreeMap<String, Variable>,
+    /// An invalid value only matters if nothing replaces it, and if an expression uses it.
+    pub(crate) values: BTreeMap<String, Result<Assigned, Diagnostics>>,
+    pub(crate) messages: Diagnostics,
+}
+
+impl<'m> Assignments<'m> {
+    /// `names` are the entries of the directory.
+    pub(crate) fn read(
+        variables: &'m BTreeMap<String, Variable>,
+        host: &dyn Host,
+        (directory, names): (&str, &[String]),
+        inputs: &Inputs,
+        sources: &SourceMap,
+    ) -> Self {
+        let mut all = Self { variables, values: BTreeMap::new(), messages: Diagnostics::new() };
+        for (name, variable) in variables {
+            let key = format!("TF_VAR_{name}");
+            if let Some(text) = host.environment(&key) {
+                let file = sources.add_private(format!("<{key}>"), text.into());
+                all.values.insert(name.clone(), of_text(variable, &file));
+            }
+        }
+        let is_main = |name: &&String| matches!(&***name, "terraform.tfvars" | "terraform.tfvars.json");
+        let is_auto = |name: &&String| [".auto.tfvars", ".auto.tfvars.json"].iter().any(|it| name.ends_with(it));
+        for name in names.iter().filter(is_main).chain(names.iter().filter(is_auto)) {
+            match source(host.files(), &path::join(directory, name), sources) {
+                Ok(file) => all.file(&file, &inputs.given),
+                Err(errors) => all.messages.extend(errors),
+            }
+        }
+        for option in &inputs.options {
+            match option {
+                Input::File(file) => all.file(file, &inputs.given),
+                Input::Variable(name, file) => match variables.get(name) {
+                    Some(variable) => drop(all.values.insert(name.clone(), of_text(variable, file))),
+                    None => all.messages.push(all.undeclared(Diagnostic::error, name)),
+                },
+            }
+        }
+        let (var, others): (Vec<_>, _) = inputs.given.iter().partition(|it| it.key == Key::new("var"));
+        for entry in others.into_iter().chain(var.iter().filter_map(|it| it.value.as_map()).flatten()) {
+            let span = entry.value.origin().address().map_or(Span::NONE, Span::at);
+            all.values.insert(entry.key.to_string(), Ok(Assigned { value: entry.value.clone(), span }));
+        }
+        all
+    }
+
+    fn file(&mut self, file: &Arc<SourceFile>, given: &Map) {
+        file.hide_values();
+        let read = with_body(file, |body| {
+            let (attributes, errors) = body.just_attributes();
+            self.messages.extend(diagnostics(&errors, file));
+            for attribute in attributes {
+                let (name, Some(expression)) = (&*attribute.name, attribute.expression) else { continue };
+                if self.variables.contains_key(name) {
+                    self.values.insert(name.to_owned(), constant(expression, file));
+                } else if given.get(Key::new(name)).is_none() {
+                    let warning = self.undeclared(Diagnostic::warning, name);
+                    self.messages.push(warning.at(file.span(attribute.name_range), "this is ignored"));
+                }
+            }
+        });
+        self.messages.extend(read.err().into_iter().flatten());
+    }
+
+    fn undeclared(&self, new: fn(&'static str, String) -> Diagnostic, name: &str) -> Diagnostic {
+        let found = new("module-undeclared", format!("the module has no variable `{name}`"));
+        match did_you_mean(name, self.variables.keys().map(String::as_str)) {
+            Some(close) => found.hint(format!("did you mean `{close}`?")),
+            None => found.hint(format!("declare it with `variable \"{name}\" {{}}`")),
+        }
+    }
+}
+
+/// Reads a value from the command line or the environment.
+fn of_text(variable: &Variable, file: &Arc<SourceFile>) -> Result<Assigned, Diagnostics> {
+    let span = file.span(0..file.text().len());
+    if variable.takes_text() {
+        return Ok(Assigned { value: Value::text(file.text()), span });
+    }
+    let parsed = Parsed::expression(Arc::clone(file));
+    let expression = parsed.root().expressions().find_map(ast::Expression::cast);
+    let expression = expression.filter(|_| parsed.errors().is_empty()).map(schema::Expression::Native);
+    // The errors themselves could quote a secret.
+    expression.and_then(|it| constant(it, file).ok()).ok_or_else(|| {
+        Diagnostic::error("module-variable", "the value is not a constant in HCL syntax")
+            .at(span, "")
+            .label(variable.span, "this variable has a complex type")
+            .hint("write it as in a `.tfvars` file, for example `[\"a\", \"b\"]`")
+            .into()
+    })
+}

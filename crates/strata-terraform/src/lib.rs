@@ -1,0 +1,57 @@
+//! Evaluate expressions in a module of Terraform or OpenTofu, as their consoles do without a state.
+//!
+//! A [`Module`] knows its variables, locals and paths. Whatever needs a provider or a state is an
+//! unknown value, and [`Module::causes`] says why. [`functions()`] has the functions of both programs.
+//! All I/O goes through a [`Host`].
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use strata_eval::Scope;
+//! use strata_files::{Files, Memory};
+//! use strata_syntax::{Parsed, SourceFile};
+//! use strata_terraform::{Expression, Host, Inputs, Module, functions};
+//! use strata_value::Value;
+//!
+//! struct Checkout(Memory);
+//!
+//! impl Host for Checkout {
+//!     fn files(&self) -> &dyn Files {
+//!         &self.0
+//!     }
+//! }
+//!
+//! let host = Arc::new(Checkout(Memory::from_iter([
+//!     ("main.tf", "variable \"zone\" {}\nlocals {\n  name = upper(var.zone)\n}\n"),
+//!     ("terraform.tfvars", "zone = \"eu\"\n"),
+//! ])));
+//! let sources = Arc::default();
+//! let mut module = Module::load(&*host, ".", &Inputs::default(), &sources).expect("a valid module");
+//!
+//! let functions = functions(host, ".", sources);
+//! let parsed = Parsed::expression(SourceFile::new("question", "local.name"));
+//! let expression = Expression::of_tree(&parsed, parsed.file());
+//! let value = module.evaluate(&expression, &Scope::new().with_functions(&functions));
+//! assert_eq!(value.expect("a value"), Value::string("EU"));
+//! ```
+
+mod causes;
+mod declarations;
+mod expression;
+mod functions;
+mod host;
+mod inputs;
+pub mod limits;
+mod module;
+mod variable;
+
+pub use causes::{Cause, Source};
+pub use declarations::has_module;
+pub use expression::Expression;
+pub use functions::functions;
+pub use host::Host;
+pub use inputs::{Input, Inputs};
+pub use module::Module;
+
+/// The mark of a value that Terraform keeps out of plans and states.
+pub const EPHEMERAL: strata_value::Marks = strata_value::Marks::custom(0).expect("a valid mark");

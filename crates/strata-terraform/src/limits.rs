@@ -1,0 +1,16 @@
+//! Limits on the work of the functions.
+
+/// The depth to which `templatefile` may call itself.
+pub const MAX_TEMPLATE_DEPTH: u32 = 32;
+
+/// The number of templates that one call of `templatefile` may render.
+pub const MAX_TEMPLATES: u32 = 10_000;
+
+/// The number of directory entries that one call of `fileset` may visit.
+pub const MAX_ENTRIES: usize = 100_000;
+
+/// The size of the result of `base64gunzip`, in bytes.
+pub const MAX_UNZIPPED: u64 = 64 << 20;
+
+/// The cost of `bcrypt`. Each step doubles the time, and this one takes seconds.
+pub const MAX_BCRYPT_COST: i64 = 16;
