@@ -26,16 +26,15 @@ def program(name):
 
 
 def run(*command, cwd=None, stdin="", env=None, check=False):
-    done = subprocess.run(
-        command, cwd=cwd, input=stdin, env=ENVIRONMENT | (env or {}), capture_output=True, encoding="utf-8"
-    )
+    done = subprocess.run(command, cwd=cwd, input=stdin.encode(), env=ENVIRONMENT | (env or {}), capture_output=True)
+    done.stdout, done.stderr = done.stdout.decode(), done.stderr.decode()
     if check and done.returncode:
         sys.exit(f"`{' '.join(map(str, command[:3]))}` failed in {cwd}:\n{done.stdout[-3000:]}{done.stderr[-3000:]}")
     return done
 
 
 def finish(differences, summary):
-    for difference in differences[:30]:
+    for difference in differences[:100]:
         print(difference)
     print(f"{summary}, {len(differences)} unexplained differences")
     sys.exit(1 if differences else 0)

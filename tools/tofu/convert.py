@@ -26,7 +26,7 @@ class Batch:
         for path in args.providers.rglob("terraform-provider-*_v*"):
             if path.is_file():
                 name = path.name.split("_")[0].removeprefix("terraform-provider-")
-                overrides += "".join(f'"{owner}/{name}" = "{path.parent}"\n' for owner in {"hashicorp", "oracle"})
+                overrides += "".join(f'"{owner}/{name}" = "{path.parent}"\n' for owner in ("hashicorp", "oracle"))
         (self.work / "tofurc").write_text(f"provider_installation {{\ndev_overrides {{\n{overrides}}}\n}}\n")
         for name, files in (sources | {"leaf": modules.LEAF}).items():
             directory = self.work / "original" / name
@@ -62,7 +62,10 @@ class Batch:
                 if name in left:
                     new[name] = f"{location['filename']}:{location['start']['line']}: {error['summary']}: {error['detail']}"
             if errors and not new:
-                sys.exit(f"{form}: {errors[0]}")
+                # An error without a location, such as a missing provider, belongs to one of the halves.
+                halves = [{name: calls[name] for name in half} for half in (left[::2], left[1::2])]
+                new = self.errors(form, halves[0]) | self.errors(form, halves[1]) if halves[1] else {left[0]: errors[0]["summary"]}
+                new = new or sys.exit(f"{form}: {errors[0]}")
             if not errors:
                 break
             found |= new

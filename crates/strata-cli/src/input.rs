@@ -72,9 +72,12 @@ pub(crate) fn syntax_errors(tree: &Tree, file: &SourceFile) -> Diagnostics {
     let mut errors = tree.diagnostics(file);
     if tree.is_hcl_1() {
         errors.push(
-            Diagnostic::info("hcl-version-1", format!("`{}` is valid HCL 1, but not HCL 2", file.name()))
-                .note("Terraform 0.11, Vault and Consul read HCL 1, and Strata reads only HCL 2")
-                .hint("leave the file as it is for such a program, or fix the errors to upgrade it"),
+            Diagnostic::info(
+                "hcl-version-1",
+                format!("`{}` is valid HCL 1, but not HCL 2", file.name()),
+            )
+            .note("Terraform 0.11, Vault and Consul read HCL 1, and Strata reads only HCL 2")
+            .hint("leave the file as it is for such a program, or fix the errors to upgrade it"),
         );
     }
     errors

@@ -8,6 +8,7 @@ mod configuration;
 mod diff;
 mod directories;
 mod evaluation;
+mod files;
 mod fleet;
 mod global;
 mod hosts;
@@ -62,6 +63,8 @@ enum Command {
     Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
+    Edit(commands::edit::Args),
+    Query(commands::query::Args),
     Eval(commands::eval::Args),
     Console(commands::console::Args),
     Explain(commands::explain::Args),
@@ -131,6 +134,8 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Init(_) => commands::init::run(global, report),
         Command::Fmt(args) => commands::fmt::run(&args, global, report),
         Command::Convert(args) => commands::convert::run(&args, global, report),
+        Command::Edit(args) => commands::edit::run(&args, global, report),
+        Command::Query(args) => commands::query::run(&args, global, report),
         Command::Eval(args) => commands::eval::run(&args, global, report),
         Command::Console(args) => commands::console::run(&args, global, report),
         Command::Explain(args) => commands::explain::run(&args),

@@ -4,10 +4,15 @@ use std::ffi::OsString;
 
 /// Rewrites the options of `fmt`, `eval` and `console`. `words` starts with the program's name.
 pub(crate) fn respell(words: &mut Vec<OsString>) {
-    let takes_value = |word: &OsString| ["--color", "--message-format", "--log-format"].iter().any(|it| word == it);
-    let is_operand = |pair: &&[OsString]| !takes_value(&pair[0]) && !pair[1].as_encoded_bytes().starts_with(b"-");
+    let takes_value = |word: &OsString| {
+        ["--color", "--message-format", "--log-format"].iter().any(|it| word == it)
+    };
+    let is_operand = |pair: &&[OsString]| {
+        !takes_value(&pair[0]) && !pair[1].as_encoded_bytes().starts_with(b"-")
+    };
     let command = words.windows(2).find(is_operand).and_then(|pair| pair[1].to_str());
-    let Some(command) = ["fmt", "eval", "console"].into_iter().find(|it| Some(*it) == command) else {
+    let Some(command) = ["fmt", "eval", "console"].into_iter().find(|it| Some(*it) == command)
+    else {
         return;
     };
     let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
@@ -32,7 +37,9 @@ pub(crate) fn respell(words: &mut Vec<OsString>) {
         });
     }
     // Unlike `--diff`, Terraform's `-diff` still writes and lists the files.
-    defaults.retain(|name| !respelled.iter().any(|it| it.as_encoded_bytes().starts_with(name.as_bytes())));
+    defaults.retain(|name| {
+        !respelled.iter().any(|it| it.as_encoded_bytes().starts_with(name.as_bytes()))
+    });
     respelled.extend(defaults.into_iter().map(OsString::from));
     words.splice(..0, respelled);
 }

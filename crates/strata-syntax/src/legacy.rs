@@ -78,7 +78,8 @@ impl Recognizer<'_> {
             return false;
         }
         self.token = self.lexer.next_token();
-        while self.token.gap == self.token.start && matches!(self.token.kind, Ident | Number | Dot) {
+        while self.token.gap == self.token.start && matches!(self.token.kind, Ident | Number | Dot)
+        {
             self.token = self.lexer.next_token();
         }
         self.skip_trivia();
@@ -135,7 +136,15 @@ mod tests {
         ] {
             assert!(parse_body(old).is_hcl_1(), "{old}");
         }
-        for other in ["a = 1\n", "a = 1\na = 2\n", "\"a\" = var.b\n", "a {", "a = \"b\n", "a: 1\n", "a = [1 2]"] {
+        for other in [
+            "a = 1\n",
+            "a = 1\na = 2\n",
+            "\"a\" = var.b\n",
+            "a {",
+            "a = \"b\n",
+            "a: 1\n",
+            "a = [1 2]",
+        ] {
             assert!(!parse_body(other).is_hcl_1(), "{other}");
         }
     }

@@ -58,9 +58,14 @@ impl fmt::Display for Cause {
 impl Expression {
     /// Lists the unknown variables of `scope` that the value at `path` in its result refers to.
     pub fn causes(&self, path: &[Step], scope: &Scope<'_>) -> Vec<Cause> {
-        let is_unknown = |it: &&Reference| scope.variable(it.root).is_some_and(|value| has_unknown_at(value, &it.steps));
-        let references = self.references_at(path).map(|(reference, _)| reference).filter(is_unknown);
-        let mut causes: Vec<_> = references.map(|it| Cause { source: Source::Name, address: address(it), span: it.span }).collect();
+        let is_unknown = |it: &&Reference| {
+            scope.variable(it.root).is_some_and(|value| has_unknown_at(value, &it.steps))
+        };
+        let references =
+            self.references_at(path).map(|(reference, _)| reference).filter(is_unknown);
+        let mut causes: Vec<_> = references
+            .map(|it| Cause { source: Source::Name, address: address(it), span: it.span })
+            .collect();
         causes.dedup_by(|a, b| a.address == b.address);
         causes
     }
@@ -75,9 +80,14 @@ impl Module {
         let (mut seen, mut listed) = (HashSet::new(), HashSet::new());
         while let Some((expression, path)) = open.pop_front() {
             let mut add = |source, address: String, span| {
-                causes.extend(listed.insert(address.clone()).then_some(Cause { source, address, span }));
+                causes.extend(listed.insert(address.clone()).then_some(Cause {
+                    source,
+                    address,
+                    span,
+                }));
             };
-            for name in expression.namespaced.iter().filter(|it| crate::functions::is_provided(it)) {
+            for name in expression.namespaced.iter().filter(|it| crate::functions::is_provided(it))
+            {
                 add(Source::Function, name.clone(), expression.span);
             }
             for (reference, rest) in expression.references_at(&path) {
@@ -92,11 +102,17 @@ impl Module {
                     }
                     Ok(Target::Locals(names)) => {
                         let steps = [&reference.steps[..], rest].concat();
-                        let (first, steps) = steps.split_first().map_or((None, &[][..]), |it| (Some(it.0), it.1));
-                        for name in names.into_iter().filter(|it| first.is_none_or(|first| *first == Step::Key(*it))) {
-                            let is_unknown = self.locals.get(&name).is_some_and(|it| has_unknown_at(it, steps));
+                        let (first, steps) =
+                            steps.split_first().map_or((None, &[][..]), |it| (Some(it.0), it.1));
+                        for name in names
+                            .into_iter()
+                            .filter(|it| first.is_none_or(|first| *first == Step::Key(*it)))
+                        {
+                            let is_unknown =
+                                self.locals.get(&name).is_some_and(|it| has_unknown_at(it, steps));
                             if is_unknown && seen.insert((name, steps.to_vec())) {
-                                let local = self.declared.locals.get(name.as_str().unwrap_or_default());
+                                let local =
+                                    self.declared.locals.get(name.as_str().unwrap_or_default());
                                 open.extend(local.map(|local| (local, steps.to_vec())));
                             }
                         }
@@ -111,7 +127,9 @@ impl Module {
 
 fn address(reference: &Reference) -> String {
     let mut path = Path::ROOT;
-    std::iter::once(Step::Key(reference.root)).chain(reference.steps.iter().copied()).for_each(|it| path.push(it));
+    std::iter::once(Step::Key(reference.root))
+        .chain(reference.steps.iter().copied())
+        .for_each(|it| path.push(it));
     path.to_string()
 }
 

@@ -35,16 +35,18 @@ impl Declarations {
         let mut reader = Reader::default();
         let is_override = |stem: &str| stem == "override" || stem.ends_with("_override");
         // OpenTofu reads `main.tofu` instead of `main.tf`.
-        let replaced: BTreeSet<String> = names.iter().filter_map(|name| {
-            let (stem, rest) = name.rsplit_once(".tofu")?;
-            Some(format!("{stem}.tf{rest}"))
-        }).collect();
+        let replaced: BTreeSet<String> = names
+            .iter()
+            .filter_map(|name| {
+                let (stem, rest) = name.rsplit_once(".tofu")?;
+                Some(format!("{stem}.tf{rest}"))
+            })
+            .collect();
         for overrides in [false, true] {
             let is_due = |name: &&String| stem(name).is_some_and(|it| is_override(it) == overrides);
             for name in names.iter().filter(is_due).filter(|name| !replaced.contains(*name)) {
-                let read = source(files, &path::join(directory, name), sources).and_then(|file| {
-                    with_body(&file, |body| reader.file(&body, &file, overrides))
-                });
+                let read = source(files, &path::join(directory, name), sources)
+                    .and_then(|file| with_body(&file, |body| reader.file(&body, &file, overrides)));
                 reader.errors.extend(read.err().into_iter().flatten());
             }
         }
@@ -62,8 +64,11 @@ struct Reader {
 
 impl Reader {
     fn file(&mut self, body: &Body<'_>, file: &SourceFile, overrides: bool) {
-        let named = ["variable", "module"].iter().fold(Schema::new(), |all, it| all.block(*it, ["name"]));
-        let typed = ["resource", "data", "ephemeral"].iter().fold(named, |all, it| all.block(*it, ["type", "name"]));
+        let named =
+            ["variable", "module"].iter().fold(Schema::new(), |all, it| all.block(*it, ["name"]));
+        let typed = ["resource", "data", "ephemeral"]
+            .iter()
+            .fold(named, |all, it| all.block(*it, ["type", "name"]));
         let (content, _, errors) = body.partial_content(&typed.block("locals", [""; 0]));
         self.errors.extend(diagnostics(&errors, file));
         for block in &content.blocks {
@@ -91,7 +96,8 @@ impl Reader {
         let span = file.span(label.range.clone());
         self.declare(format!("var.{}", label.value), span, overrides);
         let variables = &mut self.found.variables;
-        let variable = variables.entry(label.value.to_string()).or_insert_with(|| Variable::new(span));
+        let variable =
+            variables.entry(label.value.to_string()).or_insert_with(|| Variable::new(span));
         variable.read(&block.body, file, &mut self.errors);
     }
 
@@ -99,14 +105,19 @@ impl Reader {
         let (attributes, errors) = block.body.just_attributes();
         self.errors.extend(diagnostics(&errors, file));
         for attribute in attributes {
-            self.declare(format!("local.{}", attribute.name), file.span(attribute.name_range), overrides);
+            self.declare(
+                format!("local.{}", attribute.name),
+                file.span(attribute.name_range),
+                overrides,
+            );
             let expression = attribute.expression.map(|it| Expression::new(it, file));
             self.found.locals.extend(expression.map(|it| (attribute.name.into_owned(), it)));
         }
     }
 
     fn declare(&mut self, address: String, span: Span, overrides: bool) {
-        let error = |problem| Diagnostic::error("module-declaration", format!("`{address}` {problem}"));
+        let error =
+            |problem| Diagnostic::error("module-declaration", format!("`{address}` {problem}"));
         match (self.spans.get(&address), overrides) {
             (Some(first), false) => self.errors.push(
                 error("is declared twice")

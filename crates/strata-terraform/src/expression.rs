@@ -48,7 +48,10 @@ impl Expression {
         });
         let source = file.text().get(syntax.range()).filter(|it| it.contains("::"));
         let is_separator = |c: char| !c.is_alphanumeric() && !matches!(c, '_' | '-' | ':');
-        let words = source.unwrap_or_default().split(is_separator).map(|it| it.trim_start_matches(['-', ':']));
+        let words = source
+            .unwrap_or_default()
+            .split(is_separator)
+            .map(|it| it.trim_start_matches(['-', ':']));
         Self {
             program: Program::of(syntax, file),
             span: file.span(syntax.range()),

@@ -56,8 +56,11 @@ impl<'m> Assignments<'m> {
                 all.values.insert(name.clone(), of_text(variable, &file));
             }
         }
-        let is_main = |name: &&String| matches!(&***name, "terraform.tfvars" | "terraform.tfvars.json");
-        let is_auto = |name: &&String| [".auto.tfvars", ".auto.tfvars.json"].iter().any(|it| name.ends_with(it));
+        let is_main =
+            |name: &&String| matches!(&***name, "terraform.tfvars" | "terraform.tfvars.json");
+        let is_auto = |name: &&String| {
+            [".auto.tfvars", ".auto.tfvars.json"].iter().any(|it| name.ends_with(it))
+        };
         for name in names.iter().filter(is_main).chain(names.iter().filter(is_auto)) {
             match source(host.files(), &path::join(directory, name), sources) {
                 Ok(file) => all.file(&file, &inputs.given),
@@ -68,15 +71,21 @@ impl<'m> Assignments<'m> {
             match option {
                 Input::File(file) => all.file(file, &inputs.given),
                 Input::Variable(name, file) => match variables.get(name) {
-                    Some(variable) => drop(all.values.insert(name.clone(), of_text(variable, file))),
+                    Some(variable) => {
+                        drop(all.values.insert(name.clone(), of_text(variable, file)))
+                    }
                     None => all.messages.push(all.undeclared(Diagnostic::error, name)),
                 },
             }
         }
-        let (var, others): (Vec<_>, _) = inputs.given.iter().partition(|it| it.key == Key::new("var"));
-        for entry in others.into_iter().chain(var.iter().filter_map(|it| it.value.as_map()).flatten()) {
+        let (var, others): (Vec<_>, _) =
+            inputs.given.iter().partition(|it| it.key == Key::new("var"));
+        for entry in
+            others.into_iter().chain(var.iter().filter_map(|it| it.value.as_map()).flatten())
+        {
             let span = entry.value.origin().address().map_or(Span::NONE, Span::at);
-            all.values.insert(entry.key.to_string(), Ok(Assigned { value: entry.value.clone(), span }));
+            all.values
+                .insert(entry.key.to_string(), Ok(Assigned { value: entry.value.clone(), span }));
         }
         all
     }
@@ -87,12 +96,15 @@ impl<'m> Assignments<'m> {
             let (attributes, errors) = body.just_attributes();
             self.messages.extend(diagnostics(&errors, file));
             for attribute in attributes {
-                let (name, Some(expression)) = (&*attribute.name, attribute.expression) else { continue };
+                let (name, Some(expression)) = (&*attribute.name, attribute.expression) else {
+                    continue;
+                };
                 if self.variables.contains_key(name) {
                     self.values.insert(name.to_owned(), constant(expression, file));
                 } else if given.get(Key::new(name)).is_none() {
                     let warning = self.undeclared(Diagnostic::warning, name);
-                    self.messages.push(warning.at(file.span(attribute.name_range), "this is ignored"));
+                    self.messages
+                        .push(warning.at(file.span(attribute.name_range), "this is ignored"));
                 }
             }
         });
@@ -116,7 +128,8 @@ fn of_text(variable: &Variable, file: &Arc<SourceFile>) -> Result<Assigned, Diag
     }
     let parsed = Parsed::expression(Arc::clone(file));
     let expression = parsed.root().expressions().find_map(ast::Expression::cast);
-    let expression = expression.filter(|_| parsed.errors().is_empty()).map(schema::Expression::Native);
+    let expression =
+        expression.filter(|_| parsed.errors().is_empty()).map(schema::Expression::Native);
     // The errors themselves could quote a secret.
     expression.and_then(|it| constant(it, file).ok()).ok_or_else(|| {
         Diagnostic::error("module-variable", "the value is not a constant in HCL syntax")

@@ -56,17 +56,29 @@ impl Module {
         let mut variables = BTreeMap::new();
         for (name, variable) in &declared.variables {
             let assigned = values.remove(name).transpose();
-            variables.insert(name.clone(), assigned.and_then(|it| variable.value(name, it.as_ref())));
+            variables
+                .insert(name.clone(), assigned.and_then(|it| variable.value(name, it.as_ref())));
         }
         variables.extend(values.into_iter().map(|(name, given)| (name, given.map(|it| it.value))));
-        let var = variables.iter().map(|(name, it)| (&**name, it.clone().unwrap_or_else(|_| Value::dynamic())));
+        let var = variables
+            .iter()
+            .map(|(name, it)| (&**name, it.clone().unwrap_or_else(|_| Value::dynamic())));
         let here = || Value::string(".");
-        let paths = [("module", here()), ("root", here()), ("cwd", Value::text(&host.working_directory()))];
+        let paths =
+            [("module", here()), ("root", here()), ("cwd", Value::text(&host.working_directory()))];
         let applying = Value::bool(false).marked(EPHEMERAL);
-        let run = object([("workspace", Value::text(&workspace(host, directory))), ("applying", applying)]);
+        let run = object([
+            ("workspace", Value::text(&workspace(host, directory))),
+            ("applying", applying),
+        ]);
         let addresses: Vec<&[String]> = declared.objects.keys().map(Vec::as_slice).collect();
         let unknown = tree(&addresses);
-        let own = [("resource", Value::object(unknown.clone())), ("path", object(paths)), ("terraform", run.clone()), ("tofu", run)];
+        let own = [
+            ("resource", Value::object(unknown.clone())),
+            ("path", object(paths)),
+            ("terraform", run.clone()),
+            ("tofu", run),
+        ];
         let given = inputs.given.iter().map(|entry| (entry.key, entry.value.clone()));
         let names = unknown.iter().map(|entry| (entry.key, entry.value.clone()));
         let names = names.chain(own.map(|(name, value)| (Key::new(name), value))).chain(given);
@@ -83,7 +95,8 @@ impl Module {
     /// Returns the names that expressions can use, with unknown values for the locals that none has
     /// needed yet.
     pub fn names(&self) -> Map {
-        let value = |name: &str| self.locals.get(&Key::new(name)).cloned().unwrap_or_else(Value::dynamic);
+        let value =
+            |name: &str| self.locals.get(&Key::new(name)).cloned().unwrap_or_else(Value::dynamic);
         let local = object(self.declared.locals.keys().map(|name| (&**name, value(name))));
         let names = self.names.iter().map(|entry| (entry.key, entry.value.clone()));
         std::iter::once((Key::new("local"), local)).chain(names).collect()
@@ -92,9 +105,15 @@ impl Module {
     /// Evaluates an expression in the module, with the functions of `scope`.
     ///
     /// Only the expression itself sees the variables of `scope`, which hide the module's names.
-    pub fn evaluate(&mut self, expression: &Expression, scope: &Scope<'_>) -> Result<Value, Diagnostics> {
-        let is_own = |it: &Reference| it.root.as_str() == Some("var") || scope.variable(it.root).is_none();
-        let references: Vec<&Reference> = expression.references.iter().filter(|it| is_own(it)).collect();
+    pub fn evaluate(
+        &mut self,
+        expression: &Expression,
+        scope: &Scope<'_>,
+    ) -> Result<Value, Diagnostics> {
+        let is_own =
+            |it: &Reference| it.root.as_str() == Some("var") || scope.variable(it.root).is_none();
+        let references: Vec<&Reference> =
+            expression.references.iter().filter(|it| is_own(it)).collect();
         let mut run = Run { module: self, scope, locals: HashMap::new(), variables: Vec::new() };
         let local = run.prepare(&references)?;
         let validated = run.validate()?;
@@ -102,7 +121,8 @@ impl Module {
         self.locals.extend(locals);
         self.validated.extend(validated);
         let names = self.names.iter().chain(&local).map(|entry| (entry.key, entry.value.clone()));
-        let names = names.filter(|(name, _)| name.as_str() == Some("var") || scope.variable(*name).is_none());
+        let names = names
+            .filter(|(name, _)| name.as_str() == Some("var") || scope.variable(*name).is_none());
         expression.evaluate(&scope.child().with_variables(names.collect()))
     }
 
@@ -114,14 +134,17 @@ impl Module {
             "local" => named(reference, &self.declared.locals).map(Target::Locals),
             // The names of resource types have a provider's name and `_` at their start.
             "data" | "ephemeral" | "module" | "resource" => self.object(reference),
-            _ if root.contains('_') || self.declared.objects.keys().any(|it| it[0] == root) => self.object(reference),
+            _ if root.contains('_') || self.declared.objects.keys().any(|it| it[0] == root) => {
+                self.object(reference)
+            }
             _ => Ok(Target::Other),
         }
     }
 
     fn object(&self, reference: &Reference) -> Result<Target, Diagnostics> {
         let steps = (0..2).map_while(|at| reference.name(at));
-        let mut address: Vec<String> = [reference.root].into_iter().chain(steps).map(|it| it.to_string()).collect();
+        let mut address: Vec<String> =
+            [reference.root].into_iter().chain(steps).map(|it| it.to_string()).collect();
         match &*address[0] {
             "resource" => drop(address.remove(0)),
             "data" | "ephemeral" => {}
@@ -168,7 +191,10 @@ impl<'m> Run<'m> {
                     continue;
                 }
                 if !is_open.insert(name) {
-                    return Err(cycle(open.iter().map(|it| it.0).skip_while(|it| *it != name), reference));
+                    return Err(cycle(
+                        open.iter().map(|it| it.0).skip_while(|it| *it != name),
+                        reference,
+                    ));
                 }
                 open.push((name, self.needs(self.expression(name).references.iter())?, 0));
             } else if let Some((name, needs, _)) = open.pop() {
@@ -203,9 +229,12 @@ impl<'m> Run<'m> {
         let (mut locals, mut errors) = (Vec::new(), Diagnostics::new());
         for reference in references {
             match self.module.target(reference) {
-                Ok(Target::Locals(names)) => locals.extend(names.into_iter().map(|it| (it, reference))),
+                Ok(Target::Locals(names)) => {
+                    locals.extend(names.into_iter().map(|it| (it, reference)))
+                }
                 Ok(Target::Variables(names)) => {
-                    let values = names.iter().filter_map(|it| self.module.variables.get(it.as_str()?));
+                    let values =
+                        names.iter().filter_map(|it| self.module.variables.get(it.as_str()?));
                     let failures = values.filter_map(|it| it.as_ref().err()).flatten();
                     failures.for_each(|error| errors.push_once(error.clone()));
                     self.variables.extend(names);
@@ -238,8 +267,9 @@ impl<'m> Run<'m> {
                 if holds.is_ok_and(|it| !it.is_known() || it.as_bool() == Some(true)) {
                     continue;
                 }
-                let error = Diagnostic::error("module-variable", format!("invalid value for `var.{name}`"))
-                    .at(rule.condition.span, "this does not hold");
+                let error =
+                    Diagnostic::error("module-variable", format!("invalid value for `var.{name}`"))
+                        .at(rule.condition.span, "this does not hold");
                 // A message with a secret in it is marked, and so not a string.
                 let message = self.evaluate(&rule.message)?;
                 let lines = message.as_str().unwrap_or_default().lines().map(str::trim);
@@ -259,7 +289,8 @@ fn named(
         None => Ok(declared.keys().map(|name| Key::new(name)).collect()),
         Some(name) if declared.contains_key(name.as_str().unwrap_or_default()) => Ok(vec![name]),
         Some(name) => {
-            let all: Vec<String> = declared.keys().map(|it| format!("{}.{it}", reference.root)).collect();
+            let all: Vec<String> =
+                declared.keys().map(|it| format!("{}.{it}", reference.root)).collect();
             Err(undeclared(reference, &format!("{}.{name}", reference.root), &all))
         }
     }
@@ -289,8 +320,12 @@ fn object<'n>(entries: impl IntoIterator<Item = (&'n str, Value)>) -> Value {
 /// Nests sorted addresses in objects, with unknown values at their ends.
 fn tree(addresses: &[&[String]]) -> Map {
     let entry = |run: &[&[String]]| {
-        let rests: Vec<&[String]> = run.iter().map(|it| &it[1..]).filter(|it| !it.is_empty()).collect();
-        (Key::new(&run[0][0]), if rests.is_empty() { Value::dynamic() } else { Value::object(tree(&rests)) })
+        let rests: Vec<&[String]> =
+            run.iter().map(|it| &it[1..]).filter(|it| !it.is_empty()).collect();
+        (
+            Key::new(&run[0][0]),
+            if rests.is_empty() { Value::dynamic() } else { Value::object(tree(&rests)) },
+        )
     };
     addresses.chunk_by(|a, b| a[0] == b[0]).map(entry).collect()
 }
@@ -299,7 +334,8 @@ fn tree(addresses: &[&[String]]) -> Map {
 fn workspace(host: &dyn Host, directory: &str) -> String {
     let variable = |name| host.environment(name).filter(|it| !it.is_empty());
     let selected = || {
-        let data = path::join(directory, &variable("TF_DATA_DIR").unwrap_or_else(|| ".terraform".into()));
+        let data =
+            path::join(directory, &variable("TF_DATA_DIR").unwrap_or_else(|| ".terraform".into()));
         let name = host.files().read(&path::join(&data, "environment"), 4096).ok()??;
         Some(String::from_utf8_lossy(&name).trim().to_owned()).filter(|it| !it.is_empty())
     };

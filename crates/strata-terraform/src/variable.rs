@@ -55,7 +55,8 @@ impl Variable {
             errors.extend(diagnostics(&found, file));
             let read = |name| Some(Expression::new(content.attribute(name)?.expression?, file));
             let both = read("condition").zip(read("error_message"));
-            self.validations.extend(both.map(|(condition, message)| Validation { condition, message }));
+            self.validations
+                .extend(both.map(|(condition, message)| Validation { condition, message }));
         }
     }
 
@@ -74,9 +75,14 @@ impl Variable {
             self.default = Some(Assigned { value, span });
             return Ok(());
         }
-        let is_set = convert(&value, &Type::Bool).ok().and_then(|it| it.as_bool()).ok_or_else(|| {
-            Diagnostic::error("module-declaration", format!("`{name}` must be `true` or `false`")).at(span, "")
-        })?;
+        let is_set =
+            convert(&value, &Type::Bool).ok().and_then(|it| it.as_bool()).ok_or_else(|| {
+                Diagnostic::error(
+                    "module-declaration",
+                    format!("`{name}` must be `true` or `false`"),
+                )
+                .at(span, "")
+            })?;
         let mark = if name == "sensitive" { Marks::SENSITIVE } else { EPHEMERAL };
         match name {
             "nullable" => self.is_nullable = is_set,
@@ -92,7 +98,11 @@ impl Variable {
     }
 
     /// Returns its value, which is unknown if it has neither a default nor `assigned`.
-    pub(crate) fn value(&self, name: &str, assigned: Option<&Assigned>) -> Result<Value, Diagnostics> {
+    pub(crate) fn value(
+        &self,
+        name: &str,
+        assigned: Option<&Assigned>,
+    ) -> Result<Value, Diagnostics> {
         let ty = self.ty.as_ref().map_or(&Type::Dynamic, |it| &it.ty);
         let is_usable = |it: &&Assigned| self.is_nullable || !it.value.is_null();
         let usable = assigned.filter(is_usable).or(self.default.as_ref());
@@ -100,9 +110,12 @@ impl Variable {
             return Ok(Value::unknown_of(ty.without_optional()).marked(self.marks));
         };
         let invalid = |reason: String| {
-            Diagnostic::error("module-variable", format!("invalid value for `var.{name}`: {reason}"))
-                .at(*span, "")
-                .label(self.span, format!("declared here as {}", type_string(ty)))
+            Diagnostic::error(
+                "module-variable",
+                format!("invalid value for `var.{name}`: {reason}"),
+            )
+            .at(*span, "")
+            .label(self.span, format!("declared here as {}", type_string(ty)))
         };
         if value.is_null() && !self.is_nullable {
             return Err(invalid("it must not be null".to_owned()).hint("set a value").into());
@@ -112,14 +125,18 @@ impl Variable {
         convert(&complete, ty).map(|value| value.marked(self.marks)).map_err(|error| {
             // The path to the problem has the keys of maps.
             let is_secret = !self.marks.is_empty() || value.contains_marks();
-            let invalid = invalid(if is_secret { error.problem().to_string() } else { error.to_string() });
+            let invalid =
+                invalid(if is_secret { error.problem().to_string() } else { error.to_string() });
             let invalid = if is_secret { invalid.hide_source() } else { invalid };
             error.problem().hint().into_iter().fold(invalid, Diagnostic::hint).into()
         })
     }
 }
 
-fn read_type(expression: schema::Expression<'_>, file: &SourceFile) -> Result<TypeExpression, Diagnostics> {
+fn read_type(
+    expression: schema::Expression<'_>,
+    file: &SourceFile,
+) -> Result<TypeExpression, Diagnostics> {
     // These two have been valid alone since before there were element types.
     let ty = match static_analysis::keyword(expression).as_deref() {
         Some("list") => Type::List(Type::Dynamic.into()),
@@ -130,7 +147,10 @@ fn read_type(expression: schema::Expression<'_>, file: &SourceFile) -> Result<Ty
 }
 
 /// Evaluates without variables and functions. Strings in JSON are then literal.
-pub(crate) fn constant(expression: schema::Expression<'_>, file: &SourceFile) -> Result<Assigned, Diagnostics> {
+pub(crate) fn constant(
+    expression: schema::Expression<'_>,
+    file: &SourceFile,
+) -> Result<Assigned, Diagnostics> {
     let mut compiler = Compiler::new(file).without_templates();
     let root = compiler.add(expression);
     let value = compiler.finish(root).evaluate(&Scope::new()).map_err(all)?;

@@ -7,6 +7,7 @@ pub(crate) mod completions;
 pub(crate) mod console;
 pub(crate) mod convert;
 pub(crate) mod diff;
+pub(crate) mod edit;
 pub(crate) mod eval;
 pub(crate) mod explain;
 pub(crate) mod facts;
@@ -15,6 +16,7 @@ pub(crate) mod init;
 pub(crate) mod lint;
 pub(crate) mod lookup;
 pub(crate) mod man;
+pub(crate) mod query;
 pub(crate) mod render;
 pub(crate) mod resolve;
 pub(crate) mod test;
@@ -23,7 +25,7 @@ pub(crate) mod validate;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The time for `now()`, in nanoseconds since 1970. `None` if the clock is set earlier.
-fn now() -> Option<i128> {
+pub(crate) fn now() -> Option<i128> {
     let elapsed = SystemTime::now().duration_since(UNIX_EPOCH).ok()?;
     i128::try_from(elapsed.as_nanos()).ok()
 }

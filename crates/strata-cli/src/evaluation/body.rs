@@ -7,17 +7,21 @@ use strata_syntax::json::Document;
 use strata_syntax::{Parsed, Tree, schema};
 use strata_value::{Key, Map, Value};
 
-
 /// Evaluates an attribute.
 pub(crate) type Evaluate<'f> = dyn FnMut(schema::Expression<'_>) -> Result<Value, Diagnostics> + 'f;
 
 /// Returns an object of the attributes, with blocks nested under their types and labels. The types and
 /// references in Terraform's files are not evaluated.
-pub(crate) fn native_body(tree: &Parsed, evaluate: &mut Evaluate<'_>) -> Result<Value, Diagnostics> {
+pub(crate) fn native_body(
+    tree: &Parsed,
+    evaluate: &mut Evaluate<'_>,
+) -> Result<Value, Diagnostics> {
     let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) else {
         return Err(crate::input::syntax_errors(tree, tree.file()));
     };
-    let conversion = Dialect::of_file(tree.file().name()).into_iter().fold(Conversion::new(Texts::Plain), Conversion::dialect);
+    let conversion = Dialect::of_file(tree.file().name())
+        .into_iter()
+        .fold(Conversion::new(Texts::Plain), Conversion::dialect);
     conversion.body_to_data(body, tree.file(), &mut |it| evaluate(schema::Expression::Native(it)))
 }
 
@@ -34,7 +38,10 @@ pub(crate) fn begins_body(tree: &Tree) -> bool {
     is_item && tree.errors().first().is_none_or(|error| error.start as usize >= start)
 }
 
-pub(crate) fn json_body(document: &Parsed<Document>, evaluate: &mut Evaluate<'_>) -> Result<Value, Diagnostics> {
+pub(crate) fn json_body(
+    document: &Parsed<Document>,
+    evaluate: &mut Evaluate<'_>,
+) -> Result<Value, Diagnostics> {
     if !document.errors().is_empty() {
         return Err(document.diagnostics());
     }

@@ -40,7 +40,9 @@ pub(crate) struct Context {
 /// Returns the functions of a [`Context`], for help and completion.
 pub(crate) fn all_functions() -> &'static Functions {
     static TABLE: OnceLock<Arc<Functions>> = OnceLock::new();
-    TABLE.get_or_init(|| strata_terraform::functions(Arc::new(System::new(Vec::new())), ".", Arc::default()))
+    TABLE.get_or_init(|| {
+        strata_terraform::functions(Arc::new(System::new(Vec::new())), ".", Arc::default())
+    })
 }
 
 impl Context {
@@ -57,9 +59,12 @@ impl Context {
         let is_required = matches!(place, Place::Module(_)) || !inputs.options.is_empty();
         let exists = !matches!(place, Place::Beside(_)) && has_module(system.files(), &directory);
         if is_required && !exists {
-            return Err(Diagnostic::error("usage", format!("there is no Terraform module in `{directory}`"))
-                .hint("name a directory with `.tf` files, or use `--vars` and `--var` outside a module")
-                .into());
+            return Err(Diagnostic::error(
+                "usage",
+                format!("there is no Terraform module in `{directory}`"),
+            )
+            .hint("name a directory with `.tf` files, or use `--vars` and `--var` outside a module")
+            .into());
         }
         let mut context = Self {
             variables: inputs.given.clone(),
@@ -89,22 +94,28 @@ impl Context {
     /// Returns the names that expressions can use, as far as the module has been read.
     pub(crate) fn names(&self) -> Map {
         let module = self.module.as_ref().map(Module::names).unwrap_or_default();
-        let own = self.variables.iter().filter(|it| it.key.as_str() != Some("var") || module.is_empty());
+        let own =
+            self.variables.iter().filter(|it| it.key.as_str() != Some("var") || module.is_empty());
         module.iter().chain(own).map(|entry| (entry.key, entry.value.clone())).collect()
     }
 
     /// Defines the names that differ between the instances of Terraform's blocks as unknown.
     pub(crate) fn add_instance_names(&mut self, iterators: impl Iterator<Item: AsRef<str>>) {
         let iterators = iterators.map(|name| Key::new(name.as_ref()));
-        let names = iterators.chain(["count", "each", "self"].map(Key::new)).map(|it| (it, Value::dynamic()));
-        self.variables = names.chain(self.variables.iter().map(|it| (it.key, it.value.clone()))).collect();
+        let names = iterators
+            .chain(["count", "each", "self"].map(Key::new))
+            .map(|it| (it, Value::dynamic()));
+        self.variables =
+            names.chain(self.variables.iter().map(|it| (it.key, it.value.clone()))).collect();
     }
 
     pub(crate) fn evaluate(&mut self, expression: &Expression) -> Result<Value, Diagnostics> {
         let functions = Arc::clone(&self.functions);
         // Marks are kept, so that errors show no element of a sensitive collection.
         let scope = Scope::new().with_functions(&functions).keeping_marks();
-        let scope = scope.with_variables(self.variables.clone()).with_interrupt(crate::interrupt::new_flag());
+        let scope = scope
+            .with_variables(self.variables.clone())
+            .with_interrupt(crate::interrupt::new_flag());
         if expression.needs_module(&scope) {
             self.load()?;
         }

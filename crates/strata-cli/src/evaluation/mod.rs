@@ -48,7 +48,11 @@ fn functions_alone() -> Scope<'static> {
 
 /// `file` is what messages quote. In the console it also has the `name =` that the tree lacks.
 pub(crate) fn compile(tree: &Tree, file: &SourceFile) -> Result<Expression, Diagnostics> {
-    if tree.errors().is_empty() { Ok(Expression::of_tree(tree, file)) } else { Err(tree.diagnostics(file)) }
+    if tree.errors().is_empty() {
+        Ok(Expression::of_tree(tree, file))
+    } else {
+        Err(tree.diagnostics(file))
+    }
 }
 
 pub(crate) fn render(file: &Arc<SourceFile>, scope: &Scope<'_>) -> Result<Value, Diagnostics> {

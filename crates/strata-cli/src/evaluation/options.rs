@@ -53,7 +53,8 @@ impl FromArgMatches for ModuleOptions {
         let Declared { var_file, set, allow_read } = Declared::from_arg_matches(matches)?;
         let positions = |id| matches.indices_of(id).into_iter().flatten();
         let files = positions("var_file").zip(var_file.into_iter().map(Setting::File));
-        let mut all: Vec<_> = files.chain(positions("set").zip(set.into_iter().map(Setting::Variable))).collect();
+        let mut all: Vec<_> =
+            files.chain(positions("set").zip(set.into_iter().map(Setting::Variable))).collect();
         all.sort_by_key(|(position, _)| *position);
         Ok(Self { settings: all.into_iter().map(|(_, setting)| setting).collect(), allow_read })
     }
@@ -70,9 +71,13 @@ impl ModuleOptions {
             Setting::Variable(text) => {
                 // The text is not quoted, because it may be a secret.
                 let (name, value) = text.split_once('=').ok_or_else(|| {
-                    Diagnostic::error("usage", "`-var` needs a name and a value").hint("write `-var zone=eu`")
+                    Diagnostic::error("usage", "`-var` needs a name and a value")
+                        .hint("write `-var zone=eu`")
                 })?;
-                Ok(Input::Variable(name.to_owned(), sources.add_private(format!("-var {name}"), value.into())))
+                Ok(Input::Variable(
+                    name.to_owned(),
+                    sources.add_private(format!("-var {name}"), value.into()),
+                ))
             }
         };
         self.settings.iter().map(input).collect()

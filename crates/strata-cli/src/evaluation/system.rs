@@ -1,7 +1,6 @@
 //! The machine, as Terraform's functions and modules see it.
 
 use std::env;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use strata_files::path::PathExt as _;
 use strata_files::{Disk, Files};
@@ -42,7 +41,7 @@ impl Host for System {
     }
 
     fn now(&self) -> Option<i64> {
-        SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_secs().try_into().ok()
+        (crate::commands::now()? / 1_000_000_000).try_into().ok()
     }
 
     fn bcrypt(&self, password: &str, cost: u32) -> Option<String> {

@@ -1,14 +1,21 @@
 //! Replaces unknown values with what they are.
 
 use strata_terraform::Cause;
-use strata_value::{Kind, Step, Value};
+use strata_value::{Kind, Seq, Step, Value};
 
 /// Replaces each unknown value with the result of `replace` for its path.
-pub(crate) fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
+pub(crate) fn replace_unknown(
+    value: &Value,
+    replace: &mut dyn FnMut(&[Step], &Value) -> Value,
+) -> Value {
     walk(value, &mut Vec::new(), replace)
 }
 
-fn walk(value: &Value, path: &mut Vec<Step>, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
+fn walk(
+    value: &Value,
+    path: &mut Vec<Step>,
+    replace: &mut dyn FnMut(&[Step], &Value) -> Value,
+) -> Value {
     if !value.contains_unknown() {
         return value.clone();
     }
@@ -21,12 +28,15 @@ fn walk(value: &Value, path: &mut Vec<Step>, replace: &mut dyn FnMut(&[Step], &V
         path.pop();
         value
     };
+    let mut elements =
+        |all: &Seq| all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>();
     match value.kind() {
-        Kind::List(all) | Kind::Tuple(all) | Kind::Set(all) => {
-            Value::tuple(all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>())
-        }
-        Kind::Map(map) | Kind::Object(map) => {
-            Value::object(map.iter().map(|it| (it.key, inner(Step::Key(it.key), &it.value))).collect::<strata_value::Map>())
+        Kind::List(all) => Value::list(elements(all)),
+        Kind::Tuple(all) => Value::tuple(elements(all)),
+        Kind::Set(all) => Value::set_in_order(elements(all)),
+        Kind::Map(map) => Value::map(map.map_values(|_, it| inner(Step::Key(it.key), &it.value))),
+        Kind::Object(map) => {
+            Value::object(map.map_values(|_, it| inner(Step::Key(it.key), &it.value)))
         }
         Kind::Marked(_) => walk(&value.unmark().0, path, replace).marked(value.marks()),
         _ => value.clone(),
@@ -37,6 +47,7 @@ fn walk(value: &Value, path: &mut Vec<Step>, replace: &mut dyn FnMut(&[Step], &V
 /// words before the colon.
 pub(crate) fn placeholder(causes: &[Cause]) -> String {
     let named: Vec<String> = causes.iter().take(3).map(Cause::to_string).collect();
-    let (colon, more) = (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });
+    let (colon, more) =
+        (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });
     format!("(known after apply{colon}{}{more})", named.join(", "))
 }

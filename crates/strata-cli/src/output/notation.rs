@@ -86,8 +86,8 @@ fn scalar(value: &Value) -> String {
             "(sensitive)".to_owned()
         }
         Kind::Marked(marked) if marked.marks().contains(strata_terraform::EPHEMERAL) => {
-"(ephemeral)".to_owned()
-}
+            "(ephemeral)".to_owned()
+        }
         Kind::Marked(_) => "(marked)".to_owned(),
         Kind::Capsule(capsule) => match &capsule.data {
             CapsuleData::Text(text) if capsule.type_name == VERBATIM => text.to_string(),

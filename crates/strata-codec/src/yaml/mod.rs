@@ -14,6 +14,7 @@ mod errors;
 mod events;
 mod flavor;
 mod goccy;
+mod layout;
 mod libyaml;
 mod loose;
 mod outline;
@@ -32,6 +33,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 pub(crate) use documents::{first_data, second_document};
 pub(crate) use errors::key_value_hint;
 pub use flavor::{Flavor, Profile};
+pub use layout::{WrittenForm, WrittenNode, layout};
 pub use outline::{Outline, WrittenEntry};
 pub use write::{write, write_lines};
 

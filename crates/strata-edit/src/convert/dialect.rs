@@ -106,6 +106,47 @@ const TERRAFORM: &[Row] = &[
     ("state plan default remote_state_data_source fallback", "method", Attribute(Bare)),
 ];
 
+/// The common resources whose blocks are really attributes, with the names of those blocks and all of
+/// their arguments. JSON must set each argument (Terraform, "Attributes as Blocks"). A provider
+/// ignores those it does not have, and its own schema replaces this table.
+pub(super) const ATTRIBUTES_AS_BLOCKS: &[(&str, &str, &str)] = &[
+    (
+        "aws_security_group aws_default_security_group",
+        "ingress egress",
+        "cidr_blocks description from_port ipv6_cidr_blocks prefix_list_ids protocol \
+         security_groups self to_port",
+    ),
+    (
+        "aws_route_table aws_default_route_table",
+        "route",
+        "carrier_gateway_id cidr_block core_network_arn destination_prefix_list_id \
+         egress_only_gateway_id gateway_id instance_id ipv6_cidr_block local_gateway_id \
+         nat_gateway_id network_interface_id transit_gateway_id vpc_endpoint_id \
+         vpc_peering_connection_id",
+    ),
+    (
+        "aws_network_acl",
+        "ingress egress",
+        "action cidr_block from_port icmp_code icmp_type ipv6_cidr_block protocol rule_no to_port",
+    ),
+    (
+        "azurerm_network_security_group",
+        "security_rule",
+        "access description destination_address_prefix destination_address_prefixes \
+         destination_application_security_group_ids destination_port_range \
+         destination_port_ranges direction name priority protocol source_address_prefix \
+         source_address_prefixes source_application_security_group_ids source_port_range \
+         source_port_ranges",
+    ),
+    ("azurerm_route_table", "route", "address_prefix name next_hop_in_ip_address next_hop_type"),
+    (
+        "azurerm_key_vault",
+        "access_policy",
+        "application_id certificate_permissions key_permissions object_id secret_permissions \
+         storage_permissions tenant_id",
+    ),
+];
+
 const TERRAFORM_TEST: &[Row] = &[
     ("", "run", Ordered(1)),
     ("", "provider mock_provider variable", Block(1)),
@@ -155,6 +196,8 @@ const NOMAD: &[Row] = &[
     (NOMAD_BLOCKS, NOMAD_LABELED, Block(1)),
     ("job group task region service sidecar_service sidecar_task", "meta env", Block(0)),
     ("task sidecar_task proxy scaling", "config policy", Block(0)),
+    ("policy", "check target", Block(1)),
+    ("check", "strategy", Block(1)),
     ("job config policy", "*", Foreign),
     (NOMAD_LABELED, "*", Foreign),
     (NOMAD_BLOCKS, "*", Foreign),

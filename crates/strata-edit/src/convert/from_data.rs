@@ -46,7 +46,8 @@ impl Conversion {
         let is_name = |name: &str| is_identifier(name) || self.is_comment(name);
         let has_names = |map: &&Map| map.iter().all(|entry| is_name(&entry.key.to_string()));
         let may_be_body = self.texts == Texts::Templates || value.as_map().is_some();
-        match objects(value).filter(|it| may_be_body && !it.is_empty() && it.iter().all(has_names)) {
+        match objects(value).filter(|it| may_be_body && !it.is_empty() && it.iter().all(has_names))
+        {
             Some(objects) => writer.body(&objects, self.file()),
             None => {
                 writer.expression(value);
@@ -61,7 +62,23 @@ impl Conversion {
 
 /// Returns the objects of a body, which is an object or an array of objects.
 fn objects(value: &Value) -> Option<Vec<&Map>> {
-    value.as_seq().map_or(std::slice::from_ref(value), |all| all).iter().map(Value::as_map).collect()
+    value
+        .as_seq()
+        .map_or(std::slice::from_ref(value), |all| all)
+        .iter()
+        .map(Value::as_map)
+        .collect()
+}
+
+/// Removes the arguments that only JSON needs.
+fn without_nulls(bodies: &[Value]) -> Value {
+    let set = |body: &Value| match body.as_map() {
+        Some(map) => {
+            Value::object(map.iter().filter(|it| !it.value.is_null()).cloned().collect::<Vec<_>>())
+        }
+        None => body.clone(),
+    };
+    Value::tuple(bodies.iter().map(set).collect::<Vec<_>>())
 }
 
 fn guesses(names: &BTreeSet<String>) -> Diagnostics {
@@ -94,10 +111,12 @@ impl Writer<'_> {
         for object in objects {
             let comment = object.get(Key::new("//")).filter(|_| self.conversion.has_dialect());
             let hints = comment.and_then(Hints::read);
-            let entries = object.iter().filter(|it| hints.is_none() || it.key.as_str() != Some("//"));
+            let entries =
+                object.iter().filter(|it| hints.is_none() || it.key.as_str() != Some("//"));
             for Entry { key, value, .. } in entries {
                 let (name, shape) = (key.to_string(), Shape::of(value));
-                let labels = hints.as_ref().unwrap_or(&Hints::default()).labels(place, &name, shape);
+                let labels =
+                    hints.as_ref().unwrap_or(&Hints::default()).labels(place, &name, shape);
                 let separated = self.out.len() > start && (after_block || labels.is_some());
                 if self.separated(separated, |writer| writer.item(&name, labels, value, place)) {
                     after_block = labels.is_some();
@@ -116,7 +135,9 @@ impl Writer<'_> {
             let message = format!("`{name}` is not a valid attribute or block name");
             self.reject(value, "convert-name", message);
         } else if let Some(labels) = labels {
-            self.blocks(name, labels, "", value, place.block(name));
+            let set =
+                place.required_in_json(name).and(value.as_seq()).map(|all| without_nulls(all));
+            self.blocks(name, labels, "", set.as_ref().unwrap_or(value), place.block(name));
         } else {
             self.out.extend([name, " = "]);
             self.role = place.role(name);
@@ -159,7 +180,14 @@ impl Writer<'_> {
 
     /// Writes the blocks of one type. `labels` counts the remaining labels, and `header` holds the
     /// earlier ones.
-    fn blocks(&mut self, block_type: &str, labels: usize, header: &str, value: &Value, place: Place<'_>) {
+    fn blocks(
+        &mut self,
+        block_type: &str,
+        labels: usize,
+        header: &str,
+        value: &Value,
+        place: Place<'_>,
+    ) {
         let block = |writer: &mut Self, objects: &[&Map]| {
             writer.out.extend([block_type, header, " {\n"]);
             writer.body(objects, place);
@@ -181,7 +209,13 @@ impl Writer<'_> {
                     let label = entry.key.to_string();
                     let header = format!("{header} {}", super::quote(&label));
                     written |= self.separated(written, |writer| {
-                        writer.blocks(block_type, labels - 1, &header, &entry.value, place.labeled(&label));
+                        writer.blocks(
+                            block_type,
+                            labels - 1,
+                            &header,
+                            &entry.value,
+                            place.labeled(&label),
+                        );
                     });
                 }
             }
@@ -246,7 +280,8 @@ impl Writer<'_> {
 
     /// In HCL JSON, object keys are templates too.
     fn key(&mut self, name: &str, value: &Value) -> String {
-        if self.role == Role::Bare && parse_traversal_abs(name).errors().is_empty() && name != "for" {
+        if self.role == Role::Bare && parse_traversal_abs(name).errors().is_empty() && name != "for"
+        {
             return name.to_owned();
         }
         if !self.has_templates() || !name.contains("${") && !name.contains("%{") {
@@ -295,7 +330,8 @@ impl Writer<'_> {
 
 /// Returns the source of a reference, keyword or type, or `None` if the string is something else.
 fn bare(text: &str) -> Option<String> {
-    embeddable(text).filter(|source| source.starts_with(|first: char| first.is_alphabetic() || first == '_'))
+    embeddable(text)
+        .filter(|source| source.starts_with(|first: char| first.is_alphabetic() || first == '_'))
 }
 
 /// Detects a leading variable named `for`, which after `[` would start a `for` expression

@@ -30,7 +30,13 @@ impl Hints {
     }
 
     /// Notes a property, which has `labels` if it holds blocks.
-    pub(super) fn note(&mut self, place: Place<'_>, name: &str, labels: Option<usize>, value: &Value) {
+    pub(super) fn note(
+        &mut self,
+        place: Place<'_>,
+        name: &str,
+        labels: Option<usize>,
+        value: &Value,
+    ) {
         match labels {
             _ if place.labels(name, Shape::of(value)) == labels => {}
             Some(labels) => self.blocks.push((Key::new(name), Value::int(i64::from(labels as u8)))),

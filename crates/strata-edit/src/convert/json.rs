@@ -140,7 +140,10 @@ impl Reader<'_> {
             ValueKind::Object => {
                 let entries = json.properties().map(|property| {
                     let label = property.name();
-                    (Key::new(&label), self.blocks(property.value(), labels - 1, place.labeled(&label)))
+                    (
+                        Key::new(&label),
+                        self.blocks(property.value(), labels - 1, place.labeled(&label)),
+                    )
                 });
                 by_label(entries.collect())
             }

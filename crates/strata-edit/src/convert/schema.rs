@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use strata_syntax::is_identifier;
 use strata_value::{Key, Value};
 
-use super::dialect::{Dialect, FOREIGN};
+use super::dialect::{ATTRIBUTES_AS_BLOCKS, Dialect, FOREIGN};
 use super::{Options, Texts};
 
 /// The settings of a conversion, including what it knows about the program that reads the file.
@@ -28,6 +28,7 @@ use super::{Options, Texts};
 pub struct Conversion {
     pub(super) texts: Texts,
     pub(super) keeps_order: bool,
+    pub(super) dialect: Option<Dialect>,
     /// By the enclosing block's type, then by name. Empty without a dialect.
     table: HashMap<&'static str, HashMap<&'static str, Entry>>,
     blocks: BTreeMap<String, usize>,
@@ -54,13 +55,14 @@ impl Conversion {
     /// Creates a conversion that knows no block types.
     pub fn new(texts: Texts) -> Self {
         let (table, blocks) = Default::default();
-        Self { texts, keeps_order: false, table, blocks, providers: None }
+        Self { texts, keeps_order: false, dialect: None, table, blocks, providers: None }
     }
 
     /// Follows a program's rules. Its blocks are then grouped by label wherever their order has no
     /// meaning, so the shape of the data does not depend on it.
     #[must_use]
     pub fn dialect(mut self, dialect: Dialect) -> Self {
+        (self.dialect, self.table) = (Some(dialect), HashMap::new());
         for (parents, names, entry) in dialect.rows() {
             for parent in parents.split(' ') {
                 let entries = names.split(' ').map(|name| (name, *entry));
@@ -90,11 +92,11 @@ impl Conversion {
     }
 
     pub(super) fn has_dialect(&self) -> bool {
-        !self.table.is_empty()
+        self.dialect.is_some()
     }
 
     pub(super) fn file(&self) -> Place<'_> {
-        Place { conversion: self, block_type: "", provided: None, is_labeled: true }
+        Place { conversion: self, block_type: "", provided: None, is_labeled: true, rule: None }
     }
 
     /// See the HCL JSON specification, "Structural Elements".
@@ -111,7 +113,10 @@ impl Conversion {
             "ephemeral" => "ephemeral_resource_schemas",
             "provider" => {
                 let is_named = |address: Key| address.to_string().rsplit('/').next() == Some(label);
-                return get(get(&providers.find(|it| is_named(it.key))?.value, "provider")?, "block");
+                return get(
+                    get(&providers.find(|it| is_named(it.key))?.value, "provider")?,
+                    "block",
+                );
             }
             _ => return None,
         };
@@ -195,6 +200,8 @@ pub(super) struct Place<'c> {
     provided: Option<&'c Value>,
     /// Whether [`Self::labeled`] has seen the first label.
     is_labeled: bool,
+    /// The resource's names and arguments in [`ATTRIBUTES_AS_BLOCKS`].
+    rule: Option<(&'static str, &'static str)>,
 }
 
 impl<'c> Place<'c> {
@@ -232,11 +239,11 @@ impl<'c> Place<'c> {
         match (self.entry(name)?, shape) {
             (Entry::Attribute(_), _) => None,
             (Entry::Foreign, _) => match self.provided {
-                Some(schema) => {
+                Some(schema) if objects_type(schema, name).is_none() => {
                     let mode = get(get(get(schema, "block_types")?, name)?, "nesting_mode");
                     Some(usize::from(mode.and_then(Value::as_str) == Some("map")))
                 }
-                None => (shape == Shape::Array(true)).then_some(0),
+                _ => (shape == Shape::Array(true)).then_some(0),
             },
             // Nomad has blocks and attributes of the same name, and takes `env` in either form.
             (_, Shape::Other) | (Entry::Block(0), Shape::Object(false)) if !self.is_file() => None,
@@ -248,10 +255,13 @@ impl<'c> Place<'c> {
         self.block_type.is_empty()
     }
 
-    /// Returns the attributes of the objects that a provider also accepts as blocks of this name.
-    /// JSON must set them all (Terraform, "Attributes as Blocks").
-    pub(super) fn required_in_json(self, name: &str) -> Option<impl Iterator<Item = Key> + 'c> {
-        Some(objects_type(self.provided?, name)?.as_map()?.iter().map(|entry| entry.key))
+    /// Returns the arguments that JSON must set in each block of this name, if it is really an attribute.
+    pub(super) fn required_in_json(self, name: &str) -> Option<Vec<Key>> {
+        if let Some(schema) = self.provided {
+            return Some(objects_type(schema, name)?.as_map()?.iter().map(|it| it.key).collect());
+        }
+        let (_, arguments) = self.rule.filter(|(names, _)| has_word(names, name))?;
+        Some(arguments.split(' ').map(Key::new).collect())
     }
 
     /// Enters a block. Pass its labels to [`Self::labeled`] next.
@@ -265,17 +275,22 @@ impl<'c> Place<'c> {
             }
             _ => (UNKNOWN, None),
         };
-        Self { block_type, provided, is_labeled: false, ..self }
+        Self { block_type, provided, is_labeled: false, rule: None, ..self }
     }
 
     pub(super) fn labeled(self, label: &str) -> Self {
+        if self.is_labeled {
+            return self;
+        }
         let provided = match self.block_type {
-            _ if self.is_labeled => self.provided,
             FOREIGN => self.provided,
             "dynamic" => self.nested(label),
             block_type => self.conversion.provided(block_type, label),
         };
-        Self { provided, is_labeled: true, ..self }
+        let rule = ATTRIBUTES_AS_BLOCKS
+            .iter()
+            .find(|it| self.block_type == "resource" && has_word(it.0, label));
+        Self { provided, is_labeled: true, rule: rule.map(|it| (it.1, it.2)), ..self }
     }
 
     fn nested(self, name: &str) -> Option<&'c Value> {
@@ -294,6 +309,10 @@ fn objects_type<'v>(schema: &'v Value, name: &str) -> Option<&'v Value> {
     };
     let ty = get(get(get(schema, "attributes")?, name)?, "type")?;
     argument(argument(ty, &["list", "set"])?, &["object"])
+}
+
+fn has_word(words: &str, word: &str) -> bool {
+    words.split(' ').any(|it| it == word)
 }
 
 pub(super) fn get<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {

@@ -55,7 +55,8 @@ impl Conversion {
         value: &mut AttributeValue<'_>,
     ) -> Result<Converted<Value>, Diagnostics> {
         let (errors, notes) = Default::default();
-        let mut structure = Structure { conversion: self, is_for_dialect, file, value, errors, notes };
+        let mut structure =
+            Structure { conversion: self, is_for_dialect, file, value, errors, notes };
         let value = structure.body(body, self.file());
         let Structure { mut errors, notes, .. } = structure;
         if value.depth() > Value::MAX_DEPTH {
@@ -108,7 +109,8 @@ impl Structure<'_, '_, '_> {
             let was_block = is_block.insert(name, matches!(item, Item::Block(_)));
             match item {
                 Item::Attribute(attribute) if was_block.is_none() => {
-                    let value = attribute.expression().map(|it| self.expression(it, place.role(name)));
+                    let value =
+                        attribute.expression().map(|it| self.expression(it, place.role(name)));
                     part.properties.push((name, Property::Attribute(value.unwrap_or(Value::NULL))));
                 }
                 Item::Block(block) if was_block != Some(false) => {
@@ -138,15 +140,19 @@ impl Structure<'_, '_, '_> {
     /// Whether a block needs a new object to stay after the last one of its sequence.
     fn is_out_of_order(&mut self, block: ast::Block<'_>, part: &Part<'_>) -> bool {
         let last = part.sequences.get(&*self.sequence(block));
-        if part.indexes.get(block.block_type()).zip(last).is_none_or(|(index, last)| index >= last) {
+        if part.indexes.get(block.block_type()).zip(last).is_none_or(|(index, last)| index >= last)
+        {
             return false;
         }
         let splits = self.conversion.keeps_order || self.is_for_dialect;
         if !splits && self.notes.is_empty() {
             self.notes.push(
-                Diagnostic::info("convert-order", "blocks are grouped by type, which changes their order")
-                    .at(self.file.span(block.def_range()), "this one moves up")
-                    .hint("add `--keep-order` if the order matters"),
+                Diagnostic::info(
+                    "convert-order",
+                    "blocks are grouped by type, which changes their order",
+                )
+                .at(self.file.span(block.def_range()), "this one moves up")
+                .hint("add `--keep-order` if the order matters"),
             );
         }
         splits
@@ -160,8 +166,12 @@ impl Structure<'_, '_, '_> {
         }
         let inner = labels.iter().fold(place.block(name), |inner, label| inner.labeled(label));
         let mut value = block.body().map_or(Value::NULL, |body| self.body(body, inner));
-        if let Some((required, set)) = place.required_in_json(name).zip(value.as_map()) {
-            let unset = required.filter(|key| set.get(*key).is_none()).map(|key| (key, Value::NULL));
+        let required = place.required_in_json(name).filter(|_| self.is_for_dialect);
+        if let Some((required, set)) = required.zip(value.as_map()) {
+            let unset = required
+                .into_iter()
+                .filter(|key| set.get(*key).is_none())
+                .map(|key| (key, Value::NULL));
             let set = set.iter().map(|entry| (entry.key, entry.value.clone()));
             value = Value::object(set.chain(unset).collect::<Map>());
         }
@@ -183,7 +193,7 @@ impl Structure<'_, '_, '_> {
                     (blocks.first().map(|block| block.0.len()), self.blocks(name, &blocks, place))
                 }
             };
-            if self.is_for_dialect && self.conversion.is_comment("//") && place.required_in_json(name).is_none() {
+            if self.is_for_dialect && self.conversion.is_comment("//") {
                 hints.note(place, name, labels, &value);
             }
             entries.push((Key::new(name), value));
@@ -246,7 +256,9 @@ fn nested(blocks: &[Labeled], level: usize) -> Value {
     }
     let distinct: HashSet<Key> = labeled.iter().map(|(label, _)| *label).collect();
     match &elements[..] {
-        _ if distinct.len() == elements.len() => Value::object(labeled.into_iter().collect::<Map>()),
+        _ if distinct.len() == elements.len() => {
+            Value::object(labeled.into_iter().collect::<Map>())
+        }
         // A body of several objects needs an array around it, or each would be a block.
         [only] if only.as_seq().is_none() => only.clone(),
         _ => Value::tuple(elements),

@@ -9,6 +9,7 @@ use strata_value::{BigNumber, Key, Map, Value};
 use super::schema::{ALIASES, Conversion, Converted, Role};
 use super::structure::{duplicate_name, too_deep};
 use super::template::{bare_source, literal, pieces};
+use super::{Dialect, nomad};
 
 /// How to interpret strings in data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,7 +84,8 @@ impl Conversion {
             Role::Value => self.texts,
             Role::Literal | Role::Requirement => Texts::Plain,
         };
-        let mut converter = Converter { file, texts, role, errors: Diagnostics::new() };
+        let is_nomad = self.dialect == Some(Dialect::Nomad);
+        let mut converter = Converter { file, texts, role, is_nomad, errors: Diagnostics::new() };
         let value = converter.expression(expression);
         match role {
             _ if converter.errors.is_empty() => Ok(value),
@@ -101,32 +103,37 @@ impl Conversion {
 #[cfg(feature = "select")]
 pub(crate) fn expression_to_data(expression: Expression<'_>, file: &SourceFile) -> Value {
     let (texts, role, errors) = (Texts::Templates, Role::Value, Diagnostics::new());
-    let mut converter = Converter { file, texts, role, errors };
+    let mut converter = Converter { file, texts, role, is_nomad: false, errors };
     let value = converter.expression(expression);
     if converter.errors.is_empty() { value } else { converter.code(expression) }
 }
 
 /// Converts references, keywords or a type to their source, within any lists and objects.
 pub(super) fn bare(expression: Expression<'_>) -> Value {
-    let source = |expression: Expression<'_>| match expression {
-        // Before 0.12, Terraform had these in quotes.
-        Expression::Template(it) => literal(&pieces(it)).unwrap_or_else(|| it.node().text().into()),
-        _ => expression.node().text().to_owned(),
-    };
     match expression {
         Expression::Tuple(tuple) => Value::tuple(tuple.elements().map(bare).collect::<Vec<_>>()),
         Expression::Object(object) => {
-            let entry = |it: ast::ObjectItem<'_>| Some((Key::new(&source(it.key()?)), bare(it.value()?)));
+            let entry = |it: ast::ObjectItem<'_>| {
+                Some((Key::new(&source_or_text(it.key()?)), bare(it.value()?)))
+            };
             Value::object(object.items().filter_map(entry).collect::<Map>())
         }
-        _ => Value::string(source(expression)),
+        // Before 0.12, Terraform had these in quotes.
+        _ => Value::string(source_or_text(expression)),
     }
+}
+
+/// Returns the text of a literal string, or the source of any other expression.
+pub(crate) fn source_or_text(expression: Expression<'_>) -> String {
+    let text = if let Expression::Template(it) = expression { literal(&pieces(it)) } else { None };
+    text.unwrap_or_else(|| expression.node().text().to_owned())
 }
 
 struct Converter<'f> {
     file: &'f SourceFile,
     texts: Texts,
     role: Role,
+    is_nomad: bool,
     errors: Diagnostics,
 }
 
@@ -135,7 +142,10 @@ impl Converter<'_> {
         match expression {
             Expression::Literal(literal) => self.literal(literal.node(), ""),
             Expression::Template(template) => {
-                let pieces = pieces(template);
+                let mut pieces = pieces(template);
+                if self.is_nomad {
+                    nomad::defer(&mut pieces);
+                }
                 match (literal(&pieces), self.texts) {
                     (Some(text), Texts::Plain) => Value::string(text),
                     (_, Texts::Templates) => Value::string(bare_source(&pieces)),
@@ -159,6 +169,10 @@ impl Converter<'_> {
                 }
                 _ => self.code(expression),
             },
+            _ if self.is_nomad && nomad::is_deferred(expression, &[]) => {
+                let text = format!("${{{}}}", expression.node().text());
+                Value::string(if self.texts == Texts::Plain { text } else { format!("${text}") })
+            }
             _ => self.code(expression),
         }
     }

@@ -71,7 +71,7 @@ impl From<Value> for Expr {
 }
 
 /// Validates expression source, adding parentheses if a newline in it would end the attribute.
-fn source(text: &str) -> Result<String, EditError> {
+pub(crate) fn source(text: &str) -> Result<String, EditError> {
     let error = |reason: &str| EditError::Expression {
         text: text.trim().to_owned(),
         reason: reason.to_owned(),
@@ -109,7 +109,7 @@ fn with_line_end(node: NodeRef<'_>) -> String {
     format!("{}{line_end}", node.text())
 }
 
-pub(super) fn ends_in_heredoc(node: NodeRef<'_>) -> bool {
+pub(crate) fn ends_in_heredoc(node: NodeRef<'_>) -> bool {
     node.leaves().last().is_some_and(|leaf| leaf.kind() == HeredocClose)
 }
 

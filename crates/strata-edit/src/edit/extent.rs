@@ -124,14 +124,20 @@ pub(super) fn indentation(tree: &Tree, offset: usize) -> &str {
 
 /// Copies a range of the source, replacing the indentation `from` with `to`. Lines inside heredocs
 /// and comments are unchanged.
-pub(super) fn reindented(tree: &Tree, cut: Range<usize>, from: &str, to: &str) -> String {
+pub(crate) fn reindented(tree: &Tree, cut: Range<usize>, from: &str, to: &str) -> String {
     let text = tree.text().get(cut.clone()).unwrap_or_default();
-    if from == to {
+    if from == to || !text.contains('\n') {
         return text.to_owned();
     }
     let mut out = String::with_capacity(text.len());
     let mut line_start = false;
-    for leaf in tree.leaves().filter(|leaf| cut.start <= leaf.range().start) {
+    let (mut first, mut end) = (0, tree.len());
+    while first < end {
+        let middle = first.midpoint(end);
+        let is_before = tree.node(middle).is_some_and(|node| node.range().start < cut.start);
+        (first, end) = if is_before { (middle + 1, end) } else { (first, middle) };
+    }
+    for leaf in (first..).map_while(|index| tree.node(index)).filter(|node| node.is_leaf()) {
         if leaf.range().end > cut.end {
             break;
         }

@@ -66,3 +66,7 @@ pub(crate) use expression::fits_in_attribute;
 pub(crate) use extent::ends_its_line;
 pub use path::{BlockPath, BlockStep, ItemName};
 pub use slot::Position;
+#[cfg(feature = "select")]
+pub(crate) use {
+    expression::ends_in_heredoc, expression::source as expression_source, extent::reindented,
+};

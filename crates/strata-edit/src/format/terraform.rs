@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use strata_syntax::SyntaxKind::{
-    HeredocClose, LParen, LineComment, Newline, QuoteClose, QuoteOpen, QuotedTemplate, RParen, SequenceClose,
-    Whitespace,
+    HeredocClose, LParen, LineComment, Newline, QuoteClose, QuoteOpen, QuotedTemplate, RParen,
+    SequenceClose, Whitespace,
 };
 use strata_syntax::ast::{Block, Body, Item, Label, Part, Template};
 use strata_syntax::{NodeRef, Tree};
@@ -99,9 +99,8 @@ fn unwrapped(value: NodeRef<'_>) -> Option<String> {
         return None;
     }
     // To Terraform, the newline that ends a comment is part of the comment.
-    let is_break = |at: usize| {
-        inner[at].kind() == Newline && (at == 0 || inner[at - 1].kind() != LineComment)
-    };
+    let is_break =
+        |at: usize| inner[at].kind() == Newline && (at == 0 || inner[at - 1].kind() != LineComment);
     let first = (0..inner.len()).find(|at| !is_break(*at))?;
     let last = (0..inner.len()).rfind(|at| !is_break(*at))?;
     let text = &value.tree().text()[inner[first].range().start..inner[last].range().end];
@@ -110,7 +109,8 @@ fn unwrapped(value: NodeRef<'_>) -> Option<String> {
     let newline = if inner[last].kind() == HeredocClose { "\n" } else { "" };
     // A heredoc or a line comment would swallow whatever follows the value.
     let needs_line = matches!(inner[last].kind(), HeredocClose | Newline);
-    let fits = !text.contains('\n') || fits_in_attribute(text) && (!needs_line || ends_its_line(value));
+    let fits =
+        !text.contains('\n') || fits_in_attribute(text) && (!needs_line || ends_its_line(value));
     Some(if stays_bare && fits { text.to_owned() } else { format!("({text}{newline})") })
 }
 

@@ -141,8 +141,13 @@ impl<'e> Evaluation<'e> {
                 Some(message::call_failed(site, error, None, span, show_values))
             }
             _ => error.cause.iter().find(|cause| is_final(cause.code)).map(|cause| {
-                let hidden = || FunctionError::new("a call within it is not carried out").code(cause.code);
-                if show_values { cause.clone() } else { message::call_failed(site, &hidden(), None, span, false) }
+                let hidden =
+                    || FunctionError::new("a call within it is not carried out").code(cause.code);
+                if show_values {
+                    cause.clone()
+                } else {
+                    message::call_failed(site, &hidden(), None, span, false)
+                }
             }),
         };
         if let Some(disabled) = disabled {

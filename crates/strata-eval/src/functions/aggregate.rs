@@ -12,8 +12,7 @@ pub(super) const TERRAFORM: &[Builtin] = &[
     Builtin::new(
         "one",
         "Returns the only element of a list, set or tuple, or null if it is empty.",
-        &[Parameter::new("list", ParameterType::Any, "A collection with at most one element.")
-            .or_marked()],
+        &[Parameter::new("list", ParameterType::Any, "A collection with at most one element.")],
         Body::Computed { result: one_type, body: one },
     )
     .nullable(),
@@ -63,7 +62,7 @@ fn one(args: &[Value]) -> Result<Value, FunctionError> {
         }
         more => return Err(too_many(more.len())),
     };
-    Ok(value.marked(list.marks()))
+    Ok(value)
 }
 
 fn too_many(elements: usize) -> FunctionError {
@@ -104,7 +103,8 @@ fn decided(list: &Value, decisive: bool) -> Value {
         if element.is_null() { Some(false) } else { element.as_bool() }
     };
     let elements = || list.as_seq().into_iter().flatten();
-    if elements().any(|element| is(element) == Some(decisive)) {
+    // `alltrue` gives up at the first unknown element.
+    if elements().take_while(|it| decisive || it.is_known()).any(|it| is(it) == Some(decisive)) {
         Value::bool(decisive)
     } else if elements().any(|element| is(element).is_none()) {
         Value::unknown_of(Type::Bool)

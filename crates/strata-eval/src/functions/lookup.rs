@@ -19,7 +19,7 @@ pub(super) const TABLE: &[Builtin] = &[
             )
             .or_marked(),
         ],
-        Body::Computed { result: lookup_type, body: lookup },
+        Body::Computed { result: lookup_type, body: cautious_lookup },
     )
     .nullable(),
     Builtin::new(
@@ -50,6 +50,16 @@ pub(super) fn lookup_type(args: &[Value]) -> Result<Type, FunctionError> {
     }
 }
 
+/// In go-cty, any unknown element makes the result unknown.
+fn cautious_lookup(args: &[Value]) -> Result<Value, FunctionError> {
+    let value = lookup(args)?;
+    Ok(if args[0].contains_unknown() {
+        Value::unknown_of(value.ty()).marked(args[0].marks() | args[1].marks())
+    } else {
+        value
+    })
+}
+
 pub(super) fn lookup(args: &[Value]) -> Result<Value, FunctionError> {
     let (input, key, default) = match args {
         [input, key] => (input, key, None),
@@ -69,8 +79,6 @@ pub(super) fn lookup(args: &[Value]) -> Result<Value, FunctionError> {
         (_, default) => default.cloned(),
     };
     let value = found.cloned().or(default).ok_or_else(no_key)?;
-    // As in go-cty, any unknown element makes the result unknown.
-    let value = if input.contains_unknown() { Value::unknown_of(value.ty()) } else { value };
     Ok(value.marked(marks | key_marks))
 }
 

@@ -21,7 +21,7 @@ pub(super) const TERRAFORM: &[Builtin] = &[
             Parameter::new("keys", ANY_LIST, "A key for each element."),
             Parameter::new("searchset", ANY_LIST, "The keys to search for."),
         ],
-        Body::Computed { result: |args| Ok(args[0].ty()), body: match_keys },
+        Body::Computed { result: |args| common_type(args).map(|_| args[0].ty()), body: match_keys },
     ),
     Builtin::new(
         "transpose",
@@ -31,16 +31,20 @@ pub(super) const TERRAFORM: &[Builtin] = &[
     ),
 ];
 
+fn common_type(args: &[Value]) -> Result<Type, FunctionError> {
+    let common = unify(&[args[1].ty(), args[2].ty()], Safety::Unsafe).map(|common| common.ty);
+    common.ok_or_else(|| {
+        FunctionError::argument(2, "the keys and the search list have different types")
+    })
+}
+
 fn match_keys(args: &[Value]) -> Result<Value, FunctionError> {
     let [values, keys, wanted] = args else {
         return Err(FunctionError::new("values, keys and the keys to search for are required"));
     };
-    let common = unify(&[keys.ty(), wanted.ty()], Safety::Unsafe).ok_or_else(|| {
-        FunctionError::argument(2, "the keys and the search list have different types")
-    })?;
+    let common = common_type(args)?;
     let in_common = |at: usize, list: &Value| {
-        convert(list, &common.ty)
-            .map_err(|why| FunctionError::argument(at, why.problem().to_string()))
+        convert(list, &common).map_err(|why| FunctionError::argument(at, why.problem().to_string()))
     };
     let (keys, wanted) = (in_common(1, keys)?, in_common(2, wanted)?);
     let (Some(elements), Some(key_of_each)) = (values.as_seq(), keys.as_seq()) else {
@@ -51,7 +55,8 @@ fn match_keys(args: &[Value]) -> Result<Value, FunctionError> {
         let message = format!("the numbers of keys and values differ: {keys} and {values}");
         return Err(FunctionError::argument(1, message));
     }
-    if keys.contains_unknown() || wanted.contains_unknown() {
+    let is_search = wanted.as_seq().is_some_and(|wanted| !wanted.is_empty());
+    if is_search && [values, &keys, &wanted].iter().any(|list| list.contains_unknown()) {
         return Ok(Value::unknown_of(values.ty()));
     }
     let wanted: Distinct<'_> = wanted.as_seq().into_iter().flatten().collect();

@@ -23,13 +23,17 @@ pub(super) fn define(table: &mut Table) {
             Ok(Value::string(encode(&context.read(text(arguments, 0))?.1)))
         });
     }
-    table.define(("fileexists", "Checks whether a file exists."), (&[PATH], Type::Bool), |context, arguments| {
-        let path = context.allowed(&context.expanded(text(arguments, 0))?)?;
-        match context.host.files().read(&path, 0) {
-            Err(error) if !error.too_large => Err(unreadable(error)),
-            found => Ok(Value::bool(!matches!(found, Ok(None)))),
-        }
-    });
+    table.define(
+        ("fileexists", "Checks whether a file exists."),
+        (&[PATH], Type::Bool),
+        |context, arguments| {
+            let path = context.allowed(&context.expanded(text(arguments, 0))?)?;
+            match context.host.files().read(&path, 0) {
+                Err(error) if !error.too_large => Err(unreadable(error)),
+                found => Ok(Value::bool(!matches!(found, Ok(None)))),
+            }
+        },
+    );
     table.define(("abspath", "Makes a path absolute."), of_path(), |context, arguments| {
         let module = path::join(&context.host.working_directory(), &context.directory);
         Ok(Value::text(&path::join(&module, text(arguments, 0))))
@@ -44,9 +48,13 @@ impl Context {
     fn expanded(&self, path: &str) -> Result<String, FunctionError> {
         let Some(rest) = path.strip_prefix('~') else { return Ok(path.to_owned()) };
         if !rest.is_empty() && !rest.starts_with(['/', '\\']) {
-            return Err(FunctionError::argument(0, "`~` cannot stand for another user's directory"));
+            return Err(FunctionError::argument(
+                0,
+                "`~` cannot stand for another user's directory",
+            ));
         }
-        let home = self.host.home().ok_or_else(|| FunctionError::new("there is no home directory"))?;
+        let home =
+            self.host.home().ok_or_else(|| FunctionError::new("there is no home directory"))?;
         Ok(path::clean(&format!("{home}/{rest}")))
     }
 
@@ -77,7 +85,8 @@ impl Context {
     pub(super) fn text(&self, path: &str) -> Result<(String, String), FunctionError> {
         let (name, contents) = self.read(path)?;
         let text = String::from_utf8(contents.into_vec()).map_err(|_| {
-            FunctionError::argument(0, "the file is not valid UTF-8").hint("use `filebase64` for binary files")
+            FunctionError::argument(0, "the file is not valid UTF-8")
+                .hint("use `filebase64` for binary files")
         })?;
         Ok((name, text))
     }

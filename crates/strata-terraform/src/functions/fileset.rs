@@ -26,7 +26,8 @@ fn matching(context: &Context, top: &str, pattern: &str) -> Result<Vec<String>, 
     let pattern = path::clean(pattern.trim_start_matches('/'));
     let mut glob = GlobBuilder::new(&pattern);
     let glob = glob.literal_separator(true).backslash_escape(true).empty_alternates(true).build();
-    let glob = glob.map_err(|it| FunctionError::argument(1, format!("invalid pattern: {}", it.kind())))?;
+    let glob =
+        glob.map_err(|it| FunctionError::argument(1, format!("invalid pattern: {}", it.kind())))?;
     let matcher = glob.compile_matcher();
     // The search starts in the last directory before any wildcard.
     let literal = &pattern[..pattern.find(['*', '?', '[', '{', '\\']).unwrap_or(pattern.len())];
@@ -51,7 +52,12 @@ fn matching(context: &Context, top: &str, pattern: &str) -> Result<Vec<String>, 
             }
             match files.read(&whole, 0) {
                 Ok(None) => {}
-                Err(error) if !error.too_large && files.list(&whole, Entries::Directories).is_ok_and(|it| it.is_some()) => {
+                Err(error)
+                    if !error.too_large
+                        && files
+                            .list(&whole, Entries::Directories)
+                            .is_ok_and(|it| it.is_some()) =>
+                {
                     open.extend(depth.checked_sub(1).map(|depth| (format!("{relative}/"), depth)));
                 }
                 _ => found.extend(is_match.then_some(relative)),

@@ -15,7 +15,10 @@ pub(super) fn define(table: &mut Table) {
     let described = ("plantimestamp", "Returns the time at which Strata started (RFC 3339).");
     table.define(described, (&[], Type::String), move |_, _| timestamp(start));
     table.define(("uuid", "Returns a random UUID."), (&[], Type::String), |context, _| {
-        let digits = format!("{:032x}", u128::from_be_bytes(context.host.random().ok_or_else(no_randomness)?));
+        let digits = format!(
+            "{:032x}",
+            u128::from_be_bytes(context.host.random().ok_or_else(no_randomness)?)
+        );
         let parts = [0..8, 8..12, 12..16, 16..20, 20..32].map(|part| &digits[part]);
         Ok(Value::string(parts.join("-")))
     });
@@ -38,7 +41,8 @@ pub(super) fn define(table: &mut Table) {
 
 fn timestamp(seconds: Option<i64>) -> Result<Value, FunctionError> {
     let seconds = seconds.ok_or_else(|| FunctionError::new("there is no clock"))?;
-    let (Date { year, month, day }, time) = (Date::of_days(seconds.div_euclid(86_400)), seconds.rem_euclid(86_400));
+    let (Date { year, month, day }, time) =
+        (Date::of_days(seconds.div_euclid(86_400)), seconds.rem_euclid(86_400));
     let (hour, minute, second) = (time / 3600, time / 60 % 60, time % 60);
     Ok(Value::string(format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}Z")))
 }
@@ -49,7 +53,9 @@ fn no_randomness() -> FunctionError {
 
 fn bcrypt(context: &Context, arguments: &[Value]) -> Result<Value, FunctionError> {
     let cost = match arguments.get(1).map_or(Some(10), Value::as_int) {
-        _ if arguments.len() > 2 => return Err(FunctionError::argument(2, "there is only one cost")),
+        _ if arguments.len() > 2 => {
+            return Err(FunctionError::argument(2, "there is only one cost"));
+        }
         // Go's bcrypt takes a cost below its minimum for the default.
         Some(..4) => 10,
         Some(cost @ 4..=MAX_BCRYPT_COST) => u32::try_from(cost).unwrap_or(10),

@@ -20,7 +20,8 @@ use crate::Host;
 pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) -> Arc<Functions> {
     Arc::new_cyclic(|all| {
         let (directory, all) = (directory.to_owned(), Weak::clone(all));
-        let context = Arc::new(Context { host, directory, sources, all, templates: Default::default() });
+        let context =
+            Arc::new(Context { host, directory, sources, all, templates: Default::default() });
         let mut table = Table { functions: strata_eval::functions::terraform().clone(), context };
         for builtin in pure::TABLE {
             table.functions.insert(builtin.name, Function::Builtin(builtin));
@@ -57,7 +58,8 @@ impl Table {
         (parameters, result): (&[Described], Type),
         body: impl Fn(&Context, &[Value]) -> Result<Value, FunctionError> + Send + Sync + 'static,
     ) {
-        let (optional, required): (Vec<_>, Vec<_>) = parameters.iter().partition(|it| it.0.ends_with("..."));
+        let (optional, required): (Vec<_>, Vec<_>) =
+            parameters.iter().partition(|it| it.0.ends_with("..."));
         let context = Arc::clone(&self.context);
         let function = Custom {
             description: description.to_owned(),
@@ -89,7 +91,9 @@ pub(crate) fn is_provided(name: &str) -> bool {
 pub(crate) fn namespaced(names: &[String], scope: &Scope<'_>) -> Functions {
     let mut functions = Functions::new();
     for name in names {
-        if let Some(function) = name.strip_prefix("core::").and_then(|it| scope.function(Key::new(it))) {
+        if let Some(function) =
+            name.strip_prefix("core::").and_then(|it| scope.function(Key::new(it)))
+        {
             functions.insert(name, function.clone());
         } else if is_provided(name) {
             functions.insert(name, Function::Builtin(&pure::PROVIDED));

@@ -52,7 +52,9 @@ pub(super) const TABLE: &[Builtin] = &[
         "provider::terraform::encode_expr",
         "Writes a value as an expression.",
         &[KNOWN],
-        Body::Fixed(ParameterType::String, |it| encoded(&it[0], |it| Some(value_to_expression(it)))),
+        Body::Fixed(ParameterType::String, |it| {
+            encoded(&it[0], |it| Some(value_to_expression(it)))
+        }),
     ),
     Builtin::new(
         "provider::terraform::encode_tfvars",
@@ -104,7 +106,9 @@ pub(super) fn decoded(arguments: &[Value]) -> Result<Vec<u8>, FunctionError> {
 }
 
 pub(super) fn utf8(bytes: &[u8]) -> Result<Value, FunctionError> {
-    str::from_utf8(bytes).map(Value::text).map_err(|_| FunctionError::new("the result is not valid UTF-8"))
+    str::from_utf8(bytes)
+        .map(Value::text)
+        .map_err(|_| FunctionError::new("the result is not valid UTF-8"))
 }
 
 fn without_ephemeral(value: &Value) -> Value {
@@ -118,7 +122,8 @@ fn without_ephemeral(value: &Value) -> Value {
 
 fn with_elements(value: &Value, change: fn(&Value) -> Value) -> Value {
     let all = |elements: &Seq| elements.iter().map(change).collect::<Vec<_>>();
-    let sorted = |map: &Map| map.sorted().iter().map(|it| (it.key, change(&it.value))).collect::<Map>();
+    let sorted =
+        |map: &Map| map.sorted().iter().map(|it| (it.key, change(&it.value))).collect::<Map>();
     match value.kind() {
         Kind::List(elements) if !elements.is_empty() => Value::list(all(elements)),
         Kind::Tuple(elements) => Value::tuple(all(elements)),
@@ -139,7 +144,8 @@ fn encoded<E: ToString>(
         return Ok(Value::unknown_of(Type::String));
     }
     let written = write(&in_order(value));
-    let written = written.ok_or_else(|| FunctionError::argument(0, "it must be an object whose keys are names"))?;
+    let written = written
+        .ok_or_else(|| FunctionError::argument(0, "it must be an object whose keys are names"))?;
     written.map(Value::string).map_err(|error| FunctionError::argument(0, error.to_string()))
 }
 
@@ -147,7 +153,9 @@ fn decode_variables(arguments: &[Value]) -> Result<Value, FunctionError> {
     let file = SourceMap::default().add("variables", text(arguments, 0).into());
     let read = with_body(&file, |body| {
         let (attributes, errors) = body.just_attributes();
-        let entries = attributes.iter().map(|it| Some((Key::new(&it.name), constant(it.expression?, &file).ok()?.value)));
+        let entries = attributes
+            .iter()
+            .map(|it| Some((Key::new(&it.name), constant(it.expression?, &file).ok()?.value)));
         entries.collect::<Option<Map>>().filter(|_| errors.is_empty())
     });
     let object = read.ok().flatten().map(Value::object);

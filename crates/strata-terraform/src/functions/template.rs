@@ -24,10 +24,11 @@ pub(super) fn define(table: &mut Table) {
     let described = ("templatefile", "Renders a file as a template.");
     table.define(described, (&parameters, Type::Dynamic), |context, arguments| {
         let is_name = |it: &strata_value::Entry| is_identifier(&it.key.to_string());
-        let variables = arguments[1].as_map().filter(|it| it.iter().all(is_name)).ok_or_else(|| {
-            FunctionError::argument(1, "it must be an object or a map whose keys are names")
-                .hint("pass the template's variables, for example `{ name = local.name }`")
-        })?;
+        let variables =
+            arguments[1].as_map().filter(|it| it.iter().all(is_name)).ok_or_else(|| {
+                FunctionError::argument(1, "it must be an object or a map whose keys are names")
+                    .hint("pass the template's variables, for example `{ name = local.name }`")
+            })?;
         context.enter()?;
         let rendered = context.render(text(arguments, 0), variables);
         context.nesting().depth -= 1;
@@ -47,7 +48,9 @@ impl Context {
         if *depth == MAX_TEMPLATE_DEPTH || *count > MAX_TEMPLATES {
             return Err(FunctionError::new("templates render too many other templates")
                 .code(FunctionError::REFUSED)
-                .hint(format!("the limits are {MAX_TEMPLATES} templates and a depth of {MAX_TEMPLATE_DEPTH}")));
+                .hint(format!(
+                    "the limits are {MAX_TEMPLATES} templates and a depth of {MAX_TEMPLATE_DEPTH}"
+                )));
         }
         *depth += 1;
         Ok(())
@@ -55,7 +58,8 @@ impl Context {
 
     fn render(&self, path: &str, variables: &Map) -> Result<Value, FunctionError> {
         let failed = |errors: Diagnostics| {
-            FunctionError::argument(0, "the template has errors").because(errors.into_iter().collect())
+            FunctionError::argument(0, "the template has errors")
+                .because(errors.into_iter().collect())
         };
         let (name, text) = self.text(path)?;
         let parsed = Parsed::template(self.sources.add(name, text.into()));
@@ -64,7 +68,9 @@ impl Context {
         }
         let template = Expression::of_tree(&parsed, parsed.file());
         // Terraform requires even the variables of a branch that is not taken.
-        if let Some(missing) = template.references.iter().find(|it| variables.get(it.root).is_none()) {
+        if let Some(missing) =
+            template.references.iter().find(|it| variables.get(it.root).is_none())
+        {
             let location = self.sources.describe(missing.span).unwrap_or_default();
             return Err(FunctionError::argument(1, "it lacks a variable that the template uses")
                 .detail(format!("{location} uses `{}`", missing.root))

@@ -11,6 +11,7 @@ mod equality;
 #[cfg(test)]
 mod laws;
 mod range;
+mod set_key;
 mod sets;
 #[cfg(test)]
 mod tests;

@@ -4,14 +4,15 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 
 use super::equality::numbers_equal;
+use super::set_key::sort_key;
 use super::truth::Truth;
 use crate::{Kind, Marks, OperationError, Seq, Type, Value};
 
 impl Value {
     /// Builds an HCL set, keeping the first of any equal elements.
     ///
-    /// Strings sort by code point, numbers by value, `false` before `true`, and other kinds in an
-    /// unspecified but fixed order. Unknown elements follow, then null. An element that is even
+    /// Strings sort by code point, numbers by value, `false` before `true`, and collections as in
+    /// go-cty. Unknown elements follow, then null. An element that is even
     /// partly unknown equals no other. Marks at any depth move to the set. Pass `element` if the
     /// type cannot be inferred from the elements.
     pub fn set_of(elements: Vec<Self>, element: Option<Type>) -> Self {
@@ -26,7 +27,7 @@ impl Value {
         } else {
             elements
         };
-        elements.sort_by(cmp_elements);
+        sort(&mut elements);
         elements.dedup_by(|later, earlier| are_duplicates(earlier, later));
         Self::of_distinct(Seq::typed(elements, element)).marked(marks)
     }
@@ -124,7 +125,7 @@ pub(super) fn in_order(set: &Seq) -> Cow<'_, [Value]> {
         return Cow::Borrowed(set);
     }
     let mut elements = set.to_vec();
-    elements.sort_by(cmp_elements);
+    sort(&mut elements);
     Cow::Owned(elements)
 }
 
@@ -149,7 +150,15 @@ fn has(set: &[Value], element: &Value) -> bool {
 }
 
 fn cmp_elements(a: &Value, b: &Value) -> Ordering {
-    rank(a).cmp(&rank(b)).then_with(|| a.total_cmp(b))
+    rank(a).cmp(&rank(b)).then_with(|| sort_key(a).cmp(&sort_key(b))).then_with(|| a.total_cmp(b))
+}
+
+/// Sorts by [`cmp_elements`], but computes each key once.
+fn sort(elements: &mut [Value]) {
+    elements.sort_by(|a, b| rank(a).cmp(&rank(b)).then_with(|| a.total_cmp(b)));
+    if elements.iter().any(|element| element.depth() > 0) {
+        elements.sort_by_cached_key(|element| (rank(element), sort_key(element)));
+    }
 }
 
 /// Known elements come first, then unknown ones, then null.
@@ -167,7 +176,7 @@ pub(super) fn are_duplicates(a: &Value, b: &Value) -> bool {
     if a.contains_unknown() || b.contains_unknown() {
         return false;
     }
-    cmp_elements(a, b).is_eq() || is_nonzero_number(a) && numbers_equal(a, b)
+    a.total_cmp(b).is_eq() || is_nonzero_number(a) && numbers_equal(a, b)
 }
 
 fn is_nonzero_number(value: &Value) -> bool {

@@ -61,9 +61,9 @@ impl Session<'_> {
             },
             Command::Functions => self.print(&help::functions(argument))?,
             Command::Variables => {
- self.load();
- self.print(&help::variables(&self.variables()))?;
-}
+                self.load();
+                self.print(&help::variables(&self.variables()))?;
+            }
             Command::Type => {
                 if let Some((_, value)) = self.value(text, offset) {
                     self.print(&type_string(&value.ty()))?;

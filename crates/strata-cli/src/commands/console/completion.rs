@@ -6,8 +6,8 @@ use strata_syntax::{SyntaxKind, is_identifier, lex};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::command::COMMANDS;
-use crate::evaluation::all_functions;
 use super::help::{arguments, signature};
+use crate::evaluation::all_functions;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Candidate {

@@ -106,10 +106,13 @@ impl<'r> Session<'r> {
 
     /// Says what the unknown values in a result are.
     fn explained(&self, expression: &Expression, value: &Value) -> Value {
-        replace_unknown(value, &mut |path, unknown| match &self.context.causes(expression, path)[..] {
-            [] => unknown.clone(),
-            causes => verbatim(&placeholder(causes)),
-        })
+        replace_unknown(
+            value,
+            &mut |path, unknown| match &self.context.causes(expression, path)[..] {
+                [] => unknown.clone(),
+                causes => verbatim(&placeholder(causes)),
+            },
+        )
     }
 
     /// Reports any warnings and errors.

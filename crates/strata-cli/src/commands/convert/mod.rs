@@ -165,8 +165,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     };
     let mut out = io::stdout().lock();
     let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
-    let text =
-        read::value(&args.file, bytes, (from, args.to), &conversion, &sources).and_then(|document| {
+    let text = read::value(&args.file, bytes, (from, args.to), &conversion, &sources).and_then(
+        |document| {
             report.show(&document.warnings, &sources);
             match args.to {
                 Notation::Json => output::value(&document.value, Format::Json, style),
@@ -176,7 +176,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                     written.value
                 }),
             }
-        });
+        },
+    );
     match text {
         Ok(text) => {
             out.write_all(text.as_bytes())?;

@@ -32,7 +32,8 @@ pub(super) fn value(
     let mut document = match from {
         Notation::Hcl => {
             let tree = Parsed::body(Arc::clone(&file));
-            let constant = |it: Expression<'_>| Program::of_native(it, &file).evaluate(&Scope::new()).ok();
+            let constant =
+                |it: Expression<'_>| Program::of_native(it, &file).evaluate(&Scope::new()).ok();
             let converted = conversion.read_hcl(&tree, &constant).map_err(|errors| {
                 if tree.errors().is_empty() { errors } else { input::syntax_errors(&tree, &file) }
             })?;

@@ -40,7 +40,13 @@ impl Input {
         let path = args.file.as_deref().or(is_file.then_some(Path::new(given)));
         let Some(path) = path else {
             let file = sources.add("<expression>", given.into());
-            return Ok(Self { file, text, notation: None, looks_like_file: named.is_some(), directory: None });
+            return Ok(Self {
+                file,
+                text,
+                notation: None,
+                looks_like_file: named.is_some(),
+                directory: None,
+            });
         };
         let name = input::name(path);
         let bytes = input::bytes(path).map_err(|error| *error)?;
@@ -63,7 +69,11 @@ impl Input {
         Dialect::of_file(self.file.name()) == Some(Dialect::Terraform)
     }
 
-    pub(super) fn value(&self, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+    pub(super) fn value(
+        &self,
+        context: &mut Context,
+        unknown: &mut Unknown,
+    ) -> Result<Value, Diagnostics> {
         self.evaluated(context, unknown).map_err(|errors| {
             // Many attributes can fail on the same local.
             let mut explained = Diagnostics::new();
@@ -74,12 +84,18 @@ impl Input {
 
     /// The start of the text decides between a body and an expression. The file extension breaks
     /// ties.
-    fn evaluated(&self, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+    fn evaluated(
+        &self,
+        context: &mut Context,
+        unknown: &mut Unknown,
+    ) -> Result<Value, Diagnostics> {
         if self.notation != Some(Notation::Json) {
             let tree = self.text.parse(self.file.text());
             let is_broken = self.text == Text::Expression && !tree.errors().is_empty();
             let body = is_broken.then(|| Parsed::body(Arc::clone(&self.file)));
-            let Some(body) = body.filter(|it| self.notation == Some(Notation::Hcl) || begins_body(it)) else {
+            let Some(body) =
+                body.filter(|it| self.notation == Some(Notation::Hcl) || begins_body(it))
+            else {
                 return unknown.evaluate(context, &compile(&tree, &self.file)?);
             };
             return self.body(&body, context, unknown);
@@ -88,7 +104,12 @@ impl Input {
         json_body(&document, &mut |it| unknown.evaluate(context, &Expression::new(it, &self.file)))
     }
 
-    fn body(&self, body: &Parsed, context: &mut Context, unknown: &mut Unknown) -> Result<Value, Diagnostics> {
+    fn body(
+        &self,
+        body: &Parsed,
+        context: &mut Context,
+        unknown: &mut Unknown,
+    ) -> Result<Value, Diagnostics> {
         if self.is_terraform() && body.errors().is_empty() {
             context.add_instance_names(iterators(body));
         }

@@ -76,7 +76,10 @@ fn expression(text: &str) -> Result<String, String> {
 fn directory(text: &str) -> Result<PathBuf, String> {
     match Path::new(text) {
         path if path.is_dir() => Ok(path.to_owned()),
-        _ => Err("expected a directory after one expression; quote all of it, for example 'port + 1'".to_owned()),
+        _ => Err(
+            "expected a directory after one expression; quote all of it, for example 'port + 1'"
+                .to_owned(),
+        ),
     }
 }
 
@@ -127,7 +130,8 @@ impl Args {
         if value.contains_unknown() {
             return Err(unknown(value).into());
         }
-        let revealed = if self.reveal { Marks::SENSITIVE | strata_terraform::EPHEMERAL } else { Marks::NONE };
+        let revealed =
+            if self.reveal { Marks::SENSITIVE | strata_terraform::EPHEMERAL } else { Marks::NONE };
         Ok(Shown::Value(exact_numbers(&redacted(value, revealed))))
     }
 }

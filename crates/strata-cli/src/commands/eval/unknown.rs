@@ -17,7 +17,11 @@ pub(super) struct Unknown {
 
 impl Unknown {
     /// Evaluates an expression. A variable without a value is an error, because the user can set it.
-    pub(super) fn evaluate(&mut self, context: &mut Context, expression: &Expression) -> Result<Value, Diagnostics> {
+    pub(super) fn evaluate(
+        &mut self,
+        context: &mut Context,
+        expression: &Expression,
+    ) -> Result<Value, Diagnostics> {
         let value = context.evaluate(expression)?;
         if self.stays {
             return Ok(value);
@@ -25,7 +29,10 @@ impl Unknown {
         let mut errors = Diagnostics::new();
         let value = replace_unknown(&value, &mut |path, unknown| {
             let causes = context.causes(expression, path);
-            causes.iter().filter(|it| it.source == Source::Variable).for_each(|it| errors.push_once(unset(it)));
+            causes
+                .iter()
+                .filter(|it| it.source == Source::Variable)
+                .for_each(|it| errors.push_once(unset(it)));
             if causes.is_empty() {
                 return unknown.clone();
             }
@@ -36,8 +43,10 @@ impl Unknown {
     }
 
     pub(super) fn warning(&self) -> Option<Diagnostic> {
-        let message = format!("the result has placeholders for {}", count(self.replaced, "unknown value"));
-        let warning = Diagnostic::warning("eval-placeholder", message).note("Strata runs no provider and reads no state");
+        let message =
+            format!("the result has placeholders for {}", count(self.replaced, "unknown value"));
+        let warning = Diagnostic::warning("eval-placeholder", message)
+            .note("Strata runs no provider and reads no state");
         Some(warning).filter(|_| self.replaced > 0)
     }
 }

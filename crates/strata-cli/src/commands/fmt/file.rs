@@ -1,9 +1,7 @@
-//! Formats files in parallel.
+//! Formats one file.
 
 use std::borrow::Cow;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
+use std::path::Path;
 
 use strata_diagnostics::Diagnostic;
 use strata_edit::format::{format_file, format_terraform};
@@ -11,8 +9,8 @@ use strata_files::path::PathExt as _;
 use strata_sources::publish::{self, PublishError};
 use strata_syntax::{Tree, parse_body};
 
-use super::language::{is_other_language, is_terraform};
 use crate::diff;
+use crate::files::{is_other_language, is_terraform};
 use crate::input::{self, CHECK_PATH};
 use crate::report::Status;
 
@@ -50,38 +48,7 @@ impl Outcome {
     }
 }
 
-/// The outcomes are in the order of `paths`.
-pub(super) fn format_all(paths: &[PathBuf], wanted: Wanted) -> Vec<Outcome> {
-    // Counting the cores takes longer than formatting a small file.
-    let threads = match paths.len() {
-        0 | 1 => 1,
-        several => thread::available_parallelism().map_or(1, usize::from).min(several),
-    };
-    let next = AtomicUsize::new(0);
-    let work = || {
-        let mut outcomes = Vec::new();
-        loop {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            let Some(path) = paths.get(at) else { return outcomes };
-            outcomes.push((at, format_path(path, wanted)));
-        }
-    };
-    let mut outcomes = thread::scope(|scope| {
-        let others: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
-        let mut outcomes = work();
-        for other in others {
-            match other.join() {
-                Ok(more) => outcomes.extend(more),
-                Err(panic) => std::panic::resume_unwind(panic),
-            }
-        }
-        outcomes
-    });
-    outcomes.sort_unstable_by_key(|(at, _)| *at);
-    outcomes.into_iter().map(|(_, outcome)| outcome).collect()
-}
-
-fn format_path(path: &Path, wanted: Wanted) -> Outcome {
+pub(super) fn format_path(path: &Path, wanted: Wanted) -> Outcome {
     let name = path.slashed().into_owned();
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
@@ -144,7 +111,8 @@ pub(super) fn format_bytes(
         }
     };
     let tree = parse_body(text);
-    let layout = match if is_terraform(path) { format_terraform(&tree) } else { format_file(&tree) } {
+    let layout = match if is_terraform(path) { format_terraform(&tree) } else { format_file(&tree) }
+    {
         Some(Cow::Owned(layout)) => Some(layout),
         _ => None,
     };

@@ -1,8 +1,6 @@
 //! `strata fmt`: formats HCL files.
 
 mod file;
-mod files;
-mod language;
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -10,6 +8,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 
+use crate::files::{self, Search};
 use crate::global::Global;
 use crate::input;
 use crate::interrupt;
@@ -83,8 +82,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     interrupt::finish_files()?;
     let here = [PathBuf::from(".")];
     let paths = if args.paths.is_empty() { &here[..] } else { &args.paths };
-    let (paths, failures) = files::find(paths, args.recursive != Some(false));
-    let outcomes = file::format_all(&paths, run.wanted());
+    let is_recursive = args.recursive != Some(false);
+    let search = Search { is_wanted: files::has_hcl_extension, is_recursive, code: "fmt-read" };
+    let (paths, failures) = files::find(paths, search);
+    let wanted = run.wanted();
+    let outcomes = files::each(&paths, |path| file::format_path(path, wanted));
     run.print(&outcomes)?;
     for failure in failures {
         run.fail(failure, Status::Operational);
@@ -166,7 +168,7 @@ impl Run<'_> {
             let message = format!("`{}` has errors and is left unchanged", outcome.name);
             self.errors.push(Diagnostic::info("fmt-unclear", message));
             let file = sources.add(outcome.name, Arc::clone(tree.text()));
-            if file.name() != STANDARD_INPUT.1 && !language::is_code(Path::new(file.name())) {
+            if file.name() != STANDARD_INPUT.1 && !files::is_code(Path::new(file.name())) {
                 file.hide_values();
             }
             self.errors.extend(input::syntax_errors(&tree, &file));

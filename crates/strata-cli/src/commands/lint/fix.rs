@@ -1,20 +1,16 @@
 //! `--fix` and `--diff`.
 
 use std::collections::{HashMap, HashSet};
-use std::fs;
-use std::path::Path;
 use std::sync::Arc;
 
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_site::lint::{self, Rule};
-use strata_sources::publish::{self, PublishError};
 
 use super::linter::{Checked, Linter};
 use super::overlay::{Draft, Overlay};
 use crate::output::brief::count;
-use crate::report::one_line;
-use crate::{diff, interrupt};
+use crate::{diff, files};
 
 pub(super) const CANNOT_FIX: Code = "site-fix";
 
@@ -54,17 +50,9 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
 
 impl Fixes {
     pub(super) fn write(&self) -> Result<(), Diagnostics> {
-        interrupt::finish_files()
-            .map_err(|error| Diagnostic::error("io", format!("cannot handle signals: {error}")))?;
-        // Fixes in different files can depend on each other, so check all before writing any.
-        for draft in &self.drafts {
-            check_writable(draft).map_err(|error| cannot_write(&draft.name, &error, 0))?;
-        }
-        for (written, Draft { name, old, new }) in self.drafts.iter().enumerate() {
-            publish::replace(Path::new(name), old, new)
-                .map_err(|error| cannot_write(name, &error, written))?;
-        }
-        Ok(())
+        let drafts =
+            self.drafts.iter().map(|Draft { name, old, new }| files::Draft { name, old, new });
+        files::replace_all(&drafts.collect::<Vec<_>>(), CANNOT_FIX, "`--fix`")
     }
 
     pub(super) fn diff(&self, color: bool) -> String {
@@ -87,28 +75,6 @@ impl Fixes {
         let left = remaining.report.findings.len();
         Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"))
     }
-}
-
-fn check_writable(draft: &Draft) -> Result<(), PublishError> {
-    let path = || draft.name.clone().into();
-    let failed = |source| PublishError::Io { path: path(), source };
-    if fs::metadata(&draft.name).map_err(failed)?.permissions().readonly() {
-        return Err(failed(std::io::Error::other("it is read-only")));
-    }
-    let is_same = fs::read(&draft.name).map_err(failed)? == *draft.old;
-    if is_same { Ok(()) } else { Err(PublishError::Changed { path: path() }) }
-}
-
-fn cannot_write(name: &str, error: &PublishError, written: usize) -> Diagnostic {
-    let (why, hint) = match error {
-        PublishError::Io { source, .. } => {
-            (source.to_string(), "make the file and its directory writable, then run `--fix` again")
-        }
-        _ => ("it changed during the run".to_owned(), "run `--fix` again"),
-    };
-    Diagnostic::error(CANNOT_FIX, format!("cannot write `{}`: {why}", one_line(name)))
-        .note(format!("stopped after writing {}", count(written, "file")))
-        .hint(hint)
 }
 
 /// Keeps the lines, their indentation, and top-level and duplicate keys. Anything else may be a secret.
@@ -158,6 +124,8 @@ fn mask(text: &str, out: &mut String) {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use strata_files::Files as _;
 
     use super::*;

@@ -1,6 +1,6 @@
 //! Encoding values as YAML, as Terraform does (go-cty-yaml).
 
-use strata_value::{ElementKey, Kind, Value};
+use strata_value::{ElementKey, Kind, Type, Value};
 
 use super::emitter::{Emitter, can_be_literal, is_break};
 use crate::FunctionError;
@@ -12,7 +12,7 @@ const LONGEST_KEY: usize = 128;
 pub(super) fn encode(args: &[Value]) -> Result<Value, FunctionError> {
     let value = args.first().ok_or_else(|| FunctionError::argument(0, "a value is required"))?;
     if value.contains_unknown() {
-        return Err(FunctionError::argument(0, "part of the value is not known yet"));
+        return Ok(Value::unknown_of(Type::String));
     }
     // This bounds the recursion below.
     if value.depth() > Value::MAX_DEPTH {

@@ -5,6 +5,8 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
+use crate::input::Notation;
+
 /// Extensions that always mean native HCL syntax.
 const HCL: [&str; 9] = ["fp", "hcl", "nomad", "tf", "tfbackend", "tfvars", "tm", "tofu", "variant"];
 
@@ -47,25 +49,29 @@ const OTHERS: &[&str] = &[
     "zshrc",
 ];
 
-pub(super) fn has_hcl_extension(path: &Path) -> bool {
+pub(crate) fn is_yaml(path: &Path) -> bool {
+    Notation::of_path(path) == Some(Notation::Yaml)
+}
+
+pub(crate) fn has_hcl_extension(path: &Path) -> bool {
     path.extension().and_then(OsStr::to_str).is_some_and(|extension| is_among(extension, &HCL))
 }
 
 /// Whether `terraform fmt` or `tofu fmt` would format the file.
-pub(super) fn is_terraform(path: &Path) -> bool {
+pub(crate) fn is_terraform(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
     let tests = [".tftest.hcl", ".tofutest.hcl", ".tfmock.hcl", ".tfquery.hcl"];
     [".tf", ".tofu", ".tfvars"].iter().chain(&tests).any(|ending| name.ends_with(ending))
 }
 
 /// Whether messages may quote the file. Variables and unknown files can hold secrets.
-pub(super) fn is_code(path: &Path) -> bool {
+pub(crate) fn is_code(path: &Path) -> bool {
     let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
     is_among(extension, &HCL) && !is_among(extension, &["tfvars", "tfbackend"])
 }
 
 /// Whether the name or the content of a file shows that it is not HCL.
-pub(super) fn is_other_language(path: &Path, content: &[u8]) -> bool {
+pub(crate) fn is_other_language(path: &Path, content: &[u8]) -> bool {
     let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
     // The last known part decides: `.env.local` and `main.tf.json` are not HCL, `env.hcl.example` is.
     match name.rsplit('.').find(|part| is_among(part, &HCL) || is_among(part, OTHERS)) {

@@ -1,4 +1,4 @@
-//! Finds the files to format.
+//! Finds files in directories.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,14 +8,22 @@ use ignore::{WalkBuilder, WalkState};
 use strata_diagnostics::Diagnostic;
 use strata_files::path::PathExt as _;
 
-use super::language::has_hcl_extension;
 use crate::input::CHECK_PATH;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Search {
+    /// Selects the files in a directory by their names.
+    pub(crate) is_wanted: fn(&Path) -> bool,
+    pub(crate) is_recursive: bool,
+    /// The code of read errors.
+    pub(crate) code: &'static str,
+}
 
 /// Returns the sorted, distinct files and any read errors.
 ///
 /// A file in `paths` may have any extension. Directory searches skip hidden and ignored files. Like
 /// Terraform, they include links to files, but do not follow links to directories.
-pub(super) fn find(paths: &[PathBuf], is_recursive: bool) -> (Vec<PathBuf>, Vec<Diagnostic>) {
+pub(crate) fn find(paths: &[PathBuf], search: Search) -> (Vec<PathBuf>, Vec<Diagnostic>) {
     let mut files = Vec::new();
     let mut failures = Vec::new();
     let mut directories = Vec::new();
@@ -23,12 +31,14 @@ pub(super) fn find(paths: &[PathBuf], is_recursive: bool) -> (Vec<PathBuf>, Vec<
         match fs::metadata(path) {
             Ok(metadata) if metadata.is_dir() => directories.push(path),
             Ok(metadata) if metadata.is_file() => files.push(path.clone()),
-            Ok(_) => failures.push(cannot_read(path, "it is neither a file nor a directory")),
-            Err(error) => failures.push(cannot_read(path, &error.to_string())),
+            Ok(_) => {
+                failures.push(cannot_read(search, path, "it is neither a file nor a directory"))
+            }
+            Err(error) => failures.push(cannot_read(search, path, &error.to_string())),
         }
     }
     if let Some((first, others)) = directories.split_first() {
-        walk(first, others, is_recursive, &mut files, &mut failures);
+        walk(first, others, search, &mut files, &mut failures);
     }
     files.sort_unstable();
     files.dedup();
@@ -36,15 +46,15 @@ pub(super) fn find(paths: &[PathBuf], is_recursive: bool) -> (Vec<PathBuf>, Vec<
     (files, failures)
 }
 
-fn cannot_read(path: &Path, why: &str) -> Diagnostic {
-    Diagnostic::error("fmt-read", format!("cannot read `{}`: {why}", path.slashed()))
+fn cannot_read(search: Search, path: &Path, why: &str) -> Diagnostic {
+    Diagnostic::error(search.code, format!("cannot read `{}`: {why}", path.slashed()))
         .hint(CHECK_PATH)
 }
 
 fn walk(
     first: &Path,
     others: &[&PathBuf],
-    is_recursive: bool,
+    search: Search,
     files: &mut Vec<PathBuf>,
     failures: &mut Vec<Diagnostic>,
 ) {
@@ -54,7 +64,7 @@ fn walk(
     }
     // Honor `.gitignore` even outside a repository, but not the user's global settings.
     walk.require_git(false).git_global(false).ignore(false);
-    walk.max_depth((!is_recursive).then_some(1));
+    walk.max_depth((!search.is_recursive).then_some(1));
     let found = Mutex::new((files, failures));
     walk.build_parallel().run(|| {
         Box::new(|entry| {
@@ -64,7 +74,8 @@ fn walk(
                     let is_file = entry.file_type().is_some_and(|kind| {
                         // A dangling link stays in, so that reading it reports the error.
                         let target = || fs::metadata(entry.path()).map_or(true, |it| it.is_file());
-                        has_hcl_extension(entry.path()) && (kind.is_file() || kind.is_symlink() && target())
+                        (search.is_wanted)(entry.path())
+                            && (kind.is_file() || kind.is_symlink() && target())
                     });
                     if is_file {
                         let path = entry.into_path();
@@ -75,7 +86,7 @@ fn walk(
                 Err(error) => {
                     let message = format!("cannot search a directory: {error}");
                     let hint = "check the permissions of the directory and its contents";
-                    found.1.push(Diagnostic::error("fmt-read", message).hint(hint));
+                    found.1.push(Diagnostic::error(search.code, message).hint(hint));
                 }
             }
             WalkState::Continue

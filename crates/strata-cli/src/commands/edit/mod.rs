@@ -1,0 +1,147 @@
+//! `strata edit`: changes or prints one thing in HCL and YAML files.
+
+mod args;
+
+use std::collections::HashSet;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_edit::select::{Found, Outline};
+
+pub(crate) use args::Args;
+use args::Request;
+
+use crate::files::{self, Draft};
+use crate::global::Global;
+use crate::report::{Failure, Report, Status, one_line};
+use crate::{diff, input, output};
+
+/// What became of one file.
+struct Outcome {
+    name: String,
+    old: Arc<str>,
+    /// The changed text, or the values for `get`.
+    texts: Vec<String>,
+    count: usize,
+    warnings: Diagnostics,
+    /// A similar path, if the path is not in the file.
+    similar: Option<String>,
+}
+
+pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+    let sources = SourceMap::default();
+    let request = match args.request(&sources) {
+        Ok(request) => request,
+        Err(errors) => return Ok(report.errors(&errors, &sources)),
+    };
+    let (mut paths, failures) = files::hcl_and_yaml(&request.files);
+    // Links can lead to one file several times.
+    let mut seen = HashSet::new();
+    paths.retain(|path| seen.insert(std::fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
+    let (mut outcomes, mut messages) = (Vec::new(), Diagnostics::new());
+    messages.extend(failures);
+    for outcome in files::each(&paths, |path| outcome(path, &request, &sources)) {
+        outcome.map_or_else(|errors| messages.extend(errors), |outcome| outcomes.push(outcome));
+    }
+    report.list_files(global.verbose, &sources);
+    if messages.has_errors() {
+        return Ok(report.errors(&messages, &sources));
+    }
+    messages.extend(outcomes.iter().flat_map(|it| it.warnings.iter().cloned()));
+    let is_found = outcomes.iter().any(|it| it.count > 0);
+    if !is_found {
+        messages.push(not_found(&request, &outcomes));
+    }
+    report.show(&messages, &sources);
+    let status = if is_found { Status::Success } else { Status::NotFound };
+    let is_filter = paths == [Path::new("-")];
+    let changed: Vec<_> =
+        outcomes.iter().filter(|it| request.change.is_some() && it.texts[0] != *it.old).collect();
+    if request.change.is_some() && !args.diff && !is_filter {
+        let drafts: Vec<_> = changed
+            .iter()
+            .map(|it| Draft { name: &it.name, old: it.old.as_bytes(), new: it.texts[0].as_bytes() })
+            .collect();
+        if let Err(errors) = files::replace_all(&drafts, "io", "the command") {
+            return Ok(report.errors(&errors, &sources));
+        }
+    }
+    let (color, has_names) = (global.colors(&io::stdout()), paths.len() > 1);
+    output::print_result(status, |out| match &request.change {
+        None => outcomes.iter().try_for_each(|it| {
+            let name = if has_names { format!("{}: ", one_line(&it.name)) } else { String::new() };
+            it.texts.iter().try_for_each(|text| writeln!(out, "{name}{text}"))
+        }),
+        Some(_) if args.diff => {
+            changed.iter().try_for_each(|Outcome { name, old, texts, .. }| {
+                write!(
+                    out,
+                    "{}",
+                    diff::unified(
+                        name,
+                        "edited",
+                        [old, &texts[0]],
+                        diff::steps(old, &texts[0]),
+                        color
+                    )
+                )
+            })
+        }
+        Some(_) if is_filter => write!(out, "{}", outcomes[0].texts[0]),
+        Some(_) => changed
+            .iter()
+            .filter(|_| !global.quiet)
+            .try_for_each(|it| writeln!(out, "{}", one_line(&it.name))),
+    })
+}
+
+fn outcome(path: &Path, request: &Request, sources: &SourceMap) -> Result<Outcome, Diagnostics> {
+    let (name, bytes) = (input::name(path), input::bytes(path).map_err(|error| *error)?);
+    let old: Arc<str> = strata_codec::as_text(&name, &bytes)?.into();
+    let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
+    let outline = files::outline(path, sources.add(name.as_str(), text.into()))?;
+    let (count, texts, warnings) = match &request.change {
+        None => {
+            let texts: Vec<String> =
+                outline.find(&request.path).into_iter().map(Found::source).collect();
+            (texts.len(), texts, Diagnostics::new())
+        }
+        Some(change) => {
+            let changed = outline.change(&request.path, change)?;
+            if changed.text != text && is_sops(&outline) {
+                return Err(Diagnostic::error(
+                    "edit-refused",
+                    format!("`{name}` is encrypted with sops"),
+                )
+                .note("any change would invalidate its checksum")
+                .hint("use `sops set` or `sops edit`")
+                .into());
+            }
+            (
+                changed.count,
+                vec![old[..old.len() - text.len()].to_owned() + &changed.text],
+                changed.warnings,
+            )
+        }
+    };
+    let similar = (count == 0).then(|| outline.similar(&request.path)).flatten();
+    Ok(Outcome { name, old, texts, count, warnings, similar })
+}
+
+fn is_sops(outline: &Outline) -> bool {
+    "sops.mac".parse().is_ok_and(|path| !outline.find(&path).is_empty())
+}
+
+fn not_found(request: &Request, outcomes: &[Outcome]) -> Diagnostic {
+    let place = match outcomes {
+        [only] => format!("is not in `{}`", only.name),
+        all => format!("is in none of {}", output::brief::count(all.len(), "file")),
+    };
+    let error = Diagnostic::error("edit-not-found", format!("`{}` {place}", request.path));
+    match outcomes.iter().find_map(|it| it.similar.as_ref()) {
+        Some(close) => error.hint(format!("did you mean `{close}`?")),
+        None => error.hint("list the paths with `strata query '**' FILE --format table`"),
+    }
+}

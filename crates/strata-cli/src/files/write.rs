@@ -1,0 +1,57 @@
+//! Replaces several files that belong together.
+
+use std::fs;
+use std::path::Path;
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics};
+use strata_sources::publish::{self, PublishError};
+
+use crate::interrupt;
+use crate::output::brief::count;
+use crate::report::one_line;
+
+/// A file's name, its content when it was read, and its new content.
+pub(crate) struct Draft<'d> {
+    pub(crate) name: &'d str,
+    pub(crate) old: &'d [u8],
+    pub(crate) new: &'d [u8],
+}
+
+/// The changes can depend on each other, so this checks all files before it writes any. `again` is what
+/// the user should run after a failure.
+pub(crate) fn replace_all(
+    drafts: &[Draft<'_>],
+    code: Code,
+    again: &str,
+) -> Result<(), Diagnostics> {
+    interrupt::finish_files()
+        .map_err(|error| Diagnostic::error("io", format!("cannot handle signals: {error}")))?;
+    let cannot_write = |name: &str, error: PublishError, written| {
+        let (why, hint) = match error {
+            PublishError::Io { source, .. } => {
+                (source.to_string(), "make the file and its directory writable, then ")
+            }
+            _ => ("it changed during the run".to_owned(), ""),
+        };
+        Diagnostic::error(code, format!("cannot write `{}`: {why}", one_line(name)))
+            .note(format!("stopped after writing {}", count(written, "file")))
+            .hint(format!("{hint}run {again} again"))
+    };
+    for draft in drafts {
+        check_writable(draft).map_err(|error| cannot_write(draft.name, error, 0))?;
+    }
+    for (written, Draft { name, old, new }) in drafts.iter().enumerate() {
+        publish::replace(Path::new(name), old, new)
+            .map_err(|error| cannot_write(name, error, written))?;
+    }
+    Ok(())
+}
+
+fn check_writable(draft: &Draft<'_>) -> Result<(), PublishError> {
+    let failed = |source| PublishError::Io { path: draft.name.into(), source };
+    if fs::metadata(draft.name).map_err(failed)?.permissions().readonly() {
+        return Err(failed(std::io::Error::other("it is read-only")));
+    }
+    let is_same = fs::read(draft.name).map_err(failed)? == draft.old;
+    if is_same { Ok(()) } else { Err(PublishError::Changed { path: draft.name.into() }) }
+}

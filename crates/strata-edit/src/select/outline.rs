@@ -1,0 +1,252 @@
+//! The named parts of a file, in a form that is the same for HCL and YAML.
+
+use std::collections::HashMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use strata_codec::yaml::{WrittenForm, layout};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_syntax::ast::{Body, Expression, Item};
+use strata_syntax::{NodeRef, Tree, parse_body};
+use strata_value::Value;
+
+/// A file whose parts can be found and changed by path.
+#[derive(Debug)]
+pub struct Outline {
+    pub(super) file: Arc<SourceFile>,
+    /// The syntax tree, or `None` for YAML.
+    pub(super) tree: Option<Tree>,
+    /// In the order of the file, each before its children. The first is the whole file.
+    pub(super) nodes: Vec<Node>,
+}
+
+#[derive(Debug)]
+pub(super) struct Node {
+    pub(super) parent: usize,
+    pub(super) children: Vec<usize>,
+    /// A block's type and labels, or one name. An element or a document has none.
+    pub(super) names: Vec<String>,
+    /// Its position among the siblings with the same names, and their number.
+    pub(super) repeat: (usize, usize),
+    /// From its name or `-` to its end.
+    pub(super) range: Range<usize>,
+    /// The source of its names.
+    pub(super) key: Range<usize>,
+    /// Just after its `=`, `:` or `-`.
+    pub(super) head_end: usize,
+    pub(super) value: Range<usize>,
+    pub(super) form: Form,
+    /// The index of its block or expression in the syntax tree.
+    pub(super) syntax: usize,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Form {
+    /// An HCL file or block.
+    Body,
+    /// A YAML file with several documents.
+    Documents,
+    /// A map or object, which is in brackets if the flag is set.
+    Map(bool),
+    /// A list, which is in brackets if the flag is set.
+    List(bool),
+    /// A YAML scalar.
+    Scalar(Value),
+    /// Any other expression, or a YAML alias.
+    Opaque,
+}
+
+impl Outline {
+    /// Reads a file in HCL's native syntax. Fails with the tree if that has errors.
+    pub fn hcl(file: Arc<SourceFile>) -> Result<Self, Box<Tree>> {
+        let tree = parse_body(Arc::clone(file.text()));
+        let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) else {
+            return Err(Box::new(tree));
+        };
+        let mut outline = Self { file, tree: None, nodes: Vec::new() };
+        let all = tree.root().range();
+        outline.add(Node::new(0, Vec::new(), all.clone(), all, Form::Body));
+        outline.body(0, body);
+        Ok(Self { tree: Some(tree), ..outline }.counted())
+    }
+
+    /// Reads a YAML file as it is written: aliases and `<<` are not followed.
+    pub fn yaml(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
+        let is_valid = |it: &Vec<strata_codec::yaml::WrittenNode>| {
+            !it.iter().any(|it| matches!(it.form, WrittenForm::Alias(false)))
+        };
+        let Some(written) = layout(file.text()).filter(is_valid) else {
+            let read = strata_codec::yaml::read(
+                &file,
+                strata_codec::yaml::Flavor::Core,
+                &Default::default(),
+            );
+            return Err(read.err().unwrap_or_else(|| {
+                let message =
+                    format!("`{}` has a syntax error after its first document", file.name());
+                Diagnostic::error("yaml-syntax", message).into()
+            }));
+        };
+        Ok(Self::of_layout(file, written))
+    }
+
+    pub(super) fn of_layout(
+        file: Arc<SourceFile>,
+        written: Vec<strata_codec::yaml::WrittenNode>,
+    ) -> Self {
+        let len = file.text().len();
+        let mut outline = Self { file, tree: None, nodes: Vec::new() };
+        match written.iter().filter(|it| it.parent.is_none()).count() {
+            0 => drop(outline.add(Node::new(
+                0,
+                Vec::new(),
+                len..len,
+                len..len,
+                Form::Scalar(Value::NULL),
+            ))),
+            1 => {}
+            _ => drop(outline.add(Node::new(0, Vec::new(), 0..len, 0..len, Form::Documents))),
+        }
+        let offset = outline.nodes.len();
+        for it in written {
+            let form = match it.form {
+                WrittenForm::Map(is_flow) => Form::Map(is_flow),
+                WrittenForm::List(is_flow) => Form::List(is_flow),
+                WrittenForm::Scalar(value) => Form::Scalar(value),
+                _ => Form::Opaque,
+            };
+            let start = if it.head.is_empty() { it.value.start } else { it.head.start };
+            let (names, key) =
+                it.key.map_or((Vec::new(), start..start), |(name, key)| (vec![name], key));
+            let node = Node::new(
+                it.parent.map_or(0, |it| it + offset),
+                names,
+                start..it.value.end,
+                it.value,
+                form,
+            );
+            outline.add(Node { key, head_end: it.head.end, ..node });
+        }
+        outline.counted()
+    }
+
+    pub(super) fn text(&self) -> &str {
+        self.file.text()
+    }
+
+    fn add(&mut self, node: Node) -> usize {
+        let id = self.nodes.len();
+        if let Some(parent) = self.nodes.get_mut(node.parent) {
+            parent.children.push(id);
+        }
+        self.nodes.push(node);
+        id
+    }
+
+    /// Numbers the siblings that have the same names.
+    fn counted(mut self) -> Self {
+        let mut counts: HashMap<(usize, &[String]), usize> = HashMap::new();
+        let mut positions = Vec::with_capacity(self.nodes.len());
+        for node in &self.nodes[1..] {
+            let count = counts.entry((node.parent, &node.names)).or_default();
+            positions.push(std::mem::replace(count, *count + 1));
+        }
+        let totals: Vec<usize> =
+            self.nodes[1..].iter().map(|it| counts[&(it.parent, &it.names[..])]).collect();
+        for (node, repeat) in self.nodes[1..].iter_mut().zip(positions.into_iter().zip(totals)) {
+            node.repeat = repeat;
+        }
+        self
+    }
+
+    fn body(&mut self, parent: usize, body: Body<'_>) {
+        for item in body.items() {
+            match item {
+                Item::Attribute(it) => {
+                    let key = (it.name().to_owned(), it.name_range());
+                    it.expression().into_iter().for_each(|value| {
+                        self.expression(parent, it.node(), Some(key.clone()), value)
+                    });
+                }
+                Item::Block(it) => {
+                    let labels = it.labels().map(|label| label.value().into_owned());
+                    let names = std::iter::once(it.block_type().to_owned()).chain(labels).collect();
+                    let braces = it.open_range().map_or(0, |it| it.start)..it.range().end;
+                    let node = Node::new(parent, names, it.range(), braces, Form::Body);
+                    let id =
+                        self.add(Node { key: it.def_range(), syntax: it.node().index(), ..node });
+                    it.body().into_iter().for_each(|body| self.body(id, body));
+                }
+            }
+        }
+    }
+
+    fn expression(
+        &mut self,
+        parent: usize,
+        whole: NodeRef<'_>,
+        key: Option<(String, Range<usize>)>,
+        value: Expression<'_>,
+    ) {
+        let form = match value {
+            Expression::Object(_) => Form::Map(true),
+            Expression::Tuple(_) => Form::List(true),
+            _ => Form::Opaque,
+        };
+        let (names, key) = key.map_or((Vec::new(), value.range()), |(name, key)| (vec![name], key));
+        let sign = whole.significant().nth(1).filter(|_| !names.is_empty());
+        let head_end = sign.map_or(whole.range().start, |sign| sign.range().end);
+        let node = Node::new(parent, names, whole.range(), value.range(), form);
+        let id = self.add(Node { key, head_end, syntax: value.node().index(), ..node });
+        match value {
+            Expression::Tuple(tuple) => {
+                tuple.elements().for_each(|it| self.expression(id, it.node(), None, it))
+            }
+            Expression::Object(object) => {
+                for (item, (key, value)) in
+                    object.items().filter_map(|it| Some((it, it.key().zip(it.value())?)))
+                {
+                    self.expression(
+                        id,
+                        item.node(),
+                        Some((crate::convert::source_or_text(key), key.range())),
+                        value,
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Node {
+    fn new(
+        parent: usize,
+        names: Vec<String>,
+        range: Range<usize>,
+        value: Range<usize>,
+        form: Form,
+    ) -> Self {
+        let (key, head_end) = (range.start..range.start, value.start);
+        Self {
+            parent,
+            children: Vec::new(),
+            names,
+            repeat: (0, 1),
+            range,
+            key,
+            head_end,
+            value,
+            form,
+            syntax: 0,
+        }
+    }
+
+    pub(super) fn is_bracketed(&self) -> bool {
+        matches!(self.form, Form::Map(true) | Form::List(true))
+    }
+
+    pub(super) fn is_null(&self) -> bool {
+        matches!(&self.form, Form::Scalar(value) if value.is_null())
+    }
+}

@@ -1,0 +1,126 @@
+//! Follows a selector through an outline.
+
+use super::outline::{Form, Outline};
+use super::selector::Segment;
+
+/// Where a selector led.
+#[derive(Clone, Debug)]
+pub(super) struct Match<'s> {
+    pub(super) node: usize,
+    /// The steps that lead to nothing from there. It is empty if the node itself is selected.
+    pub(super) missing: &'s [Segment],
+    /// What each wildcard stood for. Two matches with the same choices have the same path.
+    pub(super) choices: Vec<Segment>,
+    /// Whether the selector ended before the block's last label.
+    pub(super) is_partial: bool,
+}
+
+impl Outline {
+    /// Returns the matches in the order of the file.
+    pub(super) fn search<'s>(&self, segments: &'s [Segment]) -> Vec<Match<'s>> {
+        let mut search = Search { outline: self, choices: Vec::new(), matches: Vec::new() };
+        search.visit(0, segments);
+        let mut matches = search.matches;
+        if segments.contains(&Segment::Deep) {
+            matches.retain(|it| it.missing.is_empty() && it.node != 0);
+        }
+        matches.sort_by_key(|it| it.node);
+        matches.dedup_by_key(|it| (it.node, it.missing.len()));
+        matches
+    }
+}
+
+struct Search<'o, 's> {
+    outline: &'o Outline,
+    choices: Vec<Segment>,
+    matches: Vec<Match<'s>>,
+}
+
+impl<'s> Search<'_, 's> {
+    fn visit(&mut self, id: usize, segments: &'s [Segment]) {
+        let node = &self.outline.nodes[id];
+        match segments {
+            [Segment::Deep, rest @ ..] => {
+                self.choosing(Segment::Index(id), |it| it.visit(id, rest));
+                node.children.iter().for_each(|child| self.visit(*child, segments));
+            }
+            // Without an index, a path is looked for in every document.
+            [Segment::Name(_) | Segment::Pattern(_), ..] if node.form == Form::Documents => {
+                node.children.iter().for_each(|child| self.visit(*child, segments));
+            }
+            [] => self.add(id, segments, false),
+            _ => {
+                let mut is_entered = false;
+                for child in &node.children {
+                    is_entered |= self.enter(*child, segments);
+                }
+                if !is_entered {
+                    self.add(id, segments, false);
+                }
+            }
+        }
+    }
+
+    fn add(&mut self, node: usize, missing: &'s [Segment], is_partial: bool) {
+        self.matches.push(Match { node, missing, choices: self.choices.clone(), is_partial });
+    }
+
+    fn choosing<T>(&mut self, choice: Segment, then: impl FnOnce(&mut Self) -> T) -> T {
+        self.choices.push(choice);
+        let result = then(self);
+        self.choices.pop();
+        result
+    }
+
+    /// Visits a child if the segments start with its names or its index, and returns whether they do.
+    fn enter(&mut self, id: usize, segments: &'s [Segment]) -> bool {
+        let node = &self.outline.nodes[id];
+        if !node.names.is_empty() {
+            return self.names(id, &node.names, segments);
+        }
+        match segments {
+            // Terraform and Hiera also write an index as `.0`.
+            [Segment::Name(name), rest @ ..] if name.parse() == Ok(node.repeat.0) => {
+                self.visit(id, rest)
+            }
+            [Segment::Pattern(all), rest @ ..] if all == "*" => {
+                self.choosing(Segment::Index(node.repeat.0), |it| it.visit(id, rest));
+            }
+            _ => return self.index(id, segments),
+        }
+        true
+    }
+
+    fn names(&mut self, id: usize, names: &[String], segments: &'s [Segment]) -> bool {
+        match (names, segments) {
+            ([], [Segment::Index(_) | Segment::EachIndex, ..])
+                if self.outline.nodes[id].form == Form::Body =>
+            {
+                return self.index(id, segments);
+            }
+            ([], _) | (_, [Segment::Deep, ..]) => self.visit(id, segments),
+            (_, []) => self.add(id, segments, true),
+            ([name, names @ ..], [segment, rest @ ..]) => {
+                return segment.matches(name)
+                    && match segment {
+                        Segment::Pattern(_) => self
+                            .choosing(Segment::Name(name.clone()), |it| it.names(id, names, rest)),
+                        _ => self.names(id, names, rest),
+                    };
+            }
+        }
+        true
+    }
+
+    fn index(&mut self, id: usize, segments: &'s [Segment]) -> bool {
+        let position = self.outline.nodes[id].repeat.0;
+        match segments {
+            [Segment::Index(index), rest @ ..] if *index == position => self.visit(id, rest),
+            [Segment::EachIndex, rest @ ..] => {
+                self.choosing(Segment::Index(position), |it| it.visit(id, rest))
+            }
+            _ => return false,
+        }
+        true
+    }
+}
