@@ -17,7 +17,7 @@ pub struct WrittenNode {
     pub parent: Option<usize>,
     /// The key, with its range. The source stands in for a key that is not a scalar.
     pub key: Option<(String, Range<usize>)>,
-    /// The range from its key or `-` to just after its `:` or `-`. It is empty if there is neither.
+    /// The range from its `?`, key or `-` to just after its `:` or `-`. It is empty if there is neither.
     pub head: Range<usize>,
     /// The value, without an anchor or a tag. It is empty if the value is omitted.
     pub value: Range<usize>,
@@ -42,11 +42,15 @@ pub enum WrittenForm {
 /// Lists the nodes of all documents, each before its contents. Returns `None` for a syntax error.
 pub fn layout(text: &str) -> Option<Vec<WrittenNode>> {
     let options = events::options(Flavor::Core, &Limits::default());
-    let mut parser = Parser::new_from_str_with_options(text, options);
-    let mut reader = Reader { text, nodes: Vec::new(), open: Vec::new(), key: None, end: 0 };
+    let content = text.trim_start_matches('\u{feff}');
+    let (mut parser, end) =
+        (Parser::new_from_str_with_options(content, options), text.len() - content.len());
+    let mut reader =
+        Reader { text, nodes: Vec::new(), open: Vec::new(), key: None, entry_start: 0, end };
     while let Some(next) = parser.next_event() {
         let (event, span) = next.ok()?;
-        reader.event(&event, span.byte_range().unwrap_or_default());
+        let at = span.byte_range().unwrap_or_default();
+        reader.event(&event, at.start + end..at.end + end);
     }
     Some(reader.nodes)
 }
@@ -58,6 +62,8 @@ struct Reader<'t> {
     open: Vec<(usize, bool)>,
     /// The key that waits for its value.
     key: Option<(String, Range<usize>)>,
+    /// The start of that key, with its `?`, anchor or tag.
+    entry_start: usize,
     /// The end of the last scalar, alias, bracket or indicator.
     end: usize,
 }
@@ -66,7 +72,7 @@ impl Reader<'_> {
     fn event(&mut self, event: &Event<'_>, at: Range<usize>) {
         match event {
             Event::DocumentStart(..) if self.text[at.clone()].starts_with("---") => {
-                self.end = at.start + 3
+                self.end = at.start + 3;
             }
             Event::Scalar(text, style, ..) => {
                 let value = match style {
@@ -111,14 +117,16 @@ impl Reader<'_> {
         let is_key = matches!(outer, Some(WrittenForm::Map(_))) && key.is_none();
         let sign: &[u8] = match outer {
             Some(WrittenForm::List(false)) => b"-",
+            _ if is_key => b"?",
             _ if key.is_some() => b":",
             _ => b"",
         };
         let find =
             |from: usize, signs| events::indicator_after(self.text, from..at.end.max(from), signs);
-        let found = find(self.end, sign);
+        // A plain key can begin with a question mark.
+        let found = find(self.end, sign).filter(|found| !is_key || *found < at.start);
         let head_end = found.map_or(self.end, |at| at + 1);
-        let head_start = key.as_ref().map(|(_, at)| at.start).or(found).unwrap_or(head_end);
+        let head_start = key.as_ref().map(|_| self.entry_start).or(found).unwrap_or(head_end);
         let start = if is_block_scalar { find(head_end, b"|>") } else { None }.unwrap_or(at.start);
         // The range of a block scalar includes the blank lines after it.
         let len = self.text.get(start..at.end).map_or(0, |it| it.trim_ascii_end().len());
@@ -136,6 +144,12 @@ impl Reader<'_> {
         node.value = start..self.end.max(start);
         if is_key {
             let range = node.value.clone();
+            // An anchor or a tag before a key on its line belongs to the key.
+            let before = self.text.get(node.head.end..range.start).unwrap_or_default();
+            let before = before.rsplit('\n').next();
+            let properties = before.unwrap_or_default().trim_start_matches([' ', '\t', ',']).len();
+            self.entry_start =
+                if node.head.is_empty() { range.start - properties } else { node.head.start };
             self.key = Some((scalar.unwrap_or(&self.text[range.clone()]).to_owned(), range));
             self.nodes.truncate(at);
         }

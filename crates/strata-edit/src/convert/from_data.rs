@@ -46,13 +46,13 @@ impl Conversion {
         let is_name = |name: &str| is_identifier(name) || self.is_comment(name);
         let has_names = |map: &&Map| map.iter().all(|entry| is_name(&entry.key.to_string()));
         let may_be_body = self.texts == Texts::Templates || value.as_map().is_some();
-        match objects(value).filter(|it| may_be_body && !it.is_empty() && it.iter().all(has_names))
+        if let Some(objects) =
+            objects(value).filter(|it| may_be_body && !it.is_empty() && it.iter().all(has_names))
         {
-            Some(objects) => writer.body(&objects, self.file()),
-            None => {
-                writer.expression(value);
-                writer.out.push('\n');
-            }
+            writer.body(&objects, self.file())
+        } else {
+            writer.expression(value);
+            writer.out.push('\n');
         }
         let Writer { errors, guessed, out, .. } = writer;
         let converted = || Converted { value: format(&out).into_owned(), notes: guesses(&guessed) };

@@ -9,7 +9,7 @@ pub(crate) fn columns(token: &str) -> usize {
 
 /// Whether a byte is a column of its own.
 fn is_plain(byte: u8) -> bool {
-    byte.is_ascii() & (byte != b'\r')
+    byte.is_ascii() && byte != b'\r'
 }
 
 /// Measures the formatted line, without its indentation, from offsets in the source.

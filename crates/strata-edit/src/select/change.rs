@@ -6,6 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 
 use super::Found;
 use super::apply::{Entry, Operation};
+use super::lines::Comments;
 use super::outline::{Form, Outline};
 use super::search::Match;
 use super::selector::{Segment, Selector};
@@ -16,6 +17,8 @@ use super::selector::{Segment, Selector};
 pub enum Change {
     /// Replaces the value, or adds it if its block, map or list exists. Missing maps are added too.
     Set(NewValue),
+    /// Like `Set`, but adds nothing at the top level of the file.
+    SetInside(NewValue),
     /// Replaces the value only where it exists.
     Replace(NewValue),
     /// Removes it with its line. Comments on other lines stay.
@@ -91,13 +94,17 @@ impl Outline {
         let (mut warnings, mut operations) = (Diagnostics::new(), Vec::new());
         let mut matches = found.clone();
         match change {
-            Change::Set(value) | Change::Replace(value) => {
+            Change::Set(value) | Change::SetInside(value) | Change::Replace(value) => {
                 operations
                     .extend(found.iter().map(|it| (it.node, Operation::Replace(value.clone()))));
                 warnings
                     .extend(found.iter().filter_map(|it| self.surprise(it.node, value)).take(1));
-                for it in missing.into_iter().filter(|_| matches!(change, Change::Set(_))) {
-                    match self.entry(&it, value.clone()) {
+                let may_add = |it: &Match<'_>| match change {
+                    Change::SetInside(_) => it.missing.len() < selector.0.len(),
+                    _ => matches!(change, Change::Set(_)),
+                };
+                for it in missing.into_iter().filter(may_add) {
+                    match self.entry(&it, value) {
                         Ok(entry) => {
                             operations.push((it.node, Operation::Add(entry)));
                             matches.push(it);
@@ -107,7 +114,7 @@ impl Outline {
                 }
             }
             Change::Remove => {
-                operations.extend(found.iter().map(|it| (it.node, Operation::Remove(false))))
+                operations.extend(found.iter().map(|it| (it.node, Operation::Remove(false))));
             }
             Change::Move(_) => {}
         }
@@ -175,12 +182,13 @@ impl Outline {
     }
 
     /// Describes the entry that is missing at a match. Without one, a warning may say why.
-    fn entry(&self, at: &Match<'_>, value: NewValue) -> Result<Entry, Option<Box<Diagnostic>>> {
+    fn entry(&self, at: &Match<'_>, value: &NewValue) -> Result<Entry, Option<Box<Diagnostic>>> {
         let node = &self.nodes[at.node];
         let name =
             |it: &Segment| if let Segment::Name(name) = it { Some(name.clone()) } else { None };
         let names: Option<Vec<String>> = at.missing.iter().map(name).collect();
-        let entry = |names| Ok(Entry { names, value: value.clone(), comments: Default::default() });
+        let entry =
+            |names| Ok(Entry { names, value: value.clone(), comments: Comments::default() });
         let skipped = |message: String, hint: &str| {
             let found = self.error("edit-skipped", at.node, message).hint(hint.to_owned());
             Err(Some(Box::new(Diagnostic {
@@ -254,7 +262,7 @@ impl Outline {
         let target =
             target.ok_or("it is unclear which block or document is meant; add an index")?;
         let entry =
-            self.entry(target, value).map_err(|_| "its block, map or list does not exist")?;
+            self.entry(target, &value).map_err(|_| "its block, map or list does not exist")?;
         let reason = |errors: Diagnostics| {
             errors.into_iter().next().map(|it| it.message).unwrap_or_default()
         };

@@ -167,8 +167,8 @@ impl Outline {
                 "null",
             ];
             // The type of a resource has a `_`.
-            (!known.contains(&root) && !(root.contains('_') && root != new))
-                .then_some("a reference".to_owned())?
+            let is_meant = known.contains(&root) || root.contains('_') && root != new;
+            (!is_meant).then_some("a reference".to_owned())?
         } else {
             match &Self::yaml_value(value).ok()?.nodes[0].form {
                 Form::Scalar(new) if new.as_str().is_none() && !new.is_null() => new.kind_phrase(),
@@ -230,7 +230,8 @@ fn written(
     let range = match item {
         Some(item)
             if is_block
-                && item.significant().nth(1).map(|it| it.kind()) == Some(SyntaxKind::LBrace) =>
+                && item.significant().nth(1).map(strata_syntax::NodeRef::kind)
+                    == Some(SyntaxKind::LBrace) =>
         {
             2..item.range().end
         }

@@ -29,7 +29,7 @@ impl Outline {
     }
 
     pub(super) fn line_start(&self, at: usize) -> usize {
-        let mark = if self.text().starts_with('\u{feff}') { 3.min(at) } else { 0 };
+        let mark = at - self.text()[..at].trim_start_matches('\u{feff}').len();
         self.text()[..at].rfind('\n').map_or(mark, |at| at + 1)
     }
 
@@ -97,10 +97,8 @@ impl Outline {
             comments.above.insert(0, self.text()[above..start].trim().to_owned());
             start = above;
         }
-        comments.after = self.text()
-            [self.after_comma(node.range.end)..self.line_end(node.range.end)]
-            .trim_end()
-            .to_owned();
+        let after = &self.text()[self.after_comma(node.range.end)..self.line_end(node.range.end)];
+        comments.after.push_str(after.trim_end());
         (comments, start)
     }
 
@@ -114,7 +112,8 @@ impl Outline {
         }
         let (parent, after) = (&self.nodes[node.parent], self.after_comma(end));
         let before = text[..start].trim_end_matches([' ', '\t']);
-        let inside = parent.value.start + 1..parent.value.end - 1;
+        let bracket = usize::from(node.parent != 0 || self.tree.is_none());
+        let inside = parent.value.start + bracket..parent.value.end - bracket;
         let around = [&text[inside.start.min(start)..start], &text[after..inside.end.max(after)]];
         let range = if around.iter().all(|it| it.trim().is_empty()) {
             inside
@@ -137,7 +136,7 @@ impl Outline {
         let is_first = !text[..start].ends_with('\n')
             || is_hcl && node.parent != 0 && (above..start).contains(&parent.value.start);
         let is_last = end == text.len()
-            || is_hcl && self.line_start(parent.value.end - 1) == end && node.parent != 0;
+            || is_hcl && node.parent != 0 && self.line_start(parent.value.end - 1) == end;
         if is_blank(end..self.next_line(end)) && (is_first || is_blank(above..start)) {
             start..self.next_line(end)
         } else if is_last && is_blank(above..start) {

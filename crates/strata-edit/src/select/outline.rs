@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use strata_codec::yaml::{WrittenForm, layout};
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor, WrittenForm, WrittenNode, layout};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_syntax::ast::{Body, Expression, Item};
 use strata_syntax::{NodeRef, Tree, parse_body};
@@ -72,15 +73,11 @@ impl Outline {
 
     /// Reads a YAML file as it is written: aliases and `<<` are not followed.
     pub fn yaml(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
-        let is_valid = |it: &Vec<strata_codec::yaml::WrittenNode>| {
+        let is_valid = |it: &Vec<WrittenNode>| {
             !it.iter().any(|it| matches!(it.form, WrittenForm::Alias(false)))
         };
         let Some(written) = layout(file.text()).filter(is_valid) else {
-            let read = strata_codec::yaml::read(
-                &file,
-                strata_codec::yaml::Flavor::Core,
-                &Default::default(),
-            );
+            let read = yaml::read(&file, Flavor::Core, &Limits::default());
             return Err(read.err().unwrap_or_else(|| {
                 let message =
                     format!("`{}` has a syntax error after its first document", file.name());
@@ -90,10 +87,7 @@ impl Outline {
         Ok(Self::of_layout(file, written))
     }
 
-    pub(super) fn of_layout(
-        file: Arc<SourceFile>,
-        written: Vec<strata_codec::yaml::WrittenNode>,
-    ) -> Self {
+    pub(super) fn of_layout(file: Arc<SourceFile>, written: Vec<WrittenNode>) -> Self {
         let len = file.text().len();
         let mut outline = Self { file, tree: None, nodes: Vec::new() };
         match written.iter().filter(|it| it.parent.is_none()).count() {
@@ -165,7 +159,7 @@ impl Outline {
                 Item::Attribute(it) => {
                     let key = (it.name().to_owned(), it.name_range());
                     it.expression().into_iter().for_each(|value| {
-                        self.expression(parent, it.node(), Some(key.clone()), value)
+                        self.expression(parent, it.node(), Some(key.clone()), value);
                     });
                 }
                 Item::Block(it) => {
@@ -200,7 +194,7 @@ impl Outline {
         let id = self.add(Node { key, head_end, syntax: value.node().index(), ..node });
         match value {
             Expression::Tuple(tuple) => {
-                tuple.elements().for_each(|it| self.expression(id, it.node(), None, it))
+                tuple.elements().for_each(|it| self.expression(id, it.node(), None, it));
             }
             Expression::Object(object) => {
                 for (item, (key, value)) in

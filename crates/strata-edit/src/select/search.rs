@@ -81,7 +81,7 @@ impl<'s> Search<'_, 's> {
         match segments {
             // Terraform and Hiera also write an index as `.0`.
             [Segment::Name(name), rest @ ..] if name.parse() == Ok(node.repeat.0) => {
-                self.visit(id, rest)
+                self.visit(id, rest);
             }
             [Segment::Pattern(all), rest @ ..] if all == "*" => {
                 self.choosing(Segment::Index(node.repeat.0), |it| it.visit(id, rest));
@@ -117,7 +117,7 @@ impl<'s> Search<'_, 's> {
         match segments {
             [Segment::Index(index), rest @ ..] if *index == position => self.visit(id, rest),
             [Segment::EachIndex, rest @ ..] => {
-                self.choosing(Segment::Index(position), |it| it.visit(id, rest))
+                self.choosing(Segment::Index(position), |it| it.visit(id, rest));
             }
             _ => return false,
         }

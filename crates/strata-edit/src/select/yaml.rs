@@ -25,6 +25,12 @@ impl Outline {
         operation: &Operation,
     ) -> Result<Vec<TextEdit>, Refusal> {
         let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes[id].parent]);
+        let is_unnamed = |it: &Node| !it.names.is_empty() && it.key.is_empty();
+        let is_first_unnamed =
+            parent.children.first().is_some_and(|it| is_unnamed(&self.nodes[*it]));
+        if is_unnamed(node) || is_unnamed(parent) || is_first_unnamed || !self.is_alone(id) {
+            return Err(Refusal::layout("this form of YAML cannot be changed"));
+        }
         match operation {
             Operation::Replace(NewValue { text, kind: Kind::String })
                 if self.text()[node.value.clone()].starts_with('"') =>
@@ -86,6 +92,16 @@ impl Outline {
             }),
             Operation::Rename(names) => Ok(vec![self.edit(node.key.clone(), &key(&names[0]))]),
         }
+    }
+
+    /// Whether only brackets or the indicators of its parents share a line with an entry.
+    fn is_alone(&self, id: usize) -> bool {
+        let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes[id].parent]);
+        let starts = self.starts_line(node.range.start) || parent.children.first() == Some(&id);
+        id == 0
+            || parent.is_bracketed()
+            || parent.form == Form::Documents
+            || starts && self.ends_line(node.range.end)
     }
 
     /// Removes the only entry of a collection, which would otherwise become null.
@@ -245,11 +261,11 @@ impl Outline {
 /// YAML 1.1 and 1.2 read it as this string without them.
 fn key(text: &str) -> String {
     let is_safe = |c: char| c.is_alphanumeric() || " _-./:@+=".contains(c);
-    let is_same = |flavor| {
+    let reads_back = |flavor| {
         let read = read(&SourceFile::new("string", text), flavor, &Limits::default());
         read.is_ok_and(|it| it.value.as_str() == Some(text))
     };
-    if text.chars().all(is_safe) && [Flavor::Core, Flavor::Psych].into_iter().all(is_same) {
+    if text.chars().all(is_safe) && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back) {
         return text.to_owned();
     }
     double_quoted(text)

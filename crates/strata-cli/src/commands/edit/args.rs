@@ -12,7 +12,7 @@ use crate::input;
 ///   strata edit FILE… get PATH
 ///   strata edit FILE… set PATH VALUE
 ///   strata edit FILE… rm PATH
-///   strata edit FILE… mv PATH NEW_PATH
+///   strata edit FILE… mv PATH NEW
 ///
 /// Nothing else in a file changes. If any file has an error, none is written. A FILE may be a directory,
 /// or `-` for standard input and output. The exit status is 3 if the path is in no file.
@@ -83,7 +83,10 @@ impl Args {
                 return Err(usage("`mv` takes two paths", "main.tf mv module.web module.site"));
             }
             _ => {
-                return Err(usage("`get` and `rm` take one path", "main.tf get 'module.*.version'"));
+                return Err(usage(
+                    "`get` and `rm` take one path",
+                    "main.tf get 'module.*.version'",
+                ));
             }
         };
         Ok(Request {

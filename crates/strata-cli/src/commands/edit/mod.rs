@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_edit::select::{Found, Outline};
+use strata_edit::select::{Change, Found, Outline};
 
 pub(crate) use args::Args;
 use args::Request;
@@ -109,7 +109,14 @@ fn outcome(path: &Path, request: &Request, sources: &SourceMap) -> Result<Outcom
             (texts.len(), texts, Diagnostics::new())
         }
         Some(change) => {
-            let changed = outline.change(&request.path, change)?;
+            // A new key must not spread to every file of a directory.
+            let inside = match change {
+                Change::Set(value) if !request.files.iter().any(|named| named == path) => {
+                    Some(Change::SetInside(value.clone()))
+                }
+                _ => None,
+            };
+            let changed = outline.change(&request.path, inside.as_ref().unwrap_or(change))?;
             if changed.text != text && is_sops(&outline) {
                 return Err(Diagnostic::error(
                     "edit-refused",
