@@ -4,7 +4,8 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::Command;
 
-pub(crate) const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/guard.sh");
+/// The guard as a program, which stands in for `strata` in shell scripts.
+pub const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/guard.sh");
 
 /// Fails if `strata`, started in `directory`, would work on a host outside `scratch`.
 pub fn check(

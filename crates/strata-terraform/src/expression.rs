@@ -64,13 +64,12 @@ impl Expression {
     /// Compiles a tree from `parse_expression` or `parse_template` that has no errors.
     pub fn of_tree(tree: &Tree, file: &SourceFile) -> Self {
         let mut nodes = std::iter::once(tree.root()).chain(tree.root().expressions());
-        match nodes.find_map(ast::Expression::cast) {
-            Some(expression) => Self::new(schema::Expression::Native(expression), file),
-            None => {
-                let (references, namespaced, parts) = Default::default();
-                let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
-                Self { program, span, references, namespaced, parts }
-            }
+        if let Some(expression) = nodes.find_map(ast::Expression::cast) {
+            Self::new(schema::Expression::Native(expression), file)
+        } else {
+            let (references, namespaced, parts) = Default::default();
+            let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
+            Self { program, span, references, namespaced, parts }
         }
     }
 

@@ -72,7 +72,7 @@ impl<'m> Assignments<'m> {
                 Input::File(file) => all.file(file, &inputs.given),
                 Input::Variable(name, file) => match variables.get(name) {
                     Some(variable) => {
-                        drop(all.values.insert(name.clone(), of_text(variable, file)))
+                        drop(all.values.insert(name.clone(), of_text(variable, file)));
                     }
                     None => all.messages.push(all.undeclared(Diagnostic::error, name)),
                 },

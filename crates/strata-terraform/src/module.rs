@@ -162,6 +162,9 @@ impl Module {
     }
 }
 
+/// Locals, each with the reference to it.
+type Needs<'m> = Vec<(Key, &'m Reference)>;
+
 /// One evaluation. Its locals only count once their variables have passed their validations.
 struct Run<'m> {
     module: &'m Module,
@@ -178,7 +181,7 @@ impl<'m> Run<'m> {
     fn prepare(&mut self, references: &[&'m Reference]) -> Result<Map, Diagnostics> {
         let wanted = self.needs(references.iter().copied())?;
         // Each open local, with the locals it needs and how many of those are done.
-        let mut open: Vec<(Key, Vec<(Key, &Reference)>, usize)> = Vec::new();
+        let mut open: Vec<(Key, Needs<'m>, usize)> = Vec::new();
         let mut is_open = HashSet::new();
         let mut roots = wanted.iter().copied();
         loop {
@@ -225,12 +228,12 @@ impl<'m> Run<'m> {
     fn needs(
         &mut self,
         references: impl Iterator<Item = &'m Reference>,
-    ) -> Result<Vec<(Key, &'m Reference)>, Diagnostics> {
+    ) -> Result<Needs<'m>, Diagnostics> {
         let (mut locals, mut errors) = (Vec::new(), Diagnostics::new());
         for reference in references {
             match self.module.target(reference) {
                 Ok(Target::Locals(names)) => {
-                    locals.extend(names.into_iter().map(|it| (it, reference)))
+                    locals.extend(names.into_iter().map(|it| (it, reference)));
                 }
                 Ok(Target::Variables(names)) => {
                     let values =

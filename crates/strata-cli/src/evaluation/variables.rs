@@ -69,7 +69,7 @@ fn no_expression(name: &str, file: &SourceFile) -> Diagnostic {
     Diagnostic::error("hcl-unknown-variable", message)
         .at(file.span(0..0), "")
         .hint(format!("if it is a string, put it in quotes twice: `--var '{name}=\"…\"'`"))
-        .note("in a Terraform module, `-var` with one dash takes a string without quotes")
+        .note("for a variable of a Terraform module, `-var` with one dash needs no quotes")
         .hide_source()
 }
 

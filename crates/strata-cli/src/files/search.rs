@@ -32,7 +32,7 @@ pub(crate) fn find(paths: &[PathBuf], search: Search) -> (Vec<PathBuf>, Vec<Diag
             Ok(metadata) if metadata.is_dir() => directories.push(path),
             Ok(metadata) if metadata.is_file() => files.push(path.clone()),
             Ok(_) => {
-                failures.push(cannot_read(search, path, "it is neither a file nor a directory"))
+                failures.push(cannot_read(search, path, "it is neither a file nor a directory"));
             }
             Err(error) => failures.push(cannot_read(search, path, &error.to_string())),
         }

@@ -33,6 +33,10 @@ impl Site {
 
     /// Runs the commands in `block` and returns the block with their actual output.
     pub(crate) fn run(&self, block: &str) -> Result<String, String> {
+        self.run_block(block, false)
+    }
+
+    pub(crate) fn run_block(&self, block: &str, is_shell: bool) -> Result<String, String> {
         let mut out = String::new();
         let mut lines = block.lines();
         while let Some(line) = lines.next() {
@@ -44,7 +48,11 @@ impl Site {
                 command = format!("{start} {more}");
                 out.extend([more, "\n"]);
             }
-            out.push_str(&self.run_one(&command)?);
+            out.push_str(&if is_shell {
+                self.run_script(&command)
+            } else {
+                self.run_one(&command)
+            }?);
         }
         if out.is_empty() { Err("console block has no command".to_owned()) } else { Ok(out) }
     }
@@ -54,15 +62,29 @@ impl Site {
         let program = words.iter().position(|word| word == "strata");
         let program = program.ok_or_else(|| format!("`{command}` does not run `strata`"))?;
         xtask::guard::check(&words[program + 1..], self.directory(), self.directory())?;
-        let other = std::env::var_os("STRATA_PROGRAM");
-        let mut process = Command::new(other.unwrap_or(env!("CARGO_BIN_EXE_strata").into()));
-        process.args(&words[program + 1..]).current_dir(&self.directory).stdin(Stdio::null());
-        for name in ["NO_COLOR", "CLICOLOR_FORCE", "COLUMNS"] {
-            process.env_remove(name);
-        }
+        let mut process = Command::new(self::program());
+        process.args(&words[program + 1..]);
         for word in &words[..program] {
             let (name, value) = word.split_once('=').ok_or("expected `NAME=value`")?;
             process.env(name, value);
+        }
+        self.output(process)
+    }
+
+    fn run_script(&self, script: &str) -> Result<String, String> {
+        let mut process = Command::new("sh");
+        process.args(["-c", &format!("strata() {{ \"$GUARD\" \"$@\"; }}\n{script}")]);
+        process.env("GUARD", xtask::guard::SCRIPT).env("GUARD_PROGRAM", program());
+        process.env("GUARD_SCRATCH", self.directory());
+        self.output(process)
+    }
+
+    fn output(&self, mut process: Command) -> Result<String, String> {
+        process.current_dir(&self.directory).stdin(Stdio::null());
+        for name in ["NO_COLOR", "CLICOLOR_FORCE", "COLUMNS", "TF_WORKSPACE", "TF_DATA_DIR"] {
+            if process.get_envs().all(|(set, _)| set != name) {
+                process.env_remove(name);
+            }
         }
         let output = process.output().map_err(|e| e.to_string())?;
         let mut out = self.filtered(&output.stdout);
@@ -87,6 +109,10 @@ impl Site {
         }
         text.replace(&*self.directory.path().to_string_lossy(), "[DIR]")
     }
+}
+
+fn program() -> std::ffi::OsString {
+    std::env::var_os("STRATA_PROGRAM").unwrap_or(env!("CARGO_BIN_EXE_strata").into())
 }
 
 /// Splits a command into words, with shell quoting but no expansion.

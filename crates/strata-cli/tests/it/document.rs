@@ -23,6 +23,8 @@ pub(crate) struct File {
 
 /// Commands and their expected output.
 pub(crate) struct Console {
+    /// Whether `sh` runs the commands.
+    pub(crate) is_shell: bool,
     pub(crate) text: String,
     /// The block's lines in the document, excluding the fences.
     pub(crate) lines: Range<usize>,
@@ -53,11 +55,15 @@ impl Document {
             next = end + 1;
             let content = lines[start..end].iter().fold(String::new(), |all, l| all + l + "\n");
             let info = line[fence.len()..].trim();
-            if info == "console" {
+            if matches!(info, "console" | "shell") {
                 let case = cases
                     .last_mut()
                     .ok_or_else(|| at(start - 1, "console block before the first case"))?;
-                case.consoles.push(Console { text: content, lines: start..end });
+                case.consoles.push(Console {
+                    is_shell: info == "shell",
+                    text: content,
+                    lines: start..end,
+                });
             } else if let Some(name) = file_name(info) {
                 let files = cases.last_mut().map_or(&mut shared, |case| &mut case.files);
                 files.retain(|file| file.name != name);

@@ -22,6 +22,8 @@
 //! directory's path appears as `[DIR]`. Everything else is prose. `plan` and `apply` need a
 //! `--root` inside the directory.
 //!
+//! A ` ```shell ` block is the same, but `sh` runs each command, so it can use pipes and other programs.
+//!
 //! `STRATA_UPDATE=1 cargo test -p strata-cli --test it` rewrites the expected output. Review the
 //! diff before you commit it. `STRATA_PROGRAM` names another build to run the cases with.
 
@@ -108,7 +110,7 @@ fn trials(cases: &Path, path: &Path) -> Vec<Trial> {
 fn check(case: &Case) -> Result<(), Failed> {
     let site = console::Site::new(&case.files)?;
     for console in &case.consoles {
-        let got = site.run(&console.text)?;
+        let got = site.run_block(&console.text, console.is_shell)?;
         if got != console.text {
             return Err(difference(&console.text, &got).into());
         }
@@ -131,8 +133,12 @@ fn update(path: &Path) {
     // Work backwards, so that earlier line numbers stay valid.
     for case in document.cases.iter().rev() {
         let site = console::Site::new(&case.files);
-        let fresh: Result<Vec<String>, String> = site
-            .and_then(|site| case.consoles.iter().map(|console| site.run(&console.text)).collect());
+        let fresh: Result<Vec<String>, String> = site.and_then(|site| {
+            case.consoles
+                .iter()
+                .map(|console| site.run_block(&console.text, console.is_shell))
+                .collect()
+        });
         let fresh = fresh.unwrap_or_else(|e| panic!("{}: {}: {e}", path.display(), case.name));
         for (console, fresh) in case.consoles.iter().zip(&fresh).rev() {
             changed += usize::from(console.text != *fresh);

@@ -41,6 +41,7 @@ const NO_EXAMPLE: &[&str] = &[
     "hcl-encoding",
     "hcl-extra-characters",
     "hcl-function-disabled",
+    "hcl-function-refused",
     "hcl-functions-not-allowed",
     "hcl-interrupted",
     "hcl-limit",

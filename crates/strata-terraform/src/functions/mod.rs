@@ -6,7 +6,7 @@ mod impure;
 mod pure;
 mod template;
 
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Mutex, Weak};
 
 use strata_diagnostics::SourceMap;
 use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter, Scope};
@@ -21,7 +21,7 @@ pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) 
     Arc::new_cyclic(|all| {
         let (directory, all) = (directory.to_owned(), Weak::clone(all));
         let context =
-            Arc::new(Context { host, directory, sources, all, templates: Default::default() });
+            Arc::new(Context { host, directory, sources, all, templates: Mutex::default() });
         let mut table = Table { functions: strata_eval::functions::terraform().clone(), context };
         for builtin in pure::TABLE {
             table.functions.insert(builtin.name, Function::Builtin(builtin));
@@ -40,7 +40,7 @@ struct Context {
     sources: Arc<SourceMap>,
     /// The finished table, for templates.
     all: Weak<Functions>,
-    templates: std::sync::Mutex<template::Nesting>,
+    templates: Mutex<template::Nesting>,
 }
 
 struct Table {

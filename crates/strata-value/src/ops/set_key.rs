@@ -34,7 +34,7 @@ fn write(value: &Value, depth: u32, key: &mut String) {
         Kind::List(all) | Kind::Set(all) => each(['[', ']'], &mut all.iter().map(|it| (None, it))),
         Kind::Tuple(all) => each(['<', '>'], &mut all.iter().map(|it| (None, it))),
         Kind::Object(map) => {
-            each(['<', '>'], &mut map.sorted().into_iter().map(|it| (None, &it.value)))
+            each(['<', '>'], &mut map.sorted().into_iter().map(|it| (None, &it.value)));
         }
         Kind::Map(map) => each(
             ['{', '}'],

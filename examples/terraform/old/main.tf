@@ -1,0 +1,4 @@
+variable owners {
+  type    = "list"
+  default = "${["ops"]}"
+}

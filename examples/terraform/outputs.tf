@@ -1,0 +1,4 @@
+output "name" {
+  value      = local.name
+  depends_on = [aws_instance.web]
+}
