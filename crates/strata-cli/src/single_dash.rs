@@ -33,6 +33,10 @@ pub(crate) fn respell(words: &mut Vec<OsString>) {
             }
             ("eval" | "console", "var", _) => format!("--set{value}").into(),
             (_, "no-color", "") => "--color=never".into(),
+            // A misspelled word gets a suggestion, where a run of letters would get none.
+            ("fmt", ..) if name.len() > 3 && name.bytes().all(|it| it.is_ascii_lowercase()) => {
+                format!("--{option}").into()
+            }
             _ => word,
         });
     }

@@ -49,7 +49,7 @@ impl Conversion {
         if let Some(objects) =
             objects(value).filter(|it| may_be_body && !it.is_empty() && it.iter().all(has_names))
         {
-            writer.body(&objects, self.file())
+            writer.body(&objects, self.file());
         } else {
             writer.expression(value);
             writer.out.push('\n');

@@ -53,14 +53,8 @@ impl Outline {
         let failed = |id, Refusal(code, message, help)| -> Diagnostic {
             self.error(code, id, message).hint(help)
         };
-        let has_bare_return = self.text().split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
-        if let Some((id, _)) = operations.first().filter(|_| has_bare_return) {
-            let message = "the file has a carriage return without a line feed".to_owned();
-            return Err(failed(
-                *id,
-                Refusal("edit-refused", message, "save it with LF or CRLF line endings"),
-            )
-            .into());
+        if !operations.is_empty() {
+            self.check_line_endings()?;
         }
         let (mut current, mut rest): (Option<Self>, _) = (None, &operations[..]);
         while let Some((first, _)) = rest.first() {

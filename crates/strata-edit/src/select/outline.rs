@@ -84,7 +84,18 @@ impl Outline {
                 Diagnostic::error("yaml-syntax", message).into()
             }));
         };
-        Ok(Self::of_layout(file, written))
+        let outline = Self::of_layout(file, written);
+        outline.check_line_endings()?;
+        Ok(outline)
+    }
+
+    /// Refuses a carriage return of its own, because everything here takes a line feed for the end of a line.
+    pub(super) fn check_line_endings(&self) -> Result<(), Diagnostic> {
+        if self.text().split('\r').skip(1).all(|rest| rest.starts_with('\n')) {
+            return Ok(());
+        }
+        let message = format!("`{}` has a carriage return without a line feed", self.file.name());
+        Err(Diagnostic::error("edit-refused", message).hint("save it with LF or CRLF line endings"))
     }
 
     pub(super) fn of_layout(file: Arc<SourceFile>, written: Vec<WrittenNode>) -> Self {

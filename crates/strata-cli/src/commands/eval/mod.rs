@@ -77,7 +77,7 @@ fn directory(text: &str) -> Result<PathBuf, String> {
     match Path::new(text) {
         path if path.is_dir() => Ok(path.to_owned()),
         _ => Err(
-            "expected a directory after one expression; quote all of it, for example 'port + 1'"
+            "not a directory; if it belongs to the expression, quote all of it, as in 'port + 1'"
                 .to_owned(),
         ),
     }
