@@ -90,12 +90,13 @@ impl Outline {
     }
 
     /// Refuses a carriage return of its own, because everything here takes a line feed for the end of a line.
-    pub(super) fn check_line_endings(&self) -> Result<(), Diagnostic> {
+    pub(super) fn check_line_endings(&self) -> Result<(), Diagnostics> {
         if self.text().split('\r').skip(1).all(|rest| rest.starts_with('\n')) {
             return Ok(());
         }
         let message = format!("`{}` has a carriage return without a line feed", self.file.name());
-        Err(Diagnostic::error("edit-refused", message).hint("save it with LF or CRLF line endings"))
+        let error = Diagnostic::error("edit-refused", message);
+        Err(error.hint("save it with LF or CRLF line endings").into())
     }
 
     pub(super) fn of_layout(file: Arc<SourceFile>, written: Vec<WrittenNode>) -> Self {
