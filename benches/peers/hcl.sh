@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compares Strata with Go's HCL on the same files, and prints the ratios.
+# Compares Strata with Go's HCL and hcl-edit on the same files, and prints the ratios.
 # Requires Go 1.22. Uses the generator in ../shared/bench if it exists, and otherwise the built-in one.
 #
 # usage: benches/peers/hcl.sh [DIR]     (DIR contains *.hcl and *.tfvars; exprs-*.hcl are evaluated with
@@ -28,19 +28,19 @@ if [ -z "$files" ]; then
     fi
 fi
 
-printf '%-22s %9s %9s %6s %9s %9s %6s %8s\n' \
-    file 'Go parse' Strata ratio 'Go format' Strata ratio 'B/byte'
+rate() { "$@" | sed -n 's/^mb_per_s //p'; }
+ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.0f", a / b }'; }
+
+# hcl-edit has no formatter, so both ratios are to its parser.
+row='%-20s %7s %7s %5s %9s %7s %5s %8s %6s %6s\n'
+printf "$row" 'MB a second' parse Go ratio format Go ratio hcl-edit parse format
 for file in "$files"/*.hcl "$files"/*.tfvars; do
     [ -e "$file" ] || continue
-    "$work/hclsyntax" parse "$file" >"$work/gp"
-    "$bin/hcl" parse "$file" >"$work/sp"
-    "$work/hclsyntax" format "$file" >"$work/gf"
-    "$bin/hcl" format "$file" >"$work/sf"
-    get() { sed -n "s/^$2 //p" "$work/$1"; }
-    ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.0f", a / b }'; }
-    gp=$(get gp mb_per_s) sp=$(get sp mb_per_s) gf=$(get gf mb_per_s) sf=$(get sf mb_per_s)
-    printf '%-22s %9s %9s %6s %9s %9s %6s %8s\n' "$(basename "$file")" \
-        "$gp" "$sp" "$(ratio "$sp" "$gp")" "$gf" "$sf" "$(ratio "$sf" "$gf")" "$(get sp peak_per_byte)"
+    gp=$(rate "$work/hclsyntax" parse "$file") sp=$(rate "$bin/hcl" parse "$file")
+    ep=$(rate "$bin/hcl" hcl-edit "$file")
+    sf=$(rate "$bin/hcl" format "$file") gf=$(rate "$work/hclsyntax" format "$file")
+    printf "$row" "$(basename "$file")" "$sp" "$gp" "$(ratio "$sp" "$gp")" "$sf" "$gf" "$(ratio "$sf" "$gf")" \
+        "$ep" "$(ratio "$sp" "$ep")" "$(ratio "$sf" "$ep")"
 done
 
 [ -f "$files/exprs.vars.json" ] || exit 0
