@@ -18,7 +18,7 @@ use crate::variable::{Assigned, Variable, constant};
 pub struct Inputs {
     /// The options of Terraform's command line, in order.
     pub options: Vec<Input>,
-    /// Names that all expressions see. They can stand in for resources, and win over everything.
+    /// Names that all expressions see. They override everything, including resources.
     /// Each is also available under `var`, as is each entry of one called `var`.
     pub given: Map,
 }

@@ -1,7 +1,7 @@
 //! Evaluates references (Terraform, "References to named values").
 //!
 //! A local is evaluated when an expression first needs it, so an error elsewhere in the module does
-//! not stand in the way, and a large module answers as fast as a small one.
+//! not matter, and a large module answers as fast as a small one.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 

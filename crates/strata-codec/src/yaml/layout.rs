@@ -15,7 +15,7 @@ use crate::Limits;
 pub struct WrittenNode {
     /// The position of the enclosing node, or `None` for a document.
     pub parent: Option<usize>,
-    /// The key, with its range. The source stands in for a key that is not a scalar.
+    /// The key, with its range. A key that is not a scalar is given as its source.
     pub key: Option<(String, Range<usize>)>,
     /// The range from its `?`, key or `-` to just after its `:` or `-`. It is empty if there is neither.
     pub head: Range<usize>,

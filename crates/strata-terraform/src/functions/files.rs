@@ -54,7 +54,7 @@ impl Context {
             ));
         }
         let home =
-            self.host.home().ok_or_else(|| FunctionError::new("there is no home directory"))?;
+            self.host.home().ok_or_else(|| FunctionError::new("the home directory is unknown"))?;
         Ok(path::clean(&format!("{home}/{rest}")))
     }
 

@@ -40,7 +40,7 @@ pub(super) fn define(table: &mut Table) {
 }
 
 fn timestamp(seconds: Option<i64>) -> Result<Value, FunctionError> {
-    let seconds = seconds.ok_or_else(|| FunctionError::new("there is no clock"))?;
+    let seconds = seconds.ok_or_else(|| FunctionError::new("the clock cannot be read"))?;
     let (Date { year, month, day }, time) =
         (Date::of_days(seconds.div_euclid(86_400)), seconds.rem_euclid(86_400));
     let (hour, minute, second) = (time / 3600, time / 60 % 60, time % 60);
@@ -48,7 +48,7 @@ fn timestamp(seconds: Option<i64>) -> Result<Value, FunctionError> {
 }
 
 fn no_randomness() -> FunctionError {
-    FunctionError::new("there is no source of random numbers")
+    FunctionError::new("random numbers are not available")
 }
 
 fn bcrypt(context: &Context, arguments: &[Value]) -> Result<Value, FunctionError> {

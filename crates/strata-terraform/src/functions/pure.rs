@@ -70,7 +70,7 @@ pub(super) const TABLE: &[Builtin] = &[
     ),
 ];
 
-/// Stands in for any function of a provider.
+/// The placeholder for any function of a provider.
 pub(super) static PROVIDED: Builtin = Builtin::new(
     "provider",
     "Returns an unknown value.",

@@ -7,7 +7,7 @@ use strata_value::Value;
 use crate::evaluation::{Context, placeholder, replace_unknown};
 use crate::output::brief::count;
 
-/// The output formats have no unknown value, so a string that names its causes stands in for it.
+/// The output formats have no unknown value, so a string that names its causes replaces it.
 #[derive(Default)]
 pub(super) struct Unknown {
     /// Whether only the type is printed, so that they can stay.
