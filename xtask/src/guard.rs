@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::Command;
 
-/// The guard as a program, which stands in for `strata` in shell scripts.
+/// The guard as a program, which shell scripts call as `strata`.
 pub const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/guard.sh");
 
 /// Fails if `strata`, started in `directory`, would work on a host outside `scratch`.
