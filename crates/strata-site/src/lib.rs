@@ -40,6 +40,7 @@ mod hosts;
 mod keys;
 pub mod lint;
 pub mod parallel;
+pub mod records;
 mod select;
 mod site;
 pub mod test;

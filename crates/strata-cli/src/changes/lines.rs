@@ -2,9 +2,10 @@
 
 use similar::{Algorithm, ChangeTag, capture_diff_slices};
 use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
+use strata_site::records::SENSITIVE;
 use strata_value::Value;
 
-use crate::output::brief::{Brief, SENSITIVE, aligned, count, painted};
+use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::one_line;
 
 /// The most changed lines to show of one string, unless `--verbose` is given.

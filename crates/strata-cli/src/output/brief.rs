@@ -1,12 +1,10 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
+use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
-use strata_value::{Value, json};
+use strata_value::Value;
 
 use crate::report::one_line;
-
-/// The placeholder for a secret.
-pub(crate) const SENSITIVE: &str = "(sensitive)";
 
 /// The most characters of a value, unless `--verbose` is given.
 const WIDTH: usize = 100;
@@ -92,30 +90,6 @@ impl Brief<'_> {
 
 pub(crate) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
-/// Returns compact JSON with secrets redacted. A value that JSON cannot hold becomes a description.
-pub(crate) fn json(value: &Value) -> String {
-    let text = to_json(value).unwrap_or_else(|| format!("\"{}\"", description(value)));
-    json::printable(&text).into_owned()
-}
-
-/// Replaces a value that JSON cannot hold with a description, so that the record around it stays whole.
-pub(crate) fn writable(value: &Value) -> Value {
-    if to_json(value).is_some() { value.clone() } else { Value::string(description(value)) }
-}
-
-fn to_json(value: &Value) -> Option<String> {
-    let redact = Some(SENSITIVE.to_owned());
-    json::write(
-        value,
-        &json::Options { redact, non_finite_as_text: true, ..json::Options::default() },
-    )
-    .ok()
-}
-
-fn description(value: &Value) -> String {
-    format!("({})", value.kind_phrase())
 }
 
 fn text(value: &Value) -> String {

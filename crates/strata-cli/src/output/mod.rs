@@ -6,7 +6,6 @@ mod json;
 pub(crate) mod junit;
 mod notation;
 mod number;
-pub(crate) mod records;
 mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};
@@ -14,7 +13,8 @@ use std::io::{self, IsTerminal as _, Write as _};
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_edit::convert::{map_to_body, value_to_expression};
-use strata_value::{Kind, Marks, Value};
+use strata_site::records::redacted_as;
+use strata_value::{Marks, Value};
 
 pub(crate) use notation::{notation, verbatim};
 pub(crate) use number::exact_numbers;
@@ -104,20 +104,4 @@ const REDACTED: &str = "Sensitive [value redacted]";
 /// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
 pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
     redacted_as(value, revealed, REDACTED)
-}
-
-pub(crate) fn redacted_as(value: &Value, revealed: Marks, placeholder: &str) -> Value {
-    if !value.contains_marks() {
-        return value.clone();
-    }
-    let value = value.reveal(revealed);
-    let inner = |value: &Value| redacted_as(value, revealed, placeholder);
-    match value.kind() {
-        Kind::Marked(_) => Value::string(placeholder).at(value.origin()),
-        Kind::List(elements) => Value::list(elements.iter().map(inner).collect::<Vec<_>>()),
-        Kind::Tuple(elements) => Value::tuple(elements.iter().map(inner).collect::<Vec<_>>()),
-        Kind::Map(map) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
-        Kind::Object(map) => Value::object(map.map_values(|_, entry| inner(&entry.value))),
-        _ => value,
-    }
 }

@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
+use strata_site::records::list;
 use strata_value::{Key, Map, Value};
 
 use super::{Failed, bytes, decode, unreadable};
@@ -14,7 +15,6 @@ use crate::changes::{Changes, FormatOptions};
 use crate::global::Global;
 use crate::hosts::natural_order;
 use crate::input;
-use crate::output::records::list;
 use crate::report::{Failure, Report, Status};
 
 /// A host's old and new bundle.

@@ -4,12 +4,12 @@ use std::io::{self, Write as _};
 
 use strata_hiera::{DECRYPTED, LookupKey};
 use strata_site::Fleet;
+use strata_site::records::{SENSITIVE, redacted_as};
 use strata_value::{Key, Marks, Origin, Value};
 
 use super::Command;
 use crate::fleet::disk;
-use crate::output::brief::{SENSITIVE, aligned, painted};
-use crate::output::redacted_as;
+use crate::output::brief::{aligned, painted};
 use crate::report::{Failure, one_line};
 use crate::tree;
 

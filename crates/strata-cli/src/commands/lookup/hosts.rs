@@ -6,13 +6,13 @@ use std::mem::ManuallyDrop;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
 use strata_hiera::{Explanation, LookupKey, Query};
+use strata_site::records::{self, list, number, record};
 use strata_site::{Fleet, Row, State};
 use strata_value::{Marks, Value};
 
 use super::{Args, facts};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, painted};
-use crate::output::records::{self, list, number, record};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output};
 
@@ -60,7 +60,7 @@ impl<'a> Table<'a> {
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
         for row in rows.iter_mut().filter(|_| args.reveal) {
             if let State::Value(value) = &mut row.state {
-                *value = output::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
+                *value = records::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
             }
         }
         Ok(Self { args, key, merge, fleet, rows })

@@ -4,9 +4,8 @@ use std::fmt::Write as _;
 
 use strata_diagnostics::{Report, SourceMap};
 use strata_hiera::{Host, LookupKey};
+use strata_site::records::record;
 use strata_value::{Origin, Value, json};
-
-use crate::output::records::record;
 
 /// Returns the options as text and as data. Without a key, module options are omitted.
 pub(super) fn explain(

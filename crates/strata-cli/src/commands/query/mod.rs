@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_edit::select::{Found, Selector};
+use strata_site::records::{list, number, record, writable};
 use strata_value::Value;
 
 use crate::global::Global;
-use crate::output::records::{list, number, record};
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{files, input};
@@ -102,7 +102,7 @@ fn describe(found: Found<'_>, file: &SourceFile) -> Value {
         ("kind", Value::string(kind)),
         ("name", name.map_or(Value::NULL, Value::string)),
         ("labels", list(labels.iter().map(Value::string))),
-        ("value", output::brief::writable(&found.value())),
+        ("value", writable(&found.value())),
         ("source", Value::string(found.source())),
     ])
 }

@@ -2,12 +2,12 @@
 
 use clap::ValueEnum;
 use strata_site::Location;
+use strata_site::records::{self, list, number, record};
 use strata_site::test::{Failure, Test, Verdict};
 use strata_value::Value;
 
 use super::problem::{self, problems};
-use crate::output::brief::{self, Brief, count, painted};
-use crate::output::records::{self, list, number, record};
+use crate::output::brief::{Brief, count, painted};
 use crate::output::{github, junit};
 use crate::report::one_line;
 use crate::repository::{Place, Repository};
@@ -79,7 +79,7 @@ impl Results<'_> {
             ),
             Format::Json => {
                 let tests: Vec<_> =
-                    each.map(|(test, it)| brief::json(&self.record(test, it))).collect();
+                    each.map(|(test, it)| records::json(&self.record(test, it))).collect();
                 format!("{{\"hosts\":{},\"tests\":[{}]}}\n", self.hosts, tests.join(","))
             }
         }

@@ -1,12 +1,12 @@
 //! Describes why a check fails.
 
 use strata_hiera::DECRYPTED;
+use strata_site::records::{self, list, record};
 use strata_site::test::{Failure, Observed, Problem};
 use strata_site::{HostId, State};
 use strata_value::Value;
 
 use crate::output::brief::{Brief, count};
-use crate::output::records::{self, list, record};
 use crate::report::one_line;
 
 /// The most problems to show of one check, unless `--verbose` is given.

@@ -1,0 +1,141 @@
+//! The JSON forms of results, which the program and the explorer share. They show no secret.
+
+use strata_value::{Key, Kind, Map, Marks, Value, json};
+
+use crate::diff::{self, Change};
+use crate::{Error, HostId, Location, State};
+
+/// The placeholder for a secret.
+pub const SENSITIVE: &str = "(sensitive)";
+
+/// A named member of a [`record`].
+pub type Field = (&'static str, Value);
+
+/// Creates a map that keeps the order of its fields.
+pub fn record(fields: impl IntoIterator<Item = Field>) -> Value {
+    Value::map(fields.into_iter().map(|(name, value)| (Key::new(name), value)).collect::<Map>())
+}
+
+/// Collects values into a list.
+pub fn list(values: impl IntoIterator<Item = Value>) -> Value {
+    Value::list(Vec::from_iter(values))
+}
+
+/// Converts a count, saturating at the largest integer.
+pub fn number(number: usize) -> Value {
+    Value::int(i64::try_from(number).unwrap_or(i64::MAX))
+}
+
+/// Lists hosts by name.
+pub fn hosts(hosts: &[HostId], names: &[&str]) -> Value {
+    list(hosts.iter().map(|host| Value::string(names[*host as usize])))
+}
+
+/// Returns `{file, line}`.
+pub fn location(location: &Location) -> Value {
+    record([("file", Value::string(&location.file)), ("line", number(location.line))])
+}
+
+/// Lists each [`location`].
+pub fn locations<'l>(all: impl IntoIterator<Item = &'l Location>) -> Value {
+    list(all.into_iter().map(location))
+}
+
+/// Returns `{code, message, help, location}`.
+pub fn error(error: &Error) -> Value {
+    record([
+        ("code", Value::string(error.code)),
+        ("message", Value::string(&error.message)),
+        ("help", error.hint.as_ref().map_or(Value::NULL, Value::string)),
+        ("location", error.location.as_ref().map_or(Value::NULL, location)),
+    ])
+}
+
+/// Returns `value` and perhaps `sensitive`, or one of `missing`, `unknown` and `error`.
+pub fn state(state: &State) -> Vec<Field> {
+    let flag = |name| (name, Value::bool(true));
+    match state {
+        State::Value(value) => [("value", writable(value))]
+            .into_iter()
+            .chain(value.contains_marks().then(|| flag("sensitive")))
+            .collect(),
+        State::Missing => vec![flag("missing")],
+        State::Unknown => vec![flag("unknown")],
+        State::Failed(failure) => vec![("error", error(failure))],
+    }
+}
+
+/// Returns the fields of a change. Those that do not apply are left out.
+pub fn change(Change { edit, old_locations, new_locations, is_per_host }: &Change) -> Vec<Field> {
+    let flag = |is_set: bool| is_set.then_some(Value::bool(true));
+    let fields = [
+        ("key", Some(Value::string(&edit.key))),
+        ("path", Some(Value::string(&edit.path))),
+        ("change", Some(kind(edit.kind))),
+        ("old", edit.old.value().map(writable)),
+        ("new", edit.new.value().map(writable)),
+        ("old_error", edit.old.error().map(error)),
+        ("new_error", edit.new.error().map(error)),
+        ("old_locations", Some(locations(old_locations))),
+        ("new_locations", Some(locations(new_locations))),
+        ("sensitive", flag(edit.old.has_secret() || edit.new.has_secret())),
+        ("per_host", flag(*is_per_host)),
+    ];
+    fields.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+}
+
+/// Names a kind of change.
+pub fn kind(kind: diff::Kind) -> Value {
+    Value::string(match kind {
+        diff::Kind::Added => "added",
+        diff::Kind::Removed => "removed",
+        diff::Kind::Changed => "changed",
+        diff::Kind::MemberAdded => "member-added",
+        diff::Kind::MemberRemoved => "member-removed",
+        diff::Kind::Reordered => "reordered",
+        diff::Kind::Fails => "failed",
+        diff::Kind::Recovers => "recovered",
+        diff::Kind::StillFails => "still-failing",
+    })
+}
+
+/// Returns compact JSON with secrets redacted. A value that JSON cannot hold becomes a description.
+pub fn json(value: &Value) -> String {
+    let text = to_json(value).unwrap_or_else(|| format!("\"{}\"", description(value)));
+    json::printable(&text).into_owned()
+}
+
+/// Redacts secrets. A value that JSON cannot hold becomes a description, so that its record stays whole.
+pub fn writable(value: &Value) -> Value {
+    match to_json(value) {
+        Some(_) => redacted_as(value, Marks::NONE, SENSITIVE),
+        None => Value::string(description(value)),
+    }
+}
+
+/// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
+pub fn redacted_as(value: &Value, revealed: Marks, placeholder: &str) -> Value {
+    if !value.contains_marks() {
+        return value.clone();
+    }
+    let value = value.reveal(revealed);
+    let inner = |value: &Value| redacted_as(value, revealed, placeholder);
+    match value.kind() {
+        Kind::Marked(_) => Value::string(placeholder).at(value.origin()),
+        Kind::List(elements) => Value::list(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Tuple(elements) => Value::tuple(elements.iter().map(inner).collect::<Vec<_>>()),
+        Kind::Map(map) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
+        Kind::Object(map) => Value::object(map.map_values(|_, entry| inner(&entry.value))),
+        _ => value,
+    }
+}
+
+fn to_json(value: &Value) -> Option<String> {
+    let redact = Some(SENSITIVE.to_owned());
+    let options = json::Options { redact, non_finite_as_text: true, ..json::Options::default() };
+    json::write(value, &options).ok()
+}
+
+fn description(value: &Value) -> String {
+    format!("({})", value.kind_phrase())
+}
