@@ -10,5 +10,7 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::failures_are_reported(choices);
     laws::fleet::rows_equal_lookups(choices);
     laws::fleet::diffs_equal_lookups(choices);
+    laws::fleet::hosts_differ_as_fleets_do(choices);
+    laws::fleet::fates_equal_explanations(choices);
     laws::fleet::tests_equal_lookups(choices);
 });

@@ -73,6 +73,12 @@ impl DataFile {
         named.filter(|(_, name, _)| *name != LOOKUP_OPTIONS)
     }
 
+    /// Returns the line of an entry's key.
+    pub(crate) fn line_of(&self, entry: &Entry) -> usize {
+        let address = entry.key_origin.or(entry.value.origin()).address().unwrap_or_default();
+        self.text.line_column(address.saturating_sub(self.text.base())).0
+    }
+
     /// Whether a key may be in a file that was not parsed.
     pub(crate) fn may_hide(&self, key: &str) -> bool {
         self.document.is_none()

@@ -209,6 +209,14 @@ impl Host {
         reference.rmatch_indices('.').find_map(|(at, _)| Some((at, self.lookup(&reference[..at])?)))
     }
 
+    /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
+    pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
+        let prefix =
+            |host: &Self| host.defined_prefix(reference).map(|(at, it)| (at, it.kind_name()));
+        let value = self.lookup(reference);
+        value == other.lookup(reference) && (value.is_some() || prefix(self) == prefix(other))
+    }
+
     fn reading(&self, reference: &str, id: HostId) -> Reading {
         /// Equal maps can print in different orders, and Puppet interpolates tokens in facts.
         fn is_plain(value: &Value) -> bool {

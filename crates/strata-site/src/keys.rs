@@ -11,7 +11,7 @@ use strata_value::{Entry, Key};
 
 use crate::data_file::{DataFile, FileId};
 use crate::hierarchy::{Hierarchy, SourceId};
-use crate::{Site, parallel};
+use crate::{HostId, Site, parallel};
 
 #[derive(Default)]
 pub(crate) struct Keys {
@@ -136,6 +136,20 @@ impl Site {
             Some(at) => Cow::Borrowed(&self.keys.all[*at]),
             None => Cow::Owned(self.keys.index(&self.hierarchy, &key.to_string(), Vec::new())),
         }
+    }
+
+    /// Lists the root keys in a host's files, in alphabetical order.
+    pub(crate) fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        let mut positions = Vec::new();
+        for id in &self.hierarchy.sources_of[host as usize] {
+            let (level, file) = (self.hierarchy.level_of(*id), self.hierarchy.source(*id).file);
+            let entries = file.into_iter().flat_map(|file| self.hierarchy.files[file].entries());
+            let asked = entries.filter(|(_, name, _)| level.is_asked_for(name));
+            positions.extend(asked.map(|(.., entry)| self.keys.positions[&entry.key]));
+        }
+        positions.sort_unstable();
+        positions.dedup();
+        positions.into_iter().map(|at| &self.keys.all[at].name).collect()
     }
 
     /// Finds a key that differs from `name` by a typo after the last `::`.

@@ -45,7 +45,9 @@ mod select;
 mod site;
 pub mod test;
 
-pub use fleet::{Ciphertext, Error, Fleet, Location, Row, State};
+pub use fleet::{
+    Ciphertext, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State,
+};
 pub use hosts::HostId;
 pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name};
 pub use site::{Answer, Site};

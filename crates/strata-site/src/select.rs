@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use globset::{Glob, GlobMatcher};
+use globset::{Glob, GlobSet};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
 use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
 use strata_hiera::Facts;
@@ -24,7 +24,7 @@ pub(crate) const OPTIONAL_FACTS: &str =
 #[derive(Default)]
 pub struct Selection {
     /// Each name, with its matcher if it is a glob.
-    names: Vec<(String, Option<GlobMatcher>)>,
+    names: Vec<(String, Option<GlobSet>)>,
     condition: Option<(Condition, Arc<SourceFile>)>,
 }
 
@@ -52,8 +52,10 @@ impl Selection {
         condition: Option<&str>,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        let name = |name: &String| match Self::is_glob(name).then(|| Glob::new(name)).transpose() {
-            Ok(glob) => Ok((name.clone(), glob.map(|glob| glob.compile_matcher()))),
+        // Unlike a set, a single matcher panics if its braces are nested too deeply.
+        let glob = |name: &str| GlobSet::new([Glob::new(name)?]);
+        let name = |name: &String| match Self::is_glob(name).then(|| glob(name)).transpose() {
+            Ok(glob) => Ok((name.clone(), glob)),
             Err(error) => {
                 let message = format!("`{name}` is not a valid glob: {}", error.kind());
                 Err(Diagnostic::error(CODE, message).hint("use `*` for any characters").into())

@@ -63,5 +63,5 @@ pub use http::HttpFailure;
 #[cfg(feature = "nats")]
 pub use nats::{NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
-pub use revision::{Revision, RevisionError};
+pub use revision::{Commit, History, Revision, RevisionError};
 pub use strata_files::SourceError;

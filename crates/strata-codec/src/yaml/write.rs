@@ -15,13 +15,20 @@ pub fn write(value: &Value) -> String {
 /// Like [`write()`], but returns the lines after `---`. A line that starts a scalar or an empty
 /// collection has its origin. A comment may follow any such line.
 pub fn write_lines(map: &Map) -> Vec<(String, Origin)> {
-    let Writer { out, origins } = Writer::document(&Value::map(map.clone()));
-    let (mut origins, mut end) = (origins.into_iter().peekable(), 0);
-    let lines = out.split_terminator('\n').map(|line| {
+    if map.is_empty() { Vec::new() } else { write_value_lines(&Value::map(map.clone())) }
+}
+
+/// Like [`write_lines`], for any value.
+pub fn write_value_lines(value: &Value) -> Vec<(String, Origin)> {
+    let Writer { out, origins } = Writer::document(value);
+    // A space or a line break follows the marker.
+    let mut end = "--- ".len();
+    let mut origins = origins.into_iter().peekable();
+    let lines = out[end..].split_terminator('\n').map(|line| {
         end += line.len() + 1;
         (line.to_owned(), origins.next_if(|(at, _)| *at < end).map_or(Origin::NONE, |it| it.1))
     });
-    lines.skip(1).collect()
+    lines.collect()
 }
 
 struct Writer {

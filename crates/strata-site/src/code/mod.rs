@@ -6,7 +6,7 @@ mod constants;
 mod file;
 mod layout;
 mod modules;
-mod sensitive;
+mod parameters;
 mod settings;
 
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ pub(crate) use file::CodeFile;
 use layout::Layout;
 use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
-pub(crate) use sensitive::SensitiveParameters;
+pub(crate) use parameters::Parameters;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);

@@ -18,6 +18,7 @@ use strata_value::{Map, Value};
 
 #[cfg(doc)]
 use crate::Fleet;
+use crate::fleet::{hidden_if, redacted};
 use crate::{HostId, Location, State, parallel};
 use compare::compare;
 use tally::{Tallied, Tally};
@@ -126,6 +127,32 @@ impl Diff {
         Ok(groups.finish(names.len(), BTreeSet::new()))
     }
 
+    /// Hides the changes of more root keys, such as those that became secret after both revisions.
+    pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
+        for Group { changes, .. } in &mut self.groups {
+            let mut hidden = BTreeSet::new();
+            changes.retain_mut(|Change { edit, .. }| {
+                if edit.old.value().or(edit.new.value()).is_none() && edit.path == edit.key
+                    || !is_secret(&edit.key)
+                {
+                    return true;
+                }
+                let secret = State::Value(redacted(&hidden_if(true, &Value::NULL)));
+                let is_inside = edit.path != edit.key
+                    || matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
+                let [old, new] = [&edit.old, &edit.new]
+                    .map(|it| if is_inside || it.value().is_some() { &secret } else { it }.clone());
+                *edit = Edit::whole(
+                    &edit.key,
+                    if is_inside { Kind::Changed } else { edit.kind },
+                    old,
+                    new,
+                );
+                hidden.insert(edit.key.clone())
+            });
+        }
+    }
+
     /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
     /// count as [`Kind::Changed`].
     pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
@@ -150,6 +177,11 @@ impl Diff {
 }
 
 impl Edit {
+    /// Returns the edits between two results of a key. Their secrets must be marked.
+    pub fn between(key: &str, old: &State, new: &State) -> Vec<Self> {
+        if old == new { Vec::new() } else { compare(key, [old, new], false) }
+    }
+
     fn whole(key: &str, kind: Kind, old: State, new: State) -> Self {
         Self { key: key.to_owned(), path: key.to_owned(), kind, old, new, repeat: 0 }
     }

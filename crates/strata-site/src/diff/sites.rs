@@ -1,4 +1,4 @@
-//! Compares two fleets, key by key.
+//! Compares two fleets, or two hosts of one, key by key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,6 +57,36 @@ impl Fleet {
         groups.finish(names.len(), unknown.into_iter().flatten().collect())
     }
 
+    /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
+    pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
+        let mut keys: Vec<_> = hosts.iter().flat_map(|host| self.keys_of(*host)).collect();
+        keys.retain(|key| is_wanted(key.as_str()));
+        keys.sort_by_key(|key| key.as_str());
+        keys.dedup_by_key(|key| key.root());
+        let places = hosts.map(|host| self.place(host));
+        let sides = places.map(|(part, host)| (&part.site, host));
+        let mut tally = Tally::default();
+        tally.add(&[0], broken_edits(sides, |it| keys.iter().any(|key| it.affects(key))), None);
+
+        let results = parallel::map(&keys, |key| {
+            let [old, new] = places.map(|(part, host)| (Question::new(part, key, None), host));
+            if old.0.failure(old.1).or(new.0.failure(new.1)).is_some() {
+                return Some(Vec::new());
+            }
+            edits(key.as_str(), [(&old.0, old.1), (&new.0, new.1)], || self.is_secret(key))
+        });
+        let mut unknown = BTreeSet::new();
+        for (key, edits) in keys.iter().zip(results) {
+            match edits {
+                Some(edits) => tally.add(&[0], edits, Some(sides.map(|(it, _)| &**it.sources()))),
+                None => drop(unknown.insert(key.as_str().to_owned())),
+            }
+        }
+        let groups = Groups::default();
+        groups.add(tally);
+        groups.finish(1, unknown)
+    }
+
     /// Lists the data files that differ in `new`, but that no host reads on either side.
     pub fn unread_changes<'f>(&'f self, new: &'f Self) -> Vec<&'f str> {
         let mut files: BTreeMap<&str, ([Option<&str>; 2], bool)> = BTreeMap::new();
@@ -81,53 +111,75 @@ impl Fleet {
 
 /// Returns whether the key's value is known for all hosts.
 fn add_changes(key: &str, old: &Question<'_>, new: &Question<'_>, tally: &mut Tally) -> bool {
-    // A key that stops being `Sensitive` shows in the strings that refer to it.
-    let is_secret = || {
-        old.is_secret()
-            || new.is_secret()
-            || !old.converted_references().eq(new.converted_references())
-    };
     let mut is_known = true;
     for cohort in new.part.site.hosts.by_sets(old.sets().chain(new.sets())) {
         if old.failure(cohort[0]).or(new.failure(cohort[0])).is_some() {
             continue;
         }
         for hosts in old.variants(&cohort).iter().flat_map(|hosts| new.variants(hosts)) {
-            let states = [old.resolve(hosts[0]), new.resolve(hosts[0])];
-            if states.contains(&State::Unknown) {
-                is_known = false;
-            } else if states[0] != states[1] {
-                let edits = compare(key, states.each_ref(), is_secret());
-                tally.add(&new.part.in_fleet(&hosts), edits, Some([old.sources(), new.sources()]));
+            match edits(key, [(old, hosts[0]), (new, hosts[0])], || false) {
+                Some(edits) if edits.is_empty() => {}
+                Some(edits) => {
+                    let sources = Some([old.sources(), new.sources()]);
+                    tally.add(&new.part.in_fleet(&hosts), edits, sources);
+                }
+                None => is_known = false,
             }
         }
     }
     is_known
 }
 
-/// Adds one edit for each host, or each module of a host, whose lookups all fail on some side.
+/// Compares the results of one host on each side. Returns `None` if one is unknown.
+fn edits(
+    key: &str,
+    sides: [(&Question<'_>, HostId); 2],
+    is_secret_elsewhere: impl Fn() -> bool,
+) -> Option<Vec<Edit>> {
+    let states = sides.map(|(question, host)| question.resolve(host));
+    if states.contains(&State::Unknown) {
+        return None;
+    } else if states[0] == states[1] {
+        return Some(Vec::new());
+    }
+    let [(old, _), (new, _)] = sides;
+    // A key that stops being `Sensitive` shows in the strings that refer to it.
+    let is_secret = old.is_secret()
+        || new.is_secret()
+        || !old.converted_references().eq(new.converted_references())
+        || is_secret_elsewhere();
+    Some(compare(key, states.each_ref(), is_secret))
+}
+
 fn add_broken_layers(parts: [&Part; 2], keys: &[LookupKey], tally: &mut Tally) {
     let sites = parts.map(|part| &part.site);
-    let is_asked = |it: &&Failure| !it.layer.is_module() || keys.iter().any(|key| it.affects(key));
-    let failures: Vec<_> = sites.into_iter().flat_map(broken_layers).filter(is_asked).collect();
-    for hosts in sites[1].hosts.by_sets(failures.iter().map(|failure| &*failure.hosts)) {
-        let own = failures.iter().filter(|failure| failure.has(hosts[0]));
-        let mut modules: BTreeSet<_> = own.map(|failure| module(failure)).collect();
-        if modules.contains(&None) {
-            modules.retain(Option::is_none);
-        }
-        let edit = |module: Option<&str>| {
-            let [old, new] = sites.map(|site| state_of_layer(site, module, hosts[0]));
-            let kind = match (old.error(), new.error()) {
-                (Some(old), Some(new)) if old.is_like(new) => Kind::StillFails,
-                (_, Some(_)) => Kind::Fails,
-                (_, None) => Kind::Recovers,
-            };
-            let key = module.map_or(WHOLE_HOST.to_owned(), |name| format!("{name}::*"));
-            Edit::whole(&key, kind, old, new)
-        };
-        tally.add(&parts[1].in_fleet(&hosts), modules.into_iter().map(edit).collect(), None);
+    let failures = sites.into_iter().flat_map(broken_layers);
+    for hosts in sites[1].hosts.by_sets(failures.map(|failure| &*failure.hosts)) {
+        let is_asked = |failure: &Failure| keys.iter().any(|key| failure.affects(key));
+        let edits = broken_edits(sites.map(|site| (site, hosts[0])), is_asked);
+        tally.add(&parts[1].in_fleet(&hosts), edits, None);
     }
+}
+
+/// Returns one edit for the host, or for each of its modules, if all lookups fail on some side.
+fn broken_edits(sides: [(&Site, HostId); 2], is_asked: impl Fn(&Failure) -> bool) -> Vec<Edit> {
+    let own = sides.iter().flat_map(|(site, host)| broken_layers(site).filter(|it| it.has(*host)));
+    let asked = own.filter(|failure| !failure.layer.is_module() || is_asked(failure));
+    let mut modules: BTreeSet<_> = asked.map(module).collect();
+    if modules.contains(&None) {
+        modules.retain(Option::is_none);
+    }
+    let edit = |module: Option<&str>| {
+        let [old, new] = sides.map(|(site, host)| state_of_layer(site, module, host));
+        let kind = match (old.error(), new.error()) {
+            (Some(old), Some(new)) if old.is_like(new) => Kind::StillFails,
+            (_, Some(_)) => Kind::Fails,
+            (_, None) => Kind::Recovers,
+        };
+        let key = module.map_or(WHOLE_HOST.to_owned(), |name| format!("{name}::*"));
+        Edit::whole(&key, kind, old, new)
+    };
+    modules.into_iter().map(edit).collect()
 }
 
 fn broken_layers(site: &Site) -> impl Iterator<Item = &Failure> {

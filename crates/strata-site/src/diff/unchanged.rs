@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
-use strata_hiera::Scope as _;
 use strata_value::{Entry, Value};
 
 use crate::fleet::Question;
@@ -37,7 +36,7 @@ impl<'s> Pair<'s> {
             tokens.flat_map(|it| &it.variables).map(|it| it.name.as_str()).collect();
         let changed = parallel::map(&Vec::from_iter(used), |name| {
             let mut hosts = sites[0].hosts.iter().zip(sites[1].hosts.iter());
-            hosts.any(|(old, new)| old.lookup(name) != new.lookup(name)).then_some(*name)
+            hosts.any(|(old, new)| !old.agrees_with(new, name)).then_some(*name)
         });
         Self {
             sites,

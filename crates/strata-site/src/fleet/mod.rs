@@ -1,5 +1,8 @@
 //! [`Fleet`]: what hosts get, as far as their facts and the files say.
 
+mod file;
+mod host;
+mod listing;
 mod options;
 mod question;
 mod rows;
@@ -9,14 +12,19 @@ mod state;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
+use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_hiera::index::{Level, Section};
 use strata_hiera::{Facts, Kind, Tree, code};
+use strata_value::Origin;
 
-use crate::code::SensitiveParameters;
+use crate::code::Parameters;
 use crate::hierarchy::absent;
 use crate::select::{DEFAULT_ENVIRONMENT, host_name};
 use crate::{HostId, Site};
+pub use file::{Fate, File};
+pub use host::{HostLevel, Parameter};
+pub use listing::Line;
 pub(crate) use question::{FleetQuestion, Question};
 pub use rows::Row;
 pub use secret::Ciphertext;
@@ -57,7 +65,9 @@ pub(crate) struct Part {
     pub site: Site,
     /// For each host of the site, its id in the fleet.
     pub ids: Vec<HostId>,
-    sensitive: OnceLock<SensitiveParameters>,
+    parameters: OnceLock<Parameters>,
+    /// The origins of the leaves that a YAML anchor shares with a `Sensitive` key.
+    copies: OnceLock<HashSet<Origin>>,
 }
 
 impl Fleet {
@@ -110,6 +120,11 @@ impl Fleet {
         self.parts.iter().map(|part| &part.site.tree)
     }
 
+    /// Lists the hosts of each of [`Self::trees`].
+    pub fn hosts_of_trees(&self) -> impl Iterator<Item = &[HostId]> {
+        self.parts.iter().map(|part| &part.ids[..])
+    }
+
     /// Returns the options that treat as empty all levels whose functions Strata cannot run.
     pub fn unknown_level_flags(&self) -> BTreeSet<String> {
         let levels = self.parts.iter().flat_map(Part::levels);
@@ -152,7 +167,7 @@ impl Fleet {
             let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
             let mut site = Site::index(tree, &facts, None);
             site.hierarchy.failures.extend(options::failures(&site));
-            Part { site, ids, sensitive: OnceLock::new() }
+            Part { site, ids, parameters: OnceLock::new(), copies: OnceLock::new() }
         };
         let parts = parts.into_iter().enumerate().map(part).collect();
         Self { facts: Arc::clone(hosts), parts, places }
@@ -165,10 +180,8 @@ impl Part {
         hosts.iter().map(|host| self.ids[*host as usize]).collect()
     }
 
-    fn is_sensitive_parameter(&self, key: &str) -> bool {
-        let tree = &self.site.tree;
-        key.contains("::")
-            && self.sensitive.get_or_init(|| SensitiveParameters::new(tree)).has(key, tree)
+    fn parameters(&self) -> &Parameters {
+        self.parameters.get_or_init(|| Parameters::new(&self.site.tree))
     }
 
     fn levels(&self) -> impl Iterator<Item = &Level> {

@@ -1,8 +1,8 @@
 //! One key, prepared to be looked up for many hosts.
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
 use std::iter::once;
+use std::sync::OnceLock;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::index::{OptionsEntry, Outcome, merge_strategy};
@@ -28,7 +28,7 @@ pub(crate) struct Question<'f> {
     pub inputs: Inputs<'f>,
     /// The broken layers that one of `keys` is searched in.
     pub failures: Vec<&'f Failure>,
-    is_secret: OnceCell<bool>,
+    is_secret: OnceLock<bool>,
 }
 
 /// A key in all trees. Hosts are those of the fleet.
@@ -52,7 +52,7 @@ impl<'f> Question<'f> {
             once(own).chain(inputs.references.iter().map(|it| site.key(*it))).collect();
         let failures = site.hierarchy.failures.iter();
         let failures = failures.filter(|it| keys.iter().any(|key| it.affects(&key.name))).collect();
-        Self { part, key: key.clone(), merge, keys, inputs, failures, is_secret: OnceCell::new() }
+        Self { part, key: key.clone(), merge, keys, inputs, failures, is_secret: OnceLock::new() }
     }
 
     pub(crate) fn sources(&self) -> &SourceMap {
@@ -77,6 +77,10 @@ impl<'f> Question<'f> {
 
     /// Looks up the key. Some secrets in the result are not marked yet.
     pub(crate) fn resolve(&self, host: HostId) -> State {
+        self.search(host).map(|value| self.part.with_copies_marked(value))
+    }
+
+    fn search(&self, host: HostId) -> State {
         let site = &self.part.site;
         if let Some(failure) = self.failure(host) {
             return State::failed(&failure.errors, self.sources());
@@ -95,22 +99,17 @@ impl<'f> Question<'f> {
         }
     }
 
-    /// Whether the key is `Sensitive` for any host, or may contain the value of a `Sensitive` parameter.
+    /// Whether the key is `Sensitive` for any host, or may get an unmarked secret from a token.
     pub(crate) fn is_secret(&self) -> bool {
         *self.is_secret.get_or_init(|| {
-            self.is_converted(&self.keys[0])
-                || self.keys.iter().any(|key| self.part.is_sensitive_parameter(key.name.as_str()))
+            self.part.is_sensitive(&self.keys[0])
+                || self.keys[1..].iter().any(|key| self.part.leaks_into_tokens(key))
         })
     }
 
     /// Lists the keys in tokens that `lookup_options` convert to `Sensitive`.
     pub(crate) fn converted_references(&self) -> impl Iterator<Item = Key> {
-        self.keys[1..].iter().filter(|key| self.is_converted(key)).map(|key| key.name.root())
-    }
-
-    fn is_converted(&self, key: &IndexedKey) -> bool {
-        let mut entries = key.options.iter().filter_map(|link| self.part.site.options_entry(*link));
-        entries.any(OptionsEntry::is_secret)
+        self.keys[1..].iter().filter(|key| self.part.is_converted(key)).map(|key| key.name.root())
     }
 
     fn options(&self) -> impl Iterator<Item = &OptionsEntry> {

@@ -34,10 +34,25 @@ impl Fleet {
         merge: Option<&Value>,
         default: Option<&Value>,
     ) -> Result<Vec<Row>, Diagnostics> {
+        self.rows_among(key, merge, default, |_| true)
+    }
+
+    /// Like [`Self::rows`], for some of the hosts.
+    pub fn rows_among(
+        &self,
+        key: &LookupKey,
+        merge: Option<&Value>,
+        default: Option<&Value>,
+        is_wanted: impl Fn(HostId) -> bool,
+    ) -> Result<Vec<Row>, Diagnostics> {
         let merge = merge.map(Merge::new).transpose()?;
         let question = FleetQuestion::new(self, key, merge.as_ref());
         let (mut rows, mut positions) = (Vec::new(), HashMap::new());
-        for hosts in question.groups() {
+        for mut hosts in question.groups() {
+            hosts.retain(|host| is_wanted(*host));
+            if hosts.is_empty() {
+                continue;
+            }
             let state = match (question.state(hosts[0]), default) {
                 (State::Missing, Some(default)) => State::Value(default.clone()),
                 (state, _) => state,
@@ -59,6 +74,11 @@ impl Fleet {
 
     /// Marks the secrets in a value of a key as [`Self::rows`] does. A lookup leaves some unmarked.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        with_secrets_marked(value, FleetQuestion::new(self, key, None).is_secret())
+        with_secrets_marked(value, self.is_secret(key))
+    }
+
+    /// Whether a key's whole value is a secret. Other keys may still have secrets inside their values.
+    pub fn is_secret(&self, key: &LookupKey) -> bool {
+        FleetQuestion::new(self, key, None).is_secret()
     }
 }

@@ -104,7 +104,8 @@ impl Error {
 }
 
 impl Location {
-    pub(crate) fn at(address: u32, sources: &SourceMap) -> Option<Self> {
+    /// Resolves an address in a source map.
+    pub fn at(address: u32, sources: &SourceMap) -> Option<Self> {
         sources.locate(address).map(|at| Self { file: at.file.name().to_owned(), line: at.line })
     }
 }

@@ -30,6 +30,8 @@ pub(crate) struct Hierarchy {
     pub levels: Vec<Level>,
     /// Every file that a level can name, whether or not a host reads it.
     pub files: Vec<DataFile>,
+    /// The file at each path. Symbolic links give a file several.
+    pub by_path: HashMap<String, FileId>,
     /// For each file, a level that can name it: one that decrypts, or else the first.
     pub named_by: Vec<LevelId>,
     pub sources: Vec<Source>,
@@ -154,6 +156,7 @@ impl Hierarchy {
                 distinct[id].1 = path;
             }
             ids.insert((path, reader), id);
+            self.by_path.entry_ref(path).or_insert(id);
         }
         self.files = parallel::map(&distinct, |(level, path)| {
             DataFile::read(tree, path, &self.levels[*level])

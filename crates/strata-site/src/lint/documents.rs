@@ -80,7 +80,7 @@ pub(super) fn offset(file: &SourceFile, span: Span) -> usize {
 }
 
 impl DataFile {
-    pub(super) fn outline(&self) -> &Outline {
+    pub(crate) fn outline(&self) -> &Outline {
         self.outline.get_or_init(|| outline(&self.text, self.reader))
     }
 }

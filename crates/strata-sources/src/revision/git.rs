@@ -4,7 +4,7 @@ use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
 
-use super::{Node, RevisionError};
+use super::{Commit, Node, RevisionError};
 
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
@@ -35,6 +35,28 @@ pub(super) fn merge_base(root: &Path, names: [&str; 2]) -> Result<String, Revisi
     }
     let error = if is_shallow(root)? { RevisionError::Shallow } else { RevisionError::Unrelated };
     Err(error(names.join("...")))
+}
+
+/// Lists the latest commits of `HEAD`. See "Pretty formats" in git-log(1).
+pub(super) fn log(root: &Path, count: usize) -> Result<Vec<Commit>, RevisionError> {
+    let count = format!("--max-count={count}");
+    let output = run(root, &["log", "-z", "--no-show-signature", &count, "--format=%h %s"])?;
+    let commit = |record| {
+        let record = String::from_utf8_lossy(record);
+        let (id, subject) = record.split_once(' ')?;
+        Some(Commit { id: id.to_owned(), subject: subject.to_owned() })
+    };
+    Ok(records(&output).filter_map(commit).collect())
+}
+
+/// Returns the current branch, and the paths that change when it moves. See git-rev-parse(1).
+pub(super) fn head(root: &Path) -> Result<(Option<String>, Vec<PathBuf>), RevisionError> {
+    let arguments = ["rev-parse", "--git-path", "HEAD", "--git-path", "refs"];
+    let paths = run(root, &arguments)?;
+    let paths = paths.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
+    let branch = run(root, &["branch", "--show-current"])?;
+    let branch = String::from_utf8_lossy(&branch).trim().to_owned();
+    Ok((Some(branch).filter(|it| !it.is_empty()), paths.map(|it| root.join(path(it))).collect()))
 }
 
 fn is_shallow(root: &Path) -> Result<bool, RevisionError> {

@@ -30,11 +30,44 @@ pub struct Revision {
     failure: OnceLock<RevisionError>,
 }
 
+/// The recent past of a work tree.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct History {
+    /// The current branch, unless `HEAD` is detached.
+    pub branch: Option<String>,
+    /// The latest commits, newest first.
+    pub commits: Vec<Commit>,
+    /// The files and directories that change when a branch or `HEAD` moves.
+    pub references: Vec<PathBuf>,
+}
+
+/// One commit of a [`History`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Commit {
+    /// The abbreviated id.
+    pub id: String,
+    /// The first line of the message.
+    pub subject: String,
+}
+
 enum Node {
     Directory(BTreeSet<OsString>),
     File(String),
     Link(String),
     OnDisk,
+}
+
+impl History {
+    /// Reads up to `count` commits of the work tree whose top directory is `root`.
+    pub fn read(root: &Path, count: usize) -> Result<Self, RevisionError> {
+        let root = work_tree(root)?;
+        let (branch, references) = git::head(&root)?;
+        let has_commits = git::commit(&root, "HEAD")?.is_some();
+        let commits = if has_commits { git::log(&root, count)? } else { Vec::new() };
+        Ok(Self { branch, commits, references })
+    }
 }
 
 impl Revision {

@@ -150,21 +150,10 @@ impl<'a> Table<'a> {
 
     /// Explains the value of a row's first host.
     fn explain(&self, row: &Row) -> (Explanation, &SourceMap) {
-        let tree = self.fleet.tree(row.hosts[0]);
-        let host = tree.host(self.fleet.hosts()[row.hosts[0] as usize].clone());
         let default = self.args.default.as_deref().map(Value::string);
         let query =
             Query { merge: self.merge.as_ref(), default: default.as_ref(), ..Query::default() };
-        let mut explanation = host.explain(&self.key, &query);
-        // A lookup does not know every secret, such as a `Sensitive` parameter. The result of another
-        // dialect could show one even where this lookup fails.
-        explanation.difference = None;
-        if let Ok(Some(answer)) = &mut explanation.result {
-            answer.value = self.fleet.with_secrets_marked(&self.key, &answer.value);
-            if !answer.value.marks().is_empty() {
-                explanation.decisions.clear();
-            }
-        }
-        (explanation, tree.sources())
+        let host = row.hosts[0];
+        (self.fleet.explain(host, &self.key, &query), self.fleet.tree(host).sources())
     }
 }

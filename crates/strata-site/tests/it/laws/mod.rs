@@ -34,6 +34,16 @@ proptest! {
     }
 
     #[test]
+    fn hosts_differ_as_fleets_do(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::fleet::hosts_differ_as_fleets_do(&choices);
+    }
+
+    #[test]
+    fn fates_equal_explanations(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::fleet::fates_equal_explanations(&choices);
+    }
+
+    #[test]
     fn tests_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
         sites::fleet::tests_equal_lookups(&choices);
     }

@@ -1,10 +1,10 @@
-//! Laws for rows, diffs and tests.
+//! Laws for rows, diffs, files and tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_hiera::diagnostics::SourceFile;
 use strata_hiera::value::{Key, Map, json};
-use strata_hiera::{LookupKey, Value};
+use strata_hiera::{Facts, LookupKey, Outcome, Query, Value};
 use strata_site::diff::{Change, Diff, Kind};
 use strata_site::{Fleet, HostId, State};
 
@@ -86,6 +86,56 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
     }
 }
 
+/// Two hosts of one fleet differ as two fleets of one host do.
+pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
+    let [_, case] = sides(choices);
+    let alone = |host: usize| Fleet::new(case.tree(), &[case.hosts[host].clone()].into());
+    let [together, apart] =
+        [fleet(&case).diff_hosts([0, 1], |_| true), alone(0).diff(&alone(1), |_| true)];
+    // The other hosts can make more keys secret.
+    let secret: BTreeSet<_> =
+        changes(&together).filter(|it| is_secret(it)).map(|it| &it.edit.key).collect();
+    let plain = |diff| lines(changes(diff).filter(|it| !secret.contains(&it.edit.key)), 1);
+    assert_eq!(plain(&together), plain(&apart), "{case:#?}");
+    assert_eq!(together.unknown, apart.unknown, "{case:#?}");
+}
+
+/// A file's value wins, is merged or is shadowed for as many hosts as their own explanations say.
+pub(crate) fn fates_equal_explanations(choices: &[u8]) {
+    let [_, case] = sides(choices);
+    let (fleet, tree) = (fleet(&case), case.tree());
+    for key in KEYS {
+        let explain = |host: &Facts| {
+            tree.host(host.clone()).explain(&LookupKey::root_only(key), &Query::default())
+        };
+        let explanations: Vec<_> = case.hosts.iter().map(explain).collect();
+        if explanations.iter().any(|it| it.result.is_err()) {
+            continue;
+        }
+        for file in fleet.files().into_iter().filter_map(|path| fleet.file(path)) {
+            let levels = explanations.iter().flat_map(|it| &it.levels);
+            let levels = levels.filter(|level| level.place.as_deref() == Some(file.path()));
+            let count =
+                |is: fn(&Outcome) -> bool| levels.clone().filter(|it| is(&it.outcome)).count();
+            let own = [
+                count(|it| matches!(it, Outcome::Won(_))),
+                count(|it| matches!(it, Outcome::Merged(_))),
+            ];
+            let fate = file.fate(key);
+            let shadowed = count(|it| matches!(it, Outcome::Shadowed(_)));
+            // An explanation leaves out a `default_hierarchy` that the lookup does not reach.
+            let agrees = own == [fate.won, fate.merged]
+                && (shadowed == fate.shadowed.values().sum::<usize>()
+                    || file.path().ends_with("default.yaml"));
+            assert!(
+                agrees || fate.unknown > 0,
+                "{key} in {}: {fate:?} {own:?}\n{case:#?}",
+                file.path()
+            );
+        }
+    }
+}
+
 /// A test fails for exactly the hosts whose own lookups contradict it.
 pub(crate) fn tests_equal_lookups(choices: &[u8]) {
     const TESTS: &str = "
@@ -157,6 +207,10 @@ fn fleet(case: &Case) -> Fleet {
 
 fn bare(found: &Found) -> Found {
     found.clone().map(|value| value.map(|value| value.unmark_deep().0))
+}
+
+fn changes(diff: &Diff) -> impl Iterator<Item = &Change> {
+    diff.groups.iter().flat_map(|group| &group.changes)
 }
 
 fn is_secret(change: &Change) -> bool {
