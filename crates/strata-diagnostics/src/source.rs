@@ -265,15 +265,19 @@ impl SourceFile {
     /// start. A byte order mark takes no column.
     pub fn line_column(&self, offset: u32) -> (usize, usize) {
         let end = self.boundary(offset);
-        let starts = self.line_starts();
-        let line = starts.partition_point(|start| *start as usize <= end);
-        let start = starts[line - 1] as usize;
+        let line = self.line_at(offset);
+        let start = self.line_starts()[line - 1] as usize;
         let before = &self.text[start..end];
         let before = if start == 0 { strip_bom(before) } else { before };
         let at_line_feed = self.text.as_bytes().get(end) == Some(&b'\n');
         let before = before.strip_suffix('\r').filter(|_| at_line_feed).unwrap_or(before);
         let column = if before.is_ascii() { before.len() } else { before.graphemes(true).count() };
         (line, column + 1)
+    }
+
+    /// Returns the 1-based line of a byte offset. Unlike a column, it is quick to find in a long line.
+    pub fn line_at(&self, offset: u32) -> usize {
+        self.line_starts().partition_point(|start| *start <= offset)
     }
 
     /// Rounds an offset down to a character boundary.

@@ -76,7 +76,7 @@ impl DataFile {
     /// Returns the line of an entry's key.
     pub(crate) fn line_of(&self, entry: &Entry) -> usize {
         let address = entry.key_origin.or(entry.value.origin()).address().unwrap_or_default();
-        self.text.line_column(address.saturating_sub(self.text.base())).0
+        self.text.line_at(address.saturating_sub(self.text.base()))
     }
 
     /// Whether a key may be in a file that was not parsed.

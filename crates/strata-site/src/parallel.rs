@@ -23,17 +23,19 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
         std::iter::from_fn(claim).collect::<Vec<_>>()
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
-    let mut results = thread::scope(|scope| {
+    // Sorting the results instead would add a sort to the program for each caller.
+    let mut slots: Vec<_> = items.iter().map(|_| None).collect();
+    thread::scope(|scope| {
         // If a thread cannot start, the others do its share.
         let start =
             |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, run).ok();
         let others: Vec<_> = (1..cores.min(items.len())).map_while(start).collect();
-        let mut results = run();
-        for other in others {
-            results.extend(other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+        let joined = others
+            .into_iter()
+            .map(|other| other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+        for (at, result) in [run()].into_iter().chain(joined).flatten() {
+            slots[at] = Some(result);
         }
-        results
     });
-    results.sort_by_key(|(at, _)| *at);
-    results.into_iter().map(|(_, result)| result).collect()
+    slots.into_iter().flatten().collect()
 }

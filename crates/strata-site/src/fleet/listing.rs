@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use strata_codec::yaml::{self, Outline};
+use strata_codec::yaml;
 use strata_value::{Key, Map, Marks, Value};
 
 use super::File;
@@ -73,45 +73,47 @@ fn gaps(
                 .push(value_at(leaf.origin().address()?.checked_sub(file.text.base())? as usize)?);
         }
     }
-    let is_comment = |at| outline.comments.iter().any(|comment| comment.contains(&at));
+    let is_comment = |at: usize| {
+        let comments = &outline.comments;
+        comments.get(comments.partition_point(|it| it.end <= at)).is_some_and(|it| it.start <= at)
+    };
     for (at, _) in text[..end].match_indices(ENCRYPTED).filter(|(at, _)| !is_comment(*at)) {
         hidden.push(value_at(at)?);
     }
 
-    let comments = hidden_comments(text, outline, &hidden, is_secret);
+    let comments = hidden_comments(file, &hidden, is_secret);
     let mut gaps: Vec<_> = hidden.into_iter().map(|range| (range, HIDDEN_VALUE)).collect();
     gaps.extend(comments.into_iter().map(|range| (range, HIDDEN_COMMENT)));
     // No host reads a second document, so nothing says which of its values are secret.
-    let later = text[end..].match_indices('\n').map(|(at, _)| end + at + 1).find(|start| {
-        let line = text[*start..].lines().next().unwrap_or_default().trim();
-        !line.is_empty() && !line.starts_with('#')
-    });
-    gaps.extend(later.map(|start| (start..text.len(), "…")));
+    let has_data = |line: &str| !line.trim().is_empty() && !line.trim().starts_with('#');
+    let mut later = file.text.line_at(end as u32) + 1..=file.text.line_count();
+    let later = later.find(|number| file.text.line(*number).is_some_and(has_data));
+    gaps.extend(
+        later.and_then(|it| file.text.line_start(it)).map(|start| (start..text.len(), "…")),
+    );
     Some(gaps)
 }
 
 /// Judges adjacent comments together, because an old value may have been commented out line by line.
 fn hidden_comments(
-    text: &str,
-    outline: &Outline,
+    file: &DataFile,
     hidden: &[Range<usize>],
     is_secret: impl Fn(&str) -> bool,
 ) -> Vec<Range<usize>> {
-    let line_start = |at: usize| text[..at].rfind('\n').map_or(0, |at| at + 1);
-    let touches = |end: usize, start: usize| {
-        text.get(end..start).is_some_and(|it| it.trim().is_empty() && it.matches('\n').count() < 2)
-    };
+    let line = |at: usize| file.text.line_at(at as u32);
+    let ends: BTreeSet<_> = hidden.iter().flat_map(|it| [line(it.start), line(it.end)]).collect();
     let is_suspect = |comment: &str| {
         comment.contains(ENCRYPTED)
-            || comment.lines().filter_map(key_of).any(&is_secret)
+            || comment.split(['\r', '\n']).filter_map(key_of).any(&is_secret)
             || comment.split([':', '=']).rev().skip(1).any(suggests_secret)
     };
     let is_hidden = |run: &&[Range<usize>]| {
         let (start, end) = (run[0].start, run[run.len() - 1].end);
-        is_suspect(&text[start..end])
-            || hidden.iter().any(|it| touches(it.end, start) || touches(end, line_start(it.start)))
+        is_suspect(&file.text.text()[start..end])
+            || ends.range(line(start) - 1..=line(end) + 1).next().is_some()
     };
-    let runs = outline.comments.chunk_by(|above, below| touches(above.end, below.start));
+    let runs =
+        file.outline().comments.chunk_by(|above, below| line(below.start) <= line(above.start) + 1);
     runs.filter(is_hidden).flatten().cloned().collect()
 }
 

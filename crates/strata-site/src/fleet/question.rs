@@ -152,6 +152,15 @@ impl<'f> FleetQuestion<'f> {
         groups
     }
 
+    pub(crate) fn groups_among(&self, is_wanted: impl Fn(HostId) -> bool) -> Vec<Vec<HostId>> {
+        let mut groups = self.groups();
+        groups.retain_mut(|hosts| {
+            hosts.retain(|host| is_wanted(*host));
+            !hosts.is_empty()
+        });
+        groups
+    }
+
     /// Gives each host the number of its group.
     pub(crate) fn column(&self) -> Column {
         let mut column = vec![0; self.fleet.facts.len()];

@@ -48,11 +48,7 @@ impl Fleet {
         let merge = merge.map(Merge::new).transpose()?;
         let question = FleetQuestion::new(self, key, merge.as_ref());
         let (mut rows, mut positions) = (Vec::new(), HashMap::new());
-        for mut hosts in question.groups() {
-            hosts.retain(|host| is_wanted(*host));
-            if hosts.is_empty() {
-                continue;
-            }
+        for hosts in question.groups_among(is_wanted) {
             let state = match (question.state(hosts[0]), default) {
                 (State::Missing, Some(default)) => State::Value(default.clone()),
                 (state, _) => state,
@@ -70,6 +66,11 @@ impl Fleet {
         }
         rows.sort_unstable_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
         Ok(rows)
+    }
+
+    /// Counts the lookups that [`Self::rows_among`] takes. A key that uses a host's name takes one per host.
+    pub fn lookups_among(&self, key: &LookupKey, is_wanted: impl Fn(HostId) -> bool) -> usize {
+        FleetQuestion::new(self, key, None).groups_among(is_wanted).len()
     }
 
     /// Marks the secrets in a value of a key as [`Self::rows`] does. A lookup leaves some unmarked.

@@ -106,7 +106,8 @@ impl Error {
 impl Location {
     /// Resolves an address in a source map.
     pub fn at(address: u32, sources: &SourceMap) -> Option<Self> {
-        sources.locate(address).map(|at| Self { file: at.file.name().to_owned(), line: at.line })
+        let file = sources.file_at(address)?;
+        Some(Self { file: file.name().to_owned(), line: file.line_at(address - file.base()) })
     }
 }
 
