@@ -2,6 +2,7 @@
 
 #![cfg_attr(windows, allow(dead_code, reason = "the options of `plan` and `apply` go unused"))]
 
+mod browser;
 mod changes;
 mod commands;
 mod configuration;
@@ -60,6 +61,7 @@ enum Command {
     Lint(Box<commands::lint::Args>),
     Diff(Box<commands::diff::Args>),
     Test(Box<commands::test::Args>),
+    Serve(Box<commands::serve::Args>),
     Init(commands::init::Args),
     Fmt(commands::fmt::Args),
     Convert(commands::convert::Args),
@@ -122,7 +124,7 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         }
         // These work on the real host, so a site's facts must not reach them.
         Command::Plan(_) | Command::Apply(_) => Ok(Site::default()),
-        Command::Lint(_) => Site::load(&sources).and_then(Site::for_lint),
+        Command::Lint(_) | Command::Serve(_) => Site::load(&sources).and_then(Site::for_lint),
         _ => Site::load(&sources),
     };
     let site = match site {
@@ -139,10 +141,12 @@ fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure>
         Command::Eval(args) => commands::eval::run(&args, global, report),
         Command::Console(args) => commands::console::run(&args, global, report),
         Command::Explain(args) => commands::explain::run(&args),
+        Command::Lookup(args) if args.open => commands::lookup::open::run(*args, &site, report),
         Command::Lookup(args) => commands::lookup::run(&args.in_site(&site)?, global, report),
         Command::Lint(args) => commands::lint::run(&args.in_site(&site)?, &site, global, report),
         Command::Diff(args) => commands::diff::run(&args.in_site(&site)?, &site, global, report),
         Command::Test(args) => commands::test::run(&args.in_site(&site)?, &site, global, report),
+        Command::Serve(args) => commands::serve::run(&args, report),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),
         Command::Render(args) => commands::render::run(&args.in_site(&site)?, global, report),

@@ -13,7 +13,7 @@ pub(crate) struct SelectOptions {
     pub(crate) node: Vec<String>,
     /// Select hosts by an Expr condition over `facts`, `trusted`, `name` and `environment`
     #[arg(long = "where", value_name = "EXPR", help_heading = "Hosts")]
-    condition: Option<String>,
+    pub(crate) condition: Option<String>,
     /// Whether a lone `--node` is a name even if it looks like a glob.
     #[arg(skip)]
     pub(crate) is_literal: bool,

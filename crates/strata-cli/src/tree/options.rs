@@ -35,10 +35,10 @@ pub(crate) struct TreeOptions {
     pub(super) basemodulepath: Option<String>,
     /// Read the data from this directory instead of the `datadir` in hiera.yaml
     #[arg(long, value_name = "DIR", help_heading = "Tree")]
-    pub(super) datadir: Option<PathBuf>,
+    pub(crate) datadir: Option<PathBuf>,
     /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
-    pub(super) assume_missing: Vec<String>,
+    pub(crate) assume_missing: Vec<String>,
     /// The environment's name, `%{environment}`
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     pub(crate) environment: Option<String>,

@@ -1,9 +1,10 @@
-//! Tests of `lint`, `diff` and `test` that need git, links or other programs. The rest are in `cases`.
+//! Tests of `lint`, `diff`, `test` and `serve` that need git, links or other programs. The rest are in `cases`.
 
 #![cfg(target_os = "linux")]
 
 mod consumers;
 mod diff;
+mod explorer;
 mod fix;
 mod output;
 mod since;

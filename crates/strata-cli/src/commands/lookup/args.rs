@@ -84,6 +84,11 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["explain", "explain_options", "format", "render_as", "hosts"],
         help_heading = "Explanation")]
     pub(crate) blame: bool,
+    /// Show the value in the browser, and start `strata serve` in the background if none runs
+    #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "scope",
+        "knockout_prefix", "sort_merged_arrays", "merge_hash_arrays", "default", "value_type", "format",
+        "render_as", "reveal", "strict"])]
+    pub(crate) open: bool,
     /// List the `lookup_options`, and mark those that apply to the key
     #[arg(long, alias = "explain_options", help_heading = "Explanation")]
     pub(crate) explain_options: bool,

@@ -5,6 +5,7 @@ mod args;
 mod blame;
 mod facts;
 mod hosts;
+pub(crate) mod open;
 mod options;
 
 use std::io::{self, Write as _};

@@ -1,0 +1,85 @@
+//! The options that say where the server listens, and whom it answers.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_server::Access;
+
+use crate::input;
+
+pub(super) const DEFAULT_ADDRESS: SocketAddr =
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 7878);
+
+/// The server does not slow down guesses, so a token must be too long for them.
+const MIN_TOKEN_BYTES: usize = 16;
+const MAX_TOKEN_BYTES: u64 = 4096;
+
+#[derive(clap::Args, Debug)]
+pub(super) struct AccessOptions {
+    /// The IP address and port, or only a port. Other than loopback, it needs `--token-file` or `--behind-proxy`
+    #[arg(long, value_name = "ADDRESS", default_value_t = DEFAULT_ADDRESS, value_parser = address,
+        help_heading = "Access")]
+    pub(super) listen: SocketAddr,
+    /// Require the token in this file, as a password or as a bearer token
+    #[arg(long, value_name = "FILE", help_heading = "Access")]
+    token_file: Option<PathBuf>,
+    /// Listen without a token, because a proxy in front authenticates the users
+    #[arg(long, help_heading = "Access")]
+    behind_proxy: bool,
+    /// Also answer requests for this host name; repeatable
+    #[arg(long, value_name = "NAME", value_parser = host_name, help_heading = "Access")]
+    allow_host: Vec<String>,
+}
+
+impl AccessOptions {
+    pub(super) fn access(&self) -> Result<Access, Diagnostics> {
+        let is_loopback = self.listen.ip().to_canonical().is_loopback();
+        if !is_loopback && self.token_file.is_none() && !self.behind_proxy {
+            let message = format!("anyone who can reach {} could read the data", self.listen);
+            let hint =
+                "add `--token-file FILE`, or `--behind-proxy` if a proxy authenticates the users";
+            return Err(Diagnostic::error("serve-listen", message).hint(hint).into());
+        }
+        let access = if is_loopback { Access::loopback() } else { Access::network() };
+        let access = access.with_names(self.allow_host.iter().cloned());
+        Ok(match &self.token_file {
+            Some(path) => access.with_token(&token(path)?),
+            None => access,
+        })
+    }
+}
+
+fn token(path: &Path) -> Result<String, Diagnostics> {
+    let name = input::name(path);
+    let bytes = input::at_most(path, MAX_TOKEN_BYTES)
+        .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH).0)?;
+    let text = strata_codec::decode(&name, bytes)?;
+    let token = text.trim_start_matches('\u{feff}').trim();
+    let why = if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+        "must be one word of ASCII characters".to_owned()
+    } else if token.len() < MIN_TOKEN_BYTES {
+        format!("has fewer than {MIN_TOKEN_BYTES} characters")
+    } else {
+        return Ok(token.to_owned());
+    };
+    Err(Diagnostic::error("serve-token", format!("the token in `{name}` {why}"))
+        .hint("create one with `openssl rand -hex 32`")
+        .into())
+}
+
+fn address(text: &str) -> Result<SocketAddr, &'static str> {
+    let local = |port| SocketAddr::new(DEFAULT_ADDRESS.ip(), port);
+    let port = text.strip_prefix("localhost:").unwrap_or(text);
+    let without_port = || text.parse().map(|ip| SocketAddr::new(ip, DEFAULT_ADDRESS.port()));
+    (port.parse().map(local).or_else(|_| text.parse()).or_else(|_| without_port()))
+        .map_err(|_| "write an IP address and a port, such as `127.0.0.1:7878` or `[::1]:7878`")
+}
+
+fn host_name(text: &str) -> Result<String, &'static str> {
+    let is_name =
+        !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
+    is_name
+        .then(|| text.trim_end_matches('.').to_owned())
+        .ok_or("write one name without a scheme or a port, such as `strata.example.com`")
+}

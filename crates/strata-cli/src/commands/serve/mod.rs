@@ -1,0 +1,148 @@
+//! `strata serve`: the explorer and its API.
+
+mod access;
+pub(crate) mod background;
+mod checkout;
+pub(crate) mod registry;
+
+use std::io::{self, Write as _};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
+use std::sync::Arc;
+use std::time::Duration;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_server::{Access, Explorer, Watcher};
+
+use crate::fleet::FleetOptions;
+use crate::output::brief::count;
+use crate::report::{Failure, Report, Status};
+use access::AccessOptions;
+use checkout::Reader;
+pub(crate) use checkout::{identity, is_stream};
+
+/// Show where every value comes from, in the browser and as an HTTP API
+///
+/// The explorer is read-only, follows changes to the files, and shows no secret. It prints its
+/// address, and runs until it is interrupted. `/api/openapi.json` describes the API.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    #[command(flatten)]
+    access: AccessOptions,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  strata serve
+  strata serve --listen 0.0.0.0:7878 --token-file token.txt --allow-host puppet.example.com
+  strata lookup profile::users --node web1.example.com --open";
+
+/// The time between two checks whether the server is idle.
+const TICK: Duration = Duration::from_secs(10);
+
+struct Server<'r> {
+    explorer: Arc<Explorer>,
+    reader: Reader,
+    /// `None` if the system cannot watch files.
+    watcher: Option<Watcher>,
+    address: SocketAddr,
+    report: &'r Report,
+}
+
+pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
+    let access = match args.access.access() {
+        Ok(access) => access,
+        Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
+    };
+    let server = match Server::start(&args.fleet, &[args.access.listen], access, report) {
+        Ok(server) => server,
+        Err(status) => return Ok(status),
+    };
+    writeln!(io::stdout(), "http://{}/", server.address)?;
+    let hosts = match server.explorer.hosts() {
+        0 => "a site without facts".to_owned(),
+        hosts => count(hosts, "host"),
+    };
+    let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
+    report.show(&ready.into(), &SourceMap::default());
+    Ok(server.follow(Duration::MAX))
+}
+
+impl<'r> Server<'r> {
+    /// Listens on the first of `addresses` that is free. It shows its errors.
+    fn start(
+        fleet: &FleetOptions,
+        addresses: &[SocketAddr],
+        access: Access,
+        report: &'r Report,
+    ) -> Result<Self, Status> {
+        let show = |messages: &Diagnostics| report.show(messages, &SourceMap::default());
+        let refused = |error: io::Error| {
+            show(&cannot_listen(addresses[0], &error).into());
+            Status::Operational
+        };
+        let invalid = |errors: strata_diagnostics::Report| {
+            report.errors(errors.diagnostics(), errors.sources())
+        };
+        let listener = TcpListener::bind(addresses).map_err(refused)?;
+        let address = reachable(listener.local_addr().map_err(refused)?);
+        let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
+        let mut reader = Reader::new(fleet.clone());
+        let checkout = reader.read(&[].into(), watcher.as_mut(), report).map_err(invalid)?;
+        let id = checkout.id.clone();
+        let explorer = Explorer::new(checkout, access).map_err(invalid)?;
+        strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;
+        registry::record(&id, address);
+        for warnings in explorer.warnings() {
+            report.show(warnings.diagnostics(), warnings.sources());
+        }
+        Ok(Self { explorer, reader, watcher, address, report })
+    }
+
+    /// Reads the site again after each change, until no request has come for `idle_time`.
+    fn follow(mut self, idle_time: Duration) -> Status {
+        let mut has_changed = true;
+        while self.explorer.idle_time() < idle_time {
+            let Some(watcher) = &mut self.watcher else {
+                std::thread::sleep(TICK);
+                continue;
+            };
+            if has_changed {
+                self.report.show(&watcher.add(self.explorer.paths()), &SourceMap::default());
+            }
+            let changed = watcher.wait(TICK);
+            has_changed = !changed.is_empty();
+            if has_changed {
+                // The pages show the errors. A log in the tree would itself be a change.
+                self.explorer.reload(self.reader.read(&changed, Some(watcher), &Report::quiet()));
+            }
+        }
+        Status::Success
+    }
+}
+
+/// A browser cannot connect to `0.0.0.0`.
+fn reachable(mut address: SocketAddr) -> SocketAddr {
+    match address {
+        _ if !address.ip().is_unspecified() => {}
+        SocketAddr::V4(_) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
+        SocketAddr::V6(_) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
+    }
+    address
+}
+
+fn cannot_listen(address: SocketAddr, error: &io::Error) -> Diagnostic {
+    let (why, hint) = match error.kind() {
+        io::ErrorKind::AddrInUse => (
+            "the port is in use".to_owned(),
+            "stop the other server, or choose a port with `--listen`; port 0 takes a free one",
+        ),
+        io::ErrorKind::PermissionDenied => {
+            ("permission denied".to_owned(), "choose a port above 1023")
+        }
+        _ => (error.to_string(), "pass an address of this machine to `--listen`"),
+    };
+    Diagnostic::error("serve-listen", format!("cannot listen on {address}: {why}")).hint(hint)
+}

@@ -1,0 +1,441 @@
+openapi: 3.0.3
+info:
+  title: Strata
+  version: "1"
+  description: >-
+    Every page of the explorer is JSON below `/api`. A secret is replaced with the string `(sensitive)`.
+    Later versions may add fields. The routes below `/api/v1` are those of Hiera Data Manager (HDM).
+security: [{}, {bearer: []}, {basic: []}]
+paths:
+  /api/site:
+    get:
+      summary: Describe the site, or wait until it changes
+      parameters:
+        - {name: after, in: query, schema: {type: integer}, description: "Wait up to 2 seconds while `version` is this one."}
+      responses:
+        "200": {description: The site., content: {application/json: {schema: {$ref: "#/components/schemas/Site"}}}}
+        default: &error {$ref: "#/components/responses/Error"}
+  /api/hosts:
+    get:
+      summary: List the hosts that pass all filters
+      parameters:
+        - &q {$ref: "#/components/parameters/q"}
+        - &node {$ref: "#/components/parameters/node"}
+        - &where {$ref: "#/components/parameters/where"}
+        - {name: file, in: query, schema: {type: string}, description: Hosts that read this data file.}
+        - {name: key, in: query, schema: {type: string}, description: "Hosts that get the same value of this key as `like`."}
+        - {name: like, in: query, schema: {type: string}, description: "A host; see `key`."}
+        - &merge {$ref: "#/components/parameters/merge"}
+        - &from {$ref: "#/components/parameters/from"}
+        - &to {$ref: "#/components/parameters/to"}
+        - {name: group, in: query, schema: {type: integer, minimum: 1}, description: "Hosts in this group of the comparison of `from` and `to`."}
+        - &page {$ref: "#/components/parameters/page"}
+        - &limit {$ref: "#/components/parameters/limit"}
+      responses:
+        "200": {description: One page of hosts., content: {application/json: {schema: {$ref: "#/components/schemas/Hosts"}}}}
+        default: *error
+  /api/hosts/{host}:
+    get:
+      summary: Show a host's facts in use, its levels and its values
+      parameters: [&host {$ref: "#/components/parameters/host"}, *q, *page, *limit]
+      responses:
+        "200": {description: "The host, with one page of keys.", content: {application/json: {schema: {$ref: "#/components/schemas/Host"}}}}
+        default: *error
+  /api/hosts/{host}/keys/{key}:
+    get:
+      summary: Show a host's value of a key, and where it comes from
+      parameters: [*host, &key {$ref: "#/components/parameters/key"}, *merge, *page]
+      responses:
+        "200": {description: "The whole answer, whatever the page.", content: {application/json: {schema: {$ref: "#/components/schemas/Answer"}}}}
+        default: *error
+  /api/keys:
+    get:
+      summary: List the root keys
+      parameters: [*q, *page, *limit]
+      responses:
+        "200": {description: One page of keys., content: {application/json: {schema: {$ref: "#/components/schemas/Keys"}}}}
+        default: *error
+  /api/keys/{key}:
+    get:
+      summary: Show who gets which value of a key
+      parameters: [*key, *q, *node, *where, *merge, *page, *limit]
+      responses:
+        "200": {description: "One page of results, most hosts first.", content: {application/json: {schema: {$ref: "#/components/schemas/Values"}}}}
+        default: *error
+  /api/files:
+    get:
+      summary: List the data files
+      parameters: [*q, *page, *limit]
+      responses:
+        "200": {description: One page of files., content: {application/json: {schema: {$ref: "#/components/schemas/Files"}}}}
+        default: *error
+  /api/files/{path}:
+    get:
+      summary: Show who reads a data file, and which of its values win
+      parameters:
+        - {name: path, in: path, required: true, schema: {type: string}, description: The path as a location has it.}
+        - *page
+        - *limit
+      responses:
+        "200": {description: "The file, with one page of lines.", content: {application/json: {schema: {$ref: "#/components/schemas/File"}}}}
+        default: *error
+  /api/compare/hosts:
+    get:
+      summary: Compare two hosts
+      parameters:
+        - {name: a, in: query, required: true, schema: {type: string}, description: The host of the old values.}
+        - {name: b, in: query, required: true, schema: {type: string}, description: The host of the new values.}
+        - *q
+        - *page
+        - *limit
+      responses:
+        "200": {description: One page of differences., content: {application/json: {schema: {$ref: "#/components/schemas/HostComparison"}}}}
+        default: *error
+  /api/compare/revisions:
+    get:
+      summary: Show what changes between two git revisions, and for which hosts
+      parameters: [*from, *to, *q, *page, *limit]
+      responses:
+        "200": {description: One page of changes., content: {application/json: {schema: {$ref: "#/components/schemas/RevisionComparison"}}}}
+        default: *error
+  /api/findings:
+    get:
+      summary: List the findings of `strata lint`
+      parameters:
+        - *q
+        - {name: rule, in: query, schema: {type: string}, description: "A rule, such as `unused-key`."}
+        - {name: severity, in: query, schema: &severity {type: string, enum: [error, warning, note]}}
+        - {name: file, in: query, schema: {type: string}}
+        - {name: key, in: query, schema: {type: string}}
+        - *page
+        - *limit
+      responses:
+        "200": {description: "One page of findings, errors first.", content: {application/json: {schema: {$ref: "#/components/schemas/Findings"}}}}
+        default: *error
+  /api/search:
+    get:
+      summary: Find keys, hosts and files by name
+      parameters:
+        - *q
+        - {name: host, in: query, schema: {type: string}, description: Keys of this host lead to its values.}
+        - {name: kind, in: query, schema: &kind {type: string, enum: [key, host, file]}}
+        - *limit
+      responses:
+        "200": {description: The best matches of each kind., content: {application/json: {schema: {$ref: "#/components/schemas/Matches"}}}}
+        default: *error
+  /api/v1/environments:
+    get:
+      summary: "HDM: list the environments"
+      responses:
+        "200":
+          description: The environments.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/HdmEnvironment"}}}}
+        default: *error
+  /api/v1/nodes:
+    get:
+      summary: "HDM: list the hosts"
+      responses:
+        "200":
+          description: All hosts.
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  required: [hostname, environment]
+                  properties: {hostname: &string {type: string}, environment: {$ref: "#/components/schemas/HdmEnvironment"}}
+        default: *error
+  /api/v1/nodes/{host}/keys:
+    get:
+      summary: "HDM: list a host's keys"
+      parameters: [*host]
+      responses: &hdm_keys
+        "200":
+          description: The keys of the global layer and the environment.
+          content: {application/json: {schema: {type: array, items: {type: object, required: [name], properties: {name: *string}}}}}
+        default: *error
+  /api/v1/nodes/{host}/keys/{key}:
+    get:
+      summary: "HDM: show a root key in each of a host's files"
+      parameters: [*host, *key]
+      responses: &hdm_values
+        "200":
+          description: The levels of the environment.
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/HdmLevel"}}}}
+        default: *error
+  /api/v1/environments/{environment}/nodes/{host}/keys:
+    get:
+      summary: "HDM: list a host's keys, as if it were in an environment"
+      parameters: [&environment {name: environment, in: path, required: true, schema: *string}, *host]
+      responses: *hdm_keys
+  /api/v1/environments/{environment}/nodes/{host}/keys/{key}:
+    get:
+      summary: "HDM: show a root key, as if the host were in an environment"
+      parameters: [*environment, *host, *key]
+      responses: *hdm_values
+
+components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: "The token of `--token-file`."}
+    basic: {type: http, scheme: basic, description: "Any user name, with the token as the password."}
+  parameters:
+    host: {name: host, in: path, required: true, schema: *string}
+    key: {name: key, in: path, required: true, schema: *string, description: A root key. Dots dig into its value.}
+    q: {name: q, in: query, schema: *string, description: "Words that a name must contain, in any order and letter case."}
+    node: {name: node, in: query, schema: *string, description: "Host names or globs, separated by spaces."}
+    where: {name: where, in: query, schema: *string, description: "An Expr condition over `facts`, `trusted`, `name` and `environment`."}
+    merge: {name: merge, in: query, schema: {type: string, enum: [first, unique, hash, deep]}, description: "Overrides `lookup_options`."}
+    from: {name: from, in: query, schema: *string, description: "The old git revision; by default `HEAD`."}
+    to: {name: to, in: query, schema: *string, description: The new git revision; by default the working tree.}
+    page: {name: page, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 1}}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: The items of one page.}
+  responses:
+    Error:
+      description: >-
+        400: an invalid request. 401: no token. 403: a wrong `Host` header. 404: an unknown name.
+        500: a host of `/api/v1` has a broken file. 503: the server is busy, or cannot read the site.
+      content:
+        application/json:
+          schema: {type: object, required: [error], properties: {error: {$ref: "#/components/schemas/Error"}}}
+  schemas:
+    Error: &error_schema
+      type: object
+      required: [code, message, help]
+      properties:
+        code: {type: string, description: "`strata explain CODE` describes it."}
+        message: *string
+        help: &optional_string {type: string, nullable: true}
+        location: &optional_location
+          type: object
+          nullable: true
+          required: [file, line]
+          properties: &location {file: *string, line: &integer {type: integer}}
+    Location: {type: object, required: [file, line], properties: *location}
+    Locations: {type: array, items: {$ref: "#/components/schemas/Location"}}
+    HostSet:
+      type: object
+      required: [count, first, all]
+      properties:
+        count: *integer
+        first: &strings {type: array, items: *string}
+        all: {type: string, description: The address that lists them all.}
+    Site:
+      type: object
+      required: [id, version, hosts, keys, files, environments, error]
+      properties:
+        id: {type: string, description: Tells sites apart.}
+        version: {type: integer, description: Changes whenever an answer may have.}
+        hosts: *integer
+        keys: *integer
+        files: *integer
+        environments: *strings
+        error: &optional_error {<<: *error_schema, nullable: true}
+    Hosts:
+      type: object
+      required: [total, page, pages, hosts]
+      properties:
+        <<: &paging {total: {type: integer, description: The items on all pages.}, page: *integer, pages: *integer}
+        hosts:
+          type: array
+          items:
+            type: object
+            required: [name, environment, facts]
+            properties: &host_fields
+              name: *string
+              environment: *string
+              facts: {type: object, description: The variables that the hierarchy uses.}
+    Result:
+      type: object
+      description: It has exactly one of `value`, `missing`, `unknown` and `error`.
+      required: [key, locations]
+      properties:
+        key: *string
+        locations: &locations {$ref: "#/components/schemas/Locations"}
+        <<: &state
+          value: {description: Any JSON.}
+          sensitive: {type: boolean, description: The value is or contains a secret.}
+          missing: {type: boolean, description: No level has the key.}
+          unknown: {type: boolean, description: The value depends on a level that Strata cannot run.}
+          error: {$ref: "#/components/schemas/Error"}
+    Host:
+      type: object
+      required: [name, environment, facts, total, page, pages, error, levels, keys]
+      properties:
+        <<: [*host_fields, *paging]
+        error: *optional_error
+        levels:
+          type: array
+          items:
+            type: object
+            required: [layer, name, function, files]
+            properties:
+              layer: &layer {type: string, description: "`global`, `environment` or `module NAME`."}
+              name: *string
+              function: *string
+              files:
+                type: array
+                items: {type: object, required: [path, exists, keys], properties: {path: *string, exists: {type: boolean}, keys: *integer}}
+        keys: {type: array, items: {$ref: "#/components/schemas/Result"}}
+    Answer:
+      type: object
+      required: [host, key, locations, leaves, parameter, merge, levels, dropped, lookups, others]
+      properties:
+        host: *string
+        key: *string
+        <<: *state
+        locations: *locations
+        leaves:
+          type: array
+          items: {type: object, required: [path, location], properties: {path: *string, location: *optional_location}}
+        parameter:
+          type: object
+          nullable: true
+          required: [type, location]
+          properties: {type: *optional_string, location: {$ref: "#/components/schemas/Location"}}
+        merge: {type: object, required: [strategy, location], properties: {strategy: *string, location: *optional_location}}
+        levels:
+          type: array
+          description: Each file of each level, highest first.
+          items:
+            type: object
+            required: [layer, name, place, outcome, location]
+            properties:
+              layer: *layer
+              name: *string
+              place: *optional_string
+              outcome: {type: string, enum: [won, merged, shadowed, has-the-key, no-such-key, no-file, undefined-variable, unknown]}
+              location: *optional_location
+              written: {description: The value before interpolation.}
+        dropped:
+          type: array
+          description: The parts that the merge dropped.
+          items:
+            type: object
+            required: [path, reason, by, lost]
+            properties:
+              path: *string
+              reason: {type: string, enum: [shadowed, replaced, ignored, knocked-out, removed]}
+              by: *optional_location
+              lost: *optional_location
+        lookups:
+          type: array
+          description: The first 100 keys that tokens look up.
+          items: {type: object, required: [key, location], properties: {key: *string, location: *optional_location, <<: *state}}
+        others: {type: array, description: "The host's own result, and the five most common that are not errors.", items: {$ref: "#/components/schemas/Row"}}
+    Row:
+      type: object
+      required: [locations, hosts]
+      properties: {<<: *state, locations: *locations, hosts: &host_set {$ref: "#/components/schemas/HostSet"}}
+    Values:
+      type: object
+      required: [key, hosts, total, page, pages, values]
+      properties: {key: *string, hosts: *integer, <<: *paging, values: {type: array, items: {$ref: "#/components/schemas/Row"}}}
+    Keys:
+      type: object
+      required: [total, page, pages, keys]
+      properties:
+        <<: *paging
+        keys: {type: array, items: {type: object, required: [key, files], properties: {key: *string, files: *integer}}}
+    Files:
+      type: object
+      required: [total, page, pages, files]
+      properties:
+        <<: *paging
+        files:
+          type: array
+          items:
+            type: object
+            required: [path, layer, level, keys, hosts]
+            properties: {path: *string, layer: *layer, level: *string, keys: *integer, hosts: *integer}
+    File:
+      type: object
+      required: [path, layer, level, hosts, errors, total, page, pages, keys, lines]
+      properties:
+        path: *string
+        layer: *layer
+        level: *string
+        hosts: *host_set
+        errors: &findings {type: array, items: {$ref: "#/components/schemas/Finding"}}
+        <<: *paging
+        keys:
+          type: array
+          items:
+            type: object
+            description: Each number but `line` counts hosts.
+            required: [key, line, won, merged, shadowed, unknown, failed]
+            properties:
+              key: *string
+              line: *integer
+              won: *integer
+              merged: *integer
+              shadowed:
+                type: array
+                items: {type: object, required: [by, hosts], properties: {by: {$ref: "#/components/schemas/Location"}, hosts: *integer}}
+              unknown: *integer
+              failed: *integer
+        lines: {type: array, items: {type: object, required: [number, text], properties: {number: *integer, text: *string}}}
+    Change:
+      type: object
+      description: As in `strata diff --format json`.
+      required: [key, path, change, old_locations, new_locations]
+      properties:
+        key: *string
+        path: *string
+        change: {type: string, enum: [added, removed, changed, member-added, member-removed, reordered, failed, recovered, still-failing]}
+        old: {description: Any JSON.}
+        new: {description: Any JSON.}
+        old_error: {$ref: "#/components/schemas/Error"}
+        new_error: {$ref: "#/components/schemas/Error"}
+        old_locations: *locations
+        new_locations: *locations
+        sensitive: {type: boolean}
+        per_host: {type: boolean}
+    HostComparison:
+      type: object
+      required: [total, page, pages, unknown, changes]
+      properties: {<<: *paging, unknown: *strings, changes: &changes {type: array, items: {$ref: "#/components/schemas/Change"}}}
+    RevisionComparison:
+      type: object
+      required: [total, page, pages, unknown, hosts, changed, groups]
+      properties:
+        <<: *paging
+        unknown: *strings
+        hosts: *integer
+        changed: {type: integer, description: "The hosts that change, whatever `q` is."}
+        groups: {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}
+    Finding:
+      type: object
+      description: A record of `strata lint --format json`, which has more fields.
+      required: [code, severity, message, file, line, path, hint]
+      additionalProperties: true
+      properties:
+        code: *string
+        severity: *severity
+        message: *string
+        file: *optional_string
+        line: {type: integer, nullable: true}
+        path: *optional_string
+        hint: *optional_string
+    Findings: {type: object, required: [total, page, pages, findings], properties: {<<: *paging, findings: *findings}}
+    Matches:
+      type: object
+      required: [matches]
+      properties:
+        matches:
+          type: array
+          items: {type: object, required: [kind, name, host, page], properties: {kind: *kind, name: *string, host: *optional_string, page: *string}}
+    HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
+    HdmLevel:
+      type: object
+      required: [hierarchy_name, files]
+      properties:
+        hierarchy_name: *string
+        files:
+          type: array
+          items:
+            type: object
+            required: [path, value]
+            properties:
+              path: {type: string, description: Relative to the level's data directory.}
+              value: {type: string, nullable: true, description: "A string as it is written, and anything else as YAML."}

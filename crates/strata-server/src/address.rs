@@ -1,0 +1,213 @@
+//! The addresses of the views. One type parses requests and writes links, so the two agree.
+
+use std::fmt::{self, Write as _};
+
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use strata_diagnostics::did_you_mean;
+
+use crate::problem::Problem;
+
+/// All but the characters that are common in names, and safe in a path and a query (RFC 3986, 3.3).
+const ESCAPED: &AsciiSet =
+    &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b':').remove(b'@');
+const ESCAPED_BUT_SLASH: &AsciiSet = &ESCAPED.remove(b'/');
+
+/// A view, with the names in its path.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Route {
+    /// The list of hosts.
+    Hosts,
+    /// One host.
+    Host(String),
+    /// A host, and one of its keys.
+    Key(String, String),
+    /// The list of keys.
+    Keys,
+    /// A key over all hosts.
+    Values(String),
+    /// The list of data files.
+    Files,
+    /// One data file.
+    File(String),
+    /// Two hosts, side by side.
+    CompareHosts,
+    /// Two revisions, side by side.
+    CompareRevisions,
+    /// The findings of `lint`.
+    Findings,
+    /// Keys, hosts and files by name.
+    Search,
+}
+
+/// A route with its query. It displays as the path and the query of a URL.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Address {
+    pub(crate) route: Route,
+    query: Vec<(&'static str, String)>,
+}
+
+impl Route {
+    /// Starts an address; see [`Address::with`].
+    pub fn with(self, name: &'static str, value: impl fmt::Display) -> Address {
+        Address::from(self).with(name, value)
+    }
+
+    fn parse(segments: &[&str]) -> Option<Self> {
+        Some(match *segments {
+            [] | ["hosts"] => Self::Hosts,
+            ["hosts", host] | ["hosts", host, "keys"] => Self::Host(host.into()),
+            ["hosts", host, "keys", ref key @ ..] => Self::Key(host.into(), key.join("/")),
+            ["keys"] => Self::Keys,
+            ["keys", ref key @ ..] => Self::Values(key.join("/")),
+            ["files"] => Self::Files,
+            ["files", ref path @ ..] => Self::File(path.join("/")),
+            ["compare"] | ["compare", "hosts"] => Self::CompareHosts,
+            ["compare", "revisions"] => Self::CompareRevisions,
+            ["findings"] => Self::Findings,
+            ["search"] => Self::Search,
+            _ => return None,
+        })
+    }
+
+    /// Lists the parameters that the query may have.
+    pub const fn parameters(&self) -> &'static [&'static str] {
+        match self {
+            Self::Hosts => &[
+                "q", "node", "where", "file", "key", "merge", "like", "from", "to", "group",
+                "page", "limit",
+            ],
+            Self::Host(_) | Self::Keys | Self::Files => &["q", "page", "limit"],
+            Self::Key(..) => &["merge", "page"],
+            Self::Values(_) => &["q", "node", "where", "merge", "page", "limit"],
+            Self::File(_) => &["page", "limit"],
+            Self::CompareHosts => &["a", "b", "q", "page", "limit"],
+            Self::CompareRevisions => &["from", "to", "q", "page", "limit"],
+            Self::Findings => &["q", "rule", "severity", "file", "key", "page", "limit"],
+            Self::Search => &["q", "host", "kind", "limit"],
+        }
+    }
+}
+
+impl Address {
+    /// Sets a parameter. An empty value removes it.
+    #[must_use]
+    pub fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
+        self.query.retain(|(known, _)| *known != name);
+        self.query.extend(Some((name, value.to_string())).filter(|(_, value)| !value.is_empty()));
+        self
+    }
+
+    /// With `is_strict`, an unknown parameter is an error. Mail and chat programs add theirs to links.
+    pub(crate) fn parse(segments: &[&str], query: &str, is_strict: bool) -> Result<Self, Problem> {
+        let Some(route) = Route::parse(segments) else {
+            let mut problem = Problem::not_found("page", &format!("/{}", segments.join("/")), None);
+            problem.0.error.hint = Some(
+                "the pages start at `/`, and the API is described at `/api/openapi.json`".into(),
+            );
+            return Err(problem);
+        };
+        let (known, mut address) = (route.parameters(), Self::from(route));
+        for (name, value) in form_urlencoded::parse(query.as_bytes()) {
+            match known.iter().find(|known| **known == name) {
+                Some(name) if is_strict && address.get(name).is_some() => {
+                    return Err(Problem::invalid(format!("`{name}` is given twice"), "keep one"));
+                }
+                Some(name) => address = address.with(name, value.trim()),
+                None if is_strict => {
+                    let hint = did_you_mean(&name, known.iter().copied()).map_or_else(
+                        || format!("use one of `{}`", known.join("`, `")),
+                        |close| format!("did you mean `{close}`?"),
+                    );
+                    return Err(Problem::invalid(format!("unknown parameter `{name}`"), &hint));
+                }
+                None => {}
+            }
+        }
+        Ok(address)
+    }
+
+    pub(crate) fn get(&self, name: &str) -> Option<&str> {
+        self.query.iter().find(|(known, _)| *known == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Reads a number from 1 to `most`.
+    pub(crate) fn number(&self, name: &str, most: usize) -> Result<Option<usize>, Problem> {
+        let parse = |text: &str| {
+            text.parse().ok().filter(|number| (1..=most).contains(number)).ok_or_else(|| {
+                let hint = format!("write a number from 1 to {most}");
+                Problem::invalid(format!("`{name}` cannot be `{text}`"), &hint)
+            })
+        };
+        self.get(name).map(parse).transpose()
+    }
+
+    /// Reads a parameter that must be one of `words`.
+    pub(crate) fn word(&self, name: &str, words: &[&str]) -> Result<Option<&str>, Problem> {
+        match self.get(name) {
+            Some(text) if !words.contains(&text) => Err(Problem::invalid(
+                format!("`{name}` cannot be `{text}`"),
+                &format!("use one of `{}`", words.join("`, `")),
+            )),
+            word => Ok(word),
+        }
+    }
+
+    pub(crate) fn parameters(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.query.iter().map(|(name, value)| (*name, value.as_str()))
+    }
+
+    /// Returns another route's address, with some of this one's parameters.
+    pub(crate) fn carry(&self, route: Route, names: &[&str]) -> Self {
+        let query = self.query.iter().filter(|(name, _)| names.contains(name));
+        Self { route, query: query.cloned().collect() }
+    }
+}
+
+impl From<Route> for Address {
+    fn from(route: Route) -> Self {
+        Self { route, query: Vec::new() }
+    }
+}
+
+impl fmt::Display for Route {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let one = |name| utf8_percent_encode(name, ESCAPED);
+        match self {
+            Self::Hosts => f.write_str("/hosts"),
+            Self::Host(host) => write!(f, "/hosts/{}", one(host)),
+            Self::Key(host, key) => write!(f, "/hosts/{}/keys/{}", one(host), one(key)),
+            Self::Keys => f.write_str("/keys"),
+            Self::Values(key) => write!(f, "/keys/{}", one(key)),
+            Self::Files => f.write_str("/files"),
+            // A browser would remove these segments (RFC 3986, 5.2.4).
+            Self::File(path) if path.split('/').any(|part| matches!(part, "" | "." | "..")) => {
+                write!(f, "/files/{}", one(path))
+            }
+            Self::File(path) => {
+                write!(f, "/files/{}", utf8_percent_encode(path, ESCAPED_BUT_SLASH))
+            }
+            Self::CompareHosts => f.write_str("/compare/hosts"),
+            Self::CompareRevisions => f.write_str("/compare/revisions"),
+            Self::Findings => f.write_str("/findings"),
+            Self::Search => f.write_str("/search"),
+        }
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.route.fmt(f)?;
+        for (at, (name, value)) in self.query.iter().enumerate() {
+            f.write_char(if at == 0 { '?' } else { '&' })?;
+            write!(f, "{name}={}", utf8_percent_encode(value, ESCAPED_BUT_SLASH))?;
+        }
+        Ok(())
+    }
+}
+
+/// Splits a path, and then decodes its segments.
+pub(crate) fn segments(path: &str) -> Vec<String> {
+    let parts = path.split('/').filter(|part| !part.is_empty());
+    parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned()).collect()
+}

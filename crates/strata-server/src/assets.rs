@@ -1,0 +1,40 @@
+//! The files that are part of the program.
+
+use std::hash::{DefaultHasher, Hasher as _};
+use std::sync::LazyLock;
+
+use http::StatusCode;
+use strata_codec::{Limits, yaml};
+use strata_diagnostics::SourceFile;
+
+use crate::Response;
+
+const ASSETS: [(&str, &str, &str); 3] = [
+    ("icon.svg", "image/svg+xml", include_str!("../assets/icon.svg")),
+    ("script.js", "text/javascript; charset=utf-8", include_str!("../assets/script.js")),
+    ("style.css", "text/css; charset=utf-8", include_str!("../assets/style.css")),
+];
+
+/// Returns an address that changes with the content, so that browsers can keep it.
+pub(crate) fn address(name: &str) -> String {
+    static DIGEST: LazyLock<u64> = LazyLock::new(|| {
+        let mut hasher = DefaultHasher::new();
+        hasher.write(ASSETS.map(|(.., text)| text).concat().as_bytes());
+        hasher.finish()
+    });
+    format!("/assets/{name}?{:x}", *DIGEST)
+}
+
+pub(crate) fn response(name: &str) -> Option<Response> {
+    let (_, content_type, text) = ASSETS.into_iter().find(|(known, ..)| *known == name)?;
+    let mut response = Response::new(StatusCode::OK, content_type, text.to_owned());
+    response.is_immutable = true;
+    Some(response)
+}
+
+pub(crate) fn openapi() -> Response {
+    let file =
+        SourceFile::without_place("openapi.yaml", include_str!("../assets/openapi.yaml").into());
+    let document = yaml::read(&file, yaml::Profile::Psych, &Limits::default());
+    Response::json(StatusCode::OK, &document.expect("a test reads it").value)
+}

@@ -1,0 +1,38 @@
+//! The findings of `lint`, and the errors of lookups.
+
+use maud::{Markup, html};
+use strata_site::Error;
+
+use super::{location, prose};
+use crate::Route;
+use crate::findings::Finding;
+use crate::snapshot::Snapshot;
+
+pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Markup {
+    let severity = finding.severity.name();
+    let key = finding.key.as_ref().filter(|key| site.has_key(key));
+    html! {
+        div.finding {
+            p { span class=(severity) { (severity) } " " (prose(&finding.message)) }
+            @for (nth, (at, label)) in finding.places.iter().enumerate() {
+                p.soft { (location(Some(site), at, nth == 0)) " " (prose(label)) }
+            }
+            @for note in &finding.notes { p.soft { (prose(note)) } }
+            @if let Some(hint) = &finding.hint { p { span.soft { "help: " } (prose(hint)) } }
+            p.tags {
+                a href=(Route::Findings.with("rule", finding.rule())) { (finding.rule()) }
+                @if let Some(key) = key { " " a href=(Route::Values(key.clone())) { "who gets " (key) } }
+            }
+        }
+    }
+}
+
+pub(crate) fn error(site: &Snapshot, error: &Error) -> Markup {
+    html! {
+        div.problem {
+            p { span.error { "error" } " " (prose(&error.message)) }
+            @if let Some(at) = &error.location { p { (location(Some(site), at, true)) } }
+            @if let Some(hint) = &error.hint { p { span.soft { "help: " } (prose(hint)) } }
+        }
+    }
+}

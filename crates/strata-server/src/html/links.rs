@@ -1,0 +1,74 @@
+//! Names, locations and counts.
+
+use maud::{Markup, html};
+use strata_site::Location;
+
+use crate::Route;
+use crate::snapshot::Snapshot;
+use crate::views::LINES_PER_PAGE;
+
+/// The most locations to list for one value.
+const SHOWN: usize = 3;
+
+/// Links to a line of a data file. Other files have no page, and neither do those of a revision.
+pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Markup {
+    let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
+    let text = html! { span.directory { (directory) } span { (name) ":" (at.line) } };
+    html! {
+        @if site.is_some_and(|site| site.fleet.file(&at.file).is_some()) {
+            a.at data-row[is_row] href=(line_address(at)) { (text) }
+        } @else {
+            span.at { (text) }
+        }
+    }
+}
+
+pub(crate) fn locations<'l>(
+    site: Option<&Snapshot>,
+    all: impl IntoIterator<Item = &'l Location>,
+) -> Markup {
+    let mut all = all.into_iter();
+    html! {
+        div.places {
+            @for at in all.by_ref().take(SHOWN) { (location(site, at, false)) " " }
+            @let more = all.count();
+            @if more > 0 { span.at { "and " (thousands(more)) " more" } }
+        }
+    }
+}
+
+fn line_address(Location { file, line, .. }: &Location) -> String {
+    let (route, page) = (Route::File(file.clone()), line.div_ceil(LINES_PER_PAGE));
+    if page > 1 {
+        format!("{}#L{line}", route.with("page", page))
+    } else {
+        format!("{route}#L{line}")
+    }
+}
+
+pub(crate) fn file_link(path: &str) -> Markup {
+    html! { a.mono href=(Route::File(path.to_owned())) { (wrapping(path)) } }
+}
+
+/// Lets a long key wrap after `::`, and a path after `/`.
+pub(crate) fn wrapping(name: &str) -> Markup {
+    let parts = name.split_inclusive("::").flat_map(|part| part.split_inclusive('/'));
+    html! { @for (at, part) in parts.enumerate() { @if at > 0 { wbr; } (part) } }
+}
+
+pub(crate) fn count(number: usize, noun: &str) -> String {
+    format!("{} {noun}{}", thousands(number), if number == 1 { "" } else { "s" })
+}
+
+pub(crate) fn thousands(number: usize) -> String {
+    match number {
+        0..1000 => number.to_string(),
+        _ => format!("{},{:03}", thousands(number / 1000), number % 1000),
+    }
+}
+
+/// Draws a share. The security policy forbids `style`, so the width is an attribute.
+pub(crate) fn bar(part: usize, whole: usize, is_own: bool) -> Markup {
+    let percent = (100 * part / whole.max(1)).max(2);
+    html! { svg.bar.own[is_own] aria-hidden="true" { rect width={ (percent) "%" } height="100%" rx="2" {} } }
+}

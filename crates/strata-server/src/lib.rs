@@ -1,0 +1,63 @@
+//! The explorer of a Hiera site, and its HTTP API: the library behind `strata serve`.
+//!
+//! A request passes through four steps:
+//!
+//! 1. `connection` reads it within the [`limits`], and [`Access`] decides whether to answer.
+//! 2. `address` parses its path and query. The same type writes every link.
+//! 3. A module in `views` asks the current `Snapshot`, which is immutable and holds no plaintext of an encrypted value.
+//! 4. The view is written as HTML, or below `/api` as JSON.
+//!
+//! [`Watcher`] replaces the snapshot when a file changes. Open pages wait for that, and load themselves again.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use strata_hiera::{Facts, Tree, files::Memory};
+//! use strata_server::{Access, Checkout, Explorer};
+//!
+//! let files = Memory::from_iter([("hiera.yaml", "version: 5"), ("data/common.yaml", "port: 443")]);
+//! let hosts = [Facts::default().with_name("web1")].into();
+//! let checkout = Checkout::new(hosts, Arc::new(files), |_, files| Tree::open_in(".", files));
+//! let explorer = Explorer::new(checkout, Access::loopback())?;
+//!
+//! let response = explorer.respond(b"GET /api/hosts/web1/keys/port HTTP/1.1\r\nHost: localhost\r\n\r\n");
+//! assert!(response.body().contains(r#""value":443"#));
+//! # Ok::<(), strata_hiera::Report>(())
+//! ```
+
+mod access;
+mod address;
+mod assets;
+mod background;
+mod checkout;
+mod connection;
+mod explorer;
+mod findings;
+mod hdm;
+mod html;
+pub mod limits;
+mod pool;
+mod problem;
+mod request;
+mod response;
+mod revisions;
+mod snapshot;
+mod views;
+mod watch;
+
+pub use access::Access;
+pub use address::{Address, Route};
+pub use checkout::Checkout;
+pub use connection::listen;
+pub use explorer::Explorer;
+pub use response::Response;
+pub use watch::Watcher;
+
+/// Starts a thread with as much stack as a main thread has on Linux, which the nesting limits assume.
+fn spawn(work: impl FnOnce() + Send + 'static) -> std::io::Result<()> {
+    std::thread::Builder::new().stack_size(8 << 20).spawn(work).map(drop)
+}
+
+/// Locks a mutex. None of them guards state that a panic could leave half-written.
+fn lock<T>(mutex: &std::sync::Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+}

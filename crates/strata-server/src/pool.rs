@@ -1,0 +1,47 @@
+//! The threads that compute responses, in the order of the requests.
+//!
+//! The allocator keeps memory for each thread, so the threads of connections must not do the work.
+
+use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::mpsc::{Sender, channel};
+use std::sync::{Arc, Mutex};
+use std::time::Instant;
+
+use crate::problem::Problem;
+use crate::{limits, lock};
+
+type Job = Box<dyn FnOnce() + Send>;
+
+/// The threads end when it is dropped.
+pub(crate) struct Pool(Sender<Job>);
+
+impl Pool {
+    pub(crate) fn new() -> io::Result<Self> {
+        let (sender, jobs) = channel::<Job>();
+        let jobs = Arc::new(Mutex::new(jobs));
+        for _ in 0..limits::COMPUTED {
+            let jobs = Arc::clone(&jobs);
+            crate::spawn(move || {
+                std::iter::from_fn(|| lock(&jobs).recv().ok()).for_each(|job| job());
+            })?;
+        }
+        Ok(Self(sender))
+    }
+
+    /// Waits for the result. Work that has not begun after [`limits::WAITING_TIME`] is dropped.
+    pub(crate) fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, Problem> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let ((sender, result), start) = (channel(), Instant::now());
+        let job = move || {
+            if start.elapsed() < limits::WAITING_TIME {
+                // The caller is waiting, so this cannot fail.
+                let _ = sender.send(catch_unwind(AssertUnwindSafe(work)));
+            }
+        };
+        let result = self.0.send(Box::new(job)).ok().and_then(|()| result.recv().ok());
+        result.ok_or_else(Problem::busy)?.unwrap_or_else(|panic| resume_unwind(panic))
+    }
+}

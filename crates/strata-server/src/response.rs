@@ -1,0 +1,112 @@
+//! A response, and the headers that every response has.
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use http::StatusCode;
+use jiff::Timestamp;
+use jiff::fmt::rfc2822::DateTimePrinter;
+use strata_site::records::{self, record};
+use strata_value::Value;
+
+use crate::problem::Problem;
+
+/// A page may load only its own style sheet, script and icon, and no script may write markup.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
+    connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'; \
+    require-trusted-types-for 'script'; trusted-types 'none'";
+
+/// The answer to one request.
+#[derive(Debug)]
+pub struct Response {
+    status: StatusCode,
+    content_type: &'static str,
+    body: String,
+    /// Whether the address changes when the content does.
+    pub(crate) is_immutable: bool,
+    /// Whether to leave out the body.
+    pub(crate) is_head: bool,
+    pub(crate) is_persistent: bool,
+    pub(crate) time: Duration,
+}
+
+impl Response {
+    /// The HTTP status.
+    pub fn status(&self) -> u16 {
+        self.status.as_u16()
+    }
+
+    /// The media type of the body.
+    pub fn content_type(&self) -> &str {
+        self.content_type
+    }
+
+    /// The body, even if the request was `HEAD`.
+    pub fn body(&self) -> &str {
+        &self.body
+    }
+
+    /// Returns the response as it is sent.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let mut text = format!("HTTP/1.1 {}\r\n", self.status);
+        let mut header = |name: &str, value: &dyn std::fmt::Display| {
+            let _ = write!(text, "{name}: {value}\r\n");
+        };
+        if let Ok(date) = DateTimePrinter::new().timestamp_to_rfc9110_string(&Timestamp::now()) {
+            header("Date", &date);
+        }
+        header("Content-Type", &self.content_type);
+        header("Content-Length", &self.body.len());
+        let cache = if self.is_immutable { "max-age=31536000, immutable" } else { "no-store" };
+        header("Cache-Control", &cache);
+        header("Content-Security-Policy", &POLICY);
+        header("Cross-Origin-Opener-Policy", &"same-origin");
+        header("Cross-Origin-Resource-Policy", &"same-origin");
+        header("Referrer-Policy", &"no-referrer");
+        header("X-Content-Type-Options", &"nosniff");
+        header("Server-Timing", &format_args!("total;dur={:.2}", self.time.as_secs_f64() * 1e3));
+        match self.status {
+            StatusCode::UNAUTHORIZED => header("WWW-Authenticate", &r#"Basic realm="Strata""#),
+            StatusCode::METHOD_NOT_ALLOWED => header("Allow", &"GET, HEAD"),
+            StatusCode::SERVICE_UNAVAILABLE => header("Retry-After", &1),
+            _ => {}
+        }
+        if !self.is_persistent {
+            header("Connection", &"close");
+        }
+        text.extend(["\r\n", if self.is_head { "" } else { &self.body }]);
+        text.into_bytes()
+    }
+
+    pub(crate) fn new(status: StatusCode, content_type: &'static str, body: String) -> Self {
+        let time = Duration::ZERO;
+        Self {
+            status,
+            content_type,
+            body,
+            is_immutable: false,
+            is_head: false,
+            is_persistent: false,
+            time,
+        }
+    }
+
+    pub(crate) fn json(status: StatusCode, value: &Value) -> Self {
+        Self::new(status, "application/json", records::json(value) + "\n")
+    }
+
+    pub(crate) fn error(problem: &Problem) -> Self {
+        Self::json(problem.0.status, &record([("error", problem.record())]))
+    }
+}
+
+impl Problem {
+    pub(crate) fn record(&self) -> Value {
+        let error = &self.0.error;
+        record([
+            ("code", Value::string(error.code)),
+            ("message", Value::string(&error.message)),
+            ("help", error.hint.as_ref().map_or(Value::NULL, Value::string)),
+        ])
+    }
+}

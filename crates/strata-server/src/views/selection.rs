@@ -1,0 +1,96 @@
+//! Sets of hosts: the one that a query selects, and the way to show one in short.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
+
+use maud::{Markup, html};
+use strata_diagnostics::{Report, SourceMap};
+use strata_site::records::{list, number, record};
+use strata_site::{HostId, Selection};
+use strata_value::Value;
+
+use super::Context;
+use crate::html::count;
+use crate::limits::CONDITION_TIME;
+use crate::problem::Problem;
+use crate::snapshot::Snapshot;
+use crate::{Address, Route};
+
+/// The parameters of [`by_name_and_facts`].
+pub(super) const FILTERS: [&str; 3] = ["q", "node", "where"];
+
+pub(super) const FIELDS: [(&str, &str); 2] =
+    [("q", "Filter the hosts by name"), ("where", "Where, such as facts.role == \"web\"")];
+
+/// The most names to show for a set.
+const NAMED: usize = 3;
+
+/// Some hosts, and the page that lists them.
+pub(super) struct HostSet<'h> {
+    pub hosts: &'h [HostId],
+    pub list: Address,
+}
+
+impl HostSet<'_> {
+    /// `route` gives the page of a single host.
+    pub(super) fn link(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Markup {
+        html! {
+            @if let [host] = self.hosts {
+                a data-row href=(route(site.name(*host).to_owned())) { (site.name(*host)) }
+            } @else {
+                a data-row href=(self.list) { (count(self.hosts.len(), "host")) }
+            }
+        }
+    }
+
+    /// Links to the first few, unless [`Self::link`] names the only one.
+    pub(super) fn examples(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Markup {
+        html! {
+            @if self.hosts.len() > 1 {
+                span.examples {
+                    @for host in self.hosts.iter().take(NAMED) {
+                        a href=(route(site.name(*host).to_owned())) { (site.name(*host)) } " "
+                    }
+                    @if self.hosts.len() > NAMED { "…" }
+                }
+            }
+        }
+    }
+
+    pub(super) fn record(&self, site: &Snapshot) -> Value {
+        let first = self.hosts.iter().take(NAMED).map(|host| Value::string(site.name(*host)));
+        let all = Value::string(format!("/api{}", self.list));
+        record([("count", number(self.hosts.len())), ("first", list(first)), ("all", all)])
+    }
+}
+
+pub(super) fn host_page(name: String) -> Address {
+    Route::Host(name).into()
+}
+
+/// Applies `q`, and `node` and `where` as the command line does. The hosts are in ascending order.
+pub(super) fn by_name_and_facts(context: Context<'_>) -> Result<Vec<HostId>, Problem> {
+    let (site, words) = (context.site(), context.words());
+    let nodes = context.get("node").unwrap_or_default().split_whitespace();
+    let nodes: Vec<_> = nodes.map(str::to_owned).collect();
+    let (sources, deadline) = (SourceMap::default(), Instant::now() + CONDITION_TIME);
+    let is_late = AtomicBool::new(false);
+    let facts = |at: usize| {
+        is_late.fetch_or(Instant::now() > deadline, Ordering::Relaxed);
+        let mut host =
+            (!is_late.load(Ordering::Relaxed)).then(|| site.fleet.hosts()[at].clone())?;
+        host.environment.get_or_insert_with(|| site.environment(at as HostId).to_owned());
+        Some(host)
+    };
+    let selected = Selection::new(&nodes, context.get("where"), &sources)
+        .and_then(|selection| selection.of_names(&site.fleet.names(), None, facts));
+    if is_late.into_inner() {
+        let message = format!("the condition takes more than {} seconds", CONDITION_TIME.as_secs());
+        let (status, hint) =
+            (http::StatusCode::BAD_REQUEST, "simplify it, or use the command line");
+        return Err(Problem::new(status, "serve-limit", message, hint));
+    }
+    let selected = selected.map_err(|errors| Report::new(errors, &sources))?;
+    let hosts = selected.into_iter().map(|at| at as HostId);
+    Ok(hosts.filter(|host| words.matches(site.name(*host))).collect())
+}

@@ -1,0 +1,148 @@
+//! One key over all hosts: who gets which value.
+
+use std::sync::Arc;
+
+use maud::{Markup, html};
+use strata_site::records::{self, list, number, record};
+use strata_site::{HostId, Row, State};
+use strata_value::Value;
+
+use super::paging::Paging;
+use super::selection::{FIELDS, FILTERS, HostSet, by_name_and_facts};
+use super::{Context, View};
+use crate::Route;
+use crate::html::{self, Page, count, thousands};
+use crate::problem::Problem;
+
+const ROWS: usize = 50;
+
+pub(super) struct Values<'c> {
+    context: Context<'c>,
+    key: &'c str,
+    root: String,
+    hosts: usize,
+    rows: Arc<[Row]>,
+    paging: Paging,
+}
+
+impl<'c> Values<'c> {
+    pub(super) fn new(context: Context<'c>, name: &'c str) -> Result<Self, Problem> {
+        let site = context.site();
+        let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
+        let (root, hosts) = (key.root().to_string(), by_name_and_facts(context)?);
+        let (total, rows) = (hosts.len(), site.rows(&key, context.merge()?, hosts)?);
+        if !site.has_key(&root) && rows.iter().any(|row| row.state == State::Missing) {
+            return Err(site.no_key(name, Route::Values));
+        }
+        let paging = Paging::new(context, rows.len(), ROWS)?;
+        Ok(Self { context, key: name, root, hosts: total, rows, paging })
+    }
+}
+
+impl View for Values<'_> {
+    fn page(&self) -> Page {
+        let (context, rows) = (self.context, &self.rows[self.paging.range()]);
+        let summary = html! {
+            (summary(&self.rows))
+            @if let Some(nodes) = context.get("node") { ", among " code { (nodes) } }
+            @if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
+        };
+        let first = rows.iter().map(|row| &row.state).find(|state| state.value().is_some());
+        let findings = context.findings().filter(|it| it.key.as_ref() == Some(&self.root));
+        let page = form(context, self.key, &summary);
+        let main = html! {
+            (page.main)
+            (table(context, self.key, rows.iter(), first.unwrap_or(&State::Missing), None, self.hosts))
+            (self.paging.links(context.address))
+            (super::findings::excerpt(context.site(), findings, &Route::Findings.with("key", &self.root)))
+        };
+        Page { main, ..page }
+    }
+
+    fn json(&self) -> Value {
+        let rows = self.rows[self.paging.range()].iter();
+        let values = list(rows.map(|row| row_record(self.context, self.key, row)));
+        let fields = [("key", Value::string(self.key)), ("hosts", number(self.hosts))].into_iter();
+        record(fields.chain(self.paging.fields()).chain([("values", values)]))
+    }
+}
+
+pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
+    let main = html! {
+        h1.mono { (html::wrapping(key)) }
+        p.sub { (summary) }
+        (html::filter(context.address, &FIELDS))
+    };
+    Page::new(key, main)
+}
+
+pub(super) fn summary(rows: &[Row]) -> String {
+    let hosts = |is: fn(&State) -> bool| -> usize {
+        rows.iter().filter(|row| is(&row.state)).map(|row| row.hosts.len()).sum()
+    };
+    let values = count(rows.iter().filter(|row| row.state.value().is_some()).count(), "value");
+    let (with_value, all) = (thousands(hosts(|it| it.value().is_some())), hosts(|_| true));
+    match (
+        format!("{values} on {with_value} of {}", count(all, "host")),
+        hosts(|it| it.error().is_some()),
+    ) {
+        (text, 0) => text,
+        (text, failed) => format!("{text}; the lookup fails on {}", thousands(failed)),
+    }
+}
+
+/// Shows maps and lists by their difference from `base`. The row of the host `own` stands out.
+pub(super) fn table<'r>(
+    context: Context<'_>,
+    key: &str,
+    rows: impl Iterator<Item = &'r Row>,
+    base: &State,
+    own: Option<HostId>,
+    total: usize,
+) -> Markup {
+    let site = context.site();
+    let page_of = |host| context.address.carry(Route::Key(host, key.to_owned()), &["merge"]);
+    html! {
+        table.stacked.values { tbody {
+            @for row in rows {
+                @let set = hosts_of(context, key, row);
+                @let is_own = own.is_some_and(|host| row.hosts.binary_search(&host).is_ok());
+                tr {
+                    td { (html::bar(row.hosts.len(), total, is_own || own.is_none())) }
+                    td {
+                        @match (html::edits(base, &row.state), row.state.value()) {
+                            (Some(edits), _) => (edits),
+                            (None, Some(value)) => (html::folded(value)),
+                            (None, None) => (html::state(&row.state)),
+                        }
+                        @let error = row.state.error().and_then(|error| error.location.as_ref());
+                        @if !is_own { (html::locations(Some(site), row.locations.iter().chain(error))) }
+                    }
+                    td {
+                        @if is_own { b { "this host" } }
+                        @if is_own && row.hosts.len() > 1 {
+                            " and " a data-row href=(set.list) { (thousands(row.hosts.len() - 1)) " more" }
+                        } @else if !is_own {
+                            (set.link(site, page_of))
+                            @if own.is_none() { (set.examples(site, page_of)) }
+                        }
+                    }
+                }
+            }
+        } }
+    }
+}
+
+pub(super) fn row_record(context: Context<'_>, key: &str, row: &Row) -> Value {
+    let hosts = hosts_of(context, key, row).record(context.site());
+    let fields = [("locations", records::locations(&row.locations)), ("hosts", hosts)];
+    record(records::state(&row.state).into_iter().chain(fields))
+}
+
+fn hosts_of<'r>(context: Context<'_>, key: &str, row: &'r Row) -> HostSet<'r> {
+    let list = context.address.carry(Route::Hosts, &[&FILTERS[..], &["merge"]].concat());
+    HostSet {
+        hosts: &row.hosts,
+        list: list.with("key", key).with("like", context.site().name(row.hosts[0])),
+    }
+}

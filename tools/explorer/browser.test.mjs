@@ -1,0 +1,216 @@
+// Drives Chromium through the explorer. Every test also fails on a console error or a foreign request.
+
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { after, before, test } from "node:test";
+import axe from "axe-core";
+import { Site, launch } from "./harness.mjs";
+
+const USERS = "/hosts/web01.example.com/keys/profile::users";
+
+let browser;
+before(async () => (browser = await launch()));
+after(() => browser.close());
+
+/** `options` are those of a browser context, plus `serve` for the server and `errors` for expected messages. */
+function inBrowser(name, options, steps) {
+  test(name, async () => {
+    const { serve = () => [], errors = /^$/, ...settings } = options;
+    const site = new Site();
+    const context = await browser.newContext(settings);
+    try {
+      const url = await site.serve(...serve(site));
+      const [page, problems] = [await context.newPage(), []];
+      page.setDefaultTimeout(20_000);
+      page.on("console", (message) => errors.test(message.text()) || problems.push(message.text()));
+      page.on("pageerror", (error) => problems.push(error.message));
+      page.on("dialog", (dialog) => problems.push(`dialog: ${dialog.message()}`));
+      page.on("request", (request) => request.url().startsWith(`${url}/`) || problems.push(request.url()));
+      await steps(page, site, (path) => page.goto(url + path));
+      assert.deepEqual(problems, []);
+    } finally {
+      await context.close();
+      await site.close();
+    }
+  });
+}
+
+const shows = (page, selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+const focused = (page) => page.evaluate(() => document.activeElement.textContent);
+
+async function press(page, ...keys) {
+  await page.waitForLoadState();
+  for (const key of keys) await page.keyboard.press(key);
+}
+
+async function violations(page) {
+  await page.evaluate(axe.source);
+  const options = { rules: { "target-size": { enabled: true } } };
+  const { violations } = await page.evaluate((options) => axe.run(options), options);
+  return violations.map(({ id, nodes }) => `${id}: ${nodes[0].target} ${nodes[0].failureSummary}`);
+}
+
+inBrowser("the keyboard finds a value's origin", {}, async (page, site, open) => {
+  await open("/");
+  await press(page, "/");
+  await page.keyboard.type("web01 workers");
+  await press(page, "Enter");
+  await shows(page, "h1", "profile::web::workers");
+  await shows(page, ".sub", "from the level Node, which shadows 2 other values");
+  await press(page, "ArrowDown");
+  assert.equal(await focused(page), "data/nodes/web01.example.com.yaml:3");
+  await press(page, "Enter");
+  await shows(page, ":target", "profile::web::workers: 16");
+  await press(page, "ArrowDown", "ArrowDown");
+  assert.equal(await focused(page), "merged");
+});
+
+inBrowser("the mouse finds a value's origin", {}, async (page, site, open) => {
+  await open("/");
+  await page.getByLabel("Filter the hosts").click();
+  await page.keyboard.type("web01");
+  await shows(page, ".sub", "1 of 400 hosts");
+  await page.getByRole("link", { name: "web01.example.com" }).click();
+  await page.getByRole("link", { name: "profile::users" }).click();
+  const line = (text) => page.locator(".value > div").filter({ hasText: text });
+  const colors = await Promise.all(["uid: 1001", "uid: 1002", "uid: 1003"].map((it) => line(it).evaluate((it) => getComputedStyle(it).boxShadow)));
+  assert.deepEqual([colors[0] === colors[1], colors[0] === colors[2]], [true, false]);
+  await line("uid: 1003").getByRole("link").click();
+  await shows(page, "h1", "data/nodes/web01.example.com.yaml");
+  await shows(page, ":target", "uid: 1003");
+  await page.goBack();
+  await page.getByRole("link", { name: "160 hosts" }).click();
+  await shows(page, ".sub", "160 of 400 hosts, with the same profile::users as app01.example.com");
+  await page.getByRole("combobox").click();
+  await page.keyboard.type("roles db");
+  await page.getByRole("option", { name: "data/roles/db.yaml" }).click();
+  await shows(page, ".sub", "read by 40 hosts");
+});
+
+inBrowser("two hosts are compared", {}, async (page, site, open) => {
+  await open("/hosts/web01.example.com");
+  await page.getByRole("link", { name: "compare with another host" }).click();
+  await press(page, "f", "Tab");
+  await page.keyboard.type("web02");
+  await page.locator('option[value="web02.example.com"]').waitFor({ state: "attached" });
+  await page.keyboard.type(".example.com");
+  await press(page, "Enter");
+  const row = page.getByRole("row").filter({ hasText: "profile::web::workers" });
+  await row.waitFor();
+  const cells = await row.getByRole("cell").allInnerTexts();
+  assert.deepEqual(cells.map((it) => it.split(/\s+/).join(" ")), ["profile::web::workers", "16 data/nodes/web01.example.com.yaml:3", "4 data/roles/web.yaml:6"]);
+  await row.getByRole("link").first().click();
+  await shows(page, ".sub", "on web02.example.com");
+});
+
+inBrowser("an open page follows the files", {}, async (page, site, open) => {
+  await open("/hosts/web02.example.com/keys/profile::web::workers");
+  await press(page, "/");
+  await page.keyboard.type("half typed");
+  site.edit("data/roles/web.yaml", "workers: 4", "workers: 64");
+  await shows(page, ".value", "64");
+  assert.equal(await page.locator("input:focus").inputValue(), "half typed");
+
+  site.write("data/nodes/web02.example.com.yaml", "profile::web::workers: [");
+  await shows(page, ".problem", "data/nodes/web02.example.com.yaml:1");
+  site.write("data/nodes/web02.example.com.yaml", "profile::web::workers: many");
+  await shows(page, ".finding", "expects Integer");
+  site.edit("hiera.yaml", "version: 5", "version: [");
+  await shows(page, "[role=alert]", "last good state");
+  site.edit("hiera.yaml", "version: [", "version: 5");
+  fs.rmSync(`${site.root}/data/nodes/web02.example.com.yaml`);
+  await shows(page, ".value", "64");
+
+  await open("/compare/revisions");
+  await shows(page, ".verdict", "239 of 400 hosts change");
+  site.commit("Use more workers");
+  await shows(page, ".verdict", "no host changes");
+  await page.getByRole("link", { name: "Use more workers" }).click();
+  await page.getByRole("link", { name: "239 hosts" }).click();
+  await shows(page, ".sub", "239 of 400 hosts");
+});
+
+inBrowser("a page says when the server is gone", { errors: /ERR_/ }, async (page, site, open) => {
+  await open(USERS);
+  site.server.kill();
+  await shows(page, "[role=status]", "The server does not answer");
+});
+
+inBrowser("the keys are listed, and work", {}, async (page, site, open) => {
+  await open(USERS);
+  await press(page, "?");
+  await shows(page, "dialog[open]", "Next or previous row");
+  assert.deepEqual(await violations(page), []);
+  await press(page, "Escape", "/");
+  await page.keyboard.type("port");
+  await page.getByRole("option").nth(1).waitFor();
+  await press(page, "ArrowDown");
+  assert.equal(await page.getByRole("option").nth(1).getAttribute("aria-selected"), "true");
+  assert.deepEqual(await violations(page), []);
+  await press(page, "Escape", "ArrowLeft");
+  await shows(page, "h1", "profile::packages");
+  await press(page, "g", "l");
+  await shows(page, "h1", "Findings");
+});
+
+inBrowser("users' text stays text", {}, async (page, site, open) => {
+  const text = `"><img src=x onerror=alert(1)></script>`;
+  site.write("data/common-text.yaml", `${JSON.stringify(text)}: ${JSON.stringify(text)}`);
+  await open("/keys?q=onerror");
+  await shows(page, "td", text);
+  await press(page, "/");
+  await page.keyboard.type("db01 onerror");
+  await page.getByRole("option").filter({ hasText: text }).click();
+  await shows(page, "h1", text);
+  assert.equal(await page.locator("img").count(), 0);
+});
+
+inBrowser("pages work without scripts", { javaScriptEnabled: false }, async (page, site, open) => {
+  await open("/");
+  await page.getByRole("combobox").fill("db01 port");
+  await press(page, "Enter");
+  await page.getByRole("link", { name: "profile::web::port" }).click();
+  await shows(page, ".value", "443");
+});
+
+const token = "a-token-of-enough-bytes";
+const withToken = (site) => (site.write("token", `${token}\r\n`), ["--token-file", "token"]);
+
+inBrowser("the token is the password", { serve: withToken, httpCredentials: { username: "me", password: token } }, async (page, site, open) => {
+  assert.equal((await fetch(site.url)).status, 401);
+  await open("/hosts/db01.example.com/keys/profile::web::port");
+  site.edit("data/common.yaml", "port: 443", "port: 8443");
+  await shows(page, ".value", "8443");
+});
+
+const PAGES = [
+  "/hosts?q=web1",
+  "/hosts?where=facts.role ==",
+  "/hosts/web01.example.com",
+  USERS,
+  "/hosts/web01.example.com/keys/profile::web::listen",
+  "/hosts/web01.example.com/keys/profile::usres",
+  "/keys",
+  "/keys/profile::users",
+  "/files",
+  "/files/data/common.yaml#L3",
+  "/compare/hosts?a=web01.example.com&b=db03.example.com",
+  "/compare/revisions",
+  "/findings",
+  "/search?q=port",
+];
+
+for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
+  const options = { colorScheme, viewport: { width, height: 800 }, errors: /status of 40[04]/ };
+  inBrowser(`pages are accessible and fit: ${colorScheme}, ${width} px`, options, async (page, site, open) => {
+    site.edit("data/roles/web.yaml", "workers: 4", "workers: many");
+    await open("/compare/revisions");
+    await shows(page, ".verdict", "hosts change");
+    for (const path of PAGES) {
+      await open(path);
+      await page.locator("[data-pending]").waitFor({ state: "detached" });
+      assert.deepEqual(await violations(page), [], path);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, path);
+    }
+  });
+}

@@ -1,0 +1,84 @@
+// A scratch site, `strata serve` on it, and Chromium.
+
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { chromium } from "playwright-core";
+
+export const project = path.resolve(import.meta.dirname, "../..");
+export const strata = path.resolve(process.env.STRATA_PROGRAM ?? `${project}/target/debug/strata`);
+
+const CODE = {
+  "init.pp": "class profile (\n  String $motd,\n  Array[String] $packages,\n  Hash[String, Hash] $users,\n) {}\n",
+  "web.pp": "class profile::web (\n  Integer $port,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",
+};
+
+/** The example site with 400 hosts and some Puppet code, in a git repository of its own. */
+export class Site {
+  home = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "strata-")));
+  root = `${this.home}/site`;
+  env = { PATH: process.env.PATH, HOME: this.home };
+
+  constructor() {
+    fs.cpSync(`${project}/examples/site`, this.root, { recursive: true });
+    for (const [name, text] of Object.entries(CODE)) this.write(`modules/profile/manifests/${name}`, text);
+    for (const [role, count] of Object.entries({ web: 240, db: 40, app: 120 })) {
+      for (let number = role === "app" ? 1 : 2; number <= count; number++) {
+        const [name, family, major] = number % 3 ? ["Debian", "Debian", "12"] : ["Rocky", "RedHat", "9"];
+        const services = number % 4 ? ["monitoring"] : ["monitoring", "backup"];
+        const networking = { ip: `192.0.2.${number}` };
+        const host = `${role}${String(number).padStart(2, "0")}.example.com`;
+        this.write(`facts/${host}.json`, JSON.stringify({ role, services, os: { name, family, release: { major } }, networking }));
+      }
+    }
+    this.git("init", "-qb", "main");
+    this.commit("Add the site");
+  }
+
+  write(name, text) {
+    fs.mkdirSync(path.dirname(`${this.root}/${name}`), { recursive: true });
+    fs.writeFileSync(`${this.root}/${name}`, text);
+  }
+
+  edit(name, old, replacement) {
+    const text = fs.readFileSync(`${this.root}/${name}`, "utf8");
+    if (!text.includes(old)) throw new Error(`${name} lacks ${old}`);
+    this.write(name, text.replace(old, replacement));
+  }
+
+  /** Fixed dates give the same commit ids in every screenshot. */
+  git(...words) {
+    const [name, email, date] = ["Ops", "ops@example.com", "2025-01-01T00:00:00Z"];
+    const env = { ...this.env, GIT_AUTHOR_DATE: date, GIT_COMMITTER_DATE: date };
+    execFileSync("git", ["-c", `user.name=${name}`, "-c", `user.email=${email}`, ...words], { cwd: this.root, env });
+  }
+
+  commit(subject) {
+    this.git("add", "-A");
+    this.git("commit", "-qm", subject);
+  }
+
+  /** Starts the server, and returns its address without the last slash. */
+  async serve(...options) {
+    const words = ["serve", "--quiet", "--listen", "127.0.0.1:0", ...options];
+    this.server = spawn(strata, words, { cwd: this.root, env: this.env, stdio: ["ignore", "pipe", "inherit"] });
+    for await (const line of createInterface(this.server.stdout)) return (this.url = line.slice(0, -1));
+    throw new Error("the server did not start");
+  }
+
+  async close() {
+    if (this.server?.kill()) await once(this.server, "exit");
+    fs.rmSync(this.home, { recursive: true });
+  }
+}
+
+/** Starts the Chromium on `PATH`, or that in `CHROMIUM`. It cannot resolve any name. */
+export function launch() {
+  const found = process.env.PATH.split(path.delimiter).map((directory) => path.join(directory, "chromium")).find(fs.existsSync);
+  const executablePath = process.env.CHROMIUM ?? found;
+  if (!executablePath) throw new Error("cannot find `chromium`; install it, or set CHROMIUM");
+  return chromium.launch({ executablePath, args: ["--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] });
+}

@@ -1,0 +1,37 @@
+// Writes the screenshots in docs/images.
+
+import { Site, launch, project } from "./harness.mjs";
+
+const WIDE = { width: 1200, height: 640 };
+const USERS = "/hosts/web01.example.com/keys/profile::users";
+const SHOTS = {
+  key: [USERS, { viewport: { ...WIDE, height: 1240 } }],
+  hosts: ["/hosts?q=web"],
+  host: ["/hosts/web01.example.com"],
+  values: ["/keys/profile::web::workers", { viewport: { ...WIDE, height: 480 } }],
+  file: ["/files/data/roles/web.yaml#L6"],
+  compare: ["/compare/hosts?a=web01.example.com&b=web03.example.com"],
+  revisions: ["/compare/revisions", { viewport: { ...WIDE, height: 560 } }],
+  findings: ["/findings"],
+  phone: [USERS, { viewport: { width: 360, height: 740 }, colorScheme: "dark" }],
+};
+
+const [site, browser] = [new Site(), await launch()];
+try {
+  site.edit("data/common.yaml", "port: 443", "port: 8443");
+  site.commit("Move the web port");
+  site.edit("data/roles/web.yaml", "  - goaccess", "  - goaccess\n  - certbot");
+  site.edit("data/roles/web.yaml", "workers: 4", 'workers: "8"');
+  const url = await site.serve();
+  // These wait for the work in the background.
+  for (const path of ["/api/findings", "/api/compare/revisions"]) await fetch(url + path);
+  for (const [name, [path, options]] of Object.entries(SHOTS)) {
+    const page = await browser.newPage({ viewport: WIDE, ...options });
+    await page.goto(url + path);
+    await page.screenshot({ path: `${project}/docs/images/${name}.png` });
+    await page.close();
+  }
+} finally {
+  await browser.close();
+  await site.close();
+}

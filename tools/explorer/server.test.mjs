@@ -1,0 +1,205 @@
+// Tests the program over real sockets and files: its API, its limits, the watcher, and `lookup --open`.
+
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import fs from "node:fs";
+import net from "node:net";
+import { describe, test } from "node:test";
+import SwaggerParser from "@apidevtools/swagger-parser";
+import Ajv from "ajv";
+import { Site, strata } from "./harness.mjs";
+
+const WORKERS = "/hosts/web02.example.com/keys/profile::web::workers";
+
+function onSite(name, steps) {
+  test(name, { timeout: 120_000 }, async () => {
+    const site = new Site();
+    try {
+      await steps(site);
+    } finally {
+      await site.close();
+    }
+  });
+}
+
+const api = async (site, path) => (await fetch(`${site.url}/api${path}`)).json();
+
+/** Follows the site as a page does, until an answer has the wanted field. */
+async function until(site, path, field, wanted) {
+  const deadline = Date.now() + 20_000;
+  for (let version = 0; ; ) {
+    ({ version } = await api(site, `/site?after=${version}`));
+    const answer = await api(site, path);
+    if (answer[field] === wanted || Date.now() > deadline) return assert.equal(answer[field], wanted, JSON.stringify(answer));
+  }
+}
+
+function connect(site, text = "") {
+  const socket = net.connect(new URL(site.url).port, "127.0.0.1").setEncoding("utf8");
+  socket.write(text);
+  return socket;
+}
+
+const reply = async (socket) => (await socket.toArray()).join("");
+
+describe("strata serve", { concurrency: 3 }, () => {
+  onSite("a client that sends too slowly is dropped, and others are served", async (site) => {
+    await site.serve();
+    const slow = connect(site, "GET / HTTP/1.1\r\nX: ").on("error", () => {});
+    const drip = setInterval(() => slow.write("x"), 200);
+    assert.equal((await api(site, WORKERS)).value, 4);
+    await new Promise((resolve) => slow.resume().on("close", resolve));
+    clearInterval(drip);
+  });
+
+  onSite("connections past the limit are refused until others close", async (site) => {
+    await site.serve();
+    const sockets = [];
+    while (sockets.length < 512) await once(sockets[sockets.push(connect(site)) - 1], "connect");
+    assert.match(await reply(connect(site)), /^HTTP\/1.1 503 .*serve-busy/s);
+    await Promise.all(sockets.map((socket) => once(socket.end().resume(), "close")));
+    assert.equal((await api(site, WORKERS)).value, 4);
+  });
+
+  onSite("one connection carries several requests", async (site) => {
+    await site.serve();
+    const request = (method, more = "") => `${method} /api${WORKERS} HTTP/1.1\r\nHost: localhost\r\n${more}\r\n`;
+    const text = await reply(connect(site, request("HEAD") + request("GET") + request("GET", "Connection: close\r\n")));
+    assert.deepEqual([text.split("HTTP/1.1 200").length - 1, text.split('{"host"').length - 1], [3, 2]);
+    assert.match(await reply(connect(site, `GET /${"a".repeat(100_000)}`)), /^HTTP\/1.1 431/);
+  });
+
+  onSite("every route answers as the OpenAPI document says", async (site) => {
+    site.edit("data/roles/web.yaml", "workers: 4", "workers: many\nnew: [1]");
+    site.write("data/nodes/db02.example.com.yaml", "broken: [");
+    await site.serve();
+    const document = await SwaggerParser.validate(await api(site, "/openapi.json"));
+    // An undocumented field is an error too.
+    const closed = (schema) => JSON.parse(JSON.stringify(schema, (_, it) => (it?.properties && it.type ? { additionalProperties: false, ...it } : it)));
+    const samples = [
+      { host: "web01.example.com", key: "profile::users", path: "data/common.yaml", environment: "production" },
+      { host: "web01.example.com", key: "profile::web::listen", path: "data/secrets.eyaml", environment: "production" },
+      { host: "db02.example.com", key: "vault::db_password", path: "data/nodes/db02.example.com.yaml", environment: "none" },
+    ];
+    for (const [template, { get }] of Object.entries(document.paths)) {
+      for (const sample of samples) {
+        const query = { "/api/compare/hosts": `?a=db01.example.com&b=${sample.host}`, "/api/search": "?q=web" }[template] ?? "";
+        const response = await fetch(site.url + template.replace(/{(\w+)}/g, (_, name) => sample[name]) + query);
+        assert.ok(response.ok || sample === samples[2], response.url);
+        const { schema } = (get.responses[response.status] ?? get.responses.default).content["application/json"];
+        const validate = new Ajv().compile(closed(schema));
+        assert.ok(validate(await response.json()), `${response.url}: ${JSON.stringify(validate.errors)}`);
+      }
+    }
+  });
+
+  onSite("a revision shows no secret, even from before it was one", async (site) => {
+    const options = "lookup_options: {db::users: {convert_to: Sensitive}}\n";
+    for (const [number, more] of ["", "", options].entries()) {
+      site.write("data/common-db.yaml", `${more}db::users: {hunter2_${number}: hunter2}\ndb::key: ENC[PKCS7,hunter2${number}]\n`);
+      site.commit(`Rotate ${number}`);
+    }
+    await site.serve();
+    for (const query of ["from=HEAD~3&to=HEAD~2", "from=HEAD~2&to=HEAD~1", "from=HEAD~1"]) {
+      const answer = await api(site, `/compare/revisions?${query}`);
+      assert.deepEqual(answer.groups[0].changes.map(({ path, sensitive }) => [path, sensitive]), [["db::key", true], ["db::users", true]]);
+      const page = await (await fetch(`${site.url}/compare/revisions?${query}`)).text();
+      assert.match(page, /db::/);
+      assert.doesNotMatch(page + JSON.stringify(answer), /hunter2/);
+    }
+    assert.equal((await api(site, "/compare/revisions?from=--output=x")).error.code, "site-revision");
+  });
+
+  onSite("every way of changing the site is followed", async (site) => {
+    const [data, outside] = [`${site.root}/data`, `${site.home}/outside/role.yaml`];
+    await site.serve();
+    const role = (workers) => `profile::web::workers: ${workers}`;
+
+    site.write("data/roles/.new", role(5));
+    fs.renameSync(`${data}/roles/.new`, `${data}/roles/web.yaml`);
+    await until(site, WORKERS, "value", 5);
+
+    fs.renameSync(data, `${data}.old`);
+    site.write("data/roles/web.yaml", role(6));
+    await until(site, WORKERS, "value", 6);
+
+    site.write("../outside/role.yaml", role(7));
+    fs.rmSync(`${data}/roles/web.yaml`);
+    fs.symlinkSync(outside, `${data}/roles/web.yaml`);
+    await until(site, WORKERS, "value", 7);
+    await api(site, "/findings");
+    fs.writeFileSync(outside, role(8));
+    await until(site, WORKERS, "value", 8);
+
+    site.write("facts/web02.example.com.json", '{"role": "db"}');
+    await until(site, WORKERS, "missing", true);
+    site.write("../export/one.json", '{"role": "web"}');
+    site.write("strata.toml", '[site]\nfacts = "../export"\n');
+    await until(site, "/hosts", "total", 1);
+    site.write("../export/two.json", "{");
+    await until(site, "/hosts", "total", undefined);
+    site.write("../export/two.json", "{}");
+    await until(site, "/hosts", "total", 2);
+  });
+
+  onSite("each environment has its own tree", async (site) => {
+    for (const [name, port] of Object.entries({ production: 1, staging: 2 })) {
+      site.write(`environments/${name}/hiera.yaml`, "version: 5");
+      site.write(`environments/${name}/data/common.yaml`, `port: ${port}`);
+      site.write(`hosts/${name}/web1.json`, "{}");
+    }
+    await site.serve("--environmentpath", "environments", "--facts", "hosts");
+    const { changes } = await api(site, "/compare/hosts?a=web1&b=web1@staging");
+    assert.deepEqual([changes[0].old, changes[0].new], [1, 2]);
+    assert.equal((await api(site, "/v1/environments/staging/nodes/web1/keys/port"))[0].files[0].value, "2");
+    site.write("environments/staging/data/common.yaml", "port: 3");
+    await until(site, "/hosts/web1@staging/keys/port", "value", 3);
+  });
+});
+
+describe("strata lookup --open", () => {
+  /** Returns the result, and the address that the browser got. */
+  function open(site, directory, ...words) {
+    const browser = `${site.home}/my browser`;
+    fs.writeFileSync(browser, `#!/bin/sh\nprintf %s "$1" >"$0.url"`, { mode: 0o755 });
+    fs.writeFileSync(`${browser}.url`, "");
+    const options = { cwd: `${site.root}/${directory}`, env: { ...site.env, BROWSER: browser }, encoding: "utf8" };
+    const result = spawnSync(strata, ["lookup", "--open", ...words], options);
+    return { ...result, url: fs.readFileSync(`${browser}.url`, "utf8") };
+  }
+
+  onSite("it uses the server that runs", async (site) => {
+    await site.serve();
+    const { url, stdout, stderr } = open(site, "data", "profile::web::workers", "--node", "web02.example.com");
+    assert.deepEqual([url, stdout, stderr], [site.url + WORKERS, `${url}\n`, ""]);
+    const broad = open(site, "", "profile::users", "--where", "facts.role == 'db'", "--merge", "hash");
+    assert.match(await (await fetch(broad.url)).text(), /1 value on 40 of 40 hosts/);
+    assert.equal(open(site, "", "--all", "--node", "db01.example.com").url, `${site.url}/hosts/db01.example.com`);
+
+    const wrong = open(site, "", "profile::usres");
+    assert.deepEqual([wrong.status, wrong.url], [3, ""]);
+    assert.match(wrong.stderr, /did you mean `profile::users`/);
+  });
+
+  onSite("it starts a server once, and leaves it running", async (site) => {
+    fs.rmSync(`${site.root}/facts`, { recursive: true });
+    fs.rmSync(`${site.root}/strata.toml`);
+    const first = open(site, "", "profile::web::workers", "--node", "web01.example.com");
+    const pid = Number(first.stderr.match(/as process (\d+)/)[1]);
+    try {
+      assert.match(await (await fetch(first.url)).text(), /from the level <b>Node/);
+      const second = open(site, "", "profile::web::workers", "--node", "web01.example.com");
+      assert.deepEqual([second.url, second.stderr], [first.url, ""]);
+    } finally {
+      process.kill(pid);
+    }
+  });
+
+  onSite("it shows why the server cannot start", async (site) => {
+    site.write("hiera.yaml", "version: [");
+    const { status, stderr, url } = open(site, "", "port");
+    assert.deepEqual([status, url], [2, ""]);
+    assert.match(stderr, /hiera\.yaml:1/);
+  });
+});
