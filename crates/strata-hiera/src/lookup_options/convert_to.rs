@@ -27,9 +27,11 @@ pub(crate) fn convert(
 }
 
 /// Whether the value is converted to Sensitive. Messages must not quote its source lines.
+///
+/// Puppet ignores the case of all but the first letter, and a misspelled type still means a secret.
 pub(crate) fn is_secret(options: Option<&Options>) -> bool {
     let spec = options.and_then(|options| options.convert_to.as_ref());
-    spec.and_then(target).is_some_and(|name| name.trim_start().starts_with("Sensitive"))
+    spec.and_then(target).is_some_and(|name| name.to_ascii_lowercase().contains("sensitive"))
 }
 
 /// Lists the names in the target type that only Puppet code can define.

@@ -88,7 +88,7 @@ impl Part {
         let hierarchy = &self.site.hierarchy;
         let text = hierarchy.source(link.source).file.map(|file| hierarchy.files[file].text.text());
         // A file that cannot be read has no text.
-        text.is_some_and(|text| text.is_empty() || text.contains("Sensitive"))
+        text.is_some_and(|text| text.is_empty() || text.to_ascii_lowercase().contains("sensitive"))
     }
 
     fn is_sensitive_parameter(&self, key: &str) -> bool {
