@@ -5,7 +5,7 @@ import { Site, launch, project } from "./harness.mjs";
 const WIDE = { width: 1200, height: 640 };
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 const SHOTS = {
-  key: [USERS, { viewport: { ...WIDE, height: 1240 } }],
+  key: [USERS, { viewport: { ...WIDE, height: 1230 } }],
   hosts: ["/hosts?q=web"],
   host: ["/hosts/web01.example.com"],
   values: ["/keys/profile::web::workers", { viewport: { ...WIDE, height: 480 } }],

@@ -25,7 +25,7 @@ pub fn listen(listener: TcpListener, explorer: Arc<Explorer>) -> io::Result<()> 
             };
             // A connection that fails concerns only its client.
             if Arc::strong_count(&open) > limits::CONNECTIONS {
-                let _ = stream.write_all(&Response::error(&Problem::busy()).to_bytes());
+                let _ = send(&mut stream, &Response::error(&Problem::busy()));
                 continue;
             }
             let (open, explorer) = (Arc::clone(&open), Arc::clone(&explorer));
@@ -47,7 +47,7 @@ fn serve(mut stream: TcpStream, explorer: &Explorer) -> io::Result<()> {
         };
         let response = explorer.respond(&buffer[..length]);
         buffer.drain(..length);
-        write(&mut stream, &response.to_bytes())?;
+        send(&mut stream, &response)?;
         if !response.is_persistent {
             break;
         }
@@ -72,11 +72,15 @@ fn read(stream: &mut TcpStream, buffer: &mut Vec<u8>, deadline: Instant) -> io::
     Ok(())
 }
 
-fn write(stream: &mut TcpStream, mut bytes: &[u8]) -> io::Result<()> {
+/// The body is not copied, because the allocator would keep that much for each connection.
+fn send(stream: &mut TcpStream, response: &Response) -> io::Result<()> {
     let deadline = Instant::now() + limits::TRANSFER_TIME;
-    while !bytes.is_empty() {
-        stream.set_write_timeout(Some(time_left(deadline)?))?;
-        bytes = &bytes[stream.write(bytes)?..];
+    for part in [response.head().as_str(), if response.is_head { "" } else { response.body() }] {
+        let mut bytes = part.as_bytes();
+        while !bytes.is_empty() {
+            stream.set_write_timeout(Some(time_left(deadline)?))?;
+            bytes = &bytes[stream.write(bytes)?..];
+        }
     }
     Ok(())
 }

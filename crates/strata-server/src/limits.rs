@@ -25,6 +25,3 @@ pub const CONDITION_TIME: Duration = Duration::from_secs(2);
 
 /// The items of one page of a list.
 pub const PAGE_ITEMS: usize = 1000;
-
-/// The slow results, such as comparisons of revisions, that are computed at once.
-pub const BACKGROUND: usize = 2;

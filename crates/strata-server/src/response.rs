@@ -46,8 +46,8 @@ impl Response {
         &self.body
     }
 
-    /// Returns the response as it is sent.
-    pub fn to_bytes(&self) -> Vec<u8> {
+    /// Returns the status line and the headers, with the empty line after them.
+    pub fn head(&self) -> String {
         let mut text = format!("HTTP/1.1 {}\r\n", self.status);
         let mut header = |name: &str, value: &dyn std::fmt::Display| {
             let _ = write!(text, "{name}: {value}\r\n");
@@ -74,8 +74,7 @@ impl Response {
         if !self.is_persistent {
             header("Connection", &"close");
         }
-        text.extend(["\r\n", if self.is_head { "" } else { &self.body }]);
-        text.into_bytes()
+        text + "\r\n"
     }
 
     pub(crate) fn new(status: StatusCode, content_type: &'static str, body: String) -> Self {

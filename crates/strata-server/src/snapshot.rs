@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::{Report, did_you_mean};
 use strata_hiera::{Layer, LookupKey};
@@ -20,6 +21,9 @@ const NO_FACTS: &str = "(no facts)";
 /// The most lookups that a request does for one key. They take about 20 ms.
 const QUICK_LOOKUPS: usize = 1000;
 const RECENT_COMMITS: usize = 15;
+
+static IS_COMPARING: AtomicBool = AtomicBool::new(false);
+static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
 
 /// A key, a merge and some hosts.
 type RowsQuestion = (String, Option<Value>, Vec<HostId>);
@@ -68,8 +72,8 @@ impl Snapshot {
                 .repository
                 .as_ref()
                 .and_then(|it| History::read(it, RECENT_COMMITS).ok()),
-            comparisons: Background::new(),
-            rows: Background::new(),
+            comparisons: Background::new(&IS_COMPARING),
+            rows: Background::new(&IS_LOOKING_UP),
             fleet,
             checkout,
         })
@@ -94,7 +98,7 @@ impl Snapshot {
 
     /// Reads a root key, or a dotted key that digs into one.
     ///
-    /// It refuses names that no file ever had, because parsing would keep them in memory for good.
+    /// It refuses names that no file ever had, because parsing would keep them in memory permanently.
     pub(crate) fn key(&self, text: &str) -> Option<LookupKey> {
         if self.has_key(text) {
             return Some(LookupKey::root_only(text));

@@ -112,6 +112,7 @@ pub(super) fn table<'r>(
                     td {
                         @match (html::edits(base, &row.state), row.state.value()) {
                             (Some(edits), _) => (edits),
+                            (None, Some(it)) if is_own && it.depth() > 1 => span.soft { "the value above" },
                             (None, Some(value)) => (html::folded(value)),
                             (None, None) => (html::state(&row.state)),
                         }

@@ -47,7 +47,9 @@ hierarchy:
   '^vault::': {convert_to: Sensitive}
   vault::users: {merge: deep, convert_to: Sensitive}
   users: {merge: deep}
+  loud: {convert_to: SENSITIVE}
 port: 80
+loud: hunter2
 users: {alice: {uid: 1, password: 'ENC[PKCS7,hunter2]'}}
 '<x-evil>': '</script><x-evil a="' # <x-evil>
 # vault::old: hunter2
@@ -179,8 +181,7 @@ pub(crate) fn answers_are_safe(bytes: &[u8]) {
 
 #[track_caller]
 pub(crate) fn check(response: &Response, request: &str) {
-    let sent = String::from_utf8(response.to_bytes()).unwrap();
-    let (head, body) = (sent.split("\r\n\r\n").next().unwrap(), response.body());
+    let (head, body) = (response.head(), response.body());
     assert!(head.contains(&format!("\r\nContent-Length: {}\r\n", body.len())), "{request}: {head}");
     assert!(head.contains("\r\nContent-Security-Policy: default-src 'none';"), "{request}: {head}");
     let secret = body.split_once(PLANTED).map(|(before, _)| before.rsplit("><").next());

@@ -68,7 +68,7 @@ impl Fleet {
         let mut tally = Tally::default();
         tally.add(&[0], broken_edits(sides, |it| keys.iter().any(|key| it.affects(key))), None);
 
-        let results = parallel::map(&keys, |key| {
+        let results = keys.iter().map(|key| {
             let [old, new] = places.map(|(part, host)| (Question::new(part, key, None), host));
             if old.0.failure(old.1).or(new.0.failure(new.1)).is_some() {
                 return Some(Vec::new());
