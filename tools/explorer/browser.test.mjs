@@ -142,7 +142,7 @@ inBrowser("the keys are listed, and work", {}, async (page, site, open) => {
   await shows(page, "dialog[open]", "Next or previous row");
   assert.deepEqual(await violations(page), []);
   await press(page, "Escape", "/");
-  await page.keyboard.type("port");
+  await page.keyboard.insertText("port");
   await page.getByRole("option").nth(1).waitFor();
   await press(page, "ArrowDown");
   assert.equal(await page.getByRole("option").nth(1).getAttribute("aria-selected"), "true");

@@ -128,7 +128,6 @@ describe("strata serve", { concurrency: 3 }, () => {
     fs.rmSync(`${data}/roles/web.yaml`);
     fs.symlinkSync(outside, `${data}/roles/web.yaml`);
     await until(site, WORKERS, "value", 7);
-    await api(site, "/findings");
     fs.writeFileSync(outside, role(8));
     await until(site, WORKERS, "value", 8);
 
@@ -166,6 +165,8 @@ describe("strata lookup --open", () => {
     fs.writeFileSync(`${browser}.url`, "");
     const options = { cwd: `${site.root}/${directory}`, env: { ...site.env, BROWSER: browser }, encoding: "utf8" };
     const result = spawnSync(strata, ["lookup", "--open", ...words], options);
+    // On a busy machine, Strata may stop waiting for the browser.
+    if (result.stdout) spawnSync("sh", ["-c", 'until [ -s "$0" ]; do sleep 0.1; done', `${browser}.url`], { timeout: 20_000 });
     return { ...result, url: fs.readFileSync(`${browser}.url`, "utf8") };
   }
 

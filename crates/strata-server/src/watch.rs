@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, channel};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use notify::event::{AccessKind, AccessMode};
 use notify::{Config, Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher as _};
@@ -26,6 +26,10 @@ pub struct Watcher {
     roots: BTreeSet<PathBuf>,
     /// Whether some tree is watched in pieces, and so does not take in new directories.
     is_partial: bool,
+    /// The time of the last report. The caller has read the files since then.
+    since: SystemTime,
+    /// The paths that changed after that, but before they were watched.
+    missed: BTreeSet<PathBuf>,
 }
 
 impl Watcher {
@@ -41,18 +45,26 @@ impl Watcher {
         // A directory with two names would report its changes under only one of them.
         let system = RecommendedWatcher::new(handle, Config::default().with_follow_symlinks(false));
         let system = system.map_err(|error| warning(&error))?;
-        Ok(Self { system, events, roots: BTreeSet::new(), is_partial: false })
+        let (roots, missed) = (BTreeSet::new(), BTreeSet::new());
+        Ok(Self { system, events, roots, is_partial: false, since: SystemTime::now(), missed })
     }
 
     /// Watches more paths. It goes on after a failure, and returns a warning about the first.
     pub fn add(&mut self, paths: impl IntoIterator<Item = PathBuf>) -> Diagnostics {
         let names: BTreeSet<_> = paths.into_iter().flat_map(|path| names(&path)).collect();
+        let is_watched =
+            |roots: &BTreeSet<_>, path: &Path| path.ancestors().any(|it| roots.contains(it));
+        let new: Vec<_> = names.into_iter().filter(|path| !is_watched(&self.roots, path)).collect();
         let mut failure = None;
         // A directory comes before its contents.
-        for path in names {
-            if !path.ancestors().any(|above| self.roots.contains(above)) {
+        for path in new {
+            if !is_watched(&self.roots, &path) {
                 failure = failure.or(self.watch(&path).err());
-                self.roots.insert(path);
+                self.roots.insert(path.clone());
+            }
+            let modified = path.metadata().and_then(|metadata| metadata.modified());
+            if modified.is_ok_and(|time| (self.since..=SystemTime::now()).contains(&time)) {
+                self.missed.insert(path);
             }
         }
         failure.map(|error| warning(&error)).unwrap_or_default()
@@ -60,8 +72,9 @@ impl Watcher {
 
     /// Waits for changes, and returns their absolute paths. Returns none after `timeout`.
     pub fn wait(&mut self, timeout: Duration) -> BTreeSet<PathBuf> {
-        let (mut changed, mut deadline) = (BTreeSet::new(), Instant::now() + timeout);
-        let mut quiet = timeout;
+        let mut changed = std::mem::take(&mut self.missed);
+        let mut quiet = if changed.is_empty() { timeout } else { QUIET_TIME };
+        let mut deadline = Instant::now() + quiet;
         while let Some(left) = deadline.checked_duration_since(Instant::now())
             && let Ok(event) = self.events.recv_timeout(left.min(quiet))
         {
@@ -83,6 +96,7 @@ impl Watcher {
                 || self.is_partial && changed.iter().any(|it| it.starts_with(root) && it.is_dir())
         };
         self.roots.retain(|root| !is_stale(root));
+        self.since = SystemTime::now();
         changed
     }
 
