@@ -90,14 +90,19 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
 pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
     let [_, case] = sides(choices);
     let alone = |host: usize| Fleet::new(case.tree(), &[case.hosts[host].clone()].into());
+    let whole = fleet(&case);
     let [together, apart] =
-        [fleet(&case).diff_hosts([0, 1], |_| true), alone(0).diff(&alone(1), |_| true)];
-    // The other hosts can make more keys secret.
-    let secret: BTreeSet<_> =
-        changes(&together).filter(|it| is_secret(it)).map(|it| &it.edit.key).collect();
-    let plain = |diff| lines(changes(diff).filter(|it| !secret.contains(&it.edit.key)), 1);
+        [whole.diff_hosts([0, 1], |_| true), alone(0).diff(&alone(1), |_| true)];
+    // Two fleets skip a key whose inputs are equal. For two hosts, an unknown value may still differ.
+    for key in &together.unknown {
+        let state = |host| whole.lookup(host, &LookupKey::root_only(key), None).unwrap().0;
+        assert!([0, 1].map(state).contains(&State::Unknown), "{key} in {case:#?}");
+    }
+    // The other hosts can make more keys secret, or known.
+    let secret = changes(&together).filter(|it| is_secret(it)).map(|it| &it.edit.key);
+    let skipped: BTreeSet<_> = secret.chain(&apart.unknown).collect();
+    let plain = |diff| lines(changes(diff).filter(|it| !skipped.contains(&it.edit.key)), 1);
     assert_eq!(plain(&together), plain(&apart), "{case:#?}");
-    assert_eq!(together.unknown, apart.unknown, "{case:#?}");
 }
 
 /// A file's value wins, is merged or is shadowed for as many hosts as their own explanations say.
