@@ -98,8 +98,9 @@ pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
         let state = |host| whole.lookup(host, &LookupKey::root_only(key), None).unwrap().0;
         assert!([0, 1].map(state).contains(&State::Unknown), "{key} in {case:#?}");
     }
-    // The other hosts can make more keys secret, or known.
-    let secret = changes(&together).filter(|it| is_secret(it)).map(|it| &it.edit.key);
+    // Which keys are hidden, or known, also depends on the other hosts of a fleet.
+    let secret =
+        changes(&together).chain(changes(&apart)).filter(|it| is_secret(it)).map(|it| &it.edit.key);
     let skipped: BTreeSet<_> = secret.chain(&apart.unknown).collect();
     let plain = |diff| lines(changes(diff).filter(|it| !skipped.contains(&it.edit.key)), 1);
     assert_eq!(plain(&together), plain(&apart), "{case:#?}");
