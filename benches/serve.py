@@ -6,6 +6,7 @@
 It times the start, the page of every key and file, and how fast a change shows. Then users request pages without a
 pause, while a file changes every 5 seconds. Any error fails the run; a missed target is only marked.
 Needs Linux, Git and Python 3.9. Builds the release binary, unless STRATA_PROGRAM names one.
+That build uses glibc's allocator, which keeps twice the memory of the packaged program unless MALLOC_ARENA_MAX=2 is set.
 """
 import argparse
 import contextlib
