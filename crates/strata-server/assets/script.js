@@ -74,7 +74,10 @@ async function follow() {
       if (version === undefined) throw new Error("the server refused the request");
       if (isLost) announce("");
       isLost = false;
-      if (String(version) !== known && (await load())) announce("Updated", 2000);
+      if (String(version) === known) continue;
+      if (await load()) announce("Updated", 2000);
+      // A busy server sends no page, and would otherwise be asked again at once.
+      if (document.body.dataset.version === known) await sleep(250);
     } catch {
       // Leaving the page also ends the request, so the first failure says nothing.
       if (isLost) announce("The server does not answer. This page may be out of date.");

@@ -188,7 +188,7 @@ impl Explorer {
         }
     }
 
-    /// Describes the site, as soon as its version is no longer the one in `after`.
+    /// Describes the site, after waiting for its version to differ from `after`.
     fn follow(&self, query: &str) -> Response {
         let after = form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "after");
         let after = after.and_then(|(_, version)| version.parse().ok());

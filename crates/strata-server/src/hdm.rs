@@ -33,7 +33,7 @@ pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Prob
             ));
         }
     };
-    let in_environment = environment.and_then(|name| site.host(&format!("{node}@{name}")).ok());
+    let in_environment = environment.and_then(|name| site.find_host(&format!("{node}@{name}")));
     let host = in_environment.map_or_else(|| site.host(node), Ok)?;
     let moved = environment.filter(|name| *name != site.environment(host));
     let moved = moved.map(|name| in_other_environment(site, host, name)).transpose()?;

@@ -87,8 +87,12 @@ impl Snapshot {
         0..self.names.len() as HostId
     }
 
+    pub(crate) fn find_host(&self, name: &str) -> Option<HostId> {
+        self.ids.get(name).copied()
+    }
+
     pub(crate) fn host(&self, name: &str) -> Result<HostId, Problem> {
-        self.ids.get(name).copied().ok_or_else(|| {
+        self.find_host(name).ok_or_else(|| {
             let names = || self.names.iter().map(String::as_str);
             let in_full = names().find(|full| full.split('.').next() == Some(name));
             let close = in_full.or_else(|| did_you_mean(name, names()));

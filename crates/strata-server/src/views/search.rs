@@ -1,6 +1,7 @@
 //! Finds keys, hosts and files by name. A host and a key together find that host's value.
 
 use maud::html;
+use strata_site::HostId;
 use strata_site::records::{list, record};
 use strata_value::Value;
 
@@ -113,7 +114,7 @@ impl View for Search<'_> {
     }
 }
 
-fn keys_of<'s>(site: &'s Snapshot, host: u32, words: &Words, limit: usize) -> Vec<Match<'s>> {
+fn keys_of<'s>(site: &'s Snapshot, host: HostId, words: &Words, limit: usize) -> Vec<Match<'s>> {
     let keys = site.fleet.keys_of(host).into_iter().map(strata_hiera::LookupKey::as_str);
     let found = best("key", keys, words, limit).into_iter();
     found.map(|it| Match { host: Some(site.name(host)), ..it }).collect()
@@ -125,7 +126,7 @@ fn keys_of_named_hosts<'s>(site: &'s Snapshot, words: &Words, limit: usize) -> V
         let mut rest = words.0.clone();
         let (name, rest) = (Words(vec![rest.remove(at)]), Words(rest));
         for host in best("host", site.names.iter().map(String::as_str), &name, HOSTS) {
-            let found = site.host(host.name).map(|id| keys_of(site, id, &rest, limit));
+            let found = site.find_host(host.name).map(|id| keys_of(site, id, &rest, limit));
             let found = found.into_iter().flatten();
             matches.extend(found.map(|it| Match { rank: it.rank.max(host.rank), ..it }));
         }
