@@ -25,14 +25,7 @@ impl Download {
 
     /// Sets a header, which replaces a default of the same name. Surrounding whitespace is dropped.
     pub fn set_header(&mut self, name: &str, value: &str) -> Result<(), DownloadError> {
-        // RFC 9110, sections 5.5 and 5.6.2.
-        let is_token = |c: char| c.is_ascii_alphanumeric() || "!#$%&'*+-.^_`|~".contains(c);
-        let is_control = |c: char| c.is_ascii_control() && c != '\t';
-        let value = value.trim_ascii();
-        if name.is_empty() || !name.chars().all(is_token) || value.contains(is_control) {
-            return Err(DownloadError::Header);
-        }
-        self.headers.push((name.to_owned(), value.to_owned()));
+        self.headers.push(header(name, value)?);
         Ok(())
     }
 
@@ -67,13 +60,24 @@ impl Download {
     }
 }
 
+/// Checks a header, and trims its value (RFC 9110, sections 5.5 and 5.6.2).
+pub(crate) fn header(name: &str, value: &str) -> Result<(String, String), DownloadError> {
+    let is_token = |c: char| c.is_ascii_alphanumeric() || "!#$%&'*+-.^_`|~".contains(c);
+    let is_control = |c: char| c.is_ascii_control() && c != '\t';
+    let value = value.trim_ascii();
+    if name.is_empty() || !name.chars().all(is_token) || value.contains(is_control) {
+        return Err(DownloadError::Header);
+    }
+    Ok((name.to_owned(), value.to_owned()))
+}
+
 impl fmt::Debug for Download {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Download({})", self.address)
     }
 }
 
-/// The reason why a [`Download`] failed. It quotes neither the request nor the response body.
+/// The reason why a [`Download`] or a `Post` failed. It quotes neither the request nor the response body.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum DownloadError {

@@ -1,7 +1,7 @@
 //! Reads data from disk, HTTP servers and NATS, and writes files atomically.
 //!
 //! * [`Fetcher`] returns the [`Document`] at an [`Address`]: a file, `http(s)://…` or `kv://BUCKET/KEY`.
-//! * [`Download`] streams a file of any size from a web server.
+//! * [`Download`] streams a file of any size from a web server, and `Post` the answer to a query.
 //! * [`ManifestFiles`] and [`ConfigurationFiles`] read layers and modules without following symbolic links.
 //! * [`Revision`] reads files as they were at a git commit.
 //! * [`publish`] writes files atomically, and [`temporary`] keeps signals from leaving partial files.
@@ -49,6 +49,8 @@ mod nofollow;
 mod project;
 pub mod publish;
 mod revision;
+#[cfg(any(feature = "http", feature = "nats"))]
+mod runtime;
 pub mod temporary;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod tls;
@@ -59,7 +61,7 @@ pub use compat::Files;
 pub use download::{Download, DownloadError};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]
-pub use http::HttpFailure;
+pub use http::{HttpFailure, Post, PostResponse};
 #[cfg(feature = "nats")]
 pub use nats::{NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};

@@ -1,48 +1,59 @@
 //! TLS configuration and certificate verification for HTTPS and NATS.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{
-    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+    AlertDescription, CertificateError, ClientConfig, DigitallySignedStruct, Error,
+    InconsistentKeys, RootCertStore, SignatureScheme,
 };
 
-use crate::net::invalid;
+/// A PEM file that cannot be used.
+pub(crate) struct BadFile {
+    pub path: PathBuf,
+    pub source: io::Error,
+}
 
-/// Reads a PEM file that must contain at least one certificate.
-pub(crate) fn certificates(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
-    let found =
-        CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    match found {
-        Ok(found) if found.is_empty() => Err(invalid("it contains no certificate")),
-        found => found.map_err(|error| pem_error(error, "it contains no certificate")),
+/// Reads the certificates to trust: those in `ca_file`, or else those of the system.
+///
+/// The latter honor `SSL_CERT_FILE` and `SSL_CERT_DIR`. Unreadable ones are skipped, since the
+/// handshake reports a missing CA anyway.
+pub(crate) fn trusted(ca_file: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, BadFile> {
+    match ca_file {
+        Some(path) => certificates(path),
+        None => Ok(rustls_native_certs::load_native_certs().certs),
     }
 }
 
-#[cfg(feature = "nats")]
-pub(crate) fn private_key(path: &Path) -> io::Result<PrivateKeyDer<'static>> {
-    PrivateKeyDer::from_pem_file(path)
-        .map_err(|error| pem_error(error, "it contains no private key"))
-}
-
-/// Honors `SSL_CERT_FILE` and `SSL_CERT_DIR`. Skips unreadable certificates, since the handshake
-/// reports a missing CA anyway.
-pub(crate) fn system_certificates() -> Vec<CertificateDer<'static>> {
-    rustls_native_certs::load_native_certs().certs
+/// Reads a client certificate with its chain, and its private key.
+pub(crate) fn identity(cert_file: &Path, key_file: &Path) -> Result<CertifiedKey, BadFile> {
+    let chain = certificates(cert_file)?;
+    let key = PrivateKeyDer::from_pem_file(key_file)
+        .map_err(|error| pem_error(key_file, error, "it contains no unencrypted private key"))?;
+    let key = aws_lc_rs::sign::any_supported_type(&key)
+        .map_err(|_| invalid(key_file, "the type or size of the key is not supported"))?;
+    let identity = CertifiedKey::new(chain, key);
+    // Other errors mean that webpki cannot parse the certificate. It rejects X.509 version 1, which
+    // `openssl x509 -req` wrote before OpenSSL 3.2, but the server is the one to judge.
+    if identity.keys_match() == Err(InconsistentKeys::KeyMismatch.into()) {
+        return Err(invalid(key_file, "the key does not belong to the client certificate"));
+    }
+    Ok(identity)
 }
 
 pub(crate) fn client(
     trusted: Vec<CertificateDer<'static>>,
-    identity: Option<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>)>,
+    identity: Option<CertifiedKey>,
 ) -> Result<ClientConfig, Error> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = Arc::new(aws_lc_rs::default_provider());
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(trusted.iter().cloned());
     let builder = ClientConfig::builder_with_provider(Arc::clone(&provider))
@@ -53,10 +64,32 @@ pub(crate) fn client(
         let trust = Verifier::new(trusted, roots, provider)?;
         builder.dangerous().with_custom_certificate_verifier(Arc::new(trust))
     };
-    match identity {
-        Some((chain, key)) => builder.with_client_auth_cert(chain, key),
-        None => Ok(builder.with_no_client_auth()),
+    Ok(match identity {
+        Some(identity) => {
+            builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)))
+        }
+        None => builder.with_no_client_auth(),
+    })
+}
+
+/// Reads a PEM file that must contain at least one certificate.
+fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, BadFile> {
+    const NONE: &str = "it contains no certificate";
+    match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
+        Ok(found) if found.is_empty() => Err(invalid(path, NONE)),
+        found => found.map_err(|error| pem_error(path, error, NONE)),
     }
+}
+
+fn pem_error(path: &Path, error: pem::Error, otherwise: &'static str) -> BadFile {
+    match error {
+        pem::Error::Io(source) => BadFile { path: path.to_owned(), source },
+        _ => invalid(path, otherwise),
+    }
+}
+
+fn invalid(path: &Path, reason: &'static str) -> BadFile {
+    BadFile { path: path.to_owned(), source: io::Error::new(io::ErrorKind::InvalidData, reason) }
 }
 
 /// Accepts a certificate that is signed by a trusted CA, or that is itself trusted.
@@ -138,12 +171,21 @@ const UNTRUSTED: &str = "the server's certificate is not signed by a trusted CA"
 const EXPIRED: &str = "the server's certificate has expired";
 const NOT_YET_VALID: &str = "the server's certificate is not valid yet";
 const WRONG_HOST: &str = "the server's certificate is for a different host";
+const WEAK_SIGNATURE: &str = "the server's certificate has an unsupported signature algorithm";
 const NOT_TLS: &str = "the server does not speak TLS";
+const NO_CLIENT_CERTIFICATE: &str = "the server requires a client certificate";
+const CLIENT_REJECTED: &str = "the server did not accept the client certificate, or none was given";
+pub(crate) const CLOSED: &str = "the server closed the connection after the handshake";
+#[cfg(feature = "nats")]
+pub(crate) const NOT_OFFERED: &str = "the server does not offer TLS";
 
 pub(crate) fn reason(error: &Error) -> String {
-    use CertificateError as Bad;
+    use {AlertDescription as Alert, CertificateError as Bad};
     let reason = match error {
-        Error::InvalidCertificate(Bad::UnknownIssuer | Bad::Other(_)) => UNTRUSTED,
+        // With a wrong CA of the right name, only the signature differs.
+        Error::InvalidCertificate(Bad::UnknownIssuer | Bad::BadSignature | Bad::Other(_)) => {
+            UNTRUSTED
+        }
         Error::InvalidCertificate(Bad::Expired | Bad::ExpiredContext { .. }) => EXPIRED,
         Error::InvalidCertificate(Bad::NotValidYet | Bad::NotValidYetContext { .. }) => {
             NOT_YET_VALID
@@ -151,7 +193,21 @@ pub(crate) fn reason(error: &Error) -> String {
         Error::InvalidCertificate(Bad::NotValidForName | Bad::NotValidForNameContext { .. }) => {
             WRONG_HOST
         }
+        Error::InvalidCertificate(
+            Bad::UnsupportedSignatureAlgorithmContext { .. }
+            | Bad::UnsupportedSignatureAlgorithmForPublicKeyContext { .. },
+        ) => WEAK_SIGNATURE,
         Error::InvalidMessage(_) => NOT_TLS,
+        Error::AlertReceived(Alert::CertificateRequired) => NO_CLIENT_CERTIFICATE,
+        Error::AlertReceived(
+            Alert::BadCertificate
+            | Alert::CertificateExpired
+            | Alert::CertificateRevoked
+            | Alert::CertificateUnknown
+            // It has a CA of the same name, but with another key.
+            | Alert::DecryptError
+            | Alert::UnknownCA,
+        ) => CLIENT_REJECTED,
         other => return other.to_string(),
     };
     reason.to_owned()
@@ -164,14 +220,16 @@ pub(crate) fn help(reason: &str) -> &'static str {
         EXPIRED => "ask the server's administrator to renew it",
         NOT_YET_VALID => "check the system clock",
         WRONG_HOST => "use the host name in the certificate",
+        WEAK_SIGNATURE => "have it signed with Ed25519, or with RSA or ECDSA and SHA-256 or longer",
         NOT_TLS => "check the port",
+        CLOSED => "check whether it requires a client certificate, and accepts yours",
+        NO_CLIENT_CERTIFICATE | CLIENT_REJECTED => {
+            "use a valid client certificate from a CA that the server trusts"
+        }
+        #[cfg(feature = "nats")]
+        NOT_OFFERED => {
+            "enable TLS on the server; `tls://`, a CA file or a client certificate requires it"
+        }
         _ => "contact the server's administrator",
-    }
-}
-
-fn pem_error(error: pem::Error, otherwise: &'static str) -> io::Error {
-    match error {
-        pem::Error::Io(error) => error,
-        _ => invalid(otherwise),
     }
 }

@@ -38,8 +38,12 @@ pub struct Options {
     /// Serve remote documents only from the cache.
     pub offline: bool,
     /// A PEM file to trust instead of the system certificates. Applies to HTTPS, and to NATS unless
-    /// that has its own CA file.
+    /// that has its own CA file. With either, NATS requires TLS.
     pub ca_file: Option<PathBuf>,
+    /// A PEM file with a client certificate for HTTPS, and its chain.
+    pub cert_file: Option<PathBuf>,
+    /// A PEM file with the private key for `cert_file`. Defaults to that file.
+    pub key_file: Option<PathBuf>,
     /// Honor `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`.
     pub proxy_from_environment: bool,
     /// NATS connection settings.
@@ -56,6 +60,8 @@ impl Default for Options {
             cache: None,
             offline: false,
             ca_file: None,
+            cert_file: None,
+            key_file: None,
             proxy_from_environment: false,
             #[cfg(feature = "nats")]
             nats: NatsOptions::default(),

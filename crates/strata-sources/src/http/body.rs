@@ -1,48 +1,72 @@
 //! Decompresses response bodies (RFC 9110, section 8.4) and extracts error messages from them.
 
-use std::io::{self, Read};
+use std::io::{self, Cursor, Read};
 
 use flate2::read::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
-use ureq_proto::http::header::{self, HeaderMap};
+use reqwest::header;
 
 use super::failure::HttpFailure;
+use super::response::Response;
 use crate::address::HttpAddress;
 
 const MAX_MESSAGE_CHARS: usize = 200;
 
-pub(super) const MAX_ERROR_BYTES: u64 = 64 * 1024;
+const MAX_ERROR_BYTES: u64 = 64 * 1024;
+
+/// Each compression of a body takes memory to undo. curl has the same limit.
+const MAX_COMPRESSIONS: usize = 5;
 
 /// The value of `Accept-Encoding`.
 pub(super) const ACCEPTED: &str = "gzip, deflate";
 
-/// Undoes the `Content-Encoding`. Stops at `limit + 1` bytes, so the caller can detect an oversized
-/// body.
-pub(super) fn decode(
-    headers: &HeaderMap,
-    body: Vec<u8>,
-    limit: u64,
-) -> Result<Vec<u8>, HttpFailure> {
-    let values = headers.get_all(header::CONTENT_ENCODING).iter();
-    let listed = values.filter_map(|value| value.to_str().ok()).flat_map(|value| value.split(','));
-    let codings: Vec<String> = listed.map(|coding| coding.trim().to_ascii_lowercase()).collect();
+/// The other compressions in IANA's registry of content codings, and common unregistered ones.
+const UNSUPPORTED: &str =
+    "aes128gcm br bzip2 compress dcb dcz exi lzma pack200-gzip x-compress xz zstd";
+
+/// Returns a reader that undoes the `Content-Encoding` as the body arrives.
+///
+/// Like Go, it ignores a name that is not a compression. Object stores return whatever the uploader
+/// set, such as `utf-8` or `aws-chunked`.
+pub(super) fn decoded(response: Response) -> Result<Box<dyn Read + Send>, HttpFailure> {
+    let mut codings = response.list(&header::CONTENT_ENCODING);
+    if let Some(coding) = codings.iter().find(|it| UNSUPPORTED.split(' ').any(|name| name == *it)) {
+        return Err(HttpFailure::Coding(coding.clone()));
+    }
+    codings.retain(|coding| matches!(coding.as_str(), "gzip" | "x-gzip" | "deflate"));
+    if codings.len() > MAX_COMPRESSIONS {
+        let reason = format!("it is compressed more than {MAX_COMPRESSIONS} times");
+        return Err(HttpFailure::Corrupt(reason));
+    }
+    let mut body: Box<dyn Read + Send> = Box::new(response);
     // The header lists encodings in the order they were applied.
-    codings.iter().rev().try_fold(body, |body, coding| {
-        let decoded = match coding.as_str() {
-            "" | "identity" => return Ok(body),
-            "gzip" | "x-gzip" => read(MultiGzDecoder::new(&*body), limit),
-            "deflate" if is_zlib(&body) => read(ZlibDecoder::new(&*body), limit),
-            // Some servers omit the zlib wrapper (RFC 9110, section 8.4.1.2).
-            "deflate" => read(DeflateDecoder::new(&*body), limit),
-            _ => return Err(HttpFailure::Coding(coding.clone())),
+    for coding in codings.iter().rev() {
+        body = match coding.as_str() {
+            "deflate" => inflated(body).map_err(HttpFailure::of_body)?,
+            _ => Box::new(MultiGzDecoder::new(body)),
         };
-        decoded.map_err(|error| HttpFailure::Corrupt(error.to_string()))
-    })
+    }
+    Ok(body)
 }
 
-fn read(decoder: impl Read, limit: u64) -> io::Result<Vec<u8>> {
+/// Reads the decoded body. Stops at `limit + 1` bytes, so the caller can detect an oversized one.
+pub(super) fn read(response: Response, limit: u64) -> Result<Vec<u8>, HttpFailure> {
     let mut content = Vec::new();
-    decoder.take(limit.saturating_add(1)).read_to_end(&mut content)?;
+    let mut body = decoded(response)?.take(limit.saturating_add(1));
+    body.read_to_end(&mut content).map_err(HttpFailure::of_body)?;
     Ok(content)
+}
+
+/// Some servers omit the zlib wrapper of `deflate` (RFC 9110, section 8.4.1.2).
+fn inflated(mut body: Box<dyn Read + Send>) -> io::Result<Box<dyn Read + Send>> {
+    let mut start = Vec::new();
+    body.by_ref().take(2).read_to_end(&mut start)?;
+    let has_wrapper = is_zlib(&start);
+    let body = Cursor::new(start).chain(body);
+    Ok(if has_wrapper {
+        Box::new(ZlibDecoder::new(body))
+    } else {
+        Box::new(DeflateDecoder::new(body))
+    })
 }
 
 /// Checks the compression method and the header checksum (RFC 1950, section 2.2).
@@ -52,17 +76,12 @@ fn is_zlib(body: &[u8]) -> bool {
 
 /// Returns the first line of a plain text or JSON body, unless it echoes a secret from the address.
 /// The first line of HTML or XML would be useless.
-pub(super) fn server_message(
-    headers: &HeaderMap,
-    body: Vec<u8>,
-    address: &HttpAddress,
-) -> Option<String> {
-    let body = decode(headers, body, MAX_ERROR_BYTES).ok()?;
+pub(super) fn server_message(response: Response, address: &HttpAddress) -> Option<String> {
+    let kind = response.header(&header::CONTENT_TYPE).unwrap_or("text");
+    let is_readable = kind.starts_with("text") || kind.contains("json");
+    let body = read(response, MAX_ERROR_BYTES).ok()?;
     let text = String::from_utf8_lossy(&body);
     let line = text.lines().map(str::trim).find(|line| !line.is_empty())?;
-    let kind =
-        headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or("text");
-    let is_readable = kind.starts_with("text") || kind.contains("json");
     if !is_readable
         || line.starts_with('<')
         || address.secrets().any(|secret| line.contains(&*secret))

@@ -4,11 +4,10 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use ureq_proto::http::StatusCode;
+use reqwest::StatusCode;
 
-use crate::fetch::Options;
 use crate::limits::MAX_REDIRECTS;
-use crate::net::{ErrorClass, classify};
+use crate::net::{self, ErrorClass};
 use crate::tls;
 
 /// The reason why an HTTP request failed.
@@ -72,6 +71,13 @@ pub enum HttpFailure {
         /// The reason.
         why: String,
     },
+    /// The file of the client certificate or of its key is unreadable or invalid.
+    ClientCertificate {
+        /// The file.
+        path: PathBuf,
+        /// The reason.
+        why: String,
+    },
 }
 
 impl HttpFailure {
@@ -87,15 +93,30 @@ impl HttpFailure {
         }
     }
 
-    pub(super) fn from_io(error: io::Error, options: &Options) -> Self {
-        match classify(&error) {
-            ErrorClass::Dns => Self::Dns,
-            ErrorClass::Refused => Self::Refused,
-            ErrorClass::TimedOut => Self::TimedOut(options.whole_limit),
-            ErrorClass::Tls(reason) => Self::Tls(reason),
-            ErrorClass::Protocol => Self::Protocol(error.to_string()),
-            ErrorClass::Other => Self::Connection(error),
+    /// Keeps no part of `error` that names the URL, whose query may be a secret.
+    pub(super) fn of(error: &reqwest::Error) -> Self {
+        if error.is_dns() {
+            return Self::Dns;
         }
+        let reason = net::root_cause(error);
+        let kind = net::find::<io::Error>(error).map(io::Error::kind);
+        let is_bad_head = net::find::<hyper::Error>(error).is_some_and(hyper::Error::is_parse);
+        let is_bad_chunk =
+            matches!(kind, Some(io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput));
+        match net::classify(error) {
+            ErrorClass::Refused => Self::Refused,
+            ErrorClass::Tls(reason) => Self::Tls(reason),
+            ErrorClass::Other if error.is_builder() => Self::BadUrl,
+            ErrorClass::Other if is_bad_head || is_bad_chunk => Self::Protocol(reason),
+            ErrorClass::Other => {
+                Self::Connection(io::Error::new(kind.unwrap_or(io::ErrorKind::Other), reason))
+            }
+        }
+    }
+
+    /// Unwraps an error from reading a body. Any error that is not the connection's is a decoder's.
+    pub(super) fn of_body(error: io::Error) -> Self {
+        error.downcast().unwrap_or_else(|error| Self::Corrupt(error.to_string()))
     }
 
     fn describe(&self) -> (String, String) {
@@ -171,6 +192,10 @@ impl HttpFailure {
             Self::CaFile { path, why } => (
                 format!("cannot load the CA file `{}`: {why}", path.display()),
                 "specify a file of PEM certificates",
+            ),
+            Self::ClientCertificate { path, why } => (
+                format!("cannot load the client certificate from `{}`: {why}", path.display()),
+                "specify a PEM certificate and its unencrypted private key",
             ),
         };
         (message, help.to_owned())

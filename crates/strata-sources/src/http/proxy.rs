@@ -5,8 +5,9 @@
 //! a `NO_PROXY` entry may have a port, and `HTTP_PROXY` is honored except under CGI, where a
 //! request header can set it.
 
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 
+use ipnet::IpNet;
 use url::Url;
 
 use super::failure::HttpFailure;
@@ -61,16 +62,16 @@ fn parse(text: &str, variable: &'static str) -> Result<Url, HttpFailure> {
 
 fn is_exception(list: &str, url: &Url) -> bool {
     let host = url.host_str().unwrap_or_default().trim_end_matches('.');
-    let address = host.trim_matches(['[', ']']).parse().ok();
+    let address = host.trim_matches(['[', ']']).parse::<IpAddr>().ok();
     let matches = |entry: &str| {
         if entry == "*" {
             return true;
         }
-        if let Some((network, length)) = entry.split_once('/') {
-            let shared = address.and_then(|address| shared_bits(address, network));
-            return shared
-                .zip(length.parse().ok())
-                .is_some_and(|(shared, length)| shared >= length);
+        if entry.contains('/') {
+            return match (entry.parse::<IpNet>(), address) {
+                (Ok(network), Some(address)) => network.contains(&address),
+                _ => false,
+            };
         }
         let (name, port) = split_port(entry);
         if port.is_some_and(|port| url.port_or_known_default() != Some(port)) {
@@ -81,20 +82,6 @@ fn is_exception(list: &str, url: &Url) -> bool {
             .is_some_and(|rest| rest.is_empty() || rest.ends_with('.') && address.is_none())
     };
     list.split([',', ' ', '\t']).filter(|entry| !entry.is_empty()).any(matches)
-}
-
-/// Counts the leading bits that two addresses of the same family have in common.
-fn shared_bits(address: IpAddr, other: &str) -> Option<u32> {
-    Some(match address {
-        IpAddr::V4(address) => {
-            // Unlike `Ipv4Addr`, this accepts leading zeros.
-            let octets: Option<Vec<u8>> = other.split('.').map(|part| part.parse().ok()).collect();
-            (address.to_bits() ^ u32::from_be_bytes(octets?.try_into().ok()?)).leading_zeros()
-        }
-        IpAddr::V6(address) => {
-            (address.to_bits() ^ other.parse::<Ipv6Addr>().ok()?.to_bits()).leading_zeros()
-        }
-    })
 }
 
 /// Splits `host:80` and `[::1]:80`, but not `::1`.
@@ -188,7 +175,9 @@ mod tests {
             ("10.0.0.0/8", "http://10.1.2.3/", true),
             ("10.0.0.0/8", "http://11.1.2.3/", false),
             ("10.0.0.0/8", "http://10.example/", false),
-            ("010.9.9.9/8", "http://10.1.2.3/", true),
+            ("10.9.9.9/8", "http://10.1.2.3/", true),
+            // curl and Go ignore a network with a leading zero.
+            ("010.9.9.9/8", "http://10.1.2.3/", false),
             ("0.0.0.0/0", "http://192.0.2.1/", true),
             ("10.1.2.3/32", "http://10.1.2.3/", true),
             ("10.1.2.3/33", "http://10.1.2.3/", false),

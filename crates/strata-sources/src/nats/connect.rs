@@ -1,192 +1,172 @@
-//! Opens a connection and logs in (client protocol, "INFO" and "CONNECT").
+//! Chooses a server, and decides whether the connection must use TLS.
 
-use std::io::{self, BufReader};
-use std::net::SocketAddr;
+use std::error::Error as _;
+use std::future::ready;
+use std::net::IpAddr;
 use std::path::Path;
-use std::sync::Arc;
-use std::thread;
 use std::time::Duration;
 
+use async_nats::{ConnectError, ConnectErrorKind, ConnectOptions, ServerAddr};
 use rustls::ClientConfig;
-use serde_json::{Value, json};
-use url::Url;
 
+use super::connection::{Connection, checked};
 use super::credentials::Credentials;
 use super::failure::NatsFailure;
 use super::options::{NatsOptions, redact_servers};
-use super::wire::{Frame, malformed, read_frame};
-use crate::net::{Deadline, Stream, host, resolve};
-use crate::tls;
+use crate::net::{self, ErrorClass};
+use crate::tls::{self, BadFile};
 
-const DEFAULT_PORT: u16 = 4222;
-
-const RECONNECT_DELAY: Duration = Duration::from_millis(500);
+/// The pause between two attempts, once each server has had one.
+const RECONNECT_DELAY: Duration = Duration::from_millis(250);
 
 /// Reads the credentials only once, because they may come from a pipe.
 pub(super) struct Connector {
-    configured: Vec<Url>,
-    /// The cluster members that the last server announced.
-    discovered: Vec<Url>,
-    credentials: Credentials,
-    tls: Arc<ClientConfig>,
-    tls_first: bool,
+    servers: Vec<Server>,
+    tls: ClientConfig,
+    requires_tls: bool,
     /// Applies to each address.
     timeout: Duration,
 }
 
+struct Server {
+    address: ServerAddr,
+    credentials: Credentials,
+}
+
 impl Connector {
     pub(super) fn new(options: &NatsOptions, timeout: Duration) -> Result<Self, NatsFailure> {
-        let servers = options.server.as_deref().ok_or(NatsFailure::NoServer)?.split(',');
-        let servers = servers.map(str::trim).filter(|server| !server.is_empty());
-        let mut configured = servers.map(parse_server).collect::<Result<Vec<_>, _>>()?;
-        let credentials = Credentials::load(options, &configured)?;
-        // A list shared with other clients may include WebSocket URLs.
-        configured.retain(|server| matches!(server.scheme(), "nats" | "tls"));
-        if configured.is_empty() {
-            return Err(NatsFailure::BadServer { server: options.redacted_server() });
+        let list = options.server.as_deref().ok_or(NatsFailure::NoServer)?;
+        let mut addresses = Vec::new();
+        for text in list.split(',').map(str::trim).filter(|text| !text.is_empty()) {
+            let address = text.parse::<ServerAddr>().ok().filter(|it| !it.host().is_empty());
+            addresses.push(address.ok_or_else(|| bad_server(text))?);
         }
-        let (tls, tls_first) = (Arc::new(client_tls(options)?), options.tls_first);
-        Ok(Self { configured, discovered: Vec::new(), credentials, tls, tls_first, timeout })
+        // As in nats.go, one setting that mentions TLS rules out plain text for all servers.
+        let requires_tls = options.tls_first
+            || options.tls_ca.is_some()
+            || options.tls_cert.is_some()
+            || addresses.iter().any(|address| matches!(address.scheme(), "tls" | "wss"));
+        // A list shared with other clients may include WebSocket URLs.
+        addresses.retain(|address| !address.is_websocket());
+        if addresses.is_empty() {
+            return Err(bad_server(list));
+        }
+        let configured = Credentials::load(options)?;
+        let mut servers = Vec::new();
+        for address in addresses {
+            let (address, credentials) =
+                configured.for_server(address).ok_or_else(|| bad_server(list))?;
+            servers.push(Server { address, credentials });
+        }
+        Ok(Self { servers, tls: client_tls(options)?, requires_tls, timeout })
     }
 
-    /// Tries the servers in order, until one accepts or rejects the credentials.
-    pub(super) fn connect(&mut self, limit: Deadline) -> Result<BufReader<Stream>, NatsFailure> {
+    /// Tries the servers in order, until one accepts.
+    ///
+    /// An `async-nats` client has one set of credentials, and gives up when they are rejected.
+    /// nats.go takes them from each server's URL, and goes on. So each attempt here covers the
+    /// remaining servers that share the credentials of the first. For `a:1@one,b:2@two,a:1@three`,
+    /// that is `one` and `three`, and then `two`.
+    pub(super) async fn connect(
+        &self,
+        options: &NatsOptions,
+        request_limit: Duration,
+    ) -> Result<Connection, NatsFailure> {
+        let mut remaining: Vec<&Server> = self.servers.iter().collect();
         let mut failure = NatsFailure::NoServer;
-        for server in [&self.configured[..], &self.discovered].concat() {
-            let port = server.port().unwrap_or(DEFAULT_PORT);
-            let addresses = resolve(host(&server), port, Deadline::after(self.timeout).min(limit));
-            failure = match addresses.and_then(|found| self.try_addresses(&server, &found, limit)) {
-                Ok(stream) => return stream.ok_or(NatsFailure::CredentialsRefused),
-                Err(error) => {
-                    NatsFailure::from_io(&error, NatsFailure::ConnectTimedOut(self.timeout))
+        while let Some(&Server { credentials, .. }) = remaining.first().as_ref() {
+            let peers = remaining.iter().filter(|server| server.credentials == *credentials);
+            let pool: Vec<ServerAddr> = peers.map(|server| server.address.clone()).collect();
+            let attempt = self.connect_to(pool, credentials, options, request_limit);
+            match Box::pin(attempt).await {
+                Ok(connection) => return Ok(connection),
+                Err(NatsFailure::CredentialsRefused) => {
+                    failure = NatsFailure::CredentialsRefused;
+                    remaining.remove(0);
                 }
-            };
+                Err(other) => {
+                    // A server that is down must not hide wrong credentials.
+                    if !matches!(failure, NatsFailure::CredentialsRefused) {
+                        failure = other;
+                    }
+                    remaining.retain(|server| server.credentials != *credentials);
+                }
+            }
         }
         Err(failure)
     }
 
-    /// Keeps trying until the deadline, because a server that worked earlier is probably restarting.
-    pub(super) fn reconnect(&mut self, limit: Deadline) -> Result<BufReader<Stream>, NatsFailure> {
-        loop {
-            let result = self.connect(limit);
-            let has_time = limit.remaining().is_ok_and(|time| time > 2 * RECONNECT_DELAY);
-            if !has_time || matches!(result, Ok(_) | Err(NatsFailure::CredentialsRefused)) {
-                return result;
-            }
-            thread::sleep(RECONNECT_DELAY);
+    async fn connect_to(
+        &self,
+        pool: Vec<ServerAddr>,
+        credentials: &Credentials,
+        options: &NatsOptions,
+        request_limit: Duration,
+    ) -> Result<Connection, NatsFailure> {
+        let credentials = credentials.clone();
+        let count = pool.len();
+        let mut settings =
+            ConnectOptions::with_auth_callback(move |nonce| ready(credentials.answer(&nonce)))
+                .name("strata")
+                .retain_servers_order()
+                .reconnect_delay_callback(move |attempt| {
+                    if attempt <= count { Duration::ZERO } else { RECONNECT_DELAY }
+                })
+                .connection_timeout(self.timeout)
+                .request_timeout(None)
+                .tls_client_config(self.tls.clone());
+        settings =
+            if self.requires_tls { settings.require_tls(true) } else { settings.tls_optional() };
+        if options.tls_first {
+            settings = settings.tls_first();
+        }
+        // Without a configured name to expect, nats.go checks a cluster member's own address.
+        if pool.iter().all(|address| address.host().parse::<IpAddr>().is_ok()) {
+            settings = settings.verify_discovered_servers_by_ip();
+        }
+        if let Some(prefix) = &options.inbox_prefix {
+            settings = settings.custom_inbox_prefix(checked(prefix)?);
+        }
+        // The timeout for each address does not cover resolving a name.
+        let limit = self.timeout.saturating_mul(count as u32).saturating_add(request_limit);
+        match tokio::time::timeout(limit, Connection::open(settings, pool, options)).await {
+            Ok(result) => result.map_err(|error| self.failure(&error)),
+            Err(_elapsed) => Err(NatsFailure::ConnectTimedOut(self.timeout)),
         }
     }
 
-    /// One name often covers a whole cluster, and a full or hung member still accepts TCP connections.
-    fn try_addresses(
-        &mut self,
-        server: &Url,
-        addresses: &[SocketAddr],
-        limit: Deadline,
-    ) -> io::Result<Option<BufReader<Stream>>> {
-        let mut result = Err(io::ErrorKind::AddrNotAvailable.into());
-        for &address in addresses {
-            let stream = Stream::connect(&[address], Deadline::after(self.timeout).min(limit));
-            result = stream.and_then(|stream| self.handshake(server, stream));
-            if result.is_ok() {
-                break;
+    fn failure(&self, error: &ConnectError) -> NatsFailure {
+        let has_io_cause =
+            error.source().is_some_and(<dyn std::error::Error>::is::<std::io::Error>);
+        match (error.kind(), net::classify(error)) {
+            (ConnectErrorKind::Dns, _) => NatsFailure::Dns,
+            (ConnectErrorKind::TimedOut, _) => NatsFailure::ConnectTimedOut(self.timeout),
+            (ConnectErrorKind::AuthorizationViolation, _) => NatsFailure::CredentialsRefused,
+            (ConnectErrorKind::Authentication, _) => NatsFailure::BadCredentials,
+            (_, ErrorClass::Refused) => NatsFailure::Refused,
+            (_, ErrorClass::Tls(reason)) => NatsFailure::Tls(reason),
+            // The library's own text for this names its options.
+            (ConnectErrorKind::Tls, _) if !has_io_cause => {
+                NatsFailure::Tls(tls::NOT_OFFERED.to_owned())
             }
+            (ConnectErrorKind::Tls, _) => NatsFailure::Tls(net::root_cause(error)),
+            (_, ErrorClass::Other) => NatsFailure::Connection(net::root_cause(error)),
         }
-        result
-    }
-
-    /// Returns `None` if the server rejects the credentials.
-    fn handshake(&mut self, server: &Url, stream: Stream) -> io::Result<Option<BufReader<Stream>>> {
-        let secure = |stream: Stream| stream.start_tls(host(server), &self.tls);
-        let mut stream = BufReader::new(if self.tls_first { secure(stream)? } else { stream });
-        let Frame::Info(info) = read_frame(&mut stream)? else { return Err(malformed()) };
-        let uses_tls = self.tls_first || server.scheme() == "tls" || info["tls_required"] == true;
-        if uses_tls && !self.tls_first {
-            // Dropping the buffer keeps unauthenticated bytes out of the TLS session.
-            stream = BufReader::new(secure(stream.into_inner())?);
-        }
-        let mut connect = json!({
-            "name": "strata",
-            "lang": "rust",
-            "version": env!("CARGO_PKG_VERSION"),
-            "protocol": 1,
-            "verbose": false,
-            "pedantic": false,
-            "tls_required": uses_tls,
-            "headers": true,
-            "no_responders": true,
-        });
-        self.credentials.add_to(&mut connect, info["nonce"].as_str().unwrap_or_default());
-        stream.get_mut().send(format!("CONNECT {connect}\r\nPING\r\n").as_bytes())?;
-        loop {
-            match read_frame(&mut stream)? {
-                Frame::Pong => break,
-                Frame::AuthorizationViolation => return Ok(None),
-                Frame::Ping => stream.get_mut().send(b"PONG\r\n")?,
-                _ => {}
-            }
-        }
-        self.discovered = cluster_members(&info, if uses_tls { "tls" } else { "nats" });
-        Ok(Some(stream))
     }
 }
 
-fn parse_server(server: &str) -> Result<Url, NatsFailure> {
-    let scheme = if server.contains("://") { "" } else { "nats://" };
-    Url::parse(&format!("{scheme}{server}"))
-        .ok()
-        .filter(|url| matches!(url.scheme(), "nats" | "tls" | "ws" | "wss") && url.has_host())
-        .ok_or_else(|| NatsFailure::BadServer { server: redact_servers(server) })
-}
-
-fn cluster_members(info: &Value, scheme: &str) -> Vec<Url> {
-    let members = info["connect_urls"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    members.filter_map(|member| parse_server(&format!("{scheme}://{member}")).ok()).collect()
+fn bad_server(servers: &str) -> NatsFailure {
+    NatsFailure::BadServer { server: redact_servers(servers) }
 }
 
 fn client_tls(options: &NatsOptions) -> Result<ClientConfig, NatsFailure> {
     let file = |name, path: &Path| options.setting(name, &path.to_string_lossy()).path();
-    let unusable = |path| |source| NatsFailure::File { path, source };
-    let trusted = match &options.tls_ca {
-        Some(path) => {
-            let path = file("ca", path)?;
-            tls::certificates(&path).map_err(unusable(path))?
-        }
-        None => tls::system_certificates(),
-    };
-    let identity = match (&options.tls_cert, &options.tls_key) {
-        (Some(chain), Some(key)) => {
-            let (chain, key) = (file("cert", chain)?, file("key", key)?);
-            let certificates = tls::certificates(&chain).map_err(unusable(chain))?;
-            Some((certificates, tls::private_key(&key).map_err(unusable(key))?))
-        }
-        _ => None,
-    };
-    tls::client(trusted, identity).map_err(|error| NatsFailure::Tls(tls::reason(&error)))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::io::Write as _;
-    use std::net::TcpListener;
-
-    use super::*;
-
-    #[test]
-    fn tries_the_next_address_after_a_failed_handshake() {
-        let addresses = ["", "-ERR 'Maximum Connections Exceeded'\r\n", "PONG\r\n"].map(|reply| {
-            let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-            let address = listener.local_addr().unwrap();
-            thread::spawn(move || {
-                let mut socket = listener.accept()?.0;
-                write!(socket, "INFO {{}}\r\n{reply}")?;
-                io::copy(&mut socket, &mut io::sink())
-            });
-            address
-        });
-        let options = NatsOptions { server: Some(addresses[0].to_string()), ..Default::default() };
-        let mut connector = Connector::new(&options, Duration::from_secs(2)).unwrap();
-        let (server, never) = (connector.configured[0].clone(), Deadline::after(Duration::MAX));
-        assert!(connector.try_addresses(&server, &addresses, never).unwrap().is_some());
+    let unusable = |BadFile { path, source }| NatsFailure::File { path, source };
+    let ca_file = options.tls_ca.as_deref().map(|path| file("ca", path)).transpose()?;
+    let trusted = tls::trusted(ca_file.as_deref()).map_err(unusable)?;
+    let mut identity = None;
+    if let (Some(cert), Some(key)) = (&options.tls_cert, &options.tls_key) {
+        identity = Some(tls::identity(&file("cert", cert)?, &file("key", key)?).map_err(unusable)?);
     }
+    tls::client(trusted, identity).map_err(|error| NatsFailure::Tls(tls::reason(&error)))
 }

@@ -1,123 +1,177 @@
-//! Requests and subscriptions (client protocol, "PUB", "SUB", "UNSUB" and "PING/PONG").
+//! Requests and subscriptions that end as soon as their answer can no longer arrive.
+//!
+//! `async-nats` reports a lost connection or a missing permission as an event, and lets the request
+//! wait for its timeout. So each wait here also watches the events.
 
-use std::io::{self, BufRead as _, BufReader};
+use std::future::ready;
 use std::time::Duration;
 
-use ring::rand::{SystemRandom, generate};
+use async_nats::connection::State;
+use async_nats::{
+    Client, ClientError, ConnectError, ConnectErrorKind, ConnectOptions, Event, Message,
+    RequestErrorKind, ServerAddr, ServerError, Subscriber,
+};
+use futures_util::StreamExt as _;
+use tokio::sync::broadcast;
+use tokio::sync::broadcast::error::RecvError;
+use tokio::time::timeout;
 
 use super::failure::NatsFailure;
 use super::options::NatsOptions;
-use super::wire::{Frame, Message, is_subject, read_frame};
-use crate::net::{Deadline, Stream};
+use crate::net;
+
+/// How often a read starts over after losing its connection.
+const MAX_RETRIES: u32 = 3;
+
+const KEPT_EVENTS: usize = 64;
 
 pub(super) struct Connection {
-    stream: BufReader<Stream>,
-    timeout: Duration,
-    deadline: Deadline,
+    client: Client,
+    events: broadcast::Receiver<Event>,
     api_prefix: String,
-    inbox_prefix: String,
-    /// Replies arrive on `{inbox}.{id}`.
-    inbox: String,
-    last_id: u64,
 }
 
 impl Connection {
-    pub(super) fn new(
-        stream: BufReader<Stream>,
+    pub(super) async fn open(
+        settings: ConnectOptions,
+        pool: Vec<ServerAddr>,
         options: &NatsOptions,
-        timeout: Duration,
-    ) -> Result<Self, NatsFailure> {
+    ) -> Result<Self, ConnectError> {
+        let (sender, events) = broadcast::channel(KEPT_EVENTS);
+        let settings = settings.event_callback(move |event| {
+            // This fails only after the connection was dropped.
+            let _ = sender.send(event);
+            ready(())
+        });
         let api_prefix = match (&options.js_api_prefix, &options.js_domain) {
             (Some(prefix), _) => prefix.trim_end_matches('.').to_owned(),
             (None, Some(domain)) => format!("$JS.{domain}.API"),
             (None, None) => "$JS.API".to_owned(),
         };
-        let inbox_prefix = options.inbox_prefix.as_deref().unwrap_or("_INBOX").to_owned();
-        let inbox = unique_subject(&inbox_prefix)?;
-        let replies = format!("{inbox}.*");
-        let deadline = Deadline::after(timeout);
-        let mut connection =
-            Self { stream, timeout, deadline, api_prefix, inbox_prefix, inbox, last_id: 0 };
-        connection.set_deadline(deadline);
-        connection.subscribe(&replies)?;
-        Ok(connection)
+        Ok(Self { client: settings.connect(pool).await?, events, api_prefix })
     }
 
-    pub(super) fn set_deadline(&mut self, deadline: Deadline) {
-        self.deadline = deadline;
-        self.stream.get_mut().set_deadline(deadline);
+    /// Runs `read`, and again if it is interrupted. The client reconnects by itself in between.
+    pub(super) async fn read_within<T>(
+        &mut self,
+        limit: Duration,
+        read: impl AsyncFn(&mut Self) -> Result<T, NatsFailure>,
+    ) -> Result<T, NatsFailure> {
+        // Events since the last read concern no request.
+        self.events = self.events.resubscribe();
+        let attempts = async {
+            for _ in 0..MAX_RETRIES {
+                match read(self).await {
+                    Err(NatsFailure::Connection(_)) => {}
+                    result => return result,
+                }
+            }
+            read(self).await
+        };
+        timeout(limit, attempts).await.unwrap_or_else(|_elapsed| {
+            Err(match self.client.connection_state() {
+                State::Connected => NatsFailure::TimedOut(limit),
+                State::Pending | State::Disconnected => NatsFailure::ConnectTimedOut(limit),
+            })
+        })
     }
 
     /// Calls a `JetStream` API endpoint and waits for the reply.
-    pub(super) fn request(&mut self, endpoint: &str, body: &str) -> Result<Message, NatsFailure> {
-        let reply_to = self.start_request(endpoint, body)?;
-        loop {
-            let message = self.next_message(Duration::MAX)?;
-            if message.subject == reply_to {
-                return Ok(message);
-            }
-        }
-    }
-
-    /// Returns the subject on which the reply will arrive.
-    pub(super) fn start_request(
+    pub(super) async fn request(
         &mut self,
         endpoint: &str,
-        body: &str,
-    ) -> Result<String, NatsFailure> {
-        self.last_id += 1;
-        let reply_to = format!("{}.{}", self.inbox, self.last_id);
+        body: String,
+    ) -> Result<Message, NatsFailure> {
         let subject = format!("{}.{endpoint}", self.api_prefix);
-        self.send(&format!("PUB {} {reply_to} {}\r\n{body}\r\n", checked(&subject)?, body.len()))?;
-        Ok(reply_to)
+        let reply = self.client.request(checked(&subject)?.to_owned(), body.into());
+        let reply = tokio::select! {
+            biased;
+            reply = reply => reply,
+            failure = obstacle(&mut self.events, Some(&subject)) => return Err(failure),
+        };
+        reply.map_err(|error| match error.kind() {
+            RequestErrorKind::NoResponders => NatsFailure::NoJetStream,
+            _ => broken(&error),
+        })
     }
 
-    pub(super) fn acknowledge(&mut self, subject: &str) -> Result<(), NatsFailure> {
-        self.send(&format!("PUB {} 0\r\n\r\n", checked(subject)?))
+    /// Subscribes to a new inbox, and returns its subject too.
+    pub(super) async fn inbox(&self) -> Result<(String, Subscriber), NatsFailure> {
+        let subject = self.client.new_inbox();
+        let messages = self.client.subscribe(subject.clone()).await.map_err(|it| broken(&it))?;
+        Ok((subject, messages))
     }
 
-    pub(super) fn new_inbox(&self) -> Result<String, NatsFailure> {
-        unique_subject(&self.inbox_prefix)
-    }
-
-    /// Returns the subscription's id.
-    pub(super) fn subscribe(&mut self, subject: &str) -> Result<String, NatsFailure> {
-        self.last_id += 1;
-        self.send(&format!("SUB {} {}\r\n", checked(subject)?, self.last_id))?;
-        Ok(self.last_id.to_string())
-    }
-
-    pub(super) fn unsubscribe(&mut self, subscription: &str) -> Result<(), NatsFailure> {
-        self.send(&format!("UNSUB {subscription}\r\n"))
-    }
-
-    /// Treats the connection as broken if no message starts to arrive within `max_silence`.
-    pub(super) fn next_message(&mut self, max_silence: Duration) -> Result<Message, NatsFailure> {
-        let expected_by = Deadline::after(max_silence);
+    /// Treats the connection as broken if no message arrives within `max_silence`.
+    pub(super) async fn next_message(
+        &mut self,
+        messages: &mut Subscriber,
+        max_silence: Duration,
+    ) -> Result<Message, NatsFailure> {
         loop {
-            if expected_by < self.deadline {
-                self.stream.get_mut().set_deadline(expected_by);
-                self.stream
-                    .fill_buf()
-                    .map_err(|error| NatsFailure::from_io(&error, interrupted()))?;
-                self.stream.get_mut().set_deadline(self.deadline);
-            }
-            match read_frame(&mut self.stream).map_err(|error| self.failure(&error))? {
-                Frame::Message(message) => return Ok(message),
-                Frame::Ping => self.send("PONG\r\n")?,
-                Frame::Info(_) | Frame::Pong | Frame::Ok | Frame::FlowControlDenied => {}
-                Frame::AuthorizationViolation => return Err(NatsFailure::CredentialsRefused),
-                Frame::PermissionsViolation => return Err(NatsFailure::NoAnswer),
+            let received = self.received_bytes();
+            let next = tokio::select! {
+                biased;
+                next = timeout(max_silence, messages.next()) => next,
+                failure = obstacle(&mut self.events, None) => return Err(failure),
+            };
+            match next {
+                Ok(message) => return message.ok_or_else(interrupted),
+                // On a slow link, one large message can take that long. Pings are far smaller.
+                Err(_elapsed) if self.received_bytes() > received + 1024 => {}
+                Err(_elapsed) => {
+                    self.client.force_reconnect().await.map_err(|it| broken(&it))?;
+                    return Err(interrupted());
+                }
             }
         }
     }
 
-    fn send(&mut self, command: &str) -> Result<(), NatsFailure> {
-        self.stream.get_mut().send(command.as_bytes()).map_err(|error| self.failure(&error))
+    /// A missing permission for this is no error: the rest may fit in the flow control window.
+    pub(super) async fn acknowledge(&self, subject: &str) -> Result<(), NatsFailure> {
+        self.client.publish(checked(subject)?.to_owned(), "".into()).await.map_err(|it| broken(&it))
     }
 
-    fn failure(&self, error: &io::Error) -> NatsFailure {
-        NatsFailure::from_io(error, NatsFailure::TimedOut(self.timeout))
+    /// A name that no other client uses.
+    pub(super) fn unique_name(&self) -> String {
+        self.client.new_inbox().rsplit('.').next().unwrap_or_default().to_owned()
+    }
+
+    fn received_bytes(&self) -> u64 {
+        self.client.statistics().in_bytes.load(std::sync::atomic::Ordering::Relaxed)
+    }
+}
+
+/// Waits for an event that rules out an answer. `published` is the subject of the request.
+async fn obstacle(events: &mut broadcast::Receiver<Event>, published: Option<&str>) -> NatsFailure {
+    loop {
+        match events.recv().await {
+            Ok(Event::Disconnected | Event::Closed) | Err(RecvError::Closed) => {
+                return NatsFailure::Connection("the server closed the connection".to_owned());
+            }
+            Ok(Event::ServerError(ServerError::AuthorizationViolation)) => {
+                return NatsFailure::CredentialsRefused;
+            }
+            // For a failed reconnect, the library passes on only the text of the error's kind.
+            Ok(Event::ClientError(ClientError::Other(kind)))
+                if kind == ConnectErrorKind::AuthorizationViolation.to_string() =>
+            {
+                return NatsFailure::CredentialsRefused;
+            }
+            Ok(Event::ServerError(ServerError::Other(error))) if denies(&error, published) => {
+                return NatsFailure::NoAnswer;
+            }
+            Ok(_) | Err(RecvError::Lagged(_)) => {}
+        }
+    }
+}
+
+/// The protocol has no error codes. It defines these strings instead (client protocol, "+OK/ERR").
+fn denies(error: &str, published: Option<&str>) -> bool {
+    let error = error.to_lowercase();
+    match error.strip_prefix("permissions violation for publish") {
+        Some(rest) => published.is_some_and(|subject| rest.contains(&subject.to_lowercase())),
+        None => error.starts_with("permissions violation"),
     }
 }
 
@@ -125,13 +179,19 @@ pub(super) fn interrupted() -> NatsFailure {
     NatsFailure::Connection("the download was interrupted".to_owned())
 }
 
-fn checked(subject: &str) -> Result<&str, NatsFailure> {
-    let invalid = || NatsFailure::BadSubject { subject: subject.to_owned() };
-    is_subject(subject).then_some(subject).ok_or_else(invalid)
+fn broken(error: &(dyn std::error::Error + 'static)) -> NatsFailure {
+    NatsFailure::Connection(net::root_cause(error))
 }
 
-fn unique_subject(prefix: &str) -> Result<String, NatsFailure> {
-    let random = generate(&SystemRandom::new())
-        .map_err(|_| NatsFailure::Connection("cannot get random numbers".to_owned()))?;
-    Ok(format!("{prefix}.{:032x}", u128::from_be_bytes(random.expose())))
+pub(super) fn checked(subject: &str) -> Result<&str, NatsFailure> {
+    if is_subject(subject) {
+        Ok(subject)
+    } else {
+        Err(NatsFailure::BadSubject { subject: subject.to_owned() })
+    }
+}
+
+/// Whether a subject is safe to put in a control line, where whitespace separates arguments and commands.
+pub(super) fn is_subject(subject: &str) -> bool {
+    !subject.is_empty() && !subject.contains(|c: char| c == ' ' || c.is_control())
 }

@@ -1,10 +1,10 @@
 //! Reads `nats` CLI contexts. Each is stored in `context/NAME.json`, and `context.txt` names the
 //! selected one.
 
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fmt, io};
 
-use serde_core::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, Visitor};
+use serde::Deserialize;
 
 use super::failure::NatsFailure;
 use super::options::NatsOptions;
@@ -13,7 +13,8 @@ use super::options::NatsOptions;
 const DEFAULT: &str = "CCM";
 
 /// The context fields that affect the connection.
-#[derive(Default)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct Context {
     url: String,
     token: String,
@@ -105,10 +106,9 @@ fn overlay(
     let text = |value: String| (!value.is_empty()).then_some(value);
     let path = |value: String| text(value).map(PathBuf::from);
     let mut complete = options.clone();
-    if !complete.has_credentials() {
+    if !complete.has_identity() {
         complete.user = text(context.user);
         complete.password = text(context.password);
-        complete.token = text(context.token);
         complete.creds = path(context.creds);
         complete.nkey = path(context.nkey);
         complete.jwt = text(context.user_jwt);
@@ -118,6 +118,7 @@ fn overlay(
         complete.tls_cert = path(context.cert);
         complete.tls_key = path(context.key);
     }
+    complete.token = complete.token.or_else(|| text(context.token));
     complete.tls_ca = complete.tls_ca.or_else(|| path(context.ca));
     complete.server = complete.server.or_else(|| text(context.url));
     complete.js_domain = complete.js_domain.or_else(|| text(context.jetstream_domain));
@@ -125,45 +126,4 @@ fn overlay(
     complete.inbox_prefix = complete.inbox_prefix.or_else(|| text(context.inbox_prefix));
     complete.tls_first |= context.tls_first;
     Ok(complete)
-}
-
-// Written by hand because this would be the program's only use of `serde_derive`, which is slow to build.
-impl<'de> Deserialize<'de> for Context {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Self::default())
-    }
-}
-
-impl<'de> Visitor<'de> for Context {
-    type Value = Self;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("an object")
-    }
-
-    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
-        while let Some(name) = map.next_key::<String>()? {
-            match name.as_str() {
-                "url" => self.url = map.next_value()?,
-                "token" => self.token = map.next_value()?,
-                "user" => self.user = map.next_value()?,
-                "password" => self.password = map.next_value()?,
-                "creds" => self.creds = map.next_value()?,
-                "nkey" => self.nkey = map.next_value()?,
-                "cert" => self.cert = map.next_value()?,
-                "key" => self.key = map.next_value()?,
-                "ca" => self.ca = map.next_value()?,
-                "nsc" => self.nsc = map.next_value()?,
-                "jetstream_domain" => self.jetstream_domain = map.next_value()?,
-                "jetstream_api_prefix" => self.jetstream_api_prefix = map.next_value()?,
-                "inbox_prefix" => self.inbox_prefix = map.next_value()?,
-                "tls_first" => self.tls_first = map.next_value()?,
-                "socks_proxy" => self.socks_proxy = map.next_value()?,
-                "user_jwt" => self.user_jwt = map.next_value()?,
-                "user_seed" => self.user_seed = map.next_value()?,
-                _ => _ = map.next_value::<IgnoredAny>()?,
-            }
-        }
-        Ok(self)
-    }
 }

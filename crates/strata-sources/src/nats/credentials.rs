@@ -1,88 +1,131 @@
 //! Chooses the credentials to log in with.
 
-use serde_json::Value;
-use url::Url;
+use async_nats::{Auth, AuthError, ServerAddr};
+use nkeys::KeyPair;
+use zeroize::Zeroizing;
 
 use super::failure::NatsFailure;
-use super::nkey::UserKey;
 use super::options::NatsOptions;
 use crate::address::decode;
 
-pub(super) enum Credentials {
-    Anonymous,
-    Password {
-        user: String,
-        password: String,
-    },
-    Token(String),
-    Nkey(UserKey),
-    /// A JWT without a key is a bearer token.
-    Jwt(String, Option<UserKey>),
+/// It has no `Debug`, because all of it is secret.
+#[derive(Clone, Default, PartialEq)]
+pub(super) struct Credentials {
+    user: Option<String>,
+    password: Option<String>,
+    token: Option<String>,
+    /// Without a seed, this is a bearer token.
+    jwt: Option<String>,
+    /// A valid nkey seed of a user.
+    seed: Option<Zeroizing<String>>,
 }
 
 impl Credentials {
-    /// Takes the first of user, creds, nkey, JWT and token, and falls back to the server URLs.
-    pub(super) fn load(options: &NatsOptions, servers: &[Url]) -> Result<Self, NatsFailure> {
+    /// Takes the first of user, creds, nkey and JWT, and adds the token, as `NATSOptions` in
+    /// nats-io/jsm.go does. With auth callout, a JWT names the account and a token the user.
+    pub(super) fn load(options: &NatsOptions) -> Result<Self, NatsFailure> {
         let secret = |name, value: &str| options.setting(name, value).secret();
-        let key = |text: &str| UserKey::find(text).ok_or(NatsFailure::BadCredentials);
+        let mut found = Self::default();
         if let Some(user) = &options.user {
-            let password = secret("password", options.password.as_deref().unwrap_or_default())?;
-            return Ok(Self::Password { user: user.clone(), password });
-        }
-        if let Some(creds) = &options.creds {
+            found.user = Some(user.clone());
+            found.password =
+                Some(secret("password", options.password.as_deref().unwrap_or_default())?);
+        } else if let Some(creds) = &options.creds {
             let text = options.setting("creds", &creds.to_string_lossy()).content()?;
-            let jwt = find_jwt(&text).ok_or(NatsFailure::BadCredentials)?;
-            return Ok(Self::Jwt(jwt.to_owned(), Some(key(&text)?)));
-        }
-        if let Some(nkey) = &options.nkey {
-            return key(&options.setting("nkey", &nkey.to_string_lossy()).content()?)
-                .map(Self::Nkey);
-        }
-        if let Some(jwt) = &options.jwt {
-            let jwt = secret("user_jwt", jwt)?;
-            let key = options.seed.as_deref().map(|seed| key(&secret("user_seed", seed)?));
-            return Ok(Self::Jwt(jwt, key.transpose()?));
+            found.jwt = Some(find_jwt(&text)?);
+            found.seed = Some(find_seed(&text)?);
+        } else if let Some(nkey) = &options.nkey {
+            let text = options.setting("nkey", &nkey.to_string_lossy()).content()?;
+            found.seed = Some(find_seed(&text)?);
+        } else if let Some(jwt) = &options.jwt {
+            found.jwt = Some(secret("user_jwt", jwt)?);
+            if let Some(seed) = &options.seed {
+                found.seed = Some(find_seed(&secret("user_seed", seed)?)?);
+            }
         }
         if let Some(token) = &options.token {
-            return secret("token", token).map(Self::Token);
+            found.token = Some(secret("token", token)?);
         }
-        let server = servers.iter().find(|server| !server.username().is_empty());
-        let credentials = server.map_or(Some(Self::Anonymous), Self::from_url);
-        credentials.ok_or_else(|| NatsFailure::BadServer { server: options.redacted_server() })
+        Ok(found)
     }
 
-    fn from_url(server: &Url) -> Option<Self> {
-        let user = decode(server.username())?;
-        Some(match server.password() {
-            Some(password) => Self::Password { user, password: decode(password)? },
-            None => Self::Token(user),
-        })
-    }
-
-    /// Adds the credentials to the JSON object of a `CONNECT` command.
-    pub(super) fn add_to(&self, connect: &mut Value, nonce: &str) {
-        let mut set = |name: &str, value: &str| connect[name] = value.into();
-        match self {
-            Self::Anonymous => {}
-            Self::Password { user, password } => {
-                set("user", user);
-                set("pass", password);
+    /// Moves the user info out of a server's URL. It replaces all other credentials but a JWT, as
+    /// in `connectProto` of nats.go. Returns `None` if it cannot be decoded.
+    pub(super) fn for_server(&self, address: ServerAddr) -> Option<(ServerAddr, Self)> {
+        if !address.has_user_pass() {
+            return Some((address, self.clone()));
+        }
+        let mut url = address.into_inner();
+        let mut own = Self::default();
+        if self.jwt.is_some() {
+            own.jwt.clone_from(&self.jwt);
+            own.seed.clone_from(&self.seed);
+        }
+        let name = decode(url.username())?;
+        match url.password() {
+            Some(password) => {
+                own.user = Some(name);
+                own.password = Some(decode(password)?);
             }
-            Self::Token(token) => set("auth_token", token),
-            Self::Nkey(key) => set("nkey", &key.public_key()),
-            Self::Jwt(jwt, _) => set("jwt", jwt),
+            None => own.token = Some(name),
         }
-        if let Self::Nkey(key) | Self::Jwt(_, Some(key)) = self {
-            set("sig", &key.sign(nonce));
+        url.set_username("").ok()?;
+        url.set_password(None).ok()?;
+        Some((ServerAddr::from_url(url).ok()?, own))
+    }
+
+    /// Returns the fields of the `CONNECT` command for a server that sent this nonce.
+    pub(super) fn answer(&self, nonce: &[u8]) -> Result<Auth, AuthError> {
+        let mut auth = Auth::new();
+        auth.username.clone_from(&self.user);
+        auth.password.clone_from(&self.password);
+        auth.token.clone_from(&self.token);
+        auth.jwt.clone_from(&self.jwt);
+        if let Some(seed) = &self.seed {
+            let key = KeyPair::from_seed(seed).map_err(AuthError::new)?;
+            auth.signature = Some(key.sign(nonce).map_err(AuthError::new)?);
+            // A JWT names the key itself.
+            if self.jwt.is_none() {
+                auth.nkey = Some(key.public_key());
+            }
         }
+        Ok(auth)
     }
 }
 
+/// Finds the first user seed on a line of its own. Like `ParseDecoratedNKey` in nats-io/nkeys, this
+/// skips comments, `-----` lines and public keys.
+fn find_seed(text: &str) -> Result<Zeroizing<String>, NatsFailure> {
+    let is_seed = |line: &&str| line.starts_with("SU") && KeyPair::from_seed(line).is_ok();
+    let seed = text.lines().map(str::trim).find(is_seed).ok_or(NatsFailure::BadCredentials)?;
+    Ok(Zeroizing::new(seed.to_owned()))
+}
+
 /// Finds the JWT between two `-----` lines. Requiring its dots ensures that a seed is never sent instead.
-fn find_jwt(creds: &str) -> Option<&str> {
+fn find_jwt(creds: &str) -> Result<String, NatsFailure> {
     let lines: Vec<&str> = creds.lines().map(str::trim).collect();
-    let is_jwt = |line: &str| line.split('.').count() == 3 && !line.contains(' ');
-    let mut blocks =
-        lines.windows(3).filter(|block| block[0].ends_with("---") && block[2].starts_with("---"));
-    blocks.find_map(|block| is_jwt(block[1]).then_some(block[1]))
+    for block in lines.windows(3) {
+        let is_fenced = block[0].ends_with("---") && block[2].starts_with("---");
+        if is_fenced && block[1].split('.').count() == 3 && !block[1].contains(' ') {
+            return Ok(block[1].to_owned());
+        }
+    }
+    Err(NatsFailure::BadCredentials)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rejects_truncated_and_mistyped_seeds() {
+        let seed = KeyPair::new_user().seed().unwrap();
+        assert!(find_seed(&seed).is_ok());
+        for at in 0..seed.len() - 1 {
+            let (before, after) = seed.split_at(at);
+            let typo = if after.starts_with('A') { 'B' } else { 'A' };
+            assert!(find_seed(before).is_err());
+            assert!(find_seed(&format!("{before}{typo}{}", &after[1..])).is_err());
+        }
+    }
 }

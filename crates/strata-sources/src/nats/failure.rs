@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::limits::MAX_SUBJECTS;
-use crate::net::{ErrorClass, classify};
 use crate::tls;
 
 /// The reason why a NATS request failed. Never contains credentials.
@@ -138,16 +137,6 @@ pub enum NatsFailure {
 }
 
 impl NatsFailure {
-    pub(super) fn from_io(error: &io::Error, timed_out: Self) -> Self {
-        match classify(error) {
-            ErrorClass::Dns => Self::Dns,
-            ErrorClass::Refused => Self::Refused,
-            ErrorClass::TimedOut => timed_out,
-            ErrorClass::Tls(reason) => Self::Tls(reason),
-            ErrorClass::Protocol | ErrorClass::Other => Self::Connection(error.to_string()),
-        }
-    }
-
     #[expect(clippy::too_many_lines, reason = "one arm per variant")]
     fn describe(&self) -> (String, String) {
         let (message, help): (String, &str) = match self {

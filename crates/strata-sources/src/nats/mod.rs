@@ -1,8 +1,9 @@
-//! A minimal blocking NATS client that reads key-value buckets, object stores and streams.
+//! Reads key-value buckets, object stores and streams from NATS.
 //!
-//! Strata makes a few read-only requests, one at a time. The official client, `async-nats`, would add an
-//! async runtime and dozens of crates to every build. The tests use it to write the data that this client
-//! reads back from a real server.
+//! `async-nats` connects, logs in, reconnects and carries the messages. Users' permissions and
+//! contexts are written for nats.go, which `ccm` and the `nats` CLI use, so nats.go decides where
+//! the two differ. That is why `jetstream` and `object` make their few API requests themselves:
+//! the object store of `async-nats` needs other permissions, and leaves its consumers behind.
 //!
 //! ADR numbers refer to nats-io/nats-architecture-and-design, and "client protocol" to
 //! <https://docs.nats.io/reference/reference-protocols/nats-protocol>.
@@ -13,11 +14,9 @@ mod context;
 mod credentials;
 mod failure;
 mod jetstream;
-mod nkey;
 mod object;
 mod options;
 mod reference;
-mod wire;
 
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
@@ -25,7 +24,7 @@ use std::time::Duration;
 use jiff::SignedDuration;
 
 use crate::fetch::Options;
-use crate::net::Deadline;
+use crate::runtime::Runtime;
 
 use connect::Connector;
 use connection::Connection;
@@ -36,9 +35,6 @@ use options::redact_servers;
 /// Values of `NATS_SOCKS_PROXY` that disable the proxy (`WithSocksProxy` in nats-io/jsm.go).
 const NO_PROXY: [&str; 3] = ["none", "NONE", "-"];
 
-/// How often a read starts over after losing its connection.
-const MAX_RETRIES: u32 = 3;
-
 /// Connects on first use and reuses the connection.
 pub(crate) struct Client {
     options: NatsOptions,
@@ -46,13 +42,12 @@ pub(crate) struct Client {
     whole_limit: Duration,
     /// The options merged with the context.
     complete: OnceLock<NatsOptions>,
-    /// Set once a server has accepted a connection.
     session: Mutex<Option<Session>>,
 }
 
 struct Session {
     connector: Connector,
-    idle: Option<Connection>,
+    open: Option<(Connection, Runtime)>,
 }
 
 impl Client {
@@ -75,7 +70,7 @@ impl Client {
     }
 
     pub(crate) fn get(&self, bucket: &str, key: &str) -> Result<Vec<u8>, NatsFailure> {
-        self.run(|connection| connection.value(bucket, key))
+        self.run(async |connection| connection.value(bucket, key).await)
     }
 
     pub(crate) fn object(
@@ -84,49 +79,43 @@ impl Client {
         name: &str,
         limit: u64,
     ) -> Result<Vec<u8>, NatsFailure> {
-        self.run(|connection| connection.object(bucket, name, limit))
+        self.run(async |connection| connection.object(bucket, name, limit).await)
     }
 
     pub(crate) fn latest(&self, stream: &str, filter: &str) -> Result<Vec<Vec<u8>>, NatsFailure> {
-        self.run(|connection| connection.latest(stream, filter))
+        self.run(async |connection| connection.latest(stream, filter).await)
     }
 
     fn run<T>(
         &self,
-        operation: impl Fn(&mut Connection) -> Result<T, NatsFailure>,
+        read: impl AsyncFn(&mut Connection) -> Result<T, NatsFailure>,
     ) -> Result<T, NatsFailure> {
         let options = self.complete()?;
         let timeout = self.timeout(options)?;
         let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
-        let Session { connector, idle } = match &mut *session {
+        let Session { connector, open } = match &mut *session {
             Some(session) => session,
             none => {
-                let mut connector = Connector::new(options, self.connect_limit)?;
-                let stream = connector.connect(Deadline::after(Duration::MAX))?;
-                none.insert(Session {
-                    connector,
-                    idle: Some(Connection::new(stream, options, timeout)?),
-                })
+                let connector = Connector::new(options, self.connect_limit)?;
+                none.insert(Session { connector, open: None })
             }
         };
-        let deadline = Deadline::after(timeout);
-        let mut retries = 0..MAX_RETRIES;
-        loop {
-            let mut connection = match idle.take() {
-                Some(connection) => connection,
-                None => Connection::new(connector.reconnect(deadline)?, options, timeout)?,
-            };
-            connection.set_deadline(deadline);
-            let result = operation(&mut connection);
-            match result {
-                // Servers restart, and drop idle clients that miss their pings. Reads are safe to repeat.
-                Err(NatsFailure::Connection(_)) if retries.next().is_some() => continue,
-                Ok(_) | Err(NatsFailure::NoKey | NatsFailure::Deleted) => *idle = Some(connection),
-                // The connection may have stopped in the middle of a frame.
-                Err(_) => {}
+        let (connection, runtime) = match &mut *open {
+            Some(open) => open,
+            closed => {
+                let runtime =
+                    Runtime::start().map_err(|error| NatsFailure::Connection(error.to_string()))?;
+                let connection = runtime.block_on(connector.connect(options, timeout))?;
+                closed.insert((connection, runtime))
             }
-            return result;
+        };
+        let result = runtime.block_on(connection.read_within(timeout, read));
+        // The server reports a forbidden inbox only once per connection. Rejected credentials
+        // must not be tried again in the background.
+        if matches!(result, Err(NatsFailure::NoAnswer | NatsFailure::CredentialsRefused)) {
+            *open = None;
         }
+        result
     }
 
     fn timeout(&self, options: &NatsOptions) -> Result<Duration, NatsFailure> {

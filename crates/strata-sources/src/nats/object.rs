@@ -2,92 +2,137 @@
 
 use std::time::Duration;
 
+use async_nats::{Message, StatusCode, Subscriber};
 use base64ct::{Base64Url, Base64UrlUnpadded, Encoding as _};
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
 use super::connection::{Connection, interrupted};
 use super::failure::NatsFailure;
-use super::jetstream::{STREAM_NOT_FOUND, invalid_reply, is_bucket_name, parse_reply};
-use super::wire::Message;
+use super::jetstream::{STREAM_NOT_FOUND, invalid_reply, is_bucket_name, parse};
 use crate::limits::MAX_REDIRECTS;
-
-/// Marks a heartbeat or a flow control request (ADR-9).
-const STATUS_CONTROL: u16 = 100;
 
 const HEARTBEAT_NANOS: u64 = 5_000_000_000;
 
 /// After two missed heartbeats the consumer is gone, probably with the cluster member that ran it.
 const MAX_SILENCE: Duration = Duration::from_nanos(2 * HEARTBEAT_NANOS);
 
+/// The time to wait for the server to delete a consumer.
+const DELETE_TIME: Duration = Duration::from_secs(2);
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    /// Names the subject of the chunks.
+    nuid: String,
+    size: Option<u64>,
+    digest: Option<String>,
+    deleted: bool,
+    options: Option<MetadataOptions>,
+}
+
+#[derive(Deserialize)]
+struct MetadataOptions {
+    link: Option<Link>,
+}
+
+#[derive(Deserialize)]
+struct Link {
+    bucket: String,
+    name: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct Consumer {
+    name: String,
+}
+
 impl Connection {
     /// Reads an object, following links. Stops as soon as it exceeds `limit` bytes.
-    pub(super) fn object(
+    pub(super) async fn object(
         &mut self,
         bucket: &str,
         name: &str,
         limit: u64,
     ) -> Result<Vec<u8>, NatsFailure> {
-        let (mut bucket, mut name) = (bucket.to_owned(), name.to_owned());
+        let mut bucket = bucket.to_owned();
+        let mut name = name.to_owned();
         for _ in 0..=MAX_REDIRECTS {
-            let metadata = self.metadata(&bucket, &name)?;
-            let link = &metadata["options"]["link"];
-            (bucket, name) = match (link["bucket"].as_str(), link["name"].as_str()) {
-                (None, _) => return self.download(&bucket, &metadata, limit),
-                (Some(bucket), Some(name)) => (bucket.to_owned(), name.to_owned()),
-                (Some(_), None) => {
-                    return Err(NatsFailure::Server("the object is a link to a bucket".to_owned()));
-                }
+            let mut metadata = self.metadata(&bucket, &name).await?;
+            let Some(link) = metadata.options.take().and_then(|options| options.link) else {
+                return self.download(&bucket, &metadata, limit).await;
             };
+            bucket = link.bucket;
+            name = link.name.ok_or_else(|| refusal("the object is a link to a bucket"))?;
         }
-        Err(NatsFailure::Server("too many levels of object links".to_owned()))
+        Err(refusal("too many levels of object links"))
     }
 
-    fn metadata(&mut self, bucket: &str, name: &str) -> Result<Value, NatsFailure> {
+    async fn metadata(&mut self, bucket: &str, name: &str) -> Result<Metadata, NatsFailure> {
+        let no_bucket = || NatsFailure::NoObjectBucket { bucket: bucket.to_owned() };
+        if !is_bucket_name(bucket) {
+            return Err(no_bucket());
+        }
         let stream = format!("OBJ_{bucket}");
-        let config = if is_bucket_name(bucket) { self.stream_config(&stream)? } else { None };
-        let config =
-            config.ok_or_else(|| NatsFailure::NoObjectBucket { bucket: bucket.to_owned() })?;
+        let info = self.stream_info(&stream, json!({})).await?.ok_or_else(no_bucket)?;
         let subject = format!("$O.{bucket}.M.{}", Base64Url::encode_string(name.as_bytes()));
-        let message =
-            self.last_message(&stream, &config, &subject)?.ok_or(NatsFailure::NoObject)?;
-        let metadata: Value =
-            serde_json::from_slice(&message.payload).map_err(|_| invalid_reply())?;
-        if metadata["deleted"] == true { Err(NatsFailure::NoObject) } else { Ok(metadata) }
+        let message = self.last_message(&stream, &info, &subject).await?;
+        let metadata: Metadata = parse(&message.ok_or(NatsFailure::NoObject)?.payload)?;
+        if metadata.deleted { Err(NatsFailure::NoObject) } else { Ok(metadata) }
     }
 
-    fn download(
+    async fn download(
         &mut self,
         bucket: &str,
-        metadata: &Value,
+        metadata: &Metadata,
         limit: u64,
     ) -> Result<Vec<u8>, NatsFailure> {
-        let (id, size) =
-            (metadata["nuid"].as_str().ok_or_else(invalid_reply)?, metadata["size"].as_u64());
-        let content = if size == Some(0) { Vec::new() } else { self.chunks(bucket, id, limit)? };
+        let content = match metadata.size {
+            Some(0) => Vec::new(),
+            _ if metadata.nuid.is_empty() => return Err(invalid_reply()),
+            _ => self.chunks(bucket, &metadata.nuid, limit).await?,
+        };
         if content.len() as u64 > limit {
             return Ok(content);
         }
-        if size.is_some_and(|size| size > content.len() as u64) {
-            return Err(NatsFailure::Server("the object is missing chunks".to_owned()));
+        if metadata.size.is_some_and(|size| size > content.len() as u64) {
+            return Err(refusal("the object is missing chunks"));
         }
         let actual =
             format!("SHA-256={}", Base64UrlUnpadded::encode_string(&Sha256::digest(&content)));
-        if metadata["digest"].as_str().is_some_and(|digest| digest.trim_end_matches('=') != actual)
-        {
-            return Err(NatsFailure::Server("the object does not match its digest".to_owned()));
+        if metadata.digest.as_ref().is_some_and(|digest| digest.trim_end_matches('=') != actual) {
+            return Err(refusal("the object does not match its digest"));
         }
         Ok(content)
     }
 
-    /// Reads the chunks through an ordered consumer (ADR-17), which the server removes afterwards.
-    fn chunks(&mut self, bucket: &str, id: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
-        let inbox = self.new_inbox()?;
-        let subscription = self.subscribe(&inbox)?;
-        let consumer = json!({
-            "stream_name": format!("OBJ_{bucket}"),
+    /// Reads the chunks through an ordered consumer (ADR-17).
+    async fn chunks(&mut self, bucket: &str, id: &str, limit: u64) -> Result<Vec<u8>, NatsFailure> {
+        let stream = format!("OBJ_{bucket}");
+        let (inbox, mut messages) = self.inbox().await?;
+        let consumer =
+            self.create_consumer(&stream, &format!("$O.{bucket}.C.{id}"), &inbox).await?;
+        let content = self.receive(&mut messages, limit).await;
+        drop(messages);
+        // An account may limit its consumers. If this one cannot be deleted, it expires in seconds.
+        let endpoint = format!("CONSUMER.DELETE.{stream}.{}", consumer.name);
+        let _ = tokio::time::timeout(DELETE_TIME, self.request(&endpoint, String::new())).await;
+        content
+    }
+
+    /// Permissions for nats.go allow the endpoint with a name and a filter. The short one serves
+    /// users who have only that, and servers before 2.9.
+    async fn create_consumer(
+        &mut self,
+        stream: &str,
+        filter: &str,
+        inbox: &str,
+    ) -> Result<Consumer, NatsFailure> {
+        let mut query = json!({
+            "stream_name": stream,
             "config": {
-                "filter_subject": format!("$O.{bucket}.C.{id}"),
+                "filter_subject": filter,
                 "deliver_subject": inbox,
                 "deliver_policy": "all",
                 "ack_policy": "none",
@@ -97,52 +142,72 @@ impl Connection {
                 "num_replicas": 1,
             },
         });
-        // Chunks can arrive before the reply, so one loop handles both.
-        let reply_to =
-            self.start_request(&format!("CONSUMER.CREATE.OBJ_{bucket}"), &consumer.to_string())?;
-        let (mut content, mut received, mut done) = (Vec::new(), 0, false);
-        while !done && content.len() as u64 <= limit {
-            let message = self.next_message(MAX_SILENCE)?;
-            if message.subject == reply_to {
-                parse_reply(&message, STREAM_NOT_FOUND)?.ok_or(NatsFailure::NoObject)?;
+        let short = format!("CONSUMER.CREATE.{stream}");
+        let unnamed = query.clone();
+        let name = self.unique_name();
+        let long = format!("{short}.{name}.{filter}");
+        query["config"]["name"] = name.into();
+        let created = match self.call(&long, &query, STREAM_NOT_FOUND).await {
+            Err(NatsFailure::NoAnswer | NatsFailure::NoJetStream) => {
+                self.call(&short, &unnamed, STREAM_NOT_FOUND).await
             }
-            if message.subscription != subscription {
-                continue;
-            }
-            let stalled = message.header("Nats-Consumer-Stalled");
-            let (sent, pending) = match (message.status(), message.reply_to.as_deref().or(stalled))
-            {
-                (None, _) => {
+            result => result,
+        };
+        created?.ok_or(NatsFailure::NoObject)
+    }
+
+    async fn receive(
+        &mut self,
+        messages: &mut Subscriber,
+        limit: u64,
+    ) -> Result<Vec<u8>, NatsFailure> {
+        let mut content = Vec::new();
+        let mut received = 0;
+        while content.len() as u64 <= limit {
+            let message = self.next_message(messages, MAX_SILENCE).await?;
+            let (sent, pending) = match message.status {
+                None => {
                     content.extend_from_slice(&message.payload);
                     received += 1;
                     progress(&message).ok_or_else(invalid_reply)?
                 }
-                (Some(STATUS_CONTROL), Some(subject)) => {
-                    self.acknowledge(subject)?;
-                    continue;
-                }
-                // A consumer that is idle but not stalled has nothing left to send.
-                (Some(STATUS_CONTROL), None) => {
+                // The status of a heartbeat, and of a flow control request (ADR-9).
+                Some(StatusCode::IDLE_HEARTBEAT) => {
+                    let stalled = header(&message, "Nats-Consumer-Stalled");
+                    if let Some(subject) = message.reply.as_deref().or(stalled) {
+                        self.acknowledge(subject).await?;
+                        continue;
+                    }
+                    // A consumer that is idle but not stalled has nothing left to send.
                     let sent =
-                        message.header("Nats-Last-Consumer").and_then(|sent| sent.parse().ok());
+                        header(&message, "Nats-Last-Consumer").and_then(|it| it.parse().ok());
                     (sent.ok_or_else(invalid_reply)?, 0)
                 }
-                (Some(_), _) => return Err(interrupted()),
+                Some(_) => return Err(interrupted()),
             };
             // Chunks get lost when a link between two servers breaks.
             if sent != received {
                 return Err(interrupted());
             }
-            done = pending == 0;
+            if pending == 0 {
+                break;
+            }
         }
-        self.unsubscribe(&subscription)?;
         Ok(content)
     }
 }
 
+fn refusal(reason: &str) -> NatsFailure {
+    NatsFailure::Server(reason.to_owned())
+}
+
+fn header<'m>(message: &'m Message, name: &str) -> Option<&'m str> {
+    Some(message.headers.as_ref()?.get(name)?.as_str())
+}
+
 /// Returns the numbers of sent and pending chunks from either form of the `$JS.ACK` subject (ADR-15).
 fn progress(chunk: &Message) -> Option<(u64, u64)> {
-    let tokens: Vec<&str> = chunk.reply_to.as_ref()?.split('.').collect();
+    let tokens: Vec<&str> = chunk.reply.as_ref()?.split('.').collect();
     let start = if tokens.len() == 9 { 6 } else { 8 };
     let [sent, _timestamp, pending] = tokens.get(start..)?.first_chunk()?;
     sent.parse().ok().zip(pending.parse().ok())

@@ -12,8 +12,11 @@ use super::reference::Setting;
 /// Unset fields come from the `nats` CLI context named by `context`. If neither a context nor a
 /// server is set, Strata tries the context `CCM` and then the selected one.
 ///
-/// The first of `user`, `creds`, `nkey`, `jwt` and `token` that is set wins. Each secret may be a
-/// reference: `file://PATH`, `env://NAME` or `data:;base64,…`.
+/// The first of `user`, `creds`, `nkey` and `jwt` that is set wins, and `token` is sent in addition.
+/// Each secret may be a reference: `file://PATH`, `env://NAME` or `data:;base64,…`. User info in a
+/// server's URL applies to that server, and replaces all of them but `creds` and `jwt`.
+///
+/// A `tls://` URL, `tls_ca`, `tls_cert` or `tls_first` makes TLS required for all servers.
 #[derive(Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct NatsOptions {
@@ -101,13 +104,9 @@ impl NatsOptions {
         }
     }
 
-    pub(super) fn redacted_server(&self) -> String {
-        redact_servers(self.server.as_deref().unwrap_or_default())
-    }
-
-    pub(super) fn has_credentials(&self) -> bool {
-        let texts = [&self.user, &self.token, &self.jwt];
-        texts.into_iter().any(Option::is_some) || self.creds.is_some() || self.nkey.is_some()
+    /// Whether there are credentials other than a token, which goes with any of them.
+    pub(super) fn has_identity(&self) -> bool {
+        self.user.is_some() || self.creds.is_some() || self.nkey.is_some() || self.jwt.is_some()
     }
 
     pub(super) fn setting<'a>(&'a self, name: &'static str, value: &'a str) -> Setting<'a> {

@@ -21,7 +21,7 @@ fn site() -> Web {
     Web::plain(|asked| {
         let coding = asked.path.trim_start_matches('/').to_owned();
         let body = match coding.as_str() {
-            "gzip" | "x-gzip" | "GZip" => gzip(TEXT.as_bytes()),
+            "gzip" | "x-gzip" | "GZip" | "aws-chunked,gzip" => gzip(TEXT.as_bytes()),
             "gzip,%20gzip" => gzip(&gzip(TEXT.as_bytes())),
             "deflate" => {
                 let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
@@ -42,7 +42,16 @@ fn site() -> Web {
 #[test]
 fn a_document_is_decompressed() {
     let web = site();
-    for coding in ["gzip", "x-gzip", "GZip", "gzip, gzip", "deflate", "deflate,identity"] {
+    for coding in [
+        "gzip",
+        "x-gzip",
+        "GZip",
+        "gzip, gzip",
+        "deflate",
+        "deflate,identity",
+        "UTF-8",
+        "aws-chunked,gzip",
+    ] {
         let document = Fetcher::new(Options::default()).fetch(&web.url(&format!("/{coding}")));
         assert_eq!(&*document.unwrap().text, TEXT, "{coding}");
     }

@@ -24,6 +24,8 @@ mod nats_recovery;
 #[cfg(feature = "nats")]
 mod nats_server;
 #[cfg(feature = "http")]
+mod post;
+#[cfg(feature = "http")]
 mod proxies;
 #[cfg(unix)]
 mod publish;

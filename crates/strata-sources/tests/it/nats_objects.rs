@@ -92,3 +92,27 @@ fn needs_no_flow_control_permission_within_the_first_window() {
         assert!(get(&fetcher).unwrap() == content);
     }
 }
+
+#[test]
+fn works_with_the_permissions_and_limits_of_nats_go() {
+    let users = r#"no_auth_user: admin
+        accounts { A: { jetstream: { max_consumers: 1 }, users: [
+            { user: admin, password: x },
+            { user: me, password: x, permissions: { subscribe: "_INBOX.>", publish: [
+                "$JS.API.STREAM.INFO.OBJ_B", "$JS.API.DIRECT.GET.OBJ_B.>",
+                "$JS.API.CONSUMER.CREATE.OBJ_B.*.$O.B.C.>", "$JS.API.CONSUMER.DELETE.OBJ_B.*"
+            ] } }
+        ] } }"#;
+    let Some(server) = start(users) else { return };
+    let content = put(&server, 300_000);
+    let with_limit = |max_bytes| {
+        get(&client(&server, |options| {
+            options.nats.server = Some(format!("me:x@{}", server.address));
+            options.max_bytes = max_bytes;
+        }))
+    };
+    for _ in 0..3 {
+        assert!(with_limit(1 << 20).unwrap() == content);
+        assert!(matches!(with_limit(5), Err(FetchError::TooLarge { .. })));
+    }
+}

@@ -127,10 +127,10 @@ fn reads_subjects_up_to_the_limit() {
 
 #[test]
 fn connects_over_ipv6() {
-    let Some(server) = TcpListener::bind("[::1]:0").ok().and_then(|_| start("host: \"::1\""))
-    else {
+    if !strata_testing::require(TcpListener::bind("[::1]:0").is_ok(), "there is no IPv6") {
         return;
-    };
+    }
+    let Some(server) = start("host: \"::1\"") else { return };
     assert!(server.address.starts_with("[::1]"));
     assert!(matches!(
         failure(client(&server, |_| ()).fetch("kv://B/a")),
@@ -214,5 +214,50 @@ fn never_falls_back_to_plaintext() {
     ] {
         let failure = failure(fetcher.fetch("kv://B/a"));
         assert!(matches!(failure, NatsFailure::Tls(_) | NatsFailure::Connection(_)), "{failure:?}");
+    }
+}
+
+#[test]
+fn any_tls_setting_requires_tls() {
+    let directory = tempfile::tempdir().unwrap();
+    let [pem, other] = ["own", "other"].map(|name| {
+        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let path = directory.path().join(name);
+        fs::write(&path, made.cert.pem() + &made.signing_key.serialize_pem()).unwrap();
+        path
+    });
+    let Some(plain) = start("") else { return };
+    let settings: [&dyn Fn(&mut Options); 4] = [
+        &|options| options.ca_file = Some(pem.clone()),
+        &|options| options.nats.tls_ca = Some(pem.clone()),
+        &|options| {
+            options.nats.tls_cert = Some(pem.clone());
+            options.nats.tls_key = Some(pem.clone());
+        },
+        &|options| options.nats.server = Some(format!("tls://{},{}", free_address(), plain.url())),
+    ];
+    for set in settings {
+        assert_eq!(
+            failure(client(&plain, set).fetch("kv://B/a")).message(),
+            "TLS connection to the NATS server failed: the server does not offer TLS"
+        );
+    }
+
+    let both = format!("tls {{ cert_file: {pem:?}, key_file: {pem:?} }}\nallow_non_tls: true");
+    let both = start(&both).unwrap();
+    let with = |ca| failure(client(&both, |options| options.nats.tls_ca = ca).fetch("kv://B/a"));
+    assert!(matches!(with(Some(pem)), NatsFailure::NoBucket { .. }));
+    assert!(matches!(with(Some(other)), NatsFailure::Tls(_)));
+    assert!(matches!(with(None), NatsFailure::NoBucket { .. }));
+}
+
+#[test]
+fn a_forbidden_inbox_is_reported_each_time() {
+    let users = r#"authorization { users: [{ user: me, password: x, permissions: { subscribe: "mine.>" } }] }"#;
+    let Some(server) = start(users) else { return };
+    let fetcher =
+        client(&server, |options| options.nats.server = Some(format!("me:x@{}", server.address)));
+    for _ in 0..2 {
+        assert!(matches!(failure(fetcher.key_value("B", "a")), NatsFailure::NoAnswer));
     }
 }

@@ -36,6 +36,24 @@ fn a_server_that_is_down_does_not_hide_wrong_credentials() {
 }
 
 #[test]
+fn each_server_gets_the_credentials_in_its_own_url() {
+    let Some(one) = start("authorization { token: one }") else { return };
+    let two = start("authorization { token: two }").unwrap();
+    two.fill(ConnectOptions::with_token("two".into()), "B", &[("a", Some("1"))]);
+    let get = |servers: String, token: &str| {
+        let fetcher = client(&one, |options| {
+            options.nats.server = Some(servers);
+            options.nats.token = Some(token.to_owned());
+        });
+        fetcher.key_value("B", "a")
+    };
+    get(format!("wrong@{},two@{}", one.address, two.address), "unused").unwrap();
+    get(format!("{},{}", one.address, two.address), "two").unwrap();
+    let elsewhere = get(format!("two@{},{}", free_address(), two.address), "wrong");
+    assert!(matches!(failure(elsewhere), NatsFailure::CredentialsRefused));
+}
+
+#[test]
 fn waits_for_a_restart_and_keeps_the_credentials() {
     let Some(mut server) = start("authorization { token: x }") else { return };
     server.fill(ConnectOptions::with_token("x".into()), "B", &[("a", Some("1"))]);

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use async_nats::ConnectOptions;
 use async_nats::jetstream::{self, Context, stream};
+use strata_testing::{require, skip};
 use tempfile::TempDir;
 use tokio::runtime::Builder;
 
@@ -22,7 +23,6 @@ pub(crate) struct NatsServer {
 impl NatsServer {
     /// Replaces `{directory}` in the configuration with the temporary directory. If `nats-server`
     /// is not installed, returns `None`, or fails in CI.
-    #[expect(clippy::print_stderr, reason = "reports a skipped test")]
     pub(crate) fn start(configuration: &str) -> Option<NatsServer> {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_str().unwrap();
@@ -39,9 +39,7 @@ impl NatsServer {
                 Some(NatsServer { process, address, directory })
             }
             Err(error) => {
-                let needed = std::env::var("CI").as_deref() == Ok("true");
-                assert!(!needed, "nats-server is needed: {error}");
-                eprintln!("skipped: `nats-server` is not installed");
+                skip(&format!("`nats-server` does not start: {error}"));
                 None
             }
         }
@@ -137,15 +135,11 @@ impl Drop for NatsServer {
 }
 
 /// Whether the installed server is version `2.{minor}` or later.
-#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 pub(crate) fn is_at_least(minor: u32) -> bool {
-    let Ok(output) = Command::new("nats-server").arg("-v").output() else { return false };
-    let version = String::from_utf8(output.stdout).unwrap();
-    let installed: u32 = version.split('.').nth(1).unwrap().parse().unwrap();
-    if installed < minor {
-        eprintln!("skipped: needs nats-server 2.{minor}");
-    }
-    installed >= minor
+    let version = Command::new("nats-server").arg("-v").output().map(|output| output.stdout);
+    let version = String::from_utf8(version.unwrap_or_default()).unwrap();
+    let installed: Option<u32> = version.split('.').nth(1).map(|minor| minor.parse().unwrap());
+    require(installed >= Some(minor), &format!("it needs `nats-server` 2.{minor}"))
 }
 
 pub(crate) fn free_address() -> SocketAddr {

@@ -17,13 +17,14 @@ impl<T: Read + Write> Duplex for T {}
 
 /// A step of a mock that plays both the proxy and the server behind it.
 enum Step<'a> {
+    Reconnect,
     Tls,
     Expect(&'a [u8]),
     /// The rest of the headers, with or without the proxy's credentials.
     Headers(bool),
     Send(&'a [u8]),
 }
-use Step::{Expect, Headers, Send, Tls};
+use Step::{Expect, Headers, Reconnect, Send, Tls};
 
 const DOCUMENT: Step<'_> = Send(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello");
 const GET: Step<'_> = Expect(b"GET /a HTTP/1.1");
@@ -62,6 +63,7 @@ fn fetch(proxy_scheme: &str, url: &str, script: &[Step<'_>]) -> String {
     let mut stream: Box<dyn Duplex> = Box::new(listener.accept().unwrap().0);
     for step in script {
         match *step {
+            Reconnect => stream = Box::new(listener.accept().unwrap().0),
             Tls => {
                 stream = Box::new(StreamOwned::new(
                     ServerConnection::new(Arc::clone(&tls)).unwrap(),
@@ -74,7 +76,8 @@ fn fetch(proxy_scheme: &str, url: &str, script: &[Step<'_>]) -> String {
                 assert_eq!(actual.escape_ascii().to_string(), expected.escape_ascii().to_string());
             }
             Headers(authorized) => {
-                let head = read_head(&mut stream);
+                let head =
+                    read_head(&mut stream).replace("Proxy-Authorization", "proxy-authorization");
                 assert_eq!(
                     head.contains("proxy-authorization: Basic bWU6cEBzcw=="),
                     authorized,
@@ -125,7 +128,9 @@ fn tunnels_https() {
         [Tls, Expect(line.as_bytes()), Headers(true), accept, Tls, GET, Headers(false), DOCUMENT];
     assert_eq!(fetch("https", &url, &script), "hello");
     assert_eq!(fetch("http", &url, &script[1..]), "hello");
-    let error = fetch("http", &url, &[Headers(true), Send(b"HTTP/1.1 403 No\r\n\r\n")]);
+    let refuse = || [Expect(line.as_bytes()), Headers(true), Send(b"HTTP/1.1 403 No\r\n\r\n")];
+    let script: Vec<_> = refuse().into_iter().chain([Reconnect]).chain(refuse()).collect();
+    let error = fetch("http", &url, &script);
     assert!(
         error.ends_with("it refused the tunnel (403 Forbidden)") && !error.contains('@'),
         "{error}"
@@ -142,7 +147,7 @@ fn tunnels_through_socks() {
         let url = format!("https://{host}:{port}/a");
         let request = [&[5, 1, 0], address, &port.to_be_bytes()].concat();
         let mut script = [
-            Expect(&[5, 2, 0, 2]),
+            Expect(&[5, 1, 2]),
             Send(&[5, 2]),
             Expect(b"\x01\x02me\x04p@ss"),
             Send(&[1, 0]),
@@ -155,8 +160,6 @@ fn tunnels_through_socks() {
         ];
         assert_eq!(fetch(scheme, &url, &script), "hello");
         script[3] = Send(&[1, 1]);
-        assert!(
-            fetch(scheme, &url, &script[..4]).ends_with("it rejected the user name or password")
-        );
+        assert!(fetch(scheme, &url, &script[..4]).ends_with("credentials not accepted"));
     }
 }

@@ -200,7 +200,6 @@ fn a_write_that_fails_leaves_nothing() {
 
 /// Fills a small tmpfs, if this user can mount one in a private namespace.
 #[test]
-#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn full_disk_leaves_no_partial_files() {
     let directory = tempfile::tempdir().unwrap();
     let disk = directory.path().join("disk");
@@ -215,6 +214,6 @@ fn full_disk_leaves_no_partial_files() {
     match status.ok().and_then(|status| status.code()) {
         // Two files fit, but the third does not.
         Some(0) => assert_eq!(names(directory.path()), ["a", "a.1", "disk"]),
-        other => eprintln!("skipped: cannot mount a tmpfs ({other:?})"),
+        other => strata_testing::skip(&format!("a tmpfs cannot be mounted ({other:?})")),
     }
 }

@@ -42,6 +42,20 @@ fn accepts_a_directly_trusted_certificate() {
 }
 
 #[test]
+fn accepts_a_ca_that_signs_with_p521_and_sha512() {
+    let mut authority = CertificateParams::new([]).unwrap();
+    authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    authority.distinguished_name.push(rcgen::DnType::CommonName, "CA");
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P521_SHA512).unwrap();
+    let authority = rcgen::CertifiedIssuer::self_signed(authority, key).unwrap();
+    let key = KeyPair::generate().unwrap();
+    let parameters = CertificateParams::new(["localhost".to_owned()]).unwrap();
+    let certificate = parameters.signed_by(&key, &authority).unwrap();
+    let web = Web::with_certificate(&certificate, &key, |_| answer(200, &[], "secure"));
+    assert_eq!(&*fetch(&web, "localhost", &authority.pem()).unwrap().text, "secure");
+}
+
+#[test]
 fn a_trusted_certificate_must_still_be_valid() {
     for (from, to) in [((2000, 1, 1), (2001, 1, 1)), ((3000, 1, 1), (3001, 1, 1))] {
         let web = server(|parameters| {
