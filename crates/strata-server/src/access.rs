@@ -43,7 +43,7 @@ impl Access {
         self
     }
 
-    pub(crate) fn check(&self, request: &Request<'_>) -> Result<(), Problem> {
+    pub(crate) fn check(&self, request: &Request) -> Result<(), Problem> {
         self.check_host(request)?;
         check_initiator(request)?;
         let given = request.header("authorization").and_then(token);
@@ -60,8 +60,8 @@ impl Access {
     }
 
     /// Another site can point its own name at this server, and would then be allowed to read it.
-    fn check_host(&self, request: &Request<'_>) -> Result<(), Problem> {
-        let header = request.header("host").filter(|it| !it.contains('@'));
+    fn check_host(&self, request: &Request) -> Result<(), Problem> {
+        let header = request.authority().filter(|it| !it.contains('@'));
         let Some(authority) = header.and_then(|it| it.parse::<Authority>().ok()) else {
             return Err(Problem::invalid("the request needs one valid `Host` header", "add it"));
         };
@@ -80,7 +80,7 @@ impl Access {
 }
 
 /// Other sites may link to a page. They may not embed or fetch one, or time it (W3C Fetch Metadata, 2).
-fn check_initiator(request: &Request<'_>) -> Result<(), Problem> {
+fn check_initiator(request: &Request) -> Result<(), Problem> {
     let is_foreign = matches!(request.header("sec-fetch-site"), Some("cross-site" | "same-site"));
     if is_foreign && request.header("sec-fetch-dest") != Some("document") {
         let (message, hint) = ("another site cannot load this page", "link to it instead");

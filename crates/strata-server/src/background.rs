@@ -41,7 +41,7 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
         let slot = Slot::default();
         let own = Arc::clone(&slot);
         let started = crate::spawn(move || {
-            own.get_or_init(work);
+            own.get_or_init(|| Problem::catch(work));
             is_running.store(false, Ordering::Relaxed);
         });
         if started.is_err() {

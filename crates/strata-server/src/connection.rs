@@ -1,92 +1,93 @@
-//! Connections, with one thread each. Every request is a `GET` without a body, so no more is needed.
+//! Connections. `hyper` speaks HTTP/1.1 on one thread, and hands each request to the [`Explorer`].
 
-use std::io::{self, Read as _, Write as _};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::convert::Infallible;
+use std::io;
+use std::net::TcpListener;
 use std::sync::Arc;
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use hyper::body::Incoming;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::io::AsyncWriteExt as _;
+use tokio::net::TcpStream;
+use tokio::sync::Semaphore;
+use tokio::time::{sleep, timeout};
 
 use crate::problem::Problem;
-use crate::{Explorer, Response, limits, request};
+use crate::socket::Socket;
+use crate::{Explorer, Response, limits};
 
 /// The time to wait for a client to read a last response.
 const LINGER: Duration = Duration::from_secs(1);
 
+/// `hyper` refuses a request without an explanation. So its limits are this many times ours, and a
+/// request between the two gets a message.
+const SLACK: usize = 3;
+
 /// Answers the connections of a listener, in the background, until the process ends.
 pub fn listen(listener: TcpListener, explorer: Arc<Explorer>) -> io::Result<()> {
-    crate::spawn(move || {
-        // Each connection holds a clone.
-        let open = Arc::new(());
-        for stream in listener.incoming() {
-            let Ok(mut stream) = stream else {
-                // The process is out of file descriptors, or the client has left (accept(2), "Errors").
-                thread::sleep(Duration::from_millis(10));
-                continue;
-            };
-            // A connection that fails concerns only its client.
-            if Arc::strong_count(&open) > limits::CONNECTIONS {
-                let _ = send(&mut stream, &Response::error(&Problem::busy()));
-                continue;
-            }
-            let (open, explorer) = (Arc::clone(&open), Arc::clone(&explorer));
-            let _ = crate::spawn(move || drop((serve(stream, &explorer), open)));
-        }
-    })
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        // A request holds one of these threads while it waits for its turn, or for a change.
+        .max_blocking_threads(limits::CONNECTIONS)
+        .thread_stack_size(crate::STACK_BYTES)
+        .build()?;
+    listener.set_nonblocking(true)?;
+    let listener = {
+        let _context = runtime.enter();
+        tokio::net::TcpListener::from_std(listener)?
+    };
+    crate::spawn(move || runtime.block_on(accept(listener, explorer)))
 }
 
-fn serve(mut stream: TcpStream, explorer: &Explorer) -> io::Result<()> {
-    stream.set_nodelay(true)?;
-    let mut buffer = Vec::new();
+async fn accept(listener: tokio::net::TcpListener, explorer: Arc<Explorer>) {
+    let open = Arc::new(Semaphore::new(limits::CONNECTIONS));
     loop {
-        let deadline = Instant::now() + limits::TRANSFER_TIME;
-        let length = loop {
-            match request::length(&buffer) {
-                Some(length) => break length,
-                None => read(&mut stream, &mut buffer, deadline)?,
-            }
+        let Ok((mut stream, _)) = listener.accept().await else {
+            // The process is out of file descriptors, or the client has left (accept(2), "Errors").
+            sleep(Duration::from_millis(10)).await;
+            continue;
         };
-        let response = explorer.respond(&buffer[..length]);
-        buffer.drain(..length);
-        send(&mut stream, &response)?;
-        if !response.is_persistent {
-            break;
-        }
+        // A connection that fails concerns only its client.
+        let Ok(permit) = Arc::clone(&open).try_acquire_owned() else {
+            let busy = Response::error(&Problem::busy());
+            let _ = timeout(LINGER, stream.write_all((busy.head() + busy.body()).as_bytes())).await;
+            continue;
+        };
+        let explorer = Arc::clone(&explorer);
+        tokio::spawn(async move {
+            let _ = serve(stream, explorer).await;
+            drop(permit);
+        });
     }
+}
+
+async fn serve(mut stream: TcpStream, explorer: Arc<Explorer>) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let service = service_fn(move |request| answer(request, Arc::clone(&explorer)));
+    // After an error, `hyper` has sent what there was to say.
+    let _ = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(limits::TRANSFER_TIME)
+        .max_buf_size(SLACK * limits::REQUEST_BYTES)
+        .max_headers(SLACK * limits::HEADERS)
+        .half_close(true)
+        .title_case_headers(true)
+        .serve_connection(TokioIo::new(Socket::new(&mut stream)), service)
+        .await;
     // Closing with unread input would discard the response (RFC 9112, 9.6).
-    stream.shutdown(Shutdown::Write)?;
-    let deadline = Instant::now() + LINGER;
-    loop {
-        buffer.clear();
-        read(&mut stream, &mut buffer, deadline)?;
-    }
-}
-
-/// Appends at least one byte. The end of the stream is an error.
-fn read(stream: &mut TcpStream, buffer: &mut Vec<u8>, deadline: Instant) -> io::Result<()> {
-    let mut chunk = [0; 4096];
-    stream.set_read_timeout(Some(time_left(deadline)?))?;
-    match stream.read(&mut chunk)? {
-        0 => return Err(io::ErrorKind::UnexpectedEof.into()),
-        size => buffer.extend(&chunk[..size]),
-    }
+    stream.shutdown().await?;
+    timeout(LINGER, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await??;
     Ok(())
 }
 
-/// The body is not copied, because the allocator would keep that much for each connection.
-fn send(stream: &mut TcpStream, response: &Response) -> io::Result<()> {
-    let deadline = Instant::now() + limits::TRANSFER_TIME;
-    for part in [response.head().as_str(), if response.is_head { "" } else { response.body() }] {
-        let mut bytes = part.as_bytes();
-        while !bytes.is_empty() {
-            stream.set_write_timeout(Some(time_left(deadline)?))?;
-            bytes = &bytes[stream.write(bytes)?..];
-        }
-    }
-    Ok(())
-}
-
-/// A socket's own timeout starts again with each byte, so a slow client could stay forever.
-fn time_left(deadline: Instant) -> io::Result<Duration> {
-    let left = deadline.saturating_duration_since(Instant::now());
-    if left.is_zero() { Err(io::ErrorKind::TimedOut.into()) } else { Ok(left) }
+async fn answer(
+    request: http::Request<Incoming>,
+    explorer: Arc<Explorer>,
+) -> Result<http::Response<String>, Infallible> {
+    let (head, _body) = request.into_parts();
+    let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;
+    Ok(response.unwrap_or_else(|_| Response::error(&Problem::internal())).into_http())
 }

@@ -6,14 +6,14 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use http::StatusCode;
-use strata_diagnostics::{Diagnostic, Report};
+use strata_diagnostics::{Diagnostic, Report, SourceMap};
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
 use crate::findings::{self, Finding};
 use crate::pool::Pool;
 use crate::problem::Problem;
-use crate::request::Request;
+use crate::request::{self, Request};
 use crate::snapshot::Snapshot;
 use crate::{Access, Address, Checkout, Response, address, assets, hdm, html, limits, lock, views};
 
@@ -85,16 +85,25 @@ impl Explorer {
     }
 
     /// Answers a request, given as its line and its headers.
+    ///
+    /// A panic while answering gives status 500.
     pub fn respond(&self, head: &[u8]) -> Response {
+        match request::parse(head) {
+            Ok(head) => self.answer(head),
+            Err(problem) => Response::error(&problem),
+        }
+    }
+
+    pub(crate) fn answer(&self, head: http::request::Parts) -> Response {
         let start = Instant::now();
-        let request = match Request::parse(head) {
-            Ok(request) => request,
-            Err(problem) => return Response::error(&problem),
-        };
-        let allowed = self.access.check(&request);
-        let mut response = allowed.as_ref().map_or_else(Response::error, |()| self.route(&request));
-        response.is_head = request.is_head;
-        response.is_persistent = request.is_persistent && allowed.is_ok();
+        let result = Problem::catch(|| {
+            let request = Request::new(head)?;
+            self.access.check(&request)?;
+            let mut response = self.route(&request);
+            response.is_persistent = request.is_persistent();
+            Ok(response)
+        });
+        let mut response = result.unwrap_or_else(|problem| Response::error(&problem));
         response.time = start.elapsed();
         response
     }
@@ -119,9 +128,9 @@ impl Explorer {
         lock(&self.last_request).elapsed()
     }
 
-    fn route(&self, request: &Request<'_>) -> Response {
+    fn route(&self, request: &Request) -> Response {
         *lock(&self.last_request) = Instant::now();
-        let owned = address::segments(request.path);
+        let owned = address::segments(request.path());
         let segments: Vec<_> = owned.iter().map(String::as_str).collect();
         if let ["assets", name] = segments[..]
             && let Some(response) = assets::response(name)
@@ -130,13 +139,13 @@ impl Explorer {
         }
         match &segments[..] {
             ["api"] | ["api", "openapi.json"] => assets::openapi(),
-            ["api", "site"] => self.follow(request.query),
+            ["api", "site"] => self.follow(request.query()),
             ["api", "v1", ..] => self.api(move |state| hdm::answer(&state.site, &owned[2..])),
-            ["api", rest @ ..] => match Address::parse(rest, request.query, true) {
+            ["api", rest @ ..] => match Address::parse(rest, request.query(), true) {
                 Ok(address) => self.api(move |state| views::json(state, &address)),
                 Err(problem) => Response::error(&problem),
             },
-            page => match Address::parse(page, request.query, false) {
+            page => match Address::parse(page, request.query(), false) {
                 Ok(address) => self.page(&address),
                 Err(problem) => {
                     html::document(&self.state(), None, &html::Page::of_problem(&problem))
@@ -219,7 +228,10 @@ impl Explorer {
             let mut is_done = false;
             while !is_done {
                 let site = explorer.state().site;
-                let findings = findings::lint(&site).into();
+                // A failure must not look like a site without findings.
+                let findings = Problem::catch(|| Ok(findings::lint(&site)))
+                    .unwrap_or_else(|it| vec![Finding::new(&it.0.error, &SourceMap::default())])
+                    .into();
                 explorer.change(|state| {
                     is_done = Arc::ptr_eq(&site, &state.site);
                     state.findings = Some(findings);

@@ -41,6 +41,7 @@ mod request;
 mod response;
 mod revisions;
 mod snapshot;
+mod socket;
 mod views;
 mod watch;
 
@@ -52,9 +53,11 @@ pub use explorer::Explorer;
 pub use response::Response;
 pub use watch::Watcher;
 
-/// Starts a thread with as much stack as a main thread has on Linux, which the nesting limits assume.
+/// As much as a main thread has on Linux, which the nesting limits assume.
+const STACK_BYTES: usize = 8 << 20;
+
 fn spawn(work: impl FnOnce() + Send + 'static) -> std::io::Result<()> {
-    std::thread::Builder::new().stack_size(8 << 20).spawn(work).map(drop)
+    std::thread::Builder::new().stack_size(STACK_BYTES).spawn(work).map(drop)
 }
 
 /// Locks a mutex. None of them guards state that a panic could leave half-written.

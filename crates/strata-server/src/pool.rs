@@ -1,9 +1,9 @@
 //! The threads that compute responses, in the order of the requests.
 //!
-//! The allocator keeps memory for each thread, so the threads of connections must not do the work.
+//! The allocator keeps memory for each thread, so the threads that wait for a response must not
+//! compute it. A pool of rayon would not do: `parallel::map` does not spread work from its workers.
 
 use std::io;
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::mpsc::{Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
@@ -38,10 +38,10 @@ impl Pool {
         let job = move || {
             if start.elapsed() < limits::WAITING_TIME {
                 // The caller is waiting, so this cannot fail.
-                let _ = sender.send(catch_unwind(AssertUnwindSafe(work)));
+                let _ = sender.send(Problem::catch(work));
             }
         };
         let result = self.0.send(Box::new(job)).ok().and_then(|()| result.recv().ok());
-        result.ok_or_else(Problem::busy)?.unwrap_or_else(|panic| resume_unwind(panic))
+        result.ok_or_else(Problem::busy)?
     }
 }

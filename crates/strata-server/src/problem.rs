@@ -1,5 +1,7 @@
 //! The reasons why a request has no answer.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use http::StatusCode;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Report, SourceMap};
 
@@ -53,6 +55,18 @@ impl Problem {
     pub(crate) fn busy() -> Self {
         let (status, hint) = (StatusCode::SERVICE_UNAVAILABLE, "try again in a moment");
         Self::new(status, "serve-busy", "the server has too many requests", hint)
+    }
+
+    /// The message of a panic may hold a secret, so this says nothing about it.
+    pub(crate) fn internal() -> Self {
+        let hint = "please report it with the address, and the location in the server's output";
+        Self::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "this is a bug in strata", hint)
+    }
+
+    /// Runs `work`, and turns a panic into [`Self::internal`]. Snapshots are immutable, so no other
+    /// request sees its effects.
+    pub(crate) fn catch<T>(work: impl FnOnce() -> Result<T, Self>) -> Result<T, Self> {
+        catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| Err(Self::internal()))
     }
 
     pub(crate) fn is_pending(&self) -> bool {

@@ -24,8 +24,6 @@ pub struct Response {
     body: String,
     /// Whether the address changes when the content does.
     pub(crate) is_immutable: bool,
-    /// Whether to leave out the body.
-    pub(crate) is_head: bool,
     pub(crate) is_persistent: bool,
     pub(crate) time: Duration,
 }
@@ -49,9 +47,24 @@ impl Response {
     /// Returns the status line and the headers, with the empty line after them.
     pub fn head(&self) -> String {
         let mut text = format!("HTTP/1.1 {}\r\n", self.status);
-        let mut header = |name: &str, value: &dyn std::fmt::Display| {
+        for (name, value) in self.headers() {
             let _ = write!(text, "{name}: {value}\r\n");
-        };
+        }
+        text + "\r\n"
+    }
+
+    pub(crate) fn into_http(self) -> http::Response<String> {
+        let mut response = http::Response::builder().status(self.status);
+        for (name, value) in self.headers() {
+            response = response.header(name, value);
+        }
+        response.body(self.body).expect("no header has text from outside")
+    }
+
+    fn headers(&self) -> Vec<(&'static str, String)> {
+        let mut headers = Vec::new();
+        let mut header =
+            |name, value: &dyn std::fmt::Display| headers.push((name, value.to_string()));
         if let Ok(date) = DateTimePrinter::new().timestamp_to_rfc9110_string(&Timestamp::now()) {
             header("Date", &date);
         }
@@ -74,20 +87,12 @@ impl Response {
         if !self.is_persistent {
             header("Connection", &"close");
         }
-        text + "\r\n"
+        headers
     }
 
     pub(crate) fn new(status: StatusCode, content_type: &'static str, body: String) -> Self {
         let time = Duration::ZERO;
-        Self {
-            status,
-            content_type,
-            body,
-            is_immutable: false,
-            is_head: false,
-            is_persistent: false,
-            time,
-        }
+        Self { status, content_type, body, is_immutable: false, is_persistent: false, time }
     }
 
     pub(crate) fn json(status: StatusCode, value: &Value) -> Self {

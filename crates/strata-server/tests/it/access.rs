@@ -34,6 +34,21 @@ fn only_the_servers_own_names_are_answered() {
 }
 
 #[test]
+fn a_whole_url_as_the_target_names_the_server() {
+    let explorer = explorer(&[]);
+    let status = |target: &str, host: &str| {
+        explorer
+            .respond(format!("GET {target} HTTP/1.1\r\nHost: {host}\r\n\r\n").as_bytes())
+            .status()
+    };
+    assert_eq!(status("http://localhost:7878/api/site", "evil.example"), 200);
+    assert_eq!(status("http://localhost", "localhost"), 200);
+    assert_eq!(status("http://evil.example/api/site", "localhost"), 403);
+    assert_eq!(status("http://evil.example@localhost/api/site", "localhost"), 400);
+    assert_eq!(status("*", "localhost"), 400);
+}
+
+#[test]
 fn a_token_is_a_bearer_token_or_a_password() {
     let headers = [
         format!("Authorization: Bearer {TOKEN}"),

@@ -4,6 +4,7 @@ mod access;
 mod answers;
 mod hdm;
 mod laws;
+mod panics;
 mod secrets;
 
 use std::sync::Arc;
