@@ -1,41 +1,59 @@
 //! Spreads independent work over all cores.
 
-#![expect(
-    clippy::disallowed_methods,
-    clippy::disallowed_types,
-    reason = "the crate's only threads"
-)]
+use std::sync::{Mutex, PoisonError};
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
+use rayon::prelude::*;
+use rayon::{ThreadPool, ThreadPoolBuilder};
 
 /// As much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
 
+thread_local! {
+    /// Each calling thread has its own workers, so a page of the explorer never queues behind `lint`.
+    /// They start on first use, and end with that thread. `None` if the system has no thread to spare.
+    static POOL: Option<ThreadPool> = ThreadPoolBuilder::new().stack_size(STACK_BYTES).build().ok();
+}
+
 /// Applies `work` to each item, and returns the results in the order of the items.
+///
+/// A call from within `work` stays on its thread. A worker that waits for others runs further items
+/// meanwhile, so it could block on a `OnceLock` that it is itself filling.
 pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
-    let next = AtomicUsize::new(0);
-    let run = || {
-        let claim = || {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            Some((at, work(items.get(at)?)))
-        };
-        std::iter::from_fn(claim).collect::<Vec<_>>()
-    };
-    let cores = thread::available_parallelism().map_or(1, usize::from);
-    // Sorting the results instead would add a sort to the program for each caller.
-    let mut slots: Vec<_> = items.iter().map(|_| None).collect();
-    thread::scope(|scope| {
-        // If a thread cannot start, the others do its share.
-        let start =
-            |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, run).ok();
-        let others: Vec<_> = (1..cores.min(items.len())).map_while(start).collect();
-        let joined = others
-            .into_iter()
-            .map(|other| other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
-        for (at, result) in [run()].into_iter().chain(joined).flatten() {
-            slots[at] = Some(result);
-        }
+    if items.len() < 2 || rayon::current_thread_index().is_some() {
+        return items.iter().map(work).collect();
+    }
+    let results: Vec<Mutex<Option<R>>> = items.iter().map(|_| Mutex::new(None)).collect();
+    for_each_index(items.len(), &|at| {
+        let result = work(&items[at]);
+        *results[at].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
     });
-    slots.into_iter().flatten().collect()
+    let take = |slot: Mutex<Option<R>>| slot.into_inner().unwrap_or_else(PoisonError::into_inner);
+    results.into_iter().filter_map(take).collect()
+}
+
+/// This is not generic, because a copy of rayon for each caller takes long to compile.
+fn for_each_index(count: usize, work: &(dyn Fn(usize) + Sync)) {
+    POOL.with(|pool| match pool {
+        // Items differ too much in cost to be split evenly in advance.
+        Some(pool) => pool.install(|| (0..count).into_par_iter().with_max_len(1).for_each(work)),
+        None => (0..count).for_each(work),
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::OnceLock;
+
+    use super::*;
+
+    #[test]
+    fn work_may_fill_a_shared_cell_in_parallel() {
+        let numbers: Vec<u64> = (0..200).collect();
+        for _ in 0..200 {
+            let total = OnceLock::<u64>::new();
+            let sum = || map(&numbers, |number| *number).iter().sum();
+            let results = map(&numbers, |number| total.get_or_init(sum) + number);
+            assert_eq!(results, (19_900..20_100).collect::<Vec<_>>());
+        }
+    }
 }

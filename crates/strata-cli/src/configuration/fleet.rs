@@ -1,12 +1,13 @@
 //! Processes hosts in parallel.
 
+use std::env;
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::{env, thread};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::{Cause, Failure};
+use strata_site::parallel;
 use strata_value::Value;
 
 use super::failures::Failures;
@@ -37,29 +38,23 @@ impl<'a> Fleet<'a> {
         work: impl Fn(&Host, &Value) -> Result<(), Failure> + Sync,
     ) -> Outcome<'a> {
         let progress = Progress::new(self.hosts.len(), global);
-        let (next, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
+        let done = AtomicUsize::new(0);
+        // Failures are grouped as they come, because each holds its diagnostics.
         let failures = Mutex::new(Failures::default());
-        thread::scope(|scope| {
-            for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
-                scope.spawn(|| {
-                    while let Some(host) = self.hosts.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        if self.project.is_interrupted() {
-                            break;
-                        }
-                        match self.work_for(host, &work) {
-                            Ok(()) => {
-                                done.fetch_add(1, Ordering::Relaxed);
-                            }
-                            Err(failure) => {
-                                let mut all =
-                                    failures.lock().unwrap_or_else(PoisonError::into_inner);
-                                all.add(&host.name, failure, self.sources);
-                            }
-                        }
-                        progress.advance();
-                    }
-                });
+        parallel::map(self.hosts, |host| {
+            if self.project.is_interrupted() {
+                return;
             }
+            match self.work_for(host, &work) {
+                Ok(()) => {
+                    done.fetch_add(1, Ordering::Relaxed);
+                }
+                Err(failure) => {
+                    let mut all = failures.lock().unwrap_or_else(PoisonError::into_inner);
+                    all.add(&host.name, failure, self.sources);
+                }
+            }
+            progress.advance();
         });
         progress.draw("");
         Outcome {

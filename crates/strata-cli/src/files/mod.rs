@@ -6,8 +6,6 @@ mod write;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_edit::select::Outline;
@@ -45,35 +43,4 @@ pub(crate) fn outline(path: &Path, file: Arc<SourceFile>) -> Result<Outline, Dia
         }
         Err(crate::input::syntax_errors(&tree, &file))
     })
-}
-
-/// Works on files in parallel. The outcomes are in the order of `paths`.
-pub(crate) fn each<T: Send>(paths: &[PathBuf], outcome: impl Fn(&Path) -> T + Sync) -> Vec<T> {
-    // Counting the cores takes longer than reading a small file.
-    let threads = match paths.len() {
-        0 | 1 => 1,
-        several => thread::available_parallelism().map_or(1, usize::from).min(several),
-    };
-    let next = AtomicUsize::new(0);
-    let work = || {
-        let mut outcomes = Vec::new();
-        loop {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            let Some(path) = paths.get(at) else { return outcomes };
-            outcomes.push((at, outcome(path)));
-        }
-    };
-    let mut outcomes = thread::scope(|scope| {
-        let others: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
-        let mut outcomes = work();
-        for other in others {
-            match other.join() {
-                Ok(more) => outcomes.extend(more),
-                Err(panic) => std::panic::resume_unwind(panic),
-            }
-        }
-        outcomes
-    });
-    outcomes.sort_unstable_by_key(|(at, _)| *at);
-    outcomes.into_iter().map(|(_, outcome)| outcome).collect()
 }

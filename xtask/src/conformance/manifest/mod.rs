@@ -11,10 +11,8 @@ mod tree;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
+use rayon::prelude::*;
 use scenario::{Outcome, Scenario};
 
 use super::{Suite, process};
@@ -55,19 +53,7 @@ fn entries(dir: &Path) -> Result<Vec<PathBuf>, String> {
 }
 
 fn run_all(scenarios: &[Scenario], program: &Path, suite: &mut Suite) -> Result<(), String> {
-    let next = AtomicUsize::new(0);
-    let done = Mutex::new(Vec::new());
-    thread::scope(|scope| {
-        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
-            scope.spawn(|| {
-                while let Some(scenario) = scenarios.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    let outcome = scenario.run(program);
-                    done.lock().expect("the lock is not poisoned").push((scenario, outcome));
-                }
-            });
-        }
-    });
-    let mut done = done.into_inner().expect("the lock is not poisoned");
+    let mut done: Vec<_> = scenarios.par_iter().map(|it| (it, it.run(program))).collect();
     done.sort_by(|(a, _), (b, _)| a.name().cmp(b.name()));
     let mut skipped = Vec::new();
     for (scenario, outcome) in done {

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_edit::select::{Change, Found, Outline};
+use strata_site::parallel;
 
 pub(crate) use args::Args;
 use args::Request;
@@ -42,7 +43,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     paths.retain(|path| seen.insert(std::fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
     let (mut outcomes, mut messages) = (Vec::new(), Diagnostics::new());
     messages.extend(failures);
-    for outcome in files::each(&paths, |path| outcome(path, &request, &sources)) {
+    for outcome in parallel::map(&paths, |path| outcome(path, &request, &sources)) {
         outcome.map_or_else(|errors| messages.extend(errors), |outcome| outcomes.push(outcome));
     }
     report.list_files(global.verbose, &sources);

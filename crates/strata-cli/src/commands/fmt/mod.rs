@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_site::parallel;
 
 use crate::files::{self, Search};
 use crate::global::Global;
@@ -86,7 +87,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let search = Search { is_wanted: files::has_hcl_extension, is_recursive, code: "fmt-read" };
     let (paths, failures) = files::find(paths, search);
     let wanted = run.wanted();
-    let outcomes = files::each(&paths, |path| file::format_path(path, wanted));
+    let outcomes = parallel::map(&paths, |path| file::format_path(path, wanted));
     run.print(&outcomes)?;
     for failure in failures {
         run.fail(failure, Status::Operational);

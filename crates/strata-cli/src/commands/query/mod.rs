@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_edit::select::{Found, Selector};
+use strata_site::parallel;
 use strata_site::records::{list, number, record, writable};
 use strata_value::Value;
 
@@ -54,7 +55,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         files::hcl_and_yaml(if args.files.is_empty() { &here } else { &args.files });
     let (mut records, mut errors) = (Vec::new(), Diagnostics::new());
     errors.extend(failures);
-    for found in files::each(&paths, |path| search(path, &args.path, &sources)) {
+    for found in parallel::map(&paths, |path| search(path, &args.path, &sources)) {
         found.map_or_else(|more| errors.extend(more), |more| records.extend(more));
     }
     report.list_files(global.verbose, &sources);
