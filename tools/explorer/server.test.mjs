@@ -53,6 +53,16 @@ describe("strata serve", { concurrency: 3 }, () => {
     clearInterval(drip);
   });
 
+  onSite("a client that reads too slowly is dropped", async (site) => {
+    await site.serve();
+    // The answers exceed the buffers of both sockets. Writing is how the client notices the end.
+    const request = "GET /api/openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    const slow = connect(site, request.repeat(1000)).on("error", () => {});
+    const drip = setInterval(() => slow.write(request), 200);
+    await new Promise((resolve) => slow.on("close", resolve));
+    clearInterval(drip);
+  });
+
   onSite("connections past the limit are refused until others close", async (site) => {
     await site.serve();
     const sockets = [];
@@ -68,6 +78,14 @@ describe("strata serve", { concurrency: 3 }, () => {
     const text = await reply(connect(site, request("HEAD") + request("GET") + request("GET", "Connection: close\r\n")));
     assert.deepEqual([text.split("HTTP/1.1 200").length - 1, text.split('{"host"').length - 1], [3, 2]);
     assert.match(await reply(connect(site, `GET /${"a".repeat(100_000)}`)), /^HTTP\/1.1 431/);
+    assert.match(await reply(connect(site, request("GET", `Cookie: ${"a".repeat(20_000)}\r\n`))), /^HTTP\/1.1 431 .*serve-limit/s);
+  });
+
+  onSite("a target may have quotes and angle brackets, as curl sends them", async (site) => {
+    await site.serve();
+    const request = `GET /api/hosts?where=facts.role=="db"%26%262>1 HTTP/1.1\r\nHost: localhost\r\nX: "<>"\r\n\r\n`;
+    const text = await reply(connect(site, request + request).end());
+    assert.equal(text.split('"total":40').length - 1, 2, text);
   });
 
   onSite("every route answers as the OpenAPI document says", async (site) => {
@@ -186,7 +204,7 @@ describe("strata lookup --open", () => {
   onSite("it starts a server once, and leaves it running", async (site) => {
     fs.rmSync(`${site.root}/facts`, { recursive: true });
     fs.rmSync(`${site.root}/strata.toml`);
-    const first = open(site, "", "profile::web::workers", "--node", "web01.example.com");
+    const first = open(site, "data", "-C", "..", "profile::web::workers", "--node", "web01.example.com");
     const pid = Number(first.stderr.match(/as process (\d+)/)[1]);
     try {
       assert.match(await (await fetch(first.url)).text(), /from the level <b>Node/);

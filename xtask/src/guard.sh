@@ -7,15 +7,18 @@ refuse() {
     exit 125
 }
 
-words='' previous='' root=''
+words='' previous='' root='' directory=.
 for word; do
     case $previous in
         --root) root=$word ;;
+        -C | --directory) directory=$word ;;
         --color | --message-format | --log-format) ;;
         *) case $word in
             -h | --help) words=help && break ;;
             --) break ;;
             --root=*) root=${word#*=} ;;
+            --directory=* | -C=*) directory=${word#*=} ;;
+            -C?*) directory=${word#-C} ;;
             -*) ;;
             *) words="$words$word " ;;
         esac ;;
@@ -26,6 +29,6 @@ done
 case $words in
     'plan '* | 'apply '* | 'bundle extract '*)
         [ -n "$root" ] && scratch=$(realpath -e -- "$GUARD_SCRATCH") || refuse
-        case $(realpath -m -- "$root")/ in "$scratch"/*) ;; *) refuse ;; esac
+        case $(cd -- "$directory" && realpath -m -- "$root")/ in "$scratch"/*) ;; *) refuse ;; esac
 esac
 exec "$GUARD_PROGRAM" "$@"

@@ -1,10 +1,20 @@
-//! The directories where Strata keeps files for its user.
+//! The working directory, and the directories where Strata keeps files for its user.
 //!
-//! They follow the XDG Base Directory Specification, "Environment variables". On Windows, their
+//! The latter follow the XDG Base Directory Specification, "Environment variables". On Windows, their
 //! default is `%LOCALAPPDATA%`.
 
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+
+/// Changes the working directory, for `-C`.
+pub(crate) fn enter(directory: &Path) -> Result<(), Diagnostics> {
+    env::set_current_dir(directory).map_err(|error| {
+        let message = format!("cannot change to the directory `{}`: {error}", directory.display());
+        Diagnostic::error("usage", message).hint("check the path after `-C`").into()
+    })
+}
 
 pub(crate) fn cache() -> Option<PathBuf> {
     own("XDG_CACHE_HOME", ".cache")

@@ -24,10 +24,11 @@ mod site;
 mod tree;
 mod typography;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
-use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint};
 use strata_diagnostics::SourceMap;
 
 use global::Global;
@@ -37,8 +38,8 @@ use site::Site;
 /// The release and, if known, its commit.
 const VERSION: &str = env!("STRATA_VERSION");
 
-/// The allocator of musl has one lock for all threads.
-#[cfg(target_env = "musl")]
+/// The allocator of musl has one lock for all threads, and that of glibc keeps twice the memory
+/// under load.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -47,6 +48,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[command(name = "strata", bin_name = "strata", version = VERSION)]
 #[command(arg_required_else_help = true, max_term_width = 100)]
 struct Cli {
+    /// Run as if started in this directory
+    #[arg(short = 'C', long = "directory", global = true, value_name = "DIR")]
+    #[arg(value_hint = ValueHint::DirPath)]
+    working_directory: Option<PathBuf>,
     #[command(flatten)]
     global: Global,
     #[command(subcommand)]
@@ -115,7 +120,14 @@ fn main() -> ExitCode {
     run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
 }
 
-fn run(Cli { global, command }: Cli, report: &Report) -> Result<Status, Failure> {
+fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
+    let Cli { working_directory, global, command } = cli;
+    // The server of `lookup --open` has the same arguments, and starts in that directory already.
+    if let Some(directory) = working_directory
+        && !commands::serve::background::is_server()
+    {
+        directories::enter(&directory)?;
+    }
     let sources = SourceMap::default();
     let site = match command {
         // A broken site file must not stop these.

@@ -148,10 +148,6 @@ pub(crate) fn panic(info: &std::panic::PanicHookInfo<'_>) {
         crate::VERSION,
         location.unwrap_or_default()
     );
-    // The same status as after unwinding, instead of a signal and a core dump.
-    #[cfg(panic = "abort")]
-    #[expect(clippy::exit, reason = "nothing returns to `main`")]
-    std::process::exit(101);
 }
 
 /// The exit status.

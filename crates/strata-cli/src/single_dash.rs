@@ -5,7 +5,9 @@ use std::ffi::OsString;
 /// Rewrites the options of `fmt`, `eval` and `console`. `words` starts with the program's name.
 pub(crate) fn respell(words: &mut Vec<OsString>) {
     let takes_value = |word: &OsString| {
-        ["--color", "--message-format", "--log-format"].iter().any(|it| word == it)
+        ["-C", "--directory", "--color", "--message-format", "--log-format"]
+            .iter()
+            .any(|it| word == it)
     };
     let is_operand = |pair: &&[OsString]| {
         !takes_value(&pair[0]) && !pair[1].as_encoded_bytes().starts_with(b"-")

@@ -87,35 +87,49 @@ fn program(target: Target) -> Result<PathBuf> {
     let (sysroot, about) = (rustc(&["--print", "sysroot"])?, rustc(&["-vV"])?);
     let commit =
         about.lines().find_map(|line| line.strip_prefix("commit-hash: ")).unwrap_or_default();
-    let mut flags = vec![
+    let flags = [
         format!("--remap-path-prefix={home}=/cargo"),
         format!("--remap-path-prefix={sysroot}/lib/rustlib/src/rust=/rustc/{commit}"),
     ];
     let mut build = cargo("rustc");
     build.args(["--profile", "dist", "--package", "strata-cli", "--bin", "strata"]);
     build.args(["--target", &target.triple()]);
-    // Otherwise mimalloc asks for a huge page, and every start waits for the kernel to clear it.
-    build.env("CFLAGS", format!("-DMI_NO_THP \"-ffile-prefix-map={home}=/cargo\""));
+    build.env("CFLAGS", format!("\"-ffile-prefix-map={home}=/cargo\""));
     build.env("CC_SHELL_ESCAPED_FLAGS", "1");
-    let link: &[&str] = match target.system {
-        System::Linux => {
-            // Without relocations, the program is 0.5 MB smaller and starts faster.
-            flags.push("-Crelocation-model=static".to_owned());
-            &[
-                "-Clinker=rust-lld",
-                "-Clink-arg=--icf=all",
-                "-Clink-arg=--script=xtask/src/dist/linux.ld",
-            ]
-        }
-        System::Windows => &["-Clink-arg=-Wl,--no-insert-timestamp"],
-        System::MacOs => &[],
-    };
     build.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
-    executable(&mut build, link)
+    executable(&mut build, &link_flags(target)?)
+}
+
+fn link_flags(target: Target) -> Result<Vec<String>> {
+    let mut flags = Vec::new();
+    let mut arguments = Vec::new();
+    match target.system {
+        System::Linux => {
+            flags.push("-Clinker=rust-lld".to_owned());
+            // Each start applies the relocations, and packed ones are far less to read.
+            arguments.extend(["--icf=all", "--pack-dyn-relocs=relr"].map(str::to_owned));
+        }
+        System::Windows => arguments.push("-Wl,--no-insert-timestamp".to_owned()),
+        System::MacOs => {}
+    }
+    // For Arm, rustc gives a static program a fixed address. These are the arguments and the startup
+    // files that it uses for x86-64.
+    if target.system == System::Linux && target.is_arm {
+        let files =
+            rustc(&["--print", "target-libdir", "--target", &target.triple()])? + "/self-contained";
+        flags.push("-Clink-self-contained=no".to_owned());
+        arguments.extend(["-pie", "--no-dynamic-linker", "-ztext"].map(str::to_owned));
+        arguments.push(format!("-L{files}"));
+        for name in ["rcrt1", "crti", "crtbeginS", "crtendS", "crtn"] {
+            arguments.push(format!("{files}/{name}.o"));
+        }
+    }
+    flags.extend(arguments.iter().map(|argument| format!("-Clink-arg={argument}")));
+    Ok(flags)
 }
 
 /// Runs a build, with `flags` for the program itself.
-fn executable(build: &mut Command, flags: &[&str]) -> Result<PathBuf> {
+fn executable(build: &mut Command, flags: &[String]) -> Result<PathBuf> {
     let messages =
         output(build.args(["--message-format", "json-render-diagnostics", "--"]).args(flags))?;
     let mut messages = messages.lines().filter_map(|line| serde_json::from_str::<Json>(line).ok());

@@ -8,6 +8,7 @@ mod explorer;
 mod fix;
 mod output;
 mod since;
+mod start;
 
 use std::env;
 use std::path::Path;
@@ -29,15 +30,10 @@ impl Scratch {
     }
 
     /// Returns `None` if the script `probe` finds a program missing, which is an error in CI.
-    #[expect(clippy::print_stderr, reason = "a skipped test must say so")]
     fn with(probe: &str) -> Option<Self> {
         let scratch = Self::new();
-        if scratch.output(probe).status.success() {
-            return Some(scratch);
-        }
-        assert!(env::var("CI").as_deref() != Ok("true"), "`{probe}` fails");
-        eprintln!("skipped: `{probe}` fails");
-        None
+        let is_ready = scratch.output(probe).status.success();
+        strata_testing::require(is_ready, &format!("`{probe}` fails")).then_some(scratch)
     }
 
     fn output(&self, script: &str) -> Output {

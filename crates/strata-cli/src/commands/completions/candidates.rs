@@ -23,6 +23,10 @@ static CONTEXT: OnceLock<Vec<String>> = OnceLock::new();
 
 pub(super) fn set_context(words: &[String]) {
     CONTEXT.get_or_init(|| words.to_vec());
+    if let Some(directory) = typed().and_then(|typed| values(&typed, "working_directory").pop()) {
+        // If it does not exist, the command itself will say so.
+        let _ = directories::enter(Path::new(&directory));
+    }
 }
 
 /// The keys of the selected hosts.
@@ -99,9 +103,12 @@ struct Typed {
     options: FleetOptions,
 }
 
+fn typed() -> Option<ArgMatches> {
+    crate::Cli::command().ignore_errors(true).try_get_matches_from(CONTEXT.get()?).ok()
+}
+
 fn options() -> Option<FleetOptions> {
-    let command = crate::Cli::command().ignore_errors(true);
-    let matches = command.try_get_matches_from(CONTEXT.get()?).ok()?;
+    let matches = typed()?;
     let (_, matches) = matches.subcommand()?;
     let typed = Typed::command();
     let same =
