@@ -3,16 +3,14 @@
 #
 # Usage: benches/manifest.sh [HOSTS…]    default: 1000 10000
 #
-# Needs python3, GNU time (apt-get install time) and ../shared/bench/gen_layers.py: 200 variables, about 3,600
+# Needs python3 and GNU time (apt-get install time). The fleet has 200 variables, about 3,600
 # leaves per host. Every value is an output, so a bundle holds all of its host's data. The script fails
 # if a result is incomplete.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-generator=../shared/bench/gen_layers.py
-[ -e "$generator" ] || { echo "$generator not found" >&2; exit 1; }
-cargo build --release --quiet -p strata-cli -p strata-bench --bin strata --bin manifest
-target="${CARGO_TARGET_DIR:-target}/release"
+cargo build --profile dist --quiet -p strata-cli -p strata-bench --bin strata --bin manifest
+target="${CARGO_TARGET_DIR:-target}/dist"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -30,7 +28,7 @@ timed() {
 
 [ $# -gt 0 ] || set -- 1000 10000
 for hosts; do
-    python3 "$generator" "$work/fleet" --hosts "$hosts" --layouts hiera
+    python3 -B benches/generators/gen_layers.py "$work/fleet" --hosts "$hosts"
     "$target/manifest" "$work/fleet" "$work/project"
     project=("$work/project" --hosts "$work/fleet/facts"
         --data-hierarchy "$work/project/data/hierarchy.yaml")

@@ -5,8 +5,7 @@
 
 It times the start, the page of every key and file, and how fast a change shows. Then users request pages without a
 pause, while a file changes every 5 seconds. Any error fails the run; a missed target is only marked.
-Needs Linux, Git and Python 3.9. Builds the release binary, unless STRATA_PROGRAM names one.
-That build uses glibc's allocator, which keeps twice the memory of the packaged program unless MALLOC_ARENA_MAX=2 is set.
+Needs Linux, Git and Python 3.9. Builds the optimized binary, unless STRATA_PROGRAM names one.
 """
 import argparse
 import contextlib
@@ -167,9 +166,9 @@ def main():
     parser.add_argument('--every', type=int, default=1, metavar='N', help='time only every Nth page')
     options = parser.parse_args()
     if 'STRATA_PROGRAM' not in os.environ:
-        subprocess.run(['cargo', 'build', '--release', '--quiet', '-p', 'strata-cli'], cwd=PROJECT, check=True)
+        subprocess.run(['cargo', 'build', '--profile', 'dist', '--quiet', '-p', 'strata-cli'], cwd=PROJECT, check=True)
     target = PROJECT / os.environ.get('CARGO_TARGET_DIR', 'target')
-    strata = Path(os.environ.get('STRATA_PROGRAM', target / 'release/strata')).resolve()
+    strata = Path(os.environ.get('STRATA_PROGRAM', target / 'dist/strata')).resolve()
 
     with tempfile.TemporaryDirectory() as work:
         size = '--hosts 10000 --keys 5000 --modules 60 --levels 12 --plant 20'.split()

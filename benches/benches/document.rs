@@ -1,7 +1,7 @@
 //! Reads and resolves a CCM document, and compares the rates with CCM's recorded ones.
 //!
 //! The document is generated. Set `STRATA_BENCH_DOCUMENT=DIR` to use the `doc.yaml` and
-//! `facts.json` from `../shared/bench/gen_ccm_doc.py` instead. Rates are medians per CPU second,
+//! `facts.json` from `benches/generators/gen_ccm_doc.py` instead. Rates are medians per CPU second,
 //! and each round checks its last result. Run one case with
 //! `cargo bench -p strata-bench --bench document -- NAME`.
 //!

@@ -5,15 +5,15 @@
 #
 # All three manage the same files in a scratch directory; every 20th resource is a directory. Each must first
 # create the same tree from nothing, and then leave it untouched. Prints the median wall time of whole processes.
-# Needs Puppet (apt-get install puppet-agent). Builds the release binary, unless STRATA_PROGRAM names one.
+# Needs Puppet (apt-get install puppet-agent). Builds the optimized binary, unless STRATA_PROGRAM names one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 count=${1:-1000} rounds=7 user=$(id -un) group=$(id -gn)
 
 fail() { echo "apply.sh: $*" >&2; exit 1; }
 command -v puppet >/dev/null || fail 'puppet is missing: install the package puppet-agent'
-[ -n "${STRATA_PROGRAM:-}" ] || cargo build --release --quiet -p strata-cli
-strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/release/strata}")
+[ -n "${STRATA_PROGRAM:-}" ] || cargo build --profile dist --quiet -p strata-cli
+strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/dist/strata}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"

@@ -5,15 +5,15 @@
 #
 # Prints the median wall time and the peak memory, with warm files. The peer is oracle_diff.py, which runs one lookup
 # process per host and side, and keeps every value. So that comparison has only 1,000 hosts. Both must agree.
-# Needs Python, git and GNU time. Builds the release binary, unless STRATA_PROGRAM names one.
+# Needs Python, git and GNU time. Builds the optimized binary, unless STRATA_PROGRAM names one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 project=$PWD rounds=${ROUNDS:-9} size=(--hosts 10000 --keys 5000 --modules 60 --levels 12 "$@")
 
 fail() { echo "diff.sh: $*" >&2; exit 1; }
 [ -x /usr/bin/time ] || fail 'GNU time is missing: install the package time'
-[ -n "${STRATA_PROGRAM:-}" ] || cargo build --release --quiet -p strata-cli
-strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/release/strata}")
+[ -n "${STRATA_PROGRAM:-}" ] || cargo build --profile dist --quiet -p strata-cli
+strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/dist/strata}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compares Strata with Go's HCL and hcl-edit on the same files, and prints the ratios.
-# Requires Go 1.22. Uses the generator in ../shared/bench if it exists, and otherwise the built-in one.
+# Requires Go 1.22 and Python.
 #
 # usage: benches/peers/hcl.sh [DIR]     (DIR contains *.hcl and *.tfvars; exprs-*.hcl are evaluated with
 #                                        the variables in exprs.vars.json)
@@ -9,8 +9,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 
 command -v go >/dev/null 2>&1 || { echo "hcl.sh: Go is missing, see https://go.dev/dl" >&2; exit 4; }
-(cd "$root" && cargo build --quiet --release -p strata-bench --bin hcl)
-bin=${CARGO_TARGET_DIR:-$root/target}/release
+(cd "$root" && cargo build --quiet --profile dist -p strata-bench --bin hcl)
+bin=${CARGO_TARGET_DIR:-$root/target}/dist
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 (cd "$here/hclsyntax" && go build -o "$work/hclsyntax" .)
@@ -19,13 +19,7 @@ files=${1:-}
 if [ -z "$files" ]; then
     files=$work/files
     mkdir "$files"
-    generator=$root/../shared/bench/gen_hcl.py
-    if [ -f "$generator" ] && command -v python3 >/dev/null 2>&1; then
-        python3 "$generator" --all "$files" --sizes 100K,1M,10M >/dev/null
-    else
-        "$bin/hcl" --generate "$files/own-1M.hcl"
-        "$bin/hcl" --expressions "$files/exprs-1M.hcl" "$files/exprs.vars.json"
-    fi
+    python3 "$root/benches/generators/gen_hcl.py" --all "$files" --sizes 100K,1M,10M >/dev/null
 fi
 
 rate() { "$@" | sed -n 's/^mb_per_s //p'; }

@@ -5,15 +5,15 @@
 #
 # Strata must report every planted error and nothing else. hiera-gc has fewer rules and reads no facts, so the script
 # only counts the planted errors that it locates. Prints the median wall time and the peak memory, with warm files.
-# Needs Python with venv, and GNU time. Builds the release binary, unless STRATA_PROGRAM names one.
+# Needs Python with venv, and GNU time. Builds the optimized binary, unless STRATA_PROGRAM names one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 seeds=${SEEDS:-1 2 3} rounds=${ROUNDS:-3} peer_version=0.1.0 tools=$PWD/conformance/sites/tools
 
 fail() { echo "lint.sh: $*" >&2; exit 1; }
 [ -x /usr/bin/time ] || fail 'GNU time is missing: install the package time'
-[ -n "${STRATA_PROGRAM:-}" ] || cargo build --release --quiet -p strata-cli
-strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/release/strata}")
+[ -n "${STRATA_PROGRAM:-}" ] || cargo build --profile dist --quiet -p strata-cli
+strata=$(realpath "${STRATA_PROGRAM:-${CARGO_TARGET_DIR:-target}/dist/strata}")
 work=$(realpath "$(mktemp -d)")
 trap 'rm -rf "$work"' EXIT
 python3 -m venv "$work/venv"

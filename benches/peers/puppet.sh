@@ -1,7 +1,7 @@
 #!/bin/sh
 # Compares Strata with Puppet and goccy/go-yaml, checks that the values match, and prints the ratios.
-# Requires Puppet (Debian, Ubuntu: apt-get install puppet-agent), and Go 1.22 for goccy.
-# Builds the release binaries if necessary.
+# Requires Puppet (Debian, Ubuntu: apt-get install puppet-agent), Python, and Go 1.22 for goccy.
+# Builds the optimized binaries if necessary.
 #
 # usage: benches/peers/puppet.sh [HOSTS]     (1000 hosts; takes about two minutes)
 set -eu
@@ -16,8 +16,8 @@ need puppet 'install it with `apt-get install puppet-agent` (version 7 or 8)'
 need ruby 'install the Ruby that Puppet runs on, `apt-get install ruby`'
 ruby -rpuppet -e 1 2>/dev/null || { echo "puppet.sh: ruby cannot find Puppet's library" >&2; exit 4; }
 
-(cd "$root" && cargo build --quiet --release -p strata-cli -p strata-bench --bins)
-bin=${CARGO_TARGET_DIR:-$root/target}/release
+(cd "$root" && cargo build --quiet --profile dist -p strata-cli -p strata-bench --bins)
+bin=${CARGO_TARGET_DIR:-$root/target}/dist
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 get() { sed -n "s/^$2 //p" "$work/$1"; }
@@ -46,12 +46,7 @@ p=$(get processes puppet_cpu_ms) s=$(get processes strata_cpu_ms)
 row "one key, whole process, CPU ms" "$p" "$s" "$(ratio "$p" "$s")"
 
 # One process.
-generator=$root/../shared/bench/gen_hiera_fleet.py
-if [ -f "$generator" ] && command -v python3 >/dev/null 2>&1; then
-    python3 "$generator" --out "$work/fleet" --nodes "$hosts"
-else
-    "$bin/fleet" --generate "$work/fleet" "$hosts"
-fi
+python3 "$root/benches/generators/gen_hiera_fleet.py" --out "$work/fleet" --nodes "$hosts"
 "$bin/fleet" "$work/fleet" "$work/strata.json" >"$work/strata"
 ruby "$here/ruby/lookups.rb" "$work/fleet" "$work/puppet.json" >"$work/puppet"
 ruby "$here/ruby/same.rb" "$work/puppet.json" "$work/strata.json"
@@ -70,14 +65,8 @@ ruby "$here/ruby/lookups.rb" "$work/own" "$work/puppet.json" >/dev/null
 ruby "$here/ruby/same.rb" "$work/puppet.json" "$work/strata.json"
 
 # YAML, 1 MB.
-generator=$root/../shared/bench/gen_layers.py
-if [ -f "$generator" ] && command -v python3 >/dev/null 2>&1; then
-    python3 "$generator" "$work/layers" --hosts 1 --vars 1620 --only-data --layouts hiera
-    big=$work/layers/hiera/data/common.yaml
-else
-    big=$work/big.yaml
-    "$bin/load" --generate "$big"
-fi
+python3 -B "$root/benches/generators/gen_layers.py" "$work/layers" --hosts 1 --vars 1620 --only-data
+big=$work/layers/hiera/data/common.yaml
 "$bin/load" "$big" "$work/strata.json" >"$work/strata"
 ruby "$here/ruby/load.rb" "$big" "$work/psych.json" >"$work/psych"
 ruby "$here/ruby/same.rb" "$work/psych.json" "$work/strata.json"

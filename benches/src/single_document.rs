@@ -24,7 +24,7 @@ const OVERRIDDEN: usize = 40;
 
 impl SingleDocument {
     /// Generates a deep-merged document with 200 keys and 20 levels, like
-    /// `../shared/bench/gen_ccm_doc.py`. Each level overrides 40 keys, and every fifth level does
+    /// `benches/generators/gen_ccm_doc.py`. Each level overrides 40 keys, and every fifth level does
     /// not apply.
     ///
     /// One value in ten contains an expression. The rest are strings, integers, booleans, flow

@@ -26,8 +26,7 @@ enum Task {
         /// Run only this suite, for example `hiera5` or `hcl/bodies` (repeatable)
         #[arg(long = "suite", value_name = "NAME")]
         suites: Vec<String>,
-        /// Check a corpus of real HCL files, such as `../shared/corpus/hcl`; other suites run only
-        /// if named
+        /// Check a corpus of real HCL files; other suites run only if named
         #[arg(long, value_name = "DIR")]
         corpus: Option<PathBuf>,
         /// Print the expected and actual result of each failing case

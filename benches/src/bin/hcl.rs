@@ -6,9 +6,6 @@
 //!
 //! `hcl evaluate FILE VARIABLES` evaluates the file's attributes with variables from a JSON object,
 //! and prints expressions per second. `hcl once` also parses the file each time.
-//!
-//! `hcl --generate FILE` writes about 1 MB of input. `hcl --expressions FILE VARIABLES` writes
-//! expressions and their variables.
 #![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
@@ -18,7 +15,6 @@ use std::time::{Duration, Instant};
 use std::{env, fs};
 
 use strata_bench::{Expressions, peak_memory};
-use strata_value::{Value, json};
 
 const MIN_ROUNDS: usize = 7;
 /// The speed of a shared core changes from moment to moment, so a short sample is a matter of luck.
@@ -27,7 +23,6 @@ const MIN_TIME: Duration = Duration::from_secs(2);
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = env::args().skip(1).collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["--generate", file] => Ok(fs::write(file, strata_bench::hcl(1_000_000))?),
         ["parse", file] => measure(&fs::read_to_string(file)?.into(), |text| {
             let tree = strata_syntax::parse_body(Arc::clone(text));
             assert!(tree.errors().is_empty(), "a valid file");
@@ -39,11 +34,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         ["format", file] => measure(&fs::read_to_string(file)?.into(), |text| {
             strata_edit::format::format(text).len()
         }),
-        ["--expressions", file, variables] => {
-            fs::write(file, strata_bench::expressions(1_000_000))?;
-            let object = Value::object(strata_bench::variables());
-            Ok(fs::write(variables, json::write(&object, &json::Options::default())?)?)
-        }
         ["evaluate", file, variables] => {
             let variables = strata_bench::variables_of_json(&fs::read_to_string(variables)?);
             let expressions = Expressions::new(&fs::read_to_string(file)?, variables);
@@ -55,9 +45,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             let count = Expressions::new(&text, variables.clone()).len();
             rate(count, || Expressions::new(&text, variables.clone()).evaluate())
         }
-        _ => Err("usage: hcl parse|format|hcl-edit FILE, hcl evaluate|once FILE VARIABLES, \
-                  hcl --generate FILE, hcl --expressions FILE VARIABLES"
-            .into()),
+        _ => Err("usage: hcl parse|format|hcl-edit FILE, hcl evaluate|once FILE VARIABLES".into()),
     }
 }
 

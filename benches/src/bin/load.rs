@@ -1,7 +1,7 @@
 //! Measures YAML throughput.
 //!
-//! `load --generate FILE` writes about 1 MB of input. `load FILE [VALUES]` prints the rate per CPU
-//! second with the Psych profile, and writes the content to VALUES as JSON.
+//! `load FILE [VALUES]` prints the rate per CPU second with the Psych profile, and writes the content
+//! to VALUES as JSON.
 #![expect(clippy::print_stdout, reason = "benchmarks print their results")]
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
@@ -18,10 +18,9 @@ const ROUNDS: usize = 15;
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = env::args().skip(1).collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["--generate", file] => Ok(fs::write(file, strata_bench::document())?),
         [file] => measure(file, None),
         [file, values] => measure(file, Some(values)),
-        _ => Err("usage: load --generate FILE, or load FILE [VALUES]".into()),
+        _ => Err("usage: load FILE [VALUES]".into()),
     }
 }
 

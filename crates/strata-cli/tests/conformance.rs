@@ -6,20 +6,19 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use xtask::conformance::{self, ON_REQUEST, Options, SHARED_ONLY};
+use strata_testing::require;
+use xtask::conformance::{self, ON_REQUEST, Options, THIRD_PARTY};
+
+/// Suites that start thousands of processes. `.ci/run compare` runs them with the optimized program.
+const SLOW: &[&str] = &["sites:diff"];
 
 fn main() -> ExitCode {
     conformance::use_program(env!("CARGO_BIN_EXE_strata").into());
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let skip_python = !std::env::var("CI").is_ok_and(|ci| ci == "true")
-        && Command::new("python3").arg("--version").output().is_err();
     let trial = |name: &'static str| {
-        let is_shared = SHARED_ONLY.contains(&name);
-        let dir = root.join(if is_shared { "../shared/conformance" } else { "conformance" });
-        let is_absent = is_shared && !dir.join(name).is_dir();
-        let lacks_python = skip_python && name.starts_with("sites");
-        Trial::test(name, move || reaches_its_figure(dir, name))
-            .with_ignored_flag(is_absent || lacks_python || ON_REQUEST.contains(&name))
+        let dir = root.join("conformance");
+        let is_apart = [ON_REQUEST, THIRD_PARTY, SLOW].concat().contains(&name);
+        Trial::test(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
     trials.push(Trial::test("examples/webstack", move || {
@@ -31,6 +30,10 @@ fn main() -> ExitCode {
 }
 
 fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
+    let has_python = || Command::new("python3").arg("--version").output().is_ok();
+    if name.starts_with("sites") && !require(has_python(), "`python3` is not installed") {
+        return Ok(());
+    }
     let options = Options { dir: Some(dir), suites: vec![name.to_owned()], corpus: None };
     let report = conformance::run(&options)?;
     assert!(report.suites().iter().all(|suite| suite.total > 0), "the suite is empty");

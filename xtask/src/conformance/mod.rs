@@ -25,7 +25,8 @@ pub use process::use_program;
 /// Options for [`run`].
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// The directory of suites. Defaults to `conformance`, falling back to `../shared/conformance`.
+    /// The directory of suites. Defaults to `conformance`, and for a suite of [`THIRD_PARTY`] to
+    /// `../shared/conformance` if that exists.
     pub dir: Option<PathBuf>,
     /// The suites to run. If empty, all available suites run, unless `corpus` is set.
     pub suites: Vec<String>,
@@ -103,8 +104,8 @@ const SUITES: &[(&str, Runner)] = &[
     ("apply", apply::run),
 ];
 
-/// Suites of third-party files, which this repository does not include.
-pub const SHARED_ONLY: &[&str] = &["hcl/specsuite"];
+/// Suites of third-party files, which this repository does not include. `.ci/run compare` gets them.
+pub const THIRD_PARTY: &[&str] = &["hcl/specsuite"];
 
 /// Suites that need root, and run only if they are named.
 pub const ON_REQUEST: &[&str] = &["apply"];

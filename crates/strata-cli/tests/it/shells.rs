@@ -44,17 +44,20 @@ const SHELLS: [(&[&str], &str); 3] = [
 ];
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let is_skipped = |shell: &str| {
-        env::var("CI").as_deref() != Ok("true")
-            && Command::new(shell).arg("--version").output().is_err()
-    };
     let trial = |(shell, setup): (&'static [&str], &'static str)| {
-        Trial::test(format!("completion in {}", shell[0]), move || in_terminal(shell, setup))
-            .with_ignored_flag(is_skipped(shell[0]))
+        Trial::test(format!("completion in {}", shell[0]), move || {
+            if is_installed(shell[0]) { in_terminal(shell, setup) } else { Ok(()) }
+        })
     };
-    let powershell =
-        Trial::test("completion in PowerShell", powershell).with_ignored_flag(is_skipped("pwsh"));
+    let powershell = Trial::test("completion in PowerShell", || {
+        if is_installed("pwsh") { powershell() } else { Ok(()) }
+    });
     SHELLS.into_iter().map(trial).chain([powershell]).collect()
+}
+
+fn is_installed(shell: &str) -> bool {
+    let runs = Command::new(shell).arg("--version").output().is_ok();
+    strata_testing::require(runs, &format!("`{shell}` is not installed"))
 }
 
 fn in_terminal(shell: &[&str], setup: &str) -> Result<(), Failed> {

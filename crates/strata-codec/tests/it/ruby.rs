@@ -1,7 +1,5 @@
 //! Comparison with Ruby's parsers.
 
-#![expect(clippy::print_stderr, reason = "a skipped comparison is reported")]
-
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
@@ -36,8 +34,7 @@ pub(crate) fn differences(
     ours: impl Fn(&str) -> Result<String, Diagnostics>,
 ) -> Vec<String> {
     let Some(expected) = expected(format, texts) else {
-        assert!(std::env::var_os("CI").is_none(), "the comparison needs Ruby with {format}");
-        eprintln!("skipped: no Ruby with {format}");
+        strata_testing::skip(&format!("there is no Ruby with {format}"));
         return Vec::new();
     };
     assert_eq!(expected.len(), texts.len(), "Ruby must return one result per input");

@@ -1,8 +1,6 @@
 //! Checks the readers against the conformance vectors. A top-level lookup without interpolation or
 //! merging shows how its data file must be parsed.
 
-#![expect(clippy::print_stderr, reason = "missing vectors are reported")]
-
 use std::path::Path;
 
 use strata_codec::json::Mode;
@@ -13,7 +11,7 @@ use strata_value::{Key, Kind, Value};
 
 use crate::support::{dump, dump_sorted};
 
-const CASES: &str = "../../../shared/conformance/hiera5/cases";
+const CASES: &str = "../../conformance/hiera5/cases";
 
 fn get<'v>(value: &'v Value, key: &str) -> Option<&'v Value> {
     value.as_map()?.get(Key::new(key))
@@ -60,10 +58,7 @@ fn plain_lookup(lookup: &Value) -> Option<(String, Value)> {
 #[test]
 fn data_files() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(CASES);
-    let Ok(files) = std::fs::read_dir(&folder) else {
-        eprintln!("skipped: no {}", folder.display());
-        return;
-    };
+    let files = std::fs::read_dir(folder).expect("the vectors are in the repository");
     let mut compared = 0;
     let mut failures = Vec::new();
     for path in files.filter_map(|file| Some(file.ok()?.path())) {

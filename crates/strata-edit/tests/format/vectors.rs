@@ -2,13 +2,14 @@
 
 use serde_json::Value;
 use strata_edit::format::{edits, format};
+use strata_testing::corpus_file;
 
-use crate::{lines, shared};
+use crate::{format_vectors, json_lines};
 
 #[test]
 fn vectors_match_go_hcl() {
     let mut failures = Vec::new();
-    for case in lines("conformance/hcl/format.jsonl") {
+    for case in format_vectors() {
         // Base64 inputs are not UTF-8, so they cannot be formatted.
         let (Some(text), Some(expected)) = (case["in"].as_str(), case["out"].as_str()) else {
             continue;
@@ -24,13 +25,14 @@ fn vectors_match_go_hcl() {
 }
 
 #[test]
+#[ignore = "needs other people's files; see `.ci/run corpus`"]
 fn real_files_match_go_hcl() {
     let mut failures = Vec::new();
     let mut count = 0;
-    let files = lines("corpus/hcl/structure.jsonl");
+    let files = json_lines(&corpus_file("structure.jsonl"));
     for file in files.iter().filter(|file| file["syntax"] == "native") {
         let name = file["file"].as_str().expect("a name");
-        let Some(text) = shared(&format!("corpus/hcl/{name}")) else { continue };
+        let text = corpus_file(name);
         count += 1;
         let expected = with_changed_lines(&text, &file["format_changed_lines"]);
         let got = format(&text);
@@ -40,7 +42,7 @@ fn real_files_match_go_hcl() {
         assert_eq!(format(&got), got, "{name}: a second run");
     }
     assert!(failures.is_empty(), "{} of {count}:\n{}", failures.len(), failures.join("\n"));
-    assert!(files.is_empty() || count > 100, "only {count} files were found");
+    assert!(count > 100, "only {count} files were found");
 }
 
 /// Applies a list of `[line, text]` replacements.

@@ -170,7 +170,7 @@ fn ruby(dir: &Path, patterns: &[String]) -> Option<Vec<Vec<String>>> {
     let mut ruby = match started {
         Ok(ruby) => ruby,
         Err(error) => {
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "ruby is needed: {error}");
+            strata_testing::skip(&format!("`ruby` does not start: {error}"));
             return None;
         }
     };
@@ -189,11 +189,9 @@ fn ruby(dir: &Path, patterns: &[String]) -> Option<Vec<Vec<String>>> {
     )
 }
 
-#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn check(patterns: &[String]) {
     let dir = sample();
     let Some(expected) = ruby(dir.path(), patterns) else {
-        eprintln!("skipped: `ruby` is not installed");
         return;
     };
     assert_eq!(expected.len(), patterns.len());

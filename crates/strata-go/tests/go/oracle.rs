@@ -37,11 +37,9 @@ impl Oracle {
         self.ours.push('\n');
     }
 
-    #[expect(clippy::print_stderr, reason = "reports a skipped test")]
     pub(crate) fn verify(self) {
         let Some(answers) = run_go(&self.queries) else {
-            assert!(!std::env::var("CI").is_ok_and(|ci| ci == "true"), "CI requires `go`");
-            return eprintln!("skipped: `go` is not installed");
+            return strata_testing::skip("`go` is not installed");
         };
         let total = self.ours.lines().count();
         assert_eq!(answers.lines().count(), total);

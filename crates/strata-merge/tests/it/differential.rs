@@ -61,12 +61,7 @@ impl Drop for Reference {
 #[test]
 fn random_values_merge_as_in_the_reference() {
     let Some(mut reference) = Reference::start() else {
-        assert!(std::env::var_os("CI").is_none_or(|ci| ci != "true"), "CI must have Puppet");
-        #[expect(clippy::print_stderr, reason = "a skipped comparison is reported")]
-        {
-            eprintln!("skipped: Puppet and deep_merge are not installed");
-        }
-        return;
+        return strata_testing::skip("Puppet and deep_merge are not installed");
     };
     let cases = std::env::var("PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(2000);
     let mut runner =

@@ -10,7 +10,6 @@ use tempfile::TempDir;
 use crate::test_keys::{TWO_PUBLIC, two};
 
 /// If the program is not installed, returns `None`, or fails in CI.
-#[expect(clippy::print_stderr, reason = "reports a skipped test")]
 fn run(command: &mut Command) -> Option<Output> {
     match command.output() {
         Ok(output) => {
@@ -23,8 +22,7 @@ fn run(command: &mut Command) -> Option<Output> {
         }
         Err(error) => {
             let name = command.get_program().display().to_string();
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "`{name}` is needed: {error}");
-            eprintln!("skipped: `{name}` is not installed");
+            strata_testing::skip(&format!("`{name}` does not start: {error}"));
             None
         }
     }

@@ -13,15 +13,11 @@ const PLAIN: &str = "db:\n    user: ann\n    password: \"pass-s3cret gr\u{fc}n\"
 const AS_JSON: &str = r#"{"db": {"user": "ann", "password": "pass-s3cret grün", "ports": [5432, 5433], "ssl": true, "note": null}}"#;
 
 /// Wraps `sops` with a new key, stored in the file `key`. Returns `None` if `sops` or `age` is
-/// missing. That fails in CI, unless CI could not install them.
-#[expect(clippy::print_stderr, reason = "reports a skipped test")]
+/// missing.
 fn sops_with_a_key() -> Option<Stub> {
     let age = Command::new("age-keygen").arg("--version").stdout(Stdio::null()).status();
     if !reads_standard_input() || age.is_err() {
-        let ci = std::env::var("CI").as_deref() == Ok("true");
-        let excused = std::env::var_os("STRATA_WITHOUT_SOPS").is_some();
-        assert!(!ci || excused, "`sops` 3.10 or later and `age-keygen` are needed");
-        eprintln!("skipped: `sops` (3.10 or later) or `age-keygen` is not installed");
+        strata_testing::skip("`sops` (3.10 or later) or `age-keygen` is not installed");
         return None;
     }
     let stub = Stub::new("SOPS_AGE_KEY_FILE=\"$here/key\" exec sops \"$@\"");

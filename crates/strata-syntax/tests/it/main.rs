@@ -1,9 +1,5 @@
 //! Integration tests for native syntax.
-#![expect(
-    clippy::disallowed_methods,
-    clippy::print_stderr,
-    reason = "tests read vectors from files and report missing ones"
-)]
+#![expect(clippy::disallowed_methods, reason = "tests read vectors from files")]
 
 mod bodies;
 mod laws;

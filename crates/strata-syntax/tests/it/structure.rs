@@ -5,8 +5,9 @@ use std::ops::Range;
 use serde_json::{Value, json};
 use strata_syntax::ast::{Block, Body, Item};
 use strata_syntax::{Positions, Tree, parse_body};
+use strata_testing::corpus_file;
 
-use crate::vectors::{check_errors, shared};
+use crate::vectors::check_errors;
 
 /// `BODY` of `hcl-structure.md` for a whole file.
 pub(crate) fn of(tree: &Tree) -> Value {
@@ -70,17 +71,19 @@ impl Writer<'_> {
 }
 
 #[test]
+#[ignore = "needs other people's files; see `.ci/run corpus`"]
 fn real_files_match_go_hcl() {
-    let Some(list) = shared("corpus/hcl/structure.jsonl") else { return };
+    let list = corpus_file("structure.jsonl");
     let mut failures = Vec::new();
     let mut count = 0;
     for line in list.lines() {
         let case: Value = serde_json::from_str(line).expect("one file per line");
         let name = case["file"].as_str().expect("a name");
-        let text = shared(&format!("corpus/hcl/{name}")).filter(|_| case["syntax"] == "native");
-        let Some(text) = text else { continue };
+        if case["syntax"] != "native" {
+            continue;
+        }
         count += 1;
-        let tree = parse_body(text);
+        let tree = parse_body(corpus_file(name));
         let broken = case["parse_errors"].as_u64().expect("a count") > 0;
         if let Err(why) = check_errors(!broken, &case["first_error"], &tree) {
             failures.push(format!("{name}: {why}"));

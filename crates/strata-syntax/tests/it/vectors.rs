@@ -3,17 +3,6 @@
 use serde_json::Value;
 use strata_syntax::{Positions, Tree};
 
-/// Reads a file from the repository or `../shared`, and prints a notice if it is missing.
-pub(crate) fn shared(name: &str) -> Option<String> {
-    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-    let read = |path: String| std::fs::read_to_string(path).ok();
-    let text = read(format!("{root}/{name}")).or_else(|| read(format!("{root}/../shared/{name}")));
-    if text.is_none() {
-        eprintln!("skipped: {name} not found");
-    }
-    text
-}
-
 pub(crate) fn vectors(name: &str) -> Vec<Value> {
     let path = format!("{}/../../conformance/hcl/{name}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));

@@ -8,7 +8,6 @@ mod system;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::io::{self, Write as _};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Component, Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -16,6 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
+use strata_testing::require;
 use tempfile::TempDir;
 
 pub(crate) use run::Run;
@@ -217,22 +217,14 @@ impl Host {
     }
 }
 
-/// Reports that a test cannot run here. In CI that is a failure.
-#[track_caller]
-pub(crate) fn skip(reason: &str) {
-    assert!(!env::var("CI").is_ok_and(|ci| ci == "true"), "cannot skip in CI: {reason}");
-    // The test runner would hide `eprintln!`.
-    writeln!(io::stderr().lock(), "skipped {}: {reason}", test_name()).unwrap();
-}
-
-/// Whether this machine has a program. Calls [`skip`] if not.
+/// Whether this machine has a program. The test is skipped if not.
 pub(crate) fn has_program(name: &str) -> bool {
     let path = format!("{}:{PATH}", env::var("PATH").unwrap_or_default());
     let is_found = env::split_paths(&path).any(|directory| directory.join(name).is_file());
     require(is_found, &format!("`{name}` is not installed"))
 }
 
-/// Whether the tests run as root. Calls [`skip`] if not.
+/// Whether the tests run as root. The test is skipped if not.
 pub(crate) fn is_root() -> bool {
     require(fs::metadata("/proc/self").unwrap().uid() == 0, "it needs root")
 }
@@ -244,13 +236,6 @@ pub(crate) fn wait_until(mut condition: impl FnMut() -> bool) {
         assert!(start.elapsed() < Duration::from_secs(100), "the condition never became true");
         thread::sleep(Duration::from_millis(2));
     }
-}
-
-fn require(condition: bool, reason: &str) -> bool {
-    if !condition {
-        skip(reason);
-    }
-    condition
 }
 
 fn test_name() -> String {
