@@ -1,5 +1,7 @@
 //! Uses `ModuleFiles` and `LayerFiles` as an existing program does.
 
+#![expect(deprecated, reason = "it tests the former names")]
+
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 

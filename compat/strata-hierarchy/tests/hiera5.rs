@@ -1,5 +1,7 @@
 //! Uses `Node` and the former `Files` trait as an existing program does.
 
+#![expect(deprecated, reason = "it tests the former names")]
+
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;

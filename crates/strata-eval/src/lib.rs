@@ -61,8 +61,21 @@ pub use compat::path;
 
 /// Old paths that existing programs still use.
 mod compat {
-    /// Slash-separated paths. Prefer `strata_go::path`.
+    #[doc(hidden)]
     pub mod path {
-        pub use strata_go::path::{base, clean, dir as directory};
+        #[deprecated(note = "use `strata_go::path::base`")]
+        pub fn base(path: &str) -> &str {
+            strata_go::path::base(path)
+        }
+
+        #[deprecated(note = "use `strata_go::path::clean`")]
+        pub fn clean(path: &str) -> String {
+            strata_go::path::clean(path)
+        }
+
+        #[deprecated(note = "use `strata_go::path::dir`")]
+        pub fn directory(path: &str) -> String {
+            strata_go::path::dir(path)
+        }
     }
 }

@@ -1,5 +1,7 @@
 //! The per-product traits that [`Files`] replaces, and an adapter from each of them.
 
+#![expect(deprecated, reason = "this is where the former names are kept")]
+
 use std::sync::Arc;
 
 use zeroize::Zeroizing;
@@ -7,9 +9,11 @@ use zeroize::Zeroizing;
 use crate::{Cause, Contents, DecryptSops, Entries, FileError, Files};
 
 /// Implements [`Files`] on top of one of the older traits.
+#[deprecated(note = "implement `strata_files::Files`")]
 pub struct Adapter<T: ?Sized>(pub Arc<T>);
 
 /// The files of a Hiera tree.
+#[deprecated(note = "implement `strata_files::Files`")]
 pub trait HieraFiles: Send + Sync {
     /// Reads a file, or returns `None` if it does not exist.
     fn read(&self, path: &str) -> Result<Option<Vec<u8>>, FilesError>;
@@ -26,6 +30,7 @@ pub trait HieraFiles: Send + Sync {
 
 /// The error type of [`HieraFiles`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[deprecated(note = "use `strata_files::FileError`")]
 pub struct FilesError {
     /// Describes the problem and names the file.
     pub message: String,
@@ -86,6 +91,7 @@ impl HieraFiles for crate::Disk {
 }
 
 /// The layers of a manifest.
+#[deprecated(note = "implement `strata_files::Files`")]
 pub trait LayerFiles: Send + Sync {
     /// See [`Files::read`].
     fn read(&self, path: &str, limit: u64) -> Result<Option<Vec<u8>>, FileError>;
@@ -121,6 +127,7 @@ impl DecryptSops for Adapter<dyn LayerFiles> {
 }
 
 /// The files of a configuration's modules.
+#[deprecated(note = "implement `strata_files::Files`")]
 pub trait ModuleFiles: Send + Sync {
     /// See [`Files::list`] and [`Entries::Files`].
     fn list(&self, directory: &str) -> Result<Option<Vec<String>>, FileError>;

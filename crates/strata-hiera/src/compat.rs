@@ -1,5 +1,7 @@
 //! Former names, kept so that existing programs compile.
 
+#![expect(deprecated, reason = "this is where the former names are kept")]
+
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
@@ -14,6 +16,7 @@ use crate::{
 impl Tree {
     /// [`Tree::from_layout`] for the former files trait.
     #[doc(hidden)]
+    #[deprecated(note = "use `Tree::from_layout`")]
     pub fn new(layout: Layout, files: Arc<dyn Files>) -> Self {
         Self::from_layout(layout, Arc::new(Adapter(files)))
     }
@@ -21,6 +24,7 @@ impl Tree {
 
 /// The former interface of [`Host`]. Its errors are unsorted `Diagnostics` instead of a `Report`.
 #[doc(hidden)]
+#[deprecated(note = "use `Host`, and `Host::query` for `lookup`")]
 pub struct Node<'t>(Host<'t>);
 
 // `Host` is not `Unpin` because it can own its facts. A `Node` only borrows them.

@@ -27,6 +27,7 @@ pub use backends::functions::{
 };
 pub use backends::unknown::UnknownLevel;
 #[doc(hidden)]
+#[expect(deprecated, reason = "the former path")]
 pub use compat::{Files, FilesError, Node};
 pub use dialect::Dialect;
 pub use environment::{Settings, environment_name};

@@ -1,5 +1,7 @@
 //! Former paths and signatures that released programs use.
 
+#![expect(deprecated, reason = "this is where the former names are kept")]
+
 use std::sync::Arc;
 
 use strata_diagnostics::{SourceFile, SourceMap};
@@ -18,6 +20,7 @@ pub(crate) mod layers {
 
 impl Configuration {
     #[doc(hidden)]
+    #[deprecated(note = "use `Configuration::new`")]
     pub fn load(sources: &SourceMap, files: Arc<dyn ModuleFiles>) -> Result<Self, Failure> {
         Self::new(sources, Arc::new(Adapter(files)))
     }
@@ -25,6 +28,7 @@ impl Configuration {
 
 impl<'s> Inputs<'s> {
     #[doc(hidden)]
+    #[deprecated(note = "use `Inputs::new` and `Inputs::with_sops`")]
     pub fn read(
         sources: &'s SourceMap,
         manifest: Option<&SourceFile>,

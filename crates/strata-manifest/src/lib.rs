@@ -58,6 +58,7 @@ mod variable;
 
 pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
 #[doc(hidden)]
+#[expect(deprecated, reason = "the former path")]
 pub use compat::{LayerFiles, ModuleFiles};
 pub use configuration::Configuration;
 pub use failure::Failure;

@@ -19,10 +19,12 @@ pub use secret::Secret;
 mod compat {
     #[doc(hidden)]
     impl crate::eyaml::EyamlError {
+        #[deprecated(note = "use `message`")]
         pub fn problem(&self) -> String {
             self.message()
         }
 
+        #[deprecated(note = "use `help`")]
         pub fn hint(&self) -> Option<std::borrow::Cow<'static, str>> {
             self.help()
         }
@@ -30,6 +32,7 @@ mod compat {
 
     #[doc(hidden)]
     impl crate::sops::SopsError {
+        #[deprecated(note = "use `help`")]
         pub fn hint(&self) -> Option<&'static str> {
             self.help()
         }

@@ -1,15 +1,20 @@
 //! Older names and traits that existing programs still use.
 
+#![expect(deprecated, reason = "this is where the former names are kept")]
+
 use std::sync::Arc;
 
 use strata_files::compat::{LayerFiles, ModuleFiles};
 use strata_files::{Contents, DecryptSops, Entries, FileError};
 use zeroize::Zeroizing;
 
-pub use strata_files::Disk as Files;
+#[doc(hidden)]
+#[deprecated(note = "use `strata_files::Disk`")]
+pub type Files = strata_files::Disk;
 
 impl crate::Fetcher {
     #[doc(hidden)]
+    #[deprecated(note = "use `server_message`")]
     pub fn remark(&self) -> Option<String> {
         self.server_message()
     }

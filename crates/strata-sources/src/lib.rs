@@ -57,6 +57,7 @@ mod tls;
 
 pub use address::{Address, AddressError, HttpAddress};
 #[doc(hidden)]
+#[expect(deprecated, reason = "the former path")]
 pub use compat::Files;
 pub use download::{Download, DownloadError};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};

@@ -4,6 +4,7 @@ use crate::ast::Interpolation;
 
 impl Interpolation<'_> {
     #[doc(hidden)]
+    #[deprecated(note = "use `strips_after`")]
     pub fn strips_behind(self) -> bool {
         self.strips_after()
     }

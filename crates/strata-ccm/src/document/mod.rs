@@ -49,9 +49,11 @@ pub use resolve::{Document, put_over};
 pub use rules::{Rule, Rules, UnknownDirective, Violation, ViolationKind};
 pub use strata_diagnostics::messages::DOCUMENTS as PAGES;
 
-// The former path of `crate::manifest`.
 #[doc(hidden)]
-pub use crate::manifest;
+#[deprecated(note = "use `strata_ccm::manifest`")]
+pub mod manifest {
+    pub use crate::manifest::*;
+}
 
 // `docs/messages/documents.md` explains these codes.
 const DOCUMENT: Code = "document-structure";

@@ -28,7 +28,7 @@ pub fn nothing_found(data: &Value, path: &str) -> Option<Diagnostic> {
         return None;
     }
     let warning = Diagnostic::warning(NOTHING, format!("no value found at `{path}`"));
-    let warning = parsed.remarks().iter().fold(warning, |w, note| w.note(note.to_string()));
+    let warning = parsed.warnings().iter().fold(warning, |w, note| w.note(note.to_string()));
     Some(match parsed.nearest(data) {
         Some(close) => warning.hint(format!("did you mean `{close}`?")),
         None => warning.hint("omit `--query` to see all data"),

@@ -1,5 +1,7 @@
 //! Every implementation of `Files` gives the same answers.
 
+#![expect(deprecated, reason = "it also tests the former names")]
+
 use std::sync::Arc;
 
 use strata_files::compat::{Adapter, HieraFiles};

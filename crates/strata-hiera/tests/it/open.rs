@@ -1,5 +1,7 @@
 //! Opening a tree and describing a host, as an embedding program does.
 
+#![expect(deprecated, reason = "it also tests the former names")]
+
 use std::path::Path;
 use std::sync::Arc;
 

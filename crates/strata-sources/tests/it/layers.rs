@@ -1,5 +1,7 @@
 //! Reading layers and modules without following symbolic links.
 
+#![expect(deprecated, reason = "it also tests the former names")]
+
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::Path;
