@@ -77,6 +77,7 @@ describe("strata serve", { concurrency: 3 }, () => {
     const request = (method, more = "") => `${method} /api${WORKERS} HTTP/1.1\r\nHost: localhost\r\n${more}\r\n`;
     const text = await reply(connect(site, request("HEAD") + request("GET") + request("GET", "Connection: close\r\n")));
     assert.deepEqual([text.split("HTTP/1.1 200").length - 1, text.split('{"host"').length - 1], [3, 2]);
+    assert.match(await reply(connect(site, request("HEAD", "Connection: keep-alive\r\n").replace("1.1", "1.0"))), /\nConnection: close\r/);
     assert.match(await reply(connect(site, `GET /${"a".repeat(100_000)}`)), /^HTTP\/1.1 431/);
     assert.match(await reply(connect(site, request("GET", `Cookie: ${"a".repeat(20_000)}\r\n`))), /^HTTP\/1.1 431 .*serve-limit/s);
   });

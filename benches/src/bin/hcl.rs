@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs};
 
 use strata_bench::{Expressions, peak_memory};
+use strata_value::Value;
 
 const MIN_ROUNDS: usize = 7;
 /// The speed of a shared core changes from moment to moment, so a short sample is a matter of luck.

@@ -88,6 +88,11 @@ async fn answer(
     explorer: Arc<Explorer>,
 ) -> Result<http::Response<String>, Infallible> {
     let (head, _body) = request.into_parts();
+    let version = head.version;
     let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;
-    Ok(response.unwrap_or_else(|_| Response::error(&Problem::internal())).into_http())
+    let mut response =
+        response.unwrap_or_else(|_| Response::error(&Problem::internal())).into_http();
+    // Otherwise `hyper` adds `keep-alive` to the `Connection: close` for HTTP/1.0.
+    *response.version_mut() = version;
+    Ok(response)
 }

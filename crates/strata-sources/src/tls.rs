@@ -171,6 +171,7 @@ const UNTRUSTED: &str = "the server's certificate is not signed by a trusted CA"
 const EXPIRED: &str = "the server's certificate has expired";
 const NOT_YET_VALID: &str = "the server's certificate is not valid yet";
 const WRONG_HOST: &str = "the server's certificate is for a different host";
+const NO_NAMES: &str = "the server's certificate has no subject alternative name";
 const WEAK_SIGNATURE: &str = "the server's certificate has an unsupported signature algorithm";
 const NOT_TLS: &str = "the server does not speak TLS";
 const NO_CLIENT_CERTIFICATE: &str = "the server requires a client certificate";
@@ -182,6 +183,10 @@ pub(crate) const NOT_OFFERED: &str = "the server does not offer TLS";
 pub(crate) fn reason(error: &Error) -> String {
     use {AlertDescription as Alert, CertificateError as Bad};
     let reason = match error {
+        Error::InvalidCertificate(Bad::NotValidForNameContext { presented, .. }) if presented.is_empty() => NO_NAMES,
+        // Version 1 has no room for one.
+        Error::InvalidCertificate(Bad::Other(other))
+            if other.0.downcast_ref() == Some(&webpki::Error::UnsupportedCertVersion) => NO_NAMES,
         // With a wrong CA of the right name, only the signature differs.
         Error::InvalidCertificate(Bad::UnknownIssuer | Bad::BadSignature | Bad::Other(_)) => {
             UNTRUSTED
@@ -220,6 +225,7 @@ pub(crate) fn help(reason: &str) -> &'static str {
         EXPIRED => "ask the server's administrator to renew it",
         NOT_YET_VALID => "check the system clock",
         WRONG_HOST => "use the host name in the certificate",
+        NO_NAMES => "have it issued again, with the host name in `subjectAltName`",
         WEAK_SIGNATURE => "have it signed with Ed25519, or with RSA or ECDSA and SHA-256 or longer",
         NOT_TLS => "check the port",
         CLOSED => "check whether it requires a client certificate, and accepts yours",

@@ -3,8 +3,6 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::connect::proxy::Tunnel;
 use reqwest::header::{self, HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Method, StatusCode, redirect};
 use rustls::ClientConfig;
@@ -14,6 +12,7 @@ use super::body;
 use super::failure::HttpFailure;
 use super::proxy::{Proxy, proxy};
 use super::response::Response;
+use super::tunnel::TunnelFailure;
 use crate::fetch::Options;
 use crate::net;
 use crate::runtime::Runtime;
@@ -24,9 +23,6 @@ const MAX_HEADERS: usize = 1000;
 
 /// The time to spend on finding out why a proxy refused a tunnel.
 const DIAGNOSIS_TIME: Duration = Duration::from_secs(2);
-
-/// hyper-util does not export this type under a name.
-type TunnelError = <Tunnel<HttpConnector> as tower_service::Service<hyper::Uri>>::Error;
 
 /// The state that all requests of one fetch share.
 pub(super) struct Client<'a> {
@@ -50,7 +46,7 @@ impl<'a> Client<'a> {
         &self,
         url: &Url,
         headers: &[(&str, &str)],
-        content: Option<Vec<u8>>,
+        content: Option<&str>,
     ) -> Result<Response, HttpFailure> {
         let Options { whole_limit, proxy_from_environment, .. } = *self.options;
         let proxy = if proxy_from_environment {
@@ -59,15 +55,26 @@ impl<'a> Client<'a> {
             None
         };
         let time_left = self.time_left();
-        let exchange = async {
-            let method = if content.is_some() { Method::POST } else { Method::GET };
+        let method = if content.is_some() { Method::POST } else { Method::GET };
+        let attempt = async |proxy: Option<&Proxy>| {
             // This turns the user info that a redirect brings into a header.
             let mut request =
-                self.connector(proxy.as_ref(), time_left)?.request(method, url.clone());
+                self.connector(proxy, time_left)?.request(method.clone(), url.clone());
             if let Some(content) = content {
-                request = request.body(content);
+                request = request.body(content.to_owned());
             }
             request.headers(header_map(headers)).send().await
+        };
+        let exchange = async {
+            match (attempt(proxy.as_ref()).await, proxy.as_ref().and_then(Proxy::anonymous)) {
+                // curl offers a SOCKS proxy both methods at once, and hyper only one.
+                (Err(error), Some(anonymous))
+                    if TunnelFailure::of(&error) == TunnelFailure::LoginMethod =>
+                {
+                    attempt(Some(&anonymous)).await
+                }
+                (result, _) => result,
+            }
         };
         match self.runtime.block_on(async { tokio::time::timeout(time_left, exchange).await }) {
             Ok(Ok(response)) => {
@@ -123,22 +130,24 @@ impl<'a> Client<'a> {
         if !error.is_connect() || matches!(failure, HttpFailure::Tls(_)) {
             return failure;
         }
-        let why = match net::find::<TunnelError>(error) {
-            Some(TunnelError::ProxyAuthRequired) => {
+        let why = match TunnelFailure::of(error) {
+            TunnelFailure::Unauthorized => {
                 format!("it refused the tunnel ({})", StatusCode::PROXY_AUTHENTICATION_REQUIRED)
             }
-            Some(TunnelError::TunnelUnsuccessful) => match self.tunnel_status(url, proxy) {
+            TunnelFailure::Refused => match self.tunnel_status(url, proxy) {
                 Some(status) => format!("it refused the tunnel ({status})"),
                 None => "it refused the tunnel".to_owned(),
             },
-            _ if error.is_dns() => failure.message(),
-            _ => net::root_cause(error),
+            TunnelFailure::LoginMethod => "it requires authentication".to_owned(),
+            TunnelFailure::Password => "it rejected the user name or password".to_owned(),
+            TunnelFailure::Other(_) if error.is_dns() => failure.message(),
+            TunnelFailure::Other(reason) => reason,
         };
         HttpFailure::NoProxyConnection { proxy: proxy.redacted(), variable: proxy.variable, why }
     }
 
-    /// Asks for a tunnel again, because hyper drops the status of a refusal. It tells a rule of the
-    /// proxy (403) from a server that is down (502 to 504).
+    /// Asks for a tunnel again, to learn the status of the refusal: 403 for a rule of the proxy, or
+    /// 502 to 504 for a server that is down.
     fn tunnel_status(&self, url: &Url, proxy: &Proxy) -> Option<StatusCode> {
         // With `http`, the request goes to the proxy as it is.
         let target = format!("http://{}:{}", url.host_str()?, url.port_or_known_default()?);

@@ -100,13 +100,20 @@ impl HttpFailure {
         }
         let reason = net::root_cause(error);
         let kind = net::find::<io::Error>(error).map(io::Error::kind);
-        let is_bad_head = net::find::<hyper::Error>(error).is_some_and(hyper::Error::is_parse);
+        let protocol = net::find::<hyper::Error>(error);
+        let is_cut_off = kind == Some(io::ErrorKind::UnexpectedEof)
+            || protocol.is_some_and(hyper::Error::is_incomplete_message);
+        let is_bad_head = protocol.is_some_and(hyper::Error::is_parse);
         let is_bad_chunk =
             matches!(kind, Some(io::ErrorKind::InvalidData | io::ErrorKind::InvalidInput));
         match net::classify(error) {
             ErrorClass::Refused => Self::Refused,
             ErrorClass::Tls(reason) => Self::Tls(reason),
             ErrorClass::Other if error.is_builder() => Self::BadUrl,
+            ErrorClass::Other if is_cut_off => Self::Connection(io::Error::new(
+                io::ErrorKind::UnexpectedEof,
+                "the server closed the connection early",
+            )),
             ErrorClass::Other if is_bad_head || is_bad_chunk => Self::Protocol(reason),
             ErrorClass::Other => {
                 Self::Connection(io::Error::new(kind.unwrap_or(io::ErrorKind::Other), reason))

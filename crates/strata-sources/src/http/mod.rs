@@ -9,6 +9,7 @@ mod failure;
 mod post;
 mod proxy;
 mod response;
+mod tunnel;
 
 use std::io::{Read as _, Write};
 

@@ -58,8 +58,7 @@ impl Post {
         let authorization = self.address.authorization();
         let mut headers = vec![("content-type", "application/json")];
         headers.extend(super::private_headers(authorization.as_deref(), &self.headers));
-        let mut response =
-            Client::new(options)?.send(&url, &headers, Some(self.json.clone().into()))?;
+        let mut response = Client::new(options)?.send(&url, &headers, Some(&self.json))?;
         response.limit_only_pauses();
         Ok(PostResponse { status: response.status().as_u16(), body: body::decoded(response)? })
     }

@@ -18,6 +18,12 @@ pub(super) struct Proxy {
 }
 
 impl Proxy {
+    /// The same proxy without its credentials, if it has any.
+    pub(super) fn anonymous(&self) -> Option<Self> {
+        let url = Url::parse(&self.redacted()).ok().filter(|_| !self.url.username().is_empty())?;
+        Some(Self { url, variable: self.variable })
+    }
+
     pub(super) fn redacted(&self) -> String {
         let host = self.url.host_str().unwrap_or_default();
         let port = self.url.port().map(|port| format!(":{port}")).unwrap_or_default();
@@ -56,7 +62,8 @@ fn parse(text: &str, variable: &'static str) -> Result<Url, HttpFailure> {
     };
     Url::parse(&format!("{scheme}://{rest}"))
         .ok()
-        .filter(Url::has_host)
+        // reqwest would connect directly instead of using a proxy that hyper cannot parse.
+        .filter(|url| url.has_host() && url.as_str().parse::<hyper::Uri>().is_ok())
         .ok_or(HttpFailure::BadProxy { variable })
 }
 
@@ -148,7 +155,12 @@ mod tests {
 
     #[test]
     fn invalid_proxy_error_hides_the_password() {
-        for value in ["quic://me:secret@proxy", "http://me:secret@", "http://me:secret@a b"] {
+        for value in [
+            "quic://me:secret@proxy",
+            "http://me:secret@",
+            "http://me:secret@a b",
+            "socks5://me:secret@{a}",
+        ] {
             let message = found(&[&format!("http_proxy={value}")], "http://h/");
             assert!(message.contains("`http_proxy`") && !message.contains("secret"), "{message}");
         }

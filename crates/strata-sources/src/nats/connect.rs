@@ -3,18 +3,17 @@
 use std::error::Error as _;
 use std::future::ready;
 use std::net::IpAddr;
-use std::path::Path;
 use std::time::Duration;
 
 use async_nats::{ConnectError, ConnectErrorKind, ConnectOptions, ServerAddr};
-use rustls::ClientConfig;
 
 use super::connection::{Connection, checked};
 use super::credentials::Credentials;
 use super::failure::NatsFailure;
-use super::options::{NatsOptions, redact_servers};
+use super::options::{NatsOptions, parse_server, redact_servers};
+use super::trust::Trust;
 use crate::net::{self, ErrorClass};
-use crate::tls::{self, BadFile};
+use crate::tls;
 
 /// The pause between two attempts, once each server has had one.
 const RECONNECT_DELAY: Duration = Duration::from_millis(250);
@@ -22,7 +21,7 @@ const RECONNECT_DELAY: Duration = Duration::from_millis(250);
 /// Reads the credentials only once, because they may come from a pipe.
 pub(super) struct Connector {
     servers: Vec<Server>,
-    tls: ClientConfig,
+    trust: Trust,
     requires_tls: bool,
     /// Applies to each address.
     timeout: Duration,
@@ -38,8 +37,7 @@ impl Connector {
         let list = options.server.as_deref().ok_or(NatsFailure::NoServer)?;
         let mut addresses = Vec::new();
         for text in list.split(',').map(str::trim).filter(|text| !text.is_empty()) {
-            let address = text.parse::<ServerAddr>().ok().filter(|it| !it.host().is_empty());
-            addresses.push(address.ok_or_else(|| bad_server(text))?);
+            addresses.push(parse_server(text).ok_or_else(|| bad_server(list))?);
         }
         // As in nats.go, one setting that mentions TLS rules out plain text for all servers.
         let requires_tls = options.tls_first
@@ -58,7 +56,7 @@ impl Connector {
                 configured.for_server(address).ok_or_else(|| bad_server(list))?;
             servers.push(Server { address, credentials });
         }
-        Ok(Self { servers, tls: client_tls(options)?, requires_tls, timeout })
+        Ok(Self { servers, trust: Trust::load(options)?, requires_tls, timeout })
     }
 
     /// Tries the servers in order, until one accepts.
@@ -113,8 +111,8 @@ impl Connector {
                     if attempt <= count { Duration::ZERO } else { RECONNECT_DELAY }
                 })
                 .connection_timeout(self.timeout)
-                .request_timeout(None)
-                .tls_client_config(self.tls.clone());
+                .request_timeout(None);
+        settings = self.trust.add_to(settings);
         settings =
             if self.requires_tls { settings.require_tls(true) } else { settings.tls_optional() };
         if options.tls_first {
@@ -157,16 +155,4 @@ impl Connector {
 
 fn bad_server(servers: &str) -> NatsFailure {
     NatsFailure::BadServer { server: redact_servers(servers) }
-}
-
-fn client_tls(options: &NatsOptions) -> Result<ClientConfig, NatsFailure> {
-    let file = |name, path: &Path| options.setting(name, &path.to_string_lossy()).path();
-    let unusable = |BadFile { path, source }| NatsFailure::File { path, source };
-    let ca_file = options.tls_ca.as_deref().map(|path| file("ca", path)).transpose()?;
-    let trusted = tls::trusted(ca_file.as_deref()).map_err(unusable)?;
-    let mut identity = None;
-    if let (Some(cert), Some(key)) = (&options.tls_cert, &options.tls_key) {
-        identity = Some(tls::identity(&file("cert", cert)?, &file("key", key)?).map_err(unusable)?);
-    }
-    tls::client(trusted, identity).map_err(|error| NatsFailure::Tls(tls::reason(&error)))
 }

@@ -102,18 +102,20 @@ impl Connection {
         Ok((subject, messages))
     }
 
-    /// Treats the connection as broken if no message arrives within `max_silence`.
+    /// Treats the connection as broken if no message arrives within `max_silence`. `published` is
+    /// the subject of a message that must get through first.
     pub(super) async fn next_message(
         &mut self,
         messages: &mut Subscriber,
         max_silence: Duration,
+        published: Option<&str>,
     ) -> Result<Message, NatsFailure> {
         loop {
             let received = self.received_bytes();
             let next = tokio::select! {
                 biased;
                 next = timeout(max_silence, messages.next()) => next,
-                failure = obstacle(&mut self.events, None) => return Err(failure),
+                failure = obstacle(&mut self.events, published) => return Err(failure),
             };
             match next {
                 Ok(message) => return message.ok_or_else(interrupted),
@@ -127,7 +129,6 @@ impl Connection {
         }
     }
 
-    /// A missing permission for this is no error: the rest may fit in the flow control window.
     pub(super) async fn acknowledge(&self, subject: &str) -> Result<(), NatsFailure> {
         self.client.publish(checked(subject)?.to_owned(), "".into()).await.map_err(|it| broken(&it))
     }

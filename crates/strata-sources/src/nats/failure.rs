@@ -144,9 +144,10 @@ impl NatsFailure {
                 "no NATS server is configured".to_owned(),
                 "set `NATS_URL`, or run `nats context select`",
             ),
-            Self::BadServer { server } => {
-                (format!("`{server}` is not a valid NATS server address"), "use `nats://HOST:4222`")
-            }
+            Self::BadServer { server } => (
+                format!("`{server}` is not a valid NATS server address"),
+                "use `nats://HOST:4222`, and percent-encode special characters in a password",
+            ),
             Self::NoContext { name } => {
                 (format!("NATS context `{name}` not found"), "list contexts with `nats context ls`")
             }
@@ -195,7 +196,7 @@ impl NatsFailure {
             ),
             Self::Connection(reason) => (
                 format!("connection to the NATS server failed: {reason}"),
-                "check the address and the network",
+                "check the address and the network, and whether the server needs `tls_first`",
             ),
             Self::Tls(reason) => {
                 (format!("TLS connection to the NATS server failed: {reason}"), tls::help(reason))
@@ -210,7 +211,7 @@ impl NatsFailure {
             ),
             Self::NoAnswer => (
                 "the NATS server denied the request".to_owned(),
-                "check that this user has permission to read the bucket",
+                "check that this user has permission to read the bucket (the server's log names the subject)",
             ),
             Self::CredentialsRefused => (
                 "the NATS server did not accept the credentials, or none were given".to_owned(),

@@ -17,6 +17,7 @@ mod jetstream;
 mod object;
 mod options;
 mod reference;
+mod trust;
 
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;

@@ -163,8 +163,11 @@ impl Connection {
     ) -> Result<Vec<u8>, NatsFailure> {
         let mut content = Vec::new();
         let mut received = 0;
+        // The permission for flow control matters only once the consumer has stalled. Until then, the
+        // rest of the object may fit in its window.
+        let mut stalled_on: Option<String> = None;
         while content.len() as u64 <= limit {
-            let message = self.next_message(messages, MAX_SILENCE).await?;
+            let message = self.next_message(messages, MAX_SILENCE, stalled_on.as_deref()).await?;
             let (sent, pending) = match message.status {
                 None => {
                     content.extend_from_slice(&message.payload);
@@ -173,8 +176,8 @@ impl Connection {
                 }
                 // The status of a heartbeat, and of a flow control request (ADR-9).
                 Some(StatusCode::IDLE_HEARTBEAT) => {
-                    let stalled = header(&message, "Nats-Consumer-Stalled");
-                    if let Some(subject) = message.reply.as_deref().or(stalled) {
+                    stalled_on = header(&message, "Nats-Consumer-Stalled").map(str::to_owned);
+                    if let Some(subject) = message.reply.as_deref().or(stalled_on.as_deref()) {
                         self.acknowledge(subject).await?;
                         continue;
                     }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use async_nats::ServerAddr;
 use strata_diagnostics::{is_key_material, redact};
 
 use super::reference::Setting;
@@ -141,6 +142,17 @@ impl fmt::Debug for NatsOptions {
     }
 }
 
+pub(super) fn parse_server(text: &str) -> Option<ServerAddr> {
+    text.trim().parse().ok().filter(|address: &ServerAddr| !address.host().is_empty())
+}
+
 pub(super) fn redact_servers(servers: &str) -> String {
-    servers.split(',').map(|server| redact(server.trim())).collect::<Vec<_>>().join(",")
+    // A comma in a password splits it, and the first part is then no valid address.
+    let is_invalid = |text: &str| !text.trim().is_empty() && parse_server(text).is_none();
+    match servers.rsplit_once('@') {
+        Some((_, host)) if servers.contains(',') && servers.split(',').any(is_invalid) => {
+            format!("REDACTED@{host}")
+        }
+        _ => servers.split(',').map(|server| redact(server.trim())).collect::<Vec<_>>().join(","),
+    }
 }

@@ -91,6 +91,8 @@ fn needs_no_flow_control_permission_within_the_first_window() {
     for _ in 0..2 {
         assert!(get(&fetcher).unwrap() == content);
     }
+    put(&server, 8_000_000);
+    assert!(matches!(failure(get(&fetcher)), NatsFailure::NoAnswer));
 }
 
 #[test]

@@ -160,6 +160,33 @@ fn tunnels_through_socks() {
         ];
         assert_eq!(fetch(scheme, &url, &script), "hello");
         script[3] = Send(&[1, 1]);
-        assert!(fetch(scheme, &url, &script[..4]).ends_with("credentials not accepted"));
+        assert!(
+            fetch(scheme, &url, &script[..4]).ends_with("it rejected the user name or password")
+        );
+    }
+}
+
+#[test]
+fn a_socks_proxy_need_not_want_the_credentials() {
+    let (_target, port) = target();
+    let url = format!("http://127.0.0.1:{port}/a");
+    let request = [&[5, 1, 0, 1, 127, 0, 0, 1][..], &port.to_be_bytes()].concat();
+    // Some answer with the method that they want, and some with "none".
+    for refusal in [[5, 0], [5, 0xff]] {
+        let mut script = [
+            Expect(&[5, 1, 2]),
+            Send(&refusal),
+            Reconnect,
+            Expect(&[5, 1, 0]),
+            Send(&[5, 0]),
+            Expect(&request),
+            Send(&[5, 0, 0, 1, 0, 0, 0, 0, 0, 0]),
+            GET,
+            Headers(false),
+            DOCUMENT,
+        ];
+        assert_eq!(fetch("socks5", &url, &script), "hello");
+        script[4] = Send(&[5, 0xff]);
+        assert!(fetch("socks5", &url, &script[..5]).ends_with("it requires authentication"));
     }
 }

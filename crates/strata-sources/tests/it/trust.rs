@@ -56,6 +56,13 @@ fn accepts_a_ca_that_signs_with_p521_and_sha512() {
 }
 
 #[test]
+fn a_certificate_without_names_is_reported_as_that() {
+    let web = server(|parameters| parameters.subject_alt_names.clear());
+    let error = fetch(&web, "localhost", web.certificate.as_ref().unwrap()).unwrap_err();
+    assert!(error.help().contains("subjectAltName"), "{error}");
+}
+
+#[test]
 fn a_trusted_certificate_must_still_be_valid() {
     for (from, to) in [((2000, 1, 1), (2001, 1, 1)), ((3000, 1, 1), (3001, 1, 1))] {
         let web = server(|parameters| {

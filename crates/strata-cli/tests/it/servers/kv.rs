@@ -35,6 +35,7 @@ pub(super) fn trials() -> Vec<Trial> {
         Trial::test("servers: resolves a document from a bucket", resolved),
         Trial::test("servers: reports missing keys and buckets", failures),
         Trial::test("servers: the NATS password is never shown", password),
+        Trial::test("servers: NATS ignores unreadable system certificates", unreadable),
         Trial::test("servers: a manifest reads buckets and registrations", rendered),
     ]
 }
@@ -120,6 +121,28 @@ error[fetch]: cannot fetch `kv://CFG/site`: no NATS server is configured
 [exit 1]
 ",
     )
+}
+
+fn unreadable() -> Result<(), Failed> {
+    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])?;
+    let pem = made.cert.pem() + &made.signing_key.serialize_pem();
+    let file = tempfile::NamedTempFile::new()?;
+    std::fs::write(&file, &pem)?;
+    let path = file.path().display();
+    let tls = format!(
+        "tls {{ cert_file: '{path}', key_file: '{path}', ca_file: '{path}', verify: true }}"
+    );
+    let Some(server) = NatsServer::start(&tls) else { return Ok(()) };
+    // Only a client that got through the handshake learns that there is no JetStream.
+    let result = "strata resolve kv://CFG/site --nats-server [HOST]
+[stderr]
+error[fetch]: cannot fetch `kv://CFG/site`: JetStream is not available for this NATS account
+ = help: enable it, or set the JetStream domain
+[exit 1]
+";
+    let start = "$ NATS_CERT=both.pem NATS_KEY=both.pem SSL_CERT_DIR=missing";
+    Client::new(&server.address, &[("both.pem", &pem)])?
+        .check(&format!("{start} NATS_CA=both.pem {result}{start} SSL_CERT_FILE=both.pem {result}"))
 }
 
 fn password() -> Result<(), Failed> {
