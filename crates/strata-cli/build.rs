@@ -1,4 +1,4 @@
-//! Finds the commit for `strata --version`, and sizes the stack on Windows.
+//! Finds the commit for `strata --version`, and sets options of the linker.
 
 use std::path::Path;
 use std::process::Command;
@@ -17,6 +17,13 @@ fn main() {
         let is_msvc = env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|name| name == "msvc");
         let option = if is_msvc { "/STACK:" } else { "-Wl,--stack," };
         println!("cargo::rustc-link-arg-bins={option}{}", 8 << 20);
+    }
+
+    // An unoptimized program has 200,000 relocations, which take most of the time of each of the
+    // tests' many starts. Optimized builds are position-independent.
+    let is_unoptimized = env::var("OPT_LEVEL").is_ok_and(|level| level == "0");
+    if is_unoptimized && env::var("TARGET").is_ok_and(|name| name == "x86_64-unknown-linux-gnu") {
+        println!("cargo::rustc-link-arg-bins=-no-pie");
     }
 }
 

@@ -16,7 +16,7 @@ use crate::net::{self, ErrorClass};
 use crate::tls;
 
 /// The pause between two attempts, once each server has had one.
-const RECONNECT_DELAY: Duration = Duration::from_millis(250);
+const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 
 /// Reads the credentials only once, because they may come from a pipe.
 pub(super) struct Connector {
