@@ -11,5 +11,6 @@ cd examples/first
 PATH=$(dirname "$strata"):$PATH
 
 [ "$(strata lookup port)" = 8080 ]
-hyperfine --shell=none --warmup 50 --runs 1000 true 'strata --version' 'strata lookup port'
+hyperfine --shell=none --warmup 50 --runs 1000 true 'strata --version' 'strata lookup port' \
+    'strata -C ../site lookup profile::packages --node web01.example.com --explain'
 echo "$(wc -c <"$strata") bytes"

@@ -72,13 +72,31 @@ struct Scenario {
 }
 
 #[test]
+#[ignore = "it takes minutes; see `.ci/run compare`"]
 fn a_run_can_be_killed_at_any_moment() {
     let Some(scenario) = Scenario::record() else { return };
-    let Scenario { host, new, seen, moments, .. } = &scenario;
+    let (progress, leftovers) = kill_and_recover(&scenario, &choose(&scenario.moments));
+    assert!((0..RESOURCES.len()).all(|done| progress.contains(&done)), "only hit {progress:?}");
+    assert!(leftovers >= KILLS / 20, "only {leftovers} kills interrupted a write");
+}
+
+#[test]
+fn a_run_can_be_killed_at_a_sample_of_moments() {
+    let Some(scenario) = Scenario::record() else { return };
+    let changing = scenario.moments.iter().filter(|moment| !moment.is_passive);
+    let sample: Vec<_> = changing.step_by(7).cloned().collect();
+    let (progress, leftovers) = kill_and_recover(&scenario, &sample);
+    assert!(progress.len() >= RESOURCES.len() / 2, "only hit {progress:?}");
+    assert!(leftovers > 0, "no kill interrupted a write");
+}
+
+/// Returns the numbers of resources that the killed runs finished, and how many left a temporary file.
+fn kill_and_recover(scenario: &Scenario, moments: &[Moment]) -> (BTreeSet<usize>, usize) {
+    let Scenario { host, new, seen, .. } = scenario;
     let (mut progress, mut leftovers) = (BTreeSet::new(), 0);
-    for moment in choose(moments) {
-        progress.insert(scenario.kill_at(&moment));
-        scenario.assert_old_or_new(&moment);
+    for moment in moments {
+        progress.insert(scenario.kill_at(moment));
+        scenario.assert_old_or_new(moment);
         let temporary = scenario.temporary_files();
         assert!(temporary.len() <= 1, "{moment:?} leaves {temporary:?}");
         leftovers += temporary.len();
@@ -89,11 +107,10 @@ fn a_run_can_be_killed_at_any_moment() {
         let state: Vec<_> = host.snapshot("/var/lib/strata").into_keys().collect();
         assert_eq!(state, ["/var/lib/strata/lock"], "{moment:?}");
     }
-    assert!((0..RESOURCES.len()).all(|done| progress.contains(&done)), "only hit {progress:?}");
-    assert!(leftovers >= KILLS / 20, "only {leftovers} kills interrupted a write");
+    (progress, leftovers)
 }
 
-/// Shows that the test above can fail.
+/// Shows that the tests above can fail.
 #[test]
 fn refreshes_are_lost_without_the_record() {
     let Some(scenario) = Scenario::record() else { return };
