@@ -1,18 +1,13 @@
 //! Spreads independent work over all cores.
 
 use std::sync::{Mutex, PoisonError};
+use std::thread;
 
+use rayon::ThreadPoolBuilder;
 use rayon::prelude::*;
-use rayon::{ThreadPool, ThreadPoolBuilder};
 
 /// As much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;
-
-thread_local! {
-    /// Each calling thread has its own workers, so a page of the explorer never queues behind `lint`.
-    /// They start on first use, and end with that thread. `None` if the system has no thread to spare.
-    static POOL: Option<ThreadPool> = ThreadPoolBuilder::new().stack_size(STACK_BYTES).build().ok();
-}
 
 /// Applies `work` to each item, and returns the results in the order of the items.
 ///
@@ -31,13 +26,18 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
     results.into_iter().filter_map(take).collect()
 }
 
+/// Each call has its own workers, for two reasons. A page of the explorer never queues behind `lint`.
+/// And the allocator keeps the memory that a thread once used until that thread ends.
+///
 /// This is not generic, because a copy of rayon for each caller takes long to compile.
 fn for_each_index(count: usize, work: &(dyn Fn(usize) + Sync)) {
-    POOL.with(|pool| match pool {
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    match ThreadPoolBuilder::new().num_threads(cores.min(count)).stack_size(STACK_BYTES).build() {
         // Items differ too much in cost to be split evenly in advance.
-        Some(pool) => pool.install(|| (0..count).into_par_iter().with_max_len(1).for_each(work)),
-        None => (0..count).for_each(work),
-    });
+        Ok(pool) => pool.install(|| (0..count).into_par_iter().with_max_len(1).for_each(work)),
+        // The system has no thread to spare.
+        Err(_) => (0..count).for_each(work),
+    }
 }
 
 #[cfg(test)]
