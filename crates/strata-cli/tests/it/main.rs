@@ -77,7 +77,13 @@ fn main() -> ExitCode {
     trials.extend(shells::trials());
     trials.extend(pages::trials());
     trials.extend(servers::trials());
-    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+    let mut arguments = Arguments::from_args();
+    // Unlike the standard harness, `libtest-mimic` ignores the variable.
+    if arguments.test_threads.is_none() {
+        arguments.test_threads =
+            std::env::var("RUST_TEST_THREADS").ok().and_then(|it| it.parse().ok());
+    }
+    libtest_mimic::run(&arguments, trials).exit_code()
 }
 
 fn collect(directory: &Path, paths: &mut Vec<PathBuf>) {
