@@ -16,9 +16,16 @@ struct Reference {
     answers: BufReader<ChildStdout>,
 }
 
+/// Without a network, because Puppet loads Facter, which may look for cloud metadata.
+fn ruby() -> Command {
+    let mut command = Command::new("unshare");
+    command.args(["--map-root-user", "--net", "ruby"]);
+    command
+}
+
 impl Reference {
     fn start() -> Option<Self> {
-        let present = Command::new("ruby")
+        let present = ruby()
             .args(["-e", "require 'puppet'; require 'deep_merge'"])
             .stderr(Stdio::null())
             .status()
@@ -26,7 +33,7 @@ impl Reference {
         if !present {
             return None;
         }
-        let mut process = Command::new("ruby")
+        let mut process = ruby()
             .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/differential.rb"))
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -61,7 +68,7 @@ impl Drop for Reference {
 #[test]
 fn random_values_merge_as_in_the_reference() {
     let Some(mut reference) = Reference::start() else {
-        return strata_testing::skip("Puppet and deep_merge are not installed");
+        return strata_testing::skip("it needs Puppet, deep_merge and user namespaces");
     };
     let cases = std::env::var("PROPTEST_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(2000);
     let mut runner =
