@@ -55,9 +55,12 @@ fn act(workflow: &str) -> String {
             "$PROJECT/examples/hooks/{workflow}" >../job.yaml
         echo '{{"pull_request": {{"number": 7, "head": {{"repo": {{"full_name": "a/b"}}}}}}}}' >../event.json
         export ACT_DISABLE_VERSION_CHECK=1 DOCKER_HOST=unix://$HOME/no-docker
+        # When a step fails, act drops the output that it has not read yet.
+        echo 'trap "[ \$? = 0 ] || sleep 3" EXIT' >../linger
         unshare -n true || user=-r # Root needs no user namespace.
         unshare -n $user act pull_request --json -W ../job.yaml -P ubuntu-latest=-self-hosted -e ../event.json \
-            --env GITHUB_REPOSITORY=a/b --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#
+            --env GITHUB_REPOSITORY=a/b --env BASH_ENV="$HOME/linger" \
+            --no-cache-server --container-daemon-socket - -s GITHUB_TOKEN=unused"#
     )
 }
 
