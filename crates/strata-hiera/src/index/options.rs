@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use fancy_regex::Regex;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Map, Value};
@@ -10,6 +9,7 @@ use strata_value::{Entry, Key, Map, Value};
 use super::Unknown;
 use crate::error::{Kind, error, span};
 use crate::lookup_options::entries::{Options, non_string_key, not_a_map};
+use crate::lookup_options::pattern::KeyPattern;
 use crate::lookup_options::{checked_options, convert_to, merge};
 use crate::types::{self, Aliases, ConvertError};
 use crate::{Layer, Tree};
@@ -31,7 +31,7 @@ pub struct OptionsEntry {
 #[derive(Debug)]
 enum Keys {
     One,
-    Pattern(Arc<Regex>),
+    Pattern(Arc<KeyPattern>),
     /// The part of a name before its first token.
     Prefix(&'static str),
 }

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
-use fancy_regex::Regex;
 use strata_diagnostics::Diagnostics;
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Origin, Value};
@@ -11,12 +10,13 @@ use strata_value::{Entry, Key, Kind as ValueKind, Map, Origin, Value};
 use crate::error::{Kind, Outcome, error, span};
 use crate::lookup::dotted_key::KeyMap;
 use crate::lookup_options::merge;
+use crate::lookup_options::pattern::KeyPattern;
 
 /// Compiled `lookup_options`.
 #[derive(Debug, Default)]
 pub(crate) struct KeyOptions {
     exact: KeyMap<Arc<Options>>,
-    patterns: Vec<(Arc<Regex>, Arc<Options>)>,
+    patterns: Vec<(Arc<KeyPattern>, Arc<Options>)>,
     /// Cached pattern matches, because every host looks up the same keys.
     matched: RwLock<KeyMap<Option<Arc<Options>>>>,
 }
@@ -35,7 +35,7 @@ pub(crate) struct Options {
 
 /// Compiled patterns, shared by all hosts.
 #[derive(Default)]
-pub(crate) struct Patterns(RwLock<HashMap<Key, Arc<Regex>>>);
+pub(crate) struct Patterns(RwLock<HashMap<Key, Arc<KeyPattern>>>);
 
 impl KeyOptions {
     pub(crate) fn compile(map: &Map, patterns: &Patterns) -> Outcome<Self> {
@@ -141,15 +141,15 @@ impl Options {
 }
 
 impl Patterns {
-    /// Compiles an entry's pattern. As in Ruby, `^` and `$` match at line boundaries.
-    pub(crate) fn get(&self, entry: &Entry) -> Outcome<Arc<Regex>> {
+    /// Compiles an entry's pattern.
+    pub(crate) fn get(&self, entry: &Entry) -> Outcome<Arc<KeyPattern>> {
         let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
         if let Some(pattern) = known.get(&entry.key) {
             return Ok(Arc::clone(pattern));
         }
         drop(known);
         let text = entry.key.to_string();
-        let compiled = Regex::new(&format!("(?m){text}")).map_err(|failure| {
+        let compiled = KeyPattern::new(&text).map_err(|failure| {
             error(Kind::LookupOptions, format!("`{text}` is not a valid regular expression"))
                 .at(span(entry.key_origin), "a key that begins with `^` is a pattern")
                 .note(failure.to_string())

@@ -6,6 +6,7 @@
 pub(crate) mod convert_to;
 pub(crate) mod entries;
 pub(crate) mod merge;
+pub(crate) mod pattern;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
