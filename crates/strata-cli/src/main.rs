@@ -24,11 +24,12 @@ mod site;
 mod tree;
 mod typography;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
-use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint};
+use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint};
 use strata_diagnostics::SourceMap;
 
 use global::Global;
@@ -48,14 +49,20 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[command(name = "strata", bin_name = "strata", version = VERSION)]
 #[command(arg_required_else_help = true, max_term_width = 100)]
 struct Cli {
+    #[command(flatten)]
+    options: SharedOptions,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Args)]
+struct SharedOptions {
     /// Run as if started in this directory
     #[arg(short = 'C', long = "directory", global = true, value_name = "DIR")]
     #[arg(value_hint = ValueHint::DirPath, overrides_with = "working_directory")]
     working_directory: Option<PathBuf>,
     #[command(flatten)]
     global: Global,
-    #[command(subcommand)]
-    command: Command,
 }
 
 // Describing every command would take most of the time of a start.
@@ -87,10 +94,19 @@ enum Command {
     Man(commands::man::Args),
 }
 
+/// A parser for only those commands that `words` name. clap copies the shared options into each of its
+/// commands, which for all of them takes a tenth of a start.
+fn commands_among(words: &[OsString]) -> clap::Command {
+    let all = Cli::command();
+    let named = all.get_subcommands().filter(|it| words.iter().any(|word| word == it.get_name()));
+    let parser = clap::Command::new("strata").bin_name("strata").version(VERSION);
+    SharedOptions::augment_args(parser).subcommand_required(true).subcommands(named.cloned())
+}
+
 fn arguments() -> Cli {
-    let mut command = Cli::command();
     let mut words: Vec<_> = std::env::args_os().collect();
     single_dash::respell(&mut words);
+    let mut command = commands_among(&words);
     let parsed = command.try_get_matches_from_mut(&words).or_else(|error| {
         if error.kind() == ErrorKind::DisplayVersion {
             return Err(error);
@@ -116,12 +132,12 @@ fn main() -> ExitCode {
         anstream::AutoStream::always_ansi(std::io::stderr()),
     ));
     let cli = arguments();
-    let report = Report::new(cli.global);
+    let report = Report::new(cli.options.global);
     run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
 }
 
 fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
-    let Cli { working_directory, global, command } = cli;
+    let Cli { options: SharedOptions { working_directory, global }, command } = cli;
     // The server of `lookup --open` has the same arguments, and starts in that directory already.
     if let Some(directory) = working_directory
         && !commands::serve::background::is_server()
