@@ -108,6 +108,8 @@ fn link_flags(target: Target) -> Result<Vec<String>> {
             flags.push("-Clinker=rust-lld".to_owned());
             // Each start applies the relocations, and packed ones are far less to read.
             arguments.extend(["--icf=all", "--pack-dyn-relocs=relr"].map(str::to_owned));
+            // This orders the code so that a start has fewer page faults. See tools/start_order.py.
+            arguments.push("--script=xtask/src/dist/start.ld".to_owned());
         }
         System::Windows => arguments.push("-Wl,--no-insert-timestamp".to_owned()),
         System::MacOs => {}
