@@ -2,6 +2,7 @@
 //!
 //! They run from this crate because Cargo has already built the program for its tests.
 
+use std::env;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
@@ -26,7 +27,11 @@ fn main() -> ExitCode {
         assert!(suite.total > 0 && suite.failures.is_empty(), "{:#?}", suite.failures);
         Ok(())
     }));
-    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+    let mut arguments = Arguments::from_args();
+    // Unlike the built-in harness, this one does not read the variable.
+    let threads = env::var("RUST_TEST_THREADS").ok().and_then(|count| count.parse().ok());
+    arguments.test_threads = arguments.test_threads.or(threads);
+    libtest_mimic::run(&arguments, trials).exit_code()
 }
 
 fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {
