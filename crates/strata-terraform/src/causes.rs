@@ -56,7 +56,8 @@ impl fmt::Display for Cause {
 }
 
 impl Expression {
-    /// Lists the unknown variables of `scope` that the value at `path` in its result refers to.
+    /// Lists the unknown variables of `scope` that the value at `path` in its result refers to, and
+    /// the functions of providers that it may call.
     pub fn causes(&self, path: &[Step], scope: &Scope<'_>) -> Vec<Cause> {
         let is_unknown = |it: &&Reference| {
             scope.variable(it.root).is_some_and(|value| has_unknown_at(value, &it.steps))
@@ -66,8 +67,14 @@ impl Expression {
         let mut causes: Vec<_> = references
             .map(|it| Cause { source: Source::Name, address: address(it), span: it.span })
             .collect();
+        causes.extend(self.provided_functions());
         causes.dedup_by(|a, b| a.address == b.address);
         causes
+    }
+
+    fn provided_functions(&self) -> impl Iterator<Item = Cause> {
+        let names = self.namespaced.iter().filter(|name| crate::functions::is_provided(name));
+        names.map(|name| Cause { source: Source::Function, address: name.clone(), span: self.span })
     }
 }
 
@@ -86,9 +93,8 @@ impl Module {
                     span,
                 }));
             };
-            for name in expression.namespaced.iter().filter(|it| crate::functions::is_provided(it))
-            {
-                add(Source::Function, name.clone(), expression.span);
+            for function in expression.provided_functions() {
+                add(function.source, function.address, function.span);
             }
             for (reference, rest) in expression.references_at(&path) {
                 match self.target(reference) {

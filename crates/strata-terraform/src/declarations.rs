@@ -7,31 +7,44 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
 use strata_syntax::Parsed;
 use strata_syntax::schema::{Block, Body, Schema, SchemaError};
+use strata_value::Marks;
 
-use crate::variable::Variable;
-use crate::{Expression, Source};
+use crate::variable::{Variable, constant};
+use crate::{Expression, Source, secrets};
 
 /// Whether a directory has configuration files.
 pub fn has_module(files: &dyn Files, directory: &str) -> bool {
     names(files, directory).is_ok_and(|names| names.iter().any(|name| stem(name).is_some()))
 }
 
+/// Lists the files that declare each name of a module, by its path, such as `locals.region` or
+/// `resource.aws_vpc.main`. A valid module has one for each. Override files do not count.
+pub fn declaring_files(files: &dyn Files, directory: &str) -> BTreeMap<String, Vec<String>> {
+    Declarations::read(files, directory, &SourceMap::default()).0.files
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Declarations {
+    /// See [`declaring_files`].
+    files: BTreeMap<String, Vec<String>>,
     pub(crate) variables: BTreeMap<String, Variable>,
     pub(crate) locals: BTreeMap<String, Expression>,
+    pub(crate) outputs: BTreeMap<String, Marks>,
     /// The addresses of resources, data sources and module calls, split at their dots.
     pub(crate) objects: BTreeMap<Vec<String>, Source>,
 }
 
 impl Declarations {
-    /// `names` are the entries of the directory.
+    /// Returns what the valid parts of the files declare, and the errors in the others.
     pub(crate) fn read(
         files: &dyn Files,
         directory: &str,
-        names: &[String],
         sources: &SourceMap,
-    ) -> Result<Self, Diagnostics> {
+    ) -> (Self, Diagnostics) {
+        let names = match names(files, directory) {
+            Ok(names) => names,
+            Err(errors) => return (Self::default(), errors),
+        };
         let mut reader = Reader::default();
         let is_override = |stem: &str| stem == "override" || stem.ends_with("_override");
         // OpenTofu reads `main.tofu` instead of `main.tf`.
@@ -50,7 +63,7 @@ impl Declarations {
                 reader.errors.extend(read.err().into_iter().flatten());
             }
         }
-        if reader.errors.is_empty() { Ok(reader.found) } else { Err(reader.errors) }
+        (reader.found, reader.errors)
     }
 }
 
@@ -64,17 +77,27 @@ struct Reader {
 
 impl Reader {
     fn file(&mut self, body: &Body<'_>, file: &SourceFile, overrides: bool) {
-        let named =
-            ["variable", "module"].iter().fold(Schema::new(), |all, it| all.block(*it, ["name"]));
+        let named = ["variable", "output", "module"]
+            .iter()
+            .fold(Schema::new(), |all, it| all.block(*it, ["name"]));
         let typed = ["resource", "data", "ephemeral"]
             .iter()
             .fold(named, |all, it| all.block(*it, ["type", "name"]));
         let (content, _, errors) = body.partial_content(&typed.block("locals", [""; 0]));
         self.errors.extend(diagnostics(&errors, file));
         for block in &content.blocks {
+            if !overrides {
+                for path in paths(block) {
+                    self.found.files.entry(path).or_default().push(file.name().to_owned());
+                }
+            }
             let (prefix, source) = match &*block.block_type {
                 "variable" => {
                     self.variable(block, file, overrides);
+                    continue;
+                }
+                "output" => {
+                    self.output(block, file);
                     continue;
                 }
                 "locals" => {
@@ -99,6 +122,19 @@ impl Reader {
         let variable =
             variables.entry(label.value.to_string()).or_insert_with(|| Variable::new(span));
         variable.read(&block.body, file, &mut self.errors);
+    }
+
+    /// No expression can refer to an output, so only its marks are read, and its errors do not matter.
+    fn output(&mut self, block: &Block<'_>, file: &SourceFile) {
+        let Some(label) = block.labels.first() else { return };
+        let marks = self.found.outputs.entry(label.value.to_string()).or_insert(Marks::NONE);
+        let flags = Schema::new().optional("sensitive").optional("ephemeral");
+        for attribute in block.body.partial_content(&flags).0.attributes {
+            let Some(mark) = secrets::mark_of_flag(&attribute.name) else { continue };
+            let flag = attribute.expression.and_then(|it| constant(it, file).ok());
+            let hides = flag.is_none_or(|flag| secrets::hides(&flag.value));
+            *marks = if hides { *marks | mark } else { marks.without(mark) };
+        }
     }
 
     fn locals(&mut self, block: &Block<'_>, file: &SourceFile, overrides: bool) {
@@ -133,15 +169,28 @@ impl Reader {
     }
 }
 
-/// Lists the files of a directory in order, except hidden ones such as an editor's locks.
+/// Names what a block declares.
+fn paths(block: &Block<'_>) -> Vec<String> {
+    if &*block.block_type == "locals" {
+        let (attributes, _) = block.body.just_attributes();
+        return attributes.iter().map(|it| format!("locals.{}", it.name)).collect();
+    }
+    let labels = block.labels.iter().map(|label| &*label.value);
+    vec![[&*block.block_type].into_iter().chain(labels).collect::<Vec<_>>().join(".")]
+}
+
+/// Lists the files of a directory in order.
 pub(crate) fn names(files: &dyn Files, directory: &str) -> Result<Vec<String>, Diagnostics> {
-    let mut names = files.list(directory, Entries::Files).map_err(unreadable)?.unwrap_or_default();
-    names.retain(|name| !name.starts_with('.'));
-    Ok(names)
+    Ok(files.list(directory, Entries::Files).map_err(unreadable)?.unwrap_or_default())
 }
 
 /// Returns the name of a configuration file without its extensions.
+///
+/// A hidden file, such as an editor's lock, is not one. Files of variables have no such rule.
 fn stem(name: &str) -> Option<&str> {
+    if name.starts_with('.') {
+        return None;
+    }
     let name = name.strip_suffix(".json").unwrap_or(name);
     name.strip_suffix(".tf").or_else(|| name.strip_suffix(".tofu"))
 }

@@ -8,9 +8,9 @@ use strata_files::path;
 use strata_syntax::{Parsed, ast, schema};
 use strata_value::{Key, Map, Value};
 
-use crate::Host;
 use crate::declarations::{diagnostics, source, with_body};
 use crate::variable::{Assigned, Variable, constant};
+use crate::{Host, arguments};
 
 /// What the caller adds to the module's own files and the environment.
 #[derive(Clone, Debug, Default)]
@@ -67,7 +67,8 @@ impl<'m> Assignments<'m> {
                 Err(errors) => all.messages.extend(errors),
             }
         }
-        for option in &inputs.options {
+        let from_environment = arguments::inputs(host, directory, sources, &mut all.messages);
+        for option in from_environment.iter().chain(&inputs.options) {
             match option {
                 Input::File(file) => all.file(file, &inputs.given),
                 Input::Variable(name, file) => match variables.get(name) {

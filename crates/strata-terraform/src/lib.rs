@@ -35,6 +35,7 @@
 //! assert_eq!(value.expect("a value"), Value::string("EU"));
 //! ```
 
+mod arguments;
 mod causes;
 mod declarations;
 mod expression;
@@ -43,15 +44,17 @@ mod host;
 mod inputs;
 pub mod limits;
 mod module;
+mod secrets;
 mod variable;
 
 pub use causes::{Cause, Source};
-pub use declarations::has_module;
+pub use declarations::{declaring_files, has_module};
 pub use expression::Expression;
 pub use functions::functions;
 pub use host::Host;
 pub use inputs::{Input, Inputs};
 pub use module::Module;
+pub use secrets::Secrets;
 
 /// The mark of a value that Terraform keeps out of plans and states.
 pub const EPHEMERAL: strata_value::Marks = strata_value::Marks::custom(0).expect("a valid mark");

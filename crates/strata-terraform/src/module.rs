@@ -46,8 +46,11 @@ impl Module {
         inputs: &Inputs,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
+        let (declared, errors) = Declarations::read(host.files(), directory, sources);
+        if !errors.is_empty() {
+            return Err(errors);
+        }
         let entries = names(host.files(), directory)?;
-        let declared = Declarations::read(host.files(), directory, &entries, sources)?;
         let Assignments { mut values, messages, .. } =
             Assignments::read(&declared.variables, host, (directory, &entries), inputs, sources);
         if messages.has_errors() {

@@ -8,7 +8,7 @@ use strata_value::{Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
 use crate::expression::all;
-use crate::{EPHEMERAL, Expression};
+use crate::{Expression, secrets};
 
 #[derive(Debug)]
 pub(crate) struct Variable {
@@ -16,7 +16,7 @@ pub(crate) struct Variable {
     ty: Option<TypeExpression>,
     default: Option<Assigned>,
     is_nullable: bool,
-    marks: Marks,
+    pub(crate) marks: Marks,
     pub(crate) validations: Vec<Validation>,
 }
 
@@ -83,11 +83,10 @@ impl Variable {
                 )
                 .at(span, "")
             })?;
-        let mark = if name == "sensitive" { Marks::SENSITIVE } else { EPHEMERAL };
-        match name {
-            "nullable" => self.is_nullable = is_set,
-            _ if is_set => self.marks |= mark,
-            _ => self.marks = self.marks.without(mark),
+        match secrets::mark_of_flag(name) {
+            Some(mark) if is_set => self.marks |= mark,
+            Some(mark) => self.marks = self.marks.without(mark),
+            None => self.is_nullable = is_set,
         }
         Ok(())
     }

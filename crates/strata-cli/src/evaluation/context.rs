@@ -129,7 +129,11 @@ impl Context {
     pub(crate) fn causes(&self, expression: &Expression, path: &[Step]) -> Vec<Cause> {
         let scope = Scope::new().with_variables(self.variables.clone());
         let mut causes = expression.causes(path, &scope);
-        causes.extend(self.module.iter().flat_map(|module| module.causes(expression, path)));
+        for cause in self.module.iter().flat_map(|module| module.causes(expression, path)) {
+            if !causes.contains(&cause) {
+                causes.push(cause);
+            }
+        }
         causes
     }
 }

@@ -1,18 +1,21 @@
 //! Decides whether the argument is an expression, a template or a file.
 
-use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_codec::decode;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_edit::convert::Dialect;
-use strata_syntax::Parsed;
-use strata_syntax::ast::{Attribute, Block};
-use strata_terraform::Expression;
-use strata_value::Value;
+use strata_files::Disk;
+use strata_files::path::PathExt as _;
+use strata_syntax::json::ValueKind;
+use strata_syntax::{Parsed, schema};
+use strata_terraform::{Expression, Secrets};
+use strata_value::{Key, Map, Value};
 
 use super::Args;
+use super::instances::OptionalBlocks;
+use super::repeated;
 use super::unknown::Unknown;
 use crate::evaluation::{Context, Place, Text, begins_body, compile, json_body, native_body};
 use crate::input::{self, Notation};
@@ -98,10 +101,31 @@ impl Input {
             else {
                 return unknown.evaluate(context, &compile(&tree, &self.file)?);
             };
-            return self.body(&body, context, unknown);
+            return Ok(self.with_secrets_marked(&self.body(&body, context, unknown)?));
         }
         let document = Parsed::json(Arc::clone(&self.file));
-        json_body(&document, &mut |it| unknown.evaluate(context, &Expression::new(it, &self.file)))
+        let mut optional = OptionalBlocks::default();
+        if self.is_terraform() && document.errors().is_empty() {
+            optional = OptionalBlocks::find(&repeated::in_json(&document), &self.file, context);
+        }
+        let value =
+            json_body(&document, &mut |it| self.attribute(it, &optional, context, unknown))?;
+        Ok(self.with_secrets_marked(&value))
+    }
+
+    fn with_secrets_marked(&self, file: &Value) -> Value {
+        let of_module =
+            |directory: &Path| Secrets::of_module(&Disk::unconfined(), &directory.slashed());
+        match (Dialect::of_file(self.file.name()), &self.directory) {
+            (Some(Dialect::Terraform), Some(directory)) => of_module(directory).mark_blocks(file),
+            // Such a file often lies below its module, or the module is the working directory.
+            (Some(Dialect::Variables), Some(directory)) => {
+                let near = directory.ancestors().filter(|it| !it.as_os_str().is_empty());
+                let modules = near.chain([Path::new(".")]).map(of_module);
+                modules.fold(file.clone(), |file, secrets| secrets.mark_assignments(&file))
+            }
+            _ => Secrets::default().mark_blocks(file),
+        }
     }
 
     fn body(
@@ -110,10 +134,45 @@ impl Input {
         context: &mut Context,
         unknown: &mut Unknown,
     ) -> Result<Value, Diagnostics> {
+        let mut optional = OptionalBlocks::default();
         if self.is_terraform() && body.errors().is_empty() {
-            context.add_instance_names(iterators(body));
+            optional = OptionalBlocks::find(&repeated::in_native(body), &self.file, context);
         }
-        native_body(body, &mut |it| unknown.evaluate(context, &Expression::new(it, &self.file)))
+        native_body(body, &mut |syntax| self.attribute(syntax, &optional, context, unknown))
+    }
+
+    /// In JSON, one value holds whole blocks. Around an optional one, this evaluates each part by itself.
+    fn attribute(
+        &self,
+        syntax: schema::Expression<'_>,
+        optional: &OptionalBlocks,
+        context: &mut Context,
+        unknown: &mut Unknown,
+    ) -> Result<Value, Diagnostics> {
+        if let schema::Expression::Json(value) = syntax
+            && optional.overlap(&value.range())
+        {
+            let mut part =
+                |it| self.attribute(schema::Expression::Json(it), optional, context, unknown);
+            let has_literal_keys = value.properties().all(|it| !it.name().contains('{'));
+            match value.kind() {
+                ValueKind::Array => {
+                    return value
+                        .elements()
+                        .map(part)
+                        .collect::<Result<Vec<_>, _>>()
+                        .map(Value::tuple);
+                }
+                ValueKind::Object if has_literal_keys => {
+                    let entries =
+                        value.properties().map(|it| Ok((Key::new(&it.name()), part(it.value())?)));
+                    return entries.collect::<Result<Map, _>>().map(Value::object);
+                }
+                _ => {}
+            }
+        }
+        let instances = optional.instances_at(syntax.range().start);
+        unknown.evaluate_for(instances, context, &Expression::new(syntax, &self.file))
     }
 
     /// Adds advice about this command's options.
@@ -135,13 +194,4 @@ impl Input {
         let offset = |address: u32| address.checked_sub(self.file.base()).map(|at| at as usize);
         self.file.text().get(offset(span.start)?..offset(span.end)?).filter(|_| is_missing)
     }
-}
-
-/// Returns the names that the `dynamic` blocks of a file define.
-fn iterators(tree: &Parsed) -> impl Iterator<Item = Cow<'_, str>> {
-    let blocks = tree.root().descendants().filter_map(Block::cast);
-    blocks.filter(|block| block.block_type() == "dynamic").filter_map(|block| {
-        let named = block.body()?.attribute("iterator").and_then(Attribute::expression);
-        named.map(|it| it.node().text().into()).or_else(|| Some(block.labels().next()?.value()))
-    })
 }

@@ -1,6 +1,8 @@
 //! `strata eval`: evaluates an HCL expression, template or file.
 
 mod input;
+mod instances;
+mod repeated;
 mod unknown;
 
 use std::io::{self, Write as _};
@@ -94,7 +96,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         let place = args.directory.as_deref().map_or_else(|| input.place(), Place::Module);
         let mut context = Context::new(place, &args.variables, &args.module, &sources)?;
         let value = input.value(&mut context, &mut unknown);
-        context.warnings.extend(unknown.warning().filter(|_| value.is_ok()));
+        if value.is_ok() {
+            context.warnings.extend(unknown.warnings());
+        }
         report.show(&context.warnings, &sources);
         value
     });

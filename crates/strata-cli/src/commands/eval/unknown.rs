@@ -4,8 +4,13 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_terraform::{Cause, Expression, Source};
 use strata_value::Value;
 
+use super::instances::Instances;
 use crate::evaluation::{Context, placeholder, replace_unknown};
 use crate::output::brief::count;
+
+/// The errors that Terraform also reports for a block without instances.
+const STATIC_ERRORS: [&str; 4] =
+    ["module-undeclared", "module-cycle", "hcl-unknown-variable", "hcl-unknown-function"];
 
 /// The output formats have no unknown value, so a string that names its causes replaces it.
 #[derive(Default)]
@@ -13,6 +18,8 @@ pub(super) struct Unknown {
     /// Whether only the type is printed, so that they can stay.
     pub(super) stays: bool,
     replaced: usize,
+    /// The attributes that fail in blocks that Terraform may leave out.
+    skipped: usize,
 }
 
 impl Unknown {
@@ -42,12 +49,43 @@ impl Unknown {
         if errors.is_empty() { Ok(value) } else { Err(errors) }
     }
 
-    pub(super) fn warning(&self) -> Option<Diagnostic> {
-        let message =
-            format!("the result has placeholders for {}", count(self.replaced, "unknown value"));
-        let warning = Diagnostic::warning("eval-placeholder", message)
-            .note("Strata runs no provider and reads no state");
-        Some(warning).filter(|_| self.replaced > 0)
+    /// Evaluates an attribute of a block. If the block may have no instance, a placeholder replaces a failure.
+    pub(super) fn evaluate_for(
+        &mut self,
+        instances: Instances,
+        context: &mut Context,
+        expression: &Expression,
+    ) -> Result<Value, Diagnostics> {
+        let errors = match self.evaluate(context, expression) {
+            Ok(value) => return Ok(value),
+            Err(errors) => errors,
+        };
+        let is_static = errors.iter().any(|error| STATIC_ERRORS.contains(&error.code));
+        let placeholder = match instances {
+            Instances::None if !is_static => "(no value: the block has no instances)",
+            Instances::Unknown if !is_static => "(no value: it fails if the block has an instance)",
+            _ => return Err(errors),
+        };
+        self.skipped += 1;
+        Ok(if self.stays { Value::dynamic() } else { Value::string(placeholder) })
+    }
+
+    pub(super) fn warnings(&self) -> Diagnostics {
+        let mut warnings = Diagnostics::new();
+        for (number, what, why) in [
+            (self.replaced, "unknown value", "Strata runs no provider and reads no state"),
+            (
+                self.skipped,
+                "failing attribute",
+                "Terraform does not evaluate a block without instances",
+            ),
+        ] {
+            if number > 0 {
+                let message = format!("the result has placeholders for {}", count(number, what));
+                warnings.push(Diagnostic::warning("eval-placeholder", message).note(why));
+            }
+        }
+        warnings
     }
 }
 
