@@ -4,7 +4,7 @@ use granit_parser::{BorrowedInput, Event, Options, Parser, ScalarStyle, Structur
 use strata_value::Value;
 
 use super::builder::{Builder, ScalarNode};
-use super::loose::{LooseComments, has_glued_comment};
+use super::loose::{LooseInput, needs_loose_input};
 use super::tags::Tag;
 use super::{Flavor, documents, errors, libyaml, unintended};
 use crate::limits::Budget;
@@ -30,8 +30,8 @@ pub(super) fn read(
     budget: Budget,
 ) -> Result<Document, ReadError> {
     let (text, options) = (source.text(), options(flavor, limits));
-    if flavor.is_libyaml() && has_glued_comment(text) {
-        let parser = Parser::with_options(LooseComments::new(text), options);
+    if flavor.is_libyaml() && needs_loose_input(text) {
+        let parser = Parser::with_options(LooseInput::new(text), options);
         return document(parser, source, flavor, limits, budget);
     }
     let parser = Parser::new_from_str_with_options(text, options);

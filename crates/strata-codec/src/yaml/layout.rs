@@ -3,8 +3,10 @@
 use std::ops::Range;
 
 use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
+use hashbrown::HashMap;
 use strata_value::Value;
 
+use super::loose::LooseInput;
 use super::scalar::Scalar;
 use super::{Flavor, events};
 use crate::Limits;
@@ -23,6 +25,12 @@ pub struct WrittenNode {
     pub value: Range<usize>,
     /// What the value is.
     pub form: WrittenForm,
+    /// The tag of the value.
+    pub tag: Option<String>,
+    /// If the value is an alias, the position of the node with its anchor, unless that is in a key.
+    pub alias_of: Option<usize>,
+    /// The same for a key that is an alias.
+    pub key_alias_of: Option<usize>,
 }
 
 /// The form of a [`WrittenNode`]. Aliases and `<<` are not expanded.
@@ -40,13 +48,14 @@ pub enum WrittenForm {
 }
 
 /// Lists the nodes of all documents, each before its contents. Returns `None` for a syntax error.
+///
+/// It accepts what YAML 1.2 or libyaml does. Where they differ, libyaml decides, as most programs use it.
 pub fn layout(text: &str) -> Option<Vec<WrittenNode>> {
-    let options = events::options(Flavor::Core, &Limits::default());
+    let options = events::options(Flavor::Cty, &Limits::default());
     let content = text.trim_start_matches('\u{feff}');
-    let (mut parser, end) =
-        (Parser::new_from_str_with_options(content, options), text.len() - content.len());
-    let mut reader =
-        Reader { text, nodes: Vec::new(), open: Vec::new(), key: None, entry_start: 0, end };
+    let mut parser = Parser::with_options(LooseInput::new(content), options);
+    let end = text.len() - content.len();
+    let mut reader = Reader { text, end, ..Reader::default() };
     while let Some(next) = parser.next_event() {
         let (event, span) = next.ok()?;
         let at = span.byte_range().unwrap_or_default();
@@ -55,6 +64,7 @@ pub fn layout(text: &str) -> Option<Vec<WrittenNode>> {
     Some(reader.nodes)
 }
 
+#[derive(Default)]
 struct Reader<'t> {
     text: &'t str,
     nodes: Vec<WrittenNode>,
@@ -62,6 +72,9 @@ struct Reader<'t> {
     open: Vec<(usize, bool)>,
     /// The key that waits for its value.
     key: Option<(String, Range<usize>)>,
+    key_alias_of: Option<usize>,
+    /// The node of each anchor, by the parser's number for it.
+    anchors: HashMap<usize, usize>,
     /// The start of that key, with its `?`, anchor or tag.
     entry_start: usize,
     /// The end of the last scalar, alias, bracket or indicator.
@@ -74,7 +87,7 @@ impl Reader<'_> {
             Event::DocumentStart(..) if self.text[at.clone()].starts_with("---") => {
                 self.end = at.start + 3;
             }
-            Event::Scalar(text, style, ..) => {
+            Event::Scalar(text, style, anchor, tag) => {
                 let value = match style {
                     ScalarStyle::Plain => {
                         Scalar::plain(text, Flavor::Core).ok().map(Scalar::into_value)
@@ -84,19 +97,24 @@ impl Reader<'_> {
                 let is_block = matches!(style, ScalarStyle::Literal | ScalarStyle::Folded);
                 let value = value.unwrap_or_else(|| Value::string(&**text));
                 self.begin(at, is_block, WrittenForm::Scalar(value));
+                self.add_properties(*anchor, tag.as_deref());
                 self.finish(Some(text));
             }
             Event::Alias(_) | Event::UnresolvedAlias(_) => {
                 self.begin(at, false, WrittenForm::Alias(matches!(event, Event::Alias(_))));
+                if let (Event::Alias(anchor), Some(node)) = (event, self.nodes.last_mut()) {
+                    node.alias_of = self.anchors.get(anchor).copied();
+                }
                 self.finish(None);
             }
-            Event::MappingStart(style, ..) | Event::SequenceStart(style, ..) => {
+            Event::MappingStart(style, anchor, tag) | Event::SequenceStart(style, anchor, tag) => {
                 let is_flow = *style != StructureStyle::Block;
                 let is_map = matches!(event, Event::MappingStart(..));
                 let form =
                     if is_map { WrittenForm::Map(is_flow) } else { WrittenForm::List(is_flow) };
                 // A block collection starts with its first entry, which is yet to come.
                 self.begin(at.start..if is_flow { at.end } else { at.start }, false, form);
+                self.add_properties(*anchor, tag.as_deref());
             }
             Event::MappingEnd | Event::SequenceEnd => {
                 let form = self.open.last().map(|(node, _)| &self.nodes[*node].form);
@@ -133,7 +151,25 @@ impl Reader<'_> {
         let value = if len == 0 { head_end..head_end } else { start..start + len };
         self.end = value.end;
         self.open.push((self.nodes.len(), is_key));
-        self.nodes.push(WrittenNode { parent, key, head: head_start..head_end, value, form });
+        self.nodes.push(WrittenNode {
+            parent,
+            key,
+            head: head_start..head_end,
+            value,
+            form,
+            tag: None,
+            alias_of: None,
+            key_alias_of: self.key_alias_of.take(),
+        });
+    }
+
+    /// Completes the node that has just begun. The number 0 stands for no anchor.
+    fn add_properties(&mut self, anchor: usize, tag: Option<&granit_parser::Tag>) {
+        let at = self.nodes.len() - 1;
+        self.nodes[at].tag = tag.map(|tag| format!("{}{}", tag.handle(), tag.suffix()));
+        if anchor != 0 && !self.open.iter().any(|(_, is_key)| *is_key) {
+            self.anchors.insert(anchor, at);
+        }
     }
 
     fn finish(&mut self, scalar: Option<&str>) {
@@ -151,6 +187,7 @@ impl Reader<'_> {
             self.entry_start =
                 if node.head.is_empty() { range.start - properties } else { node.head.start };
             self.key = Some((scalar.unwrap_or(&self.text[range.clone()]).to_owned(), range));
+            self.key_alias_of = self.nodes[at].alias_of;
             self.nodes.truncate(at);
         }
     }

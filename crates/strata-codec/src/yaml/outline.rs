@@ -6,7 +6,7 @@ use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
 use hashbrown::HashMap;
 use strata_value::Key;
 
-use super::loose::LooseComments;
+use super::loose::LooseInput;
 use super::scalar::ScalarError;
 use super::{Flavor, events, psych};
 use crate::Limits;
@@ -51,7 +51,7 @@ impl Outline {
     /// Reads YAML as [`Flavor::Psych`] does, up to the first syntax error.
     pub fn new(text: &str) -> Self {
         let options = events::options(Flavor::Psych, &Limits::default());
-        let mut parser = Parser::with_options(LooseComments::new(text), options);
+        let mut parser = Parser::with_options(LooseInput::new(text), options);
         let mut reader = Reader { text, ..Reader::default() };
         while let Some(Ok((event, span))) = parser.next_event() {
             reader.event(&event, span.byte_range().unwrap_or_default());

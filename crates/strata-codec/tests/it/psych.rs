@@ -473,3 +473,20 @@ fn random_indicator_lines() {
         texts.len()
     );
 }
+
+#[test]
+fn an_alias_ends_at_a_colon() {
+    let forms = [
+        "b:\n  *a: 1",
+        "b: {*a: 1, c: *a}",
+        "b:\n- *a:\n    c: 1",
+        "b: 1 # see *a: here",
+        "# *a: 1\nb: 2",
+        "b: |\n  *a: 1\n  c *a: 2",
+        "b: 'c *a: d'",
+        "b: \"*a: d\"",
+        "c *a: 1",
+        "b: *a:",
+    ];
+    assert_same(&forms.map(|form| format!("a: &a x\n{form}\n")));
+}

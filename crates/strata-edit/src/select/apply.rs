@@ -5,6 +5,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use super::change::NewValue;
 use super::lines::Comments;
 use super::outline::{Form, Outline};
+use super::selector::Selector;
 use crate::edit::{TextEdit, apply};
 
 #[derive(Clone, Debug)]
@@ -23,6 +24,17 @@ pub(super) struct Entry {
     pub(super) names: Vec<String>,
     pub(super) value: NewValue,
     pub(super) comments: Comments,
+    /// Set if it is the copy of an entry that moves.
+    pub(super) origin: Option<Origin>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Origin {
+    pub(super) path: Selector,
+    /// The key as it is written, if the entry keeps its name.
+    pub(super) key: Option<String>,
+    /// What follows the `:` or `-` in YAML, as if the entry were not indented.
+    pub(super) text: Option<String>,
 }
 
 /// The reason that an operation has no edits: a code, a message and help.
@@ -49,7 +61,8 @@ impl Outline {
         &self,
         mut operations: Vec<(usize, Operation)>,
     ) -> Result<Option<Self>, Diagnostics> {
-        operations.sort_by_key(|(id, _)| std::cmp::Reverse(*id));
+        operations.sort_by_key(|(id, _)| *id);
+        operations.reverse();
         let failed = |id, Refusal(code, message, help)| -> Diagnostic {
             self.error(code, id, message).hint(help)
         };
@@ -63,7 +76,10 @@ impl Outline {
             for (id, operation) in rest {
                 let mut more = outline.edits(*id, operation).map_err(|it| failed(*id, it))?;
                 let node = &outline.nodes[*id];
-                let end = more.iter().map(|edit| edit.range.end).fold(node.range.end, usize::max);
+                // Entries that are added to one node all go to the same offset.
+                let is_same_node = count > 0 && rest[count - 1].0 == *id;
+                let node_end = if is_same_node { 0 } else { node.range.end };
+                let end = more.iter().map(|edit| edit.range.end).fold(node_end, usize::max);
                 // Removing a first child depends on whether others are left.
                 let siblings = &outline.nodes[node.parent].children;
                 let depends = matches!(operation, Operation::Remove(_))
@@ -80,7 +96,8 @@ impl Outline {
             edits.reverse();
             let round;
             (round, rest) = rest.split_at(count);
-            current = Some(outline.edited(&edits, round).map_err(|it| failed(*first, it))?);
+            let round: Vec<_> = round.iter().rev().cloned().collect();
+            current = Some(outline.edited(&edits, &round).map_err(|it| failed(*first, it))?);
         }
         Ok(current)
     }
@@ -100,55 +117,36 @@ impl Outline {
     ) -> Result<Self, Refusal> {
         let broken = || Refusal::layout("the file would no longer be valid");
         let file = SourceFile::new(self.file.name(), apply(self.text(), edits).ok_or_else(broken)?);
-        if self.tree.is_some() {
-            return Self::hcl(file).map_err(|_| broken());
-        }
-        let after = Self::yaml(file).map_err(|errors| {
-            let reason = errors.into_iter().next().map(|error| error.message).unwrap_or_default();
-            Refusal::layout(&format!("the file would no longer be valid: {reason}"))
-        })?;
-        // YAML has many forms, so the data decides whether the edits were right for this one.
-        if after.data(0, &[]) == self.data(0, operations) {
+        let after = if self.tree.is_some() {
+            Self::hcl(file).map_err(|_| broken())?
+        } else {
+            Self::yaml(file).map_err(|errors| {
+                let reason =
+                    errors.into_iter().next().map(|error| error.message).unwrap_or_default();
+                Refusal::layout(&format!("the file would no longer be valid: {reason}"))
+            })?
+        };
+        if self.becomes(&after, operations) {
             Ok(after)
         } else {
             Err(Refusal::layout(
-                "the change would not have the intended effect in this form of YAML",
+                "in this form of the file, the change would alter a value that was not named",
             ))
         }
     }
 
-    /// Returns what a YAML node holds after operations, which are in descending order.
-    fn data(&self, id: usize, operations: &[(usize, Operation)]) -> Data {
-        let operation = |id: usize| {
-            operations.binary_search_by(|it| id.cmp(&it.0)).ok().map(|at| &operations[at].1)
-        };
-        let new =
-            |value| Self::yaml_value(value).map_or(Data::Leaf(String::new()), |it| it.data(0, &[]));
+    /// Whether several entries can be added to a node in one round, because each only adds lines.
+    pub(super) fn takes_several(&self, id: usize) -> bool {
         let node = &self.nodes[id];
-        let children = node.children.iter().filter_map(|child| match operation(*child) {
-            Some(Operation::Remove(_)) => None,
-            Some(Operation::Rename(names)) => Some((names.clone(), self.data(*child, operations))),
-            _ => Some((self.nodes[*child].names.clone(), self.data(*child, operations))),
-        });
-        match (operation(id), &node.form) {
-            (Some(Operation::Replace(value)), _) => new(value),
-            (Some(Operation::Add(Entry { names, value, .. })), _) => {
-                let nested = names.iter().skip(1).rev().fold(new(value), |inner, name| {
-                    Data::Entries(vec![(vec![name.clone()], inner)])
-                });
-                Data::Entries(
-                    children.chain([(names.iter().take(1).cloned().collect(), nested)]).collect(),
-                )
+        let mut attributes = node.children.iter().filter(|it| self.nodes[**it].form != Form::Body);
+        match node.form {
+            Form::Map(false) | Form::List(false) => {
+                self.line_end(node.range.end) < self.text().len()
             }
-            (_, Form::Scalar(value)) => Data::Leaf(format!("{value:?}")),
-            (_, Form::Opaque) => Data::Leaf(self.text()[node.value.clone()].to_owned()),
-            _ => Data::Entries(children.collect()),
+            Form::Body => {
+                attributes.next_back().is_some_and(|it| self.owns_lines(&self.nodes[*it]))
+            }
+            _ => false,
         }
     }
-}
-
-#[derive(PartialEq)]
-enum Data {
-    Leaf(String),
-    Entries(Vec<(Vec<String>, Data)>),
 }

@@ -1,6 +1,7 @@
 //! Decides what a change does to which parts of a file.
 
 use std::collections::HashMap;
+use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 
@@ -56,6 +57,10 @@ impl NewValue {
     pub fn block(text: impl Into<String>) -> Self {
         Self { text: text.into(), kind: Kind::Block }
     }
+
+    pub(super) fn is_block(&self) -> bool {
+        self.kind == Kind::Block
+    }
 }
 
 impl std::fmt::Debug for NewValue {
@@ -97,13 +102,13 @@ impl Outline {
             Change::Set(value) | Change::SetInside(value) | Change::Replace(value) => {
                 operations
                     .extend(found.iter().map(|it| (it.node, Operation::Replace(value.clone()))));
-                warnings
-                    .extend(found.iter().filter_map(|it| self.surprise(it.node, value)).take(1));
+                self.check_merges_survive(&found, value)?;
                 let may_add = |it: &Match<'_>| match change {
                     Change::SetInside(_) => it.missing.len() < selector.0.len(),
                     _ => matches!(change, Change::Set(_)),
                 };
                 for it in missing.into_iter().filter(may_add) {
+                    self.check_not_merged(&it)?;
                     match self.entry(&it, value) {
                         Ok(entry) => {
                             operations.push((it.node, Operation::Add(entry)));
@@ -112,6 +117,9 @@ impl Outline {
                         Err(warning) => warnings.extend(warning.map(|it| *it)),
                     }
                 }
+                let surprise = found.iter().find_map(|it| self.surprise(it.node, value));
+                let lost_zero = || matches.iter().find_map(|it| self.lost_zero(it.node, value));
+                warnings.extend(surprise.or_else(lost_zero));
             }
             Change::Remove => {
                 operations.extend(found.iter().map(|it| (it.node, Operation::Remove(false))));
@@ -119,12 +127,20 @@ impl Outline {
             Change::Move(_) => {}
         }
         self.check_distinct(&matches, selector)?;
-        let text = match change {
+        let replaced = operations.iter().filter_map(|(id, it)| self.replaced_by(*id, it)).collect();
+        let new = match change {
             Change::Move(to) => self.moved(&found, to)?,
-            _ => self
-                .apply(operations)?
-                .map_or_else(|| self.text().to_owned(), |it| it.text().to_owned()),
+            _ => self.apply(operations)?,
         };
+        if new.as_ref().is_some_and(|new| !self.keeps_comments(new, replaced)) {
+            let error =
+                self.error("edit-refused", matches[0].node, "the change would drop a comment");
+            return Err(error.hint("make this change by hand").into());
+        }
+        if self.tree.is_none() && !matches!(change, Change::Remove) {
+            warnings.extend(matches.iter().find_map(|it| self.overridden(it.node)));
+        }
+        let text = new.as_ref().unwrap_or(self).text().to_owned();
         Ok(Changed { text, count: matches.len(), warnings })
     }
 
@@ -152,8 +168,62 @@ impl Outline {
         Diagnostic::error(code, message).at(self.file.span(name), "")
     }
 
-    fn path(&self, id: usize) -> String {
+    pub(super) fn path(&self, id: usize) -> String {
         Found { outline: self, id }.path()
+    }
+
+    /// Returns the text that an operation takes away, with the comments in it.
+    fn replaced_by(&self, id: usize, operation: &Operation) -> Option<Range<usize>> {
+        let node = &self.nodes[id];
+        let end = self.line_end(node.range.end);
+        match (operation, &node.form) {
+            (Operation::Remove(_), _) => Some(self.line_start(node.range.start)..end),
+            (Operation::Replace(_), Form::Map(false) | Form::List(false)) => {
+                Some(self.line_end(node.head_end).min(node.value.start)..end)
+            }
+            (Operation::Replace(_), _) => Some(node.value.clone()),
+            _ => None,
+        }
+    }
+
+    fn check_merges_survive(
+        &self,
+        found: &[Match<'_>],
+        value: &NewValue,
+    ) -> Result<(), Diagnostics> {
+        // An invalid value is reported when it is written.
+        let Some(new) = Self::yaml_value(value).ok().filter(|_| self.tree.is_none()) else {
+            return Ok(());
+        };
+        let Some(merged) = found.iter().find(|it| self.would_break_merge(it.node, &new)) else {
+            return Ok(());
+        };
+        let message = "other maps merge this one, and the new value would take away keys of theirs";
+        Err(self
+            .error("edit-refused", merged.node, message)
+            .hint("make this change by hand")
+            .into())
+    }
+
+    /// Refuses a new key that would hide values that were not named, through `<<`.
+    fn check_not_merged(&self, at: &Match<'_>) -> Result<(), Diagnostics> {
+        match at.missing {
+            [Segment::Name(name), _, ..] if self.is_merged_into(at.node, name) => {
+                let message =
+                    format!("`{name}` comes from `<<`, and a new `{name}` would hide all of it");
+                let hint = format!("change it at its anchor, or set `{name}` here as a whole");
+                Err(self.error("edit-refused", at.node, message).hint(hint).into())
+            }
+            [Segment::Name(name), ..] if self.would_hide_elsewhere(at.node, name) => {
+                let message =
+                    format!("a new `{name}` here would replace that of a map that merges this one");
+                Err(self
+                    .error("edit-refused", at.node, message)
+                    .hint("make this change by hand")
+                    .into())
+            }
+            _ => Ok(()),
+        }
     }
 
     fn check_whole(&self, found: &[Match<'_>]) -> Result<(), Diagnostics> {
@@ -182,13 +252,18 @@ impl Outline {
     }
 
     /// Describes the entry that is missing at a match. Without one, a warning may say why.
-    fn entry(&self, at: &Match<'_>, value: &NewValue) -> Result<Entry, Option<Box<Diagnostic>>> {
+    pub(super) fn entry(
+        &self,
+        at: &Match<'_>,
+        value: &NewValue,
+    ) -> Result<Entry, Option<Box<Diagnostic>>> {
         let node = &self.nodes[at.node];
         let name =
             |it: &Segment| if let Segment::Name(name) = it { Some(name.clone()) } else { None };
         let names: Option<Vec<String>> = at.missing.iter().map(name).collect();
-        let entry =
-            |names| Ok(Entry { names, value: value.clone(), comments: Comments::default() });
+        let entry = |names| {
+            Ok(Entry { names, value: value.clone(), comments: Comments::default(), origin: None })
+        };
         let skipped = |message: String, hint: &str| {
             let found = self.error("edit-skipped", at.node, message).hint(hint.to_owned());
             Err(Some(Box::new(Diagnostic {
@@ -196,7 +271,7 @@ impl Outline {
                 ..found
             })))
         };
-        let (path, is_block) = (self.path(at.node), value.kind == Kind::Block);
+        let (path, is_block) = (self.path(at.node), value.is_block());
         match (&node.form, names) {
             (Form::Body, Some(names)) if names.len() == 1 || is_block => entry(names),
             // Most files lack the block that a path starts with.
@@ -215,76 +290,6 @@ impl Outline {
             }
             _ => Err(None),
         }
-    }
-
-    /// Moves the last match first, so that the paths of the others stay valid.
-    fn moved(&self, found: &[Match<'_>], to: &Selector) -> Result<String, Diagnostics> {
-        let mut current: Option<Self> = None;
-        for source in found.iter().rev() {
-            let mut choices = source.choices.iter();
-            let filled = to.0.iter().map(|it| match it {
-                Segment::Pattern(pattern) => match choices.next()? {
-                    Segment::Name(name) => Some(Segment::Name(pattern.replacen('*', name, 1))),
-                    index => Some(index.clone()),
-                },
-                Segment::EachIndex => choices.next().cloned(),
-                Segment::Deep => None,
-                _ => Some(it.clone()),
-            });
-            let failed = |message: String| self.error("edit-move", source.node, message);
-            let to = Selector(filled.collect::<Option<_>>().ok_or_else(|| {
-                failed("the new path has a wildcard that the old one lacks".into())
-                    .hint("write the name instead")
-            })?);
-            let from = self.path(source.node).parse().unwrap_or(Selector(Vec::new()));
-            let moved = current.as_ref().unwrap_or(self).move_one(&from, &to);
-            current = Some(
-                moved.map_err(|why| failed(format!("cannot move `{from}` to `{to}`: {why}")))?,
-            );
-        }
-        Ok(current.as_ref().unwrap_or(self).text().to_owned())
-    }
-
-    fn move_one(&self, from: &Selector, to: &Selector) -> Result<Self, String> {
-        let id = self.find(from).first().ok_or("an earlier move has changed it")?.id;
-        let (node, mut matches) = (&self.nodes[id], self.search(&to.0));
-        let is_block = node.form == Form::Body;
-        let source = self.dedented(node, node.value.clone());
-        let value = if is_block { NewValue::block(source) } else { NewValue::source(source) };
-        if matches.iter().any(|it| it.missing.is_empty()) {
-            return Err("that exists already".into());
-        }
-        // Among repeated blocks or documents, a new name stays in the same one.
-        let least = matches.iter().map(|it| it.missing.len()).min();
-        matches.retain(|it| Some(it.missing.len()) == least);
-        let own = matches.iter().find(|it| it.node == node.parent);
-        let target = own.or(matches.first().filter(|_| matches.len() == 1));
-        let target =
-            target.ok_or("it is unclear which block or document is meant; add an index")?;
-        let entry =
-            self.entry(target, &value).map_err(|_| "its block, map or list does not exist")?;
-        let reason = |errors: Diagnostics| {
-            errors.into_iter().next().map(|it| it.message).unwrap_or_default()
-        };
-        let operations = if own.is_some()
-            && !node.names.is_empty()
-            && (is_block || entry.names.len() == 1)
-        {
-            vec![(id, Operation::Rename(entry.names))]
-        } else if node.range.contains(&self.nodes[target.node].range.start) && target.node >= id {
-            return Err("that is inside it".into());
-        } else {
-            let entry = Entry { comments: self.comments(id).0, ..entry };
-            // The addition comes first, because removing could leave an empty parent.
-            let added = self.apply(vec![(target.node, Operation::Add(entry))]).map_err(reason)?;
-            let added = added.ok_or("nothing changes")?;
-            let id = added.find(from).first().ok_or("the new entry has the same path")?.id;
-            return added
-                .apply(vec![(id, Operation::Remove(true))])
-                .map_err(reason)?
-                .ok_or_else(String::new);
-        };
-        self.apply(operations).map_err(reason)?.ok_or_else(String::new)
     }
 }
 

@@ -1,8 +1,7 @@
 //! The edits for HCL.
 
-use strata_diagnostics::{Diagnostic, Severity};
 use strata_syntax::ast::{Block, Expression};
-use strata_syntax::{SyntaxKind, is_identifier, parse_body, parse_traversal_abs};
+use strata_syntax::{SyntaxKind, is_identifier, parse_body};
 
 use super::apply::{Entry, Operation, Refusal};
 use super::change::{Kind, NewValue};
@@ -34,7 +33,7 @@ impl Outline {
                 Ok(vec![self.edit(node.value.clone(), &text)])
             }
             Operation::Add(entry) if node.form == Form::Body => self.addition_in_body(id, entry),
-            Operation::Add(Entry { names, value, comments }) => {
+            Operation::Add(Entry { names, value, comments, .. }) => {
                 written(value, false, "", false)?;
                 let entry = |indent: &str| {
                     let value = written(value, false, indent, false).unwrap_or_default();
@@ -73,7 +72,7 @@ impl Outline {
     fn addition_in_body(
         &self,
         id: usize,
-        Entry { names, value, comments }: &Entry,
+        Entry { names, value, comments, .. }: &Entry,
     ) -> Result<Vec<TextEdit>, Refusal> {
         let (body, is_block, header) = (&self.nodes[id], value.kind == Kind::Block, header(names)?);
         let previous =
@@ -141,45 +140,6 @@ impl Outline {
         let previous = previous.filter(|it| !self.text()[it.range.clone()].contains('\n'));
         let width = previous.map_or(0, |it| columns(&self.text()[it.range.start..it.head_end]) - 1);
         format!("{name}{}= {value}", " ".repeat(width.saturating_sub(columns(name)).max(1)))
-    }
-
-    /// Warns if a string in quotes becomes something that was probably meant as one, such as
-    /// `t3.micro` in HCL or `1.10` in YAML.
-    pub(super) fn surprise(&self, id: usize, value: &NewValue) -> Option<Diagnostic> {
-        let (old, new) = (&self.text()[self.nodes[id].value.clone()], value.text.trim());
-        let what = if self.tree.is_some() {
-            let root = new
-                .split(['.', '['])
-                .next()
-                .filter(|_| parse_traversal_abs(new).errors().is_empty())?;
-            let known = [
-                "var",
-                "local",
-                "data",
-                "module",
-                "each",
-                "count",
-                "self",
-                "path",
-                "terraform",
-                "true",
-                "false",
-                "null",
-            ];
-            // The type of a resource has a `_`.
-            let is_meant = known.contains(&root) || root.contains('_') && root != new;
-            (!is_meant).then_some("a reference".to_owned())?
-        } else {
-            match &Self::yaml_value(value).ok()?.nodes[0].form {
-                Form::Scalar(new) if new.as_str().is_none() && !new.is_null() => new.kind_phrase(),
-                _ => return None,
-            }
-        };
-        let warning = self
-            .error("edit-type", id, format!("a string becomes {what}"))
-            .hint("if the new value is a string too, add `--string`");
-        (value.kind == Kind::Source && old.starts_with(['"', '\'']))
-            .then_some(Diagnostic { severity: Severity::Warning, ..warning })
     }
 }
 

@@ -209,6 +209,11 @@ impl Outline {
         }
         let is_block = matches!(node.form, Form::Map(false) | Form::List(false));
         let width = self.column(if is_block { range.start } else { node.range.start });
+        self.shifted_left(range, width)
+    }
+
+    /// Removes up to `width` spaces from each line of a range but the first.
+    pub(super) fn shifted_left(&self, range: Range<usize>, width: usize) -> String {
         let mut lines = self.text()[range].split_inclusive('\n');
         let first = lines.next().unwrap_or_default().to_owned();
         first

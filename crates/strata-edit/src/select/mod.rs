@@ -17,14 +17,18 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod aliases;
 mod apply;
 mod change;
+mod check;
 mod found;
 mod hcl;
 mod lines;
+mod moves;
 mod outline;
 mod search;
 mod selector;
+mod surprise;
 mod yaml;
 
 pub use change::{Change, Changed, NewValue};

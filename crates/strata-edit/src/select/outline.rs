@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor, WrittenForm, WrittenNode, layout};
@@ -19,6 +19,10 @@ pub struct Outline {
     pub(super) tree: Option<Tree>,
     /// In the order of the file, each before its children. The first is the whole file.
     pub(super) nodes: Vec<Node>,
+    /// For each node, its children by their first name. Made on first use.
+    by_name: OnceLock<Vec<HashMap<String, Vec<usize>>>>,
+    /// For each YAML map, the maps that merge it. Made on first use.
+    pub(super) mergers: OnceLock<HashMap<usize, Vec<usize>>>,
 }
 
 #[derive(Debug)]
@@ -39,6 +43,10 @@ pub(super) struct Node {
     pub(super) form: Form,
     /// The index of its block or expression in the syntax tree.
     pub(super) syntax: usize,
+    pub(super) tag: Option<String>,
+    /// The nodes that its value and its key stand for, if they are YAML aliases.
+    pub(super) alias_of: Option<usize>,
+    pub(super) key_alias_of: Option<usize>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -64,7 +72,13 @@ impl Outline {
         let Some(body) = Body::cast(tree.root()).filter(|_| tree.errors().is_empty()) else {
             return Err(Box::new(tree));
         };
-        let mut outline = Self { file, tree: None, nodes: Vec::new() };
+        let mut outline = Self {
+            file,
+            tree: None,
+            nodes: Vec::new(),
+            by_name: OnceLock::new(),
+            mergers: OnceLock::new(),
+        };
         let all = tree.root().range();
         outline.add(Node::new(0, Vec::new(), all.clone(), all, Form::Body));
         outline.body(0, body);
@@ -101,7 +115,13 @@ impl Outline {
 
     pub(super) fn of_layout(file: Arc<SourceFile>, written: Vec<WrittenNode>) -> Self {
         let len = file.text().len();
-        let mut outline = Self { file, tree: None, nodes: Vec::new() };
+        let mut outline = Self {
+            file,
+            tree: None,
+            nodes: Vec::new(),
+            by_name: OnceLock::new(),
+            mergers: OnceLock::new(),
+        };
         match written.iter().filter(|it| it.parent.is_none()).count() {
             0 => drop(outline.add(Node::new(
                 0,
@@ -131,13 +151,34 @@ impl Outline {
                 it.value,
                 form,
             );
-            outline.add(Node { key, head_end: it.head.end, ..node });
+            outline.add(Node {
+                key,
+                head_end: it.head.end,
+                tag: it.tag,
+                alias_of: it.alias_of.map(|at| at + offset),
+                key_alias_of: it.key_alias_of.map(|at| at + offset),
+                ..node
+            });
         }
         outline.counted()
     }
 
     pub(super) fn text(&self) -> &str {
         self.file.text()
+    }
+
+    /// Lists the children that have this key, name or type.
+    pub(super) fn children_named(&self, id: usize, name: &str) -> &[usize] {
+        let index = self.by_name.get_or_init(|| {
+            let mut index = vec![HashMap::<_, Vec<_>>::new(); self.nodes.len()];
+            for (id, node) in self.nodes.iter().enumerate().skip(1) {
+                if let Some(first) = node.names.first() {
+                    index[node.parent].entry(first.clone()).or_default().push(id);
+                }
+            }
+            index
+        });
+        index[id].get(name).map_or(&[], Vec::as_slice)
     }
 
     fn add(&mut self, node: Node) -> usize {
@@ -245,6 +286,9 @@ impl Node {
             value,
             form,
             syntax: 0,
+            tag: None,
+            alias_of: None,
+            key_alias_of: None,
         }
     }
 

@@ -50,8 +50,15 @@ impl<'s> Search<'_, 's> {
             }
             [] => self.add(id, segments, false),
             _ => {
+                // A move searches once for each entry, which must not scan all the others.
+                let is_large =
+                    node.children.len() > 64 && matches!(node.form, Form::Map(_) | Form::Body);
+                let children = match segments {
+                    [Segment::Name(name), ..] if is_large => self.outline.children_named(id, name),
+                    _ => &node.children,
+                };
                 let mut is_entered = false;
-                for child in &node.children {
+                for child in children {
                     is_entered |= self.enter(*child, segments);
                 }
                 if !is_entered {

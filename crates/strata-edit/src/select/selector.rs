@@ -25,6 +25,16 @@ pub(super) enum Segment {
     Append,
 }
 
+impl Selector {
+    /// Returns the first steps, if there are that many and each is a name without wildcards.
+    pub fn leading_names(&self, count: usize) -> Option<Vec<&str>> {
+        let steps = self.0.get(..count)?.iter();
+        steps
+            .map(|step| if let Segment::Name(name) = step { Some(name.as_str()) } else { None })
+            .collect()
+    }
+}
+
 /// The reason a string is not a [`Selector`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectorError(&'static str);

@@ -40,7 +40,7 @@ impl Outline {
             Operation::Replace(value) => self.replacement(id, value),
             Operation::Add(entry) if node.is_null() => {
                 let text = Comments { after: String::new(), ..entry.comments.clone() }
-                    .around("", &self.block_entry(entry, "")?);
+                    .around("", &self.block_entry(node, entry, "")?);
                 if id == 0 {
                     let (at, text) = (self.text().len(), text + "\n");
                     let before = if self.line_start(at) == at { "" } else { "\n" };
@@ -51,12 +51,11 @@ impl Outline {
                 }
                 self.replacement(id, &NewValue::source(text))
             }
-            Operation::Add(entry @ Entry { names, value, comments }) if node.is_bracketed() => {
+            Operation::Add(entry @ Entry { value, comments, .. }) if node.is_bracketed() => {
                 let inline = self.written(value, true, "", "")?.head;
-                let nested = names
-                    .iter()
-                    .rev()
-                    .fold(inline, |value, name| format!("{{{}: {value}}}", key(name)));
+                let keys = self.keys(node, entry);
+                let nested =
+                    keys.iter().rev().fold(inline, |value, key| format!("{{{key}: {value}}}"));
                 let entry =
                     if entry.names.is_empty() { &nested } else { &nested[1..nested.len() - 1] };
                 let edits = self.addition_in_brackets(node, &|_| entry.to_owned(), comments);
@@ -65,12 +64,13 @@ impl Outline {
             Operation::Add(entry) => {
                 let indent = " ".repeat(self.column(node.value.start));
                 let comments = Comments { after: String::new(), ..entry.comments.clone() };
-                Ok(vec![self.lines_after(
+                let lines = self.lines_after(
                     node,
                     &indent,
-                    &self.block_entry(entry, &indent)?,
+                    &self.block_entry(node, entry, &indent)?,
                     &comments,
-                )])
+                );
+                Ok(self.final_chomp(node).into_iter().chain([lines]).collect())
             }
             Operation::Remove(_) if parent.form == Form::Documents => {
                 Err(Refusal::layout("a document cannot be removed"))
@@ -90,8 +90,22 @@ impl Outline {
                 }
                 _ => self.removal(id, *takes_comments),
             }),
-            Operation::Rename(names) => Ok(vec![self.edit(node.key.clone(), &key(&names[0]))]),
+            Operation::Rename(names) => {
+                Ok(vec![self.edit(node.key.clone(), &self.key_in(parent, &names[0]))])
+            }
         }
+    }
+
+    /// A block scalar at the very end of a file has no final line break. It must not get one when lines
+    /// are added after `node`, so its header gets the indicator `-`.
+    fn final_chomp(&self, node: &Node) -> Option<TextEdit> {
+        let last =
+            self.nodes.last().filter(|_| self.line_end(node.range.end) == self.text().len())?;
+        let header = self.text()[last.value.clone()].split_whitespace().next()?;
+        let is_block_scalar =
+            header.starts_with(['|', '>']) && matches!(last.form, Form::Scalar(_));
+        let range = last.value.start..last.value.start + header.len();
+        is_block_scalar.then(|| self.edit(range, &(header.replace(['+', '-'], "") + "-")))
     }
 
     /// Whether only brackets or the indicators of its parents share a line with an entry.
@@ -116,7 +130,7 @@ impl Outline {
     }
 
     /// Returns the anchor and the tag between a node's `:` or `-` and its value.
-    fn properties(&self, node: &Node) -> impl Iterator<Item = (usize, &str)> {
+    pub(super) fn properties(&self, node: &Node) -> impl Iterator<Item = (usize, &str)> {
         let line = &self.text()[node.head_end..self.line_end(node.head_end)];
         let limit = if node.value.is_empty() { usize::MAX } else { node.value.start };
         let words = line.split(' ').scan(node.head_end, |at, word| {
@@ -160,6 +174,8 @@ impl Outline {
             }
             range => range.end,
         };
+        // Only a quote or a bracket may touch a comment.
+        let head = if self.text()[head_end..].starts_with('#') { head + " " } else { head };
         let anchor = self.properties(node).map(|it| it.1).find(|word| word.starts_with('&'));
         let is_bare = self.properties_end(node) == node.head_end
             && head_end > node.head_end
@@ -177,23 +193,52 @@ impl Outline {
         Ok(vec![first, self.edit(rest, &tail)])
     }
 
+    /// Writes the keys that lead from a map to a new entry. One that moves keeps its form, and so its type.
+    fn keys(&self, map: &Node, entry: &Entry) -> Vec<String> {
+        let mut keys: Vec<String> = entry.names.iter().map(|name| key(name)).collect();
+        if let Some(first) = keys.first_mut() {
+            *first = self.key_in(map, &entry.names[0]);
+        }
+        if let Some((last, moved)) =
+            keys.last_mut().zip(entry.origin.as_ref().and_then(|it| it.key.as_ref()))
+        {
+            last.clone_from(moved);
+        }
+        keys
+    }
+
+    /// A path cannot tell `80` from `"80"`, so a new key is a number if the map has such keys.
+    fn key_in(&self, map: &Node, name: &str) -> String {
+        let is_number = |text: &str| text.parse::<i64>().is_ok_and(|it| it.to_string() == text);
+        let mut keys = map.children.iter().map(|id| &self.text()[self.nodes[*id].key.clone()]);
+        if is_number(name) && keys.any(is_number) { name.to_owned() } else { key(name) }
+    }
+
     /// Writes an entry for a collection without brackets, with the comment after its first line.
     fn block_entry(
         &self,
-        Entry { names, value, comments }: &Entry,
+        parent: &Node,
+        entry @ Entry { names, value, comments, origin }: &Entry,
         indent: &str,
     ) -> Result<String, Refusal> {
         let (mut text, mut indent) = (String::new(), indent.to_owned());
-        for name in &names[..names.len().saturating_sub(1)] {
+        let mut keys = self.keys(parent, entry);
+        let name = keys.pop().unwrap_or_default();
+        for key in &keys {
             indent = self.deeper(&indent);
-            text.extend([&key(name), ":\n", &indent]);
+            text.extend([key, ":\n", &indent]);
         }
         let sign = if names.is_empty() { "-" } else { ":" };
+        if let Some(moved) = origin.as_ref().and_then(|origin| origin.text.as_ref()) {
+            let mut lines = moved.lines();
+            text.extend([&name, sign, lines.next().unwrap_or_default()]);
+            text.extend(
+                lines.flat_map(|line| ["\n", if line.is_empty() { "" } else { &indent }, line]),
+            );
+            return Ok(text);
+        }
         let Written { head, tail } = self.written(value, false, &indent, sign)?;
-        let (name, space) = (
-            names.last().map(|it| key(it)).unwrap_or_default(),
-            if head.is_empty() { "" } else { " " },
-        );
+        let space = if head.is_empty() { "" } else { " " };
         Ok(format!("{text}{name}{sign}{space}{head}{}{tail}", comments.after))
     }
 
@@ -247,9 +292,14 @@ impl Outline {
         let new = Self::of_layout(file, written);
         let root = &new.nodes[0];
         let is_cut = !text.trim_end().contains('\n') && root.value.end < text.trim_end().len();
+        let is_template =
+            new.nodes.iter().any(|node| new.text()[node.key.clone()].starts_with('{'));
         match root.form {
             _ if root.value.is_empty() || is_cut => {
                 Err(Refusal::value("is empty, or has a comment"))
+            }
+            _ if is_template => {
+                Err(Refusal::value("has `{{`, which YAML reads as a map whose key is a map"))
             }
             Form::Documents => Err(Refusal::value("has several documents")),
             _ => Ok(new),
@@ -265,7 +315,14 @@ fn key(text: &str) -> String {
         let read = read(&SourceFile::new("string", text), flavor, &Limits::default());
         read.is_ok_and(|it| it.value.as_str() == Some(text))
     };
-    if text.chars().all(is_safe) && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back) {
+    // Other readers of YAML 1.1, such as PyYAML and go-yaml, know more types than Psych.
+    let is_number =
+        text.contains('_') && text.chars().all(|c| c.is_ascii_digit() || "_+-.:".contains(c));
+    let is_special = is_number || matches!(text, "=" | "y" | "Y" | "n" | "N");
+    if !is_special
+        && text.chars().all(is_safe)
+        && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back)
+    {
         return text.to_owned();
     }
     double_quoted(text)

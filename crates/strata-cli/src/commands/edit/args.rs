@@ -103,6 +103,16 @@ impl Args {
             let text = it.text().strip_suffix('\n').unwrap_or(it.text());
             text.strip_suffix('\r').unwrap_or(text)
         });
+        if piped.is_some() && text.is_empty() {
+            let error = Diagnostic::error("edit-value", "standard input is empty");
+            let hint = "check the command before the pipe; for an empty string, pass `'' --string`";
+            return Err(error.hint(hint).into());
+        }
+        // In YAML, the first word of such a password would be an anchor or a tag.
+        if piped.is_some() && !self.string && text.starts_with(['&', '!']) && !text.contains('\n') {
+            let error = Diagnostic::error("edit-value", "the input starts with `&` or `!`");
+            return Err(error.hint("add `--string`, or pass an expression as an argument").into());
+        }
         let value = match (self.string, self.block) {
             (true, _) => NewValue::string(text),
             (_, true) => NewValue::block(text),

@@ -1,10 +1,11 @@
 //! `strata edit`: changes or prints one thing in HCL and YAML files.
 
 mod args;
+mod modules;
 
 use std::collections::HashSet;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
@@ -43,10 +44,19 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     paths.retain(|path| seen.insert(std::fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
     let (mut outcomes, mut messages) = (Vec::new(), Diagnostics::new());
     messages.extend(failures);
-    for outcome in parallel::map(&paths, |path| outcome(path, &request, &sources)) {
+    let without_the_local = modules::without_the_local(&paths, &request.path);
+    let outcome_of = |path: &PathBuf| {
+        let may_add = !without_the_local.contains(path.as_path());
+        outcome(path, &request, may_add, &sources)
+    };
+    for outcome in parallel::map(&paths, outcome_of) {
         outcome.map_or_else(|errors| messages.extend(errors), |outcome| outcomes.push(outcome));
     }
     report.list_files(global.verbose, &sources);
+    let changed: Vec<_> =
+        outcomes.iter().filter(|it| request.change.is_some() && it.texts[0] != *it.old).collect();
+    let new_texts = changed.iter().map(|it| (Path::new(&it.name), it.texts[0].as_str())).collect();
+    messages.extend(modules::check(&new_texts).err().into_iter().flatten());
     if messages.has_errors() {
         return Ok(report.errors(&messages, &sources));
     }
@@ -58,8 +68,6 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     report.show(&messages, &sources);
     let status = if is_found { Status::Success } else { Status::NotFound };
     let is_filter = paths == [Path::new("-")];
-    let changed: Vec<_> =
-        outcomes.iter().filter(|it| request.change.is_some() && it.texts[0] != *it.old).collect();
     if request.change.is_some() && !args.diff && !is_filter {
         let drafts: Vec<_> = changed
             .iter()
@@ -98,7 +106,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     })
 }
 
-fn outcome(path: &Path, request: &Request, sources: &SourceMap) -> Result<Outcome, Diagnostics> {
+fn outcome(
+    path: &Path,
+    request: &Request,
+    may_add: bool,
+    sources: &SourceMap,
+) -> Result<Outcome, Diagnostics> {
     let (name, bytes) = (input::name(path), input::bytes(path).map_err(|error| *error)?);
     let old: Arc<str> = strata_codec::as_text(&name, &bytes)?.into();
     let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
@@ -110,8 +123,9 @@ fn outcome(path: &Path, request: &Request, sources: &SourceMap) -> Result<Outcom
             (texts.len(), texts, Diagnostics::new())
         }
         Some(change) => {
-            // A new key must not spread to every file of a directory.
             let inside = match change {
+                Change::Set(value) if !may_add => Some(Change::Replace(value.clone())),
+                // A new key must not spread to every file of a directory.
                 Change::Set(value) if !request.files.iter().any(|named| named == path) => {
                     Some(Change::SetInside(value.clone()))
                 }

@@ -16,6 +16,17 @@ pub(super) fn merge_conflict(context: &Context<'_>) -> Option<Diagnostic> {
     ))
 }
 
+/// Reports an action of a Go template, as in a Helm chart, on the line of the error or of its open bracket.
+pub(super) fn go_template(context: &Context<'_>) -> Option<Diagnostic> {
+    [context.before.open.unwrap_or(context.at), context.at].into_iter().find_map(|place| {
+        let row = Row::at(context.text, place);
+        let start = row.text.find("{{").filter(|at| !row.text[..*at].contains(['"', '\'', '#']))?;
+        let is_action =
+            start == 0 || row.text[start + 2..].trim_start().starts_with(['-', '.', '$']);
+        is_action.then(|| template(context, row.offset() + start))
+    })
+}
+
 pub(super) fn tab(context: &Context<'_>) -> Diagnostic {
     let line = context.text[..context.at].rfind('\n').map_or(0, |end| end + 1);
     let tab = context.text[line..].find('\t').map_or(context.at, |tab| line + tab);

@@ -51,6 +51,7 @@ pub(super) fn of(
     }
     let context = Context { source, text, at, before };
     let diagnostic = layout::merge_conflict(&context)
+        .or_else(|| layout::go_template(&context))
         .or_else(|| characters::look_alike(&context))
         .unwrap_or_else(|| explain(found.kind(), &context));
     match diagnostic.primary {

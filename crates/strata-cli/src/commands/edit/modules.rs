@@ -1,0 +1,85 @@
+//! The files of a Terraform module share their names, so a change to one must fit the others.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_edit::convert::Dialect;
+use strata_edit::select::Selector;
+use strata_files::path::{PathExt as _, join};
+use strata_files::{Disk, Entries, Files, Memory};
+use strata_terraform::declaring_files;
+
+use crate::report::one_line;
+
+/// Lists the files in which a path must not add a local, because another one of `paths` declares it.
+pub(super) fn without_the_local<'p>(
+    paths: &'p [PathBuf],
+    selector: &Selector,
+) -> BTreeSet<&'p Path> {
+    let mut others = BTreeSet::new();
+    let Some(local) = selector.leading_names(2).filter(|names| names[0] == "locals") else {
+        return others;
+    };
+    for (directory, members) in modules(paths.iter().map(PathBuf::as_path)) {
+        let declared = declaring_files(&Disk::unconfined(), &directory);
+        let Some(homes) = declared.get(&local.join(".")) else { continue };
+        let is_home =
+            |path: &Path| homes.iter().any(|home| Path::new(home).file_name() == path.file_name());
+        if members.iter().any(|path| is_home(path)) {
+            others.extend(members.into_iter().filter(|path| !is_home(path)));
+        }
+    }
+    others
+}
+
+/// Fails if the new texts of some files would declare a name twice in their module.
+pub(super) fn check(changed: &BTreeMap<&Path, &str>) -> Result<(), Diagnostics> {
+    let disk = Disk::unconfined();
+    for (directory, members) in modules(changed.keys().copied()) {
+        let mut contents = Vec::new();
+        for name in
+            Files::list(&disk, &directory, Entries::Files).ok().flatten().unwrap_or_default()
+        {
+            let path = join(&directory, &name);
+            if let Some(member) = members.iter().find(|it| it.file_name() == Some(name.as_ref())) {
+                contents.push((path, changed[member].to_owned()));
+            } else if is_terraform(Path::new(&name)) {
+                // A file that cannot be read declares nothing on either side.
+                contents.extend(std::fs::read_to_string(&path).ok().map(|text| (path, text)));
+            }
+        }
+        let before = declaring_files(&disk, &directory);
+        for (name, files) in declaring_files(&Memory::from_iter(contents), &directory) {
+            if files.len() > before.get(&name).map_or(0, Vec::len).max(1) {
+                return Err(declared_twice(&name, &files).into());
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Groups Terraform's files by their directory.
+fn modules<'p>(paths: impl Iterator<Item = &'p Path>) -> BTreeMap<String, Vec<&'p Path>> {
+    let mut modules: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for path in paths.filter(|path| is_terraform(path)) {
+        let directory =
+            path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        modules.entry(directory.slashed().into_owned()).or_default().push(path);
+    }
+    modules
+}
+
+fn is_terraform(path: &Path) -> bool {
+    Dialect::of_file(&path.slashed()) == Some(Dialect::Terraform)
+}
+
+fn declared_twice(name: &str, files: &[String]) -> Diagnostic {
+    let files: Vec<_> = files.iter().map(|file| one_line(file.trim_start_matches("./"))).collect();
+    Diagnostic::error(
+        "edit-refused",
+        format!("the module would declare `{}` twice", one_line(name)),
+    )
+    .note(format!("it would be in `{}`", files.join("` and `")))
+    .hint("name the one file that should have it")
+}

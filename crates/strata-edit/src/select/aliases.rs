@@ -1,0 +1,107 @@
+//! Follows the aliases and merge keys of YAML.
+
+use std::collections::{HashMap, HashSet};
+
+use super::outline::{Form, Outline};
+
+impl Outline {
+    /// Returns the node that an alias stands for, and any other node itself.
+    pub(super) fn resolved(&self, id: usize) -> usize {
+        self.nodes[id].alias_of.unwrap_or(id)
+    }
+
+    /// Finds the node that an alias of this name would mean at an offset.
+    pub(super) fn anchor_before(&self, name: &str, offset: usize) -> Option<usize> {
+        self.nodes.iter().rposition(|node| {
+            node.range.start < offset
+                && self.properties(node).any(|(_, word)| word.strip_prefix('&') == Some(name))
+        })
+    }
+
+    /// Whether some alias is inside the node that it stands for.
+    pub(super) fn has_loop(&self) -> bool {
+        self.nodes.iter().any(|node| {
+            node.alias_of.is_some_and(|anchor| self.nodes[anchor].range.contains(&node.value.start))
+        })
+    }
+
+    /// Whether a map gets a key through `<<`.
+    pub(super) fn is_merged_into(&self, map: usize, name: &str) -> bool {
+        self.merged_maps(map).into_iter().any(|id| !self.children_named(id, name).is_empty())
+    }
+
+    /// Finds the entry, at or around a node, that a later `<<` replaces in Ruby's reader.
+    pub(super) fn overridden_around(&self, mut id: usize) -> Option<usize> {
+        while id != 0 {
+            let node = &self.nodes[id];
+            let merges = self.children_named(node.parent, "<<");
+            let mut later =
+                self.maps_of(&merges[merges.partition_point(|merge| *merge <= id)..]).into_iter();
+            if let [name] = &node.names[..]
+                && name != "<<"
+                && later.any(|map| !self.children_named(map, name).is_empty())
+            {
+                return Some(id);
+            }
+            id = node.parent;
+        }
+        None
+    }
+
+    /// Whether a new key in a map could replace one that another map has, because that merges this one.
+    ///
+    /// A key of its own wins in every reader only if it comes after its `<<`.
+    pub(super) fn would_hide_elsewhere(&self, map: usize, name: &str) -> bool {
+        self.mergers.get_or_init(|| self.find_mergers()).get(&map).into_iter().flatten().any(
+            |merger| match self.children_named(*merger, name).last() {
+                Some(own) => self.children_named(*merger, "<<").last() > Some(own),
+                None => self.is_merged_into(*merger, name),
+            },
+        )
+    }
+
+    /// Whether replacing a node would take away other values of the maps that merge it. A list of merges
+    /// is ignored as a whole unless each of its elements is a map.
+    pub(super) fn would_break_merge(&self, id: usize, new: &Self) -> bool {
+        let root = &new.nodes[0];
+        let mut names = root.children.iter().filter_map(|child| new.nodes[*child].names.first());
+        self.mergers.get_or_init(|| self.find_mergers()).contains_key(&id)
+            && (matches!(root.form, Form::Scalar(_) | Form::List(_))
+                || names.any(|name| {
+                    self.children_named(id, name).is_empty() && self.would_hide_elsewhere(id, name)
+                }))
+    }
+
+    /// Lists the maps that merge each map.
+    fn find_mergers(&self) -> HashMap<usize, Vec<usize>> {
+        let mut mergers: HashMap<_, Vec<_>> = HashMap::new();
+        for id in 0..self.nodes.len() {
+            for merged in self.merged_maps(id) {
+                mergers.entry(merged).or_default().push(id);
+            }
+        }
+        mergers
+    }
+
+    /// Lists the maps that a map merges, directly or through their own merges.
+    fn merged_maps(&self, map: usize) -> Vec<usize> {
+        self.maps_of(self.children_named(map, "<<"))
+    }
+
+    fn maps_of(&self, merges: &[usize]) -> Vec<usize> {
+        let mut maps = Vec::new();
+        let mut seen = HashSet::new();
+        let mut pending = merges.to_vec();
+        while let Some(id) = pending.pop().map(|id| self.resolved(id)) {
+            match self.nodes[id].form {
+                _ if self.tree.is_some() || !seen.insert(id) => {}
+                Form::List(_) => pending.extend(&self.nodes[id].children),
+                _ => {
+                    maps.push(id);
+                    pending.extend(self.children_named(id, "<<"));
+                }
+            }
+        }
+        maps
+    }
+}
