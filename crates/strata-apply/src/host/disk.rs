@@ -12,8 +12,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 
-use rustix::fs::{self, AtFlags, FileType, Mode, OFlags, XattrFlags};
-use rustix::io::Errno;
+use rustix::fs::{self, AtFlags, FileType, Mode, OFlags};
 
 use super::{Attributes, Files};
 
@@ -22,11 +21,6 @@ const RANDOM_BYTES: usize = 6;
 
 /// Keeps temporary names within `NAME_MAX`.
 const MAX_NAME_BYTES: usize = 255 - 1 - MARKER.len() - RANDOM_BYTES;
-
-/// The limit of Linux for a value, and for the list of names (`xattr(7)`).
-const MAX_XATTR_BYTES: usize = 1 << 16;
-
-const ACL: &str = "system.posix_acl_access";
 
 /// Opens a directory that this user may enter but not list.
 #[cfg(target_os = "linux")]
@@ -141,45 +135,9 @@ pub(crate) fn set_attributes(file: &File, new: Attributes) -> io::Result<()> {
     file.set_permissions(Permissions::from_mode(new.mode))
 }
 
-/// Copies extended attributes, which include the ACL and the `SELinux` label. Set the mode afterwards.
-pub(crate) fn copy_extended_attributes(from: &File, to: &File) -> io::Result<()> {
-    let (mut names, mut value) = (vec![0; MAX_XATTR_BYTES], vec![0; MAX_XATTR_BYTES]);
-    let length = match fs::flistxattr(from, &mut names[..]) {
-        Err(Errno::NOTSUP) => return Ok(()),
-        result => result?,
-    };
-    // The directory's default ACL must not give anyone new access.
-    if fs::fgetxattr(to, ACL, &mut value[..]).is_ok() {
-        fs::fremovexattr(to, ACL)?;
-    }
-    for name in names[..length].split(|byte| *byte == 0) {
-        // The kernel derives the last two from the content.
-        if !matches!(name, b"" | b"security.ima" | b"security.evm") {
-            let length = fs::fgetxattr(from, name, &mut value[..])?;
-            if name == ACL.as_bytes() {
-                close_acl(&mut value[..length]);
-            }
-            fs::fsetxattr(to, name, &value[..length], XattrFlags::empty())?;
-        }
-    }
-    Ok(())
-}
-
-/// Setting an ACL also sets the mode, which may be too open for the new content. This clears the
-/// two entries that `chmod` will fill in. The layout is that of `linux/posix_acl_xattr.h`.
-fn close_acl(acl: &mut [u8]) {
-    const MASK: u8 = 0x10;
-    const OTHER: u8 = 0x20;
-    for entry in acl.as_rchunks_mut::<8>().1 {
-        if let [MASK | OTHER, 0, permissions, ..] = entry {
-            *permissions = 0;
-        }
-    }
-}
-
 /// Whether a path of this process has an ACL, which can deny what the mode allows (`acl(5)`).
 pub(super) fn has_acl(on_disk: &Path) -> bool {
-    fs::lgetxattr(on_disk, ACL, &mut [0_u8; 0]).is_ok()
+    fs::lgetxattr(on_disk, strata_sources::publish::ACL, &mut [0_u8; 0]).is_ok()
 }
 
 pub(crate) fn is_mount_point(files: &Files, path: &Path) -> bool {

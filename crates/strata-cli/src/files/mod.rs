@@ -12,7 +12,7 @@ use strata_edit::select::Outline;
 
 pub(crate) use language::{has_hcl_extension, is_code, is_other_language, is_terraform};
 pub(crate) use search::{Search, find};
-pub(crate) use write::{Draft, replace_all};
+pub(crate) use write::{Draft, replace_all, write};
 
 /// Finds the HCL and YAML files among paths. `-` stays as it is.
 pub(crate) fn hcl_and_yaml(paths: &[PathBuf]) -> (Vec<PathBuf>, Vec<Diagnostic>) {

@@ -6,6 +6,8 @@
 //!
 //! Windows has no modes. There, a file gets the permissions that its directory passes on.
 
+#[cfg(unix)]
+mod attributes;
 #[cfg(target_os = "linux")]
 mod linux;
 mod replace;
@@ -18,7 +20,10 @@ use std::path::{Path, PathBuf};
 use strata_files::path::PathExt as _;
 use tempfile::NamedTempFile;
 
-pub use replace::replace;
+#[cfg(unix)]
+#[doc(hidden)]
+pub use attributes::{ACL, copy_extended_attributes};
+pub use replace::{create, replace};
 
 /// An error writing a file. No partial file remains.
 #[derive(Debug)]

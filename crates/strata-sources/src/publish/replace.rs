@@ -1,4 +1,4 @@
-//! Replaces an existing file.
+//! Writes a user's own file.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, Write as _};
@@ -11,9 +11,9 @@ use crate::temporary;
 
 /// Replaces a file's contents, provided that they still equal `read`.
 ///
-/// Even after a crash, the file has either the old or the new contents. It keeps its permissions
-/// and, where permitted, its owner. Symbolic links are followed, and other hard links keep the old
-/// contents. A read-only file is an error.
+/// Even after a crash, the file has either the old or the new contents. It keeps its permissions,
+/// its extended attributes with the ACL of Linux, and where permitted, its owner. Symbolic links are
+/// followed, and other hard links keep the old contents. A read-only file is an error.
 pub fn replace(path: &Path, read: &[u8], content: &[u8]) -> Result<(), PublishError> {
     match replace_unless_changed(path, read, content) {
         Ok(true) => Ok(()),
@@ -26,6 +26,25 @@ pub fn replace(path: &Path, read: &[u8], content: &[u8]) -> Result<(), PublishEr
     }
 }
 
+/// Creates a file with the permissions of any new file in its directory. Fails if it exists.
+///
+/// Even after a crash, the file is either complete or absent.
+pub fn create(path: &Path, content: &[u8]) -> Result<(), PublishError> {
+    let write = || {
+        let _writing = temporary::writing();
+        let mut builder = Builder::new();
+        builder.prefix(".strata-");
+        #[cfg(unix)]
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
+        let mut file = builder.tempfile_in(Path::new(".").join(path).parent().unwrap_or(path))?;
+        file.write_all(content)?;
+        file.as_file().sync_data()?;
+        file.persist_noclobber(path)?;
+        Ok(())
+    };
+    write().map_err(|source| PublishError::new(path.to_owned(), source))
+}
+
 fn replace_unless_changed(path: &Path, read: &[u8], content: &[u8]) -> io::Result<bool> {
     let target = fs::canonicalize(path)?;
     let before = fs::metadata(&target)?;
@@ -35,7 +54,10 @@ fn replace_unless_changed(path: &Path, read: &[u8], content: &[u8]) -> io::Resul
     let write = |mut file: &File| {
         file.write_all(content)?;
         #[cfg(unix)]
-        keep_owner(file, &before)?;
+        {
+            keep_owner(file, &before)?;
+            super::copy_extended_attributes(&File::open(&target)?, file)?;
+        }
         file.set_permissions(before.permissions())?;
         file.sync_data()
     };

@@ -95,7 +95,7 @@ impl Write {
             disk::set_attributes(&file, Attributes { mode: 0o600, ..self.attributes })?;
             if replaces {
                 let old = disk::open(&host.files, path, OFlags::RDONLY)?;
-                disk::copy_extended_attributes(&old, &file)?;
+                strata_sources::publish::copy_extended_attributes(&old, &file)?;
             }
             disk::set_attributes(&file, self.attributes)?;
             file.sync_all()
