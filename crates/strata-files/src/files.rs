@@ -52,6 +52,11 @@ pub trait Files: Send + Sync {
         path.to_owned()
     }
 
+    /// Returns whether all values in a file may be secrets, because something decrypted it on the way.
+    fn is_secret(&self, _path: &str) -> bool {
+        false
+    }
+
     /// Returns the name to use for `path` in messages.
     fn display(&self, path: &str) -> String {
         path.to_owned()

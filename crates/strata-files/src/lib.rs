@@ -17,6 +17,7 @@
 //! # Ok::<(), strata_files::FileError>(())
 //! ```
 
+mod changes;
 #[doc(hidden)]
 pub mod compat;
 mod decrypt;
@@ -34,6 +35,7 @@ pub mod limits;
 mod memory;
 pub mod path;
 
+pub use changes::Changes;
 pub use decrypt::{Decrypt, DecryptError, DecryptSops};
 #[cfg(feature = "disk")]
 pub use disk::Disk;

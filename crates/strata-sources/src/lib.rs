@@ -66,5 +66,5 @@ pub use http::{HttpFailure, Post, PostResponse};
 #[cfg(feature = "nats")]
 pub use nats::{NatsFailure, NatsOptions};
 pub use project::{ConfigurationFiles, DecryptSops, ManifestFiles};
-pub use revision::{Commit, History, Revision, RevisionError};
+pub use revision::{Commit, History, Revision, RevisionError, Version};
 pub use strata_files::SourceError;

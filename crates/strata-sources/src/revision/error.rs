@@ -17,6 +17,12 @@ pub enum RevisionError {
     Unrelated(String),
     /// Git failed with this message.
     Git(String),
+    /// An object cannot be read, for this reason.
+    Corrupt(String),
+    /// A partial clone cannot fetch an object, for this reason.
+    Fetch(String),
+    /// The index has files of a merge that are not resolved.
+    Conflicts,
     /// Git cannot be started, or stopped answering.
     Io(io::Error),
 }
@@ -42,7 +48,16 @@ impl RevisionError {
                 format!("the revisions of `{range}` have no common ancestor"),
                 "use `..` to compare them directly",
             ),
-            Self::Git(why) => (format!("git failed: {why}"), "check the clone with `git fsck`"),
+            Self::Git(why) => (format!("git failed: {why}"), "check that `git status` works here"),
+            Self::Corrupt(why) => (format!("git failed: {why}"), "check the clone with `git fsck`"),
+            Self::Fetch(why) => (
+                format!("this partial clone cannot fetch the files of the revision: {why}"),
+                "check that `git fetch` works here, or clone without `--filter`",
+            ),
+            Self::Conflicts => (
+                "the index has conflicts, so it cannot be committed".to_owned(),
+                "resolve them, and stage the files with `git add`",
+            ),
             Self::Io(why) => (format!("cannot run git: {why}"), "check that `git` is on `PATH`"),
         };
         (message, help.to_owned())

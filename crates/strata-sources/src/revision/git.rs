@@ -1,10 +1,12 @@
 //! Runs `git`. None of these commands changes the index or the work tree.
 
-use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::collections::HashSet;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Output, Stdio};
+use std::process::{Command, Output, Stdio};
+use std::{env, thread};
 
-use super::{Commit, Node, RevisionError};
+use super::{Commit, RevisionError, canonical};
 
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
@@ -13,9 +15,11 @@ pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, Revision
     let verify = |name: &str| git(root, &["rev-parse", "--verify", "--quiet", name]).output();
     // The first would be an option, the second a range.
     if !name.starts_with(['-', '^']) {
-        let found = verify(&format!("{name}^{{commit}}"))?;
-        if found.status.success() {
-            return Ok(Some(String::from_utf8_lossy(&found.stdout).trim().to_owned()));
+        // It takes two steps, because in `:/TEXT` a suffix would be part of the text.
+        let object = verify(name)?;
+        let found = verify(&format!("{}^{{commit}}", line(&object.stdout)))?;
+        if object.status.success() && found.status.success() {
+            return Ok(Some(line(&found.stdout)));
         }
     }
     if name == "HEAD" && !verify(name)?.status.success() {
@@ -25,13 +29,17 @@ pub(super) fn commit(root: &Path, name: &str) -> Result<Option<String>, Revision
     Err(error(name.to_owned()))
 }
 
+pub(super) fn has_commit(root: &Path, id: &str) -> Result<bool, RevisionError> {
+    Ok(git(root, &["cat-file", "-e", id]).output()?.status.success())
+}
+
 /// Returns the best common ancestor of two commits. Git-merge-base(1) fails silently if there is none.
 pub(super) fn merge_base(root: &Path, names: [&str; 2]) -> Result<String, RevisionError> {
     let id =
         |name: &str| commit(root, name)?.ok_or_else(|| RevisionError::Unknown(name.to_owned()));
     let found = git(root, &["merge-base", &id(names[0])?, &id(names[1])?]).output()?;
     if found.status.success() {
-        return Ok(String::from_utf8_lossy(&found.stdout).trim().to_owned());
+        return Ok(line(&found.stdout));
     }
     let error = if is_shallow(root)? { RevisionError::Shallow } else { RevisionError::Unrelated };
     Err(error(names.join("...")))
@@ -54,8 +62,7 @@ pub(super) fn head(root: &Path) -> Result<(Option<String>, Vec<PathBuf>), Revisi
     let arguments = ["rev-parse", "--git-path", "HEAD", "--git-path", "refs"];
     let paths = run(root, &arguments)?;
     let paths = paths.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
-    let branch = run(root, &["branch", "--show-current"])?;
-    let branch = String::from_utf8_lossy(&branch).trim().to_owned();
+    let branch = line(&run(root, &["branch", "--show-current"])?);
     Ok((Some(branch).filter(|it| !it.is_empty()), paths.map(|it| root.join(path(it))).collect()))
 }
 
@@ -63,27 +70,63 @@ fn is_shallow(root: &Path) -> Result<bool, RevisionError> {
     Ok(run(root, &["rev-parse", "--is-shallow-repository"])?.starts_with(b"true"))
 }
 
-/// Lists a commit's files. See "Output format" in git-ls-tree(1).
-pub(super) fn tree(root: &Path, commit: &str) -> Result<Vec<(PathBuf, Node)>, RevisionError> {
-    let entry = |record: &[u8]| {
-        let mut fields = record.splitn(4, |byte| matches!(byte, b' ' | b'\t'));
-        let (mode, id) = (fields.next()?, String::from_utf8_lossy(fields.nth(1)?).into_owned());
-        let node = match mode {
-            b"120000" => Node::Link(id),
-            b"160000" => Node::OnDisk,
-            _ => Node::File(id),
-        };
-        Some((root.join(path(fields.next()?)), node))
+/// Returns the index that git gave to a hook of this repository. `git commit --all` makes a new one.
+pub(super) fn own_index(root: &Path) -> Result<Option<PathBuf>, RevisionError> {
+    // Git starts a hook at the top of the work tree.
+    let Some(index) = env::var_os("GIT_INDEX_FILE").map(|name| root.join(name)) else {
+        return Ok(None);
     };
-    let entries: Option<_> = records(&run(root, &["ls-tree", "-rz", commit])?).map(entry).collect();
-    entries.ok_or_else(|| RevisionError::Git("unexpected output of `ls-tree`".to_owned()))
+    let directory = run(root, &["rev-parse", "--absolute-git-dir"])?;
+    let directory = canonical(&path(directory.trim_ascii_end()))?;
+    Ok(canonical(&index).ok().filter(|index| index.parent() == Some(&directory)))
 }
 
-/// Lists untracked paths, without the contents of untracked directories. See git-ls-files(1).
-pub(super) fn untracked(root: &Path, options: &[&str]) -> Result<Vec<PathBuf>, RevisionError> {
-    let list = ["ls-files", "-z", "--others", "--directory", "--exclude-standard"];
-    let output = run(root, &[&list, options].concat())?;
-    Ok(records(&output).map(|name| root.join(path(name))).collect())
+/// Returns the remote that a partial clone gets missing objects from. See "Handling missing objects"
+/// in git's "Partial clone design notes".
+pub(super) fn promisor(root: &Path) -> Result<Option<String>, RevisionError> {
+    let pattern = r"^(remote\..*\.promisor|extensions\.partialclone)$";
+    let settings = git(root, &["config", "--get-regexp", pattern]).output()?.stdout;
+    let remote = |setting: &str| match setting.split_once(' ')? {
+        ("extensions.partialclone", remote) => Some(remote.to_owned()),
+        (name, "true") => Some(name.strip_prefix("remote.")?.strip_suffix(".promisor")?.to_owned()),
+        _ => None,
+    };
+    Ok(String::from_utf8_lossy(&settings).lines().find_map(remote))
+}
+
+/// In a partial clone, fetches those of the blobs that are missing, all in one request. `starts` are
+/// the arguments of git-rev-list(1) that lead to them.
+pub(super) fn prefetch(
+    root: &Path,
+    starts: &[&str],
+    blobs: &[String],
+) -> Result<(), RevisionError> {
+    if blobs.is_empty() || starts.is_empty() {
+        return Ok(());
+    }
+    let Some(remote) = promisor(root)? else { return Ok(()) };
+    let list = ["rev-list", "--objects", "--no-walk", "--missing=print"];
+    let objects = run(root, &[&list, starts, &["--"]].concat())?;
+    let objects = String::from_utf8_lossy(&objects);
+    let wanted: HashSet<&str> = blobs.iter().map(String::as_str).collect();
+    let missing = objects.lines().filter_map(|line| line.strip_prefix('?'));
+    let request: String =
+        missing.filter(|id| wanted.contains(id)).flat_map(|id| [id, "\n"]).collect();
+    if request.is_empty() {
+        return Ok(());
+    }
+    // These are the options with which git fetches missing objects itself.
+    let mut fetch = git(root, &["-c", "fetch.negotiationAlgorithm=noop", "fetch", "--no-tags"]);
+    fetch.args([
+        "--no-write-fetch-head",
+        "--recurse-submodules=no",
+        "--filter=blob:none",
+        "--stdin",
+    ]);
+    match output_for(fetch.arg("--").arg(remote), request.as_bytes()) {
+        Err(RevisionError::Git(why)) => Err(RevisionError::Fetch(why)),
+        result => result.map(drop),
+    }
 }
 
 /// Decodes a path as git stores it. On Windows, that is UTF-8.
@@ -95,50 +138,7 @@ pub(super) fn path(bytes: &[u8]) -> PathBuf {
     name.into()
 }
 
-/// One process that reads all files. See "Batch output" in git-cat-file(1).
-pub(super) struct Objects {
-    process: Child,
-    requests: ChildStdin,
-    replies: BufReader<ChildStdout>,
-}
-
-impl Objects {
-    pub(super) fn start(root: &Path) -> io::Result<Self> {
-        let mut process = git(root, &["cat-file", "--batch"])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()?;
-        let requests = process.stdin.take().expect("it is piped");
-        let replies = BufReader::new(process.stdout.take().expect("it is piped"));
-        Ok(Self { process, requests, replies })
-    }
-
-    /// Returns up to `limit` bytes of a blob.
-    pub(super) fn read(&mut self, id: &str, limit: u64) -> Result<Vec<u8>, RevisionError> {
-        let unreadable = || RevisionError::Git(format!("cannot read the object {id}"));
-        self.requests.write_all(format!("{id}\n").as_bytes())?;
-        let mut header = String::new();
-        self.replies.read_line(&mut header)?;
-        let size = header.split_whitespace().nth(2).and_then(|size| size.parse().ok());
-        let size: u64 = size.ok_or_else(unreadable)?;
-        // A newline follows the contents.
-        let mut reply = self.replies.by_ref().take(size.saturating_add(1));
-        let mut bytes = Vec::new();
-        reply.by_ref().take(size.min(limit)).read_to_end(&mut bytes)?;
-        io::copy(&mut reply, &mut io::sink())?;
-        if reply.limit() == 0 { Ok(bytes) } else { Err(unreadable()) }
-    }
-}
-
-impl Drop for Objects {
-    fn drop(&mut self) {
-        // This fails only if the process is already gone.
-        let _ = self.process.kill().and_then(|()| self.process.wait());
-    }
-}
-
-fn git(root: &Path, arguments: &[&str]) -> Command {
+pub(super) fn git(root: &Path, arguments: &[&str]) -> Command {
     let mut git = Command::new("git");
     // A hook inherits these, possibly from another repository (githooks(5), "Description").
     git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
@@ -146,12 +146,35 @@ fn git(root: &Path, arguments: &[&str]) -> Command {
     git
 }
 
-fn run(root: &Path, arguments: &[&str]) -> Result<Vec<u8>, RevisionError> {
-    let Output { status, stdout, stderr } = git(root, arguments).output()?;
+pub(super) fn run(root: &Path, arguments: &[&str]) -> Result<Vec<u8>, RevisionError> {
+    output(&mut git(root, arguments))
+}
+
+pub(super) fn output(command: &mut Command) -> Result<Vec<u8>, RevisionError> {
+    successful(command.output()?)
+}
+
+/// Writes the input from another thread, because git answers while it reads.
+pub(super) fn output_for(command: &mut Command, input: &[u8]) -> Result<Vec<u8>, RevisionError> {
+    let mut process =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let mut pipe = process.stdin.take().expect("it is piped");
+    thread::scope(|scope| {
+        // If git stops reading, its status says why.
+        scope.spawn(move || pipe.write_all(input));
+        successful(process.wait_with_output()?)
+    })
+}
+
+fn successful(Output { status, stdout, stderr }: Output) -> Result<Vec<u8>, RevisionError> {
     let why = String::from_utf8_lossy(&stderr).split_whitespace().collect::<Vec<_>>().join(" ");
     if status.success() { Ok(stdout) } else { Err(RevisionError::Git(why)) }
 }
 
-fn records(output: &[u8]) -> impl Iterator<Item = &[u8]> {
+pub(super) fn records(output: &[u8]) -> impl Iterator<Item = &[u8]> {
     output.split(|byte| *byte == 0).filter(|record| !record.is_empty())
+}
+
+fn line(output: &[u8]) -> String {
+    String::from_utf8_lossy(output).trim().to_owned()
 }

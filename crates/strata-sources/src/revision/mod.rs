@@ -1,33 +1,51 @@
-//! Files as they were at a git commit.
+//! Files as they are in a git commit, in the index or in the working tree.
 
+mod builder;
 mod error;
 mod git;
+mod objects;
+mod work_tree;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Component, Path, PathBuf};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::path::PathExt as _;
-use strata_files::{Cause, Contents, Disk, Entries, FileError, Files, SourceError};
+use strata_files::{Cause, Changes, Contents, Disk, Entries, FileError, Files, SourceError};
 
 pub use error::RevisionError;
+use objects::Objects;
 
 /// The symbolic links that one path may go through, as on Linux.
 const MAX_LINKS: usize = 40;
 
 /// The file system as if a commit were checked out. It needs the program `git`.
 ///
-/// Relative paths start at the working directory. Ignored files, submodules, nested clones and paths
-/// outside the repository come from the disk. Filters such as git-crypt do not run.
+/// Relative paths start at the working directory. Submodules have the commits that the revision
+/// records, and filters such as git-crypt run as for a checkout. Ignored files, nested clones and paths
+/// outside the repository come from the disk.
 pub struct Revision {
     working_directory: PathBuf,
     /// By absolute path.
     nodes: HashMap<PathBuf, Node>,
-    objects: Mutex<git::Objects>,
+    /// The files that a filter may decrypt.
+    secret: HashSet<PathBuf>,
     failure: OnceLock<RevisionError>,
+}
+
+/// A state of the files of a repository.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Version {
+    /// A commit, by any name that git accepts. Before the first commit, `HEAD` is empty.
+    Commit(String),
+    /// The index, which `git commit` would record.
+    Staged,
+    /// The disk, with the files that a sparse checkout leaves out.
+    Working,
 }
 
 /// The recent past of a work tree.
@@ -54,9 +72,21 @@ pub struct Commit {
 
 enum Node {
     Directory(BTreeSet<OsString>),
-    File(String),
-    Link(String),
+    File(Blob),
+    Link(Blob),
+    /// A tracked file that is the same on the disk.
+    Unchanged,
+    /// A submodule that is the same on the disk.
+    UnchangedDirectory,
+    /// Whatever the disk has at this path and below it.
     OnDisk,
+}
+
+struct Blob {
+    objects: Arc<Objects>,
+    id: String,
+    /// Whether git would convert it in a checkout.
+    is_converted: bool,
 }
 
 impl History {
@@ -76,20 +106,39 @@ impl Revision {
     /// Untracked entries of the directories in `module_path` are taken as installed, and come from the
     /// disk. Other untracked files are taken as new, and are absent. Before the first commit, `HEAD` is empty.
     pub fn open(root: &Path, name: &str, module_path: &[String]) -> Result<Self, RevisionError> {
-        let root = work_tree(root)?;
-        let tracked =
-            git::commit(&root, name)?.map_or(Ok(Vec::new()), |id| git::tree(&root, &id))?;
-        let mut revision = Self {
-            working_directory: canonical(Path::new("."))?,
-            nodes: HashMap::from([(root.clone(), Node::Directory(BTreeSet::new()))]),
-            objects: Mutex::new(git::Objects::start(&root)?),
-            failure: OnceLock::new(),
-        };
-        let installed = installed(&root, module_path)?.into_iter().map(|path| (path, Node::OnDisk));
-        for (path, node) in tracked.into_iter().chain(installed) {
-            revision.add(&path, node);
+        Self::at(root, Version::Commit(name.to_owned()), module_path)
+    }
+
+    /// Like [`Self::open`], for any version.
+    pub fn at(
+        root: &Path,
+        version: Version,
+        module_path: &[String],
+    ) -> Result<Self, RevisionError> {
+        let (mut revisions, _) = builder::build(root, &[version], module_path)?;
+        Ok(revisions.remove(0))
+    }
+
+    /// Opens an old and a new version, and asks git where they differ.
+    pub fn compare(
+        root: &Path,
+        versions: &[Version; 2],
+        module_path: &[String],
+    ) -> Result<([Self; 2], Changes), RevisionError> {
+        let (mut revisions, changes) = builder::build(root, versions, module_path)?;
+        Ok(([revisions.remove(0), revisions.remove(0)], changes))
+    }
+
+    /// Lists the tracked files that a sparse checkout leaves out of the work tree at `root`.
+    pub fn left_out(root: &Path) -> Result<Vec<PathBuf>, RevisionError> {
+        // Nearly every clone can tell without starting git. See "Internals" in git-sparse-checkout(1).
+        if !root.join(".git").is_file() && !root.join(".git/info/sparse-checkout").exists() {
+            return Ok(Vec::new());
         }
-        Ok(revision)
+        let index = git::run(root, &["ls-files", "-zt"])?;
+        let skipped = git::records(&index).filter_map(|record| record.strip_prefix(b"S "));
+        let paths = skipped.map(|name| root.join(git::path(name)));
+        Ok(paths.filter(|path| path.symlink_metadata().is_err()).collect())
     }
 
     /// Returns the id of the commit where two revisions diverge, which `A...B` starts at in git-diff(1).
@@ -100,6 +149,22 @@ impl Revision {
     /// Returns the first failure of git during a read. After one, files may seem missing or broken.
     pub fn failure(&self) -> Option<&RevisionError> {
         self.failure.get()
+    }
+
+    /// Whether a file comes from the disk because git does not have it, so that its past is unknown.
+    pub fn is_untracked(&self, path: &str) -> bool {
+        let Some((real, _)) = self.find(path) else { return false };
+        let nearest = Path::new(&real).ancestors().find_map(|up| self.nodes.get(up));
+        matches!(nearest, None | Some(Node::OnDisk))
+    }
+
+    fn empty(root: &Path) -> io::Result<Self> {
+        Ok(Self {
+            working_directory: canonical(Path::new("."))?,
+            nodes: HashMap::from([(root.to_owned(), Node::Directory(BTreeSet::new()))]),
+            secret: HashSet::new(),
+            failure: OnceLock::new(),
+        })
     }
 
     /// Adds a node with its parents, unless something is in its way.
@@ -122,10 +187,15 @@ impl Revision {
 
     /// Looks at an absolute path whose directory exists and has no links.
     fn node(&self, path: &Path) -> Option<&Node> {
-        self.nodes.get(path).or_else(|| match path.parent().and_then(|up| self.nodes.get(up)) {
-            None | Some(Node::OnDisk) => Some(&Node::OnDisk),
-            Some(_) => None,
-        })
+        let parent = || path.parent().and_then(|up| self.nodes.get(up));
+        match self.nodes.get(path) {
+            Some(Node::UnchangedDirectory) => Some(&Node::OnDisk),
+            Some(node) => Some(node),
+            None => match parent() {
+                None | Some(Node::OnDisk | Node::UnchangedDirectory) => Some(&Node::OnDisk),
+                Some(_) => None,
+            },
+        }
     }
 
     fn find(&self, path: &str) -> Option<(String, &Node)> {
@@ -146,7 +216,10 @@ impl Revision {
             }
             real.push(part);
             let target = match self.node(real)? {
-                Node::Link(id) => Some(git::path(&self.blob(id, MAX_FILE_BYTES).ok()?)),
+                Node::Link(blob) => {
+                    let target = blob.objects.read(&blob.id, MAX_FILE_BYTES);
+                    Some(git::path(&self.recorded(target).ok()?))
+                }
                 Node::OnDisk => real.read_link().ok(),
                 _ => None,
             };
@@ -165,13 +238,12 @@ impl Revision {
         Some(())
     }
 
-    fn blob(&self, id: &str, limit: u64) -> Result<Contents, FileError> {
-        let bytes = self.objects.lock().unwrap_or_else(PoisonError::into_inner).read(id, limit + 1);
-        let bytes = bytes.map_err(|error| {
+    /// Keeps the first failure of git.
+    fn recorded(&self, result: Result<Vec<u8>, RevisionError>) -> Result<Vec<u8>, FileError> {
+        result.map_err(|error| {
             let error = self.failure.get_or_init(|| error);
             FileError::new(Cause::Operation, error.message()).with_help(error.help())
-        })?;
-        Contents::from(bytes).within(limit)
+        })
     }
 
     fn is_directory(&self, path: &Path) -> bool {
@@ -185,8 +257,21 @@ impl Revision {
 impl Files for Revision {
     fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
         match self.find(path) {
-            Some((_, Node::File(id))) => self.blob(id, limit.min(MAX_FILE_BYTES)).map(Some),
-            Some((real, Node::OnDisk)) => Files::read(&Disk::unconfined(), &real, limit),
+            Some((real, Node::File(blob))) => {
+                let limit = limit.min(MAX_FILE_BYTES);
+                let bytes = if blob.is_converted {
+                    blob.objects.read_converted(&blob.id, Path::new(&real))
+                } else {
+                    blob.objects.read(&blob.id, limit + 1)
+                };
+                Contents::from(self.recorded(bytes)?).within(limit).map(Some)
+            }
+            Some((real, Node::OnDisk | Node::Unchanged)) => {
+                // An error should name the file as the user does.
+                let near = Path::new(&real).strip_prefix(&self.working_directory).ok();
+                let name = near.filter(|it| it.file_name().is_some()).unwrap_or(Path::new(&real));
+                Files::read(&Disk::unconfined(), &name.slashed(), limit)
+            }
             Some(_) => Err(SourceError::Directory { path: path.to_owned() }.into()),
             None => Ok(None),
         }
@@ -213,6 +298,10 @@ impl Files for Revision {
     fn identity(&self, path: &str) -> String {
         self.find(path).map_or_else(|| path.to_owned(), |(real, _)| real)
     }
+
+    fn is_secret(&self, path: &str) -> bool {
+        !self.secret.is_empty() && self.secret.contains(Path::new(&self.identity(path)))
+    }
 }
 
 fn work_tree(root: &Path) -> Result<PathBuf, RevisionError> {
@@ -226,20 +315,4 @@ fn work_tree(root: &Path) -> Result<PathBuf, RevisionError> {
 fn canonical(path: &Path) -> io::Result<PathBuf> {
     let path = path.canonicalize()?;
     Ok(if cfg!(windows) { (*path.slashed()).into() } else { path })
-}
-
-/// Lists the untracked paths that are not part of a change.
-fn installed(root: &Path, module_path: &[String]) -> Result<Vec<PathBuf>, RevisionError> {
-    let real = |path: &Path| canonical(path).ok();
-    let modules: Vec<_> = module_path.iter().filter_map(|path| real(Path::new(path))).collect();
-    let mut paths = git::untracked(root, &["--ignored"])?;
-    for path in git::untracked(root, &[])? {
-        let mut places = path.ancestors().take(2).filter_map(real);
-        if path.join(".git").exists() || places.any(|place| modules.contains(&place)) {
-            paths.push(path);
-        } else {
-            paths.extend(modules.iter().filter(|directory| directory.starts_with(&path)).cloned());
-        }
-    }
-    Ok(paths)
 }

@@ -1,0 +1,97 @@
+//! Reads the contents of files from the object store of one repository.
+
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::process::{Child, ChildStdin, ChildStdout, Stdio};
+use std::sync::{Mutex, PoisonError};
+
+use super::RevisionError;
+use super::git::{self, git};
+
+pub(super) struct Objects {
+    root: PathBuf,
+    /// Starts with the first read.
+    batch: Mutex<Option<Batch>>,
+}
+
+/// One process that reads all files. See "Batch output" in git-cat-file(1).
+struct Batch {
+    process: Child,
+    requests: ChildStdin,
+    replies: BufReader<ChildStdout>,
+}
+
+impl Objects {
+    pub(super) fn new(root: &Path) -> Self {
+        Self { root: root.to_owned(), batch: Mutex::new(None) }
+    }
+
+    /// Returns up to `limit` bytes of a blob.
+    pub(super) fn read(&self, id: &str, limit: u64) -> Result<Vec<u8>, RevisionError> {
+        let mut guard = self.batch.lock().unwrap_or_else(PoisonError::into_inner);
+        let batch = match &mut *guard {
+            Some(batch) => batch,
+            none => none.insert(Batch::start(&self.root)?),
+        };
+        batch.read(id, limit).map_err(|_| {
+            *guard = None;
+            self.failure(id)
+        })
+    }
+
+    /// Returns a blob as git would check it out at `path`.
+    ///
+    /// This takes a process for each file, because a batch gives the size before the conversion.
+    pub(super) fn read_converted(&self, id: &str, path: &Path) -> Result<Vec<u8>, RevisionError> {
+        let mut option = std::ffi::OsString::from("--path=");
+        option.push(path.strip_prefix(&self.root).unwrap_or(path));
+        git::output(git(&self.root, &["cat-file", "--filters"]).arg(option).arg(id))
+    }
+
+    /// Asks again for one object, to get git's reason.
+    fn failure(&self, id: &str) -> RevisionError {
+        let why = match git::run(&self.root, &["cat-file", "-s", id]) {
+            Err(RevisionError::Git(why)) => why,
+            _ => "git stopped answering".to_owned(),
+        };
+        let why = format!("cannot read the object {id}: {why}");
+        match git::promisor(&self.root) {
+            Ok(Some(_)) => RevisionError::Fetch(why),
+            _ => RevisionError::Corrupt(why),
+        }
+    }
+}
+
+impl Batch {
+    fn start(root: &Path) -> io::Result<Self> {
+        let mut process = git(root, &["cat-file", "--batch"])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()?;
+        let requests = process.stdin.take().expect("it is piped");
+        let replies = BufReader::new(process.stdout.take().expect("it is piped"));
+        Ok(Self { process, requests, replies })
+    }
+
+    fn read(&mut self, id: &str, limit: u64) -> io::Result<Vec<u8>> {
+        self.requests.write_all(format!("{id}\n").as_bytes())?;
+        let mut header = String::new();
+        self.replies.read_line(&mut header)?;
+        let size = header.split_whitespace().nth(2).and_then(|size| size.parse().ok());
+        let size: u64 = size.ok_or(io::ErrorKind::NotFound)?;
+        // A newline follows the contents.
+        let mut reply = self.replies.by_ref().take(size.saturating_add(1));
+        let mut bytes = Vec::new();
+        reply.by_ref().take(size.min(limit)).read_to_end(&mut bytes)?;
+        io::copy(&mut reply, &mut io::sink())?;
+        if reply.limit() == 0 { Ok(bytes) } else { Err(io::ErrorKind::UnexpectedEof.into()) }
+    }
+}
+
+impl Drop for Batch {
+    fn drop(&mut self) {
+        // This fails only if the process is already gone.
+        let _ = self.process.kill().and_then(|()| self.process.wait());
+    }
+}
