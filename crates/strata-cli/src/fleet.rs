@@ -78,14 +78,25 @@ impl FleetOptions {
         report: &Report,
         sources: &SourceMap,
     ) -> Result<Vec<Facts>, Diagnostics> {
+        Ok(self.hosts_and_missing(report, sources)?.0)
+    }
+
+    /// Like [`Self::hosts`]. It also returns the environments that only the other hosts have.
+    pub(crate) fn hosts_and_missing(
+        &self,
+        report: &Report,
+        sources: &SourceMap,
+    ) -> Result<(Vec<Facts>, Vec<String>), Diagnostics> {
         let mut hosts = self.read_hosts(self.own_environment(), report, sources)?;
         let mut missing = Diagnostics::new();
+        let mut names = Vec::new();
         for name in self.environments(&hosts).into_iter().flatten() {
             if let Err(errors) = tree::check_environment(&self.tree, &name) {
                 let before = hosts.len();
                 hosts.retain(|host| environment_of(host) != name);
                 let note = format!("{} left out", count(before - hosts.len(), "host"));
                 missing.extend(errors.into_iter().map(|error| error.note(&note)));
+                names.push(name);
             }
         }
         if hosts.is_empty() && !missing.is_empty() {
@@ -95,7 +106,7 @@ impl FleetOptions {
             let warning = Diagnostic::warning(error.code, error.message);
             report.show(&Diagnostic { notes: error.notes, ..warning }.into(), sources);
         }
-        Ok(hosts)
+        Ok((hosts, names))
     }
 
     /// Like [`Self::hosts`], for a question that has no answer without them.

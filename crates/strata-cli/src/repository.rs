@@ -4,9 +4,11 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
-use strata_sources::RevisionError;
+use strata_sources::{Revision, RevisionError};
 
 use crate::input::{self, CHECK_PATH, ReadError};
+use crate::output::brief::count;
+use crate::report::one_line;
 use crate::site::{FILE_NAME, Site};
 
 pub(crate) struct Repository {
@@ -20,6 +22,14 @@ pub(crate) struct Place {
     pub(crate) line: usize,
     /// In code points.
     pub(crate) column: usize,
+    /// The line and the column after its last character.
+    pub(crate) end: (usize, usize),
+}
+
+impl Place {
+    pub(crate) const fn start_of_line(file: String, line: usize) -> Self {
+        Self { file, line, column: 1, end: (line, 1) }
+    }
 }
 
 impl Repository {
@@ -50,6 +60,23 @@ impl Repository {
         }
     }
 
+    /// Says if a sparse checkout leaves out data or code in one of these directories.
+    pub(crate) fn sparse_notice(&self, directories: &[PathBuf]) -> Option<Diagnostic> {
+        const EXTENSIONS: [&str; 9] =
+            ["yaml", "yml", "eyaml", "json", "conf", "pp", "epp", "erb", "rb"];
+        // Without a working git, the files on the disk are all there is to see.
+        let mut files = Revision::left_out(&self.root).unwrap_or_default();
+        files.retain(|file| {
+            file.extension().is_some_and(|it| EXTENSIONS.iter().any(|known| it == *known))
+                && directories.iter().any(|directory| file.starts_with(directory))
+        });
+        let first = one_line(&self.path_of(files.first()?));
+        let files = count(files.len(), "file");
+        let message =
+            format!("the sparse checkout leaves out {files} of the site, such as `{first}`");
+        Some(Diagnostic::warning("site-sparse", message).hint("run `git sparse-checkout disable`"))
+    }
+
     /// Returns a file's path from the root, or its absolute path if it is outside.
     pub(crate) fn path_of(&self, name: impl AsRef<Path>) -> String {
         let path = real(name);
@@ -76,7 +103,8 @@ pub(crate) fn real(name: impl AsRef<Path>) -> PathBuf {
 }
 
 pub(crate) fn revision_error(error: &RevisionError) -> Diagnostics {
-    let is_operational = matches!(error, RevisionError::Git(_) | RevisionError::Io(_));
+    use RevisionError::{Corrupt, Fetch, Git, Io};
+    let is_operational = matches!(error, Corrupt(_) | Fetch(_) | Git(_) | Io(_));
     let code = if is_operational { "io" } else { "site-revision" };
     Diagnostic::error(code, error.message()).hint(error.help()).into()
 }

@@ -6,6 +6,8 @@ use strata_diagnostics::{Diagnostic, Report};
 use strata_files::Files;
 use strata_files::path::{PathExt as _, clean, split_list};
 
+use crate::Layout;
+
 const DEFAULT_CODEDIR: &str = "/etc/puppetlabs/code";
 const DEFAULT_CONFDIR: &str = "/etc/puppetlabs/puppet";
 const DEFAULT_MODULEPATH: &str = "modules:$basemodulepath";
@@ -34,6 +36,30 @@ pub struct Settings {
 pub fn environment_name(config: &Path) -> Option<&str> {
     let directory = config.parent()?;
     directory.file_name().filter(|_| is_in_environments(directory))?.to_str()
+}
+
+impl Layout {
+    /// Finds the directory that has the environment's code and its Puppetfile.
+    ///
+    /// That is usually the directory of `hiera.yaml`. But one that Puppet itself deploys lies deep inside
+    /// it, and a global layer may lie anywhere.
+    pub fn environment_directory(&self, files: &dyn Files) -> String {
+        let config = self.environment.as_ref().or(self.global.as_ref());
+        let start = config.and_then(|it| Path::new(it).parent()).unwrap_or(Path::new("."));
+        let tidy = |path: &Path| clean(&Path::new(".").join(path).slashed());
+        let has = |directory: &Path, name| files.exists(&tidy(&directory.join(name)));
+        if has(start, "manifests") {
+            return tidy(start);
+        }
+        let is_root = |it: &&Path| has(it, "environment.conf") || has(it, "manifests/site.pp");
+        let here = Path::new(".");
+        let is_here = || self.environment.is_none() && (is_root(&here) || has(here, "modules"));
+        match start.ancestors().find(is_root) {
+            Some(above) => tidy(above),
+            None if is_here() => tidy(here),
+            None => tidy(start),
+        }
+    }
 }
 
 impl Settings {

@@ -93,11 +93,14 @@ impl Facts {
     }
 
     pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
+        // Every host is in an environment. A question without a host need not be.
+        let is_host = self.name.is_some() || !self.values.is_empty();
         let environment = environment
             .or_else(|| string_at(&self.variables, "environment"))
             .or(self.environment.as_deref())
-            // Puppet always has an environment.
-            .or(dialect.is_puppet().then_some("production"));
+            // Puppet ignores a fact of this name.
+            .or_else(|| string_at(&self.values, "environment").filter(|_| !dialect.is_puppet()))
+            .or((is_host || dialect.is_puppet()).then_some("production"));
         MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
     }
 

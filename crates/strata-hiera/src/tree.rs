@@ -193,6 +193,13 @@ impl Tree {
         facts.scope(self.environment(), self.dialect)
     }
 
+    /// Lists the modules that lookups have needed so far, but that are not in the module path.
+    pub fn absent_modules(&self) -> Vec<String> {
+        let known = self.modules.read().unwrap_or_else(PoisonError::into_inner);
+        let absent = known.iter().filter(|(_, directory)| directory.is_none());
+        absent.map(|(name, _)| name.clone()).collect()
+    }
+
     fn discover(path: &Path, settings: &Settings, files: Arc<dyn Files>) -> Result<Self, Report> {
         let inside = path.join("hiera.yaml");
         let is_directory = files.exists(&inside.slashed())

@@ -401,6 +401,11 @@ components:
       properties:
         <<: *paging
         unknown: *strings
+        not_compared:
+          type: array
+          description: As in `strata diff --format json`. It is there only if something was not compared.
+          items: {type: object, required: [reason, items], properties: {reason: *string, items: *strings}}
+        unread: *strings
         hosts: *integer
         changed: {type: integer, description: "The hosts that change, whatever `q` is."}
         groups: {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostic;
 use strata_files::Files;
 use strata_hiera::LookupKey;
-use strata_site::Fleet;
 use strata_site::diff::Diff;
-use strata_sources::{Revision, RevisionError};
+use strata_sources::{Revision, RevisionError, Version};
 
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
@@ -26,26 +25,23 @@ impl Snapshot {
     }
 
     fn diff(&self, from: &str, to: Option<&str>) -> Result<Diff, Problem> {
-        let old = self.at(from)?;
-        let new = to.map(|name| self.at(name)).transpose()?;
-        let mut diff = old.1.diff(new.as_ref().map_or(&self.fleet, |new| &new.1), |_| true);
-        let mut revisions = [&old].into_iter().chain(&new);
-        if let Some(failure) = revisions.find_map(|(revision, _)| revision.failure()) {
+        let commit = |name: &str| Version::Commit(name.to_owned());
+        let versions = [commit(from), to.map_or(Version::Working, commit)];
+        let modules = self.fleet.trees().flat_map(|tree| tree.layout().module_path.clone());
+        let compared = match &self.checkout.repository {
+            Some(root) => Revision::compare(root, &versions, &modules.collect::<Vec<_>>()),
+            None => Err(RevisionError::NoRepository(".".into())),
+        };
+        let (revisions, changes) = compared.map_err(|error| problem(&error))?;
+        let revisions = revisions.map(Arc::new);
+        let fleet =
+            |at: usize| self.checkout.fleet(&(Arc::clone(&revisions[at]) as Arc<dyn Files>));
+        let mut diff = fleet(0)?.diff_revisions(&fleet(1)?, &changes, |_| true);
+        if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
             return Err(problem(failure));
         }
         diff.hide(|key| self.fleet.is_secret(&LookupKey::root_only(key)));
         Ok(diff)
-    }
-
-    fn at(&self, name: &str) -> Result<(Arc<Revision>, Fleet), Problem> {
-        let modules = self.fleet.trees().flat_map(|tree| tree.layout().module_path.clone());
-        let revision = match &self.checkout.repository {
-            Some(root) => Revision::open(root, name, &modules.collect::<Vec<_>>()),
-            None => Err(RevisionError::NoRepository(".".into())),
-        };
-        let revision = Arc::new(revision.map_err(|error| problem(&error))?);
-        let fleet = self.checkout.fleet(&(Arc::clone(&revision) as Arc<dyn Files>))?;
-        Ok((revision, fleet))
     }
 }
 

@@ -29,6 +29,8 @@ pub(crate) struct DataFile {
     pub options: Vec<OptionsEntry>,
     /// Errors here make every lookup in the layer fail for the file's hosts.
     pub diagnostics: Diagnostics,
+    /// Whether all of its values are secrets, because a filter of git decrypted it.
+    pub is_secret: bool,
     /// Whether some host reads the file, or may do so.
     pub is_read: bool,
     /// The names in a file that was not parsed: the keys it may have or refer to.
@@ -48,6 +50,7 @@ impl DataFile {
             tokens: Vec::new(),
             options: Vec::new(),
             diagnostics: Diagnostics::new(),
+            is_secret: tree.files().is_secret(path),
             is_read: false,
             words: BTreeSet::new(),
         };
@@ -83,6 +86,32 @@ impl DataFile {
     pub(crate) fn may_hide(&self, key: &str) -> bool {
         self.document.is_none()
             && (self.text.text().is_empty() || words(key).all(|word| self.words.contains(word)))
+    }
+
+    /// Whether it holds a string or a list instead of a map, which only Puppet 8 refuses.
+    pub(crate) fn has_no_keys(&self) -> bool {
+        self.no_keys_warning().is_some()
+    }
+
+    pub(crate) fn is_one_string(&self) -> bool {
+        self.document.as_ref().is_some_and(|document| document.value.as_str().is_some())
+    }
+
+    /// Whether nothing can be told about its keys and tokens, as with a file that is still encrypted.
+    pub(crate) fn is_opaque(&self) -> bool {
+        let text = self.text.text();
+        let is_binary = self.document.is_none() && (text.is_empty() || text.contains('\0'));
+        self.reader.is_some() && is_binary || self.is_one_string()
+    }
+
+    pub(crate) fn no_keys_warning(&self) -> Option<&Diagnostic> {
+        let is_warning = |it: &&Diagnostic| it.severity == Severity::Warning;
+        self.diagnostics.iter().filter(is_warning).find(|it| it.code == code(Kind::Data))
+    }
+
+    pub(crate) fn is_sops(&self) -> bool {
+        let metadata = self.map.get("sops".into()).and_then(strata_value::Value::as_map);
+        metadata.is_some_and(|metadata| metadata.get("mac".into()).is_some())
     }
 
     pub(crate) fn option_tokens(&self) -> Option<&Tokens> {

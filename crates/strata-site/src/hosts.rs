@@ -106,7 +106,18 @@ impl Hosts {
 
     /// Whether every host is known to lack a variable.
     pub(crate) fn all_lack(&self, variable: &str) -> bool {
-        self.iter().all(|host| host.knows(variable) && host.lookup(variable).is_none())
+        self.iter().all(|host| host.lacks(variable))
+    }
+
+    /// Whether a variable is undefined for all, so that code or a classifier may set it. For a fact, its
+    /// whole top-level name must be missing, as it is from an export of only some facts.
+    pub(crate) fn may_get_later(&self, variable: &str) -> bool {
+        match variable.trim_start_matches("::").strip_prefix("facts.") {
+            Some(path) => {
+                self.all_lack(&format!("facts.{}", path.split('.').next().unwrap_or(path)))
+            }
+            None => self.all_lack(variable),
+        }
     }
 
     /// Splits hosts into groups that agree on some variables.
@@ -204,6 +215,10 @@ impl Index<HostId> for Hosts {
 }
 
 impl Host {
+    pub(crate) fn lacks(&self, variable: &str) -> bool {
+        self.knows(variable) && self.lookup(variable).is_none()
+    }
+
     /// Returns the length and the value of the longest part of `a.b.c` that is defined: `a.b` or `a`.
     pub(crate) fn defined_prefix(&self, reference: &str) -> Option<(usize, Value)> {
         reference.rmatch_indices('.').find_map(|(at, _)| Some((at, self.lookup(&reference[..at])?)))

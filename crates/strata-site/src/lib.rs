@@ -45,6 +45,7 @@ mod select;
 mod site;
 pub mod test;
 
+pub use code::puppetfile::{missing_modules, missing_modules_warning};
 pub use fleet::{
     Ciphertext, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State,
 };

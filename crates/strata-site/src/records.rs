@@ -139,3 +139,20 @@ fn to_json(value: &Value) -> Option<String> {
 fn description(value: &Value) -> String {
     format!("({})", value.kind_phrase())
 }
+
+/// The fields that say what a diff leaves out. Each is there only if it has something to say.
+pub fn omissions(diff: &crate::diff::Diff) -> Vec<(&'static str, Value)> {
+    let strings =
+        |items: &std::collections::BTreeSet<String>| list(items.iter().map(Value::string));
+    let mut fields = Vec::new();
+    if !diff.gaps.is_empty() {
+        let gaps = diff.gaps.iter().map(|(gap, items)| {
+            record([("reason", Value::string(gap.name())), ("items", strings(items))])
+        });
+        fields.push(("not_compared", list(gaps)));
+    }
+    if !diff.unread.is_empty() {
+        fields.push(("unread", strings(&diff.unread)));
+    }
+    fields
+}

@@ -12,6 +12,9 @@ pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -
     let Diff { hosts, changed, groups, unknown, .. } = changes.diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
     write!(out, r#"{{"hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
+    for (name, value) in records::omissions(changes.diff) {
+        write!(out, r#""{name}":{},"#, json(&value))?;
+    }
     if is_stat {
         let keys = changes.diff.by_key().into_iter().map(|(key, kind, hosts)| {
             record([

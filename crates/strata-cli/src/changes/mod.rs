@@ -79,7 +79,7 @@ impl Changes<'_> {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let status = match (self.diff.groups.is_empty(), self.diff.unknown.is_empty()) {
+        let status = match (self.diff.groups.is_empty(), self.diff.is_complete()) {
             (false, _) => Status::Found,
             (true, false) => Status::Operational,
             (true, true) => Status::Success,
@@ -101,13 +101,21 @@ impl Changes<'_> {
     }
 
     fn headline(&self) -> String {
-        let Diff { hosts, changed, groups, unknown, .. } = self.diff;
-        let unknown = match unknown.len() {
+        let Diff { hosts, changed, groups, gaps, .. } = self.diff;
+        let mut unknown = match self.diff.unknown.len() {
             0 => String::new(),
             keys => format!("; {} may differ", count(keys, "unknown value")),
         };
+        if !gaps.is_empty() {
+            let items = gaps.values().map(std::collections::BTreeSet::len).sum();
+            unknown = format!("{unknown}; {} not compared", count(items, "item"));
+        }
         let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
             return match changed {
+                0 if !self.diff.is_complete() => format!(
+                    "hosts may change: no difference in the data of {}{unknown}",
+                    count(*hosts, "host")
+                ),
                 0 => format!("no host changes ({hosts} compared){unknown}"),
                 1 => format!("1 of {} changes{unknown}", count(*hosts, "host")),
                 _ => format!("{changed} of {hosts} hosts change{unknown}"),

@@ -1,6 +1,6 @@
 //! `strata init`: writes a site file and a first test for the tree in the working directory.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 
@@ -8,13 +8,15 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::Fleet;
+use strata_sources::publish::PublishError;
 
 use super::test;
+use crate::files;
 use crate::fleet::{FleetOptions, disk};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::site::{FILE_NAME, Site};
-use crate::tree::trees_in;
+use crate::tree::{needs_global_layer, trees_in};
 
 /// Write a site file, so that other commands need no options
 ///
@@ -27,7 +29,7 @@ pub(crate) struct Args;
 pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
     let write = |path: &Path, text: &str| -> Result<Status, Failure> {
         if let Err(error) = create(path, text) {
-            report.show(&cannot_write(path, &error).into(), &SourceMap::default());
+            report.show(&cannot_write(&error).into(), &SourceMap::default());
             return Ok(Status::Operational);
         }
         if !global.quiet {
@@ -37,25 +39,27 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
     };
     let status = write(Path::new(FILE_NAME), &Found::here()?.site_file())?;
     let tests = Path::new(test::DIRECTORY);
-    if status != Status::Success || !test::files_in(tests).is_ok_and(|files| files.is_empty()) {
+    if status != Status::Success || !test::files_in(tests).is_ok_and(|files| files.tests.is_empty())
+    {
         return Ok(status);
     }
     write(&tests.join("site.yaml"), &strata_site::test::first(fleet(global).as_ref()))
 }
 
-fn create(path: &Path, text: &str) -> io::Result<()> {
-    path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    let written = File::create_new(path)?.write_all(text.as_bytes());
-    written.or_else(|error| fs::remove_file(path).and(Err(error)))
+fn create(path: &Path, text: &str) -> Result<(), PublishError> {
+    if let Some(directory) = path.parent() {
+        fs::create_dir_all(directory)
+            .map_err(|source| PublishError::Io { path: path.to_owned(), source })?;
+    }
+    files::write(path, None, text.as_bytes())
 }
 
-fn cannot_write(path: &Path, error: &io::Error) -> Diagnostic {
-    if error.kind() == io::ErrorKind::AlreadyExists {
-        return Diagnostic::error("site-write", format!("`{}` already exists", path.slashed()))
-            .hint("edit it, or remove it and run `strata init` again");
-    }
-    Diagnostic::error("site-write", format!("cannot write `{}`: {error}", path.slashed()))
-        .hint("check the permissions of the directory and the free space")
+fn cannot_write(error: &PublishError) -> Diagnostic {
+    let hint = match error {
+        PublishError::Exists { .. } => "edit it, or remove it and run `strata init` again",
+        _ => "check the permissions of the directory and the free space",
+    };
+    Diagnostic::error("site-write", error.message()).hint(hint)
 }
 
 /// Opens the new site. Its errors are left to the commands that use it, so `init` still succeeds.
@@ -98,11 +102,18 @@ impl Found {
                 });
             }
         }
-        if config.is_some() {
-            return Ok(Self { config, ..found });
+        let of_config = |config: String, found: Self| {
+            if needs_global_layer(&config) {
+                Self { global_config: Some(config), ..found }
+            } else {
+                Self { config: Some(config), ..found }
+            }
+        };
+        if let Some(config) = config {
+            return Ok(of_config(config, found));
         }
         let error = match trees_in(".").as_slice() {
-            [only] => return Ok(Self { config: Some(format!("{only}/hiera.yaml")), ..found }),
+            [only] => return Ok(of_config(format!("{only}/hiera.yaml"), found)),
             [] => Diagnostic::error("usage", "cannot find a Hiera tree here")
                 .hint("run `strata init` in the directory that has `hiera.yaml` or `environments`"),
             several => Diagnostic::error("usage", "found more than one Hiera tree")

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, SourceMap};
 use strata_facts::Hosts;
 use strata_hiera::Facts;
 use strata_site::parallel;
@@ -39,6 +39,10 @@ fn read_file(reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
     let hosts = reader.text(path).and_then(|file| {
         let bare = SourceFile::without_place(file.name(), Arc::clone(file.text()));
         let hosts = read(&bare).or_else(|_| read(&file))?;
+        // A host without its facts would make the data that it needs look dead.
+        if let Some(empty) = hosts.warnings().iter().find(|it| it.code == Hosts::EMPTY) {
+            return Err(Diagnostic { severity: Severity::Error, ..empty.clone() }.into());
+        }
         let warnings = if hosts.warnings().is_empty() {
             Diagnostics::new()
         } else {

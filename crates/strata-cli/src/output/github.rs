@@ -6,7 +6,7 @@ use crate::repository::Place;
 /// `level` is `error`, `warning` or `notice`.
 pub(crate) fn annotation(level: &str, title: &str, place: Option<Place>, message: &str) -> String {
     // The job's log shows only the message, so that repeats the location.
-    let place = place.map(|Place { file, line, column }| {
+    let place = place.map(|Place { file, line, column, .. }| {
         (
             format!(",file={},line={line},col={column}", property(&file)),
             format!("{}:{line}: ", one_line(&file)),
@@ -25,4 +25,9 @@ fn escape(text: &str) -> String {
         .replace('\r', "%0D")
         .replace('\n', "%0A")
         .replace(char::is_control, " ")
+}
+
+/// Says that something was not checked.
+pub(crate) fn notice(notice: &strata_diagnostics::Diagnostic) -> String {
+    annotation("notice", notice.code, None, &notice.message)
 }

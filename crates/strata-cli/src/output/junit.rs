@@ -1,5 +1,8 @@
 //! XML test reports, as GitLab and Jenkins read them.
 
+use strata_diagnostics::Diagnostic;
+
+use crate::report::one_line;
 use crate::repository::Place;
 
 pub(crate) struct Case {
@@ -17,6 +20,17 @@ pub(crate) struct Problem {
     pub(crate) kind: &'static str,
     pub(crate) message: String,
     pub(crate) details: String,
+}
+
+impl Case {
+    /// A skipped case that stands for something that was not checked.
+    pub(crate) fn of_notice(notice: &Diagnostic) -> Self {
+        let message = one_line(&notice.message);
+        let details = notice.hint.clone().unwrap_or_default();
+        let problem =
+            Problem { is_failure: false, kind: "not checked", message: message.clone(), details };
+        Self { class: notice.code.to_owned(), name: message, place: None, problem: Some(problem) }
+    }
 }
 
 pub(crate) fn report(suite: &str, cases: &[Case]) -> String {

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, did_you_mean};
-use strata_files::Files;
 use strata_files::path::PathExt as _;
+use strata_files::{Entries, Files};
 use strata_hiera::{Layer, Layout, Settings, Tree};
 use strata_site::DEFAULT_ENVIRONMENT;
 
@@ -93,12 +93,39 @@ fn layout(
     settings.confdir.clone_from(&args.confdir);
     settings.environmentpath.clone_from(&args.environmentpath);
     settings.working_directory = std::env::current_dir().ok();
-    let module_path = settings.module_path(environment.as_deref(), files);
-    Ok(Layout {
+    let mut layout = Layout {
         global: global.as_deref().map(text),
-        module_path: module_path.map_err(Report::into_diagnostics)?,
+        module_path: Vec::new(),
         environment: environment.as_deref().map(text),
-    })
+    };
+    // An environment has modules even if it has no hiera.yaml, as with Hiera 3.
+    let config = environment.or_else(|| {
+        let directory = PathBuf::from(layout.environment_directory(files));
+        let mut signs = ["environment.conf", "manifests", "modules"].into_iter();
+        signs
+            .any(|it| files.exists(&text(&directory.join(it))))
+            .then(|| directory.join("hiera.yaml"))
+    });
+    layout.module_path =
+        settings.module_path(config.as_deref(), files).map_err(Report::into_diagnostics)?;
+    Ok(layout)
+}
+
+/// Whether a hiera.yaml is valid only as the global layer, as one of version 3 is.
+pub(crate) fn needs_global_layer(config: &str) -> bool {
+    let name = Some(config.to_owned());
+    let layout = Layout { global: name.clone(), environment: name, module_path: Vec::new() };
+    let tree = Tree::from_layout(layout, crate::fleet::disk());
+    tree.levels(&Layer::Environment).is_err() && tree.levels(&Layer::Global).is_ok()
+}
+
+/// Lists the names of all environments, including those without a hiera.yaml.
+pub(crate) fn environments(args: &TreeOptions) -> Result<Vec<String>, Diagnostics> {
+    let Some(base) = args.environments() else { return Ok(Vec::new()) };
+    let names = crate::fleet::disk().list(&text(&base), Entries::All);
+    let mut names = names.map_err(|it| Diagnostic::error("io", it.message))?.unwrap_or_default();
+    names.retain(|name| !name.starts_with('.') && base.join(name).is_dir());
+    Ok(names)
 }
 
 /// `--environment` wins. Otherwise the host chooses among several environments, or the name comes

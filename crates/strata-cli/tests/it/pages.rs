@@ -22,6 +22,7 @@ const NO_EXAMPLE: &[&str] = &[
     "config-type-depth",
     "config-unknown",
     "console-history",
+    "diff-not-compared",
     "diff-unread",
     "document-query",
     "encoding",
@@ -82,8 +83,12 @@ const NO_EXAMPLE: &[&str] = &[
     "site-absent-data",
     "site-fix",
     "site-fixed",
+    "site-other-environments",
+    "site-sparse",
+    "site-untracked",
     "sops-decrypt",
     "sops-output",
+    "test-not-checked",
 ];
 
 pub(crate) fn trials() -> Vec<Trial> {

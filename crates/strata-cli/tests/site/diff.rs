@@ -135,3 +135,131 @@ fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
     let text = site.expect(4, "strata diff --format markdown");
     assert!(text.matches("~ workers").count() == 11 && !text.contains("left out"), "{text}");
 }
+
+#[test]
+fn whatever_is_not_compared_is_named_in_every_format() {
+    for (before, change, reason, item) in [
+        (
+            "true",
+            "echo '#' >>site/profile/manifests/web.pp",
+            "code",
+            "site/profile/manifests/web.pp",
+        ),
+        (
+            "true",
+            "mkdir site/profile/templates; touch site/profile/templates/.a.epp",
+            "template",
+            "site/profile/templates/.a.epp",
+        ),
+        (
+            "mkdir site/profile/files; touch site/profile/files/a",
+            "rm site/profile/files/a",
+            "file",
+            "site/profile/files/a",
+        ),
+        (
+            r#"echo "mod 'a-ntp', '1.0.0'" >Puppetfile"#,
+            "sed -i s/1.0.0/2.0.0/ Puppetfile",
+            "puppetfile",
+            "Puppetfile:1 (ntp)",
+        ),
+        (
+            r#"echo "mod 'a-ntp'" >Puppetfile; echo 'ntp::a: [1]' | tee data/roles/db.yaml >>data/roles/web.yaml"#,
+            "echo 'ntp::a: [2]' >>data/common.yaml",
+            "missing-module",
+            "ntp",
+        ),
+        (
+            "echo web.yaml >.gitignore",
+            "echo 'a: 1' >>data/roles/web.yaml",
+            "untracked",
+            "data/roles/web.yaml",
+        ),
+        (
+            "mkdir site/profile/files; touch motd; ln -s ../../../motd site/profile/files",
+            "echo new >motd",
+            "file",
+            "motd",
+        ),
+        (
+            "mkdir site/profile/facts.d; touch site/profile/facts.d/a",
+            "chmod +x site/profile/facts.d/a",
+            "code",
+            "site/profile/facts.d/a",
+        ),
+        (
+            r#"mkdir -p manifests; echo 'hiera_hash("users")' >>manifests/site.pp; echo 'users: {a: 1}' | tee data/roles/db.yaml >>data/roles/web.yaml"#,
+            "echo 'users: {b: 1}' >>data/common.yaml",
+            "merged-by-code",
+            "users",
+        ),
+        ("true", "touch Puppetfile.lock", "puppetfile", "Puppetfile.lock"),
+        (
+            "echo a:1 >data/roles/db.yaml",
+            "echo a:2 >data/roles/db.yaml",
+            "no-keys",
+            "data/roles/db.yaml",
+        ),
+        (
+            "echo '  - {name: Sops, lookup_key: sops_lookup_key, path: sops.yaml}' >>hiera.yaml; echo 'a: 1' >data/sops.yaml",
+            "echo 'a: 2' >data/sops.yaml",
+            "unknown-level",
+            "data/sops.yaml",
+        ),
+        (
+            r#"echo '  - {name: Rack, path: "racks/%{rack}.yaml"}' >>hiera.yaml; mkdir data/racks"#,
+            "echo 'a: 1' >data/racks/north.yaml",
+            "unknown-variable",
+            "data/racks/north.yaml",
+        ),
+    ] {
+        let Some(site) = Scratch::with(GIT) else { return };
+        site.run(&format!("{before}; commit; {change}"));
+        let json = format!(r#""not_compared":[{{"reason":"{reason}","items":["{item}"]}}]"#);
+        site.says(1, "strata diff --quiet --format json", &json);
+        site.says(1, "strata diff --quiet --format markdown", &format!("`{item}`"));
+        let text = site.expect(1, "strata diff");
+        assert!(text.contains(item) && !text.contains("no host changes"), "{text}");
+    }
+}
+
+#[test]
+fn committed_facts_and_removed_environments_are_named() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run("commit; echo 'role: web' >facts/db01.example.com.yaml; commit");
+    site.says(1, "strata diff HEAD^ HEAD", "changed facts: `facts/db01.example.com.yaml`");
+    site.run(
+        r#"mkdir -p environments/production; mv data hiera.yaml environments/production
+        cp -R environments/production environments/dev; rm -f strata.toml
+        echo '{"certname": "b", "environment": "dev", "facts": {"role": "web"}}' >facts/b.json
+        strata init; commit"#,
+    );
+    site.says(2, "strata lint environments/dev/data", "pass `--environment dev`");
+    site.says(0, "strata lint --select syntax", "not checked: 1 other environment");
+    site.says(1, "rm -r environments/dev; strata diff --format json", r#""items":["dev"]"#);
+}
+
+#[test]
+fn changes_that_no_host_can_notice_leave_the_all_clear() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(
+        r#"echo "mod 'a-ntp'" >Puppetfile; commit; echo '# Time' >>Puppetfile
+        mkdir -p site/profile/spec/fixtures/manifests scripts/lib
+        touch README.md scripts/lib/a.rb site/profile/spec/fixtures/manifests/site.pp"#,
+    );
+    assert_eq!(site.run("strata diff"), "no host changes (2 compared)\n");
+}
+
+#[test]
+fn a_partial_clone_says_why_it_cannot_fetch() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(
+        "commit; echo 'a: 1' >>data/common.yaml; commit; git config uploadpack.allowFilter true
+        git clone -q --filter=blob:none file://$PWD ../partial; rm -rf .git",
+    );
+    let text = site.expect(1, "cd ../partial; strata diff HEAD^");
+    assert!(
+        text.contains("does not appear to be a git repository") && !text.contains("fsck"),
+        "{text}"
+    );
+}

@@ -69,3 +69,21 @@ fn everything_is_new_before_the_first_commit() {
     let Some(site) = Scratch::with(GIT) else { return };
     site.says(4, &format!("git init -q; git add -A; {LINT}"), "1 error, 1 warning, 1 note since");
 }
+
+#[test]
+fn findings_in_ignored_data_are_new() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.says(
+        4,
+        &format!("echo data >.gitignore; commit; {LINT}"),
+        "git ignores `data/roles/web.yaml`",
+    );
+}
+
+#[test]
+fn a_submodule_has_its_old_commit() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(&format!("(cd data; commit); commit; {LINT}"));
+    site.run("(cd data; echo 'dead: 1' >>common.yaml; commit); commit");
+    site.says(4, &format!("{LINT}^"), ": 1 note since");
+}

@@ -48,13 +48,23 @@ impl Host {
 }
 
 impl Hosts {
+    /// The code of the warning about an empty file for Hiera, which a failed export leaves behind.
+    pub const EMPTY: strata_diagnostics::Code = "facts-empty";
+
     /// Reads the hosts in a file.
     ///
     /// Detects the format like [`read_document`]. [`Flavor::Strict`] rejects an empty file. Add the
     /// file to its source map as private, so that errors never show its contents.
     pub fn read(file: &SourceFile, flavor: Flavor) -> Result<Self, Diagnostics> {
-        let document = read_document(file, flavor)?;
+        let mut document = read_document(file, flavor)?;
         let (all, are_named) = if document.value.is_null() && flavor != Flavor::Strict {
+            if matches!(flavor, Flavor::Psych | Flavor::PsychObjects) {
+                let message = format!("`{}` has no facts", file.name());
+                let hint = "export the host's facts again, or write `{}` for a host that has none";
+                document
+                    .warnings
+                    .push(strata_diagnostics::Diagnostic::warning(Self::EMPTY, message).hint(hint));
+            }
             (vec![Host::default()], false)
         } else {
             forms::hosts(&document, file)?

@@ -135,7 +135,8 @@ impl Functions {
         } else {
             let built_in = BUILT_IN.iter().filter(|(kind, _)| *kind == wanted.kind);
             let names = built_in.map(|(_, name)| *name).chain(self.names(wanted.kind));
-            format!("did you mean `{}`?", did_you_mean(name, names)?)
+            let close = did_you_mean(name, names).filter(|close| is_close_in_kind(name, close))?;
+            format!("did you mean `{close}`?")
         };
         let diagnostic = error(Kind::Backend, format!("unknown `{kind}` function `{name}`"))
             .at(span(wanted.name.origin), "")
@@ -191,4 +192,11 @@ fn built_in(name: &str) -> Option<(FunctionKind, Backend)> {
     };
     let (kind, _) = BUILT_IN.into_iter().find(|(_, known)| *known == name)?;
     Some((kind, backend))
+}
+
+/// Most backends share their ending, which alone would make `sops_lookup_key` a typo of `eyaml_lookup_key`.
+fn is_close_in_kind(name: &str, other: &str) -> bool {
+    let starts = |end| name.strip_suffix(end).zip(other.strip_suffix(end));
+    let starts = ["_lookup_key", "_data"].into_iter().find_map(starts);
+    starts.is_none_or(|(name, other)| did_you_mean(name, [other]).is_some())
 }

@@ -7,6 +7,7 @@ use std::sync::OnceLock;
 
 use fancy_regex::Regex;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
+use strata_files::escape_glob;
 use strata_value::{Key, Map, Origin};
 
 use crate::backends::Source;
@@ -87,11 +88,24 @@ impl Tree {
     pub(crate) fn backend(&self, function: &FunctionName, level: &str) -> Backend {
         self.functions.find(function).unwrap_or_else(|| {
             Backend::Unknown(Box::new(Unknown {
-                typo: self.functions.typo(function),
+                typo: self.functions.typo(function).filter(|_| !self.supplies(&function.name.text)),
                 confined: OnceLock::new(),
                 is_assumed_missing: self.assumed_missing.contains(level),
             }))
         })
+    }
+
+    /// Whether the environment or a module defines a function ("Custom functions" in Puppet's manual).
+    fn supplies(&self, function: &str) -> bool {
+        let (files, layout) = (self.files(), self.layout());
+        let ruby = format!("lib/puppet/functions/{}.rb", escape_glob(function));
+        let mut patterns =
+            vec![format!("{}/{ruby}", escape_glob(&layout.environment_directory(files)))];
+        patterns.extend(
+            layout.module_path.iter().map(|base| format!("{}/*/{ruby}", escape_glob(base))),
+        );
+        function.contains("::")
+            || patterns.iter().any(|it| files.glob(it).is_ok_and(|all| !all.is_empty()))
     }
 }
 

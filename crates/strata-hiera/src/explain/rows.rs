@@ -49,7 +49,8 @@ pub(super) fn level_lines(
             Some([outcome, place, name]) => format!("{outcome:first$}  {place:second$}  {name}"),
             None => format!("({}{})", count(levels), std::mem::take(&mut hint)),
         };
-        let _ = writeln!(out, "    {}", line.trim_end());
+        // The name of a level must not control the terminal.
+        let _ = writeln!(out, "    {}", line.replace(char::is_control, " ").trim_end());
     }
 }
 

@@ -112,6 +112,13 @@ impl Tree {
         });
         Ok(places.collect())
     }
+
+    /// Decrypts a string of an eyaml level. Returns `None` without the private key.
+    pub fn plaintext(&self, level: &Level, text: &str) -> Option<Vec<u8>> {
+        let (options, root) = (&level.entry().options, &level.config.root);
+        let decrypted = self.decrypt.as_ref()?.decrypt(text, options, root, false).ok()?;
+        Some(decrypted.unwrap_or_else(|| text.into()))
+    }
 }
 
 impl Level {

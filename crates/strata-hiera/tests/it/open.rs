@@ -75,6 +75,7 @@ fn the_environment_comes_from_the_directory_the_host_or_the_dialect() {
     assert_eq!(string(&open("environments/test"), facts.clone()), "test");
     assert_eq!(string(&open("site"), facts), "dev");
     assert_eq!(string(&open("site").with_dialect(Dialect::Puppet8), []), "production");
+    assert_eq!(string(&open("site"), [("role", "web")]), "production");
     assert_eq!(string(&open("site"), []), "");
 }
 

@@ -95,11 +95,13 @@ impl<'c> Comparison<'c> {
                 @match (self.hosts, diff.changed) {
                     (Some(_), _) if self.paging.total == 0 => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
+                    (None, 0) if !diff.is_complete() => "hosts may change: no difference in their data",
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
                     (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, "host")) @if hosts == 1 { " changes" } @else { " change" } }
                 }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
             }
+            @for note in diff.notes() { p.soft { (note.message) } }
         }
     }
 
@@ -205,6 +207,7 @@ impl View for Comparison<'_> {
                 ("changed", number(diff.changed)),
                 ("groups", list(groups)),
             ]);
+            fields.extend(strata_site::records::omissions(diff));
         }
         record(fields)
     }

@@ -12,7 +12,7 @@ use strata_puppet::Language;
 
 use super::file::lossy;
 use super::modules::{Modules, is_module_name};
-use super::settings;
+use super::{puppetfile, settings};
 use crate::data_file::io_error;
 use crate::parallel;
 
@@ -58,12 +58,13 @@ struct Finder<'a> {
 
 impl Layout {
     pub(super) fn find(tree: &Tree) -> Self {
-        let root = root(tree);
+        let root = tree.layout().environment_directory(tree.files());
         let mut finder = Finder::new(tree.files());
         let mut modules = finder.modules(&root, &tree.layout().module_path);
         match finder.own_module(&root) {
             Some(own) => {
                 modules.retain(|other| other.name != own.name);
+                finder.layout.modules.own.clone_from(&own.name);
                 modules.push(own);
             }
             None => finder.environment(&root),
@@ -125,9 +126,15 @@ impl<'a> Finder<'a> {
 
     /// Lists the installed modules, and notes those that should be.
     fn modules(&mut self, root: &str, module_path: &[String]) -> Vec<Place> {
-        let listed = settings::puppetfile(&self.text(&join(root, "Puppetfile")));
-        let fetched: HashSet<_> =
-            listed.iter().filter(|it| !it.is_local).map(|it| &it.name).collect();
+        let statements = puppetfile::statements(&self.text(&join(root, "Puppetfile")));
+        self.layout.modules.are_computed =
+            statements.iter().any(puppetfile::Statement::is_computed);
+        let listed: Vec<_> = statements.iter().filter_map(puppetfile::Statement::module).collect();
+        let fetched: HashSet<_> = statements
+            .iter()
+            .filter(|it| !it.is_local())
+            .filter_map(puppetfile::Statement::module)
+            .collect();
         let real_root = tidy(self.files.identity(root));
         let mut found = BTreeMap::new();
         for base in module_path {
@@ -142,7 +149,7 @@ impl<'a> Finder<'a> {
                 found.entry(name).or_insert((!entries.is_empty()).then_some(place));
             }
         }
-        self.layout.modules.expect(listed.iter().map(|it| &it.name).chain(found.keys()));
+        self.layout.modules.expect(listed.iter().chain(found.keys()));
         found.into_values().flatten().collect()
     }
 
@@ -213,7 +220,7 @@ impl<'a> Finder<'a> {
         while let Some(place) = pending.pop() {
             if place.language.is_some() {
                 self.layout.places.push(place);
-            } else if let Some(entries) = self.list(&place.path) {
+            } else if let Some(entries) = self.list_code(&place) {
                 if self.visited.insert(self.files.identity(&place.path)) {
                     pending.extend(entries.iter().rev().map(|entry| place.child(entry)));
                 }
@@ -221,6 +228,24 @@ impl<'a> Finder<'a> {
                 self.layout.places.push(place);
             }
         }
+    }
+
+    /// A template may have any name, and often has that of the dot file that it makes.
+    fn list_code(&mut self, place: &Place) -> Option<Vec<String>> {
+        if place.directory != "templates" {
+            return self.list(&place.path);
+        }
+        let mut entries = self.record(self.files.list(&place.path, Entries::All))?;
+        // These belong to editors, to macOS and to version control.
+        let is_foreign = |name: &str| {
+            name.ends_with(['~', '#'])
+                || name.starts_with(".#")
+                || name.starts_with("._")
+                || name == ".git"
+                || name == ".svn"
+        };
+        entries.retain(|name| !is_foreign(name));
+        Some(entries)
     }
 
     /// Lists a directory without hidden files and backups.
@@ -241,14 +266,16 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// Finds the environment's directory. A `hiera.yaml` that Puppet itself deploys lies deep inside it.
-fn root(tree: &Tree) -> String {
-    let config = tree.layout().environment.as_ref().or(tree.layout().global.as_ref());
-    let start = config.and_then(|it| Path::new(it).parent()).unwrap_or(Path::new("."));
-    let has = |directory: &Path, name| tree.files().exists(&join(".", directory.join(name)));
-    let is_root = |it: &&Path| has(it, "environment.conf") || has(it, "manifests/site.pp");
-    let above = start.ancestors().find(is_root).filter(|_| !has(start, "manifests"));
-    join(".", above.unwrap_or(start))
+/// Lists the directory of each module in the module path, by its name.
+pub(crate) fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
+    let mut all = BTreeMap::new();
+    for base in &tree.layout().module_path {
+        let names = tree.files().list(base, Entries::All).ok().flatten().unwrap_or_default();
+        for name in names.into_iter().filter(|name| is_module_name(name)) {
+            all.entry(name).or_insert_with_key(|name| join(base, name));
+        }
+    }
+    all
 }
 
 /// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.
@@ -256,11 +283,11 @@ pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
     Some(join(".", path)).filter(|path| path != ".").unwrap_or_default().into()
 }
 
-fn join(directory: &str, name: impl AsRef<Path>) -> String {
+pub(super) fn join(directory: &str, name: impl AsRef<Path>) -> String {
     clean(&Path::new(directory).join(name).slashed())
 }
 
-fn is_inside(path: &Path, directory: &Path) -> bool {
+pub(super) fn is_inside(path: &Path, directory: &Path) -> bool {
     let descends = |rest: &Path| rest.components().all(|part| matches!(part, Component::Normal(_)));
     path.strip_prefix(directory).is_ok_and(descends)
 }

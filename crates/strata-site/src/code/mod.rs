@@ -7,7 +7,9 @@ mod file;
 mod layout;
 mod modules;
 mod parameters;
+pub(crate) mod puppetfile;
 mod settings;
+mod unseen;
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -25,9 +27,11 @@ use clues::Unparsed;
 pub(crate) use constants::looked_up_key;
 pub(crate) use file::CodeFile;
 use layout::Layout;
+pub(crate) use layout::module_directories;
 use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 pub(crate) use parameters::Parameters;
+use unseen::Unseen;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);
@@ -43,10 +47,12 @@ pub(crate) struct Code {
     unparsed: Vec<usize>,
     strings: OnceLock<HashSet<String>>,
     loaded_files: OnceLock<HashSet<String>>,
+    unseen: OnceLock<Unseen>,
     classes: BTreeMap<String, Position>,
     defined_types: BTreeMap<String, Position>,
     top_variables: HashSet<String>,
     local_variables: HashSet<String>,
+    node_variables: HashSet<String>,
 }
 
 #[derive(Clone, Copy)]
@@ -150,6 +156,11 @@ impl Code {
             || self.local_variables.contains(name)
     }
 
+    /// Whether a node definition sets a variable, so that `%{role}` need not be the fact of that name.
+    pub(crate) fn hides_fact(&self, name: &str) -> bool {
+        self.node_variables.contains(name.split('.').next().unwrap_or(name))
+    }
+
     /// Whether the code or the Puppetfile names a module that is not in the module path.
     pub(crate) fn lacks_module(&self, name: &str) -> bool {
         self.modules.lacks(name)
@@ -206,6 +217,9 @@ impl Code {
                 _ => &mut self.local_variables,
             };
             variables.insert(assignment.name.clone());
+            if matches!(assignment.context.owner, Owner::Node(_)) {
+                self.node_variables.insert(assignment.name.clone());
+            }
         }
         // Tokens see the scope of the call.
         if !file.found.lookups.is_empty() {

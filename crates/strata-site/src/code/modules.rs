@@ -5,11 +5,13 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use hashbrown::HashSet;
+use strata_hiera::Layer;
 use strata_value::{Origin, Value};
 
 use super::CodeFile;
-use super::layout::{Place, tidy};
+use super::layout::{Place, is_inside, tidy};
 use crate::Site;
+use crate::data_file::DataFile;
 
 /// By convention, the key that lists a host's classes. A node classifier may read it instead of code.
 pub(crate) const CLASSES: &str = "classes";
@@ -21,6 +23,10 @@ pub(crate) struct Modules {
     pub expected: BTreeSet<String>,
     /// A directory of the repository that has its roles or profiles, but is not in the module path.
     pub overlooked: Option<String>,
+    /// The module whose repository this is.
+    pub own: Option<String>,
+    /// Whether the Puppetfile may list more modules than it names.
+    pub are_computed: bool,
     /// The modules that any code refers to in any way.
     mentioned: HashSet<String>,
     external: HashSet<PathBuf>,
@@ -71,6 +77,16 @@ impl Site {
                 let (datadir, _) = level.datadir();
                 self.code.is_external(datadir) && tidy(path).starts_with(tidy(datadir))
             })
+    }
+
+    /// Whether other environments may read a file. Those that are branches of one repository each have
+    /// their own copy of it, but the global layer and a directory beside the environments serve all.
+    pub(crate) fn may_share(&self, file: &DataFile) -> bool {
+        let files = self.tree.files();
+        let root = files.identity(&self.tree.layout().environment_directory(files));
+        let siblings = format!("{}/../*/hiera.yaml", strata_files::escape_glob(&root));
+        !is_inside(&tidy(files.identity(file.text.name())), &tidy(&root))
+            && (file.layer == Layer::Global || files.glob(&siblings).is_ok_and(|all| all.len() > 1))
     }
 
     /// Whether the site uses a module that is not in the module path. It may have data and options.

@@ -5,6 +5,9 @@
 
 mod compare;
 mod fold;
+mod gaps;
+mod ledger;
+mod side;
 mod sites;
 mod tally;
 mod unchanged;
@@ -14,6 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashMap;
+use strata_diagnostics::Diagnostic;
 use strata_value::{Map, Value};
 
 #[cfg(doc)]
@@ -21,7 +25,10 @@ use crate::Fleet;
 use crate::fleet::{hidden_if, redacted};
 use crate::{HostId, Location, State, parallel};
 use compare::compare;
+pub(crate) use gaps::listed;
+pub use gaps::{Gap, Gaps};
 use tally::{Tallied, Tally};
+pub(crate) use unchanged::is_same_order;
 
 /// The differences between two states. It contains no secret: each is replaced with a marked null.
 #[derive(Debug)]
@@ -35,6 +42,10 @@ pub struct Diff {
     pub groups: Vec<Group>,
     /// The keys that may have changed, but whose value is [unknown](State::Unknown) for some host.
     pub unknown: BTreeSet<String>,
+    /// The other things that may change hosts, but were not compared.
+    pub gaps: Gaps,
+    /// The data files that differ between two revisions, but that no host reads.
+    pub unread: BTreeSet<String>,
 }
 
 /// The changes that reach exactly the same hosts.
@@ -127,6 +138,26 @@ impl Diff {
         Ok(groups.finish(names.len(), BTreeSet::new()))
     }
 
+    /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
+    pub fn is_complete(&self) -> bool {
+        self.unknown.is_empty() && self.gaps.is_empty()
+    }
+
+    /// Explains [`Self::gaps`] and [`Self::unread`].
+    pub fn notes(&self) -> Vec<Diagnostic> {
+        let mut notes: Vec<_> = self.gaps.iter().map(|(gap, items)| gap.note(items)).collect();
+        if !self.unread.is_empty() {
+            let count = self.unread.len();
+            let files = if count == 1 { "file" } else { "files" };
+            let message =
+                format!("no host reads {count} changed {files}: {}", listed(&self.unread));
+            let hint =
+                "check the file names against the hierarchy, and that the facts cover all hosts";
+            notes.push(Diagnostic::info("diff-unread", message).hint(hint));
+        }
+        notes
+    }
+
     /// Hides the changes of more root keys, such as those that became secret after both revisions.
     pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
         for Group { changes, .. } in &mut self.groups {
@@ -207,9 +238,10 @@ impl Groups {
         for group in &mut groups {
             group.changes.sort_by(|a, b| a.edit.key.cmp(&b.edit.key));
         }
-        let changes =
+        let has_change =
             |group: &&Group| group.changes.iter().any(|it| it.edit.kind != Kind::StillFails);
-        Diff { hosts, changed: count_hosts(hosts, groups.iter().filter(changes)), groups, unknown }
+        let changed = count_hosts(hosts, groups.iter().filter(has_change));
+        Diff { hosts, changed, groups, unknown, gaps: Gaps::new(), unread: BTreeSet::new() }
     }
 }
 

@@ -2,13 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_files::Changes;
 use strata_hiera::index::Section;
 use strata_hiera::{Layer, LookupKey, Scope as _};
 
 use super::compare::compare;
+use super::ledger::Ledger;
 use super::tally::Tally;
 use super::unchanged::Pair;
-use super::{Diff, Edit, Groups, Kind, WHOLE_HOST, fold};
+use super::{Diff, Edit, Gap, Groups, Kind, WHOLE_HOST, fold};
 use crate::fleet::{Part, Question};
 use crate::hierarchy::Failure;
 use crate::{Fleet, HostId, Site, State, parallel};
@@ -37,7 +39,8 @@ impl Fleet {
         }
         groups.add(broken);
 
-        let unknown = parallel::map(&keys, |key| {
+        let results = parallel::map(&keys, |key| {
+            let mut gaps = Vec::new();
             let (mut tally, mut variables, mut is_known) =
                 (Tally::default(), BTreeSet::new(), true);
             for (parts, pair) in &parts {
@@ -45,6 +48,15 @@ impl Fleet {
                 if !pair.is_unchanged(&old, &new) {
                     is_known &= add_changes(key.as_str(), &old, &new, &mut tally);
                     variables.extend(old.inputs.variables.union(&new.inputs.variables));
+                    gaps.extend(new.missing_modules().map(|name| (Gap::Module, name.clone())));
+                    if old.is_merged_by_code() || new.is_merged_by_code() {
+                        gaps.push((Gap::Merge, key.as_str().to_owned()));
+                    }
+                    let mut differing =
+                        old.inputs.variables.symmetric_difference(&new.inputs.variables);
+                    if differing.any(|name| new.part.site.hosts.may_get_later(name)) {
+                        gaps.push((Gap::Variable, key.as_str().to_owned()));
+                    }
                 }
             }
             let mut tally = fold::by_name(tally, &names);
@@ -52,9 +64,37 @@ impl Fleet {
                 tally = fold::by_variables(tally, &names, |host| new.strings(host, &variables));
             }
             groups.add(tally);
-            (!is_known).then(|| key.as_str().to_owned())
+            (is_known, gaps)
         });
-        groups.finish(names.len(), unknown.into_iter().flatten().collect())
+        let mut diff = groups.finish(names.len(), BTreeSet::new());
+        for (key, (is_known, gaps)) in keys.iter().zip(results) {
+            if !is_known {
+                diff.unknown.insert(key.as_str().to_owned());
+            }
+            for (gap, item) in gaps {
+                diff.gaps.entry(gap).or_default().insert(item);
+            }
+        }
+        diff
+    }
+
+    /// Like [`Self::diff`], for two revisions. It also accounts for each file that differs.
+    pub fn diff_revisions(
+        &self,
+        new: &Self,
+        changes: &Changes,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Diff {
+        let mut diff = self.diff(new, is_wanted);
+        let mut ledger = Ledger::new(changes);
+        for (old, new) in self.parts.iter().zip(&new.parts) {
+            ledger.add([old, new]);
+        }
+        diff.unread = ledger.unread();
+        for (gap, items) in ledger.gaps {
+            diff.gaps.entry(gap).or_default().extend(items);
+        }
+        diff
     }
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.

@@ -89,7 +89,7 @@ impl<'s> Pair<'s> {
 }
 
 /// Equal maps give different strings in a token if their keys are in another order.
-fn is_same_order(a: &Value, b: &Value) -> bool {
+pub(crate) fn is_same_order(a: &Value, b: &Value) -> bool {
     if let Some((a, b)) = a.as_map().zip(b.as_map()) {
         return a.iter().zip(b).all(|(a, b)| a.key == b.key && is_same_order(&a.value, &b.value));
     }

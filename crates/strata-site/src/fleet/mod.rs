@@ -15,10 +15,10 @@ use std::sync::{Arc, OnceLock};
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_hiera::index::{Level, Section};
-use strata_hiera::{Facts, Kind, Tree, code};
+use strata_hiera::{Facts, Kind, LookupKey, Tree, code};
 use strata_value::Origin;
 
-use crate::code::Parameters;
+use crate::code::{Code, Parameters};
 use crate::hierarchy::absent;
 use crate::select::{DEFAULT_ENVIRONMENT, host_name};
 use crate::{HostId, Site};
@@ -28,6 +28,7 @@ pub use listing::Line;
 pub(crate) use question::{FleetQuestion, Question};
 pub use rows::Row;
 pub use secret::Ciphertext;
+pub(crate) use secret::ENCRYPTED;
 pub(crate) use secret::{hidden_if, redacted, replace_leaves, with_secrets_marked};
 pub use state::{Error, Location, State};
 
@@ -66,6 +67,9 @@ pub(crate) struct Part {
     /// For each host of the site, its id in the fleet.
     pub ids: Vec<HostId>,
     parameters: OnceLock<Parameters>,
+    /// Only a diff reads all code, to find out what it leaves out.
+    code: OnceLock<Code>,
+    missing_modules: OnceLock<BTreeSet<String>>,
     /// The origins of the leaves that a YAML anchor shares with a `Sensitive` key.
     copies: OnceLock<HashSet<Origin>>,
 }
@@ -103,11 +107,7 @@ impl Fleet {
 
     /// Lists the root keys that some host has.
     pub fn keys(&self) -> BTreeSet<&str> {
-        self.parts
-            .iter()
-            .flat_map(|part| part.site.keys())
-            .map(strata_hiera::LookupKey::as_str)
-            .collect()
+        self.parts.iter().flat_map(|part| part.site.keys()).map(LookupKey::as_str).collect()
     }
 
     /// Returns the tree that a host reads.
@@ -143,9 +143,29 @@ impl Fleet {
         })
     }
 
-    /// Warns of levels that are empty for all hosts, because a variable or the `datadir` is missing.
+    /// Warns of files without keys, and of levels that are empty because a variable or the `datadir` is missing.
     pub fn warnings(&self) -> Vec<Report> {
         self.parts.iter().map(|part| Report::new(part.warnings(), part.site.sources())).collect()
+    }
+
+    /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
+    pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
+        let files = self.parts.iter().flat_map(|part| part.site.hierarchy.files_in_use());
+        files.filter(|it| !it.layer.is_module() && it.has_no_keys()).map(|it| it.text.name())
+    }
+
+    /// Lists the [missing modules](crate::missing_modules) that the values of some keys depend on.
+    pub fn missing_modules<'k>(
+        &self,
+        keys: impl IntoIterator<Item = &'k LookupKey>,
+    ) -> BTreeSet<String> {
+        let mut modules = BTreeSet::new();
+        for key in keys {
+            for part in &self.parts {
+                modules.extend(Question::new(part, key, None).missing_modules().cloned());
+            }
+        }
+        modules
     }
 
     /// Returns a host's part, and its id there.
@@ -167,7 +187,14 @@ impl Fleet {
             let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
             let mut site = Site::index(tree, &facts, None);
             site.hierarchy.failures.extend(options::failures(&site));
-            Part { site, ids, parameters: OnceLock::new(), copies: OnceLock::new() }
+            Part {
+                site,
+                ids,
+                parameters: OnceLock::new(),
+                code: OnceLock::new(),
+                missing_modules: OnceLock::new(),
+                copies: OnceLock::new(),
+            }
         };
         let parts = parts.into_iter().enumerate().map(part).collect();
         Self { facts: Arc::clone(hosts), parts, places }
@@ -178,6 +205,14 @@ impl Part {
     /// Translates hosts of the site to hosts of the fleet.
     pub(crate) fn in_fleet(&self, hosts: &[HostId]) -> Vec<HostId> {
         hosts.iter().map(|host| self.ids[*host as usize]).collect()
+    }
+
+    pub(crate) fn code(&self) -> &Code {
+        self.code.get_or_init(|| Code::read(&self.site.tree))
+    }
+
+    fn missing_modules(&self) -> &BTreeSet<String> {
+        self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree))
     }
 
     fn parameters(&self) -> &Parameters {
@@ -215,6 +250,8 @@ impl Part {
                 }
             }
         }
+        let files = self.site.hierarchy.files_in_use().filter(|file| !file.layer.is_module());
+        warnings.extend(files.filter_map(|file| file.no_keys_warning().cloned()));
         warnings
     }
 }

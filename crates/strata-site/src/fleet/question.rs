@@ -8,12 +8,13 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::index::{OptionsEntry, Outcome, merge_strategy};
 use strata_hiera::{Host, Kind, LookupKey, Query, UnknownLevel, code};
 use strata_merge::Strategy;
+use strata_puppet::Merge as Asked;
 use strata_value::{Key, Value};
 
 use super::{Fleet, Location, Part, State, with_secrets_marked};
 use crate::hierarchy::Failure;
 use crate::hosts::{Column, HostId};
-use crate::keys::{IndexedKey, Inputs};
+use crate::keys::{IndexedKey, Inputs, Link};
 
 /// A merge that overrides `lookup_options`, as written and as parsed.
 pub(crate) struct Merge<'a>(&'a Value, Strategy);
@@ -104,6 +105,42 @@ impl<'f> Question<'f> {
         *self.is_secret.get_or_init(|| {
             self.part.is_sensitive(&self.keys[0])
                 || self.keys[1..].iter().any(|key| self.part.leaks_into_tokens(key))
+        })
+    }
+
+    /// Whether code asks for a merge of the key that its `lookup_options` do not give every host.
+    pub(crate) fn is_merged_by_code(&self) -> bool {
+        let key = &self.keys[0];
+        let is_in_options = |asked: &Value| {
+            let readers = |link: &Link| self.part.site.hierarchy.source(link.source).hosts.len();
+            let is_asked = |link: &Link| {
+                let options =
+                    self.part.site.options_entry(*link).and_then(|it| it.written().value.as_map());
+                options.and_then(|it| it.get("merge".into())) == Some(asked)
+            };
+            key.options.iter().all(is_asked)
+                && key.options.iter().any(|it| readers(it) == self.part.ids.len())
+        };
+        key.values.len() > 1
+            && self.part.code().lookups(key.name.as_str()).iter().any(|(call, _)| {
+                match &call.merge {
+                    Asked::Unspecified => false,
+                    Asked::Literal(asked)
+                        if asked.as_str() == Some("first") && key.options.is_empty() =>
+                    {
+                        false
+                    }
+                    Asked::Literal(asked) => !is_in_options(asked),
+                    _ => true,
+                }
+            })
+    }
+
+    /// Lists the missing modules of the key, and of the keys in its tokens.
+    pub(crate) fn missing_modules(&self) -> impl Iterator<Item = &String> {
+        self.keys.iter().filter_map(|key| {
+            let module = key.name.module()?;
+            self.part.missing_modules().get(module)
         })
     }
 

@@ -11,7 +11,7 @@ use crate::data_file::DataFile;
 use crate::keys::{IndexedKey, Link};
 
 /// The start of an eyaml block.
-pub(super) const ENCRYPTED: &str = "ENC[";
+pub(crate) const ENCRYPTED: &str = "ENC[";
 
 /// Stands in for a private key: an encrypted string stays as it is, and is marked as a secret.
 #[derive(Clone, Copy, Debug)]
@@ -30,9 +30,11 @@ impl Decrypt for Ciphertext {
 }
 
 impl Part {
-    /// Whether a key is `Sensitive` for any host, by its options or by its parameter's type.
+    /// Whether a key is `Sensitive` for any host, by its options, its parameter's type or its file.
     pub(super) fn is_sensitive(&self, key: &IndexedKey) -> bool {
-        self.is_converted(key) || self.is_sensitive_parameter(key.name.as_str())
+        self.is_converted(key)
+            || self.is_sensitive_parameter(key.name.as_str())
+            || self.is_decrypted(key)
     }
 
     /// Whether `lookup_options` convert a key for any host, or might if their files were not broken.
@@ -53,6 +55,7 @@ impl Part {
         let values = key.values.iter().filter_map(|link| self.site.definition(*link));
         let mut leaves = values.flat_map(|written| written.entry.value.leaves());
         self.is_sensitive_parameter(key.name.as_str())
+            || self.is_decrypted(key)
             || !is_always_converted
                 && (self.is_converted(key) || leaves.any(|(_, leaf)| self.is_copy(leaf)))
     }
@@ -63,6 +66,10 @@ impl Part {
             return value.clone();
         }
         replace_leaves(value, |leaf| self.is_copy(leaf).then(|| hidden_if(true, leaf)))
+    }
+
+    fn is_decrypted(&self, key: &IndexedKey) -> bool {
+        key.values.iter().filter_map(|link| self.site.definition(*link)).any(|it| it.file.is_secret)
     }
 
     fn is_copy(&self, leaf: &Value) -> bool {

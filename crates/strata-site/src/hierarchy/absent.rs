@@ -51,7 +51,7 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
         let path = match (private, places.get(at)) {
             (Some(directory), _) if is_empty(&directory) => directory,
             (_, Some(Place::Path(path)))
-                if !template.starts_with("common") && !tree.files().exists(path) =>
+                if !is_boilerplate(template) && !tree.files().exists(path) =>
             {
                 path.clone()
             }
@@ -60,6 +60,11 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
         Some(Absent { path, span, position: Some(if places.is_empty() { 0 } else { at }) })
     };
     level.paths().enumerate().filter_map(of_path).collect()
+}
+
+/// Hiera 3 leaves out the extension, and tries that of each backend.
+fn is_boilerplate(template: &str) -> bool {
+    template.rsplit_once('.').map_or(template, |(stem, _)| stem) == "common"
 }
 
 /// Returns the directory of a path, up to the first variable or wildcard.

@@ -17,7 +17,7 @@ use crate::hosts::{HostId, Hosts};
 use crate::parallel;
 pub(crate) use absent::absent;
 use locate::{Located, Locator, Slot};
-pub(crate) use unnamed::EXTENSIONS;
+pub(crate) use unnamed::{EXTENSIONS, is_data};
 
 pub(crate) type LevelId = usize;
 
@@ -100,6 +100,14 @@ impl Hierarchy {
     /// Whether no host can read both sources, like two files of `roles/%{role}.yaml`.
     pub(crate) fn are_exclusive(&self, a: SourceId, b: SourceId) -> bool {
         a != b && self.rank(a) == self.rank(b) && self.level_of(a).has_plain_paths()
+    }
+
+    /// Whether every host reads a source, whatever its facts are.
+    pub(crate) fn is_fixed(&self, id: SourceId) -> bool {
+        let level = self.level_of(id);
+        let own =
+            level.paths().nth(self.source(id).slot.position).filter(|_| level.has_plain_paths());
+        level.tokens().variables.is_empty() || own.is_some_and(|(path, _)| !path.contains("%{"))
     }
 
     /// Orders sources as far as that is known. The matches of one pattern have the same rank.

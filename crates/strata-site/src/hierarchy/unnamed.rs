@@ -62,7 +62,7 @@ fn unnamed_paths(site: &Site, errors: &mut Diagnostics) -> BTreeSet<String> {
     found
 }
 
-fn is_data(path: &str) -> bool {
+pub(crate) fn is_data(path: &str) -> bool {
     path.rsplit_once('.').is_some_and(|(_, extension)| {
         EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
     })

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashbrown::HashSet;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, Severity, SourceFile, Span};
-use strata_hiera::index::Reader;
+use strata_hiera::index::{LOOKUP_OPTIONS, Reader};
 use strata_value::Value;
 
 use super::{Report, Rule, fix, location, span, surprise};
@@ -112,6 +112,9 @@ fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic 
         let loser = offset(&file.text, loser.span);
         finding.fix = fix::remove_at(file, loser, "`--fix` removes the first one");
         finding.hint = Some("remove one of them, or combine their values under one key".to_owned());
+        if root.is_some_and(|root| root.as_str() == Some(LOOKUP_OPTIONS)) {
+            fix::doubt::withhold(&mut finding, "the options were probably meant to be combined");
+        }
         // The keys inside a secret are secret too.
         let is_nested = file.outline().around(loser).count() > 1;
         if let Some(root) = root.filter(|root| is_nested && site.is_secret(*root)) {

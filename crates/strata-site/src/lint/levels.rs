@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::Diagnostic;
-use strata_hiera::UnknownLevel;
 use strata_hiera::index::{Level, Section};
+use strata_hiera::{Kind, UnknownLevel, code};
 
 use super::documents::{of_error, of_notice};
 use super::{Report, Rule, location};
@@ -18,11 +18,19 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     report.findings.extend(failures.chain(tokens).flat_map(|error| of_error(site, error)));
 
     let readable = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
-    for warning in hierarchy.warnings.iter().chain(readable.flat_map(|file| &file.diagnostics)) {
+    let own = readable.map(|file| (file.is_one_string(), &file.diagnostics));
+    let warnings = [(false, &hierarchy.warnings)].into_iter().chain(own);
+    for (is_one_string, warning) in
+        warnings.flat_map(|(flag, all)| all.iter().map(move |it| (flag, it)))
+    {
         let file = site.sources().file_at(location(warning).start);
         match of_notice(site, warning) {
             Some(finding) => report.findings.push(finding),
             None if file.is_some_and(|file| site.is_third_party(file.name())) => {}
+            // It was meant to have keys, and lacks the spaces after its colons.
+            None if is_one_string && warning.code == code(Kind::Data) => {
+                report.findings.push(Rule::Syntax.adopt(warning.clone()));
+            }
             None => report.notices.push(warning.clone()),
         }
     }

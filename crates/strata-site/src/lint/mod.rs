@@ -25,6 +25,7 @@ use strata_value::{Key, Origin};
 
 use crate::keys::IndexedKey;
 use crate::{Site, parallel};
+pub use fix::doubt::withhold;
 pub use fix::{Change, changes};
 pub use rule::Rule;
 pub(crate) use secrets::suggests_secret;
@@ -39,6 +40,11 @@ pub struct Settings {
     pub allow: Vec<(Rule, globset::GlobMatcher)>,
     /// The directory that the globs for files start in. It is empty for the working directory.
     pub directory: String,
+    /// Whether the caller confirms each finding in all environments that read its file. Otherwise, a
+    /// file outside the environment gets no fixes.
+    pub has_all_environments: bool,
+    /// Whether a sparse checkout leaves out files of the site. If so, only duplicate keys get fixes.
+    pub is_sparse: bool,
 }
 
 /// The result of [`Site::lint`]. Locations refer to [`Site::sources`].
@@ -59,16 +65,17 @@ impl Site {
         let mut report = Report::default();
         levels::check(self, &mut report);
         if self.hierarchy.invalid_layers.iter().all(Layer::is_module) {
-            self.check_data(&mut report);
+            self.check_data(settings, &mut report);
         }
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|finding| self.is_wanted(finding, settings));
         for finding in &mut findings {
             self.hide_secret(finding);
-            let file = self.sources().file_at(location(finding).start);
-            finding.fix.take_if(|_| file.is_some_and(|file| self.code.is_external(file.name())));
         }
         report.findings = allow::apply(self, settings, overlap::join(self, findings));
+        for finding in &mut report.findings {
+            fix::doubt::check(self, settings, finding);
+        }
         secrets::hide_excerpts(self, &mut report.findings);
         report.findings.sort_by_cached_key(|finding| {
             let place = self.sources().resolve(location(finding));
@@ -77,14 +84,15 @@ impl Site {
         report
     }
 
-    fn check_data(&self, report: &mut Report) {
-        let checks: [fn(&Self, &mut Report); 6] = [
-            missing_value::check,
-            keys::check,
-            documents::check,
-            tokens::check,
-            options::check,
-            unreachable::check,
+    fn check_data(&self, settings: &Settings, report: &mut Report) {
+        type Check<'c> = &'c (dyn Fn(&Site, &mut Report) + Sync);
+        let checks: [Check<'_>; 6] = [
+            &missing_value::check,
+            &|site, report| keys::check(site, settings, report),
+            &documents::check,
+            &tokens::check,
+            &options::check,
+            &unreachable::check,
         ];
         let parts = parallel::map(&checks, |check| {
             let mut part = Report::default();

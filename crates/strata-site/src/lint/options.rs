@@ -17,7 +17,8 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         for entry in &file.options {
             let problems = entry.check(&site.code.aliases);
             // A module declares options for the data of its users.
-            if problems.is_empty() && !file.layer.is_module() && !may_match(site, entry, &keys) {
+            let is_of_module = file.layer.is_module() || site.code.modules.own.is_some();
+            if problems.is_empty() && !is_of_module && !may_match(site, entry, &keys) {
                 report.findings.push(unused(site, entry, &keys));
             }
             report.findings.extend(problems.into_iter().map(|problem| {

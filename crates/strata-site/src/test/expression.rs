@@ -22,7 +22,7 @@ pub(super) struct Expression {
     condition: Condition,
     dialect: Dialect,
     variables: Vec<Variable>,
-    keys: Vec<LookupKey>,
+    pub keys: Vec<LookupKey>,
     /// Whether it may read more than `variables` and `keys`.
     is_dynamic: bool,
 }

@@ -95,6 +95,14 @@ pub struct Observed {
 }
 
 impl Test {
+    /// Lists the keys that it spells out.
+    pub fn keys(&self) -> impl Iterator<Item = &LookupKey> {
+        self.checks.iter().flat_map(|check| match check {
+            Check::Value(key, ..) => std::slice::from_ref(key),
+            Check::Assertion(expression) => &expression.keys,
+        })
+    }
+
     /// The test's `name`.
     pub fn name(&self) -> &str {
         &self.name

@@ -52,9 +52,11 @@ fn only_the_entry_is_removed_from_yaml() {
         "«x: \"v\"  »# one\n  # two\na: 1\n",
         "---\n«x: [&i 1, *i]\n»...\n",
         "«x: &i 1\ny: *i\n»",
-        "«lookup_options:\n  a: {merge: deep}\n»a: {}\nlookup_options: {}\n",
+        "lookup_options:\n  a: {merge: deep}\na: {}\nlookup_options: {}\n",
         "  a: 1\n«  x: 1\n»",
-        "a:\n- «k: 1\n  »j: 1\n«  k: 2\n»  k: 3\n",
+        "a:\n- «k: 1\n  »k: 2\n  j: 1\n",
+        // The first one decides the position of the key.
+        "a:\n- k: 1\n  j: 1\n  k: 2\n",
         "«a: {k: 1, k: 2}\n»a: {«k: 1, »k: 2}\n",
         "{«x: 1, »a: 1«, y: 2, z: [3]»}",
         "{\n  a: 1«,» # one\n  «x: 2 »# two\n}",

@@ -59,7 +59,7 @@ fn a_call_keeps_what_it_may_mean() {
         ("web::mode", "lookup($x)", "unknown-parameter"),
         ("stale", "lookup($x)", ""),
         ("stale", "simplib::lookup($x)", ""),
-        ("stale", "dns::lookup($x)", "unused-key+"),
+        ("stale", "dns::lookup($x)", "unused-key"),
         ("stale", r#"$k = "ssh_${x}" lookup($k)"#, "unused-key+"),
         ("stale", "if $x { $k = 'stale' } else { $k = 'b' } lookup($k)", ""),
         ("stale", "$k = 'b' lookup($::k)", ""),

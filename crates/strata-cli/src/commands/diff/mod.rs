@@ -22,7 +22,8 @@ use sides::Sides;
 ///
 /// Compares every key of every host, each merged by its own options. By default, the last commit is
 /// compared with the working tree. The facts are always those of the working tree. It needs no
-/// private key, and shows no secret. The exit status is 4 if there are differences.
+/// private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
+/// something could not be compared, such as Puppet code.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -33,6 +34,9 @@ pub(crate) struct Args {
     #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
         action = clap::ArgAction::Set)]
     between: Vec<String>,
+    /// Compare with the staged files instead of the working tree
+    #[arg(long, visible_alias = "cached", conflicts_with = "between")]
+    staged: bool,
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable
     #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
@@ -45,12 +49,10 @@ pub(crate) struct Args {
 const EXAMPLES: &str = "\
 Examples:
   strata diff
+  strata diff --staged
   strata diff origin/production...HEAD --format markdown
   strata diff --key 'nginx::*' --where 'facts.role == \"web\"'
   strata diff --between web1.example.com web2.example.com";
-
-/// The most files that a note names.
-const MAX_NAMED: usize = 3;
 
 pub(crate) fn run(
     args: &Args,
@@ -87,12 +89,28 @@ impl Args {
     ) -> Result<(Sides, Diff), Diagnostics> {
         let sides = match &self.between[..] {
             [a, b] => Sides::between([a, b], &self.fleet, report, sources)?,
-            _ => Sides::of_revisions(&self.revisions, &self.fleet, site, report, sources)?,
+            _ => Sides::of_revisions(
+                &self.revisions,
+                self.staged,
+                &self.fleet,
+                site,
+                report,
+                sources,
+            )?,
         };
         let [old, new] = &sides.fleets;
         tree::check_assumed(&self.fleet.tree, old.trees().chain(new.trees()))?;
-        let diff =
-            old.diff(new, |key| self.key.is_empty() || self.key.iter().any(|it| it.is_match(key)));
+        let is_wanted =
+            |key: &str| self.key.is_empty() || self.key.iter().any(|it| it.is_match(key));
+        let mut diff = match &sides.changes {
+            Some(changes) => old.diff_revisions(new, changes, is_wanted),
+            None => old.diff(new, is_wanted),
+        };
+        diff.gaps.extend(sides.gaps.clone());
+        if self.fleet.select.is_given() {
+            // They are probably for the other hosts.
+            diff.unread.clear();
+        }
         sides.check()?;
         fleet::warn(new, report);
         Ok((sides, diff))
@@ -109,9 +127,7 @@ impl Args {
             let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
             notes.push(fleet::unknown(message, &[old, new]));
         }
-        if self.between.is_empty() && !self.fleet.select.is_given() {
-            notes.extend(unread(&old.unread_changes(new)));
-        }
+        notes.extend(diff.notes());
         notes
     }
 }
@@ -126,17 +142,4 @@ fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str>) -> Diagnostic {
         |close| format!("did you mean `{}`?", one_line(close)),
     );
     Diagnostic::warning("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
-}
-
-fn unread(files: &[&str]) -> Option<Diagnostic> {
-    let named: Vec<_> =
-        files.iter().take(MAX_NAMED).map(|file| format!("`{}`", one_line(file))).collect();
-    let more = match files.len() - named.len() {
-        0 => String::new(),
-        more => format!(" and {more} more"),
-    };
-    let message =
-        format!("no host reads {}: {}{more}", count(files.len(), "changed file"), named.join(", "));
-    let hint = "check the file names against the hierarchy, and that the facts cover all hosts";
-    (!files.is_empty()).then(|| Diagnostic::info("diff-unread", message).hint(hint))
 }

@@ -4,14 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_files::Files;
+use strata_files::path::PathExt as _;
+use strata_files::{Changes, Files};
 use strata_hiera::Facts;
+use strata_site::diff::{Gap, Gaps};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
-use strata_sources::Revision;
+use strata_sources::{Revision, Version};
 
 use crate::fleet::{FleetOptions, disk, environment_of};
 use crate::report::Report;
-use crate::repository::{Repository, revision_error};
+use crate::repository::{Repository, real, revision_error};
 use crate::site::Site;
 use crate::tree;
 
@@ -21,30 +23,44 @@ pub(super) struct Sides {
     pub(super) fleets: [Fleet; 2],
     /// Whether each side is one host.
     pub(super) is_pair: bool,
+    /// What git knows, if the sides are revisions.
+    pub(super) changes: Option<Changes>,
+    /// The changes to the hosts themselves. Both sides have the hosts of the working tree.
+    pub(super) gaps: Gaps,
     revisions: Vec<Arc<Revision>>,
 }
 
 impl Sides {
     pub(super) fn of_revisions(
         arguments: &[String],
+        is_staged: bool,
         options: &FleetOptions,
         site: &Site,
         report: &Report,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
         let root = Repository::around(&tree::home(&options.tree)?, site)?.root;
-        let names = revision_names(arguments, &root)?;
-        let hosts: Arc<[_]> =
-            options.selected(options.some_hosts(report, sources)?, sources)?.into();
+        let versions = versions(revision_names(arguments, &root)?, is_staged)?;
+        let (hosts, missing) = options.hosts_and_missing(report, sources)?;
+        if hosts.is_empty() {
+            return Err(options.no_hosts()?.into());
+        }
+        let hosts: Arc<[_]> = options.selected(hosts, sources)?.into();
         let module_path = options.module_path(&hosts)?;
-        let open = |name: &String| Revision::open(&root, name, &module_path).map(Arc::new);
-        let revisions = names.iter().map(open).collect::<Result<Vec<_>, _>>();
-        let revisions = revisions.map_err(|error| revision_error(&error))?;
-        let fleet = |at: usize| {
-            let files = revisions.get(at).map_or_else(disk, |it| Arc::clone(it) as Arc<dyn Files>);
-            options.open(&hosts, &files)
-        };
-        Ok(Self { fleets: [fleet(0)?, fleet(1)?], is_pair: false, revisions })
+        let (revisions, changes) =
+            Revision::compare(&root, &versions, &module_path).map_err(|it| revision_error(&it))?;
+        let revisions = revisions.map(Arc::new);
+        let fleet =
+            |at: usize| options.open(&hosts, &(Arc::clone(&revisions[at]) as Arc<dyn Files>));
+        let fleets = [fleet(0)?, fleet(1)?];
+        let gaps = gaps_of_hosts(&changes, options, &missing)?;
+        Ok(Self {
+            fleets,
+            is_pair: false,
+            changes: Some(changes),
+            gaps,
+            revisions: revisions.into(),
+        })
     }
 
     /// The names mean environments if one of them is an environment, and neither is a host.
@@ -62,7 +78,13 @@ impl Sides {
             let selected = options.selected(hosts.clone(), sources)?.into();
             let [a, b] = names.map(|name| of_environment(name, &hosts, &selected, options));
             if a.is_ok() || b.is_ok() {
-                return Ok(Self { fleets: [a?, b?], is_pair: false, revisions: Vec::new() });
+                return Ok(Self {
+                    fleets: [a?, b?],
+                    is_pair: false,
+                    changes: None,
+                    gaps: Gaps::new(),
+                    revisions: Vec::new(),
+                });
             }
         }
         let [a, b] = names.map(|name| of_host(name, &hosts, options));
@@ -71,7 +93,7 @@ impl Sides {
             let message = "`--between` with two hosts takes no `--node` or `--where`";
             return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
         }
-        Ok(Self { fleets, is_pair: true, revisions: Vec::new() })
+        Ok(Self { fleets, is_pair: true, changes: None, gaps: Gaps::new(), revisions: Vec::new() })
     }
 
     /// Fails if git did. Files then seemed missing or broken.
@@ -83,12 +105,49 @@ impl Sides {
     }
 }
 
+/// Names the changed facts files, and the `missing` environments that changed.
+fn gaps_of_hosts(
+    changes: &Changes,
+    options: &FleetOptions,
+    missing: &[String],
+) -> Result<Gaps, Diagnostics> {
+    let facts = real(options.facts.clone().map_or_else(|| options.default_facts(), Ok)?);
+    let environments = options.tree.environments().map(real).unwrap_or_default();
+    let mut gaps = Gaps::new();
+    for path in changes.changed.iter().map(Path::new) {
+        // A fresh export in the working tree is not part of the change.
+        if path.starts_with(&facts) && !changes.has_working_tree {
+            let name = path.strip_prefix(&changes.root).unwrap_or(path);
+            gaps.entry(Gap::Facts).or_default().insert(name.slashed().into_owned());
+        } else if let Some(name) = missing.iter().find(|it| path.starts_with(environments.join(it)))
+        {
+            gaps.entry(Gap::Environment).or_default().insert(name.clone());
+        }
+    }
+    Ok(gaps)
+}
+
+fn versions(names: Vec<String>, is_staged: bool) -> Result<[Version; 2], Diagnostics> {
+    let mut commits = names.into_iter().map(Version::Commit);
+    let old = commits.next().unwrap_or_else(|| Version::Commit(HEAD.to_owned()));
+    match commits.next() {
+        Some(_) if is_staged => {
+            let error = Diagnostic::error("usage", "`--staged` takes at most one revision");
+            Err(error.hint("the staged files are the new side").into())
+        }
+        Some(new) => Ok([old, new]),
+        None => Ok([old, if is_staged { Version::Staged } else { Version::Working }]),
+    }
+}
+
 /// Returns the old revision, and the new one unless that is the working tree. See git-diff(1).
 fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
     let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
-    let [range] = arguments else {
-        return Ok(if arguments.is_empty() { vec![HEAD.to_owned()] } else { arguments.to_vec() });
-    };
+    let [range] = arguments else { return Ok(arguments.to_vec()) };
+    // This searches the messages of commits, which may have dots.
+    if range.starts_with(":/") {
+        return Ok(vec![range.clone()]);
+    }
     if let Some((a, b)) = range.split_once("...") {
         let base = Revision::merge_base(root, &or_head(a), &or_head(b));
         return Ok(vec![base.map_err(|error| revision_error(&error))?, or_head(b)]);

@@ -19,6 +19,7 @@ use crate::site::{Site, rule_named};
 /// `strata explain lint-RULE` describes a rule.
 #[derive(clap::Args, Debug)]
 #[command(after_long_help = rules())]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches")]
 pub(crate) struct Args {
     /// Show only findings in these files and directories; the whole site is still read
     #[arg(value_name = "PATH")]
@@ -32,6 +33,9 @@ pub(crate) struct Args {
     /// Show only findings that this git commit, branch or tag does not have
     #[arg(long, value_name = "REVISION")]
     pub(super) since: Option<String>,
+    /// Check the staged files instead of the working tree, as a Git hook should
+    #[arg(long, visible_alias = "cached", conflicts_with_all = ["fix", "diff"])]
+    pub(super) staged: bool,
     /// Remove unused, redundant and duplicate keys, and rename misspelled parameters
     #[arg(long)]
     pub(super) fix: bool,

@@ -36,7 +36,9 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
         let changes = lint::changes(&checked.site, &checked.report.findings);
         if changes.is_empty() {
             // The remaining fixes were refused, so do not offer them again.
-            checked.report.findings.iter_mut().for_each(|finding| finding.fix = None);
+            for finding in &mut checked.report.findings {
+                lint::withhold(finding, "it would change other data, or the file's encoding");
+            }
             break;
         }
         for change in changes {
@@ -73,7 +75,14 @@ impl Fixes {
     pub(super) fn summary(&self, verb: &str, remaining: &Checked) -> Diagnostic {
         let (findings, files) = (count(self.findings, "finding"), count(self.drafts.len(), "file"));
         let left = remaining.report.findings.len();
-        Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"))
+        let summary =
+            Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"));
+        if self.findings > 0 && remaining.site.has_unsearched_secrets() {
+            return summary.note(
+                "without the private key, encrypted values were not searched for `%{lookup(…)}`",
+            );
+        }
+        summary
     }
 }
 

@@ -1,6 +1,7 @@
 //! `strata lint`: checks a site's data against its Puppet code and its hosts.
 
 mod args;
+mod environments;
 mod fix;
 mod linter;
 mod output;
@@ -9,10 +10,8 @@ mod since;
 
 use std::io;
 use std::mem::ManuallyDrop;
-use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::Disk;
 
 pub(crate) use args::Args;
 use linter::Linter;
@@ -44,10 +43,10 @@ fn lint(
 ) -> Result<(String, Status), Diagnostics> {
     // Freeing a large site takes time, and the program is about to end.
     let linter = ManuallyDrop::new(Linter::new(args, site, report, sources)?);
-    let (fixes, checked) = if args.fix || args.diff {
+    let (fixes, checked) = if linter.is_fixing() {
         fix::plan(&linter)?
     } else {
-        (fix::Fixes::default(), linter.check(Arc::new(Disk::unconfined()))?)
+        (fix::Fixes::default(), linter.check_chosen_files()?)
     };
     let checked = ManuallyDrop::new(checked);
     for notice in &checked.report.notices {

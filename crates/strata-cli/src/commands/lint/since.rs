@@ -1,6 +1,6 @@
 //! `--since`: the findings that an earlier revision already had.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -9,6 +9,8 @@ use strata_files::Files as _;
 use strata_sources::Revision;
 
 use super::linter::{Checked, Linter, file_of};
+use crate::output::brief::count;
+use crate::report::one_line;
 use crate::repository::{real, revision_error};
 
 /// Counts findings by their identity.
@@ -16,6 +18,8 @@ use crate::repository::{real, revision_error};
 pub(super) struct Baseline {
     revision: Arc<Revision>,
     known: HashMap<Identity, usize>,
+    /// The files with findings whose past git does not know.
+    untracked: BTreeSet<String>,
 }
 
 /// It has no line, because edits move lines.
@@ -37,16 +41,36 @@ impl Baseline {
     ) -> Result<Self, Diagnostics> {
         let revision = Revision::open(&linter.repository.root, name, module_path);
         let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
-        let Checked { site, report } = linter.unfiltered(revision.clone())?;
+        let Checked { site, report, .. } = linter.unfiltered(revision.clone())?;
         if let Some(error) = revision.failure() {
             return Err(revision_error(error));
         }
-        let mut baseline = Self { revision, known: HashMap::new() };
+        let mut baseline = Self { revision, known: HashMap::new(), untracked: BTreeSet::new() };
+        let modules: Vec<_> = module_path.iter().map(real).collect();
         for finding in &report.findings {
-            let identity = baseline.identity(finding, &file_of(finding, &site));
+            let file = file_of(finding, &site);
+            // Such a file comes from the disk, so all of its findings would seem old.
+            let is_installed =
+                || modules.iter().any(|directory| real(&file).starts_with(directory));
+            if !file.is_empty() && baseline.revision.is_untracked(&file) && !is_installed() {
+                baseline.untracked.insert(file);
+                continue;
+            }
+            let identity = baseline.identity(finding, &file);
             *baseline.known.entry(identity).or_default() += 1;
         }
         Ok(baseline)
+    }
+
+    pub(super) fn notice(&self) -> Option<Diagnostic> {
+        let first = one_line(self.untracked.first()?);
+        let message =
+            format!("git ignores `{first}` or does not track it, so its findings count as new");
+        let notice = Diagnostic::info("site-untracked", message);
+        Some(match self.untracked.len() - 1 {
+            0 => notice,
+            more => notice.note(format!("so do those of {}", count(more, "more file"))),
+        })
     }
 
     /// Uses up a matching old finding, if one is left.

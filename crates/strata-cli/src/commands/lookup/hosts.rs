@@ -37,7 +37,9 @@ pub(super) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         Ok(table) => ManuallyDrop::new(table),
         Err(errors) => return Ok(report.errors(&errors, &sources)),
     };
-    let (status, messages) = table.verdict();
+    let (status, mut messages) = table.verdict();
+    messages
+        .extend(strata_site::missing_modules_warning(&table.fleet.missing_modules([&table.key])));
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
     } else {

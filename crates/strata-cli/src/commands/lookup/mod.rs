@@ -93,6 +93,7 @@ impl Command<'_> {
         }?;
         let warnings = self.warnings(host);
         self.report.show(&warnings, self.tree.sources());
+        self.report.show(&self.missing_modules(), self.tree.sources());
         let is_verbose = self.global.verbose || self.args.debug;
         self.report.list_files(is_verbose, self.tree.sources());
         Ok(if warnings.has_errors() && outcome == Status::Success {
@@ -100,6 +101,17 @@ impl Command<'_> {
         } else {
             outcome
         })
+    }
+
+    /// Warns if the lookup needed a module that the Puppetfile lists and the checkout lacks.
+    fn missing_modules(&self) -> Diagnostics {
+        let needed = self.tree.absent_modules();
+        if needed.is_empty() {
+            return Diagnostics::new();
+        }
+        let mut missing = strata_site::missing_modules(self.tree);
+        missing.retain(|name| needed.contains(name));
+        strata_site::missing_modules_warning(&missing).map(Diagnostics::from).unwrap_or_default()
     }
 
     fn warnings(&self, host: &Host<'_>) -> Diagnostics {

@@ -1,5 +1,6 @@
 //! `strata test`: checks what hosts get against files of tests.
 
+mod files;
 mod output;
 mod problem;
 
@@ -15,26 +16,30 @@ use strata_site::{Fleet, HostId};
 
 use crate::fleet::{self, FleetOptions, NO_FACTS};
 use crate::global::Global;
-use crate::input::{self, CHECK_PATH, ReadError};
+use crate::input;
 use crate::output::brief::{Brief, count};
-use crate::report::{Failure, Report, Status};
-use crate::repository::Repository;
+use crate::report::{Failure, Report, Status, one_line};
+use crate::repository::{Repository, real};
 use crate::site::Site;
 use crate::tree;
+pub(crate) use files::files_in;
 use output::{Format, Results};
 
 pub(crate) const DIRECTORY: &str = "tests";
 
 /// Check that hosts get the values you rely on
 ///
-/// Runs the tests in `tests/*.yaml` next to the site file, for all hosts. It needs no private key,
-/// and shows no secret. The exit status is 4 if a test fails.
+/// Runs the tests in the YAML files below `tests`, next to the site file, for all hosts. It needs
+/// no private key, and shows no secret. The exit status is 4 if a test fails.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLE)]
 pub(crate) struct Args {
     /// Files of tests, or directories of them [default: tests]
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
+    /// Succeed if there are no tests
+    #[arg(long)]
+    allow_empty: bool,
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
@@ -79,9 +84,9 @@ impl Args {
         sources: &SourceMap,
     ) -> Result<(String, Status), Diagnostics> {
         let home = tree::home(&self.fleet.tree)?;
-        let tests =
-            self.read(site.file.as_deref().and_then(Path::parent).unwrap_or(&home), sources)?;
-        let (fleet, selected) = self.open(report, sources)?;
+        let base = site.file.as_deref().and_then(Path::parent).unwrap_or(&home);
+        let (tests, mut unchecked) = self.read(base, sources)?;
+        let (fleet, selected) = self.open(&mut unchecked, report, sources)?;
         // Freeing a large site takes time, and the program is about to end.
         let fleet = ManuallyDrop::new(fleet);
         let verdicts = fleet.test(&tests, &selected);
@@ -93,22 +98,40 @@ impl Args {
             let message = format!("cannot finish {}", count(incomplete, "test"));
             report.show(&fleet::unknown(message, &[&fleet]).into(), sources);
         }
+        let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
+        unchecked.extend(strata_site::missing_modules_warning(&modules));
+        unchecked.extend(fleet.files_without_keys().map(|name| not_checked("the data in", name)));
+        let repository = Repository::around(&home, site)?;
+        unchecked.extend(repository.sparse_notice(&[real(&home)]));
+        report.show(&unchecked, sources);
         let results = Results {
+            unchecked: &unchecked,
             all: tests.iter().zip(&verdicts).collect(),
             hosts: selected.len(),
             brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
-            repository: Repository::around(&home, site)?,
+            repository,
         };
         Ok((results.render(self.format, global.colors(&io::stdout())), status(&verdicts)))
     }
 
-    fn read(&self, base: &Path, sources: &SourceMap) -> Result<Vec<Test>, Diagnostics> {
+    /// Returns the tests, and notes about the files that are left out.
+    fn read(
+        &self,
+        base: &Path,
+        sources: &SourceMap,
+    ) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
+        let mut notes = Diagnostics::new();
         let default = [base.join(DIRECTORY)];
         let (mut tests, mut errors) = (Vec::new(), Diagnostics::new());
         for given in if self.files.is_empty() { &default[..] } else { &self.files } {
             let is_directory = self.files.is_empty() || given.is_dir();
-            let paths = if is_directory { files_in(given)? } else { vec![given.clone()] };
-            if paths.is_empty() {
+            let mut paths = vec![given.clone()];
+            if is_directory {
+                let found = files_in(given)?;
+                notes.extend(left_out(&found.others));
+                paths = found.tests;
+            }
+            if paths.is_empty() && !self.allow_empty {
                 errors.push(no_tests(given));
             }
             for path in paths {
@@ -119,16 +142,19 @@ impl Args {
                 }
             }
         }
-        if errors.is_empty() { Ok(tests) } else { Err(errors) }
+        if errors.is_empty() { Ok((tests, notes)) } else { Err(errors) }
     }
 
     /// Opens all hosts, because a `where` must match one of them, and returns those selected.
     fn open(
         &self,
+        unchecked: &mut Diagnostics,
         report: &Report,
         sources: &SourceMap,
     ) -> Result<(Fleet, Vec<HostId>), Diagnostics> {
-        let mut hosts = self.fleet.hosts(report, sources)?;
+        let (mut hosts, missing) = self.fleet.hosts_and_missing(report, sources)?;
+        unchecked
+            .extend(missing.iter().map(|name| not_checked("the hosts of the environment", name)));
         if hosts.is_empty() {
             if self.fleet.select.is_given() {
                 return Err(self.fleet.no_hosts()?.into());
@@ -144,14 +170,19 @@ impl Args {
     }
 }
 
-/// Lists the YAML files in a directory, which need not exist.
-pub(crate) fn files_in(directory: &Path) -> Result<Vec<PathBuf>, Diagnostics> {
-    match input::files_in(directory, &["yaml", "yml"]) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
-        listed => listed.map_err(|error| {
-            ReadError::from(error).diagnostic(&input::name(directory), "io", CHECK_PATH).0.into()
-        }),
-    }
+fn not_checked(what: &str, name: &str) -> Diagnostic {
+    Diagnostic::info("test-not-checked", format!("not checked: {what} `{}`", one_line(name)))
+}
+
+fn left_out(files: &[PathBuf]) -> Option<Diagnostic> {
+    let (first, others) = files.split_first()?;
+    let more =
+        if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+    let message = format!("not run, because it is a map: `{}`{more}", one_line(&first.slashed()));
+    Some(
+        Diagnostic::info("test-left-out", message)
+            .hint("a file of tests is a list; start each test with `- `"),
+    )
 }
 
 fn no_tests(directory: &Path) -> Diagnostic {

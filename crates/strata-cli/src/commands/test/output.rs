@@ -26,6 +26,8 @@ pub(super) enum Format {
 
 pub(super) struct Results<'a> {
     pub(super) all: Vec<(&'a Test, &'a Verdict)>,
+    /// What the tests could not see, or which files did not run.
+    pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
     pub(super) brief: Brief<'a>,
     pub(super) repository: Repository,
@@ -71,16 +73,29 @@ impl Results<'_> {
                 each.map(|(test, it)| self.text(test, it, color)).chain([self.summary()]).collect()
             }
             Format::Github => {
-                each.map(|(test, it)| self.annotations(test, it)).chain([self.summary()]).collect()
+                let notes = self.unchecked.iter().map(github::notice);
+                let failures = each.map(|(test, it)| self.annotations(test, it));
+                failures.chain(notes).chain([self.summary()]).collect()
             }
-            Format::Junit => junit::report(
-                "strata test",
-                &each.map(|(test, it)| self.case(test, it)).collect::<Vec<_>>(),
-            ),
+            Format::Junit => {
+                let mut cases: Vec<_> = each.map(|(test, it)| self.case(test, it)).collect();
+                cases.extend(self.unchecked.iter().map(junit::Case::of_notice));
+                junit::report("strata test", &cases)
+            }
             Format::Json => {
                 let tests: Vec<_> =
                     each.map(|(test, it)| records::json(&self.record(test, it))).collect();
-                format!("{{\"hosts\":{},\"tests\":[{}]}}\n", self.hosts, tests.join(","))
+                let mut unchecked = String::new();
+                if !self.unchecked.is_empty() {
+                    let notes = self.unchecked.iter().map(|it| {
+                        record([
+                            ("code", Value::string(it.code)),
+                            ("message", Value::string(&it.message)),
+                        ])
+                    });
+                    unchecked = format!(",\"not_checked\":{}", records::json(&list(notes)));
+                }
+                format!("{{\"hosts\":{},\"tests\":[{}]{unchecked}}}\n", self.hosts, tests.join(","))
             }
         }
     }
@@ -91,7 +106,13 @@ impl Results<'_> {
                 self.all.iter().filter(|(_, verdict)| Outcome::of(verdict) == outcome).count();
             (tests > 0).then(|| format!("{tests} {}", outcome.name()))
         });
-        let counts = counts.collect::<Vec<_>>().join(", ");
+        let mut counts = counts.collect::<Vec<_>>().join(", ");
+        if self.all.is_empty() {
+            counts.push_str("there are none");
+        }
+        if !self.unchecked.is_empty() {
+            counts.push_str("; not everything was checked");
+        }
         format!(
             "ran {} for {}: {counts}\n",
             count(self.all.len(), "test"),
@@ -158,6 +179,6 @@ impl Results<'_> {
     }
 
     fn place(&self, location: &Location) -> Place {
-        Place { file: self.repository.path_of(&location.file), line: location.line, column: 1 }
+        Place::start_of_line(self.repository.path_of(&location.file), location.line)
     }
 }

@@ -1,5 +1,6 @@
 //! Applies the fixes of findings, and proves that nothing else changes.
 
+pub(super) mod doubt;
 mod edit;
 
 use std::collections::BTreeMap;
@@ -61,7 +62,9 @@ impl<'a> Step<'a> {
     ) -> Option<Self> {
         let edits = &finding.fix.as_ref()?.edits;
         let (source, at) = site.sources().resolve(location(finding))?;
-        let file = *files.get(source.name()).filter(|_| !site.code.is_external(source.name()))?;
+        let file = *files
+            .get(source.name())
+            .filter(|file| !file.is_sops() && !site.code.is_external(source.name()))?;
         let key = file.outline().root(at.start)?;
         let becomes = match (Rule::named(finding.code)?, edits.first()?.text.trim()) {
             (Rule::DuplicateKey, _) => Some(key),
@@ -138,6 +141,11 @@ fn is_intended(file: &DataFile, steps: &[&Step<'_>], text: &str) -> bool {
     let source = SourceFile::new(file.text.name(), text);
     let Some(Ok(new)) = file.reader.map(|reader| reader.parse(&source)) else { return false };
     // Puppet 7 and 8 read a YAML file without data as an empty map.
+    let keeps_order = |entry: &Entry| {
+        let value = new.value.as_map().and_then(|map| map.get(entry.key));
+        value.is_none_or(|value| crate::diff::is_same_order(&entry.value, value))
+    };
     clashes.is_empty()
+        && expected.iter().all(keeps_order)
         && (new.value.is_null() && expected.is_empty() || new.value.as_map() == Some(&expected))
 }

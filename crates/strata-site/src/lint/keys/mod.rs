@@ -10,7 +10,7 @@ use strata_diagnostics::{Diagnostic, Span, did_you_mean};
 use strata_hiera::Layer;
 use strata_value::Entry;
 
-use super::{Report, Rule, fix, span};
+use super::{Report, Rule, Settings, fix, span};
 use crate::Site;
 use crate::code::{CLASSES, Precision, is_module_name};
 use crate::data_file::DataFile;
@@ -32,6 +32,7 @@ enum Remedy {
 
 struct Checker<'s> {
     site: &'s Site,
+    settings: &'s Settings,
     references: References<'s>,
     named_classes: BTreeSet<String>,
     unknown_modules: BTreeMap<&'s str, Written<'s>>,
@@ -39,10 +40,11 @@ struct Checker<'s> {
     silencers: Vec<Span>,
 }
 
-pub(super) fn check(site: &Site, report: &mut Report) {
+pub(super) fn check(site: &Site, settings: &Settings, report: &mut Report) {
     notices::unreadable_code(site, report);
     let mut checker = Checker {
         site,
+        settings,
         references: References::new(site),
         named_classes: site.named_classes(),
         unknown_modules: BTreeMap::new(),
@@ -97,7 +99,9 @@ impl<'s> Checker<'s> {
             return Some(verdict);
         }
         if let Some(module) = self.unknown_module_of(key) {
-            self.unknown_modules.entry(module).or_default().extend(written);
+            if !self.is_read_elsewhere(key) {
+                self.unknown_modules.entry(module).or_default().extend(written);
+            }
             return None;
         }
         if !blind.is_empty() {
@@ -107,6 +111,13 @@ impl<'s> Checker<'s> {
         let is_passed_on = self.references.values.get(key) == Some(&true);
         (!code.files.is_empty() && code.errors.is_empty() && !is_passed_on)
             .then(|| unused(site, key, self.references.meant.contains(key)))
+    }
+
+    /// Whether the site file says that a key is for another program, so that it needs no module.
+    fn is_read_elsewhere(&self, key: &str) -> bool {
+        self.settings.allow.iter().any(|(rule, glob)| {
+            matches!(rule, Rule::UnusedKey | Rule::UnknownModule) && glob.is_match(key)
+        })
     }
 
     fn unknown_module_of(&self, key: &'s str) -> Option<&'s str> {

@@ -151,10 +151,21 @@ impl Trial<'_> {
             }
         };
         found.extend(references.iter().filter_map(|reference| self.missing(reference)));
+        if !self.is_read_together() {
+            found.retain(|finding| finding.code != Rule::MergeConflict.code());
+        }
         for finding in &mut found {
             finding.path.get_or_insert_with(|| self.key.into());
         }
         (found, is_decided && !is_partial)
+    }
+
+    /// Whether some host reads all files of the chain. A file that a host only may read is there for
+    /// someone, but perhaps not for a host that reads the others.
+    fn is_read_together(&self) -> bool {
+        let certain = || self.chain.iter().filter(|link| self.site.is_certain(**link));
+        certain().count() == self.chain.len()
+            || certain().all(|link| self.site.hierarchy.is_fixed(link.source))
     }
 
     fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {

@@ -1,7 +1,9 @@
 //! The formats of findings.
 
+mod gitlab;
 mod sarif;
 
+use std::collections::HashMap;
 use std::io;
 
 use clap::ValueEnum;
@@ -27,24 +29,34 @@ pub(super) enum Format {
     Sarif,
     /// Annotations in GitHub Actions
     Github,
+    /// A Code Quality report for GitLab
+    Gitlab,
     /// An XML test report, for GitLab and Jenkins
     Junit,
 }
 
 pub(super) fn render(linter: &Linter<'_>, checked: &Checked, global: Global) -> String {
     use strata_diagnostics::Format::{Concise, Json, Terminal};
-    let findings =
-        Findings { all: &checked.report.findings, sources: checked.site.sources(), linter };
+    let findings = Findings {
+        all: &checked.report.findings,
+        notices: &checked.report.notices,
+        sources: checked.site.sources(),
+        linter,
+    };
     match linter.args.format {
         Format::Text => {
             let mut parts = findings.each(Terminal, global.colors(&io::stdout()));
-            parts.extend((!global.quiet).then(|| findings.summary(checked.report.files)));
+            parts.extend((!global.quiet).then(|| findings.summary(checked)));
             parts.join("\n")
         }
         Format::Concise => findings.each(Concise, false).concat(),
         Format::Json => findings.each(Json, false).concat(),
         Format::Sarif => sarif::render(&findings),
-        Format::Github => findings.all.iter().map(|it| findings.annotation(it)).collect(),
+        Format::Github => {
+            let all = findings.all.iter().chain(findings.notices);
+            all.map(|it| findings.annotation(it)).collect()
+        }
+        Format::Gitlab => gitlab::render(&findings),
         Format::Junit => findings.test_report(),
     }
 }
@@ -61,6 +73,8 @@ pub(super) fn for_people(finding: &Diagnostic) -> Diagnostic {
 
 struct Findings<'a> {
     all: &'a [Diagnostic],
+    /// What could not be checked.
+    notices: &'a Diagnostics,
     sources: &'a SourceMap,
     linter: &'a Linter<'a>,
 }
@@ -78,11 +92,12 @@ impl Findings<'_> {
         self.all.iter().map(render).collect()
     }
 
-    fn summary(&self, files: usize) -> String {
-        let files = count(files, "data file");
+    fn summary(&self, result: &Checked) -> String {
+        let files = count(result.report.files, "data file");
+        let partly = if self.notices.is_empty() { "" } else { "partly " };
         let checked = match self.linter.selected.as_ref().unwrap_or(&self.linter.hosts).len() {
-            0 => format!("checked {files} without facts"),
-            hosts => format!("checked {files} for {}", count(hosts, "host")),
+            0 => format!("{partly}checked {files} without facts"),
+            hosts => format!("{partly}checked {files} for {}", count(hosts, "host")),
         };
         let since = self
             .linter
@@ -92,7 +107,11 @@ impl Findings<'_> {
             .map(|name| format!(" since `{name}`"))
             .unwrap_or_default();
         let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
-            return format!("{checked}: no findings{since}\n");
+            let older = match result.older {
+                0 => String::new(),
+                number => format!(" ({} not shown)", count(number, "older one")),
+            };
+            return format!("{checked}: no findings{since}{older}\n");
         };
         let counts = [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
             let number = self.all.iter().filter(|finding| finding.severity == severity).count();
@@ -115,16 +134,16 @@ impl Findings<'_> {
 
     /// Each finding is a test case. Those that do not fail the run are skipped.
     fn test_report(&self) -> String {
-        let case = |finding: &Diagnostic| {
+        let case = |(finding, name): (&Diagnostic, String)| {
             let (place, message) = (self.place(finding.primary.as_ref()), finding.message.clone());
-            let at = place.as_ref().map(|it| format!("{}:{}:{}: ", it.file, it.line, it.column));
-            let name = at.unwrap_or_default() + &message;
-            let (is_failure, kind) = (self.linter.args.fails_on(finding), finding.severity.name());
+            let is_notice = self.notices.iter().any(|notice| std::ptr::eq(notice, finding));
+            let is_failure = !is_notice && self.linter.args.fails_on(finding);
+            let kind = finding.severity.name();
             let problem =
                 junit::Problem { is_failure, kind, message, details: self.description(finding) };
             junit::Case { class: finding.code.to_owned(), name, place, problem: Some(problem) }
         };
-        let mut cases: Vec<_> = self.all.iter().map(case).collect();
+        let mut cases: Vec<_> = self.with_stable_names().into_iter().map(case).collect();
         if cases.is_empty() {
             // Jenkins rejects a report without tests.
             cases.push(junit::Case {
@@ -139,10 +158,36 @@ impl Findings<'_> {
 
     fn place(&self, label: Option<&Label>) -> Option<Place> {
         let (file, range) = self.sources.resolve(label?.span)?;
-        let (line, _) = file.line_column(range.start as u32);
-        let before = file.text().get(file.line_start(line)?..range.start).unwrap_or_default();
-        let column = before.trim_start_matches('\u{feff}').chars().count() + 1;
-        Some(Place { file: self.linter.repository.path_of(file.name()), line, column })
+        let position = |offset: usize| {
+            let (line, _) = file.line_column(offset as u32);
+            let before = file.text().get(file.line_start(line)?..offset).unwrap_or_default();
+            Some((line, before.trim_start_matches('\u{feff}').chars().count() + 1))
+        };
+        let (line, column) = position(range.start)?;
+        let end = position(range.end)?;
+        Some(Place { file: self.linter.repository.path_of(file.name()), line, column, end })
+    }
+
+    /// For formats in which everything needs a location. `hiera.yaml` stands in for a missing one.
+    fn some_place(&self, finding: &Diagnostic) -> Option<Place> {
+        self.place(finding.primary.as_ref()).or_else(|| {
+            let file = self.linter.repository.path_of(self.linter.configs.first()?);
+            Some(Place::start_of_line(file, 1))
+        })
+    }
+
+    /// Lists the findings and notices, each with a name that stays the same when its line moves.
+    fn with_stable_names(&self) -> Vec<(&Diagnostic, String)> {
+        let mut counts: HashMap<_, usize> = HashMap::new();
+        let mut named = Vec::new();
+        for finding in self.all.iter().chain(self.notices) {
+            let file = self.place(finding.primary.as_ref()).map(|place| place.file + ": ");
+            let name = file.unwrap_or_default() + &finding.message;
+            let count = counts.entry((finding.code, name.clone())).or_default();
+            *count += 1;
+            named.push((finding, if *count == 1 { name } else { format!("{name} ({count})") }));
+        }
+        named
     }
 
     /// Everything that the text format says, without the source lines.

@@ -12,8 +12,12 @@ const SCHEMA: &str =
 
 pub(super) fn render(findings: &Findings<'_>) -> String {
     let rules: Value = Rule::ALL.iter().copied().map(rule).collect();
+    // 3.20.21.
+    let notice = |it| json!({"level": "note", "message": message(it, findings)});
+    let notices: Value = findings.notices.iter().map(notice).collect();
     let run = json!({
         "tool": {"driver": {"name": "strata", "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
+        "invocations": [{"executionSuccessful": true, "toolExecutionNotifications": notices}],
         "columnKind": "unicodeCodePoints",
         "results": findings.all.iter().map(|finding| result(finding, findings)).collect::<Value>(),
     });
@@ -35,24 +39,25 @@ fn rule(rule: Rule) -> Value {
 /// 3.27.
 fn result(finding: &Diagnostic, findings: &Findings<'_>) -> Value {
     // GitHub rejects a whole log if one result has no location.
-    let place = findings.place(finding.primary.as_ref()).or_else(|| {
-        let file = findings.linter.repository.path_of(findings.linter.configs.first()?);
-        Some(Place { file, line: 1, column: 1 })
-    });
-    // Single braces mark placeholders (3.11.5).
-    let text = findings.description(finding).replace('{', "{{").replace('}', "}}");
+    let place = findings.some_place(finding);
     json!({
         "ruleId": finding.code,
         "level": finding.severity.name(),
-        "message": {"text": text},
+        "message": message(finding, findings),
         "locations": place.iter().map(location).collect::<Value>(),
     })
+}
+
+fn message(finding: &Diagnostic, findings: &Findings<'_>) -> Value {
+    // Single braces mark placeholders (3.11.5).
+    json!({"text": findings.description(finding).replace('{', "{{").replace('}', "}}")})
 }
 
 fn location(place: &Place) -> Value {
     json!({"physicalLocation": {
         "artifactLocation": {"uri": uri(&place.file)},
-        "region": {"startLine": place.line, "startColumn": place.column},
+        "region": {"startLine": place.line, "startColumn": place.column,
+            "endLine": place.end.0, "endColumn": place.end.1},
     }})
 }
 

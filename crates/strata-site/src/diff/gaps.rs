@@ -1,0 +1,125 @@
+//! The things that may change hosts, but that a diff did not compare.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::Diagnostic;
+
+/// The most items that a note names.
+const MAX_NAMED: usize = 5;
+
+/// Something that may change hosts, but that a diff did not compare.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Gap {
+    /// Changed manifests, functions or Ruby code.
+    Code,
+    /// Changed templates.
+    Template,
+    /// Changed files that modules serve.
+    File,
+    /// Changed lines of the Puppetfile.
+    Puppetfile,
+    /// Changed files that code reads without Hiera.
+    Loaded,
+    /// Changed keys for which code asks for another merge than their options give.
+    Merge,
+    /// Modules that the Puppetfile lists and the checkout lacks, whose keys changed.
+    Module,
+    /// Submodules that are not checked out, or that lack a commit.
+    Submodule,
+    /// Data that git does not track.
+    Untracked,
+    /// Changed data files that are not maps.
+    NoKeys,
+    /// Changed files of a level whose function Strata cannot run.
+    Level,
+    /// Changed files or keys that depend on a variable that no host has, or that a node definition sets.
+    Variable,
+    /// Changed files of facts.
+    Facts,
+    /// Changed environments that hosts use, but that the working tree lacks.
+    Environment,
+}
+
+/// The files, keys or modules of each kind of gap.
+pub type Gaps = BTreeMap<Gap, BTreeSet<String>>;
+
+impl Gap {
+    /// The name in JSON.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Code => "code",
+            Self::Template => "template",
+            Self::File => "file",
+            Self::Puppetfile => "puppetfile",
+            Self::Loaded => "loaded-file",
+            Self::Merge => "merged-by-code",
+            Self::Module => "missing-module",
+            Self::Submodule => "submodule",
+            Self::Untracked => "untracked",
+            Self::NoKeys => "no-keys",
+            Self::Level => "unknown-level",
+            Self::Variable => "unknown-variable",
+            Self::Facts => "facts",
+            Self::Environment => "missing-environment",
+        }
+    }
+
+    /// Says what was not compared, and how to go on.
+    pub(super) fn note(self, items: &BTreeSet<String>) -> Diagnostic {
+        const BY_HAND: &str = "review these changes yourself; Strata compares only data";
+        let (subject, hint) = match self {
+            Self::Code => ("changed Puppet code", BY_HAND),
+            Self::Template => ("changed templates", BY_HAND),
+            Self::File => ("changed files of modules", BY_HAND),
+            Self::Puppetfile => ("changed lines of the Puppetfile", BY_HAND),
+            Self::Loaded => ("changed files that code reads without Hiera", BY_HAND),
+            Self::Merge => (
+                "changed keys as Puppet code merges them",
+                "to compare them, set the same merge in `lookup_options`",
+            ),
+            Self::Module => (
+                "the data and options of modules that are not installed",
+                "install them, for example with `r10k puppetfile install`",
+            ),
+            Self::Submodule => (
+                "submodules that are not checked out, or lack a commit",
+                "run `git submodule update --init`, and `git fetch --unshallow` in a shallow one",
+            ),
+            Self::Untracked => (
+                "data that git ignores or does not track",
+                "commit it, or run `strata diff` in the repository that has it",
+            ),
+            Self::NoKeys => (
+                "changed data files without keys",
+                "unlock them if they are encrypted; otherwise `strata lint` shows the error",
+            ),
+            Self::Level => (
+                "changes to levels whose function Strata cannot run",
+                "review them yourself, or pass `--assume-missing LEVEL`",
+            ),
+            Self::Variable => (
+                "changes that depend on a variable that the facts do not decide",
+                "if Puppet code or a node classifier sets it, add it to the facts",
+            ),
+            Self::Facts => (
+                "changed facts",
+                "both sides have those of the working tree; `--between` compares two hosts",
+            ),
+            Self::Environment => (
+                "the hosts of environments that are not in the working tree",
+                "if an environment is removed, move its hosts to another one first",
+            ),
+        };
+        let message = format!("not compared: {subject}: {}", listed(items));
+        Diagnostic::info("diff-not-compared", message).hint(hint)
+    }
+}
+
+/// For example "`a`, `b` and 3 more".
+pub(crate) fn listed(items: &BTreeSet<String>) -> String {
+    let more = items.len().saturating_sub(MAX_NAMED);
+    let quoted = |item: &String| format!("`{}`", item.replace(char::is_control, " "));
+    let named = items.iter().take(MAX_NAMED).map(quoted).collect::<Vec<_>>().join(", ");
+    if more == 0 { named } else { format!("{named} and {more} more") }
+}

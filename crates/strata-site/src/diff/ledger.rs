@@ -1,0 +1,118 @@
+//! Accounts for every file that differs between two revisions: it was compared, or it is a [`Gap`].
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use strata_files::Changes;
+use strata_files::path::PathExt as _;
+
+use super::gaps::{Gap, Gaps};
+use super::side::Side;
+use crate::code::puppetfile;
+use crate::fleet::Part;
+use crate::hierarchy::is_data;
+
+/// The changed files, as far as the trees so far account for them.
+pub(super) struct Ledger<'c> {
+    changes: &'c Changes,
+    pub gaps: Gaps,
+    /// The changed data files by identity, each with its name, and whether some host reads it.
+    data: BTreeMap<&'c str, (String, bool)>,
+}
+
+impl<'c> Ledger<'c> {
+    pub(super) fn new(changes: &'c Changes) -> Self {
+        Self { changes, gaps: Gaps::new(), data: BTreeMap::new() }
+    }
+
+    /// Adds the old and the new state of one tree.
+    pub(super) fn add(&mut self, parts: [&Part; 2]) {
+        for side in parts.map(Side::new) {
+            for path in &self.changes.changed {
+                self.add_changed(&side, path);
+            }
+            self.add_unseen(&side);
+        }
+        for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree)) {
+            self.add_gap(Gap::Puppetfile, line);
+        }
+    }
+
+    /// Lists the changed data files that no host reads.
+    pub(super) fn unread(&self) -> BTreeSet<String> {
+        let unread = self.data.values().filter(|(_, is_read)| !is_read);
+        let names = unread.map(|(name, _)| name.clone());
+        names.filter(|name| self.gaps.values().all(|items| !items.contains(name))).collect()
+    }
+
+    fn add_changed(&mut self, side: &Side<'_>, path: &'c str) {
+        let hierarchy = &side.site.hierarchy;
+        let name = side.name(path, self.changes);
+        if is_data(path) && side.part.code().loads(path) {
+            self.add_gap(Gap::Loaded, name.clone());
+        }
+        if self.changes.absent.iter().any(|submodule| submodule == path) {
+            self.add_gap(Gap::Submodule, name);
+        } else if let Some(&id) = side.files.get(path) {
+            let file = &hierarchy.files[id];
+            let name = file.text.name();
+            if let Some(gap) = side.gap_of(&hierarchy.levels[hierarchy.named_by[id]]) {
+                self.add_gap(gap, name.to_owned());
+            } else if file.is_read && file.has_no_keys() {
+                self.add_gap(Gap::NoKeys, name.to_owned());
+            }
+            let (_, is_read) = self.data.entry(path).or_insert_with(|| (name.to_owned(), false));
+            *is_read |= file.is_read;
+        } else if let Some(layer) = side.configs.get(path) {
+            let levels = hierarchy.levels.iter().filter(|level| level.layer() == layer);
+            for gap in levels.filter_map(|level| side.gap_of(level)) {
+                self.add_gap(gap, name.clone());
+            }
+            self.data.insert(path, (name, true));
+        } else if let Some(gap) =
+            side.gap_of_unnamed(path).or_else(|| side.gap_of_linked_code(path, self.changes))
+        {
+            self.add_gap(gap, name);
+        } else if is_data(path) && side.is_in_some_tree(path) {
+            self.data.entry(path).or_insert((name, false));
+        }
+    }
+
+    /// Notes the data that is the same on both sides only because git does not have it.
+    fn add_unseen(&mut self, side: &Side<'_>) {
+        let Changes { root, changed, untracked, absent, has_working_tree, .. } = self.changes;
+        let is_own = |id: usize| {
+            let file = &side.site.hierarchy.files[id];
+            file.is_read && !file.layer.is_module()
+        };
+        let own: Vec<&Path> = side
+            .files
+            .iter()
+            .filter(|(_, id)| is_own(**id))
+            .map(|(path, _)| path.as_ref())
+            .collect();
+        let untracked: BTreeSet<&Path> = untracked.iter().map(Path::new).collect();
+        let untracked_around = |file: &Path| file.ancestors().find_map(|up| untracked.get(up));
+        let has_no_history =
+            own.iter().all(|file| !file.starts_with(root) || untracked_around(file).is_some());
+        for file in own {
+            let is_changed = changed.iter().any(|path| Path::new(path) == file);
+            let place = match untracked_around(file) {
+                Some(place) if *has_working_tree || has_no_history || is_changed => place,
+                None if has_no_history => file,
+                _ => continue,
+            };
+            self.add_gap(Gap::Untracked, side.name(&place.slashed(), self.changes));
+        }
+        // An absent file may have the options that decide whether a change counts.
+        if changed.iter().any(|path| side.files.contains_key(path)) {
+            for submodule in absent.iter().filter(|submodule| side.may_have_data(submodule)) {
+                self.add_gap(Gap::Submodule, side.name(submodule, self.changes));
+            }
+        }
+    }
+
+    fn add_gap(&mut self, gap: Gap, item: String) {
+        self.gaps.entry(gap).or_default().insert(item);
+    }
+}
