@@ -11,6 +11,7 @@ jobs:
         with:
           # HEAD is a merge commit whose first parent is the target branch.
           fetch-depth: 2
+          submodules: recursive
       - run: cargo install --locked --git https://strata.example/strata strata-cli
       # To check the keys of third-party modules too, run `r10k puppetfile install` here.
       - run: strata lint --since HEAD^ --format github

@@ -12,18 +12,30 @@ jobs:
         with:
           # HEAD is a merge commit whose first parent is the target branch.
           fetch-depth: 2
+          submodules: recursive
       - run: cargo install --locked --git https://strata.example/strata strata-cli
       # If the repository has no facts, export them here: `puppet query 'inventory {}' >hosts.json`.
       - name: Compare
-        # Status 4 means that there are differences.
+        # Status 4 means differences. Status 1 with a result means that something was not compared.
         run: |
-          strata diff HEAD^ HEAD --format markdown >"$RUNNER_TEMP/diff.md" || [ $? = 4 ]
+          strata diff HEAD^ HEAD --format markdown >"$RUNNER_TEMP/diff.md" || [ -s "$RUNNER_TEMP/diff.md" ]
           cat "$RUNNER_TEMP/diff.md" >>"$GITHUB_STEP_SUMMARY"
       - name: Comment
         # The token of a fork cannot write, so its pull requests get only the job summary.
         if: github.event.pull_request.head.repo.full_name == github.repository
-        run: gh pr comment "$NUMBER" --body-file "$RUNNER_TEMP/diff.md" --edit-last --create-if-none
+        # All workflows comment as the same user, so a marker tells this one's comment from theirs.
+        run: |
+          marker='<!-- strata diff -->'
+          { echo "$marker"; cat "$RUNNER_TEMP/diff.md"; } >"$RUNNER_TEMP/comment.md"
+          issues=repos/$GITHUB_REPOSITORY/issues
+          own=".[] | select(.user.login == \"github-actions[bot]\" and (.body | startswith(\"$marker\"))) | .id"
+          ids=$(gh api "$issues/$NUMBER/comments" --paginate --jq "$own")
+          if [ -n "$ids" ]; then
+            gh api --method PATCH "$issues/comments/${ids%%[!0-9]*}" --field "body=@$RUNNER_TEMP/comment.md" --silent
+          else
+            gh pr comment "$NUMBER" --body-file "$RUNNER_TEMP/comment.md"
+          fi
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.pull_request.number }}
-      - run: strata test --format github
+      - run: strata test --allow-empty --format github

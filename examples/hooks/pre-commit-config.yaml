@@ -4,6 +4,7 @@ repos:
     rev: v0.1.0
     hooks:
       - id: strata-lint
-        # Remove this line once the site has no findings.
-        args: [--since, HEAD]
+        # To accept the findings that the site has today, tag this commit and name the tag. With `HEAD`,
+        # `pre-commit run --all-files` would always pass.
+        # args: [--since, lint-baseline]
       - id: strata-fmt

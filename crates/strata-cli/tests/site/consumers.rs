@@ -66,18 +66,63 @@ fn act(workflow: &str) -> String {
 
 const HAS_ACT: &str = "command -v act; git --version; unshare -n true || unshare -rn true";
 
-/// A script stands in for `gh`, which would need GitHub.
+/// Stands in for `gh`, which would need GitHub. It lists `comments.json`, and logs what is posted.
+const GH: &str = r#"mkdir ../bin; cat >../bin/gh <<END; chmod +x ../bin/gh
+#!/bin/sh
+case "\$1 \$2 \$3" in
+    'api repos/a/b/issues/7/comments --paginate') jq -r "\$5" $HOME/comments.json ;;
+    'api --method PATCH') echo "\$4" | cat - "\${6#body=@}" >$HOME/comment ;;
+    'pr comment 7') echo new | cat - "\$5" >$HOME/comment ;;
+    *) exit 1 ;;
+esac
+END
+PATH=$HOME/bin:$PATH"#;
+
 #[test]
 fn act_posts_the_diff_and_annotates_the_tests() {
-    let Some(site) = Scratch::with(HAS_ACT) else { return };
+    let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
     site.run(
         r#"strata init; commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit
-        mkdir ../bin; printf '#!/bin/sh\n{ echo "$1 $2 $3"; cat "$5"; } >%s\n' "$HOME/comment" >../bin/gh; chmod +x ../bin/gh"#,
+        echo '[{"id": 1, "user": {"login": "github-actions[bot]"}, "body": "Coverage"}]' >../comments.json"#,
     );
-    let log = site.expect(1, &format!("PATH=$HOME/bin:$PATH; {}", act("github-diff.yaml")));
+    let log = site.expect(1, &format!("{GH}; {}", act("github-diff.yaml")));
     assert!(log.contains(r#""file":"tests/site.yaml""#), "{log}");
-    site.says(0, "cat ../comment", "pr comment 7\n**1 of 2 hosts changes**\n");
+    site.says(0, "cat ../comment", "new\n<!-- strata diff -->\n**1 of 2 hosts changes**\n");
     site.says(0, "cat ../comment", r#"→ "Mars""#);
+}
+
+#[test]
+fn act_updates_its_own_comment_in_a_site_without_tests() {
+    let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
+    site.run(
+        r#"commit; echo '# Changed' >>site/profile/manifests/base.pp; commit
+        jq -n '[[1, "<!-- strata diff -->"], [2, "Coverage"]]
+            | map({id: .[0], body: .[1], user: {login: "github-actions[bot]"}})' >../comments.json"#,
+    );
+    site.run(&format!("{GH}; {}", act("github-diff.yaml")));
+    site.says(0, "cat ../comment", "repos/a/b/issues/comments/1\n");
+    site.says(0, "cat ../comment", "not compared: changed Puppet code");
+}
+
+#[test]
+fn the_job_for_gitlab_writes_its_reports() {
+    let Some(site) = Scratch::with("git --version; command -v jq") else { return };
+    let job = r#"strata convert "$PROJECT/examples/hooks/gitlab-ci.yaml" --to json -q | jq -r '.strata.script[]' >../job
+        CI_MERGE_REQUEST_DIFF_BASE_SHA=$(git rev-parse HEAD^) sh -e ../job"#;
+    let fingerprints = "jq -r '.[].fingerprint' code-quality.json";
+    site.run(&format!(
+        "commit; sed -i 's/timezone: .*/timezone: Mars/' data/common.yaml; commit; {job}"
+    ));
+    site.says(0, "cat diff.txt", r#"→ "Mars""#);
+    site.says(
+        0,
+        "jq -c '.[0].location' code-quality.json",
+        r#"{"path":"data/roles/web.yaml","lines":{"begin":2}}"#,
+    );
+    let before = site.run(fingerprints);
+    site.run(&format!("sed -i '1i # Moved' data/roles/web.yaml; commit; {job}"));
+    assert_eq!(site.run(fingerprints), before);
+    site.says(4, &format!("echo '[' >>data/common.yaml; commit; {job}"), "lint-syntax");
 }
 
 #[test]
@@ -120,6 +165,8 @@ fn pre_commit_runs_the_hooks() {
         sed "s,https:.*,$HOME/hooks," "$PROJECT/examples/hooks/pre-commit-config.yaml" >.pre-commit-config.yaml
         echo "classes: [profile::base]" >data/roles/db.yaml
         commit; pre-commit install"#);
+    site.says(1, "pre-commit run --all-files", "lint-type-mismatch");
+    site.run("git tag lint-baseline; sed -i 's/# args/args/' .pre-commit-config.yaml; commit");
     site.says(1, "echo a=1 >a.hcl; commit", "files were modified");
     site.run("grep 'a = 1' a.hcl; commit");
     site.says(1, "rm data/common.yaml; commit", "lint-missing-value");
@@ -129,5 +176,17 @@ fn pre_commit_runs_the_hooks() {
 fn git_runs_the_plain_hook() {
     let Some(site) = Scratch::with("git --version") else { return };
     site.run(r#"commit; cp "$PROJECT/examples/hooks/pre-commit" .git/hooks; touch new; commit"#);
-    site.says(1, "echo '[' >>data/common.yaml; commit", "lint-syntax");
+    let git = "git -c user.name=T -c user.email=t@example.com";
+    // Only what is committed counts, also when git makes another index for it.
+    site.run(&format!(
+        "echo '[' >>data/common.yaml; touch other; git add other; {git} commit -qm Test"
+    ));
+    site.says(1, &format!("{git} commit -qam Test"), "lint-syntax");
+    site.says(
+        1,
+        &format!(
+            "git add -A; git show HEAD:data/common.yaml >data/common.yaml; {git} commit -qm Test"
+        ),
+        "lint-syntax",
+    );
 }
