@@ -6,6 +6,7 @@ mod consumers;
 mod diff;
 mod explorer;
 mod fix;
+mod laws;
 mod output;
 mod since;
 mod start;

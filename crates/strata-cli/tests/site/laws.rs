@@ -1,0 +1,26 @@
+//! Runs the laws in `tools/laws`, each with another program as its judge.
+
+use crate::Scratch;
+
+/// Puppet loads Facter, which may look for cloud metadata.
+const OFFLINE: &str = "unshare --map-root-user --net";
+
+fn law(probe: &str, prefix: &str, script: &str, count: usize) {
+    let Some(scratch) = Scratch::with(&format!("python3 --version; {probe}")) else { return };
+    scratch.run(&format!(r#"{prefix} python3 -B "$PROJECT/tools/laws/{script}" --count {count}"#));
+}
+
+#[test]
+fn catalogs_are_the_same_after_a_fix() {
+    law(&format!("command -v puppet; {OFFLINE} true"), OFFLINE, "fix.py", 3);
+}
+
+#[test]
+fn a_diff_names_each_changed_host_or_says_what_it_left_out() {
+    law("git --version", "", "diff.py", 12);
+}
+
+#[test]
+fn an_edit_of_yaml_changes_one_thing() {
+    law("ruby --version", "", "edit_yaml.py", 50);
+}
