@@ -7,8 +7,9 @@ use strata_diagnostics::{Code, Diagnostics, Span};
 use strata_manifest::{Catalog, Resource};
 use strata_value::{Key, Map, Value};
 
-use crate::change::{Context as _, Result, Step as _};
+use crate::change::Step as _;
 use crate::host::Host;
+use crate::problem::{Context as _, Result};
 use crate::properties::{Dialect, Properties};
 use crate::schema::path::Access;
 use crate::schema::{self, Reader};

@@ -2,8 +2,8 @@
 
 use std::thread;
 
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::command::HealthCheck;
 
 impl HealthCheck {

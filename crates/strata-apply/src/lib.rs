@@ -44,6 +44,8 @@ mod health;
 #[cfg(unix)]
 mod host;
 mod options;
+#[cfg(unix)]
+mod problem;
 mod properties;
 #[cfg(unix)]
 mod run;

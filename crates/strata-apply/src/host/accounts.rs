@@ -12,7 +12,7 @@ use nix::unistd::{Group, User};
 
 use super::Host;
 use super::locate::own_program;
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 use crate::properties::suggestion;
 use crate::schema::account::{Database, is_number, parse_id};
 use crate::schema::command::Command;

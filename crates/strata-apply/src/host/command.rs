@@ -4,7 +4,7 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::path::Path;
 use std::process::ExitStatus;
 
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 use crate::secret::HIDDEN;
 

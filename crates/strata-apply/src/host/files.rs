@@ -14,11 +14,13 @@ use rustix::fs::{Access, OFlags};
 use rustix::io::Errno;
 
 use super::disk;
-use crate::change::{Context as _, Problem, Result};
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 
 /// The limit of Linux.
 const MAX_LINKS: usize = 40;
+
+const STICKY: u32 = 0o1000;
 
 /// The largest file that is read into memory.
 const MAX_FILE_BYTES: u64 = 1 << 30;
@@ -35,6 +37,8 @@ pub(crate) struct Files {
 pub(crate) struct Entry {
     pub(crate) path: PathBuf,
     pub(crate) metadata: Option<Metadata>,
+    /// A link on the way here that another user controls.
+    foreign_link: Option<PathBuf>,
 }
 
 #[derive(Clone)]
@@ -97,6 +101,13 @@ impl Entry {
 
     pub(crate) fn parent(&self) -> &Path {
         self.path.parent().unwrap_or(&self.path)
+    }
+
+    /// Fails if another user could have chosen where the path leads. Call it before any change there.
+    pub(crate) fn require_direct(&self) -> Result<()> {
+        let Some(link) = &self.foreign_link else { return Ok(()) };
+        let message = format!("another user controls the link `{}` on its way", link.display());
+        Err(Problem::new(message).help("remove the link, or declare the real path"))
     }
 
     /// Says that the entry is not what a resource needs, such as "a file".
@@ -186,7 +197,8 @@ impl Files {
         let mut entries = Vec::new();
         for path in paths {
             let metadata = self.metadata(&path).or_cannot("read", &path)?;
-            entries.extend(Some(Entry { path, metadata }).filter(Entry::exists));
+            entries
+                .extend(Some(Entry { path, metadata, foreign_link: None }).filter(Entry::exists));
         }
         Ok(entries)
     }
@@ -257,7 +269,7 @@ impl Files {
     }
 
     fn resolve(&self, path: &Path, follows: bool, links: &mut usize) -> io::Result<Entry> {
-        let mut entry = Entry { path: "/".into(), metadata: None };
+        let mut entry = Entry { path: "/".into(), metadata: None, foreign_link: None };
         let mut components = path.components().peekable();
         while let Some(component) = components.next() {
             let is_last = components.peek().is_none();
@@ -275,10 +287,32 @@ impl Files {
                 if *links > MAX_LINKS {
                     return Err(Errno::LOOP.into());
                 }
-                entry = self.resolve(&entry.parent().join(target), true, links)?;
+                let link = entry.clone();
+                entry = self.resolve(&link.parent().join(target), true, links)?;
+                let is_foreign = self.is_foreign(&link, &entry.path)?;
+                entry.foreign_link =
+                    link.foreign_link.or(is_foreign.then_some(link.path)).or(entry.foreign_link);
             }
         }
         Ok(entry)
+    }
+
+    /// Whether root must not follow a link, because someone else can make it lead anywhere.
+    ///
+    /// That is so if the link is theirs. A link of root in their directory can be moved around by them,
+    /// so it must also stay below that directory, as `current -> releases/5` does.
+    fn is_foreign(&self, link: &Entry, target: &Path) -> io::Result<bool> {
+        let Some(own) = link.attributes() else { return Ok(false) };
+        let directory = self.metadata(link.parent())?.map_or(own, |it| it.attributes);
+        let is_shared = directory.mode & 0o022 != 0 && directory.mode & STICKY == 0;
+        let may_be_moved = is_shared || self.is_other_user(directory.uid);
+        Ok(rustix::process::geteuid().is_root()
+            && (self.is_other_user(own.uid) || may_be_moved && !target.starts_with(link.parent())))
+    }
+
+    /// The owner of an image is its administrator.
+    pub(crate) fn is_other_user(&self, uid: u32) -> bool {
+        uid != 0 && !self.root.metadata().is_ok_and(|root| root.uid() == uid)
     }
 
     fn metadata(&self, path: &Path) -> io::Result<Option<Metadata>> {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use rustix::process::geteuid;
 
 use super::{FileKind, Files, Host};
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 
 /// The search path of `ccm` (vector `exec/environment-inherited`).

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use std::{process, thread};
 
 use crate::Options;
-use crate::change::{Context as _, Problem, Result};
+use crate::problem::{Context as _, Problem, Result};
 
 const POLL: Duration = Duration::from_millis(50);
 

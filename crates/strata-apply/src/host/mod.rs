@@ -1,6 +1,7 @@
 //! The host that a run works on: as it is or, in a plan, as earlier resources will leave it.
 
 pub(crate) mod accounts;
+mod caches;
 mod command;
 pub(crate) mod disk;
 mod files;
@@ -15,10 +16,10 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::secret::Secrets;
-use crate::types::{package::Packages, service::Units};
 use crate::{Mode, Options};
 
 use accounts::Accounts;
+use caches::Caches;
 pub(crate) use command::Output;
 pub(crate) use files::{Attributes, Entry, FileKind, Files, Metadata};
 pub(crate) use lock::Lock;
@@ -29,15 +30,16 @@ pub(crate) struct Host {
     pub(crate) options: Options,
     pub(crate) files: Files,
     pub(crate) accounts: Accounts,
-    pub(crate) packages: Packages,
-    pub(crate) units: Units,
+    pub(crate) caches: Caches,
     pub(crate) pending: Pending,
+    /// The resolved directory in which runs keep their records.
+    pub(crate) state: PathBuf,
     /// Held while applying.
     pub(crate) lock: Option<Rc<Lock>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
     pub(crate) generation: u64,
     /// The paths of all resources, by file name.
-    pub(crate) managed: HashMap<OsString, HashSet<PathBuf>>,
+    managed: HashMap<OsString, HashSet<PathBuf>>,
     /// A resource whose paths are missing from `managed`.
     pub(crate) unlisted: Option<Rc<str>>,
     /// The secrets of all resources, to hide in the output of programs.
@@ -60,9 +62,9 @@ impl Host {
             files: Files::new(options.root.clone().unwrap_or_else(|| "/".into())),
             options,
             accounts: Accounts::default(),
-            packages: Packages::default(),
-            units: Units::default(),
+            caches: Caches::default(),
             pending: Pending::default(),
+            state: PathBuf::new(),
             lock: None,
             generation: 0,
             managed: HashMap::new(),
@@ -83,6 +85,11 @@ impl Host {
     /// Whether the run works on an image instead of the running system.
     pub(crate) fn is_image(&self) -> bool {
         self.options.root.is_some()
+    }
+
+    /// Records that some resource manages a path, so that `purge` spares it.
+    pub(crate) fn manage(&mut self, path: PathBuf) {
+        self.managed.entry(path.file_name().unwrap_or_default().into()).or_default().insert(path);
     }
 
     /// Whether any resource manages this resolved path, however it spells it.

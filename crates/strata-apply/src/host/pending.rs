@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 
 /// Earlier resources that will change the host. Fields hold their ids.
 #[derive(Clone, Default)]

@@ -19,7 +19,7 @@ use rustix::process::{Pid, Signal, geteuid, kill_process, kill_process_group};
 
 use super::locate::{PATH, extended_path, own_program};
 use super::{Host, Output};
-use crate::change::{Context as _, Problem, Result};
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 
 /// Only the end of a longer output is kept.

@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 
-use crate::change::Problem;
 use crate::host::Host;
+use crate::problem::Problem;
 use crate::source::{Body, Resource, Resources};
 use crate::{Mode, Options};
 
@@ -205,6 +205,7 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
         }
         host.lock = Some(lock.into());
     }
+    host.state.clone_from(&directory);
     let unlisted = list.iter().find(|it| it.desired().is_some_and(|it| !it.knows_paths()));
     host.unlisted = unlisted.map(|resource| resource.id.clone());
     let record = directory.join("owed.json");
@@ -212,7 +213,12 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();
     state::remove_leftovers(host, &paths).map_err(failed)?;
     for path in paths {
-        host.managed.entry(path.file_name().unwrap_or_default().into()).or_default().insert(path);
+        host.manage(path);
+    }
+    for desired in list.iter().filter_map(Resource::desired) {
+        for path in desired.recorded_paths(host).map_err(failed)? {
+            host.manage(path);
+        }
     }
     Ok(Owed::load(host, record).map_err(failed)?)
 }

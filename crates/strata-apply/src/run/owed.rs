@@ -11,9 +11,9 @@ use std::time::Duration;
 use rustix::time::{ClockId, clock_gettime};
 use serde_json::{Value as Json, json};
 
-use crate::change::{Context as _, Problem, Result};
 use crate::host::Host;
 use crate::host::disk::{self, Temporary};
+use crate::problem::{Context as _, Problem, Result};
 
 const FORMAT: &str = "strata-owed/1";
 

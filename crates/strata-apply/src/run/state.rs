@@ -9,9 +9,10 @@ use rustix::fs::OFlags;
 use strata_diagnostics::Diagnostics;
 
 use super::{LOCKED, STATE};
-use crate::change::{Context as _, Problem, Result, Step as _};
+use crate::change::Step as _;
 use crate::host::disk::{self, Temporary};
 use crate::host::{Host, Lock};
+use crate::problem::{Context as _, Problem, Result};
 use crate::types::path::{PathStep, missing_directories};
 
 const SYSTEM: &str = "/var/lib/strata";

@@ -9,8 +9,9 @@ use super::owed::{Debt, Owed};
 use super::subscriptions::Subscriptions;
 use super::{Event, Outcome};
 use crate::Mode;
-use crate::change::{Problem, ProblemKind, Result, Step};
+use crate::change::Step;
 use crate::host::Host;
+use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
 use crate::types::{Desired, Refresh};
 

@@ -1,10 +1,12 @@
 //! The properties of a `user` and a `group`.
 
 use std::fmt;
+use std::path::PathBuf;
 
 use strata_value::Value;
 
 use super::Desired;
+use super::claims::{Claims, Declared, Thing};
 use crate::properties::{Properties, scalar};
 
 /// `useradd(8)` and `groupadd(8)`, "Caveats".
@@ -35,7 +37,7 @@ pub(crate) struct Identity {
     pub(crate) is_system: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Database {
     Users,
     Groups,
@@ -73,7 +75,44 @@ pub(super) fn read_group(p: &mut Properties<'_>) -> Box<dyn Desired> {
     Box::new(Group(Identity::read(p, Database::Groups)))
 }
 
+impl Declared for User {
+    fn claims(&self) -> Claims {
+        let Identity { name, is_present, .. } = &self.identity;
+        let mut claims = self.identity.claims();
+        let groups = self.groups.iter().chain([self.group.as_ref().unwrap_or(name)]);
+        claims.needs.extend(groups.map(|group| Thing::Account(Database::Groups, group.clone())));
+        if *is_present && self.group.is_none() {
+            claims.provides.push(Thing::Account(Database::Groups, name.clone()));
+        }
+        // Only the host knows its default, but nearly all have this one.
+        let home = PathBuf::from(self.home.clone().unwrap_or_else(|| format!("/home/{name}")));
+        if if *is_present { self.creates_home } else { self.removes_home } {
+            let of_home = Claims::of_path(&home, *is_present);
+            claims.provides.extend(of_home.provides);
+            claims.removes.extend(of_home.removes);
+            claims.needs.extend(of_home.needs);
+        }
+        claims
+    }
+}
+
+impl Declared for Group {
+    fn claims(&self) -> Claims {
+        self.0.claims()
+    }
+}
+
 impl Identity {
+    fn claims(&self) -> Claims {
+        let keys = [self.name.clone()].into_iter().chain(self.id.map(|id| id.to_string()));
+        let own = keys.map(|key| Thing::Account(self.database, key)).collect();
+        if self.is_present {
+            Claims { provides: own, ..Claims::default() }
+        } else {
+            Claims { removes: own, ..Claims::default() }
+        }
+    }
+
     pub(crate) fn read(p: &mut Properties<'_>, database: Database) -> Self {
         p.choice("provider", &[("shadow", ())]);
         p.require_public("name");

@@ -6,6 +6,7 @@ use sha2::{Digest as _, Sha256};
 use strata_sources::{Address, Download};
 
 use super::Desired;
+use super::claims::{Claims, Declared, Thing};
 use super::path::{Access, Content};
 use crate::diff;
 use crate::properties::{Properties, scalar};
@@ -79,6 +80,20 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
             Box::new(Archive { path, format, source, access, extract_parent, creates, cleanup })
         }
         _ => Box::new(NoArchive { path, extract_parent }),
+    }
+}
+
+impl Declared for Archive {
+    fn claims(&self) -> Claims {
+        let claims =
+            Claims { fills: self.extract_parent.clone(), ..Claims::of_path(&self.path, true) };
+        claims.needing(self.access.accounts()).needing(self.extract_parent.clone().map(Thing::Path))
+    }
+}
+
+impl Declared for NoArchive {
+    fn claims(&self) -> Claims {
+        Claims::of_path(&self.path, false)
     }
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use strata_value::Value;
 
 use super::Desired;
+use super::claims::{Claims, Declared, Thing};
 use crate::properties::{Properties, scalar};
 use crate::secret::Text;
 
@@ -119,6 +120,14 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
         returns: returns.unwrap_or_else(|| vec![0]),
         logs_output: p.flag("logoutput"),
     })
+}
+
+impl Declared for Exec {
+    fn claims(&self) -> Claims {
+        let program = self.command.words.first().map(PathBuf::from).filter(|it| it.has_root());
+        Claims::default()
+            .needing(program.into_iter().chain(self.command.directory.clone()).map(Thing::Path))
+    }
 }
 
 fn variables(value: &Value) -> Option<Vec<(String, String)>> {

@@ -4,10 +4,17 @@
 
 pub(crate) mod account;
 pub(crate) mod archive;
+pub(crate) mod claims;
 pub(crate) mod command;
+pub(crate) mod download;
+pub(crate) mod line;
+pub(crate) mod mount;
 pub(crate) mod package;
 pub(crate) mod path;
+pub(crate) mod repository;
 pub(crate) mod service;
+pub(crate) mod ssh_key;
+pub(crate) mod sysctl;
 
 use crate::properties::Properties;
 #[cfg(unix)]
@@ -16,15 +23,21 @@ pub(crate) use crate::types::Desired;
 /// Reads a resource. If it records an error, its result is discarded.
 pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
 
-pub(crate) const TYPES: [(&str, Reader); 9] = [
+pub(crate) const TYPES: [(&str, Reader); 15] = [
     ("archive", archive::read),
     ("directory", path::read_directory),
     ("exec", command::read_exec),
     ("file", path::read_file),
     ("group", account::read_group),
+    ("ini_setting", line::read_ini_setting),
+    ("line", line::read_line),
+    ("mount", mount::read),
     ("package", package::read),
+    ("repository", repository::read),
     ("service", service::read),
+    ("ssh_key", ssh_key::read),
     ("symlink", path::read_symlink),
+    ("sysctl", sysctl::read),
     ("user", account::read_user),
 ];
 
@@ -32,9 +45,6 @@ pub(crate) fn reader(ty: &str) -> Option<Reader> {
     TYPES.iter().find(|(name, _)| *name == ty).map(|(_, read)| *read)
 }
 
-/// Without the engine, nothing is asked of a resource once it is valid.
+/// Without the engine, only the claims of a resource are of use.
 #[cfg(not(unix))]
-pub(crate) trait Desired {}
-
-#[cfg(not(unix))]
-impl<T> Desired for T {}
+pub(crate) use claims::Declared as Desired;

@@ -1,6 +1,7 @@
 //! The properties of a `package`.
 
 use super::Desired;
+use super::claims::{Claims, Declared, Thing};
 use crate::properties::Properties;
 
 pub(crate) struct Package {
@@ -53,6 +54,17 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         provider: p.choice("provider", &PROVIDERS),
         allows_removal: p.flag("allow_removal"),
     })
+}
+
+impl Declared for Package {
+    fn claims(&self) -> Claims {
+        let own = vec![Thing::Package(self.name.clone())];
+        let claims = match self.ensure {
+            Ensure::Absent => Claims { removes: own, ..Claims::default() },
+            _ => Claims { provides: own, ..Claims::default() },
+        };
+        claims.needing([Thing::Repository])
+    }
 }
 
 /// Requires a digit, so that a word such as `installed` is not taken for a version.

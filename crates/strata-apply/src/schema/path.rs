@@ -3,8 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::Desired;
+use super::claims::{Claims, Declared, Purged};
 use super::command::Command;
+use super::{Desired, download};
 use crate::properties::{Properties, scalar};
 
 pub(crate) struct File {
@@ -73,9 +74,11 @@ pub(super) fn read_file(p: &mut Properties<'_>) -> Box<dyn Desired> {
         let help = "use the type `directory` or `symlink`";
         p.invalid("ensure", "`ensure` must be `present` or `absent`", help);
     } else if let Some(absent) = Absent::read(p, &file.path) {
+        // The properties of a download stay valid.
+        download::read(p, file);
         return Box::new(absent);
     }
-    Box::new(file)
+    download::read(p, file)
 }
 
 fn read_source(p: &mut Properties<'_>) -> Option<Source> {
@@ -158,4 +161,30 @@ fn read_mode(p: &mut Properties<'_>) -> Option<u32> {
         p.invalid("mode", "`mode` must be 3 or 4 octal digits", "for example \"0644\"");
     }
     mode
+}
+
+impl Declared for File {
+    fn claims(&self) -> Claims {
+        Claims::of_path(&self.path, true).needing(self.access.accounts())
+    }
+}
+
+impl Declared for Directory {
+    fn claims(&self) -> Claims {
+        let purged = Purged { directory: self.path.clone(), is_recursive: false };
+        let claims = Claims::of_path(&self.path, self.absent.is_none());
+        Claims { purges: self.purge.then_some(purged), ..claims }.needing(self.access.accounts())
+    }
+}
+
+impl Declared for Symlink {
+    fn claims(&self) -> Claims {
+        Claims::of_path(&self.path, self.target.is_some())
+    }
+}
+
+impl Declared for Absent {
+    fn claims(&self) -> Claims {
+        Claims::of_path(&self.path, false)
+    }
 }

@@ -11,7 +11,7 @@ use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
 use crate::secret::Secrets;
 #[cfg(unix)]
-use crate::{change::Result, host::Host};
+use crate::{host::Host, problem::Result};
 
 /// Validated resources, in the order in which they run.
 #[derive(Default)]

@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use super::path::{self, PathStep, SETGID};
 use super::{Desired, Refresh};
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::{Attributes, FileKind, Host};
+use crate::problem::{Problem, Result};
 use crate::schema::path::Directory;
 
 impl Desired for Directory {

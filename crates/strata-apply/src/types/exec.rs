@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 
 use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
-use crate::change::{Change, Problem, Result, Step};
+use crate::change::{Change, Step};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::command::Exec;
 
 impl Desired for Exec {

@@ -3,9 +3,10 @@
 use super::user::{Edit, require_local};
 use super::{Desired, Refresh};
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::problem::{Problem, Result};
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::Group;
 

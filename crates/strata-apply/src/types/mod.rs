@@ -2,23 +2,30 @@
 
 mod archive;
 pub(crate) mod directory;
+mod download;
 mod exec;
 mod file;
 mod group;
+mod line;
+mod mount;
 pub(crate) mod package;
 pub(crate) mod path;
 pub(crate) mod service;
+mod ssh_key;
 mod symlink;
+mod sysctl;
 mod user;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::change::{Change, Result};
+use crate::change::Change;
 use crate::host::Host;
+use crate::problem::Result;
+use crate::schema::claims::Declared;
 
 /// The state that one resource describes.
-pub(crate) trait Desired {
+pub(crate) trait Desired: Declared {
     /// Compares the resource with the host, and changes nothing.
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change>;
 
@@ -45,6 +52,11 @@ pub(crate) trait Desired {
     /// The paths that `purge` spares, and whose leftover temporary files a run removes.
     fn paths(&self) -> Vec<PathBuf> {
         Vec::new()
+    }
+
+    /// The paths that an earlier run made for it, and that `purge` spares too.
+    fn recorded_paths(&self, _host: &Host) -> Result<Vec<PathBuf>> {
+        Ok(Vec::new())
     }
 
     /// Whether [`Self::paths`] is complete. If not, no file is safe to purge.

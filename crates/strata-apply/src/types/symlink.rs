@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::Outcome;
-use crate::change::{Change, Result};
+use crate::change::Change;
 use crate::host::{FileKind, Host};
+use crate::problem::Result;
 use crate::schema::path::{Absent, Symlink};
 
 impl Desired for Symlink {
@@ -19,7 +20,7 @@ impl Desired for Symlink {
             Some(_) => return Err(path::in_the_way(&entry, "a symbolic link")),
         };
         let Some(target) = &self.target else {
-            return Absent { path: entry.path, force: false }.check(host, None);
+            return Absent { path: self.path.clone(), force: false }.check(host, None);
         };
         let change = match old {
             Some(old) if old == target.as_str() => return Ok(Change::none()),

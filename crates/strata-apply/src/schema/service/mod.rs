@@ -3,6 +3,7 @@
 mod name;
 
 use super::Desired;
+use super::claims::{Claims, Declared, Thing};
 use crate::properties::Properties;
 
 pub(crate) use name::Name;
@@ -43,4 +44,11 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         enable: p.bool("enable"),
         refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
     })
+}
+
+impl Declared for Service {
+    fn claims(&self) -> Claims {
+        let files = self.name.definers().into_iter().map(Thing::UnitFile);
+        Claims::default().needing(files).needing([Thing::Package(self.name.to_string())])
+    }
 }

@@ -10,7 +10,7 @@ const KINDS: &str = "service socket device mount automount swap target path time
 const MAX_BYTES: usize = 255;
 
 /// `web` and `web.service` are the same name. It displays as `web`.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Name {
     stem: String,
     kind: &'static str,
@@ -39,6 +39,26 @@ impl Name {
             p.invalid("name", "`name` is a template", "name an instance, for example `web@1`");
         }
         name
+    }
+
+    /// Returns the unit that a file defines or extends, if it is in a directory of units.
+    pub(crate) fn of_file(path: &Path) -> Option<Self> {
+        let (directory, name) = (path.parent()?, path.file_name()?.to_str()?);
+        if directory.ends_with("systemd/system") || directory == Path::new("/etc/init.d") {
+            return Some(Self::new(name));
+        }
+        let unit = directory.file_name()?.to_str()?.strip_suffix(".d")?;
+        directory.parent()?.ends_with("systemd/system").then(|| Self::new(unit))
+    }
+
+    /// Lists the units whose files it needs: itself, its template, and the service that it activates.
+    pub(crate) fn definers(&self) -> Vec<Self> {
+        let mut names = vec![self.clone()];
+        if matches!(self.kind, "timer" | "socket" | "path") {
+            names.push(Self { kind: "service", ..self.clone() });
+        }
+        let templates: Vec<_> = names.iter().filter_map(Self::template).collect();
+        [names, templates].concat()
     }
 
     pub(crate) fn full(&self) -> String {

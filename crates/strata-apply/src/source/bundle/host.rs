@@ -6,8 +6,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::bundle::Bundle;
 
 use crate::Options;
-use crate::change::Result;
 use crate::host::Files;
+use crate::problem::Result;
 
 impl Options {
     /// Refuses a bundle that was compiled for another host than the one these options work on.

@@ -11,7 +11,7 @@ use super::late::Unavailable;
 use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
 use crate::Mode;
-use crate::change::Problem;
+use crate::problem::Problem;
 use crate::source::{Body, Resource};
 
 const MAX_DEPTH: usize = 10;

@@ -3,8 +3,10 @@
 use std::cell::RefCell;
 use std::path::PathBuf;
 
-use crate::change::{Change, Problem, Result, Step};
+use crate::change::{Change, Step};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
+use crate::schema::claims::{Claims, Declared};
 use crate::secret::Secrets;
 use crate::source::{Body, Resource};
 use crate::types::{Desired, Refresh, Subscriber};
@@ -24,6 +26,12 @@ impl<'a, F: Fn(&mut Host) -> Result<Resource<'a>> + 'a> Late<'a, F> {
                 Body::Single(Box::new(Self { draft, complete, completed: RefCell::default() }));
         }
         resource
+    }
+}
+
+impl<F> Declared for Late<'_, F> {
+    fn claims(&self) -> Claims {
+        self.draft.claims()
     }
 }
 
@@ -57,6 +65,10 @@ impl<'a, F: Fn(&mut Host) -> Result<Resource<'a>>> Desired for Late<'a, F> {
 
     fn paths(&self) -> Vec<PathBuf> {
         self.draft.paths()
+    }
+
+    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
+        self.draft.recorded_paths(host)
     }
 
     fn subscriber(&self) -> Option<Subscriber> {
@@ -94,6 +106,8 @@ fn hiding<T>(
 
 /// A group whose members cannot be read. The run continues without it (vector `apply/child-missing`).
 pub(super) struct Unavailable(pub(super) Problem);
+
+impl Declared for Unavailable {}
 
 impl Desired for Unavailable {
     fn check(&self, _: &mut Host, _: Option<Refresh>) -> Result<Change> {

@@ -12,8 +12,8 @@ use strata_expr::value::string_of_bytes;
 use strata_value::{Marks, Value};
 
 use super::ManifestSource;
-use crate::change::{Problem, ProblemKind, Result};
 use crate::host::{Files, Host};
+use crate::problem::{Problem, ProblemKind, Result};
 
 #[derive(Clone)]
 pub(super) struct Scope<'a> {

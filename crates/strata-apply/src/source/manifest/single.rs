@@ -9,8 +9,8 @@ use strata_value::{Entry, Key, Map, Marks, Value};
 
 use super::late::Late;
 use super::load::{Item, Loader};
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema;
 use crate::source::resource::{Resource, unknown_type};
 

@@ -8,9 +8,10 @@ use rustix::fs::OFlags;
 use super::merge::Merge;
 use super::stage::{self, Stage};
 use super::{Archive, marker};
-use crate::change::{Context as _, Problem, Result, Step};
+use crate::change::Step;
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 use crate::types::path::{self, PathStep};
 

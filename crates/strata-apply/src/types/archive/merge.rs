@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, mem};
 
 use super::stage::{Node, Stage};
-use crate::change::{Context as _, Problem, Result};
 use crate::host::{Entry, Files, disk};
+use crate::problem::{Context as _, Problem, Result};
 use crate::types::path::in_the_way;
 
 pub(super) struct Merge {

@@ -10,9 +10,10 @@ use std::path::{Path, PathBuf};
 
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
-use crate::change::{Change, Context as _, Result};
+use crate::change::Change;
 use crate::host::disk::Temporary;
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::problem::{Context as _, Result};
 use crate::schema::archive::{Archive, NoArchive};
 use crate::schema::path::Absent;
 use crate::{Outcome, diff};

@@ -6,9 +6,9 @@ use std::path::Path;
 
 use strata_sources::{Download, DownloadError};
 
-use crate::change::{Context as _, Problem, Result};
 use crate::diff;
 use crate::host::Host;
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::archive::{Origin, Source};
 use crate::schema::path::Content;
 use crate::secret::{Secrets, Text};

@@ -7,9 +7,10 @@ use std::path::PathBuf;
 
 use super::path;
 use super::{Desired, Refresh};
-use crate::change::{Change, Result};
+use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
-use crate::schema::path::{Content, File, Source};
+use crate::problem::Result;
+use crate::schema::path::{Access, Content, File, Source};
 
 use write::Write;
 
@@ -70,6 +71,11 @@ impl Desired for File {
 }
 
 impl File {
+    /// A file with this content, for a type that computes it from the old one. Its `check` does the rest.
+    pub(crate) fn with_content(path: PathBuf, content: Content, access: Access) -> Self {
+        Self { path, source: Some(Source::Given(content)), access, validate: None, in_place: false }
+    }
+
     fn replace(
         &self,
         host: &mut Host,

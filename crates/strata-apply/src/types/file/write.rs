@@ -5,9 +5,10 @@ use std::path::Path;
 
 use rustix::fs::OFlags;
 
-use crate::change::{Change, Context as _, Problem, Result, Step};
+use crate::change::{Change, Step};
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::path::Content;
 use crate::types::path;
@@ -31,6 +32,7 @@ impl Write {
             host.locate(validate)?;
         }
         if self.in_place {
+            self.entry.require_direct()?;
             return host.files.require_writable(path);
         }
         if disk::is_mount_point(&host.files, path) {

@@ -1,8 +1,8 @@
 //! apk 2 and 3.
 
 use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
-use crate::change::{Problem, Result};
 use crate::host::{Host, Output};
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 
 const UPDATE: &str = "apk update";

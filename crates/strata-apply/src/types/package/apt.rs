@@ -2,8 +2,8 @@
 
 use super::manager::{self, ByName, Effect, Installed, Manager, Names, Request, Verb};
 use super::{policy, version};
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 
 const UPDATE: &str = "apt-get update";

@@ -2,8 +2,8 @@
 
 use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
 use super::{isolate, version};
-use crate::change::{Problem, Result};
 use crate::host::{Host, Output};
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::package::is_version;
 

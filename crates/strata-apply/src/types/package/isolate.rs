@@ -6,8 +6,8 @@
 use std::path::Path;
 use std::{io, panic, thread};
 
-use crate::change::Result;
 use crate::host::{Host, Output};
+use crate::problem::Result;
 use crate::schema::command::Command;
 
 pub(super) fn query(host: &Host, command: &Command) -> Result<Output> {

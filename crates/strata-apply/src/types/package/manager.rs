@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::version;
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::properties::one_of;
 
 pub(super) type Names = BTreeSet<String>;

@@ -12,12 +12,13 @@ mod version;
 
 use super::{Desired, Refresh};
 use crate::Outcome;
-use crate::change::{Change, Problem, ProblemKind, Result};
+use crate::change::Change;
 use crate::host::Host;
+use crate::problem::{Problem, ProblemKind, Result};
 use crate::schema::package::{Ensure, PROVIDERS, Package, Provider};
 
 use manager::{Goal, Installed, Manager, Request};
-pub(crate) use state::Packages;
+use state::Packages;
 use transaction::Transaction;
 
 const fn manager(provider: Provider) -> &'static dyn Manager {
@@ -84,7 +85,10 @@ impl Package {
             return Err(Problem::new(format!("cannot find `{}`", manager.program()))
                 .help("leave out `provider` to use the host's package manager"));
         }
-        host.packages.of(manager).register(&self.name, self.ensure == Ensure::Latest);
+        host.caches
+            .get::<Packages>()
+            .of(manager)
+            .register(&self.name, self.ensure == Ensure::Latest);
         Ok(manager)
     }
 

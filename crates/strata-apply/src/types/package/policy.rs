@@ -8,8 +8,8 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use crate::change::{Context as _, Problem, Result};
 use crate::host::{Host, Output};
+use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 
 const PATH: &str = "/usr/sbin/policy-rc.d";

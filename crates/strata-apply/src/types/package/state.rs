@@ -5,8 +5,8 @@ use std::path::Path;
 use std::rc::Rc;
 
 use super::manager::{ByName, Effect, Installed, Manager, Names};
-use crate::change::Result;
 use crate::host::Host;
+use crate::problem::Result;
 
 #[derive(Clone, Default)]
 pub(crate) struct Packages {
@@ -51,7 +51,9 @@ impl State {
 }
 
 pub(super) fn installed(host: &mut Host, manager: &dyn Manager, name: &str) -> Result<Installed> {
-    if let Some(effect) = host.packages.of(manager).planned.iter().find(|e| e.concerns(name)) {
+    if let Some(effect) =
+        host.caches.get::<Packages>().of(manager).planned.iter().find(|e| e.concerns(name))
+    {
         let versions = if effect.removes() { Vec::new() } else { vec![effect.version.clone()] };
         return Ok(Installed { versions, ..Installed::default() });
     }
@@ -65,10 +67,10 @@ pub(super) fn latest(host: &mut Host, manager: &dyn Manager, name: &str) -> Resu
 
 /// Names an earlier part of the plan that may change the package manager's answers.
 pub(super) fn doubt(host: &mut Host, manager: &dyn Manager) -> Option<String> {
-    if host.pending.opaque != host.packages.simulated {
-        host.packages.opaque.clone_from(&host.pending.opaque);
+    if host.pending.opaque != host.caches.get::<Packages>().simulated {
+        host.caches.get::<Packages>().opaque.clone_from(&host.pending.opaque);
     }
-    host.packages.opaque.as_deref().map(str::to_owned).or_else(|| {
+    host.caches.get::<Packages>().opaque.as_deref().map(str::to_owned).or_else(|| {
         let mut directories = manager.configuration().iter().map(Path::new);
         let path = directories.find_map(|directory| host.files.planned_in(directory).last())?;
         Some(format!("the change to `{}`", path.display()))
@@ -82,11 +84,11 @@ fn answers<'h, 'm, T>(
     ask: fn(&(dyn Manager + 'm), &Host, &Names) -> Result<ByName<T>>,
 ) -> Result<&'h ByName<T>> {
     let generation = Some(host.generation);
-    let known = query(host.packages.of(manager));
+    let known = query(host.caches.get::<Packages>().of(manager));
     if known.generation != generation {
         let names = known.names.clone();
         let answers = ask(manager, host, &names)?;
-        *query(host.packages.of(manager)) = Query { names, answers, generation };
+        *query(host.caches.get::<Packages>().of(manager)) = Query { names, answers, generation };
     }
-    Ok(&query(host.packages.of(manager)).answers)
+    Ok(&query(host.caches.get::<Packages>().of(manager)).answers)
 }

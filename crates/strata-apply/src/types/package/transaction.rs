@@ -2,8 +2,10 @@
 
 use super::key;
 use super::manager::{Effect, Goal, Manager, Request, Verb, hide_credentials};
-use crate::change::{Problem, Result, Step};
+use super::state::Packages;
+use crate::change::Step;
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 
 const GAINS: [(Verb, &str); 3] =
     [(Verb::Install, "installs"), (Verb::Upgrade, "upgrades"), (Verb::Repair, "repairs")];
@@ -25,7 +27,7 @@ impl Transaction {
         let name = &request.name;
         let is_own = |effect: &Effect| effect.concerns(name);
         let (undone, planned): (Vec<_>, _) =
-            host.packages.of(manager).planned.iter().cloned().partition(is_own);
+            host.caches.get::<Packages>().of(manager).planned.iter().cloned().partition(is_own);
         let mut effects = manager.simulate(host, &request, &planned)?;
         // A new kernel pushes out an old one. The package stays, so the installation must come last.
         effects.sort_by_key(|effect| !effect.removes());
@@ -93,13 +95,13 @@ impl Step for Transaction {
     }
 
     fn assume(&self, host: &mut Host) {
-        let planned = &mut host.packages.of(self.manager).planned;
+        let planned = &mut host.caches.get::<Packages>().of(self.manager).planned;
         planned.retain(|earlier| !earlier.concerns(&self.request.name));
         for effect in self.own.iter().chain(&self.others) {
             planned.retain(|earlier| earlier.full_name != effect.full_name);
             planned.push(effect.clone());
         }
-        host.packages.simulated = Some(host.pending.current.clone());
+        host.caches.get::<Packages>().simulated = Some(host.pending.current.clone());
         match self.request.goal {
             Goal::Remove => host.pending.may_change_anything(),
             _ => host.pending.installs_package(),

@@ -4,8 +4,9 @@ use std::path::PathBuf;
 
 use super::PathStep;
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::{Entry, Host, disk};
+use crate::problem::{Problem, Result};
 use crate::schema::path::Absent;
 use crate::types::{Desired, Refresh};
 
@@ -32,6 +33,7 @@ impl Desired for Absent {
             return Ok(Change::none());
         }
         host.pending.require_known(&entry.path)?;
+        entry.require_direct()?;
         host.files.require_writable(entry.parent())?;
         let name = entry.path.display();
         self.require_no_mount(host, &entry)?;

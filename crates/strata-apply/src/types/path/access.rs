@@ -2,8 +2,9 @@
 
 use super::PathStep;
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::{Attributes, Entry, Host};
+use crate::problem::{Problem, Result};
 use crate::schema::account::Database;
 use crate::schema::path::Access;
 
@@ -85,6 +86,7 @@ pub(crate) fn check_attributes(
             Problem::new(message).help(format!("manage `{}` instead", target.path.display()))
         );
     }
+    entry.require_direct()?;
     host.files.require_not_read_only(&entry.path)?;
     let actions = attribute_actions(host, target.attributes(), new)?;
     let step = PathStep::SetAttributes(entry.path.clone(), new);

@@ -6,8 +6,8 @@ mod step;
 
 use std::path::{Path, PathBuf};
 
-use crate::change::{Problem, Result};
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::problem::{Problem, Result};
 
 pub(crate) use access::{attribute_actions, check_attributes, require_allowed};
 pub(crate) use step::{PathStep, label};
@@ -16,6 +16,7 @@ pub(crate) const SETGID: u32 = 0o2000;
 
 /// Fails unless the entry's directory exists and can be written to. Returns the directory.
 pub(crate) fn require_parent(host: &mut Host, entry: &Entry) -> Result<Entry> {
+    entry.require_direct()?;
     let parent = host.files.target(entry.parent())?;
     let name = parent.path.display();
     match (parent.kind(), &host.pending.package) {
@@ -48,6 +49,7 @@ pub(crate) fn missing_directories(host: &Host, path: &Path) -> Result<Vec<(PathB
         let target = host.files.target(path)?;
         if target.is_directory() {
             if !missing.is_empty() {
+                target.require_direct()?;
                 host.files.require_writable(&target.path)?;
             }
             let attributes = inherited(target.attributes(), 0o755, true);
@@ -57,6 +59,7 @@ pub(crate) fn missing_directories(host: &Host, path: &Path) -> Result<Vec<(PathB
         if entry.exists() {
             return Err(in_the_way(&entry, "a directory"));
         }
+        entry.require_direct()?;
         missing.push(entry.path);
     }
     Err(Problem::certain("the root directory does not exist"))

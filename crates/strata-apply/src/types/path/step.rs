@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 
-use crate::change::{Context as _, Result, Step};
+use crate::change::Step;
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, FileKind, Host, Metadata};
+use crate::problem::{Context as _, Result};
 use crate::schema::command::Command;
 use crate::schema::path::Content;
 

@@ -9,13 +9,13 @@ mod units;
 
 use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::service::{Manager, Name, Service, Verb};
 
 use unit::{Activity, Install, Unit};
-use units::Job;
-pub(crate) use units::Units;
+use units::{Job, Units};
 
 /// Precedes the name of a service in the record of owed refreshes.
 pub(crate) const UNIT: &str = "service#";
@@ -55,7 +55,7 @@ impl Desired for Service {
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
         if self.needs_manager(host) {
-            host.units.names.push(self.name.clone());
+            host.caches.get::<Units>().names.push(self.name.clone());
         }
         Ok(())
     }

@@ -7,10 +7,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::unit_files::{entries, file_name};
-use super::units::{PATIENCE, wait_while};
+use super::units::{PATIENCE, Units, wait_while};
 use super::{Activity, Install, Name, Unit, Verb};
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 
 const STATE: &str = "/run/openrc";
@@ -90,16 +90,23 @@ fn state(host: &Host, name: &Name) -> Result<Activity> {
 }
 
 fn has_crashed(host: &mut Host, name: &Name) -> Result<bool> {
-    if host.units.openrc.crashed.as_ref().is_none_or(|(at, _)| *at != host.generation) {
+    if host
+        .caches
+        .get::<Units>()
+        .openrc
+        .crashed
+        .as_ref()
+        .is_none_or(|(at, _)| *at != host.generation)
+    {
         let output = host.query(&Command::system("rc-status").args(["--crashed"]))?;
         // 1 means that there are none (`rc-status(8)`, "Exit Status").
         if output.status > 1 {
             return Err(output.failure());
         }
         let names = output.text.split_whitespace().map(Name::new).collect();
-        host.units.openrc.crashed = Some((host.generation, names));
+        host.caches.get::<Units>().openrc.crashed = Some((host.generation, names));
     }
-    Ok(host.units.openrc.crashed.iter().any(|(_, names)| names.contains(name)))
+    Ok(host.caches.get::<Units>().openrc.crashed.iter().any(|(_, names)| names.contains(name)))
 }
 
 /// `rc-service` refuses a service that is starting or stopping.

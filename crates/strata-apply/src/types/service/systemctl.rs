@@ -10,8 +10,8 @@ use std::time::Duration;
 use super::unit::{Definition, Obstacle};
 use super::unit_files::UnitFiles;
 use super::{Activity, Install, Name, Unit};
-use crate::change::{Problem, Result};
 use crate::host::{Files, Host};
+use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 
 const PROPERTIES: &str = "--property=Id,Names,LoadState,ActiveState,SubState,Job,UnitFileState,\

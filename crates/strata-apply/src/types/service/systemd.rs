@@ -6,10 +6,10 @@ use std::thread;
 use std::time::Duration;
 
 use super::unit_files::UnitFiles;
-use super::units::{PATIENCE, wait_while};
+use super::units::{PATIENCE, Units, wait_while};
 use super::{Activity, Name, Unit, Verb, systemctl};
-use crate::change::{Problem, Result};
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 
 /// How long a service must survive if it cannot say when it is ready.
 const PROBATION: Duration = Duration::from_millis(250);
@@ -34,7 +34,7 @@ pub(super) fn unit(host: &mut Host, name: &Name) -> Result<Unit> {
     if host.pending.change.is_some() || unit.is_outdated || unit.files.is_empty() {
         index(host)?.update(host, &mut unit)?;
     }
-    if host.units.systemd.outdated.contains(name) {
+    if host.caches.get::<Units>().systemd.outdated.contains(name) {
         unit.started_at = None;
     }
     Ok(unit)
@@ -53,11 +53,11 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
     // job of a run always reloads, which also makes up for a killed run. Stopping does not: the old
     // definition knows how to stop the process that it started.
     if !host.is_image() && verb != Verb::Stop {
-        if host.units.systemd.loaded_at != Some(host.generation) {
+        if host.caches.get::<Units>().systemd.loaded_at != Some(host.generation) {
             let output = host.run(&systemctl::command(host, "daemon-reload"))?;
             output.success().map_err(Problem::harmless)?;
         }
-        host.units.systemd.loaded_at = Some(host.generation + 1);
+        host.caches.get::<Units>().systemd.loaded_at = Some(host.generation + 1);
     }
     let output = host.run(&systemctl::command(host, verb.word()).args([name.full()]))?;
     if output.status != 0 {
@@ -70,22 +70,23 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
 /// The first query covers all units. Each unit costs systemd about a millisecond, and the next
 /// change voids the answer. So after a change, queries start small and grow.
 fn answer(host: &mut Host, name: &Name) -> Result<Unit> {
-    let Systemd { answers, asked_at, .. } = &mut host.units.systemd;
+    let Systemd { answers, asked_at, .. } = &mut host.caches.get::<Units>().systemd;
     let last = asked_at.replace(host.generation);
     if last != *asked_at {
         answers.clear();
     }
     if !answers.contains_key(name) {
         let count = if last.is_none() { usize::MAX } else { 4 * answers.len() };
-        let next = host.units.names.iter().skip_while(|other| *other != name).take(count);
+        let next =
+            host.caches.get::<Units>().names.iter().skip_while(|other| *other != name).take(count);
         let names = Vec::from_iter(next.chain([name]).cloned().collect::<BTreeSet<_>>());
         let units = match query(host, &names) {
             Ok(units) => units.into_iter().map(Ok).collect(),
             Err(problem) => vec![Err(problem); names.len()],
         };
-        host.units.systemd.answers.extend(names.into_iter().zip(units));
+        host.caches.get::<Units>().systemd.answers.extend(names.into_iter().zip(units));
     }
-    host.units.systemd.answers[name].clone()
+    host.caches.get::<Units>().systemd.answers[name].clone()
 }
 
 fn query(host: &mut Host, names: &[Name]) -> Result<Vec<Unit>> {
@@ -95,14 +96,15 @@ fn query(host: &mut Host, names: &[Name]) -> Result<Vec<Unit>> {
         let (_, files) = index.find(&host.files, &unit.name)?;
         unit.is_outdated |= files.iter().any(|path| !unit.files.contains(path));
         if unit.is_outdated {
-            host.units.systemd.outdated.insert(name.clone());
+            host.caches.get::<Units>().systemd.outdated.insert(name.clone());
         }
     }
     Ok(units)
 }
 
 fn index(host: &mut Host) -> Result<Rc<UnitFiles>> {
-    let (systemd, now) = (&mut host.units.systemd, (host.generation, host.pending.change.clone()));
+    let (systemd, now) =
+        (&mut host.caches.get::<Units>().systemd, (host.generation, host.pending.change.clone()));
     let known = systemd.index.take().filter(|_| systemd.listed_at == now);
     let index = known.map_or_else(|| UnitFiles::list(&host.files).map(Rc::new), Ok)?;
     (systemd.index, systemd.listed_at) = (Some(index.clone()), now);

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::Name;
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 use crate::schema::service::Verb;
 
 #[derive(Clone, Default)]

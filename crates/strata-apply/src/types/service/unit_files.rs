@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::unit::{Definition, Obstacle};
 use super::{Install, Name, Unit};
-use crate::change::Result;
 use crate::host::{Entry, Files, Host};
+use crate::problem::Result;
 
 const LOCAL: &str = "/etc/systemd/system";
 

@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 use super::openrc::{self, OpenRc};
 use super::systemd::{self, Systemd};
 use super::{Activity, Install, Name, Unit, Verb};
-use crate::change::{Problem, Result, Step};
+use crate::change::Step;
 use crate::host::Host;
+use crate::problem::{Problem, Result};
 use crate::schema::service::Manager;
 
 /// The default timeout of systemd (`systemd-system.conf(5)`).
@@ -62,7 +63,7 @@ impl Manager {
             Self::Systemd => systemd::unit(host, name)?,
             Self::OpenRc => openrc::unit(host, name)?,
         };
-        let planned = host.units.plan(&unit.name).clone();
+        let planned = host.caches.get::<Units>().plan(&unit.name).clone();
         unit.activity = planned.activity.unwrap_or(unit.activity);
         if matches!(unit.install, Install::Enabled | Install::Disabled) {
             unit.install = planned.install.unwrap_or(unit.install);
@@ -86,20 +87,22 @@ impl Step for Job {
     fn assume(&self, host: &mut Host) {
         let Unit { name, definition, dependents, .. } = &self.unit;
         match self.verb {
-            Verb::Enable => host.units.plan(name).install = Some(Install::Enabled),
-            Verb::Disable => host.units.plan(name).install = Some(Install::Disabled),
+            Verb::Enable => host.caches.get::<Units>().plan(name).install = Some(Install::Enabled),
+            Verb::Disable => {
+                host.caches.get::<Units>().plan(name).install = Some(Install::Disabled)
+            }
             Verb::Start | Verb::Restart => {
-                host.units.plan(name).activity = Some(Activity::Running);
+                host.caches.get::<Units>().plan(name).activity = Some(Activity::Running);
                 may_leave(host, &definition.dependencies, Activity::Running);
                 may_leave(host, &definition.conflicts, Activity::Stopped);
             }
             Verb::Stop => {
-                host.units.plan(name).activity = Some(Activity::Stopped);
+                host.caches.get::<Units>().plan(name).activity = Some(Activity::Stopped);
                 may_leave(host, dependents, Activity::Stopped);
             }
             Verb::Reload => {}
         }
-        host.units.plan(name).side_effect = None;
+        host.caches.get::<Units>().plan(name).side_effect = None;
     }
 }
 
@@ -117,6 +120,7 @@ pub(super) fn wait_while(is_busy: impl Fn() -> Result<bool>) -> Result<bool> {
 
 fn may_leave(host: &mut Host, names: &[Name], activity: Activity) {
     for name in names {
-        host.units.plan(name).side_effect = Some((activity, host.pending.current.clone()));
+        host.caches.get::<Units>().plan(name).side_effect =
+            Some((activity, host.pending.current.clone()));
     }
 }

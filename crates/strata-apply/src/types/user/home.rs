@@ -3,9 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use super::shadow::Settings;
-use crate::change::{Change, Problem, Result, Step};
+use crate::change::{Change, Step};
 use crate::host::accounts::Account;
 use crate::host::{Attributes, FileKind, Host, Metadata};
+use crate::problem::{Problem, Result};
 use crate::schema::account::Database;
 use crate::schema::path::{Absent, Content};
 use crate::types::Desired as _;
@@ -90,6 +91,7 @@ pub(super) fn remove(host: &mut Host, user: &Account) -> Result<Change> {
             return refuse(Problem::new(format!("`{name}` holds the home of `{}`", other.name)));
         }
     }
+    home.require_direct()?;
     let removal = Absent { path: home.path, force: true }.check(host, None)?;
     Ok(Change { actions: vec![format!("also removes {name} with its contents")], ..removal })
 }

@@ -2,9 +2,10 @@
 
 use super::shadow::{self, Edit};
 use crate::Outcome;
-use crate::change::{Change, Problem, Result};
+use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::problem::{Problem, Result};
 use crate::schema::account::{Database, Identity};
 
 impl Identity {

@@ -9,9 +9,10 @@ use std::path::Path;
 
 use super::{Desired, Refresh, group};
 use crate::Outcome;
-use crate::change::{Change, Result};
+use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::problem::Result;
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::{LOCKS, User};
 

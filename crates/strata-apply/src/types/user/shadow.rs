@@ -5,9 +5,10 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use crate::change::{Problem, Result, Step};
+use crate::change::Step;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::problem::{Problem, Result};
 use crate::schema::account::Database;
 use crate::schema::command::Command;
 

@@ -16,7 +16,7 @@ use strata_value::Value;
 use super::late::{Late, Unavailable};
 use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
-use crate::change::{Problem, Result};
+use crate::problem::{Problem, Result};
 use crate::properties::Properties;
 use crate::schema::path::Absent;
 use crate::source::{Body, Resource};

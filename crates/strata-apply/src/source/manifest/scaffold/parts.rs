@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use strata_diagnostics::Span;
 use strata_value::{Key, Map, Value};
 
-use crate::change::{Change, Problem, ProblemKind, Result};
+use crate::change::Change;
 use crate::host::{Entry, Host, disk};
+use crate::problem::{Problem, ProblemKind, Result};
 use crate::properties::{Dialect, Properties};
 use crate::schema;
+use crate::schema::claims::Declared;
 use crate::schema::path::Absent;
 use crate::types::{Desired, Refresh, directory};
 
@@ -28,6 +30,8 @@ pub(super) fn declare(
 
 /// Removes unmanaged files at every depth, but no directories (vector `scaffold/purge`).
 pub(super) struct Purge(pub(super) PathBuf);
+
+impl Declared for Purge {}
 
 impl Desired for Purge {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -61,6 +65,8 @@ impl Desired for Purge {
 
 /// Removes a directory if it is empty.
 pub(super) struct Prune(pub(super) PathBuf);
+
+impl Declared for Prune {}
 
 impl Desired for Prune {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

@@ -14,10 +14,12 @@ use strata_value::Value;
 
 use super::parts::declare;
 use crate::Diffs;
-use crate::change::{Change, Context as _, Problem, Result, Step};
+use crate::change::{Change, Step};
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::problem::{Context as _, Problem, Result};
 use crate::properties::Properties;
+use crate::schema::claims::Declared;
 use crate::schema::command::Command;
 use crate::secret::Text;
 use crate::types::{Desired, Refresh, path};
@@ -60,6 +62,8 @@ struct Processed {
     content: Value,
     commands: Vec<Command>,
 }
+
+impl Declared for Processed {}
 
 impl Desired for Processed {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
