@@ -5,11 +5,12 @@
 //! that finds an invalid value records an error and returns `None`. Errors never quote a value.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, did_you_mean};
 use strata_manifest::Catalog;
-use strata_value::{Entry, Kind, Map, Marks, Value};
+use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
 use crate::schema::path::Content;
 use crate::secret::{Secrets, Text};
@@ -199,11 +200,29 @@ impl<'a> Properties<'a> {
     /// Reads the result of `asset(…)`.
     pub(crate) fn asset(&mut self, name: &'static str) -> Option<Content> {
         let Dialect::Bundle { catalog } = self.dialect else { return None };
-        let bytes = self.parse(name, "a file in the bundle: `asset(\"PATH\")`", |value| {
-            let digest = value.as_map()?.get(strata_value::Key::new("sha256"))?.as_str()?;
-            Some(catalog.asset(digest)?.content.clone())
-        })?;
+        let expected = "a file in the bundle: `asset(\"PATH\")`";
+        let bytes = self.parse(name, expected, |value| asset_bytes(catalog, value))?;
         Some(Content { bytes, is_secret: self.is_secret(name) })
+    }
+
+    /// Reads a map from names to assets or strings, as `asset(…)` gives for a directory.
+    pub(crate) fn tree(&mut self, name: &'static str) -> Option<Vec<(String, Content)>> {
+        let Dialect::Bundle { catalog } = self.dialect else { return None };
+        // Only the marked files are secrets, unless the whole map is marked.
+        let marked = self.entry(name).and_then(|entry| entry.value.as_map());
+        let is_secret = |key| marked.and_then(|map| map.get(key)).is_none_or(Value::contains_marks);
+        let file = |entry: &Entry| {
+            let text = || Some(entry.value.as_str()?.as_bytes().into());
+            let bytes = asset_bytes(catalog, &entry.value).or_else(text)?;
+            Some((
+                entry.key.as_str()?.to_owned(),
+                Content { bytes, is_secret: is_secret(entry.key) },
+            ))
+        };
+        self.parse(name, "a directory in the bundle: `asset(\"DIR\")`", |value| {
+            let is_one_file = asset_bytes(catalog, value).is_some();
+            value.as_map().filter(|_| !is_one_file)?.iter().map(file).collect()
+        })
     }
 
     /// Reads nested blocks, or a list of maps.
@@ -296,6 +315,11 @@ impl<'a> Properties<'a> {
         let error = Diagnostic::error(code, message).at(self.span_of(name), "");
         if self.is_secret(name) || name == "password" { error.hide_source() } else { error }
     }
+}
+
+fn asset_bytes(catalog: &Catalog, value: &Value) -> Option<Arc<[u8]>> {
+    let digest = value.as_map()?.get(Key::new("sha256"))?.as_str()?;
+    Some(catalog.asset(digest)?.content.clone())
 }
 
 /// Converts a value to a string that can be a path or an argument, so one without NUL.

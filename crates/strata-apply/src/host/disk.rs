@@ -9,7 +9,7 @@ use std::fs::{File, Permissions};
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt as _;
-use std::os::unix::fs::{PermissionsExt as _, fchown};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{self, AtFlags, FileType, Mode, OFlags};
@@ -127,12 +127,43 @@ pub(crate) fn set_attributes(file: &File, new: Attributes) -> io::Result<()> {
     if (old.uid, old.gid) != (new.uid, new.gid) {
         // The new owners must not get the old permissions, even for a moment.
         file.set_permissions(Permissions::from_mode(old.mode & new.mode))?;
-        fchown(file, Some(new.uid), Some(new.gid))?;
+        keeping_capabilities(file, || fchown(file, Some(new.uid), Some(new.gid)))?;
     } else if old.mode == new.mode {
         return Ok(());
     }
     // Last, because `chown` clears setuid and setgid.
     file.set_permissions(Permissions::from_mode(new.mode))
+}
+
+/// `chown` drops a program's capabilities (`capabilities(7)`), and only root can put them back.
+fn keeping_capabilities(file: &File, chown: impl FnOnce() -> io::Result<()>) -> io::Result<()> {
+    const NAME: &str = "security.capability";
+    let mut value = [0_u8; 64];
+    let length = fs::fgetxattr(file, NAME, &mut value[..]);
+    chown()?;
+    match length {
+        Ok(length) if rustix::process::geteuid().is_root() => {
+            Ok(fs::fsetxattr(file, NAME, &value[..length], fs::XattrFlags::empty())?)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Opens a file or directory to change it where it is.
+///
+/// Unless the kernel forbids it, the owner of a directory can put a hard link to any file there
+/// (`proc_sys_fs(5)`, `protected_hardlinks`).
+pub(crate) fn open_in_place(files: &Files, path: &Path, flags: OFlags) -> io::Result<File> {
+    let file = open(files, path, flags)?;
+    let found = file.metadata()?;
+    if found.is_file() && found.nlink() > 1 {
+        let setting = std::fs::read("/proc/sys/fs/protected_hardlinks").unwrap_or_default();
+        let keeper = open_parent(files, path)?.metadata()?.uid();
+        if !setting.starts_with(b"1") && keeper != found.uid() && files.is_other_user(keeper) {
+            return Err(io::Error::other("it is a hard link in another user's directory"));
+        }
+    }
+    Ok(file)
 }
 
 /// Whether a path of this process has an ACL, which can deny what the mode allows (`acl(5)`).
@@ -142,6 +173,23 @@ pub(super) fn has_acl(on_disk: &Path) -> bool {
 
 pub(crate) fn is_mount_point(files: &Files, path: &Path) -> bool {
     is_mount_at(fs::CWD, files.on_disk(path).as_os_str())
+}
+
+/// Names the flag that forbids changes to a path, and its letter in `chattr(1)`.
+#[cfg(target_os = "linux")]
+pub(super) fn protection(files: &Files, path: &Path) -> Option<(&'static str, char)> {
+    use fs::StatxAttributes as Flags;
+    let (path, none) = (files.on_disk(path), fs::StatxFlags::empty());
+    match fs::statx(fs::CWD, path, AtFlags::SYMLINK_NOFOLLOW, none).ok()?.stx_attributes {
+        flags if flags.contains(Flags::IMMUTABLE) => Some(("immutable", 'i')),
+        flags if flags.contains(Flags::APPEND) => Some(("append-only", 'a')),
+        _ => None,
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+pub(super) fn protection(_: &Files, _: &Path) -> Option<(&'static str, char)> {
+    None
 }
 
 /// `STATX_ATTR_MOUNT_ROOT` (`statx(2)`, Linux 5.8) also recognizes bind mounts.

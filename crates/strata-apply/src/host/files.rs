@@ -231,7 +231,18 @@ impl Files {
         } else {
             rustix::fs::access(self.on_disk(path), Access::WRITE_OK)
         };
-        access.or_cannot("write to", path)
+        access.or_cannot("write to", path)?;
+        // The kernel lets anyone open an append-only file or directory for writing.
+        self.require_changeable(&Entry { path: path.into(), metadata: None, foreign_link: None })
+    }
+
+    /// Fails if a link of another user leads to an entry, or if not even root may change it.
+    pub(crate) fn require_changeable(&self, entry: &Entry) -> Result<()> {
+        entry.require_direct()?;
+        let flag = self.is_on_disk(&entry.path).then(|| disk::protection(self, &entry.path));
+        let Some((state, letter)) = flag.flatten() else { return Ok(()) };
+        let message = format!("`{}` is {state}", entry.path.display());
+        Err(Problem::new(message).help(format!("run `chattr -{letter}` on it first")))
     }
 
     pub(crate) fn require_not_read_only(&self, path: &Path) -> Result<()> {

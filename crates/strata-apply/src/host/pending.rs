@@ -15,7 +15,7 @@ pub(crate) struct Pending {
     pub(crate) change: Option<Rc<str>>,
     /// The latest resource whose effects cannot be listed: a command, a package or an archive.
     pub(crate) opaque: Option<Rc<str>>,
-    /// A package to be installed that the current resource depends on, directly or not.
+    /// Names the packages to be installed that the current resource depends on, directly or not.
     pub(crate) package: Option<Rc<str>>,
     paths: HashMap<PathBuf, Rc<str>>,
     trees: HashMap<PathBuf, Rc<str>>,

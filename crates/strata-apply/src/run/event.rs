@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use crate::secret::Secrets;
+
 /// The result for one resource. It contains no secrets, but may contain control characters.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -12,7 +14,8 @@ pub struct Event {
     pub subject: Option<String>,
     /// What happened or, in a plan, what will happen.
     pub outcome: Outcome,
-    /// Whether the host changes. This is also true if a health check fails after the change.
+    /// Whether the host changes, or would without [`Self::noop`]. This is also true if a health check
+    /// fails after the change.
     pub changed: bool,
     /// Whether the resource is in a child manifest with `noop`, whose changes are only reported.
     pub noop: bool,
@@ -28,6 +31,8 @@ pub struct Event {
     pub owed: bool,
     /// A unified diff, or the sizes and digests of a binary file.
     pub diff: Option<String>,
+    /// Whether this is a resource's second event, because the check at the end of the run found it undone.
+    pub is_recheck: bool,
     /// The time that the resource took.
     pub duration: Duration,
 }
@@ -57,6 +62,38 @@ pub enum Outcome {
 impl Event {
     pub(super) fn end(&mut self, outcome: Outcome, reason: impl Into<String>) {
         (self.outcome, self.reason) = (outcome, Some(reason.into()));
+    }
+
+    pub(super) fn hide(&mut self, secrets: &Secrets) {
+        let texts = self.actions.iter_mut().chain(&mut self.messages);
+        for text in texts.chain(&mut self.subject).chain(&mut self.reason) {
+            secrets.hide(text);
+        }
+    }
+
+    /// Adds the report of a later piece of the same resource. The worst outcome wins.
+    pub(super) fn merge(&mut self, mut piece: Self) {
+        use Outcome::{AsDesired, Changed, Failed, Skipped, Unknown};
+        let reason = piece.reason.take();
+        match (self.outcome, piece.outcome) {
+            (Failed | Skipped, _) | (_, AsDesired) | (Unknown, Unknown) => {}
+            (_, Skipped) if self.changed => {
+                self.messages
+                    .push(format!("not finished, because of {}", piece.because.join(", ")));
+            }
+            (_, outcome @ (Failed | Skipped | Unknown)) => {
+                (self.outcome, self.reason) = (outcome, reason);
+                self.because.append(&mut piece.because);
+            }
+            (AsDesired, _) => self.outcome = Changed,
+            _ => {}
+        }
+        self.changed = (self.changed || piece.changed) && self.outcome != Unknown;
+        if piece.subject == self.subject {
+            self.actions.append(&mut piece.actions);
+            piece.outcome = AsDesired;
+        }
+        self.absorb(piece);
     }
 
     /// Takes over the report of a group's part.

@@ -2,11 +2,14 @@
 
 mod event;
 mod owed;
+mod recheck;
 mod select;
 mod state;
 mod subscriptions;
 mod turn;
 
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
@@ -24,7 +27,8 @@ use turn::{Record, Turn};
 const LOCKED: Code = "apply-locked";
 const STATE: Code = "apply-state";
 
-/// A plan or an application in progress. Each call of `next` handles one resource.
+/// A plan or an application in progress. Each call of `next` handles one resource, and at the end one
+/// that a later change [undid](Event::is_recheck).
 ///
 /// An application holds the host's lock until it is dropped. It may be dropped at any time.
 pub struct Run<'a> {
@@ -37,6 +41,13 @@ pub struct Run<'a> {
     rehearsal: Option<(Host, Owed)>,
     records: Vec<Option<Record>>,
     next: usize,
+    /// The resources to check once more at the end: those before the last change.
+    to_recheck: Range<usize>,
+    is_whole_host: bool,
+    /// For the id of each resource in pieces, the last selected one.
+    last_pieces: HashMap<&'a str, usize>,
+    /// The events of the pieces so far, by the index of the last one.
+    unfinished: BTreeMap<usize, Event>,
 }
 
 impl<'a> Run<'a> {
@@ -63,7 +74,12 @@ impl<'a> Run<'a> {
         };
         let subscriptions = Subscriptions::new(resources);
         subscriptions.pass_on_debts(&mut owed);
+        let pieces = (0..list.len()).filter(|at| selected[*at] && list[*at].is_piece);
         Ok(Self {
+            last_pieces: pieces.map(|at| (&*list[at].id, at)).collect(),
+            unfinished: BTreeMap::new(),
+            to_recheck: 0..0,
+            is_whole_host: resources.is_whole_host,
             list,
             selected,
             subscriptions,
@@ -91,12 +107,48 @@ impl<'a> Run<'a> {
     }
 
     fn ids(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<&str> {
-        let indices = (0..self.list.len()).filter(|&at| !self.list[at].is_part && is_wanted(at));
+        let reports = |at: usize| !self.list[at].is_part && self.reporter(at) == at;
+        let indices = (0..self.list.len()).filter(|&at| reports(at) && is_wanted(at));
         indices.map(|index| &*self.list[index].id).collect()
+    }
+
+    /// Returns the piece whose turn ends a resource.
+    fn reporter(&self, index: usize) -> usize {
+        let resource = &self.list[index];
+        let last = resource.is_piece.then(|| self.last_pieces.get(&*resource.id));
+        last.flatten().copied().unwrap_or(index)
+    }
+
+    /// Takes turns until a resource ends.
+    fn next_turn(&mut self) -> Option<Event> {
+        let mut parts = Vec::new();
+        while !self.host.options.is_interrupted() || !parts.is_empty() {
+            let index = (self.next..self.list.len()).find(|&index| self.selected[index])?;
+            self.next = index + 1;
+            let mut event = self.take_turn(index);
+            if self.list[index].is_part {
+                parts.push(event);
+                continue;
+            }
+            if matches!(self.list[index].body, Body::Group(_)) {
+                parts.drain(..).for_each(|part| event.absorb(part));
+            }
+            let last = self.reporter(index);
+            if let Some(mut earlier) = self.unfinished.remove(&last) {
+                earlier.merge(event);
+                event = earlier;
+            }
+            if index == last {
+                return Some(event);
+            }
+            self.unfinished.insert(last, event);
+        }
+        None
     }
 
     fn take_turn(&mut self, index: usize) -> Event {
         let resource = &self.list[index];
+        let generation = self.host.generation;
         let noop = resource.mode == Mode::Plan && self.host.options.mode != Mode::Monitor;
         let (host, owed) = if noop {
             let (host, owed) =
@@ -121,6 +173,9 @@ impl<'a> Run<'a> {
         }
         .take();
         self.records[index] = Some(record);
+        if !noop && (event.changed || self.host.generation != generation) {
+            self.to_recheck.end = index;
+        }
         if event.outcome == Outcome::Failed {
             self.next = resource.after_failure.unwrap_or(self.next);
         }
@@ -132,25 +187,20 @@ impl Iterator for Run<'_> {
     type Item = Event;
 
     fn next(&mut self) -> Option<Event> {
-        if self.host.options.is_interrupted() {
-            return None;
-        }
-        let mut parts = Vec::new();
-        loop {
-            let index = (self.next..self.list.len()).find(|&index| self.selected[index])?;
-            self.next = index + 1;
-            let mut event = self.take_turn(index);
-            if self.list[index].is_part {
-                parts.push(event);
-                continue;
-            }
-            if matches!(self.list[index].body, Body::Group(_)) {
-                for part in parts {
-                    event.absorb(part);
-                }
-            }
+        if let Some(event) = self.next_turn() {
             return Some(event);
         }
+        // After an interruption, the changes of the first pieces must still be reported.
+        if let Some((_, event)) = self.unfinished.pop_first() {
+            return Some(event);
+        }
+        while !self.host.options.is_interrupted() {
+            let index = self.to_recheck.next()?;
+            if let Some(event) = self.recheck(index) {
+                return Some(event);
+            }
+        }
+        None
     }
 }
 
@@ -209,7 +259,7 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     let unlisted = list.iter().find(|it| it.desired().is_some_and(|it| !it.knows_paths()));
     host.unlisted = unlisted.map(|resource| resource.id.clone());
     let record = directory.join("owed.json");
-    let own = [record.clone(), directory.join("lock")];
+    let own = [record.clone(), directory.join("lock"), directory];
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();
     state::remove_leftovers(host, &paths).map_err(failed)?;
     for path in paths {

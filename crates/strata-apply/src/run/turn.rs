@@ -1,5 +1,6 @@
 //! One resource's turn: dependencies, gates, check, change, refreshes and health.
 
+use std::collections::BTreeSet;
 use std::mem;
 use std::ops::Range;
 use std::rc::Rc;
@@ -25,8 +26,16 @@ pub(super) struct Record {
     failure: Option<Rc<str>>,
     /// Whether its change failed halfway. Subscribers must not pick up that state.
     is_broken: bool,
-    /// See [`Pending::package`](crate::host::Pending::package).
-    package: Option<Rc<str>>,
+    /// The packages to be installed that it is or depends on.
+    packages: BTreeSet<Rc<str>>,
+    /// Whether it only pretended to change.
+    is_noop: bool,
+}
+
+impl Record {
+    pub(super) const fn has_reached_its_state(&self) -> bool {
+        !matches!(self.outcome, Outcome::Failed | Outcome::Skipped | Outcome::Unknown)
+    }
 }
 
 pub(super) struct Turn<'r> {
@@ -45,23 +54,28 @@ impl<'r> Turn<'r> {
         let (start, resource) = (Instant::now(), self.resource);
         self.host.pending.current = resource.id.clone();
         self.host.secret_names = resource.secrets.clone();
-        self.host.pending.package =
-            self.earlier(resource.dependencies()).find_map(|r| r.package.clone());
+        let dependencies = self.earlier(resource.dependencies());
+        self.record.packages = dependencies.flat_map(|it| &it.packages).cloned().collect();
+        self.host.pending.package = any_of(&self.record.packages);
         self.event.subject = resource.desired().and_then(Desired::subject);
         let result = self.run();
         if let Err(problem) = result.and(self.owed.save(self.host)) {
             self.report(problem);
         }
-        let Self { host, mut event, record, .. } = self;
+        let Self { host, mut event, mut record, .. } = self;
         event.messages = mem::take(&mut host.notes);
-        let texts = event.actions.iter_mut().chain(&mut event.messages);
-        for text in texts.chain(&mut event.subject).chain(&mut event.reason) {
-            resource.secrets.hide(text);
-        }
+        event.hide(&resource.secrets);
         event.duration = start.elapsed();
-        let (id, package) = (resource.id.clone(), host.pending.package.take());
-        let record =
-            Record { id, outcome: event.outcome, changed: event.changed, package, ..record };
+        if host.pending.package.take().is_some_and(|id| id == resource.id) {
+            record.packages.insert(resource.id.clone());
+        }
+        let record = Record {
+            id: resource.id.clone(),
+            outcome: event.outcome,
+            changed: event.changed,
+            is_noop: event.noop,
+            ..record
+        };
         (event, record)
     }
 
@@ -103,14 +117,29 @@ impl<'r> Turn<'r> {
         Ok(true)
     }
 
+    /// Brings one resource to its state, and pays the refreshes that it owes.
+    ///
+    /// A *debt* is a refresh that this resource owes because another one changed, in this run or an
+    /// earlier one. The type's `check` gets the debts as a request to refresh, and answers with the steps
+    /// that are needed. Applying performs them and checks again, so that success is never taken on
+    /// trust. A plan only assumes them. The debts are cleared last, so any failure leaves them for the
+    /// next run.
+    ///
+    /// For example, `file.conf` changes, and `service.web` subscribes to it:
+    ///
+    /// 1. In the file's turn, [`Self::make`] first records that the service owes a refresh, then writes.
+    /// 2. In the service's turn, that debt makes `check` return a restart, which is performed.
+    /// 3. The second `check`, without the debt, finds the service running. Only now is the debt cleared.
     fn converge(&mut self, desired: &dyn Desired) -> Result<()> {
         let causes: Vec<_> = self.earlier(self.resource.subscribes.iter().copied()).collect();
         let mut debts = self.subscriptions.debts(self.index, self.owed);
+        // A restart must not pick up a change that failed halfway. That debt stays.
         for broken in causes.iter().filter(|cause| cause.is_broken) {
             debts.retain(|(cause, _)| **cause != *broken.id);
         }
         let change = desired.check(self.host, refresh(&debts))?;
         if change.steps.is_empty() {
+            // There is nothing to do, unless a cause that the plan could not decide does change.
             if let Some(cause) = causes.iter().find(|cause| cause.outcome == Outcome::Unknown)
                 && self.would_change(desired, Some(Refresh { changed_at: None }))?.is_some()
                 && self.host.is_plan()
@@ -199,7 +228,7 @@ impl<'r> Turn<'r> {
 
     fn sum_up(&mut self, members: Range<usize>) -> Result<()> {
         let members: Vec<_> = self.earlier(members).collect();
-        self.event.changed = members.iter().any(|member| member.changed);
+        self.event.changed = members.iter().any(|it| it.changed && it.is_noop == self.event.noop);
         if let Some(id) = members.iter().find_map(|member| member.failure.as_ref()) {
             let name = if *id == self.resource.id { "a part of it" } else { id };
             return Err(Problem::certain(format!("{name} cannot reach its state")));
@@ -238,6 +267,21 @@ impl<'r> Turn<'r> {
         let records = self.records;
         indices.filter_map(|index| records[index].as_ref())
     }
+}
+
+/// Names the packages, any of which may bring what a resource lacks.
+fn any_of(packages: &BTreeSet<Rc<str>>) -> Option<Rc<str>> {
+    const MAX_NAMED: usize = 4;
+    let mut names: Vec<&str> = packages.iter().map(|id| &**id).collect();
+    if names.len() > MAX_NAMED {
+        return Some("a package that it depends on".into());
+    }
+    let last = names.pop()?;
+    Some(if names.is_empty() {
+        last.into()
+    } else {
+        format!("{} or {last}", names.join(", ")).into()
+    })
 }
 
 fn refresh(debts: &[(String, Debt)]) -> Option<Refresh> {

@@ -88,7 +88,7 @@ impl Declared for User {
         let home = PathBuf::from(self.home.clone().unwrap_or_else(|| format!("/home/{name}")));
         if if *is_present { self.creates_home } else { self.removes_home } {
             let of_home = Claims::of_path(&home, *is_present);
-            claims.provides.extend(of_home.provides);
+            claims.provides.extend(is_present.then_some(Thing::Home(home)));
             claims.removes.extend(of_home.removes);
             claims.needs.extend(of_home.needs);
         }

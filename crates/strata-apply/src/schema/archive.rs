@@ -85,8 +85,10 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
 
 impl Declared for Archive {
     fn claims(&self) -> Claims {
-        let claims =
-            Claims { fills: self.extract_parent.clone(), ..Claims::of_path(&self.path, true) };
+        let claims = Claims {
+            fills: self.extract_parent.iter().cloned().collect(),
+            ..Claims::of_path(&self.path, true)
+        };
         claims.needing(self.access.accounts()).needing(self.extract_parent.clone().map(Thing::Path))
     }
 }

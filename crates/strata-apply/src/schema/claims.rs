@@ -4,6 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::Desired;
 use super::account::Database;
 use super::path::Access;
 use super::service::Name;
@@ -12,6 +13,8 @@ use super::service::Name;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Thing {
     Path(PathBuf),
+    /// The home of a user. Only a new user's is made, and its path may be a guess.
+    Home(PathBuf),
     /// By name, or by the digits of its id.
     Account(Database, String),
     Package(String),
@@ -32,8 +35,10 @@ pub(crate) struct Claims {
     pub(crate) needs: Vec<Thing>,
     /// The directory whose undeclared entries it removes.
     pub(crate) purges: Option<Purged>,
-    /// The directory in which it creates paths that only a run can list.
-    pub(crate) fills: Option<PathBuf>,
+    /// The directories in which it creates entries that only a run can list.
+    pub(crate) fills: Vec<PathBuf>,
+    /// Whether it creates the directories above its path if they are missing.
+    pub(crate) makes_parents: bool,
 }
 
 #[derive(Clone)]
@@ -46,6 +51,24 @@ pub(crate) struct Purged {
 pub(crate) trait Declared {
     fn claims(&self) -> Claims {
         Claims::default()
+    }
+
+    /// What a bundle does for the resource in further turns, so that others can come in between.
+    fn later_pieces(&self) -> Vec<Box<dyn Desired>> {
+        Vec::new()
+    }
+}
+
+impl Thing {
+    pub(crate) fn path(&self) -> Option<&Path> {
+        if let Self::Path(path) = self { Some(path) } else { None }
+    }
+}
+
+impl Purged {
+    /// Whether the entries of a directory are purged.
+    pub(crate) fn reaches(&self, directory: &Path) -> bool {
+        directory == self.directory || self.is_recursive && directory.starts_with(&self.directory)
     }
 }
 

@@ -6,6 +6,7 @@ pub(crate) mod account;
 pub(crate) mod archive;
 pub(crate) mod claims;
 pub(crate) mod command;
+pub(crate) mod directory;
 pub(crate) mod download;
 pub(crate) mod line;
 pub(crate) mod mount;
@@ -25,7 +26,7 @@ pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
 
 pub(crate) const TYPES: [(&str, Reader); 15] = [
     ("archive", archive::read),
-    ("directory", path::read_directory),
+    ("directory", directory::read),
     ("exec", command::read_exec),
     ("file", path::read_file),
     ("group", account::read_group),

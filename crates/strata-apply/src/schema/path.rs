@@ -1,9 +1,9 @@
-//! The properties of a `file`, `directory` and `symlink`.
+//! The properties of a `file` and a `symlink`, and those that all paths share.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::claims::{Claims, Declared, Purged};
+use super::claims::{Claims, Declared, Thing};
 use super::command::Command;
 use super::{Desired, download};
 use crate::properties::{Properties, scalar};
@@ -14,6 +14,8 @@ pub(crate) struct File {
     pub(crate) access: Access,
     pub(crate) validate: Option<Command>,
     pub(crate) in_place: bool,
+    /// Whether a file that exists gets the content too.
+    pub(crate) replaces: bool,
 }
 
 pub(crate) enum Source {
@@ -28,17 +30,12 @@ pub(crate) struct Content {
     pub(crate) is_secret: bool,
 }
 
-pub(crate) struct Directory {
-    pub(crate) path: PathBuf,
-    pub(crate) absent: Option<Absent>,
-    pub(crate) access: Access,
-    pub(crate) purge: bool,
-}
-
 pub(crate) struct Symlink {
     pub(crate) path: PathBuf,
     /// `None` if the link is to be absent.
     pub(crate) target: Option<String>,
+    /// Whether the link may take the place of a file.
+    pub(crate) replaces_file: bool,
 }
 
 /// A path with `ensure = "absent"`.
@@ -63,6 +60,7 @@ pub(super) fn read_file(p: &mut Properties<'_>) -> Box<dyn Desired> {
         access: Access::read(p),
         validate: Command::read(p, "validate", false),
         in_place: p.flag("in_place"),
+        replaces: p.bool("replace").unwrap_or(true),
     };
     if file.validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
         let help = "write `%` for its path, for example `visudo -cf %`";
@@ -100,13 +98,6 @@ fn read_source(p: &mut Properties<'_>) -> Option<Source> {
         .or(source)
 }
 
-pub(super) fn read_directory(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.choice("provider", &[("posix", ())]);
-    let path = p.managed_path();
-    let absent = Absent::read(p, &path);
-    Box::new(Directory { path, absent, access: Access::read(p), purge: p.flag("purge") })
-}
-
 pub(super) fn read_symlink(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.choice("provider", &[("posix", ())]);
     let (path, target, is_present) = (p.managed_path(), p.string("target"), p.is_present());
@@ -116,7 +107,11 @@ pub(super) fn read_symlink(p: &mut Properties<'_>) -> Box<dyn Desired> {
     if target.as_deref() == Some("") {
         p.invalid("target", "`target` is empty", "give the path that the link points to");
     }
-    Box::new(Symlink { path, target: target.filter(|_| is_present) })
+    Box::new(Symlink {
+        path,
+        target: target.filter(|_| is_present),
+        replaces_file: p.flag("force"),
+    })
 }
 
 impl Absent {
@@ -144,23 +139,32 @@ impl Access {
             }
             Some(account)
         });
-        Self { owner, group, mode: read_mode(p) }
+        Self { owner, group, mode: read_mode(p, "mode") }
     }
 }
 
-fn read_mode(p: &mut Properties<'_>) -> Option<u32> {
-    let value = p.value("mode")?;
+pub(super) fn read_mode(p: &mut Properties<'_>, name: &'static str) -> Option<u32> {
+    let value = p.value(name)?;
     let Some(text) = value.as_str() else {
-        p.invalid("mode", "`mode` must be a string", "quote the mode, for example \"0644\"");
+        let help = "quote the mode, for example \"0644\"";
+        p.invalid(name, format!("`{name}` must be a string"), help);
         return None;
     };
     let digits = text.strip_prefix("0o").or(text.strip_prefix("0O")).unwrap_or(text);
     let is_valid = matches!(digits.len(), 3 | 4) && !digits.starts_with('+');
     let mode = u32::from_str_radix(digits, 8).ok().filter(|_| is_valid);
     if mode.is_none() {
-        p.invalid("mode", "`mode` must be 3 or 4 octal digits", "for example \"0644\"");
+        p.invalid(name, format!("`{name}` must be 3 or 4 octal digits"), "for example \"0644\"");
     }
     mode
+}
+
+impl File {
+    /// A file with this content, for a type that computes it. Its `check` does the rest.
+    pub(crate) fn with_content(path: PathBuf, content: Content, access: Access) -> Self {
+        let source = Some(Source::Given(content));
+        Self { path, source, access, validate: None, in_place: false, replaces: true }
+    }
 }
 
 impl Declared for File {
@@ -169,17 +173,14 @@ impl Declared for File {
     }
 }
 
-impl Declared for Directory {
-    fn claims(&self) -> Claims {
-        let purged = Purged { directory: self.path.clone(), is_recursive: false };
-        let claims = Claims::of_path(&self.path, self.absent.is_none());
-        Claims { purges: self.purge.then_some(purged), ..claims }.needing(self.access.accounts())
-    }
-}
-
 impl Declared for Symlink {
     fn claims(&self) -> Claims {
-        Claims::of_path(&self.path, self.target.is_some())
+        // A link to a file that failed would lead nowhere.
+        let target = self.target.as_ref().map(|target| {
+            let path = self.path.with_file_name("").join(target);
+            Thing::Path(strata_go::path::clean(&path.to_string_lossy()).into())
+        });
+        Claims::of_path(&self.path, self.target.is_some()).needing(target)
     }
 }
 

@@ -3,6 +3,7 @@
 mod bundle;
 #[cfg(unix)]
 mod manifest;
+mod relations;
 mod resource;
 
 pub use bundle::Warnings;

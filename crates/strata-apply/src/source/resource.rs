@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 
 use crate::Mode;
 use crate::properties::{Properties, one_of, suggestion};
+use crate::schema::claims::{Claims, Declared};
 use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
 use crate::secret::Secrets;
@@ -46,6 +47,8 @@ pub(crate) struct Resource<'a> {
     pub(crate) after_failure: Option<usize>,
     /// Whether its group reports for it.
     pub(crate) is_part: bool,
+    /// Whether it is one of several turns of a resource. The last one reports for all.
+    pub(crate) is_piece: bool,
     /// Marked values that its messages may quote.
     pub(crate) secrets: Secrets,
 }
@@ -73,6 +76,7 @@ impl<'a> Resource<'a> {
             mode: Mode::Apply,
             after_failure: None,
             is_part: false,
+            is_piece: false,
             secrets: Secrets::default(),
         }
     }
@@ -97,6 +101,35 @@ impl<'a> Resource<'a> {
         }
     }
 
+    pub(crate) fn claims(&self) -> Claims {
+        self.desired().map(Declared::claims).unwrap_or_default()
+    }
+
+    /// Returns the resource, followed by its later pieces. `at` is its index.
+    pub(super) fn into_pieces(mut self, at: usize) -> Vec<Self> {
+        let later = self.desired().map(Declared::later_pieces).unwrap_or_default();
+        let health_checks = std::mem::take(&mut self.health_checks);
+        self.is_piece = !later.is_empty();
+        let mut pieces = vec![self];
+        for desired in later {
+            let Self { id, span, secrets, .. } = &pieces[0];
+            let piece = Self::new(id, Body::Single(desired));
+            pieces.push(Self {
+                span: *span,
+                secrets: secrets.clone(),
+                requires: vec![at],
+                is_piece: true,
+                ..piece
+            });
+        }
+        let end = at + pieces.len() - 1;
+        if let Some(last) = pieces.last_mut() {
+            last.requires.extend(at..end);
+            last.health_checks = health_checks;
+        }
+        pieces
+    }
+
     #[cfg(unix)]
     pub(crate) fn paths(&self) -> Vec<std::path::PathBuf> {
         match &self.body {
@@ -114,7 +147,7 @@ impl<'a> Resource<'a> {
 }
 
 pub(crate) fn unknown_type(ty: &str, known: &[&str]) -> Diagnostic {
-    let skip = || "pass `--skip-unknown` to apply the other resources".to_owned();
+    let skip = || "`plan` and `apply` refuse it, unless they get `--skip-unknown`".to_owned();
     Diagnostic::error("resource-type", format!("unknown resource type `{ty}`"))
         .note(format!("expected {}", one_of(known.iter().copied())))
         .hint(suggestion(ty, known.iter().copied()).unwrap_or_else(skip))

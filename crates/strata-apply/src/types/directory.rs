@@ -6,9 +6,9 @@ use super::path::{self, PathStep, SETGID};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::Change;
-use crate::host::{Attributes, FileKind, Host};
+use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::{Problem, Result};
-use crate::schema::path::Directory;
+use crate::schema::directory::Directory;
 
 impl Desired for Directory {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -26,12 +26,9 @@ impl Desired for Directory {
         };
         let (entry, new) = (host.files.entry(&self.path)?, self.attributes(host, old)?);
         let change = path::check_attributes(host, &entry, &target, new)?;
-        match (self.purge, entry.is_link()) {
-            (false, _) => Ok(change),
-            (true, false) => purge(host, &target.path, change),
-            (true, true) => {
-                Err(entry.is_not("a directory").help("set `purge` on the link's target instead"))
-            }
+        match &self.sweep {
+            Some(sweep) if self.sweeps_at_once => sweep.add_to(host, change),
+            _ => Ok(change),
         }
     }
 
@@ -89,21 +86,28 @@ pub(crate) fn purge(host: &Host, directory: &Path, mut change: Change) -> Result
         if matches!(entry.kind(), Some(FileKind::File | FileKind::Link(_)))
             && !host.manages(&entry.path)
         {
-            if let Some(id) = &host.unlisted {
-                let message =
-                    format!("cannot purge `{}`: {id} may manage it", entry.path.display());
-                return Err(Problem::certain(message)
-                    .help("restore that resource's source, or remove the resource"));
-            }
-            host.files.require_writable(directory)?;
-            change.outcome = Outcome::Changed;
-            change = change
-                .action(format!("removes {}", entry.path.display()))
-                .step(PathStep::Remove { path: entry.path, with_contents: false });
+            add_removal(host, &entry, &mut change)?;
         }
     }
     if change.steps.is_empty() {
         host.pending.require_no_opaque("add files to purge")?;
     }
     Ok(change)
+}
+
+/// Adds the removal of an unmanaged file, link or emptied directory.
+pub(super) fn add_removal(host: &Host, entry: &Entry, change: &mut Change) -> Result<()> {
+    if let Some(id) = &host.unlisted {
+        let message = format!("cannot purge `{}`: {id} may manage it", entry.path.display());
+        return Err(Problem::certain(message)
+            .help("restore that resource's source, or remove the resource"));
+    }
+    host.files.require_writable(entry.parent())?;
+    host.files.require_changeable(entry)?;
+    change.outcome = Outcome::Changed;
+    change.actions.push(format!("removes {}", entry.path.display()));
+    change
+        .steps
+        .push(Box::new(PathStep::Remove { path: entry.path.clone(), with_contents: false }));
+    Ok(())
 }

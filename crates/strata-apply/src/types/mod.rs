@@ -12,6 +12,7 @@ pub(crate) mod package;
 pub(crate) mod path;
 pub(crate) mod service;
 mod ssh_key;
+mod sweep;
 mod symlink;
 mod sysctl;
 mod user;

@@ -17,6 +17,10 @@ impl Desired for Symlink {
         let old = match entry.kind() {
             None => None,
             Some(FileKind::Link(old)) => Some(old.as_os_str()),
+            Some(FileKind::File) if self.replaces_file && self.target.is_some() => None,
+            Some(FileKind::File) if self.target.is_some() => {
+                return Err(entry.is_not("a symbolic link").help("set `force` to replace it"));
+            }
             Some(_) => return Err(path::in_the_way(&entry, "a symbolic link")),
         };
         let Some(target) = &self.target else {
@@ -26,6 +30,9 @@ impl Desired for Symlink {
             Some(old) if old == target.as_str() => return Ok(Change::none()),
             Some(old) => Change::new(Outcome::Changed)
                 .action(format!("target {} -> {target}", old.display())),
+            None if entry.exists() => {
+                Change::new(Outcome::Changed).action(format!("replaces the file, target {target}"))
+            }
             None => Change::new(Outcome::Created).action(format!("target {target}")),
         };
         path::require_parent(host, &entry)?;

@@ -26,6 +26,9 @@ pub(crate) struct ProjectArgs {
     /// A YAML or JSON file of variables, which replace those from the layers
     #[arg(long, value_name = "FILE", help_heading = "Data")]
     vars_file: Option<PathBuf>,
+    /// Treat warnings about resources as errors
+    #[arg(long)]
+    strict: bool,
 }
 
 #[derive(clap::Args, Debug)]

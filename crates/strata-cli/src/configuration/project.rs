@@ -23,6 +23,7 @@ pub(crate) struct Project<'s> {
     inputs: Inputs<'s>,
     interrupt: &'static AtomicBool,
     warnings: Warnings,
+    is_strict: bool,
 }
 
 impl<'s> Project<'s> {
@@ -59,7 +60,13 @@ impl<'s> Project<'s> {
             layers.clone(),
         )?
         .with_sops(layers);
-        Ok(Self { configuration, inputs, interrupt, warnings: Warnings::default() })
+        Ok(Self {
+            configuration,
+            inputs,
+            interrupt,
+            warnings: Warnings::default(),
+            is_strict: args.strict,
+        })
     }
 
     /// `host` tells the hosts of a fleet apart in [`Project::warnings`].
@@ -92,8 +99,12 @@ impl<'s> Project<'s> {
 
     fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Catalog, Failure> {
         let catalog = self.configuration.compile(facts, values, self.interrupt)?;
-        self.warnings.check(host, &catalog, &self.configuration);
-        Ok(catalog)
+        if !self.is_strict {
+            self.warnings.check(host, &catalog, &self.configuration);
+            return Ok(catalog);
+        }
+        let errors = Warnings::as_errors(&catalog, &self.configuration);
+        if errors.is_empty() { Ok(catalog) } else { Err(Failure::of_configuration(errors)) }
     }
 }
 

@@ -190,7 +190,7 @@ fn commands_run_inside_an_image() {
 fn an_unknown_type_refuses_the_run_unless_skipped() {
     let host = Host::folder();
     host.hcl("resource \"cron\" \"a\" {}\nresource \"file\" \"b\" {\npath = \"/b\"\ndepends_on = [resource.cron.a]\n}");
-    host.apply().exits(2).says("`symlink` or `user`");
+    host.apply().exits(2).says("`sysctl` or `user`");
     assert!(!host.exists("/b"));
     host.strata(&["apply", "source", "--skip-unknown"]).exits(0).says("cron.a  skipped");
     assert!(host.exists("/b"));

@@ -2,32 +2,47 @@
 
 #[cfg(unix)]
 mod host;
+mod order;
 mod warnings;
 
 use std::cell::OnceCell;
 use std::collections::HashMap;
+use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_manifest::Catalog;
 use strata_value::{Key, Value};
 
+use super::relations::Relations;
 use super::resource::{Body, Resource, Resources, unknown_type};
 use crate::properties::{Dialect, Properties};
 use crate::schema::{self, TYPES};
 
 pub use warnings::Warnings;
 
+/// An earlier release skipped these as unknown, so a project may use the names for types of its own.
+const NEWER_TYPES: [&str; 6] = ["ini_setting", "line", "mount", "repository", "ssh_key", "sysctl"];
+
 impl Resources<'_> {
-    /// Validates a catalog. With `skip_unknown`, resources of unknown types count as met.
+    /// Validates a catalog, and derives the order of its resources. With `skip_unknown`, resources of unknown types count as met.
     pub fn of_catalog(catalog: &Catalog, skip_unknown: bool) -> Result<Self, Diagnostics> {
         let mut resources = Self { is_whole_host: true, ..Self::default() };
         let (loader, mut errors) = (Loader::new(catalog), Diagnostics::new());
+        let mut loaded = Vec::new();
         for at in 0..catalog.resources.len() {
             match loader.load(at, skip_unknown) {
-                Ok(resource) => resources.list.push(resource),
+                Ok(resource) => loaded.push(resource),
                 Err(more) => errors.extend(more),
             }
         }
+        if !errors.is_empty() {
+            return Err(errors);
+        }
+        let (list, split) = in_pieces(loaded);
+        let relations = Relations::of(&list);
+        errors.extend(relations.contradictions().iter().map(|it| it.diagnostic(&list)));
+        resources.list = order::sort(list, &relations, &split);
+
         let attributes = catalog.resources.iter().flat_map(|resource| resource.attributes.iter());
         let outputs = catalog.outputs.iter().map(|output| &output.value);
         for value in attributes.map(|entry| &entry.value).chain(outputs) {
@@ -35,6 +50,23 @@ impl Resources<'_> {
         }
         if errors.is_empty() { Ok(resources) } else { Err(errors) }
     }
+}
+
+/// Adds the later pieces of each resource. Also returns the indices of those that have several.
+fn in_pieces(whole: Vec<Resource<'_>>) -> (Vec<Resource<'_>>, Vec<Range<usize>>) {
+    let (mut list, mut starts, mut split) = (Vec::new(), Vec::new(), Vec::new());
+    for mut resource in whole {
+        for other in resource.requires.iter_mut().chain(&mut resource.subscribes) {
+            *other = starts[*other];
+        }
+        let start = list.len();
+        starts.push(start);
+        list.extend(resource.into_pieces(start));
+        if list.len() > start + 1 {
+            split.push(start..list.len());
+        }
+    }
+    (list, split)
 }
 
 type Loaded<'a> = Result<Resource<'a>, Diagnostics>;
@@ -53,7 +85,9 @@ impl<'c> Loader<'c> {
     fn load<'a>(&self, at: usize, skip_unknown: bool) -> Loaded<'a> {
         let declared = &self.catalog.resources[at];
         let (id, ty) = (&*declared.id, declared.ty.as_str().unwrap_or_default());
-        let mut resource = match self.read(at, Span::NONE, false) {
+        let is_free_form =
+            |read: &Loaded<'_>| read.is_err() && skip_unknown && NEWER_TYPES.contains(&ty);
+        let mut resource = match self.read(at, Span::NONE, false).filter(|it| !is_free_form(it)) {
             Some(read) => read?,
             None if skip_unknown => {
                 let path = declared
@@ -84,7 +118,7 @@ impl<'c> Loader<'c> {
         let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
         p.is_brief = is_brief;
         p.instead_of("require", "write `depends_on`");
-        p.instead_of("notify", "add `subscribe` to the other resource");
+        p.instead_of("notify", "list resources in it, without quotes");
         p.instead_of("state", "write `ensure`");
         let mut subscribes = Vec::new();
         if p.value("subscribe")

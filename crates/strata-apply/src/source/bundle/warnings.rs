@@ -8,10 +8,13 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
 use strata_manifest::{Catalog, Configuration, InstanceKey, Resource};
 use strata_value::Key;
 
-use super::Loader;
+use super::{Loader, in_pieces};
+use crate::schema::TYPES;
+use crate::source::relations::Relations;
+use crate::source::resource::unknown_type;
 
-/// Warnings about the properties and values that a run would refuse, and about resources that
-/// manage the same thing. Unknown types are free-form.
+/// Warnings about the properties and values that a run would refuse, and about unknown types,
+/// and about resources that manage the same thing or contradict each other.
 #[derive(Default)]
 pub struct Warnings(Mutex<Tally>);
 
@@ -38,10 +41,24 @@ impl Warnings {
         let loader = Loader::new(catalog);
         let errors =
             |at, is_brief| loader.read(at, locate(&catalog.resources[at]), is_brief)?.err();
-        // Suggestions cost more than compiling the host, so only warnings that are kept get them.
-        let all = 0..catalog.resources.len();
-        let invalid: Vec<_> = all.filter_map(|at| Some((at, errors(at, true)?))).collect();
-        let overlaps: Vec<_> = overlaps(catalog, locate).collect();
+        let (mut valid, mut invalid, mut others) = (Vec::new(), Vec::new(), Vec::new());
+        for (at, declared) in catalog.resources.iter().enumerate() {
+            // Suggestions cost more than compiling the host, so only warnings that are kept get them.
+            match loader.read(at, locate(declared), true) {
+                Some(Ok(mut resource)) => {
+                    // Their indices would be wrong without the invalid ones, and order does not matter here.
+                    resource.requires.clear();
+                    resource.subscribes.clear();
+                    valid.push(resource);
+                }
+                Some(Err(brief)) => invalid.push((at, brief)),
+                None => others.push(declared),
+            }
+        }
+        let (list, _) = in_pieces(valid);
+        let mut overlaps: Vec<_> = overlaps(catalog, locate).collect();
+        overlaps
+            .extend(Relations::of(&list).contradictions().iter().map(|it| it.diagnostic(&list)));
 
         let mut tally = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         tally.hosts += 1;
@@ -51,9 +68,26 @@ impl Warnings {
                 tally.count(host, brief, || full.iter().nth(nth).cloned());
             }
         }
+        for declared in others {
+            let ty = declared.ty.as_str().unwrap_or_default();
+            let brief = Diagnostic::error("resource-type", ty).at(locate(declared), "");
+            let full = || unknown_type(ty, &TYPES.map(|(name, _)| name)).at(locate(declared), "");
+            tally.count(host, brief, || Some(full().path(&*declared.id)));
+        }
         for overlap in overlaps {
             tally.count(host, overlap.clone(), || Some(overlap));
         }
+    }
+
+    /// Returns the warnings about one catalog, as errors.
+    pub fn as_errors(catalog: &Catalog, configuration: &Configuration) -> Diagnostics {
+        let own = Self::default();
+        own.check("", catalog, configuration);
+        let mut errors = Diagnostics::new();
+        errors.extend(
+            own.list().into_iter().map(|it| Diagnostic { severity: Severity::Error, ..it }),
+        );
+        errors
     }
 
     /// Lists the warnings in source order. One that only some hosts have names the first of them.

@@ -7,6 +7,7 @@ mod child;
 mod gate;
 mod late;
 mod load;
+mod order;
 mod scaffold;
 mod scope;
 mod single;
@@ -106,6 +107,7 @@ impl<'a> ManifestSource<'a> {
             scope,
             &Inherited { requires: Vec::new(), gates: Vec::new(), mode, depth: 0 },
         );
+        order::check(loader);
         Ok(messages)
     }
 }

@@ -10,7 +10,7 @@ use super::{Desired, Refresh};
 use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::Result;
-use crate::schema::path::{Access, Content, File, Source};
+use crate::schema::path::{Content, File, Source};
 
 use write::Write;
 
@@ -30,6 +30,10 @@ impl Desired for File {
             if is_public(host, &entry, attributes) {
                 host.note("warning: every user can read this sensitive content; set `mode`");
             }
+        }
+        let content = content.filter(|_| self.replaces || !old.exists());
+        if !self.replaces && !old.exists() {
+            host.pending.require_known(&old.path)?;
         }
         let differs = match &content {
             Some(new) if old.exists() => {
@@ -71,11 +75,6 @@ impl Desired for File {
 }
 
 impl File {
-    /// A file with this content, for a type that computes it from the old one. Its `check` does the rest.
-    pub(crate) fn with_content(path: PathBuf, content: Content, access: Access) -> Self {
-        Self { path, source: Some(Source::Given(content)), access, validate: None, in_place: false }
-    }
-
     fn replace(
         &self,
         host: &mut Host,

@@ -11,14 +11,15 @@ use crate::schema::path::Absent;
 use crate::types::{Desired, Refresh};
 
 impl Absent {
-    fn require_no_mount(&self, host: &Host, entry: &Entry) -> Result<()> {
+    fn require_removable(&self, host: &Host, entry: &Entry) -> Result<()> {
+        host.files.require_changeable(entry)?;
         if disk::is_mount_point(&host.files, &entry.path) {
             let message = format!("`{}` is a mount point", entry.path.display());
             return Err(Problem::new(message).help("unmount it first"));
         }
         if self.force && entry.is_directory() {
             for inner in host.files.list(&entry.path)? {
-                self.require_no_mount(host, &inner)?;
+                self.require_removable(host, &inner)?;
             }
         }
         Ok(())
@@ -33,10 +34,9 @@ impl Desired for Absent {
             return Ok(Change::none());
         }
         host.pending.require_known(&entry.path)?;
-        entry.require_direct()?;
         host.files.require_writable(entry.parent())?;
         let name = entry.path.display();
-        self.require_no_mount(host, &entry)?;
+        self.require_removable(host, &entry)?;
         let mut change = Change::new(Outcome::Removed);
         if entry.is_directory() && !host.files.list(&entry.path)?.is_empty() {
             if !self.force {

@@ -86,7 +86,7 @@ pub(crate) fn check_attributes(
             Problem::new(message).help(format!("manage `{}` instead", target.path.display()))
         );
     }
-    entry.require_direct()?;
+    host.files.require_changeable(entry)?;
     host.files.require_not_read_only(&entry.path)?;
     let actions = attribute_actions(host, target.attributes(), new)?;
     let step = PathStep::SetAttributes(entry.path.clone(), new);

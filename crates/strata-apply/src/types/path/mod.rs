@@ -16,7 +16,7 @@ pub(crate) const SETGID: u32 = 0o2000;
 
 /// Fails unless the entry's directory exists and can be written to. Returns the directory.
 pub(crate) fn require_parent(host: &mut Host, entry: &Entry) -> Result<Entry> {
-    entry.require_direct()?;
+    host.files.require_changeable(entry)?;
     let parent = host.files.target(entry.parent())?;
     let name = parent.path.display();
     match (parent.kind(), &host.pending.package) {
@@ -25,7 +25,7 @@ pub(crate) fn require_parent(host: &mut Host, entry: &Entry) -> Result<Entry> {
         (None, Some(package)) => host.note(format!("`{name}` must come with {package}")),
         (None, None) => {
             return Err(Problem::new(format!("the directory `{name}` does not exist"))
-                .help("declare the directory, and make this resource depend on it"));
+                .help("declare the directory, or depend on the package that has it"));
         }
         (Some(_), _) => return Err(parent.is_not("a directory")),
     }
@@ -48,8 +48,8 @@ pub(crate) fn missing_directories(host: &Host, path: &Path) -> Result<Vec<(PathB
     for path in path.ancestors() {
         let target = host.files.target(path)?;
         if target.is_directory() {
+            target.require_direct()?;
             if !missing.is_empty() {
-                target.require_direct()?;
                 host.files.require_writable(&target.path)?;
             }
             let attributes = inherited(target.attributes(), 0o755, true);

@@ -32,9 +32,11 @@ impl Step for PathStep {
                 label(host, &directory, path, "dir")?;
                 set(directory, *attributes).and_then(|()| new.commit()).or_cannot("create", path)
             }
-            Self::SetAttributes(path, attributes) => disk::open(files, path, OFlags::RDONLY)
-                .and_then(|file| set(file, *attributes))
-                .or_cannot("set the attributes of", path),
+            Self::SetAttributes(path, attributes) => {
+                disk::open_in_place(files, path, OFlags::RDONLY)
+                    .and_then(|file| set(file, *attributes))
+                    .or_cannot("set the attributes of", path)
+            }
             Self::Link { path, target } => Temporary::link(files, path, target)
                 .and_then(Temporary::commit)
                 .or_cannot("create", path),

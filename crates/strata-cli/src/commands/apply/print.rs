@@ -30,7 +30,8 @@ pub(super) struct Printer {
     mode: Mode,
     global: Global,
     color: bool,
-    outcomes: Vec<Outcome>,
+    /// With the id of each resource.
+    outcomes: Vec<(String, Outcome)>,
     /// Counts changes of any kind, including those of resources that then fail.
     changes: usize,
     /// A closed output must not stop a run halfway, so the error waits for the end.
@@ -45,11 +46,13 @@ impl Printer {
 
     pub(super) fn event(&mut self, event: &Event) {
         self.changes += usize::from(event.changed && !event.noop);
-        self.outcomes.push(if event.noop && event.changed {
-            Outcome::Skipped
-        } else {
-            event.outcome
-        });
+        if event.is_recheck
+            && let Some(at) = self.outcomes.iter().rposition(|(id, _)| *id == event.resource)
+        {
+            self.outcomes.remove(at);
+        }
+        let outcome = if event.noop && event.changed { Outcome::Skipped } else { event.outcome };
+        self.outcomes.push((event.resource.clone(), outcome));
         if self.format == Format::Json {
             return self.write(&object(event).to_string());
         }
@@ -127,6 +130,9 @@ impl Printer {
         let actions = event.actions.join(", ");
         match (&event.reason, event.outcome) {
             (Some(reason), Outcome::Skipped) => format!("skipped: {reason}"),
+            (Some(reason), Outcome::Unknown) if !actions.is_empty() => {
+                format!("{actions}; {reason}")
+            }
             (Some(reason), _) if event.changed => format!("changed, but {reason}"),
             (Some(reason), _) => reason.clone(),
             (None, Outcome::Refreshed) => {
@@ -159,7 +165,7 @@ impl Printer {
     }
 
     fn count(&self, outcome: Outcome) -> usize {
-        self.outcomes.iter().filter(|seen| **seen == outcome).count()
+        self.outcomes.iter().filter(|(_, seen)| *seen == outcome).count()
     }
 
     /// Escapes control characters, so that a file or a program cannot forge or hide a line.
@@ -189,13 +195,14 @@ impl Printer {
 fn object(event: &Event) -> Json {
     let mut object = json!({ "resource": event.resource });
     let flags = [
-        ("changed", event.changed),
+        ("changed", event.changed && !event.noop),
         ("failed", event.outcome == Outcome::Failed),
         ("skipped", event.outcome == Outcome::Skipped),
         // Also if a health check fails afterwards.
-        ("refreshed", event.changed && !event.because.is_empty()),
+        ("refreshed", event.changed && !event.noop && !event.because.is_empty()),
         ("unknown", event.outcome == Outcome::Unknown),
         ("noop", event.noop),
+        ("recheck", event.is_recheck),
     ];
     for (name, _) in flags.into_iter().filter(|(_, is_set)| *is_set) {
         object[name] = true.into();

@@ -1,7 +1,9 @@
 //! Promises that span all resource types.
 
+mod converged;
 mod idle;
 mod killed;
+mod random;
 mod secrets;
 mod true_plan;
 

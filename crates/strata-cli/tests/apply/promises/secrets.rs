@@ -23,7 +23,7 @@ const RESOURCES: &[(&str, &str)] = &[
     ("file.removed", r#"path = "/srv/t/removed"; ensure = "absent""#),
     ("file.bad_content", r#"path = "/srv/t/a"; content = "§"; validate = "cat % /missing""#),
     ("file.bad_parent", r#"path = "/srv/t/missing/a"; content = "§""#),
-    ("directory.bad_path", r#"path = "/etc/passwd/§""#),
+    ("directory.bad_path", r#"path = "/etc/group/§""#),
     ("symlink.bad_path", r#"path = "/etc/passwd"; target = "§""#),
     ("exec.script", r#"command = "echo §"; provider = "shell"; logoutput = true"#),
     ("exec.guards", r#"command = ":"; provider = "shell"; onlyif = "echo §"; unless = "! echo §""#),
