@@ -1,5 +1,6 @@
 //! The properties of a `user` and a `group`.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -15,10 +16,12 @@ const MAX_NAME_BYTES: usize = 32;
 /// No password matches a hash that starts with one of these (`shadow(5)`).
 pub(crate) const LOCKS: [char; 2] = ['!', '*'];
 
+#[derive(Clone)]
 pub(crate) struct User {
     pub(crate) identity: Identity,
     pub(crate) group: Option<String>,
     pub(crate) groups: Vec<String>,
+    pub(crate) has_exclusive_groups: bool,
     pub(crate) home: Option<String>,
     pub(crate) shell: Option<String>,
     pub(crate) comment: Option<String>,
@@ -27,8 +30,14 @@ pub(crate) struct User {
     pub(crate) removes_home: bool,
 }
 
-pub(crate) struct Group(pub(crate) Identity);
+#[derive(Clone)]
+pub(crate) struct Group {
+    pub(crate) identity: Identity,
+    /// Without repeats. `None` if they are not managed.
+    pub(crate) members: Option<Vec<String>>,
+}
 
+#[derive(Clone)]
 pub(crate) struct Identity {
     pub(crate) database: Database,
     pub(crate) name: String,
@@ -61,6 +70,7 @@ pub(super) fn read_user(p: &mut Properties<'_>) -> Box<dyn Desired> {
         identity: Identity::read(p, Database::Users),
         group: p.parse("group", "a group name or id", group),
         groups: groups.unwrap_or_default(),
+        has_exclusive_groups: p.flag("exclusive_groups"),
         home,
         shell,
         comment: p.parse("comment", "a string without `:` or control characters", field),
@@ -71,8 +81,13 @@ pub(super) fn read_user(p: &mut Properties<'_>) -> Box<dyn Desired> {
 }
 
 pub(super) fn read_group(p: &mut Properties<'_>) -> Box<dyn Desired> {
-    p.instead_of("members", "add the group to `groups` of each `user`");
-    Box::new(Group(Identity::read(p, Database::Groups)))
+    p.require_public("members");
+    let members = p.parse("members", "a list of user names", |value| {
+        let names = value.as_seq()?.iter().map(|name| group(name).filter(|it| !is_number(it)));
+        names.collect::<Option<BTreeSet<_>>>()
+    });
+    let identity = Identity::read(p, Database::Groups);
+    Box::new(Group { identity, members: members.map(Vec::from_iter) })
 }
 
 impl Declared for User {
@@ -97,8 +112,9 @@ impl Declared for User {
 }
 
 impl Declared for Group {
+    /// It does not need its members, who may need it. A user that comes later joins by itself.
     fn claims(&self) -> Claims {
-        self.0.claims()
+        self.identity.claims()
     }
 }
 

@@ -17,31 +17,43 @@ pub(super) fn key(name: &str) -> String {
 
 impl Desired for Group {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
-        match (self.0.find(host)?, self.0.is_present) {
-            (None, false) => Ok(Change::none()),
+        let change = match (self.identity.find(host)?, self.identity.is_present) {
+            (None, false) => return Ok(Change::none()),
+            (Some(old), false) => return remove(host, &old),
             (None, true) => {
-                let (group, mut edit, change) = self.0.create(host)?;
-                edit.writes(Groups, group);
-                Ok(change.step(edit.of(&self.0.name)))
+                let (group, mut edit, change) = self.identity.create(host)?;
+                edit.writes(Groups, group.clone());
+                let gid = group.id;
+                self.set_members(host, group, gid, change.step(edit.of(&self.identity.name)))?
             }
-            (Some(old), true) => self.modify(host, &old),
-            (Some(old), false) => remove(host, &old),
-        }
+            (Some(old), true) => {
+                let (group, change) = self.renumber(host, &old)?;
+                self.set_members(host, group, old.id, change)?
+            }
+        };
+        Ok(if change.steps.is_empty() { Change::none() } else { change })
+    }
+
+    fn prepare(&self, host: &mut Host) -> Result<()> {
+        self.declare(host)
     }
 
     fn subject(&self) -> Option<String> {
-        Some(self.0.name.clone())
+        Some(self.identity.name.clone())
     }
 
     fn key(&self) -> Option<String> {
-        Some(key(&self.0.name))
+        Some(key(&self.identity.name))
     }
 }
 
 impl Group {
-    fn modify(&self, host: &mut Host, old: &Account) -> Result<Change> {
+    fn renumber(&self, host: &mut Host, old: &Account) -> Result<(Account, Change)> {
         let mut new = old.clone();
-        let Some(action) = self.0.renumber(host, &mut new)? else { return Ok(Change::none()) };
+        let change = Change::new(Outcome::Changed);
+        let Some(action) = self.identity.renumber(host, &mut new)? else {
+            return Ok((new, change));
+        };
         require_local(Groups, old)?;
         let mut edit = Edit::new(host, "groupmod")?;
         edit.args(["--gid", &new.id.to_string()]);
@@ -49,8 +61,8 @@ impl Group {
         for user in host.local_accounts(Users)?.filter(|user| user.primary_group == old.id) {
             edit.writes(Users, Account { primary_group: new.id, ..user.clone() });
         }
-        edit.writes(Groups, new);
-        Ok(Change::new(Outcome::Changed).action(action).step(edit.of(&old.name)))
+        edit.writes(Groups, new.clone());
+        Ok((new, change.action(action).step(edit.of(&old.name))))
     }
 }
 

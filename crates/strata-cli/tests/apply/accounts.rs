@@ -7,7 +7,7 @@ use crate::harness::{Host, Run, wait_until};
 const HASH: &str = "$6$salt$PlantedHash0123456789";
 
 /// Compiles one resource per line, `TYPE LABEL: PROPERTY; …`. Each depends on the one before.
-fn declare(host: &Host, lines: &str) {
+pub(crate) fn declare(host: &Host, lines: &str) {
     let (mut hcl, mut previous) = (String::new(), String::new());
     for line in lines.trim().lines() {
         let (head, body) = line.trim().split_once(':').unwrap();
@@ -22,11 +22,12 @@ fn declare(host: &Host, lines: &str) {
 
 /// Checks that the plan has the same lines as the run, and that nothing is left to do.
 #[track_caller]
-fn converge(host: &Host, lines: &str) -> Run {
+pub(crate) fn converge(host: &Host, lines: &str) -> Run {
     declare(host, lines);
-    let before = host.sh("cat etc/passwd etc/group etc/shadow");
+    let state = || host.try_sh("cat etc/passwd etc/group etc/shadow etc/fstab srv/t/*").stdout;
+    let before = state();
     let plan = host.strata(&["plan", "source"]).exits(4);
-    assert_eq!(host.sh("cat etc/passwd etc/group etc/shadow"), before);
+    assert_eq!(state(), before);
     let run = host.strata(&["apply", "source", "--diff", "public"]).exits(0);
     let [planned, done] = [&plan, &run].map(|it| it.stdout.trim().rsplit_once('\n').unwrap().0);
     assert_eq!(planned, done);
@@ -35,7 +36,7 @@ fn converge(host: &Host, lines: &str) -> Run {
 }
 
 #[track_caller]
-fn fails(host: &Host, lines: &str, message: &str) {
+pub(crate) fn fails(host: &Host, lines: &str, message: &str) {
     declare(host, lines);
     host.plan().exits(1).says(message);
     host.apply().exits(1).says(message);
@@ -224,4 +225,34 @@ fn a_group_that_is_listed_twice_is_joined_once() {
     let Some(host) = Host::system() else { return };
     host.hcl(r#"resource "user" "app" { groups = ["adm", "adm", 4] }"#);
     assert_eq!(host.apply().exits(0).stdout.matches("joins adm").count(), 1);
+}
+
+#[test]
+fn membership_is_exact_in_either_order() {
+    let Some(host) = Host::system() else { return };
+    host.sh("useradd -G sudo,adm,staff ann; usermod -aG sudo app");
+    converge(&host, r#"user ann: groups = ["4", "video"]; exclusive_groups = true"#)
+        .says("leaves sudo, leaves staff, joins video");
+    assert_eq!(host.sh("id -Gn ann"), "ann adm video\n");
+    converge(
+        &host,
+        r#"user early:
+           group sudo: members = ["ann", "late", "early"]
+           group ops: members = ["early", "late", "own"]
+           user late: groups = ["ops"]
+           user own: group = "ops""#,
+    )
+    .says("~ group.sudo  adds ann, removes app");
+    assert_eq!(host.sh("getent group sudo ops | cut -d: -f4"), "ann,early,late\nearly,late\n");
+    converge(&host.image(), "group ops: members = []\nuser ann: exclusive_groups = true")
+        .says("`own` is in it too");
+    assert_eq!(host.sh("id -Gn ann; id -Gn late"), "ann\nlate sudo\n");
+
+    fails(&host, r#"group ops: members = ["nemo"]"#, "the user `nemo` does not exist");
+    for user in
+        [r#"late: groups = ["ops"]"#, "ann: exclusive_groups = true", r#"ann: ensure = "absent""#]
+    {
+        declare(&host, &format!("group ops: members = [\"ann\"]\nuser {user}"));
+        host.apply().exits(2).says("make the two resources agree");
+    }
 }

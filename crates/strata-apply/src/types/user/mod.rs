@@ -2,9 +2,9 @@
 
 mod home;
 mod identity;
+mod membership;
 mod shadow;
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::{Desired, Refresh, group};
@@ -34,6 +34,7 @@ impl Desired for User {
             (None, true) => self.create(host)?,
             (Some(old), true) => self.modify(host, &old)?,
         };
+        change = self.leave_groups(host, &user, change)?;
         change = self.join_groups(host, &user, change)?;
         if let Some(hash) = &self.password
             && !host.has_password(&user, hash)?
@@ -50,7 +51,7 @@ impl Desired for User {
         if let Some(hash) = &self.password {
             host.secrets.add(hash.trim_start_matches(LOCKS));
         }
-        Ok(())
+        self.declare(host)
     }
 
     fn subject(&self) -> Option<String> {
@@ -127,28 +128,6 @@ impl User {
         }
         change = change.step(usermod(host, &current, &new)?);
         Ok((new, change))
-    }
-
-    fn join_groups(&self, host: &mut Host, user: &Account, mut change: Change) -> Result<Change> {
-        let (name, mut joined) = (&user.name, BTreeSet::from([user.primary_group]));
-        for key in &self.groups {
-            // A user is already in its primary group, which this change may still have to create.
-            if key == name && change.also.contains(&group::key(name)) {
-                continue;
-            }
-            let mut group = host.require_account(Groups, key)?;
-            if group.members.contains(name) || !joined.insert(group.id) {
-                continue;
-            }
-            require_local(Groups, &group)?;
-            let mut edit = Edit::new(host, "usermod")?;
-            edit.args(["--append", "--groups", &group.name]);
-            change = change.action(format!("joins {}", group.name));
-            group.members.push(name.clone());
-            edit.writes(Groups, group);
-            change = change.step(edit.of(name));
-        }
-        Ok(change)
     }
 
     fn remove(&self, host: &mut Host, user: &Account) -> Result<Change> {
