@@ -1,1 +1,123 @@
-//! To be written.
+//! `line` and `ini_setting`.
+
+use std::fs;
+
+use crate::accounts::{converge, declare, fails};
+use crate::harness::Host;
+
+/// Applies one resource to a file, and returns the new content.
+#[track_caller]
+fn edit(host: &Host, ty: &str, old: &str, properties: &str) -> String {
+    host.write("/srv/t/f", old);
+    converge(host, &format!("{ty} f: path = \"/srv/t/f\"; {properties}"));
+    host.read("/srv/t/f")
+}
+
+#[test]
+fn a_line_is_added_replaced_and_removed() {
+    let host = Host::folder();
+    for (old, properties, new) in [
+        ("a\nb", r#"line = "c""#, "a\nb\nc\n"),
+        ("a\r\nb", r#"line = "c"; match = "^b$""#, "a\r\nc"),
+        ("\u{feff}a\r\nb\r\n", r#"line = "c"; before = "^a""#, "\u{feff}c\r\na\r\nb\r\n"),
+        ("a\nb\na\nb\n", r#"line = "c"; after = "^a""#, "a\nb\na\nc\nb\n"),
+        ("a\n", r#"line = "c"; before = "^z""#, "a\nc\n"),
+        ("k=1\nx\nk=2\nk=3\n", r#"line = "k=2"; match = "^k=""#, "x\nk=2\n"),
+        ("a\nb\nc\na", r#"ensure = "absent"; line = "a"; match = "c""#, "b\n"),
+    ] {
+        assert_eq!(edit(&host, "line", old, properties), new, "{properties}");
+    }
+    host.write("/srv/t/f", b"# caf\xe9\nname=Andr\xe9\n");
+    converge(&host, r#"line f: path = "/srv/t/f"; line = "name=Ann"; match = "^name=.*$""#);
+    assert_eq!(fs::read(host.path("/srv/t/f")).unwrap(), b"# caf\xe9\nname=Ann\n");
+}
+
+#[test]
+fn a_setting_lands_in_its_section() {
+    let host = Host::folder();
+    let key = r#"section = "A"; setting = "k"; value = 2"#;
+    let port = r#"separator = " "; setting = "Port"; value = 2"#;
+    for (old, properties, new) in [
+        ("[B]\nk=1\n[A]\n  k = 1\r\nkk=1\n", key, "[B]\nk=1\n[A]\n  k = 2\r\nkk=1\n"),
+        ("[A]\n;k = 1\n; k is nice\nx=1\n", key, "[A]\n;k = 1\nk=2\n; k is nice\nx=1\n"),
+        ("[A]\nk x = 1\n\n# About B\n[B]\n", key, "[A]\nk x = 1\nk=2\n\n# About B\n[B]\n"),
+        ("[A]\nx=a \\\n k=1\nk=b \\\n c\n[A]\nk=3\n", key, "[A]\nx=a \\\n k=1\nk=2\n[A]\n"),
+        ("k=1", key, "k=1\n\n[A]\nk=2\n"),
+        ("[A]\nk=1\n[B]\nk=1\n", &format!("{key}; ensure = \"absent\""), "[A]\n[B]\nk=1\n"),
+        ("X y\nMatch User a\n\tPort 1\n", port, "X y\nPort 2\nMatch User a\n\tPort 1\n"),
+        ("match all\n", port, "Port 2\nmatch all\n"),
+        ("port\t1\nPorts 1\nPort=3\n", port, "port\t2\nPorts 1\n"),
+        ("Port 1\nMatch all\n", r#"setting = "Port"; value = 2"#, "Port 2\nMatch all\n"),
+        ("Port 1\n", &format!("{port}; section = \"Match all\""), "Port 1\n\nMatch all\nPort 2\n"),
+    ] {
+        assert_eq!(edit(&host, "ini_setting", old, properties), new, "{old}");
+    }
+}
+
+#[test]
+fn editors_share_a_file_and_keep_its_secrets() {
+    let host = Host::folder();
+    host.sh("echo old > srv/t/real; chmod 664 srv/t/real; ln -s real srv/t/link");
+    let run = converge(
+        &host,
+        r#"line a: path = "/srv/t/link"; line = "a"
+           ini_setting b: path = "/srv/t/real"; setting = "b"; value = 1
+           line c: path = "/srv/t/new"; line = "c"; create = true
+           ini_setting d: path = "/srv/t/new"; setting = "d"; value = sensitive("Pl")
+           line e: path = "/srv/t/new"; line = "Planted"; after = "^d""#,
+    );
+    let shown = run.says("+b=1").stdout;
+    assert!(!shown.contains("warning") && !shown.contains("Pl"), "{shown}");
+    assert_eq!(host.read("/srv/t/real"), "old\na\nb=1\n");
+    assert!(host.stat("/srv/t/real").starts_with("0664") && host.path("/srv/t/link").is_symlink());
+    assert!(host.stat("/srv/t/new").starts_with("0600"));
+
+    declare(
+        &host,
+        r#"file f: path = "/srv/t/real"; content = "x\n"
+           line a: path = "/srv/t/real"; line = "a""#,
+    );
+    host.plan().says("file.f undoes this edit in every run");
+    fails(&host, r#"line a: path = "/srv/t/none"; line = "a""#, "set `create`");
+}
+
+#[test]
+fn other_programs_have_a_say() {
+    let Some(host) = Host::system() else { return };
+    host.write("/srv/t/f", "a\n");
+    declare(&host, r#"line f: path = "/srv/t/f"; line = "b"; validate = "grep -q c %""#);
+    host.apply().exits(1).says("`validate` rejected");
+    assert_eq!(host.read("/srv/t/f"), "a\n");
+    declare(
+        &host,
+        r#"exec e: command = "sed -i d /srv/t/f"
+           line named: path = "/srv/t/f"; line = "a"
+           line missing: path = "/srv/t/new"; line = "a"; create = true
+           line other: path = "/etc/fstab"; line = "a"
+           package demo:
+           line packaged: path = "/etc/debian_version"; line = "a""#,
+    );
+    assert_eq!(host.plan().ids("unknown"), ["line.named", "line.missing", "line.packaged"]);
+    host.sh("ln -s /etc/shadow srv/t/link; chown -h app srv/t/link");
+    fails(&host, r#"line f: path = "/srv/t/link"; line = "a""#, "another user controls the link");
+}
+
+#[test]
+fn edits_that_cannot_converge_are_refused() {
+    let host = Host::folder();
+    let cases = [
+        ("line", r#"line = "a\nb""#, "contains a line break"),
+        ("line", r#"line = "a"; match = "^#?""#, "matches every line"),
+        ("line", r#"line = "a"; match = sensitive("(Planted")"#, "valid regular expression"),
+        ("line", r#"match = "a""#, "needs the property `line`"),
+        ("ini_setting", r#"setting = "a=b"; value = 1"#, "`setting` is not a valid name"),
+        ("ini_setting", r#"setting = "a"; value = "1 ""#, "outer spaces"),
+        ("ini_setting", r#"setting = "a"; value = 1; section = "[a]""#, "without brackets"),
+        ("ini_setting", r#"setting = "a"; value = 1; separator = """#, "`separator` is not valid"),
+        ("ini_setting", r#"setting = "Match"; value = 1; separator = " ""#, "starts a block"),
+    ];
+    let line = |(at, (ty, body, _))| format!("{ty} r{at}: path = \"/f\"; {body}\n");
+    declare(&host, &cases.into_iter().enumerate().map(line).collect::<String>());
+    let run = cases.iter().fold(host.plan().exits(2), |run, (.., message)| run.says(message));
+    assert!(!run.stderr.contains("Planted"));
+}

@@ -1,0 +1,113 @@
+//! The lines of a file. Those that no edit touches keep every byte.
+
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+
+pub(crate) struct Lines {
+    has_mark: bool,
+    lines: Vec<Line>,
+}
+
+struct Line {
+    text: Vec<u8>,
+    /// Empty for a last line without a newline.
+    ending: &'static [u8],
+}
+
+impl Lines {
+    pub(super) fn parse(bytes: &[u8]) -> Self {
+        let unmarked = bytes.strip_prefix(BYTE_ORDER_MARK);
+        let mut lines = Vec::new();
+        for line in unmarked.unwrap_or(bytes).split_inclusive(|byte| *byte == b'\n') {
+            let ending: &[u8] = match line {
+                [.., b'\r', b'\n'] => b"\r\n",
+                [.., b'\n'] => b"\n",
+                _ => b"",
+            };
+            lines.push(Line { text: line[..line.len() - ending.len()].to_vec(), ending });
+        }
+        Self { has_mark: unmarked.is_some(), lines }
+    }
+
+    pub(super) fn to_bytes(&self) -> Vec<u8> {
+        let mut bytes = if self.has_mark { BYTE_ORDER_MARK.to_vec() } else { Vec::new() };
+        for line in &self.lines {
+            bytes.extend(&line.text);
+            bytes.extend(line.ending);
+        }
+        bytes
+    }
+
+    /// Treats each line for which `continues` holds as one with the next.
+    pub(super) fn join(&mut self, continues: impl Fn(&[u8]) -> bool) {
+        for line in std::mem::take(&mut self.lines) {
+            match self.lines.last_mut() {
+                Some(last) if continues(&last.text) => {
+                    last.text.extend(last.ending);
+                    last.text.extend(line.text);
+                    last.ending = line.ending;
+                }
+                _ => self.lines.push(line),
+            }
+        }
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.lines.len()
+    }
+
+    /// Returns a line without its ending.
+    pub(crate) fn get(&self, at: usize) -> &[u8] {
+        &self.lines[at].text
+    }
+
+    /// Returns the indices of the wanted lines, in order.
+    pub(crate) fn find(&self, is_wanted: impl Fn(&[u8]) -> bool) -> Vec<usize> {
+        (0..self.len()).filter(|at| is_wanted(self.get(*at))).collect()
+    }
+
+    /// Adds a line, which ends as the first one does.
+    pub(crate) fn insert(&mut self, at: usize, text: impl Into<Vec<u8>>) {
+        let is_crlf = self.lines.first().is_some_and(|first| first.ending == b"\r\n");
+        let ending: &[u8] = if is_crlf { b"\r\n" } else { b"\n" };
+        if let Some(previous) = self.lines[..at].last_mut()
+            && previous.ending.is_empty()
+        {
+            previous.ending = ending;
+        }
+        self.lines.insert(at, Line { text: text.into(), ending });
+    }
+
+    pub(crate) fn push(&mut self, text: impl Into<Vec<u8>>) {
+        self.insert(self.len(), text);
+    }
+
+    /// Removes the lines at these ascending indices.
+    pub(crate) fn remove(&mut self, found: &[usize]) {
+        let lines = std::mem::take(&mut self.lines).into_iter().enumerate();
+        let kept = lines.filter(|(at, _)| found.binary_search(at).is_err());
+        self.lines = kept.map(|(_, line)| line).collect();
+    }
+
+    /// Removes the `found` lines that are not current. If none is current, `text` replaces the
+    /// first, or goes to the end if nothing was found. Returns whether anything changed.
+    pub(crate) fn replace(
+        &mut self,
+        found: &[usize],
+        is_current: impl Fn(&[u8]) -> bool,
+        text: impl Into<Vec<u8>>,
+    ) -> bool {
+        let stale: Vec<_> = found.iter().copied().filter(|at| !is_current(self.get(*at))).collect();
+        if stale.len() < found.len() {
+            self.remove(&stale);
+            return !stale.is_empty();
+        }
+        match stale.split_first() {
+            Some((first, others)) => {
+                self.lines[*first].text = text.into();
+                self.remove(others);
+            }
+            None => self.push(text),
+        }
+        true
+    }
+}

@@ -1,0 +1,173 @@
+//! Reads a file that several resources share, and turns an edit of it into a change.
+
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+
+use rustix::fs::OFlags;
+
+use super::Lines;
+use crate::change::{Change, Step};
+use crate::host::{Attributes, Entry, FileKind, Host, disk};
+use crate::problem::{Context as _, Problem, Result};
+use crate::schema::command::Command;
+use crate::schema::path::{Access, Content, File};
+use crate::types::Desired as _;
+use crate::types::path::PathStep;
+
+const MAX_BYTES: u64 = 64 << 20;
+
+pub(crate) struct TextFile {
+    /// Where the declared path leads.
+    pub(crate) target: Entry,
+    pub(crate) lines: Lines,
+    old: Vec<u8>,
+}
+
+#[derive(Default)]
+pub(crate) struct SaveOptions {
+    /// Whether the edit involves a secret.
+    pub(crate) is_secret: bool,
+    pub(crate) validate: Option<Command>,
+    pub(crate) in_place: bool,
+    /// For a new file. An existing one keeps its attributes.
+    pub(crate) access: Access,
+    /// The directories to create first, from the top down.
+    pub(crate) directories: Vec<(PathBuf, Attributes)>,
+}
+
+/// A step that first notes a path in the lock, so that the run after a kill finds its temporary
+/// file. The engine only notes declared paths, not the target of a link or a path in a home.
+struct Noted {
+    path: PathBuf,
+    step: Box<dyn Step>,
+}
+
+impl TextFile {
+    /// A missing file has no lines.
+    pub(crate) fn open(host: &Host, path: &Path) -> Result<Self> {
+        let target = host.files.target(path)?;
+        host.pending.require_known(&target.path)?;
+        // Even before reading, because the content would end up in the new file.
+        target.require_direct()?;
+        let old = match target.kind() {
+            None => Vec::new(),
+            Some(FileKind::File) => read(host, &target)?,
+            Some(_) => return Err(target.is_not("a file")),
+        };
+        let refuse = |reason| {
+            let message = format!("cannot edit `{}`: {reason}", target.path.display());
+            Err(Problem::new(message).help("manage its whole content with a `file`"))
+        };
+        if old.len() as u64 > MAX_BYTES {
+            return refuse("it is larger than 64 MiB");
+        }
+        if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
+            return refuse("it is in UTF-16");
+        }
+        Ok(Self { target, lines: Lines::parse(&old), old })
+    }
+
+    pub(crate) fn is_edited(&self) -> bool {
+        self.lines.to_bytes() != self.old
+    }
+
+    /// Returns the change that writes the lines, which has no steps if they are as before.
+    pub(crate) fn save(self, host: &mut Host, options: SaveOptions) -> Result<Change> {
+        let path = &self.target.path;
+        if options.is_secret {
+            host.secret_files.insert(path.clone());
+        }
+        if !self.is_edited() {
+            return Ok(Change::none());
+        }
+        let access = match self.target.attributes() {
+            // Spelled out, so that the content keeps its readers even if the file is swapped now.
+            Some(Attributes { uid, gid, mode }) => Access {
+                owner: Some(uid.to_string()),
+                group: Some(gid.to_string()),
+                mode: Some(mode),
+            },
+            // The secret may come from a later editor.
+            None if host.secret_files.contains(path) => {
+                Access { mode: Some(0o600), ..options.access }
+            }
+            None => options.access,
+        };
+        let content = Content { bytes: self.lines.to_bytes().into(), is_secret: options.is_secret };
+        let mut file = File::with_content(path.clone(), content, access);
+        file.validate = options.validate;
+        file.in_place = options.in_place;
+
+        let mut steps: Vec<Box<dyn Step>> = Vec::new();
+        for (directory, attributes) in options.directories {
+            steps.push(Box::new(PathStep::CreateDirectory(directory, attributes)));
+        }
+        let mut change = check_after(host, &steps, &file)?;
+        for step in steps.into_iter().chain(std::mem::take(&mut change.steps)) {
+            change = change.step(Noted { path: path.clone(), step });
+        }
+        Ok(change)
+    }
+}
+
+/// Hides every diff of a file that will hold a secret, also those of earlier resources.
+pub(crate) fn declare_secret(host: &mut Host, path: &Path) {
+    // The resource's own check reports a path that cannot be read.
+    if let Ok(target) = host.files.target(path) {
+        host.secret_files.insert(target.path);
+    }
+}
+
+/// Returns where a path leads, so that `purge` spares the file behind a link too.
+pub(crate) fn edited_paths(host: &Host, path: &Path) -> Vec<PathBuf> {
+    host.files.target(path).into_iter().map(|target| target.path).collect()
+}
+
+fn read(host: &Host, file: &Entry) -> Result<Vec<u8>> {
+    if host.is_plan() {
+        return host.files.read_start(file, MAX_BYTES + 1);
+    }
+    let path = &file.path;
+    let opened = disk::open(&host.files, path, OFlags::RDONLY).or_cannot("read", path)?;
+    // The owner of the directory can put a file that they may not read in place of their own.
+    if Some(Attributes::of(&opened.metadata().or_cannot("read", path)?)) != file.attributes() {
+        let message = format!("`{}` changed while Strata read it", path.display());
+        return Err(Problem::new(message).help("apply again"));
+    }
+    let mut bytes = Vec::new();
+    opened.take(MAX_BYTES + 1).read_to_end(&mut bytes).or_cannot("read", path)?;
+    Ok(bytes)
+}
+
+/// Checks a file as if `steps` were done, and leaves no trace of that on the host.
+fn check_after(host: &mut Host, steps: &[Box<dyn Step>], file: &File) -> Result<Change> {
+    let files = (!steps.is_empty()).then(|| host.files.clone());
+    for step in steps {
+        step.assume(host);
+    }
+    // Editors do not count as writers, since they leave each other's lines alone.
+    let writer = host.writers.remove(&file.path);
+    let change = file.check(host, None);
+    host.writers.remove(&file.path);
+    if let Some(writer) = writer {
+        host.note(format!("warning: {} undoes this edit in every run", writer.0));
+        host.writers.insert(file.path.clone(), writer);
+    }
+    if let Some(files) = files {
+        host.files = files;
+    }
+    change
+}
+
+impl Step for Noted {
+    fn perform(&self, host: &mut Host) -> Result<()> {
+        if let Some(lock) = &host.lock {
+            lock.note_paths(std::slice::from_ref(&self.path));
+        }
+        self.step.perform(host)
+    }
+
+    fn assume(&self, host: &mut Host) {
+        self.step.assume(host);
+    }
+}
