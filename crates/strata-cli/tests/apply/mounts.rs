@@ -1,1 +1,63 @@
-//! To be written.
+//! `mount`, in the test's own mount namespace.
+
+use crate::accounts::{converge, declare, fails};
+use crate::harness::Host;
+
+fn tmpfs(more: &str) -> String {
+    format!(r#"mount m: path = "/srv/t/a b"; device = "tmpfs"; fstype = "tmpfs"; {more}"#)
+}
+
+/// Returns what the kernel has mounted in `/srv/t`.
+fn mounted(host: &Host) -> String {
+    host.sh("grep ' /srv/t/' proc/self/mounts || true")
+}
+
+#[test]
+fn fstab_and_the_mount_change_together() {
+    let Some(host) = Host::system() else { return };
+    let others = "# kept\nnone\t/srv/t/a\\040b/inner/  tmpfs noauto\n";
+    host.write("/etc/fstab", others);
+    converge(&host, &tmpfs(r#"options = ["size=1m", "noexec"]"#))
+        .says("mount, also creates /srv/t/a b, adds it to fstab");
+    let entry = "tmpfs /srv/t/a\\040b tmpfs size=1m,noexec 0 0\n";
+    assert_eq!(host.read("/etc/fstab"), others.replace("none", &format!("{entry}none")));
+    assert!(mounted(&host).contains("noexec"));
+
+    let larger = tmpfs(r#"options = "size=2m,rw""#);
+    converge(&host, &larger).says("remount, updates fstab");
+    assert!(mounted(&host).contains("size=2048k") && !mounted(&host).contains("noexec"));
+    host.sh("mount -o remount,ro 'srv/t/a b'");
+    converge(&host, &larger).says("remount\n");
+
+    let fstab = host.read("/etc/fstab");
+    declare(&host, &tmpfs(r#"options = "size=many""#));
+    host.apply().exits(1).says("`mount` exited");
+    fails(&host, &larger.replace("tmpfs", "ramfs"), "is mounted there instead");
+    converge(&host, &tmpfs(r#"ensure = "unmounted""#));
+    assert_eq!((host.read("/etc/fstab"), mounted(&host)), (fstab, String::new()));
+    converge(&host, &tmpfs(r#"ensure = "present"; pass = 2"#));
+    converge(&host.image(), &tmpfs("pass = 0")).says("not mounted, because of `--root`");
+    assert_eq!(mounted(&host), "");
+
+    // The mount will hide this file.
+    host.write("/srv/t/a b/f", "x");
+    declare(&host, &format!("{}\nfile f: path = \"/srv/t/a b/f\"; content = \"x\"", tmpfs("")));
+    assert_eq!(host.plan().ids("unknown"), ["file.f"]);
+    assert_eq!(host.apply().exits(0).ids("changed"), ["mount.m", "file.f"]);
+    converge(&host, r#"mount m: path = "/srv/t/a b"; ensure = "absent""#);
+    assert_eq!((&*host.read("/etc/fstab"), &*mounted(&host)), (others, ""));
+}
+
+#[test]
+fn a_bind_mount_needs_its_source() {
+    let Some(host) = Host::system() else { return };
+    let bind = |source| {
+        format!(
+            r#"mount m: path = "/srv/t/m"; device = "{source}"; fstype = "none"; options = "bind,ro""#
+        )
+    };
+    fails(&host, &bind("/none"), "`/none` does not exist");
+    converge(&host, &bind("/etc"));
+    host.sh("test -e srv/t/m/passwd && ! touch srv/t/m/x");
+    fails(&host, &bind("/var"), "is mounted there instead");
+}

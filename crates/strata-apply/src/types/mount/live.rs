@@ -1,0 +1,138 @@
+//! Compares the mounts of the running system with an entry, and changes them with `mount(8)`.
+
+use std::fs;
+use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _};
+use std::path::{Path, PathBuf};
+
+use super::table::MountEntry;
+use crate::change::Step;
+use crate::host::Host;
+use crate::problem::{Context as _, Problem, Result};
+use crate::schema::command::Command;
+
+/// The options that the kernel reports as they are written, each with its opposite.
+const FLAGS: [(&str, &str); 4] =
+    [("ro", "rw"), ("nosuid", "suid"), ("nodev", "dev"), ("noexec", "exec")];
+
+/// The tags that may name a device, and the directories in which udev links them.
+const TAGS: [(&str, &str); 4] = [
+    ("UUID=", "/dev/disk/by-uuid"),
+    ("LABEL=", "/dev/disk/by-label"),
+    ("PARTUUID=", "/dev/disk/by-partuuid"),
+    ("PARTLABEL=", "/dev/disk/by-partlabel"),
+];
+
+/// A call of `mount` or `umount`.
+pub(super) struct MountJob {
+    command: Command,
+    /// The resolved path whose contents change, unless it is a remount.
+    covers: Option<PathBuf>,
+}
+
+/// Lists the file systems at a resolved path. The last one hides the others.
+pub(super) fn mounts_at(path: &Path) -> Result<Vec<MountEntry>> {
+    let table = Path::new("/proc/self/mounts");
+    let bytes = fs::read(table).or_cannot("read", table)?;
+    let entries = bytes.split(|byte| *byte == b'\n').filter_map(MountEntry::parse);
+    Ok(entries.filter(|entry| entry.path == path).collect())
+}
+
+/// Whether `live` is known to be another file system than `new`. `old` is the entry in `fstab`.
+///
+/// The kernel may name the same device differently, so two names alone prove nothing.
+pub(super) fn is_other(live: &MountEntry, old: Option<&MountEntry>, new: &MountEntry) -> bool {
+    if new.has_option("bind") || new.has_option("rbind") {
+        let inode = |path: &Path| fs::metadata(path).ok().map(|it| (it.dev(), it.ino()));
+        return inode(Path::new(&new.device)) != inode(&live.path);
+    }
+    // `nfs` is mounted as `nfs4`, and a helper such as `ntfs` as some kind of `fuse`.
+    let is_same_type = live.fstype.contains(&new.fstype)
+        || new.fstype.contains(&live.fstype)
+        || new.fstype == "auto"
+        || live.fstype.starts_with("fuse");
+    let is_other_device = match (block_device(&live.device), block_device(&new.device)) {
+        // Any member of a btrfs pool stands for all of it.
+        (Some(mounted), Some(wanted)) => mounted != wanted && live.fstype != "btrfs",
+        _ => old.is_some_and(|old| old.device == live.device && old.device != new.device),
+    };
+    !is_same_type || is_other_device
+}
+
+/// Whether the mount contradicts one of the [`FLAGS`] that the entry spells out.
+pub(super) fn has_other_flags(live: &MountEntry, new: &MountEntry) -> bool {
+    FLAGS.iter().any(|(flag, opposite)| {
+        let last = new.options.rsplit(',').find(|option| option == flag || option == opposite);
+        last.is_some_and(|last| (last == *flag) != live.has_option(flag))
+    })
+}
+
+fn block_device(name: &str) -> Option<u64> {
+    let tagged = TAGS.iter().find_map(|(tag, directory)| {
+        Some(Path::new(directory).join(name.strip_prefix(tag)?.trim_matches('"')))
+    });
+    let path = Some(tagged.unwrap_or_else(|| name.into())).filter(|path| path.has_root())?;
+    let metadata = fs::metadata(path).ok()?;
+    metadata.file_type().is_block_device().then(|| metadata.rdev())
+}
+
+impl MountJob {
+    pub(super) fn mount(host: &Host, entry: &MountEntry, path: &Path) -> Result<Self> {
+        let command = Command::system("mount")
+            .args(["-t", &entry.fstype, "-o", &entry.options])
+            .args([&*entry.device, &path.to_string_lossy()]);
+        Self::new(host, command, Some(path))
+    }
+
+    /// With both the device and the path, `mount` does not read the old options in `fstab`.
+    pub(super) fn remount(
+        host: &Host,
+        old: Option<&MountEntry>,
+        new: &MountEntry,
+        path: &Path,
+    ) -> Result<Self> {
+        let mut options = vec!["remount"];
+        // Some versions of `mount` keep a flag unless its opposite is given.
+        for (flag, opposite) in FLAGS {
+            if old.is_some_and(|old| old.has_option(flag)) && !new.has_option(flag) {
+                options.push(opposite);
+            }
+        }
+        options.push(&new.options);
+        let command = Command::system("mount")
+            .args(["-o", &options.join(",")])
+            .args([&*new.device, &path.to_string_lossy()]);
+        Self::new(host, command, None)
+    }
+
+    pub(super) fn unmount(host: &Host, path: &Path) -> Result<Self> {
+        Self::new(host, Command::system("umount").args([path.to_string_lossy()]), Some(path))
+    }
+
+    fn new(host: &Host, command: Command, covers: Option<&Path>) -> Result<Self> {
+        if !rustix::process::geteuid().is_root() {
+            return Err(Problem::certain("only root can change mounts").help("run Strata as root"));
+        }
+        host.locate(&command)?;
+        Ok(Self { command, covers: covers.map(Path::to_owned) })
+    }
+}
+
+impl Step for MountJob {
+    fn perform(&self, host: &mut Host) -> Result<()> {
+        match host.run(&self.command)?.success() {
+            Ok(_) => Ok(()),
+            Err(problem) if self.covers.is_none() => {
+                Err(problem.help("check `options`; if they need a new mount, unmount it first"))
+            }
+            Err(problem) => Err(problem),
+        }
+    }
+
+    /// A plan cannot look into the file system. Even a remount can make a later write possible.
+    fn assume(&self, host: &mut Host) {
+        host.pending.may_change_anything();
+        if let Some(path) = &self.covers {
+            host.may_change(path);
+        }
+    }
+}
