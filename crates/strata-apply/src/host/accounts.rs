@@ -15,7 +15,7 @@ use super::locate::own_program;
 use crate::problem::{Problem, Result};
 use crate::properties::suggestion;
 use crate::schema::account::{Database, is_number, parse_id};
-use crate::schema::command::Command;
+use crate::schema::command::{Command, Login};
 
 /// Indexed by [`Database`].
 #[derive(Clone, Default)]
@@ -120,6 +120,28 @@ impl Host {
         database: Database,
     ) -> Result<impl Iterator<Item = &Account>> {
         Ok(self.table(database)?.local())
+    }
+
+    /// Makes a command run as a user, with the variables that `login(1)` would set.
+    pub(crate) fn command_as(&mut self, key: &str, mut command: Command) -> Result<Command> {
+        let user = self.require_account(Database::Users, key)?;
+        let variables = [("HOME", &user.home), ("USER", &user.name), ("LOGNAME", &user.name)];
+        // In front, so that the command's own `environment` wins.
+        command.environment.splice(..0, variables.map(|(name, it)| (name.to_owned(), it.clone())));
+        let own = rustix::process::geteuid();
+        if own.as_raw() == user.id {
+            return Ok(command);
+        }
+        if !own.is_root() {
+            let problem = Problem::certain("only root can run a command as another user");
+            return Err(problem.help("run Strata as root"));
+        }
+        let all = self.local_accounts(Database::Groups)?;
+        let joined = all.filter(|group| group.members.contains(&user.name)).map(|group| group.id);
+        let groups = joined.chain([user.primary_group]).collect();
+        command.login =
+            Some(Login { name: user.name, uid: user.id, gid: user.primary_group, groups });
+        Ok(command)
     }
 
     /// Compares a user's password hash, which usually only root can read.

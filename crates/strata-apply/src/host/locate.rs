@@ -28,6 +28,9 @@ impl Host {
             let problem = Problem::certain("only root can run programs in `--root`");
             return Err(problem.help("run Strata as root"));
         }
+        if command.login.is_some() && !self.is_image() {
+            self.setpriv()?;
+        }
         let directory = self.files.target(command.working_directory())?;
         if !directory.is_directory() {
             return Err(directory.is_not("a directory").help("create it first, or change `cwd`"));
@@ -48,6 +51,18 @@ impl Host {
             Some(_) => "install it first, or give its full path",
             None => "install it, or add its directory to `PATH`",
         }))
+    }
+
+    /// Finds the program that starts a command as another user.
+    pub(super) fn setpriv(&self) -> Result<PathBuf> {
+        // The applet of BusyBox has the same name, but cannot change the user.
+        let is_applet =
+            |path: &PathBuf| self.files.target(path).is_ok_and(|it| it.path.ends_with("busybox"));
+        let found = find(&self.files, "setpriv", &extended_path(), Path::new("/"));
+        found.filter(|path| !is_applet(path)).ok_or_else(|| {
+            Problem::new("`user` needs the program `setpriv`")
+                .help("install the package `util-linux`, or `setpriv` on Alpine")
+        })
     }
 
     /// The kernel reports a missing interpreter as a missing script (`execve(2)`, "Errors").

@@ -20,7 +20,7 @@ use rustix::process::{Pid, Signal, geteuid, kill_process, kill_process_group};
 use super::locate::{PATH, extended_path, own_program};
 use super::{Host, Output};
 use crate::problem::{Context as _, Problem, Result};
-use crate::schema::command::Command;
+use crate::schema::command::{Command, Login};
 
 /// Only the end of a longer output is kept.
 const MAX_OUTPUT_BYTES: u64 = 1 << 20;
@@ -61,7 +61,13 @@ impl Host {
         rustix::fs::fcntl_setfl(&log, rustix::fs::OFlags::APPEND)?;
         let mut relay = command.written.as_ref().and_then(|_| relay(&log));
         let output: OwnedFd = match relay.as_mut().and_then(|relay| relay.stdin.take()) {
-            Some(pipe) => pipe.into(),
+            Some(pipe) => {
+                // `>/dev/stderr` opens the pipe again, which only its owner may do.
+                if let Some(login) = &command.login {
+                    std::os::unix::fs::fchown(&pipe, Some(login.uid), None)?;
+                }
+                pipe.into()
+            }
             None => log.try_clone()?.into(),
         };
         let child = process.stdout(output.try_clone()?).stderr(output).spawn()?;
@@ -88,17 +94,31 @@ impl Host {
             process.env("LC_ALL", "C").env_remove("LANGUAGE").env("PATH", extended_path());
         }
         if self.is_image() {
-            process
-                .env_remove("TMPDIR")
-                .envs(command.directory.iter().map(|path| ("STRATA_CWD", path)));
+            process.env_remove("TMPDIR");
+        }
+        if self.needs_script(command) {
+            process.env("STRATA_CWD", command.working_directory());
         }
         let input = command.input.as_deref().map_or(Ok(Stdio::null()), input);
         process.stdin(input.or_cannot("run", Path::new(command.name()))?);
-        process.args(&command.words[1..]).envs(command.environment.iter().cloned());
+        process.args(&command.words[1..]);
+        for (at, (name, value)) in command.environment.iter().enumerate() {
+            if is_held_back(command, name) {
+                process.env(format!("STRATA_{at}"), format!("{name}={value}"));
+            } else {
+                process.env(name, value);
+            }
+        }
         Ok(process)
     }
 
-    /// Calling `setsid(2)` or `chroot(2)` in the child would take `unsafe` code, so programs do it.
+    /// Whether [`script`] has to finish the setup, after a change of root or user.
+    fn needs_script(&self, command: &Command) -> bool {
+        command.login.is_some() || self.is_image() && command.working_directory() != Path::new("/")
+    }
+
+    /// Calling `setsid(2)`, `chroot(2)` or `setgroups(2)` in the child would take `unsafe` code, so
+    /// programs do it.
     fn launcher(&self, command: &Command) -> Result<process::Command> {
         let program = self.locate(command)?;
         // A background group that reads from its terminal is stopped. Without one, it gets an error.
@@ -106,11 +126,23 @@ impl Host {
         let mut wrappers = Vec::from_iter(setsid.clone());
         if let Some(root) = &self.options.root {
             let missing = || Problem::certain("`--root` needs the program `chroot`");
-            wrappers.extend([own_program("chroot").ok_or_else(missing)?, root.clone()]);
-            if command.working_directory() != Path::new("/") {
-                let script = r#"cd "$STRATA_CWD" && unset STRATA_CWD && exec "$@""#;
-                wrappers.extend(["/bin/sh", "-c", script, "sh"].map(Into::into));
+            wrappers.push(own_program("chroot").ok_or_else(missing)?);
+            if let Some(Login { uid, gid, groups, .. }) = &command.login {
+                // With `+`, GNU `chroot` takes a number as an id and looks up no name.
+                let groups: Vec<_> = groups.iter().map(|gid| format!("+{gid}")).collect();
+                wrappers.push(format!("--userspec=+{uid}:+{gid}").into());
+                wrappers.push(format!("--groups={}", groups.join(",")).into());
             }
+            wrappers.push(root.clone());
+        } else if let Some(Login { name, gid, .. }) = &command.login {
+            wrappers.push(self.setpriv()?);
+            wrappers.push(format!("--reuid={name}").into());
+            wrappers.push(format!("--regid={gid}").into());
+            // This asks the name service too.
+            wrappers.extend(["--init-groups", "--"].map(Into::into));
+        }
+        if self.needs_script(command) {
+            wrappers.extend(["/bin/sh", "-c", &script(command), "sh"].map(Into::into));
         }
         let mut process = process::Command::new(wrappers.first().unwrap_or(&program));
         match wrappers.split_first() {
@@ -119,7 +151,12 @@ impl Host {
             Some((_, arguments)) => process.args(arguments).arg(command.program()),
         };
         if !self.is_image() {
-            process.current_dir(command.working_directory());
+            let is_early = !self.needs_script(command);
+            process.current_dir(if is_early {
+                command.working_directory()
+            } else {
+                Path::new("/")
+            });
         }
         // `setsid` makes the group itself, and would fork if it already led one (`setsid(1)`).
         if setsid.is_none() {
@@ -127,6 +164,31 @@ impl Host {
         }
         Ok(process)
     }
+}
+
+/// Whether a variable reaches the command only through [`script`], under another name until then.
+///
+/// The programs before the change of user run as root, and must not load a library from an
+/// `LD_LIBRARY_PATH` that the user can write to. A name that a shell cannot set means nothing to them.
+fn is_held_back(command: &Command, name: &str) -> bool {
+    command.login.is_some()
+        && !name.starts_with(|c: char| c.is_ascii_digit())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+}
+
+/// Returns the shell script that enters the directory, sets the variables, and becomes the command.
+///
+/// Values come from the environment, because they may be secrets. If `cd` fails, the script ends by
+/// a signal: an exit status would pass for the answer of a guard.
+fn script(command: &Command) -> String {
+    let mut lines = vec![r#"cd "$STRATA_CWD" || kill -9 $$; unset STRATA_CWD"#.to_owned()];
+    for (at, (name, _)) in command.environment.iter().enumerate() {
+        if is_held_back(command, name) {
+            lines.push(format!(r#"export "$STRATA_{at}"; unset STRATA_{at}"#));
+        }
+    }
+    lines.push(r#"exec "$@""#.to_owned());
+    lines.join("; ")
 }
 
 /// Puts a pipe before the log if possible, because `>/dev/stderr` in a script truncates a file.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use strata_value::Value;
 
 use super::Desired;
+use super::account::Database;
 use super::claims::{Claims, Declared, Thing};
 use crate::properties::{Properties, scalar};
 use crate::secret::Text;
@@ -22,11 +23,24 @@ pub(crate) struct Command {
     /// The command as the source has it. Strata's own commands have none, and inherit its environment.
     pub(crate) written: Option<Text>,
     pub(crate) input: Option<Vec<u8>>,
+    /// Set if it runs as another user than Strata.
+    pub(crate) login: Option<Login>,
+}
+
+/// A user of the host, as a process needs it.
+#[derive(Clone)]
+pub(crate) struct Login {
+    pub(crate) name: String,
+    pub(crate) uid: u32,
+    pub(crate) gid: u32,
+    /// The groups in the host's own files, with the primary one.
+    pub(crate) groups: Vec<u32>,
 }
 
 #[derive(Clone)]
 pub(crate) struct Exec {
     pub(crate) command: Command,
+    pub(crate) user: Option<String>,
     pub(crate) creates: Option<PathBuf>,
     pub(crate) onlyif: Option<Command>,
     pub(crate) unless: Option<Command>,
@@ -113,6 +127,7 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     });
     Box::new(Exec {
         command: command.unwrap_or_default(),
+        user: read_user(p),
         creates: p.absolute_path("creates"),
         onlyif,
         unless,
@@ -122,11 +137,20 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     })
 }
 
+fn read_user(p: &mut Properties<'_>) -> Option<String> {
+    if p.is_manifest() {
+        return None;
+    }
+    p.require_public("user");
+    p.parse("user", "a user name or id", |value| scalar(value).filter(|name| !name.is_empty()))
+}
+
 impl Declared for Exec {
     fn claims(&self) -> Claims {
         let program = self.command.words.first().map(PathBuf::from).filter(|it| it.has_root());
         Claims::default()
             .needing(program.into_iter().chain(self.command.directory.clone()).map(Thing::Path))
+            .needing(self.user.clone().map(|name| Thing::Account(Database::Users, name)))
     }
 }
 

@@ -8,26 +8,34 @@ use crate::Outcome;
 use crate::change::{Change, Step};
 use crate::host::Host;
 use crate::problem::{Problem, Result};
-use crate::schema::command::Exec;
+use crate::schema::command::{Command, Exec};
+
+const NO_SHELL: &str = "`>`, `|` and `&&` are plain arguments unless `provider` is `shell`";
 
 impl Desired for Exec {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {
+        // A guard that is misread this way may be the reason why the command is not due.
+        for (name, guard) in [("onlyif", &self.onlyif), ("unless", &self.unless)] {
+            if guard.as_ref().is_some_and(has_operator) {
+                host.note(format!("warning: in `{name}`, {NO_SHELL}"));
+            }
+        }
         if refresh.is_none() && !self.is_due(host)? {
             return Ok(Change::none());
         }
-        let is_operator =
-            |word: &String| matches!(word.as_str(), ">" | ">>" | "<" | "|" | "&&" | "||" | "2>&1");
-        if self.command.words.iter().any(is_operator) {
-            host.note(
-                "warning: `>`, `|` and `&&` are plain arguments unless `provider` is `shell`",
-            );
+        if has_operator(&self.command) {
+            host.note(format!("warning: {NO_SHELL}"));
         }
-        host.locate(&self.command)?;
+        let command = self.as_user(host, &self.command)?;
+        host.locate(&command)?;
         let line = self.command.written.as_ref().map(ToString::to_string).unwrap_or_default();
         let more = if line.trim().contains('\n') { " …" } else { "" };
         let outcome = if refresh.is_some() { Outcome::Refreshed } else { Outcome::Changed };
         let first_line = line.trim().lines().next().unwrap_or_default();
         let mut change = Change::new(outcome).action(format!("run `{first_line}{more}`"));
+        if let Some(user) = &self.user {
+            change = change.action(format!("as {user}"));
+        }
         if refresh.is_none()
             && self.creates.is_none()
             && self.onlyif.is_none()
@@ -40,7 +48,7 @@ impl Desired for Exec {
                 "warning: other users can see a program's arguments; pass secrets in `environment`",
             );
         }
-        Ok(change.step(self.clone()))
+        Ok(change.step(Self { command, ..self.clone() }))
     }
 
     fn assume_unknown(&self, host: &mut Host) {
@@ -65,6 +73,13 @@ impl Desired for Exec {
 }
 
 impl Exec {
+    fn as_user(&self, host: &mut Host, command: &Command) -> Result<Command> {
+        match &self.user {
+            Some(user) => host.command_as(user, command.clone()),
+            None => Ok(command.clone()),
+        }
+    }
+
     fn is_due(&self, host: &mut Host) -> Result<bool> {
         if self.refresh_only {
             return Ok(false);
@@ -89,7 +104,8 @@ impl Exec {
             if let Some(id) = &host.pending.change {
                 return Err(Problem::unknown(format!("`{name}` may depend on {id}")));
             }
-            let output = host.run(guard).map_err(|problem| Problem {
+            let guard = self.as_user(host, guard)?;
+            let output = host.run(&guard).map_err(|problem| Problem {
                 message: format!("`{name}` failed: {}", problem.message),
                 ..problem
             })?;
@@ -99,6 +115,11 @@ impl Exec {
         }
         Ok(true)
     }
+}
+
+fn has_operator(command: &Command) -> bool {
+    let operators = [">", ">>", "<", "|", "&&", "||", "2>&1", ">/dev/null", "2>/dev/null"];
+    command.words.iter().any(|word| operators.contains(&word.as_str()))
 }
 
 impl Step for Exec {

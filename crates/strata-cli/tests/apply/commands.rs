@@ -1,5 +1,6 @@
 //! How commands start, and where their output goes.
 
+use crate::accounts::{converge, declare, fails};
 use crate::harness::{Host, has_program, wait_until};
 
 const JOB: &str = "resource \"exec\" \"job\" {\ncommand = \"./job\"\ncwd = sensitive(\"/srv/t\")\ntimeout = \"20s\"\n}";
@@ -48,4 +49,35 @@ fn a_sensitive_directory_is_no_argument() {
         host.image().traced(&["--follow-forks", "--trace=execve"], &["apply", "source"]);
     run.exits(0);
     assert!(trace.contains("./job") && !trace.contains("/srv/t"), "{trace}");
+}
+
+#[test]
+fn a_command_and_its_guards_run_as_the_user() {
+    let Some(host) = Host::system() else { return };
+    host.sh("useradd -m -G adm,staff ann");
+    let body = r#"echo $(id -u) $(id -G) $HOME $USER $LOGNAME "$A" $(env | grep -c STRATA) >out"#;
+    host.script("/srv/t/job", &format!("set -e; : >/dev/stderr; {body}"));
+    let job = r#"exec e: command = "/srv/t/job"; user = "ann"; environment = { A = "a  $b" }"#;
+    for host in [host.clone(), host.image()] {
+        converge(&host, &format!(r#"{job}; cwd = "/home/ann"; unless = "test -O out""#));
+        let out = host.sh("cat home/ann/out; rm home/ann/out");
+        assert_eq!(out, "1001 1001 4 50 /home/ann ann ann a  $b 0\n");
+    }
+    host.sh("chmod 700 root");
+    fails(&host, &format!(r#"{job}; cwd = "/root"; onlyif = "true""#), "can't cd");
+    fails(&host, r#"exec e: command = "true"; user = "nemo""#, "the user `nemo` does not exist");
+
+    // The loader complains once in each program that gets the variable.
+    declare(
+        &host,
+        r#"exec e: command = "false"; user = "ann"; environment = ["LD_PRELOAD=/x.so"]"#,
+    );
+    assert_eq!(host.apply().exits(1).stdout.matches("cannot be preloaded").count(), 1);
+}
+
+#[test]
+fn a_pipe_in_a_guard_gets_a_warning() {
+    let Some(host) = Host::system() else { return };
+    declare(&host, r#"exec e: command = "true"; unless = "echo a | grep -q b""#);
+    host.strata(&["plan", "source"]).exits(0).says("warning: in `unless`, `>`, `|` and `&&`");
 }
