@@ -209,3 +209,27 @@ fn real_openrc_runs_services() {
     host.apply().exits(0);
     assert_eq!(host.read("/log"), "start\nstop\n");
 }
+
+#[test]
+fn an_unmanaged_service_is_refreshed_only_if_it_runs() {
+    let Some(host) = Host::system() else { return };
+    let body = "ensure = \"unmanaged\"\nenable = true";
+    for (state, action) in [("inactive disabled", "enable"), ("active enabled", "restart")] {
+        host.write("/var/lib/standin/web", format!("{state}\n"));
+        converges(&host, &subscriber("/srv/t/a", state, body), &[action]);
+    }
+    host.write("/var/lib/standin/web", "inactive disabled\n");
+    let oneshot = UNIT.replace("[Service]", "[Service]\nType=oneshot");
+    let hcl = subscriber("/etc/systemd/system/web.service", &oneshot, "enable = true");
+    converges(&host, &hcl, &["enable"]);
+}
+
+#[test]
+fn a_failure_shows_the_log_without_secrets() {
+    let Some(host) = Host::system() else { return };
+    host.sh("cd /var/lib/standin; echo active enabled >web; touch web.broken");
+    host.script("/usr/bin/journalctl", "echo \"$@\" >/asked; echo 'bad password Planted-1'");
+    host.hcl(&subscriber("/srv/t/a", "X", "").replace("\"X\"", "sensitive(\"Planted-1\")"));
+    host.strata(&["apply", "source"]).exits(1).says("| bad password (sensitive)");
+    assert!(host.read("/asked").starts_with("--unit=web.service --since=@"));
+}

@@ -11,9 +11,18 @@ pub(crate) use name::Name;
 pub(crate) struct Service {
     pub(crate) name: Name,
     pub(crate) provider: Option<Manager>,
-    pub(crate) runs: bool,
+    pub(crate) ensure: Ensure,
     pub(crate) enable: Option<bool>,
     pub(crate) refresh: Verb,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Ensure {
+    Running,
+    /// Only `enable` is given. A `Type=oneshot` unit cannot stay running, so it is left alone.
+    RunningUnlessOneshot,
+    Stopped,
+    Unmanaged,
 }
 
 #[derive(Clone, Copy)]
@@ -40,10 +49,20 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     Box::new(Service {
         name: Name::read(p),
         provider: p.choice("provider", &providers),
-        runs: p.choice("ensure", &[("running", true), ("stopped", false)]).unwrap_or(true),
+        ensure: read_ensure(p),
         enable: p.bool("enable"),
         refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
     })
+}
+
+fn read_ensure(p: &mut Properties<'_>) -> Ensure {
+    let mut states = vec![("running", Ensure::Running), ("stopped", Ensure::Stopped)];
+    if p.is_manifest() {
+        return p.choice("ensure", &states).unwrap_or(Ensure::Running);
+    }
+    states.push(("unmanaged", Ensure::Unmanaged));
+    let default = if p.has("enable") { Ensure::RunningUnlessOneshot } else { Ensure::Running };
+    p.choice("ensure", &states).unwrap_or(default)
 }
 
 impl Declared for Service {

@@ -1,5 +1,6 @@
 //! The `service` type.
 
+mod journal;
 mod openrc;
 mod systemctl;
 mod systemd;
@@ -7,14 +8,14 @@ mod unit;
 mod unit_files;
 mod units;
 
-use super::{Desired, Refresh, Subscriber};
+use super::{Desired, Refresh, Subscriber, sysctl};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
-use crate::schema::service::{Manager, Name, Service, Verb};
+use crate::schema::service::{Ensure, Manager, Name, Service, Verb};
 
-use unit::{Activity, Install, Unit};
+use unit::{Activity, Install, Obstacle, Unit};
 use units::{Job, Units};
 
 /// Precedes the name of a service in the record of owed refreshes.
@@ -23,7 +24,11 @@ pub(crate) const UNIT: &str = "service#";
 impl Desired for Service {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {
         if host.is_image() {
-            let left_out = if self.runs { "started or restarted" } else { "stopped" };
+            let left_out = match self.ensure {
+                Ensure::Running | Ensure::RunningUnlessOneshot => "started or restarted",
+                Ensure::Stopped => "stopped",
+                Ensure::Unmanaged => "restarted",
+            };
             host.note(format!("not {left_out}, because of `--root`"));
         }
         if !self.needs_manager(host) {
@@ -43,9 +48,12 @@ impl Desired for Service {
         if unit.install == Install::Missing && change.steps.is_empty() {
             host.pending.require_no_opaque("install the service")?;
         }
+        let acts_if_running =
+            self.ensure == Ensure::Stopped || self.ensure == Ensure::Unmanaged && refresh.is_some();
         if let Some(id) = &host.pending.package
             && change.steps.is_empty()
-            && !(self.runs || host.is_image())
+            && acts_if_running
+            && !host.is_image()
         {
             return Err(Problem::unknown(format!("{id} may start it")));
         }
@@ -60,8 +68,10 @@ impl Desired for Service {
         Ok(())
     }
 
-    /// A service changes nothing that other types check.
-    fn assume_unknown(&self, _host: &mut Host) {}
+    /// A service changes nothing else that other types check.
+    fn assume_unknown(&self, host: &mut Host) {
+        sysctl::may_load_modules(host);
+    }
 
     fn subject(&self) -> Option<String> {
         Some(self.name.to_string())
@@ -79,8 +89,11 @@ impl Service {
 
     /// A job waits for a unit that is starting or stopping.
     fn verb_for_now(&self, unit: &Unit, refresh: Option<Refresh>) -> Option<Verb> {
-        if !self.runs {
-            return (unit.activity != Activity::Stopped).then_some(Verb::Stop);
+        let is_oneshot = matches!(unit.definition.obstacle, Some(Obstacle::Oneshot));
+        match self.ensure {
+            Ensure::Stopped => return (unit.activity != Activity::Stopped).then_some(Verb::Stop),
+            Ensure::RunningUnlessOneshot | Ensure::Unmanaged if is_oneshot => return None,
+            _ => {}
         }
         let owes = refresh.is_some_and(|refresh| {
             unit.started_at.zip(refresh.changed_at).is_none_or(|(start, change)| start <= change)
@@ -89,6 +102,7 @@ impl Service {
             Activity::Running => owes.then_some(self.refresh),
             // It may have read the old configuration, and cannot reload yet.
             Activity::Starting if owes => Some(Verb::Restart),
+            _ if self.ensure == Ensure::Unmanaged => None,
             Activity::Starting | Activity::Ending | Activity::Stopped => Some(Verb::Start),
         }
     }

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use super::unit_files::UnitFiles;
 use super::units::{PATIENCE, Units, wait_while};
-use super::{Activity, Name, Unit, Verb, systemctl};
+use super::{Activity, Name, Unit, Verb, journal, systemctl};
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 
@@ -59,6 +59,16 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
         }
         host.caches.get::<Units>().systemd.loaded_at = Some(host.generation + 1);
     }
+    let began = SystemTime::now();
+    run_job(host, verb, name).map_err(|mut problem| {
+        if verb.leaves_running() {
+            problem.output.extend(journal::last_lines(host, name, began));
+        }
+        problem
+    })
+}
+
+fn run_job(host: &Host, verb: Verb, name: &Name) -> Result<()> {
     let output = host.run(&systemctl::command(host, verb.word()).args([name.full()]))?;
     if output.status != 0 {
         let message = format!("`systemctl {} {name}` failed", verb.word());
@@ -125,7 +135,6 @@ fn require_running(host: &Host, verb: Verb, name: &Name) -> Result<()> {
         (_, "success" | "") => "it exited, or a condition in its unit file is not met".to_owned(),
         (_, result) => format!("it failed with the result `{result}`"),
     };
-    // The journal may hold secrets, so the message only points to it.
     Err(Problem::new(format!("`{name}` is not running after the {}: {reason}", verb.word()))
         .help(format!("see `journalctl -eu {name}`")))
 }

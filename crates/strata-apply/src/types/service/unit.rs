@@ -101,7 +101,7 @@ impl Unit {
             }
             (.., Some(Obstacle::Oneshot)) => (
                 "a `Type=oneshot` unit does not stay running",
-                "add `RemainAfterExit=yes`, manage its timer, or set `ensure` to `stopped`".into(),
+                "add `RemainAfterExit=yes`, manage its timer, or set `ensure` to `unmanaged` or `stopped`".into(),
             ),
             (Verb::Reload, ..) if self.definition.cannot_reload => {
                 ("the unit has no `ExecReload=`", "set `refresh` to `restart`".into())

@@ -12,6 +12,7 @@ use crate::change::Step;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::service::Manager;
+use crate::types::sysctl;
 
 /// The default timeout of systemd (`systemd-system.conf(5)`).
 pub(super) const PATIENCE: Duration = Duration::from_secs(90);
@@ -89,10 +90,11 @@ impl Step for Job {
         match self.verb {
             Verb::Enable => host.caches.get::<Units>().plan(name).install = Some(Install::Enabled),
             Verb::Disable => {
-                host.caches.get::<Units>().plan(name).install = Some(Install::Disabled)
+                host.caches.get::<Units>().plan(name).install = Some(Install::Disabled);
             }
             Verb::Start | Verb::Restart => {
                 host.caches.get::<Units>().plan(name).activity = Some(Activity::Running);
+                sysctl::may_load_modules(host);
                 may_leave(host, &definition.dependencies, Activity::Running);
                 may_leave(host, &definition.conflicts, Activity::Stopped);
             }
