@@ -5,12 +5,13 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use sha2::{Digest, Sha256};
 use strata_eval::{FunctionError, Program};
-use strata_value::Value;
+use strata_value::{Key, Value};
 
 use super::file_set::{depth, matching};
 use super::path::Candidates;
 use crate::failure::file_code;
 use crate::limits::MAX_FILES;
+use crate::module::joined;
 use crate::{Entries, FileError, Files};
 
 /// Shared between hosts, so that each file is read once.
@@ -30,6 +31,9 @@ pub(crate) struct Content {
     pub(super) template: OnceLock<Result<Program, String>>,
 }
 
+/// The files below a directory, sorted by their relative paths.
+type Tree = Vec<(Key, Arc<Content>)>;
+
 impl FileCache {
     pub(crate) fn new(files: Arc<dyn Files>) -> Self {
         Self { files, known: Mutex::default(), sets: Mutex::default() }
@@ -42,11 +46,27 @@ impl FileCache {
         arguments: &[Value],
     ) -> Result<Arc<Content>, FunctionError> {
         let (content, path) = self.find(directory, arguments)?;
-        content.ok_or_else(|| {
-            FunctionError::argument(0, "the file does not exist")
-                .code("config-file-missing")
-                .detail(format!("the file is `{}`", self.files.display(&path)))
-        })
+        content.ok_or_else(|| self.missing(&path))
+    }
+
+    /// Reads the files that `fileset(path, "**")` lists. Returns `None` if the path is not a directory.
+    pub(super) fn tree(
+        &self,
+        directory: &str,
+        arguments: &[Value],
+    ) -> Result<Option<Tree>, FunctionError> {
+        let path = text(arguments, 0);
+        let Ok(candidates) = Candidates::of_directory(directory, path) else { return Ok(None) };
+        let list = |path: &str| Ok(self.files.list(path, Entries::Files).ok().flatten());
+        let (Some(_), top) = candidates.find(list)? else { return Ok(None) };
+        let names = self.set(directory, &[Value::text(path), Value::text("**")])?;
+        let mut tree = Vec::new();
+        for (_, name) in names.elements().into_iter().flatten() {
+            let name = name.as_str().unwrap_or_default();
+            let path = joined(&top, name);
+            tree.push((Key::new(name), self.content(&path)?.ok_or_else(|| self.missing(&path))?));
+        }
+        Ok(Some(tree))
     }
 
     /// Like [`Self::file`], but allows a missing file. Also returns the resolved path.
@@ -114,6 +134,12 @@ impl FileCache {
             }
         }
         Ok(Some(found))
+    }
+
+    fn missing(&self, path: &str) -> FunctionError {
+        FunctionError::argument(0, "the file does not exist")
+            .code("config-file-missing")
+            .detail(format!("the file is `{}`", self.files.display(path)))
     }
 
     fn unreadable(&self, what: &str, path: &str, error: FileError) -> FunctionError {

@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use base64ct::{Base64, Encoding};
 use strata_eval::Custom;
 use strata_eval::functions::hash_of_bytes;
-use strata_value::{Key, Type, Value};
+use strata_value::{Key, Map, Type, Value};
 
-use super::cache::FileCache;
+use super::cache::{Content, FileCache};
 use super::path_parameter;
 use crate::Asset;
 use crate::bundle::Hex;
@@ -60,9 +60,17 @@ impl Assets {
         std::mem::take(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn add(&self, digest: [u8; 32], content: &Arc<[u8]>) {
+    /// Adds a file, and returns the value that stands for it.
+    fn add(&self, content: &Content) -> Value {
+        let digest = content.digest();
         let mut assets = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        assets.entry(digest).or_insert_with(|| Asset { content: Arc::clone(content) });
+        assets.entry(digest).or_insert_with(|| Asset { content: Arc::clone(&content.bytes) });
+        let size = i64::try_from(content.bytes.len()).unwrap_or(i64::MAX);
+        let attributes = [
+            (Key::new("sha256"), Value::string(Hex(&digest).to_string())),
+            (Key::new("size"), Value::int(size)),
+        ];
+        Value::object(attributes.into_iter().collect::<Map>())
     }
 }
 
@@ -70,20 +78,18 @@ pub(super) fn asset(cache: &Arc<FileCache>, directory: &str, collected: &Assets)
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     let collected = collected.clone();
     Custom {
-        description: "Adds a file in the module to the bundle.".to_owned(),
+        description: "Adds a file or a directory in the module to the bundle.".to_owned(),
         parameters: vec![path_parameter()],
         variadic: None,
-        result: Box::new(|_| Ok(Type::object([("sha256", Type::String), ("size", Type::Number)]))),
+        result: Box::new(|_| Ok(Type::Dynamic)),
         body: Box::new(move |arguments| {
-            let content = cache.file(&directory, arguments)?;
-            let digest = content.digest();
-            collected.add(digest, &content.bytes);
-            let size = i64::try_from(content.bytes.len()).unwrap_or(i64::MAX);
-            let attributes = [
-                (Key::new("sha256"), Value::string(Hex(&digest).to_string())),
-                (Key::new("size"), Value::int(size)),
-            ];
-            Ok(Value::object(attributes.into_iter().collect::<strata_value::Map>()))
+            let error = match cache.file(&directory, arguments) {
+                Ok(content) => return Ok(collected.add(&content)),
+                Err(error) => error,
+            };
+            let files = cache.tree(&directory, arguments)?.ok_or(error)?;
+            let assets = files.into_iter().map(|(name, content)| (name, collected.add(&content)));
+            Ok(Value::object(assets.collect::<Map>()))
         }),
     }
 }

@@ -141,3 +141,21 @@ fn file_hashes_match_string_hashes() {
         assert_eq!(compiled(Files::of(&hcl).with("a", b"abc")), "same = true\n", "{suffix}");
     }
 }
+
+#[test]
+fn the_asset_of_a_directory_is_a_map_of_its_files() {
+    let with = |value: &str| {
+        let module = format!("output \"tree\" {{ value = {value} }}\n");
+        let root = "output \"tree\" { value = module.m.tree }\nmodule \"m\" { source = \"m\" }\n";
+        let mut files = Files::of(root).with("m/main.hcl", module.as_bytes());
+        for name in ["a", "a~", ".z", "x/.y/sha256"] {
+            files = files.with(&format!("m/u/{name}"), name.as_bytes());
+        }
+        compiled(files)
+    };
+    let expected = with(r#"{ for f in fileset("u", "**") : f => asset("u/${f}") }"#);
+    assert_eq!(expected.lines().filter(|line| line.starts_with("asset ")).count(), 3);
+    for path in ["u", "u/", "${path.module}/u"] {
+        assert_eq!(with(&format!("asset(\"{path}\")")), expected, "{path}");
+    }
+}
