@@ -136,6 +136,23 @@ fn a_password_is_hidden_without_a_mark() {
     strata(&host, "bundle show source --reveal").says(r#"$hash"},"sensitive":[]"#);
 }
 
+#[test]
+fn notify_and_subscribe_give_the_same_digest() {
+    let host = Host::folder();
+    host.write("/m/tree/x/.a", "");
+    let digest = |file: &str, service: &str| {
+        host.hcl(&format!(
+            "resource \"file\" \"a\" {{\npath = \"/a\"\nsource = asset(\"tree\")[\"x/.a\"]\n{file}\n}}
+            resource \"service\" \"b\" {{ {service} }}"
+        ));
+        strata(&host, "bundle verify source").exits(0).stdout
+    };
+    assert_eq!(
+        digest("notify = [resource.service.b]", "depends_on = [resource.file.a]"),
+        digest("", "subscribe = [resource.file.a]")
+    );
+}
+
 const SECRETS: &str = r#"
 resource "file" "pathless" { content = sensitive("hunter2") }
 resource "user" "typo" { passwd = "hunter2" }

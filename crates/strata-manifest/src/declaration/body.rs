@@ -10,6 +10,9 @@ use strata_value::Key;
 
 use crate::expression::{Expression, RawReference, key};
 
+/// The attributes of a resource that may list disabled resources.
+const RESOURCE_LISTS: [&str; 2] = ["notify", "subscribe"];
+
 #[derive(Debug, Default)]
 pub(crate) struct Body {
     /// Sorted by name.
@@ -23,7 +26,7 @@ pub(crate) struct Attribute {
     pub(crate) name: Key,
     pub(crate) name_span: Span,
     pub(crate) value: Expression,
-    /// For a resource's `subscribe`: the expressions that `value` only joins into a list.
+    /// For [`RESOURCE_LISTS`]: the expressions that `value` only joins into a list.
     pub(crate) parts: Vec<Expression>,
 }
 
@@ -60,7 +63,7 @@ impl Body {
                 let syntax = set.expression.syntax()?;
                 references.extend(RawReference::all(syntax, set.expression.file()));
                 let value = Expression::new(syntax, set.expression.file());
-                let parts = if set.name == "subscribe" {
+                let parts = if RESOURCE_LISTS.contains(&&*set.name) {
                     parts(syntax, set.expression.file())
                 } else {
                     Vec::new()
@@ -71,10 +74,12 @@ impl Body {
         };
         let mut reader = Reader { file, references, errors, iterators: Vec::new() };
         let mut body = reader.body(native, &["for_each", "count", "depends_on"], &["control"]);
-        if let Some(syntax) = native.attribute("subscribe").and_then(ast::Attribute::expression)
-            && let Some(read) = body.attributes.iter_mut().find(|a| a.name == key("subscribe"))
-        {
-            read.parts = parts(schema::Expression::Native(syntax), file);
+        for name in RESOURCE_LISTS {
+            if let Some(syntax) = native.attribute(name).and_then(ast::Attribute::expression)
+                && let Some(read) = body.attributes.iter_mut().find(|a| a.name == key(name))
+            {
+                read.parts = parts(schema::Expression::Native(syntax), file);
+            }
         }
         body
     }

@@ -71,7 +71,9 @@ impl Module {
                 reader.block(block, errors);
             }
         }
-        reader.module.sorted()
+        let mut module = reader.module.sorted();
+        module.separate_notify();
+        module
     }
 
     fn sorted(mut self) -> Self {

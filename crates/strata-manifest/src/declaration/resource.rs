@@ -6,7 +6,7 @@ use strata_eval::static_analysis::{absolute_traversal, list};
 use strata_value::Key;
 
 use super::name::identifier;
-use super::{Body, Control, Expansion, schema};
+use super::{Body, Control, Expansion, Notify, schema};
 use crate::expression::RawReference;
 use crate::reference::Uses;
 
@@ -21,6 +21,8 @@ pub(crate) struct Resource {
     /// The references in the body.
     pub(crate) uses: Uses,
     pub(crate) depends_on: Uses,
+    /// If this is set, `body` and `uses` leave the attribute out.
+    pub(crate) notify: Option<Notify>,
 }
 
 impl Resource {
@@ -42,6 +44,7 @@ impl Resource {
             body,
             uses: Uses::written(found, kind),
             depends_on,
+            notify: None,
         }
     }
 

@@ -6,6 +6,7 @@ mod dependencies;
 mod expand;
 mod instance;
 mod keys;
+mod notify;
 mod resource;
 mod run;
 mod scope;

@@ -169,13 +169,15 @@ impl Run<'_> {
         let of = &self.instances[instance];
         let (ty, name) = (declaration.ty, declaration.name);
         let id: Arc<str> = format!("{}{ty}.{name}{}", of.prefix, suffix(key)).into();
-        // These take precedence over attributes with the same names.
+        // The label is only the default for `name`.
+        let declared_name = attributes.get(KEYS.name).filter(|name| !name.unmark().0.is_null());
+        // These replace the attributes with the same names.
         let hidden = [KEYS.id, KEYS.name, KEYS.ty];
         let own = attributes.iter().filter(|entry| !hidden.contains(&entry.key));
         let handle = [
             entry(KEYS.id, Value::text(&id)),
             entry(KEYS.ty, ty.to_value()),
-            entry(KEYS.name, name.to_value()),
+            entry(KEYS.name, declared_name.cloned().unwrap_or_else(|| name.to_value())),
         ];
         let handle = object(handle.into_iter().chain(own.cloned()).collect());
         self.by_id.insert(Arc::clone(&id), self.resources.len());
@@ -191,31 +193,14 @@ impl Run<'_> {
     }
 }
 
-/// Sorts resources topologically and fills in `depends_on`. Ties go to the smallest id.
+/// Puts resources in their [`sorted`] order, and fills in `depends_on`.
 pub(super) fn in_order(evaluated: Vec<Evaluated>) -> Vec<Resource> {
+    let order = sorted(&evaluated);
     let ids: Vec<Arc<str>> =
         evaluated.iter().map(|evaluated| Arc::clone(&evaluated.resource.id)).collect();
-    let mut waiting: Vec<usize> =
-        evaluated.iter().map(|evaluated| evaluated.dependencies.list().len()).collect();
-    let mut dependants: Vec<Vec<u32>> = vec![Vec::new(); evaluated.len()];
-    for (at, evaluated) in evaluated.iter().enumerate() {
-        for needed in evaluated.dependencies.list() {
-            dependants[*needed as usize].push(at as u32);
-        }
-    }
-    let free = (0..evaluated.len()).filter(|at| waiting[*at] == 0);
-    let mut ready: BinaryHeap<Reverse<(&str, usize)>> =
-        free.map(|at| Reverse((&*ids[at], at))).collect();
     let mut evaluated: Vec<Option<Evaluated>> = evaluated.into_iter().map(Some).collect();
     let mut ordered = Vec::with_capacity(evaluated.len());
-    while let Some(Reverse((_, at))) = ready.pop() {
-        for dependant in &dependants[at] {
-            let dependant = *dependant as usize;
-            waiting[dependant] -= 1;
-            if waiting[dependant] == 0 {
-                ready.push(Reverse((&*ids[dependant], dependant)));
-            }
-        }
+    for at in order {
         let Some(Evaluated { mut resource, dependencies, .. }) = evaluated[at].take() else {
             continue;
         };
@@ -225,4 +210,33 @@ pub(super) fn in_order(evaluated: Vec<Evaluated>) -> Vec<Resource> {
         ordered.push(resource);
     }
     ordered
+}
+
+/// Sorts the indices of resources topologically. Ties go to the smallest id.
+///
+/// Leaves out the resources that are in a cycle or depend on one.
+pub(super) fn sorted(evaluated: &[Evaluated]) -> Vec<usize> {
+    let mut waiting: Vec<usize> =
+        evaluated.iter().map(|evaluated| evaluated.dependencies.list().len()).collect();
+    let mut dependants: Vec<Vec<u32>> = vec![Vec::new(); evaluated.len()];
+    for (at, evaluated) in evaluated.iter().enumerate() {
+        for needed in evaluated.dependencies.list() {
+            dependants[*needed as usize].push(at as u32);
+        }
+    }
+    let by_id = |at: usize| Reverse((&*evaluated[at].resource.id, at));
+    let free = (0..evaluated.len()).filter(|at| waiting[*at] == 0);
+    let mut ready: BinaryHeap<_> = free.map(by_id).collect();
+    let mut order = Vec::with_capacity(evaluated.len());
+    while let Some(Reverse((_, at))) = ready.pop() {
+        for dependant in &dependants[at] {
+            let dependant = *dependant as usize;
+            waiting[dependant] -= 1;
+            if waiting[dependant] == 0 {
+                ready.push(by_id(dependant));
+            }
+        }
+        order.push(at);
+    }
+    order
 }

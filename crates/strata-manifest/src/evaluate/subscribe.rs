@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use strata_eval::Scope;
-use strata_value::{Map, Value};
+use strata_value::{Map, Marks, Value};
 
 use super::dependencies::{Dependencies, Union};
 use super::keys::KEYS;
@@ -13,8 +13,14 @@ use crate::declaration::Attribute;
 use crate::expression::Expression;
 use crate::reference::{Target, Uses};
 
+/// The resources in a value, and the marks of the collections around them.
+pub(super) struct Listed<'r> {
+    pub(super) ids: BTreeSet<&'r str>,
+    pub(super) marks: Marks,
+}
+
 impl Run<'_> {
-    /// Evaluates an attribute. Only `subscribe` may list resources that `control` left out.
+    /// Evaluates an attribute. Only `subscribe` and `notify` may list resources that `control` left out.
     pub(super) fn attribute(
         &mut self,
         instance: usize,
@@ -76,8 +82,15 @@ impl Run<'_> {
         }
     }
 
+    /// Returns the sorted ids, if the value holds resources and nothing else.
+    pub(super) fn ids(&self, value: &Value, dependencies: &Dependencies) -> Option<Value> {
+        let Listed { ids, marks } = self.listed(value, dependencies)?;
+        let ids: Vec<Value> = ids.into_iter().map(Value::text).collect();
+        (!ids.is_empty()).then(|| Value::tuple(ids).marked(marks))
+    }
+
     /// Returns `None` for a free-form value, which may be meant for another tool.
-    fn ids(&self, value: &Value, dependencies: &Dependencies) -> Option<Value> {
+    pub(super) fn listed(&self, value: &Value, dependencies: &Dependencies) -> Option<Listed<'_>> {
         let (mut ids, mut marks) = (BTreeSet::new(), value.marks());
         let mut open = vec![value.clone()];
         while let Some(value) = open.pop() {
@@ -89,8 +102,7 @@ impl Run<'_> {
                 open.extend(value.elements()?.map(|(_, element)| element.clone()));
             }
         }
-        let ids: Vec<Value> = ids.into_iter().map(Value::text).collect();
-        (!ids.is_empty()).then(|| Value::tuple(ids).marked(marks))
+        Some(Listed { ids, marks })
     }
 
     /// Accepts a dependency, or its `id`. Data that only looks like one creates no dependency.

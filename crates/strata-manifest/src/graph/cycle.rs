@@ -18,7 +18,9 @@ impl Graph<'_> {
             Task::Instances(at) | Task::Whole(at) | Task::Everything(at) => {
                 format!("{prefix}module.{}", module.calls[at].name)
             }
-            Task::Resource(at) => format!("{prefix}{}", module.resources[at].address()),
+            Task::Resource(at) | Task::Notify(at) => {
+                format!("{prefix}{}", module.resources[at].address())
+            }
             Task::Output(at) if path == 0 => format!("output.{}", module.outputs[at].name),
             Task::Output(at) => format!("{prefix}{}", module.outputs[at].name),
         }

@@ -27,6 +27,8 @@ pub(crate) enum Task {
     Output(usize),
     /// The indices of a variable and of one of its validations.
     Validation(usize, usize),
+    /// Evaluates the `notify` of a resource.
+    Notify(usize),
 }
 
 /// A path in the call tree, and a task of the module there.

@@ -36,11 +36,16 @@ impl<'g> Graph<'g> {
                 let validations = 0..variable.validations.len();
                 tasks.extend(validations.map(|nth| (path, Task::Validation(at, nth))));
             }
+            for (at, resource) in module.resources.iter().enumerate() {
+                if resource.notify.is_some() {
+                    tasks.push((path, Task::Notify(at)));
+                }
+            }
         }
         Self { modules, tree, tasks, bases }
     }
 
-    /// Returns a task's index. Not meaningful for validations, on which nothing depends.
+    /// Returns a task's index. Not meaningful for validations and `notify`, on which nothing depends.
     fn number(&self, path: usize, task: Task) -> usize {
         let module = &self.modules[self.tree.paths[path].module];
         let (calls, locals) = (module.calls.len(), module.variables.len());
@@ -55,7 +60,9 @@ impl<'g> Graph<'g> {
                 Task::Everything(at) => instances + 2 * calls + at,
                 Task::Resource(at) => resources + at,
                 Task::Output(at) => resources + module.resources.len() + at,
-                Task::Validation(..) => resources + module.resources.len() + module.outputs.len(),
+                Task::Validation(..) | Task::Notify(_) => {
+                    resources + module.resources.len() + module.outputs.len()
+                }
             }
     }
 
@@ -92,6 +99,13 @@ impl<'g> Graph<'g> {
                     Some(&resource.depends_on),
                 ];
                 uses.into_iter().flatten().for_each(|uses| self.all(path, uses, &mut needs));
+            }
+            Task::Notify(at) => {
+                let resource = &module.resources[at];
+                needs.push((self.number(path, Task::Resource(at)), resource.span));
+                if let Some(notify) = &resource.notify {
+                    self.all(path, &notify.uses, &mut needs);
+                }
             }
             Task::Instances(call) => {
                 let call = &module.calls[call];

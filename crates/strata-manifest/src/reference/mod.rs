@@ -88,6 +88,7 @@ impl Module {
             resource.expansion.iter_mut().for_each(|expansion| each(&mut expansion.uses, false));
             each(&mut resource.uses, false);
             each(&mut resource.depends_on, true);
+            resource.notify.iter_mut().for_each(|notify| each(&mut notify.uses, false));
         }
     }
 }

@@ -10,6 +10,7 @@ mod laws;
 mod layers;
 mod limits;
 mod modules;
+mod notify;
 mod pages;
 mod references;
 mod resources;

@@ -54,7 +54,7 @@ unit.web {"conf":"/etc/conf"} <- module.conf.file.conf
 }
 
 #[test]
-fn a_handle_has_its_own_id_type_and_name() {
+fn a_handle_has_its_own_id_and_type_and_the_declared_name() {
     check(
         r#"
 resource "pkg" "web" {
@@ -65,7 +65,7 @@ resource "pkg" "web" {
 output "handle" { value = resource.pkg.web }
 "#,
         r#"
-handle = {"arch":"amd64","id":"pkg.web","name":"web","type":"pkg"}
+handle = {"arch":"amd64","id":"pkg.web","name":"nginx","type":"pkg"}
 pkg.web {"arch":"amd64","name":"nginx","type":"deb"}
 "#
         .trim_start(),
