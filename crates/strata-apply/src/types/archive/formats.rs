@@ -5,22 +5,19 @@
 
 use std::cell::Cell;
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek as _};
+use std::io::{self, BufReader, ErrorKind, Read, Seek as _};
 
-use flate2::bufread::GzDecoder;
 use flate2::read::DeflateDecoder;
 use rawzip::time::UtcDateTime;
 use rawzip::{CompressionMethod, CreatorSystem, ZipArchive, ZipFileHeaderRecord};
 use tar::EntryType;
 
+use super::compression;
 use super::stage::{MAX_PATH_BYTES, Member, Stage};
 use crate::schema::archive::Format;
 
 /// Limits the headers of one tar entry, which are read into memory, and the padding at the end.
 const MAX_HEADER_BYTES: u64 = 16 << 20;
-
-/// RFC 1952, section 2.3.1.
-const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
 impl Format {
     pub(super) fn unpack(self, mut file: &File, stage: &mut Stage) -> io::Result<()> {
@@ -28,13 +25,7 @@ impl Format {
             return unzip(file.try_clone()?, stage);
         }
         file.rewind()?;
-        let mut input = BufReader::new(file);
-        // As in `tar -x`, the content decides: some servers add or remove the compression.
-        if input.fill_buf()?.starts_with(GZIP_MAGIC) {
-            untar(&mut Gzip(Some(GzDecoder::new(input))), stage)
-        } else {
-            untar(&mut input, stage)
-        }
+        untar(&mut compression::decoder(BufReader::new(file))?, stage)
     }
 }
 
@@ -56,7 +47,7 @@ fn untar(input: &mut dyn Read, stage: &mut Stage) -> io::Result<()> {
     if rest.has_ended {
         return Err(io::Error::other("it is truncated"));
     }
-    // The CRC of gzip comes last.
+    // The checksum of the compression comes last.
     io::copy(&mut rest, &mut io::sink()).map(drop)
 }
 
@@ -175,22 +166,5 @@ impl Read for Metered<'_> {
         };
         self.budget.set(rest);
         Ok(length)
-    }
-}
-
-/// Reads all members (RFC 1952, section 2.2). Unlike `MultiGzDecoder`, it accepts padding with zeros.
-struct Gzip<R>(Option<GzDecoder<R>>);
-
-impl<R: BufRead> Read for Gzip<R> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while let Some(member) = &mut self.0 {
-            let length = member.read(buffer)?;
-            if length > 0 || buffer.is_empty() {
-                return Ok(length);
-            }
-            let has_next = member.get_mut().fill_buf()?.first().is_some_and(|byte| *byte != 0);
-            self.0 = self.0.take().filter(|_| has_next).map(|old| GzDecoder::new(old.into_inner()));
-        }
-        Ok(0)
     }
 }

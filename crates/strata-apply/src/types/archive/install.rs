@@ -6,20 +6,22 @@ use std::path::{Path, PathBuf};
 use rustix::fs::OFlags;
 
 use super::merge::Merge;
-use super::stage::{self, Stage};
+use super::record::{Record, Version};
+use super::stage::{self, Owner, Stage};
 use super::{Archive, marker};
 use crate::change::Step;
 use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
+use crate::types::Desired as _;
 use crate::types::path::{self, PathStep};
 
 pub(super) struct Install {
     pub(super) archive: Archive,
     pub(super) entry: Entry,
-    /// A file that already has the right checksum, and makes fetching unnecessary.
-    pub(super) reused: Option<PathBuf>,
+    /// A file that makes fetching unnecessary, and its SHA-256.
+    pub(super) reused: Option<(PathBuf, String)>,
     pub(super) attributes: Attributes,
     pub(super) destination: Option<Destination>,
 }
@@ -30,12 +32,31 @@ pub(super) struct Destination {
     /// The path to put the stage next to, on the same file system.
     stage: PathBuf,
     creation: Vec<PathStep>,
+    owner: Owner,
+    /// The last extraction into this directory.
+    previous: Option<Record>,
+}
+
+/// The results of the work that needs only temporary names.
+struct Prepared {
+    /// The new archive, if it is to stay.
+    new: Option<Temporary>,
+    sha256: String,
+    merge: Option<Merge>,
 }
 
 impl Destination {
-    pub(super) fn check(host: &Host, path: &Path) -> Result<Self> {
+    pub(super) fn check(
+        host: &Host,
+        path: &Path,
+        owner: Owner,
+        record: Option<Record>,
+    ) -> Result<Self> {
+        owner.require_allowed()?;
         let missing = path::missing_directories(host, path)?;
-        let path = host.files.target(path)?.path;
+        let target = host.files.target(path)?;
+        target.require_direct()?;
+        let path = target.path;
         let stage = if let Some((highest, _)) = missing.first() {
             highest.clone()
         } else {
@@ -43,22 +64,45 @@ impl Destination {
             path.join(stage::NAME)
         };
         let creation = missing.into_iter().map(|(path, new)| PathStep::CreateDirectory(path, new));
-        Ok(Self { path, stage, creation: creation.collect() })
+        // The files in another directory are a release of their own, and stay.
+        let previous = record.filter(|record| record.parent == path);
+        Ok(Self { path, stage, creation: creation.collect(), owner, previous })
+    }
+
+    pub(super) fn has_previous(&self) -> bool {
+        self.previous.is_some()
     }
 }
 
 impl Step for Install {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        let (new, merge) = self.prepare(host).map_err(Problem::harmless)?;
+        let Prepared { new, sha256, merge } = self.prepare(host).map_err(Problem::harmless)?;
         let Some((merge, destination)) = merge.zip(self.destination.as_ref()) else {
             return self.settle(host, new);
         };
         let marker = marker(&self.entry.path);
         let written = Temporary::file(&host.files, &marker).and_then(|(new, _)| new.commit());
         written.or_cannot("create", &marker).map_err(Problem::harmless)?;
+
+        // After a kill, any of the new and the obsolete entries may be on the host. The next run
+        // has to know them all, because it may bring yet another version.
+        let mut record = Record {
+            parent: destination.path.clone(),
+            version: None,
+            owner: merge.previous_owner,
+            entries: &merge.entries | &merge.obsolete,
+        };
+        self.save(host, &record).map_err(Problem::harmless)?;
+        for (path, _) in &merge.entries {
+            host.manage(path.clone());
+        }
         destination.creation.iter().try_for_each(|step| step.perform(host))?;
-        merge.perform(&host.files)?;
+        record.entries = merge.perform(&host.files)?;
         self.settle(host, new)?;
+        record.owner = destination.owner;
+        record.version = Some(Version::new(&self.archive.source, sha256));
+        self.save(host, &record)?;
+
         disk::remove(&host.files, &marker, false).or_cannot("remove", &marker)?;
         match &self.archive.creates {
             Some(creates) if !host.files.target(creates)?.exists() => {
@@ -93,30 +137,32 @@ impl Step for Install {
 }
 
 impl Install {
-    /// Does all the work that needs only temporary names. Returns the new archive, if it is to stay.
-    fn prepare(&self, host: &Host) -> Result<(Option<Temporary>, Option<Merge>)> {
-        if let Some(path) = &self.reused {
+    fn prepare(&self, host: &Host) -> Result<Prepared> {
+        if let Some((path, sha256)) = &self.reused {
             let file = disk::open(&host.files, path, OFlags::RDONLY).or_cannot("read", path)?;
-            return Ok((None, self.unpack(host, &file)?));
+            let merge = self.unpack(host, &file)?;
+            return Ok(Prepared { new: None, sha256: sha256.clone(), merge });
         }
         let path = &self.entry.path;
         let (new, file) = Temporary::file(&host.files, path).or_cannot("write", path)?;
-        self.archive.source.fetch(host, &file, path)?;
+        let sha256 = self.archive.source.fetch(host, &file, path)?;
         // Before the file gets an owner who could change it.
         let merge = self.unpack(host, &file)?;
         if self.archive.cleanup {
-            return Ok((None, merge));
+            return Ok(Prepared { new: None, sha256, merge });
         }
         path::label(host, &file, path, "file")?;
         disk::set_attributes(&file, self.attributes)
             .and_then(|()| file.sync_all())
             .or_cannot("write", path)?;
-        Ok((Some(new), merge))
+        Ok(Prepared { new: Some(new), sha256, merge })
     }
 
     fn unpack(&self, host: &Host, file: &File) -> Result<Option<Merge>> {
-        let Some(Destination { path, stage, .. }) = &self.destination else { return Ok(None) };
-        let mut stage = Stage::beside(&host.files, stage).or_cannot("write to", path)?;
+        let Some(Destination { path, stage, owner, previous, .. }) = &self.destination else {
+            return Ok(None);
+        };
+        let mut stage = Stage::beside(&host.files, stage, *owner).or_cannot("write to", path)?;
         self.archive.format.unpack(file, &mut stage).map_err(|error| {
             let help = match error.raw_os_error() {
                 Some(_) => "check the file system of `extract_parent` and its free space",
@@ -125,7 +171,19 @@ impl Install {
             Problem::certain(format!("cannot extract the archive: {error}")).help(help)
         })?;
         stage.sync().or_cannot("write to", path)?;
-        Merge::check(&host.files, stage, path, self.archive.creates.as_deref()).map(Some)
+        let creates = self.archive.creates.as_deref();
+        Merge::check(host, stage, path, creates, previous.as_ref()).map(Some)
+    }
+
+    fn save(&self, host: &Host, record: &Record) -> Result<()> {
+        if !self.archive.keeps_record {
+            return Ok(());
+        }
+        // Only this note leads the next run to a temporary file of the record.
+        if let Some(lock) = &host.lock {
+            lock.note_paths(&[self.archive.paths(), vec![Record::path(host)]].concat());
+        }
+        record.save(host)
     }
 
     /// Gives the new archive its name, or cleans up an old one.

@@ -1,12 +1,16 @@
 //! Moves the entries of a stage into `extract_parent`.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{MetadataExt as _, fchown};
 use std::path::{Path, PathBuf};
-use std::{fs, mem};
+use std::{fs, io, mem};
 
-use super::stage::{Node, Stage};
-use crate::host::{Entry, Files, disk};
+use rustix::fs::{AtFlags, OFlags};
+
+use super::obsolete;
+use super::record::{Entries, Kind, Record};
+use super::stage::{Node, Owner, Stage};
+use crate::host::{Entry, Files, Host, disk};
 use crate::problem::{Context as _, Problem, Result};
 use crate::types::path::in_the_way;
 
@@ -15,27 +19,59 @@ pub(super) struct Merge {
     top: PathBuf,
     /// Resolved paths. A directory comes before its contents, and existing ones are left out.
     moves: Vec<(PathBuf, Node)>,
+    /// The directories that an earlier version created. They get the owner too.
+    inherited: Vec<PathBuf>,
+    /// The owner that they got then.
+    pub(super) previous_owner: Owner,
+    /// Everything in the archive, at its place on the host.
+    pub(super) entries: Entries,
+    /// The entries of the previous version to remove.
+    pub(super) obsolete: Entries,
 }
 
 impl Merge {
     /// Finds a place below the resolved directory `top` for each entry, and changes nothing.
     pub(super) fn check(
-        files: &Files,
+        host: &Host,
         mut stage: Stage,
         top: &Path,
         creates: Option<&Path>,
+        previous: Option<&Record>,
     ) -> Result<Self> {
+        // The obsolete entries go first, so a directory may take the place of a file or the reverse.
+        let mut files = host.files.clone();
+        let obsolete = match previous {
+            Some(previous) => obsolete::find(host, &mut files, previous, &stage)?,
+            None => Entries::new(),
+        };
         // Links on the host can give two names the same place.
         let mut moves = BTreeMap::new();
+        let mut entries = Entries::new();
+        let mut inherited = Vec::new();
         for (name, node) in mem::take(&mut stage.tree) {
             let old = files.entry(&top.join(name))?;
-            if node.is_directory && (old.exists() || old.path == top) {
-                require_directory(files, &old, top)?;
+            old.require_direct()?;
+            if node.is_directory && old.path == top {
+                continue;
+            }
+            if node.is_directory && old.exists() {
+                require_directory(&files, &old, top)?;
+                let own = (old.path.clone(), Kind::OwnDirectory);
+                if old.is_directory() && previous.is_some_and(|it| it.entries.contains(&own)) {
+                    if !host.is_managed_by_others(&old.path) {
+                        inherited.push(old.path);
+                    }
+                    entries.insert(own);
+                } else {
+                    entries.insert((old.path, Kind::SharedDirectory));
+                }
             } else if old.is_directory() || old.path == top {
                 return Err(in_the_way(&old, "a file or link as in the archive"));
             } else {
                 // The directories above passed this check, but they may have changed since.
                 require_inside(&old, &old, top)?;
+                let kind = if node.is_directory { Kind::OwnDirectory } else { Kind::File };
+                entries.insert((old.path.clone(), kind));
                 moves.insert(old.path, node);
             }
         }
@@ -44,10 +80,19 @@ impl Merge {
             let last = files.entry(creates)?.path;
             moves.sort_by_cached_key(|(path, _)| path.starts_with(&last));
         }
-        Ok(Self { stage, top: top.to_owned(), moves })
+        let previous_owner = previous.map_or(stage.owner, |previous| previous.owner);
+        Ok(Self { stage, top: top.to_owned(), moves, inherited, previous_owner, entries, obsolete })
     }
 
-    pub(super) fn perform(self, files: &Files) -> Result<()> {
+    /// Returns [`Self::entries`].
+    pub(super) fn perform(self, files: &Files) -> Result<Entries> {
+        for (path, kind) in self.obsolete.iter().rev() {
+            // Not `disk::remove`, which syncs after each entry.
+            let flags = if *kind == Kind::File { AtFlags::empty() } else { AtFlags::REMOVEDIR };
+            let parent = disk::open_parent(files, path).or_cannot("remove", path)?;
+            rustix::fs::unlinkat(parent, path.file_name().unwrap_or_default(), flags)
+                .or_cannot("remove", path)?;
+        }
         for siblings in self.moves.chunk_by(|(a, _), (b, _)| a.parent() == b.parent()) {
             let (first, _) = &siblings[0];
             let parent = disk::open_parent(files, first).or_cannot("extract", first)?;
@@ -63,15 +108,29 @@ impl Merge {
                 .and_then(|parent| node.set_time(&parent, path.file_name().unwrap_or_default()))
                 .or_cannot("set the time of", path)?;
         }
-        self.stage.sync().or_cannot("write to", &self.top)
+        if !self.stage.owner.accepts(self.previous_owner) {
+            for path in &self.inherited {
+                self.hand_over(files, path).or_cannot("set the owner of", path)?;
+            }
+        }
+        self.stage.sync().or_cannot("write to", &self.top)?;
+        Ok(self.entries)
+    }
+
+    /// Gives an inherited directory to the new owner.
+    fn hand_over(&self, files: &Files, path: &Path) -> io::Result<()> {
+        let directory = disk::open(files, path, OFlags::DIRECTORY)?;
+        // The previous owner may have renamed someone else's directory to this path.
+        let expected = self.previous_owner.uid.unwrap_or(rustix::process::geteuid().as_raw());
+        if directory.metadata()?.uid() != expected {
+            return Ok(());
+        }
+        fchown(directory, self.stage.owner.uid, self.stage.owner.gid)
     }
 }
 
 /// Accepts a directory that a rename can reach, or a link to one, such as `lib` to `usr/lib`.
 fn require_directory(files: &Files, old: &Entry, top: &Path) -> Result<()> {
-    if old.path == top {
-        return Ok(());
-    }
     let target = files.target(&old.path)?;
     require_inside(old, &target, top)?;
     if !target.is_directory() {

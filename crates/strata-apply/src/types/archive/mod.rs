@@ -1,31 +1,63 @@
 //! The `archive` type.
 
+mod compression;
 mod formats;
 mod install;
 mod merge;
+mod obsolete;
+mod record;
 mod source;
 mod stage;
 
 use std::path::{Path, PathBuf};
 
+use super::download::has_checksum;
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
+use crate::Outcome;
 use crate::change::Change;
 use crate::host::disk::Temporary;
 use crate::host::{Attributes, Entry, FileKind, Host};
-use crate::problem::{Context as _, Result};
+use crate::problem::Result;
+use crate::schema::account::Database;
 use crate::schema::archive::{Archive, NoArchive};
 use crate::schema::path::Absent;
-use crate::{Outcome, diff};
 
 use install::{Destination, Install};
+use record::Record;
+use stage::Owner;
+
+/// Why an archive has to be extracted again, even if `creates` exists.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outdated {
+    Unfinished,
+    Checksum,
+    Url,
+    Parent,
+    Owner,
+}
+
+/// The state of an archive on the host.
+struct Found {
+    entry: Entry,
+    /// Where `entry` leads.
+    old: Entry,
+    /// Whether `old` is the declared archive.
+    is_verified: bool,
+    record: Option<Record>,
+    outdated: Option<Outdated>,
+}
 
 impl Desired for Archive {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
         let (entry, old) = (host.files.entry(&self.path)?, host.files.target(&self.path)?);
         let matches = self.matches_checksum(host, &old)?;
-        if matches == Some(false) || !self.is_installed(host, &old)? {
-            return self.install(host, entry, old, matches == Some(true));
+        let record = self.record(host)?;
+        let outdated = self.outdated(host, record.as_ref())?;
+        if matches == Some(false) || outdated.is_some() || !self.is_installed(host, &old)? {
+            // If only the URL is new, the checksum may have been forgotten. A download finds out.
+            let is_verified = matches == Some(true) && outdated != Some(Outdated::Url);
+            return self.install(host, Found { entry, old, is_verified, record, outdated });
         }
         let Some(attributes) = old.attributes() else { return Ok(Change::none()) };
         let attributes = self.access.over(attributes, host)?;
@@ -33,7 +65,9 @@ impl Desired for Archive {
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
-        self.source.add_secrets(&mut host.secrets);
+        if let Some(remote) = self.source.remote() {
+            remote.add_secrets(&mut host.secrets);
+        }
         Ok(())
     }
 
@@ -52,6 +86,11 @@ impl Desired for Archive {
         let mut paths = own_paths(&self.path, self.extract_parent.as_deref());
         paths.extend(self.creates.clone());
         paths
+    }
+
+    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
+        let entries = self.record(host)?.into_iter().flat_map(|record| record.entries);
+        Ok(entries.map(|(path, _)| path).collect())
     }
 }
 
@@ -80,17 +119,55 @@ impl Archive {
             Some(FileKind::File) => {}
             Some(_) => return Err(path::in_the_way(old, "a file")),
         }
-        let Some(checksum) = &self.source.checksum else { return Ok(None) };
+        let Some(checksum) = self.source.checksum() else { return Ok(None) };
         host.pending.require_known(&old.path)?;
-        let (digest, _) = diff::sha256(host.files.open(old)?).or_cannot("read", &old.path)?;
-        Ok(Some(digest == checksum.reveal()))
+        has_checksum(host, old, checksum).map(Some)
     }
 
-    fn is_installed(&self, host: &mut Host, old: &Entry) -> Result<bool> {
-        if self.extract_parent.is_some() && host.files.entry(&marker(&self.path))?.exists() {
-            host.note("an earlier run did not finish extracting it");
-            return Ok(false);
+    fn record(&self, host: &Host) -> Result<Option<Record>> {
+        if self.keeps_record && self.extract_parent.is_some() {
+            Record::load(host)
+        } else {
+            Ok(None)
         }
+    }
+
+    fn owner(&self, host: &mut Host) -> Result<Owner> {
+        let mut id = |database, name: &Option<String>| {
+            name.as_ref().map(|name| host.account_id(database, name)).transpose()
+        };
+        Ok(Owner {
+            uid: id(Database::Users, &self.extract_access.owner)?,
+            gid: id(Database::Groups, &self.extract_access.group)?,
+        })
+    }
+
+    /// Compares the last extraction with the declared one.
+    fn outdated(&self, host: &mut Host, record: Option<&Record>) -> Result<Option<Outdated>> {
+        let Some(parent) = &self.extract_parent else { return Ok(None) };
+        if host.files.entry(&marker(&self.path))?.exists() {
+            return Ok(Some(Outdated::Unfinished));
+        }
+        let owner = self.owner(host)?;
+        // Without a record, `creates` has to be trusted. But whatever made it set no owner.
+        let Some(record) = record else {
+            return Ok((owner != Owner::default()).then_some(Outdated::Owner));
+        };
+        let Some(version) = &record.version else { return Ok(Some(Outdated::Unfinished)) };
+        Ok(if version.has_other_checksum(&self.source) {
+            Some(Outdated::Checksum)
+        } else if version.has_other_url(&self.source) {
+            Some(Outdated::Url)
+        } else if record.parent != host.files.target(parent)?.path {
+            Some(Outdated::Parent)
+        } else if !owner.accepts(record.owner) {
+            Some(Outdated::Owner)
+        } else {
+            None
+        })
+    }
+
+    fn is_installed(&self, host: &Host, old: &Entry) -> Result<bool> {
         let Some(creates) = &self.creates else { return Ok(old.exists()) };
         let creates = host.files.target(creates)?;
         if creates.exists() {
@@ -103,13 +180,11 @@ impl Archive {
         Ok(false)
     }
 
-    fn install(
-        &self,
-        host: &mut Host,
-        entry: Entry,
-        old: Entry,
-        is_verified: bool,
-    ) -> Result<Change> {
+    fn install(&self, host: &mut Host, found: Found) -> Result<Change> {
+        let Found { entry, old, is_verified, record, outdated } = found;
+        if outdated == Some(Outdated::Unfinished) {
+            host.note("an earlier run did not finish extracting it");
+        }
         let parent = path::require_parent(host, &entry)?;
         let base = match old.attributes() {
             Some(old) if is_verified => old,
@@ -117,8 +192,8 @@ impl Archive {
             None => path::inherited(parent.attributes(), 0o600, false),
         };
         let attributes = self.access.over(base, host)?;
-        let mut change =
-            Change::new(if entry.exists() { Outcome::Changed } else { Outcome::Created });
+        let is_new = !entry.exists() && (record.is_none() || outdated.is_none());
+        let mut change = Change::new(if is_new { Outcome::Created } else { Outcome::Changed });
         if !self.cleanup {
             change.actions = path::attribute_actions(host, old.attributes(), attributes)?;
         }
@@ -132,13 +207,31 @@ impl Archive {
         }
         let mut destination = None;
         if let Some(parent) = &self.extract_parent {
-            destination = Some(Destination::check(host, parent)?);
+            let owner = self.owner(host)?;
+            let checked = Destination::check(host, parent, owner, record)?;
             change = change.action(format!("extract to {}", parent.display()));
+            for (name, database, id) in
+                [("owner", Database::Users, owner.uid), ("group", Database::Groups, owner.gid)]
+            {
+                if let Some(id) = id {
+                    let account = host.account_name(database, id);
+                    change = change.action(format!("extracted files get {name} {account}"));
+                }
+            }
+            if checked.has_previous()
+                && matches!(outdated, Some(Outdated::Checksum | Outdated::Url))
+            {
+                change = change.action("may remove files of the previous version");
+            }
+            destination = Some(checked);
         }
         if self.cleanup {
             change = change.action("remove the archive");
         }
-        let reused = is_verified.then_some(old.path);
+        let reused = match self.source.checksum() {
+            Some(checksum) if is_verified => Some((old.path, checksum.reveal().to_owned())),
+            _ => None,
+        };
         Ok(change.step(Install { archive: self.clone(), entry, reused, attributes, destination }))
     }
 }

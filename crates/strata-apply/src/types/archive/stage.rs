@@ -11,11 +11,12 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Component, Path, PathBuf};
 
-use rustix::fs::{self, AtFlags, Mode, OFlags, Timespec, Timestamps};
+use rustix::fs::{self, AtFlags, Gid, Mode, OFlags, Timespec, Timestamps, Uid};
 
-use crate::host::Files;
 use crate::host::disk::Temporary;
-use crate::types::path::SETGID;
+use crate::host::{Attributes, Files};
+use crate::problem::Result;
+use crate::types::path::{SETGID, require_allowed};
 
 /// A stage inside `extract_parent` is the temporary directory for this name.
 pub(super) const NAME: &str = "extracting";
@@ -38,9 +39,17 @@ pub(super) struct Stage {
     pub(super) directory: File,
     /// By relative path. Every ancestor of a path is in it too, as a directory.
     pub(super) tree: BTreeMap<PathBuf, Node>,
+    pub(super) owner: Owner,
     entries: usize,
     bytes: u64,
     path_bytes: usize,
+}
+
+/// The ids for extracted entries. Without one, they get the same as any new file.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Owner {
+    pub(super) uid: Option<u32>,
+    pub(super) gid: Option<u32>,
 }
 
 pub(super) struct Node {
@@ -62,10 +71,10 @@ pub(super) enum Member<'a> {
 }
 
 impl Stage {
-    pub(super) fn beside(files: &Files, path: &Path) -> io::Result<Self> {
+    pub(super) fn beside(files: &Files, path: &Path, owner: Owner) -> io::Result<Self> {
         let (temporary, directory) = Temporary::directory(files, path)?;
         let (tree, entries, bytes, path_bytes) = Default::default();
-        Ok(Self { _temporary: temporary, directory, tree, entries, bytes, path_bytes })
+        Ok(Self { _temporary: temporary, directory, tree, owner, entries, bytes, path_bytes })
     }
 
     /// Adds an entry. As in `tar`, it replaces an earlier one with the same name.
@@ -124,6 +133,10 @@ impl Stage {
                 fs::linkat(&self.directory, &old.name, &self.directory, &name, AtFlags::empty())?;
             }
         }
+        if self.owner != Owner::default() {
+            let (uid, gid) = (self.owner.uid.map(Uid::from_raw), self.owner.gid.map(Gid::from_raw));
+            fs::chownat(&self.directory, &name, uid, gid, AtFlags::SYMLINK_NOFOLLOW)?;
+        }
         let node = Node { name, is_directory, modified };
         node.set_time(&self.directory, node.name.as_ref())?;
         self.tree.insert(path.to_owned(), node);
@@ -172,6 +185,22 @@ impl Stage {
     }
 }
 
+impl Owner {
+    /// Fails unless this user may give away files to these ids.
+    pub(super) fn require_allowed(self) -> Result<()> {
+        let own = Attributes::own(0);
+        let uid = self.uid.unwrap_or(own.uid);
+        let gid = self.gid.unwrap_or(own.gid);
+        require_allowed(own, Attributes { uid, gid, ..own })
+    }
+
+    /// Whether entries that were extracted for `other` have the declared ids.
+    pub(super) fn accepts(self, other: Self) -> bool {
+        (self.uid.is_none() || self.uid == other.uid)
+            && (self.gid.is_none() || self.gid == other.gid)
+    }
+}
+
 impl Node {
     pub(super) fn set_time(&self, directory: &File, name: &OsStr) -> io::Result<()> {
         let Some(tv_sec) = self.modified else { return Ok(()) };
@@ -203,7 +232,7 @@ fn refuse(path: &Path, reason: &str) -> io::Error {
 
 #[cfg(test)]
 mod tests {
-    use super::{Files, MAX_ENTRIES, MAX_TOTAL_PATH_BYTES, Member, Stage};
+    use super::{Files, MAX_ENTRIES, MAX_TOTAL_PATH_BYTES, Member, Owner, Stage};
 
     /// Real archives of this size take too long, so the stage starts almost full.
     #[test]
@@ -214,7 +243,7 @@ mod tests {
             (MAX_ENTRIES - 3, 0, "1000000 entries"),
             (0, MAX_TOTAL_PATH_BYTES - 4, "256 MiB of names"),
         ] {
-            let empty = Stage::beside(&files, "/opt".as_ref()).unwrap();
+            let empty = Stage::beside(&files, "/opt".as_ref(), Owner::default()).unwrap();
             let mut stage = Stage { entries, path_bytes, ..empty };
             stage.add(b"a/b", Member::Directory, 0o755, None).unwrap();
             let error = stage.add(b"c", Member::Directory, 0o755, None).unwrap_err();

@@ -1,5 +1,6 @@
-//! The step that gives a path new content.
+//! The steps that give a path new content.
 
+use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 
@@ -10,7 +11,8 @@ use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
-use crate::schema::path::Content;
+use crate::schema::download::Remote;
+use crate::schema::path::{Content, File};
 use crate::types::path;
 use crate::{Diffs, Outcome, diff};
 
@@ -20,6 +22,12 @@ pub(super) struct Write {
     pub(super) attributes: Attributes,
     pub(super) validate: Option<Command>,
     pub(super) in_place: bool,
+}
+
+/// A [`Write`] whose content comes from a web server.
+struct Download {
+    write: Write,
+    remote: Remote,
 }
 
 impl Write {
@@ -53,12 +61,7 @@ impl Write {
         old: &Entry,
         is_public: bool,
     ) -> Result<Change> {
-        let mut change =
-            Change::new(if self.entry.exists() { Outcome::Changed } else { Outcome::Created });
-        change.actions = path::attribute_actions(host, old.attributes(), self.attributes)?;
-        if let Some(FileKind::Link(target)) = self.entry.kind() {
-            change = change.action(format!("replaces the link to {}", target.display()));
-        }
+        let mut change = self.describe_entry(host, old)?;
         let is_secret = host.secret_files.contains(&old.path);
         let is_shown = !is_secret && (is_public || host.options.diffs == Diffs::All);
         // Validators quote the lines that they reject.
@@ -83,16 +86,31 @@ impl Write {
         Ok(change.step(self))
     }
 
-    /// Writes the complete file under a temporary name, and validates it.
-    fn prepare(&self, host: &Host) -> Result<Temporary> {
+    /// Starts a change with everything but the content.
+    fn describe_entry(&self, host: &mut Host, old: &Entry) -> Result<Change> {
+        let mut change =
+            Change::new(if self.entry.exists() { Outcome::Changed } else { Outcome::Created });
+        change.actions = path::attribute_actions(host, old.attributes(), self.attributes)?;
+        if let Some(FileKind::Link(target)) = self.entry.kind() {
+            change = change.action(format!("replaces the link to {}", target.display()));
+        }
+        Ok(change)
+    }
+
+    /// Completes the file under a temporary name, and validates it.
+    fn prepare(
+        &self,
+        host: &Host,
+        write_content: impl FnOnce(&fs::File) -> Result<()>,
+    ) -> Result<Temporary> {
         let path = &self.entry.path;
-        let (new, mut file) = Temporary::file(&host.files, path).or_cannot("write", path)?;
+        let (new, file) = Temporary::file(&host.files, path).or_cannot("write", path)?;
         let replaces = self.entry.kind() == Some(&FileKind::File);
         if !replaces {
             path::label(host, &file, path, "file")?;
         }
-        let mut write = || {
-            file.write_all(&self.content.bytes)?;
+        write_content(&file)?;
+        let finish = || {
             // The owner comes first, because `chown` drops capabilities.
             disk::set_attributes(&file, Attributes { mode: 0o600, ..self.attributes })?;
             if replaces {
@@ -102,7 +120,7 @@ impl Write {
             disk::set_attributes(&file, self.attributes)?;
             file.sync_all()
         };
-        write().or_cannot("write", path)?;
+        finish().or_cannot("write", path)?;
         // A file that is open for writing cannot be executed.
         drop(file);
         self.validate
@@ -142,7 +160,10 @@ impl Write {
 
 impl Step for Write {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        let prepare = || self.prepare(host).map_err(Problem::harmless);
+        let fill = |mut file: &fs::File| {
+            file.write_all(&self.content.bytes).or_cannot("write", &self.entry.path)
+        };
+        let prepare = || self.prepare(host, fill).map_err(Problem::harmless);
         if !self.in_place {
             return prepare()?.commit().or_cannot("replace", &self.entry.path);
         }
@@ -158,5 +179,52 @@ impl Step for Write {
     fn assume(&self, host: &mut Host) {
         let metadata = Metadata { kind: FileKind::File, attributes: self.attributes };
         host.files.assume(&self.entry.path, Some(metadata), self.content.clone());
+    }
+}
+
+impl File {
+    /// Returns the change that replaces `entry`, which leads to `old`, with a download.
+    pub(in crate::types) fn download(
+        &self,
+        host: &mut Host,
+        remote: &Remote,
+        entry: Entry,
+        old: &Entry,
+    ) -> Result<Change> {
+        let mut attributes = self.attributes(host, &entry, old, false)?;
+        if self.access.mode.is_none() {
+            attributes = entry.passes_on(attributes);
+        }
+        let mut validate = self.validate.clone();
+        if let Some(validate) = &mut validate {
+            // Validators quote the lines that they reject.
+            let is_public = super::is_public(host, &entry, attributes)
+                && !host.is_declared_private(&entry.path);
+            validate.hides_output |= !is_public && host.options.diffs != Diffs::All;
+        }
+        // Only a plan sees this stand-in. An empty file would be a script without `#!` to a later
+        // `exec`, while a NUL byte makes it a binary, about which nothing is assumed.
+        let content = Content { bytes: [0].into(), is_secret: false };
+        let write = Write { entry, content, attributes, validate, in_place: false };
+        write.require_possible(host)?;
+        let mut change = write.describe_entry(host, old)?.action(remote.announce(host)?);
+        if write.validate.is_some() && host.is_plan() {
+            change = change.action("if `validate` accepts it");
+        }
+        Ok(change.step(Download { write, remote: remote.clone() }))
+    }
+}
+
+impl Step for Download {
+    fn perform(&self, host: &mut Host) -> Result<()> {
+        let path = &self.write.entry.path;
+        let fill = |file: &fs::File| self.remote.fetch(host, file, path).map(drop);
+        let new = self.write.prepare(host, fill).map_err(Problem::harmless)?;
+        new.commit().or_cannot("replace", path)
+    }
+
+    fn assume(&self, host: &mut Host) {
+        self.write.assume(host);
+        host.pending.may_change(self.write.entry.path.clone());
     }
 }

@@ -1,33 +1,16 @@
 //! Archives from a web server on the loopback device.
 
-use std::io::{BufRead as _, BufReader, Write as _};
-use std::net::{TcpListener, TcpStream};
-use std::sync::mpsc::{self, Receiver};
+use std::io::Write as _;
+use std::sync::mpsc::Receiver;
 use std::time::Duration;
 use std::{fs, io, thread};
 
 use super::{CREATES, EXTRACT, release, resource};
+use crate::downloads::serve;
 use crate::harness::Host;
 
 const CREDENTIALS: &str =
     "username = \"deploy\"\npassword = \"planted-1\"\nheaders = { X-Token = \"planted-2\" }";
-
-/// Returns the server's address and the requests that it gets.
-fn serve(
-    answer: impl Fn(&str, &mut TcpStream) -> io::Result<()> + Send + 'static,
-) -> (String, Receiver<String>) {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let (address, (sender, requests)) = (listener.local_addr().unwrap(), mpsc::channel());
-    thread::spawn(move || {
-        for mut stream in listener.incoming().flatten() {
-            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
-            let request = lines.take_while(|line| !line.is_empty()).collect::<Vec<_>>().join("\n");
-            // Both the test and Strata may have stopped listening.
-            let _ = (sender.send(request.clone()), answer(&request, &mut stream));
-        }
-    });
-    (address.to_string(), requests)
-}
 
 /// Serves `/m/a.tgz` with the `Content-Encoding` that some servers give such files.
 fn serve_release(host: &Host) -> (String, Receiver<String>) {

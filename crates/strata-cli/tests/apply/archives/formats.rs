@@ -1,10 +1,10 @@
-//! Archives from GNU tar, Info-ZIP and Python.
+//! Archives from GNU tar, xz, zstd, Info-ZIP and Python.
 
 use super::{asset, release};
 use crate::harness::{Host, has_program};
 
 fn host() -> Option<Host> {
-    (has_program("zip") && has_program("python3")).then(Host::bare_system)?
+    ["zip", "python3", "xz", "zstd"].into_iter().all(has_program).then(Host::bare_system)?
 }
 
 /// Runs a shell line in `/src` that writes `$A`, and declares the result.
@@ -26,6 +26,11 @@ fn trees_arrive_as_they_were_packed() {
         ("tgz", "tar -czf $A --format pax --pax-option comment=global *"),
         ("tar.gz", "tar -c . | split -b 50000 --filter gzip > $A; truncate -s +999 $A"),
         ("tar.gz", "python3 -m tarfile -c $A *"),
+        ("tar.xz", "tar -cJf $A ."),
+        ("txz", "tar -c . | split -b 99999 --filter 'xz -C sha256 --x86 --lzma2=preset=0' > $A"),
+        ("tar.zst", "tar --zstd -cf $A ."),
+        // A skippable frame, then several frames.
+        ("tzst", r"printf 'P*M\30\1\0\0\0x' > $A; tar -c . | split -b 99999 --filter zstd >> $A"),
         ("zip", "zip -qry $A ."),
         ("zip", "zip -qry -0 -fz $A ."),
     ] {
@@ -87,6 +92,11 @@ with tarfile.open(sys.argv[1], 'w:gz') as archive:
         ("tgz", "cp f $A", "not a tar file"),
         ("tgz", "tar -czf $A app; truncate -s -4 $A", "end of file"),
         ("tgz", "tar -czf $A app; truncate -s -8 $A; truncate -s +8 $A", "checksum"),
+        ("txz", "tar -cJf $A app; truncate -s -4 $A", "xz data is truncated or damaged"),
+        ("txz", "tar -c app | xz --lzma2=preset=0,dict=192M > $A", "window exceeds 128 MiB"),
+        ("tzst", "tar --zstd -cf $A app; truncate -s -9 $A", "Zstandard data is truncated"),
+        ("tzst", "tar --zstd -cf $A app; truncate -s -4 $A; truncate -s +4 $A", "or damaged"),
+        ("tzst", "tar -c app | zstd --zstd=wlog=28 > $A", "window exceeds 128 MiB"),
         ("zip", "zip -qr0 $A app; sed -i s/content/CONTENT/ $A", "checksum"),
         ("zip", "zip -qr $A app; truncate -s -30 $A", "not a zip file"),
         ("zip", "zip -q -P word $A f", "is encrypted"),

@@ -2,6 +2,7 @@
 
 mod downloads;
 mod formats;
+mod versions;
 
 use crate::harness::{Host, has_program};
 
@@ -137,18 +138,21 @@ fn the_next_run_completes_a_killed_one() {
         // Its files are in memory, which makes syncing fast.
         let Some(host) = Host::bare_system() else { return };
         if is_upgrade {
+            host.write("/src/app/obsolete", "");
             release(&host, "1");
             host.hcl(&asset("a.tgz", more));
             host.apply().exits(0);
+            host.sh("rm src/app/obsolete");
         }
         release(&host, "2");
         host.hcl(&asset("a.tgz", more));
-        host.sh("cp -a srv before");
+        host.sh("mkdir -p var/lib/strata; cp -a var/lib/strata state; cp -a srv before");
         host.apply().exits(0);
-        let complete = host.snapshot("/srv");
+        let snapshot = || [host.snapshot("/srv"), host.snapshot("/var/lib/strata")];
+        let complete = snapshot();
         for call in ["/^rename", "unlinkat"] {
             for count in 1.. {
-                host.sh("rm -r srv; cp -a before srv");
+                host.sh("rm -r srv var/lib/strata; cp -a before srv; cp -a state var/lib/strata");
                 if !is_killed_at(&host, call, count) {
                     assert!(count > 1);
                     break;
@@ -157,7 +161,7 @@ fn the_next_run_completes_a_killed_one() {
                     assert_eq!(host.read("/srv/t/opt/app/bin/app"), "2");
                 }
                 host.apply().exits(0);
-                assert_eq!(host.snapshot("/srv"), complete, "{more:?}, {call} {count}");
+                assert_eq!(snapshot(), complete, "{more:?}, {call} {count}");
             }
         }
     }
