@@ -69,7 +69,8 @@ fn read(
     source::Resource::read(&declared.id, reader, p)?;
 
     let mut p = properties(&declared.attributes);
-    if !p.is_present() {
+    // A download is not in the bundle.
+    if !p.is_present() || p.has("url") {
         return Ok(None);
     }
     let mode = mode(ty, &mut p).map(|mode| (Key::new("mode"), Value::text(&format!("{mode:04o}"))));

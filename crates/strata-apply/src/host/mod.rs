@@ -38,8 +38,8 @@ pub(crate) struct Host {
     pub(crate) lock: Option<Rc<Lock>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
     pub(crate) generation: u64,
-    /// The paths of all resources, by file name.
-    managed: HashMap<OsString, HashSet<PathBuf>>,
+    /// The paths of all resources by file name, each with the current resources that added it.
+    managed: HashMap<OsString, HashMap<PathBuf, Vec<Rc<str>>>>,
     /// A resource whose paths are missing from `managed`.
     pub(crate) unlisted: Option<Rc<str>>,
     /// The secrets of all resources, to hide in the output of programs.
@@ -89,15 +89,28 @@ impl Host {
 
     /// Records that some resource manages a path, so that `purge` spares it.
     pub(crate) fn manage(&mut self, path: PathBuf) {
-        self.managed.entry(path.file_name().unwrap_or_default().into()).or_default().insert(path);
+        let alike = self.managed.entry(path.file_name().unwrap_or_default().into()).or_default();
+        alike.entry(path).or_default().push(self.pending.current.clone());
     }
 
     /// Whether any resource manages this resolved path, however it spells it.
     pub(crate) fn manages(&self, path: &Path) -> bool {
-        let leads_here =
-            |other: &PathBuf| self.files.entry(other).is_ok_and(|entry| entry.path == path);
         let alike = path.file_name().and_then(|name| self.managed.get(name));
-        alike.is_some_and(|alike| alike.contains(path) || alike.iter().any(leads_here))
+        alike.is_some_and(|alike| {
+            alike.contains_key(path) || alike.keys().any(|other| self.leads_to(other, path))
+        })
+    }
+
+    /// Like [`Self::manages`], but ignores the paths that only the current resource has recorded.
+    pub(crate) fn is_managed_by_others(&self, path: &Path) -> bool {
+        let alike = path.file_name().and_then(|name| self.managed.get(name));
+        alike.into_iter().flatten().any(|(other, ids)| {
+            ids.iter().any(|id| *id != self.pending.current) && self.leads_to(other, path)
+        })
+    }
+
+    fn leads_to(&self, path: &Path, resolved: &Path) -> bool {
+        self.files.entry(path).is_ok_and(|entry| entry.path == resolved)
     }
 
     pub(crate) fn declare_private(&mut self, path: &Path) {

@@ -265,7 +265,10 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     for path in paths {
         host.manage(path);
     }
-    for desired in list.iter().filter_map(Resource::desired) {
+    for resource in list {
+        let Some(desired) = resource.desired() else { continue };
+        // Only now, so that the paths above count as those of others for every resource.
+        host.pending.current = resource.id.clone();
         for path in desired.recorded_paths(host).map_err(failed)? {
             host.manage(path);
         }
