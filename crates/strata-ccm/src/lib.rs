@@ -31,6 +31,7 @@
 //! | render a manifest's resources | [`manifest`] |
 //! | render strings with `{{ … }}` or `${ … }` | [`interpolate`] |
 //! | render Jet templates | [`jet`] |
+//! | render a scaffold's Jet or Go templates | [`manifest::Scaffold`] |
 //! | give templates facts, data, files and services | [`environment`] |
 //!
 //! The crate does no I/O. Files and services come from a [`World`](environment::World), and the
@@ -41,6 +42,7 @@ pub mod document;
 pub mod duration;
 pub mod environment;
 mod functions;
+mod go_template;
 pub mod interpolate;
 pub mod jet;
 pub mod manifest;

@@ -7,6 +7,7 @@ use strata_value::{Marks, Value};
 
 use super::Arguments;
 use crate::environment::{Environment, Scope};
+use crate::go_template;
 use crate::interpolate;
 use crate::jet::{self, Delimiters};
 use crate::message::Unmarked;
@@ -94,6 +95,19 @@ pub(super) fn render_jet_with(
                 source.failed(&message, at, hint.as_deref())
             })?;
         Ok(value.marked(source.marks))
+    })
+}
+
+/// Renders a file as a Go template. `render` gets its text and its marks.
+pub(super) fn render_go_with(
+    environment: &Environment<'_>,
+    path: &Unmarked,
+    render: impl FnOnce(&str, Marks) -> Result<Value, go_template::Error>,
+) -> Result<Value, String> {
+    nested(environment, || {
+        let source = Source::of(environment, path, true)?;
+        render(source.text(), source.marks)
+            .map_err(|error| source.failed(&error.message, error.at as u32, None))
     })
 }
 

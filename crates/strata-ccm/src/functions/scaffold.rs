@@ -3,25 +3,40 @@
 use std::cell::RefCell;
 
 use strata_expr::Environment as ExprEnvironment;
-use strata_go::path::clean;
-use strata_value::{Key, Value};
+use strata_go::path::{base, clean};
+use strata_value::{Key, Map, Type, Value};
 
-use super::files::render_jet_with;
+use super::files::{render_go_with, render_jet_with};
 use crate::environment::Environment;
+use crate::go_template;
 use crate::jet::Delimiters;
 use crate::message::Unmarked;
 
-/// A directory of Jet templates.
+/// A directory of Jet or Go templates.
 #[derive(Clone, Debug)]
 pub struct Scaffold {
     directory: String,
     delimiters: Delimiters,
+    engine: Engine,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Engine {
+    Jet,
+    Go,
 }
 
 impl Scaffold {
+    /// Creates a scaffold of Jet templates.
+    ///
     /// `directory` is a path for [`World::read_file`](crate::environment::World::read_file).
     pub const fn new(directory: String, delimiters: Delimiters) -> Self {
-        Self { directory, delimiters }
+        Self { directory, delimiters, engine: Engine::Jet }
+    }
+
+    /// Creates a scaffold of Go templates, which can call the common functions of Sprig.
+    pub const fn of_go_templates(directory: String, delimiters: Delimiters) -> Self {
+        Self { directory, delimiters, engine: Engine::Go }
     }
 
     /// Renders one template. Returns its output, and the relative paths and contents that it passes
@@ -31,7 +46,12 @@ impl Scaffold {
         name: &str,
         environment: &Environment<'_>,
     ) -> Result<(Value, Vec<(String, Value)>), String> {
-        let functions = Functions { scaffold: self, environment, written: RefCell::default() };
+        let functions = Functions {
+            scaffold: self,
+            environment,
+            written: RefCell::default(),
+            go: go_template::State::default(),
+        };
         let output = functions.render(name, None)?;
         // A secret that the template branched on may have chosen the content.
         let written = functions.written.take().into_iter();
@@ -45,15 +65,39 @@ struct Functions<'f> {
     scaffold: &'f Scaffold,
     environment: &'f Environment<'f>,
     written: RefCell<Vec<(String, Value)>>,
+    go: go_template::State,
 }
 
 impl Functions<'_> {
     fn render(&self, name: &str, context: Option<&Value>) -> Result<Value, String> {
-        let Scaffold { directory, delimiters } = self.scaffold;
+        let Scaffold { directory, delimiters, engine } = self.scaffold;
         let path = Unmarked::of(&Value::string(format!("{directory}/{name}")));
-        render_jet_with(self.environment, &path, true, delimiters, |template| {
-            template.render_in_scaffold(self, context)
-        })
+        match engine {
+            Engine::Jet => render_jet_with(self.environment, &path, true, delimiters, |template| {
+                template.render_in_scaffold(self, context)
+            }),
+            Engine::Go => render_go_with(self.environment, &path, |text, marks| {
+                self.go.mark_output(marks);
+                let data = context.cloned().unwrap_or_else(|| self.go_data());
+                go_template::render(base(name), text, delimiters, &data, self, &self.go)
+            }),
+        }
+    }
+
+    /// Returns the first `.` of a Go template, with the names that Jet has as variables.
+    fn go_data(&self) -> Value {
+        // With the type, `index .environ "UNSET"` is an empty string, as in Go.
+        let environ = self.environment.environ().as_map().cloned().unwrap_or_default();
+        let environ = Value::map(environ.with_element_type(Type::String));
+        let mut entries = Vec::new();
+        for (names, value) in [
+            (["facts", "Facts"], self.environment.facts()),
+            (["data", "Data"], self.environment.data()),
+            (["environ", "Environ"], &environ),
+        ] {
+            entries.extend(names.map(|name| (Key::new(name), value.clone())));
+        }
+        Value::map(Map::from_iter(entries))
     }
 }
 

@@ -42,6 +42,7 @@ use evaluate::render;
 
 use parser::{Parsed, parse};
 
+pub(crate) use builtins::Writer;
 pub use limits::{Limits, MAX_NESTING};
 pub use strata_diagnostics::messages::JET as PAGES;
 
@@ -116,6 +117,10 @@ impl Delimiters {
     pub fn new(left: impl Into<String>, right: impl Into<String>) -> Self {
         let or = |text: String, own: &str| if text.is_empty() { own.to_owned() } else { text };
         Self { left: or(left.into(), "{{"), right: or(right.into(), "}}") }
+    }
+
+    pub(crate) fn pair(&self) -> (&str, &str) {
+        (&self.left, &self.right)
     }
 }
 

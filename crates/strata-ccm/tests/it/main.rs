@@ -2,6 +2,7 @@
 
 mod document;
 mod document_law;
+mod go_template;
 mod interpolate;
 mod interpolate_law;
 mod jet;

@@ -8,7 +8,7 @@ use strata_value::{Key, Value};
 use super::error::Result;
 use super::limits::Budget;
 
-pub(super) use escape::Writer;
+pub(crate) use escape::Writer;
 
 #[derive(Clone)]
 pub(super) enum Function {

@@ -1,0 +1,10 @@
+module record
+
+go 1.25.0
+
+// The versions that CCM uses.
+require (
+	dario.cat/mergo v1.0.2
+	github.com/Masterminds/sprig/v3 v3.3.0
+	github.com/spf13/cast v1.10.0
+)
