@@ -19,7 +19,7 @@ use crate::host::disk::{self, Temporary};
 use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::{Context as _, Problem, Result};
 use crate::properties::Properties;
-use crate::schema::claims::Declared;
+use crate::schema::claims::{Claims, Declared};
 use crate::schema::command::Command;
 use crate::secret::Text;
 use crate::types::{Desired, Refresh, path};
@@ -63,12 +63,15 @@ struct Processed {
     commands: Vec<Command>,
 }
 
-impl Declared for Processed {}
+impl Declared for Processed {
+    fn claims(&self) -> Claims {
+        self.unprocessed().map(|file| file.claims()).unwrap_or_default()
+    }
+}
 
 impl Desired for Processed {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
-        let mut change =
-            declare("file", &self.path, [("content", self.content.clone())])?.check(host, None)?;
+        let mut change = self.unprocessed()?.check(host, None)?;
         let entry = host.files.entry(&self.path)?;
         if change.steps.is_empty() || self.is_result(host, &entry)? {
             host.pending.require_known(&entry.path)?;
@@ -89,6 +92,11 @@ impl Desired for Processed {
 }
 
 impl Processed {
+    /// Returns the file as it would be without `post`.
+    fn unprocessed(&self) -> Result<Box<dyn Desired>> {
+        declare("file", &self.path, [("content", self.content.clone())])
+    }
+
     fn input(&self) -> Vec<u8> {
         string_bytes(&self.content.unmark().0).unwrap_or_default().to_vec()
     }
