@@ -39,7 +39,7 @@ fn errors_come_before_the_first_change() {
         ("exec: {name: x, health_checks: [{command: x, trys: 1}]}", "has no property `trys`"),
         ("user: {name: app}", "only bundles"),
         ("apply: [source: {}, source: {}]", "nested more than 10"),
-        ("scaffold: {name: /b, ensure: present, source: t, engine: go}", "must be `jet`"),
+        ("scaffold: {name: /b, ensure: present, source: t, engine: erb}", "`jet` or `go`"),
         ("archive: {name: /a.tar, password: hunter2}", "needs the property"),
         ("archive: {name: /a.zip, url: 'ftp://me:hunter2@127.0.0.1/a'}", "`url`"),
         (r#"archive: {name: /a.tar, password: "${ 'hunter2' }"}"#, "needs the property"),

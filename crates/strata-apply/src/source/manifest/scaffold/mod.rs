@@ -66,10 +66,17 @@ pub(super) fn load<'a>(
         (Ok(tree), Some(members)) => {
             let list = &mut loader.resources.list;
             let start = list.len();
-            for part in scaffold.parts(scaffold.render_tree(tree)?)? {
+            let parts = scaffold.parts(scaffold.render_tree(tree)?)?;
+            let last_part = start + parts.len() - 1;
+            for part in parts {
                 let Inherited { mut requires, gates, mode, .. } = members.clone();
-                // Without the target directory, every other part would fail too.
-                requires.extend((scaffold.is_present && list.len() > start).then_some(start));
+                if scaffold.is_present && scaffold.purges && list.len() == last_part {
+                    // The old files stay until all the new ones are in place.
+                    requires.extend(start..last_part);
+                } else if scaffold.is_present && list.len() > start {
+                    // Without the target directory, every other part would fail too.
+                    requires.push(start);
+                }
                 // With the group's id, refreshes name the scaffold as their cause.
                 let (id, secrets) = (group.id.clone(), group.secrets.clone());
                 list.push(Resource { id, gates, requires, mode, is_part: true, secrets, ..part });
@@ -83,16 +90,10 @@ pub(super) fn load<'a>(
 impl<'a> Scaffold<'a> {
     fn read(p: &mut Properties<'_>, item: &Item<'a>) -> Self {
         p.choice("provider", &[("choria", ())]);
-        if p.string("engine").is_some_and(|engine| engine != "jet") {
-            let help = "rewrite Go templates in Jet: `{{ .data.port }}` becomes `[[ data.port ]]`";
-            p.invalid("engine", "`engine` must be `jet`", help);
-        }
         p.require("source");
         p.value("data");
         let data = item.get("data").filter(|data| data.as_map().is_some_and(|map| !map.is_empty()));
         let source = p.string("source").unwrap_or_default();
-        let [left, right] = [("left_delimiter", "[["), ("right_delimiter", "]]")]
-            .map(|(name, default)| p.string(name).unwrap_or_else(|| default.into()));
         Self {
             scope: Scope {
                 data: data.unwrap_or(&item.scope.data).clone(),
@@ -100,7 +101,7 @@ impl<'a> Scaffold<'a> {
             },
             span: p.span,
             source: source.clone().into(),
-            templates: manifest::Scaffold::new(source, Delimiters::new(left, right)),
+            templates: templates(p, source),
             target: p.managed_path(),
             is_present: p.is_present(),
             skips_empty: p.flag("skip_empty"),
@@ -165,6 +166,7 @@ impl<'a> Scaffold<'a> {
         rendered.map_err(|why| Diagnostic::error("manifest-resource", why).at(self.span, "").into())
     }
 
+    /// The target directory is the first part to create, and `purge` is the last.
     fn parts(self: &Rc<Self>, tree: Tree) -> Result<Vec<Resource<'a>>, Diagnostics> {
         let directories = tree.directories.iter().map(|name| self.path(name));
         if !self.is_present {
@@ -212,6 +214,20 @@ impl<'a> Scaffold<'a> {
 
     fn path(&self, name: &Path) -> PathBuf {
         self.target.iter().chain(name).collect()
+    }
+}
+
+fn templates(p: &mut Properties<'_>, source: String) -> manifest::Scaffold {
+    let is_go = p.choice("engine", &[("jet", false), ("go", true)]).unwrap_or_default();
+    let (left, right) = if is_go { ("{{", "}}") } else { ("[[", "]]") };
+    let delimiters = Delimiters::new(
+        p.string("left_delimiter").unwrap_or_else(|| left.into()),
+        p.string("right_delimiter").unwrap_or_else(|| right.into()),
+    );
+    if is_go {
+        manifest::Scaffold::of_go_templates(source, delimiters)
+    } else {
+        manifest::Scaffold::new(source, delimiters)
     }
 }
 
