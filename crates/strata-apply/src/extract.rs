@@ -11,7 +11,7 @@ use crate::change::Step as _;
 use crate::host::Host;
 use crate::problem::{Context as _, Result};
 use crate::properties::{Dialect, Properties};
-use crate::schema::path::Access;
+use crate::schema::path::read_mode;
 use crate::schema::{self, Reader};
 use crate::types::Desired;
 use crate::types::path::{PathStep, missing_directories};
@@ -73,22 +73,30 @@ fn read(
     if !p.is_present() || p.has("url") {
         return Ok(None);
     }
-    let mode = mode(ty, &mut p).map(|mode| (Key::new("mode"), Value::text(&format!("{mode:04o}"))));
+    let mut modes = Vec::new();
+    for (name, mode) in modes_of(ty, &mut p) {
+        modes.extend(mode.map(|mode| (Key::new(name), Value::text(&format!("{mode:04o}")))));
+    }
     let kept = ["path", "content", "source", "target"].map(Key::new).into_iter();
     let kept = kept.filter_map(|key| Some((key, declared.attributes.get(key)?.clone())));
-    let kept: Map = kept.chain(mode).collect();
+    let kept: Map = kept.chain(modes).collect();
     source::Resource::read(&declared.id, reader, properties(&kept)).map(Some)
 }
 
 /// Without the declared owner and group, setuid, setgid and access to secrets would go to others.
-fn mode(ty: &str, p: &mut Properties<'_>) -> Option<u32> {
-    let mode = Access::read(p).mode.map(|mode| mode & 0o1777);
-    match ty {
-        // The caller has to write into it.
-        "directory" => mode.map(|mode| mode | 0o700),
-        _ if p.is_secret("content") || p.is_secret("source") => Some(mode.unwrap_or(0o600) & 0o700),
-        _ => mode,
+fn modes_of(ty: &str, p: &mut Properties<'_>) -> Vec<(&'static str, Option<u32>)> {
+    let is_secret = p.is_secret("content") || p.is_secret("source");
+    let mut declared = |name| read_mode(p, name).map(|mode| mode & 0o1777);
+    let of_file = |mode: Option<u32>| match mode {
+        _ if is_secret => Some(mode.unwrap_or(0o600) & 0o700),
+        mode => mode,
+    };
+    if ty != "directory" {
+        return vec![("mode", of_file(declared("mode")))];
     }
+    // The caller has to write into it.
+    let mode = declared("mode").map(|mode| mode | 0o700);
+    vec![("mode", mode), ("file_mode", of_file(declared("file_mode")))]
 }
 
 fn write(desired: &dyn Desired, host: &mut Host) -> Result<()> {
@@ -97,5 +105,6 @@ fn write(desired: &dyn Desired, host: &mut Host) -> Result<()> {
             PathStep::CreateDirectory(path, attributes).perform(host)?;
         }
     }
-    desired.check(host, None)?.steps.iter().try_for_each(|step| step.perform(host))
+    desired.check(host, None)?.steps.iter().try_for_each(|step| step.perform(host))?;
+    desired.later_pieces().iter().try_for_each(|piece| write(&**piece, host))
 }

@@ -106,9 +106,7 @@ impl Host {
             "an earlier resource removes it".to_owned()
         } else {
             suggestion(key, table.local().map(|account| &*account.name)).unwrap_or_else(|| {
-                format!(
-                    "create it first; in HCL, declare a `{database}` and add it to `depends_on`"
-                )
+                format!("in HCL, declare a `{database}`, or depend on the package that creates it")
             })
         };
         Err(Problem::new(format!("the {database} `{key}` does not exist")).help(help))

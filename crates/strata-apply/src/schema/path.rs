@@ -143,7 +143,7 @@ impl Access {
     }
 }
 
-pub(super) fn read_mode(p: &mut Properties<'_>, name: &'static str) -> Option<u32> {
+pub(crate) fn read_mode(p: &mut Properties<'_>, name: &'static str) -> Option<u32> {
     let value = p.value(name)?;
     let Some(text) = value.as_str() else {
         let help = "quote the mode, for example \"0644\"";

@@ -45,6 +45,9 @@ impl DownloadedFile {
     /// Whether at most the attributes have to change. `old` is where `entry` leads.
     fn keeps(&self, host: &mut Host, entry: &Entry, old: &Entry) -> Result<bool> {
         let Some(attributes) = old.attributes() else { return Ok(false) };
+        if !self.file.replaces {
+            return Ok(true);
+        }
         // Attributes are never set through a link, so a file has to replace it.
         if entry.is_link() && self.file.access.over(attributes, host)? != attributes {
             return Ok(false);

@@ -73,7 +73,7 @@ fn remove(host: &mut Host, group: &Account) -> Result<Change> {
     if let Some(user) = host.local_accounts(Users)?.find(|user| user.primary_group == group.id) {
         let message = format!("`{}` is the primary group of the user `{}`", group.name, user.name);
         return Err(Problem::new(message)
-            .help("remove the user or change its `group`, and add the user to `depends_on`"));
+            .help("remove the user, or change its `group` and add it to this group's `depends_on`"));
     }
     edit.removes(Groups, &group.name);
     Ok(Change::new(Outcome::Removed).step(edit.of(&group.name)))

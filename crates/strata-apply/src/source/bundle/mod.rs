@@ -118,6 +118,11 @@ impl<'c> Loader<'c> {
         let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
         p.is_brief = is_brief;
         p.instead_of("require", "write `depends_on`");
+        // The compiler moves the resources in `notify` to their `subscribe`, but leaves a literal `[]`.
+        let notify = declared.attributes.get(Key::new("notify"));
+        if notify.and_then(Value::elements).is_some_and(|mut list| list.next().is_none()) {
+            p.value("notify");
+        }
         p.instead_of("notify", "list resources in it, without quotes");
         p.instead_of("state", "write `ensure`");
         let mut subscribes = Vec::new();

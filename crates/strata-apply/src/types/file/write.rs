@@ -145,7 +145,8 @@ impl Write {
     }
 
     fn overwrite(&self, host: &Host) -> io::Result<()> {
-        let mut file = disk::open(&host.files, &self.entry.path, OFlags::WRONLY | OFlags::TRUNC)?;
+        let mut file = disk::open_in_place(&host.files, &self.entry.path, OFlags::WRONLY)?;
+        file.set_len(0)?;
         disk::set_attributes(&file, self.attributes)?;
         file.write_all(&self.content.bytes)?;
         // A write by a user other than root clears setuid and setgid (`chmod(2)`).

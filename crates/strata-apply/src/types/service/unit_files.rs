@@ -86,6 +86,10 @@ impl UnitFiles {
                 unit.install = Install::Missing;
             }
         } else if unit.is_outdated || paths != unit.files || paths.iter().any(|p| is_planned(p)) {
+            // The content of a planned download is not known.
+            for path in paths.iter().filter(|path| is_planned(path)) {
+                host.pending.require_known(path)?;
+            }
             let settings = Settings::read(files, &paths)?;
             if paths[0] == Path::new(MASK) || files.read(&paths[0])?.is_empty() {
                 unit.install = Install::Masked;
