@@ -4,22 +4,27 @@ use super::Desired;
 use super::claims::{Claims, Declared, Thing};
 use crate::properties::Properties;
 
+#[derive(Clone, PartialEq)]
 pub(crate) struct Package {
     pub(crate) name: String,
     pub(crate) ensure: Ensure,
     pub(crate) provider: Option<Provider>,
     pub(crate) allows_removal: bool,
+    pub(crate) hold: Option<bool>,
+    /// Whether it binds earlier transactions too. A manifest's resource may yet be left out.
+    pub(crate) binds_earlier: bool,
 }
 
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(crate) enum Ensure {
     Present,
     Latest,
     Absent,
+    Purged,
     Version(String),
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Provider {
     Apt,
     Dnf,
@@ -41,26 +46,42 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
                     a version goes in `ensure`";
         p.invalid("name", "`name` is not a valid package name", help);
     }
-    let expected = "`present`, `latest`, `absent` or a quoted version, such as \"1.2\"";
-    let ensure = p.parse("ensure", expected, |value| match value.as_str()? {
+    let is_bundle = !p.is_manifest();
+    let words = if is_bundle { "`absent`, `purged`" } else { "`absent`" };
+    let expected = format!("`present`, `latest`, {words} or a quoted version, such as \"1.2\"");
+    let ensure = p.parse("ensure", &expected, |value| match value.as_str()? {
         "present" => Some(Ensure::Present),
         "latest" => Some(Ensure::Latest),
         "absent" => Some(Ensure::Absent),
+        "purged" if is_bundle => Some(Ensure::Purged),
         text => is_version(text).then(|| Ensure::Version(text.to_owned())),
     });
+    let ensure = ensure.unwrap_or(Ensure::Present);
+    let hold = if is_bundle { p.bool("hold") } else { None };
+    if hold == Some(true) && ensure.is_absent() {
+        p.invalid("hold", "only an installed package can be held", "set `hold` to false");
+    }
     Box::new(Package {
         name,
-        ensure: ensure.unwrap_or(Ensure::Present),
+        ensure,
+        hold,
+        binds_earlier: is_bundle,
         provider: p.choice("provider", &PROVIDERS),
         allows_removal: p.flag("allow_removal"),
     })
+}
+
+impl Ensure {
+    pub(crate) const fn is_absent(&self) -> bool {
+        matches!(self, Self::Absent | Self::Purged)
+    }
 }
 
 impl Declared for Package {
     fn claims(&self) -> Claims {
         let own = vec![Thing::Package(self.name.clone())];
         let claims = match self.ensure {
-            Ensure::Absent => Claims { removes: own, ..Claims::default() },
+            Ensure::Absent | Ensure::Purged => Claims { removes: own, ..Claims::default() },
             _ => Claims { provides: own, ..Claims::default() },
         };
         claims.needing([Thing::Repository])

@@ -1,11 +1,11 @@
 //! apk 2 and 3.
 
-use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
+use super::manager::{
+    self, ByName, Effect, Goal, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
+};
 use crate::host::{Host, Output};
 use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
-
-const UPDATE: &str = "apk update";
 
 /// apk updates an index that is older than this many minutes (`apk(8)`, GLOBAL OPTIONS).
 const KEEP_INDEX: &str = "--cache-max-age=35000000";
@@ -24,11 +24,19 @@ impl Manager for Apk {
     /// Reads the database, because apk 2 lists no failed scripts. See its `apk_db_index_read`.
     fn installed(&self, host: &Host, _: &Names) -> Result<ByName<Installed>> {
         let database = host.files.read("/lib/apk/db/installed".as_ref())?;
+        // A constraint is `[!]NAME[@TAG][OPERATOR VERSION]` (`apk-world(5)`).
+        let world = host.files.read_or_empty("/etc/apk/world")?;
+        let constraints = world.split_whitespace();
+        let wanted: Vec<_> =
+            constraints.filter_map(|word| word.split(['@', '<', '>', '=', '~']).next()).collect();
         let package = |record: &str| {
             let field = |key| record.lines().find_map(|line| line.strip_prefix(key));
             let is_broken = field("f:").is_some_and(|flags| flags.contains(['f', 's']));
             let versions = vec![field("V:")?.to_owned()];
-            Some((field("P:")?.to_owned(), Installed { versions, is_broken, is_held: false }))
+            let name = field("P:")?;
+            let is_automatic = !wanted.contains(&name);
+            let installed = Installed { versions, is_broken, is_automatic, ..Installed::default() };
+            Some((name.to_owned(), installed))
         };
         Ok(String::from_utf8_lossy(&database).split("\n\n").filter_map(package).collect())
     }
@@ -52,15 +60,17 @@ impl Manager for Apk {
         let mut versions: Vec<_> = rows.filter_map(|row| row.strip_suffix(':')).collect();
         versions.reverse();
         if versions.is_empty() {
-            return Err(manager::not_found(name, UPDATE));
+            return Err(manager::not_found(name));
         }
-        wanted.map(|wanted| manager::choose(name, wanted, &versions, UPDATE)).transpose()
+        wanted.map(|wanted| manager::choose(name, wanted, &versions)).transpose()
     }
 
     fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>> {
         let command = apk(request).args(["--simulate"]);
         let command = match request.goal {
-            Goal::Remove => command.args(manager::removals(planned)?),
+            Goal::Remove if request.companions.is_empty() => {
+                command.args(manager::removals(planned)?)
+            }
             _ if is_repair(request) => command,
             _ => {
                 command.args(planned.iter().map(|Effect { verb, name, version, .. }| match verb {
@@ -81,24 +91,67 @@ impl Manager for Apk {
     }
 
     fn perform(&self, host: &Host, request: &Request, _: bool) -> Result<()> {
-        host.run(&apk(request).args(["--wait=300"]))?.success().map(drop)
+        change(host, apk(request))?;
+        if request.companions.is_empty() {
+            return Ok(());
+        }
+        // Otherwise `!NAME` stays in the world, and forbids the package permanently.
+        let mut absent = Vec::new();
+        for (name, goal) in request.companions.iter().chain([(&request.name, &request.goal)]) {
+            if *goal == Goal::Remove {
+                absent.push(name);
+            }
+        }
+        if absent.is_empty() { Ok(()) } else { change(host, base().args(["del"]).args(absent)) }
+    }
+
+    fn mark(&self, host: &Host, name: &str, _: Mark) -> Result<()> {
+        change(host, base().args(["add", name]))
+    }
+
+    fn update(&self, host: &Host, _: Option<&str>) -> Result<()> {
+        change(host, Command::system("apk").args(["--no-progress", "update"]))
+    }
+
+    fn has_index(&self, host: &Host) -> bool {
+        manager::has_entry(host, "/var/cache/apk", "APKINDEX")
     }
 }
 
-/// apk keeps a version as a constraint (`apk-world(5)`), so an upgrade names none.
+fn base() -> Command {
+    Command::system("apk").args([KEEP_INDEX, "--no-progress"])
+}
+
+fn change(host: &Host, command: Command) -> Result<()> {
+    host.run(&command.args(["--wait=300"]))?.success().map(drop)
+}
+
 fn apk(request: &Request) -> Command {
-    let (apk, name) = (Command::system("apk").args([KEEP_INDEX, "--no-progress"]), &request.name);
-    match &request.goal {
-        Goal::Remove => apk.args(["del", "--rdepends", name]),
-        _ if is_repair(request) => apk.args(["fix", name]),
-        Goal::Install(None) => apk.args(["add", name]),
-        Goal::Install(Some(version)) => apk.args(["add", &format!("{name}={version}")]),
-        Goal::Upgrade(_) => apk.args(["add", "--upgrade", name]),
+    let Request { name, goal, companions, .. } = request;
+    let command = match goal {
+        // Only `add` can keep a dependency that would go with the package.
+        Goal::Remove if companions.is_empty() => return base().args(["del", "--rdepends", name]),
+        _ if is_repair(request) => return base().args(["fix", name]),
+        Goal::Upgrade(_) => base().args(["add", "--upgrade"]),
+        _ => base().args(["add"]),
+    };
+    let others = companions.iter().map(|(name, goal)| constraint(name, goal));
+    command.args([constraint(name, goal)]).args(others)
+}
+
+/// apk keeps a version as a constraint (`apk-world(5)`), so only a declared one is named.
+fn constraint(name: &str, goal: &Goal) -> String {
+    match goal {
+        Goal::Install(Some(version)) => format!("{name}={version}"),
+        Goal::Remove => format!("!{name}"),
+        Goal::Install(None) | Goal::Upgrade(_) | Goal::Keep(_) => name.to_owned(),
     }
 }
 
 fn is_repair(Request { goal, installed, .. }: &Request) -> bool {
-    installed.is_broken && goal.version().is_none_or(|version| installed.versions == [version])
+    installed.is_broken
+        && *goal != Goal::Remove
+        && goal.version().is_none_or(|version| installed.versions == [version])
 }
 
 /// apk only warns about a missing index, and would fetch it during the transaction.
@@ -107,8 +160,7 @@ fn query(host: &Host, command: Command) -> Result<Output> {
     let is_missing = |line: &String| line.starts_with("WARNING:") && line.contains("No such file");
     if output.lines().iter().any(is_missing) {
         let message = "a repository has no package index".to_owned();
-        return Err(Problem { message, ..output.failure() }
-            .help(format!("run `{UPDATE}` first, for example in an `exec`")));
+        return Err(Problem { message, ..output.failure() }.help(UPDATE_HELP));
     }
     output.success()
 }

@@ -1,12 +1,15 @@
-//! apt and dpkg.
+//! apt.
 
-use super::manager::{self, ByName, Effect, Installed, Manager, Names, Request, Verb};
-use super::{policy, version};
+use super::manager::{
+    self, ByName, Effect, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
+};
+use super::{dpkg, version};
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
+use crate::schema::repository::Format;
 
-const UPDATE: &str = "apt-get update";
+const LISTS: &str = "/var/lib/apt/lists";
 
 /// Keeps a query from writing. Without a place for its cache, apt builds that in memory.
 const READ_ONLY: [&str; 2] =
@@ -47,28 +50,8 @@ impl Manager for Apt {
         &["/etc/apt"]
     }
 
-    /// See "Package states" in `dpkg(1)`.
     fn installed(&self, host: &Host, _: &Names) -> Result<ByName<Installed>> {
-        let format = "--showformat=${Package} ${Architecture} ${Version} ${Status}\\n";
-        let list =
-            host.query(&Command::system("dpkg-query").args(["--show", format]))?.success()?;
-        let native = native_architecture(host)?;
-        let mut found = ByName::new();
-        for row in list.text.lines().map(|line| line.split(' ').collect::<Vec<_>>()) {
-            let [name, arch, version, selection, flag, state] = row[..] else { continue };
-            if matches!(state, "not-installed" | "config-files") {
-                continue;
-            }
-            let is_broken = flag != "ok" || state == "unpacked" || state.starts_with("half-");
-            let (versions, is_held) = (vec![version.to_owned()], selection == "hold");
-            let installed = Installed { versions, is_broken, is_held };
-            if arch == native || arch == "all" {
-                found.insert(name.to_owned(), installed.clone());
-                found.insert(format!("{name}:{native}"), installed.clone());
-            }
-            found.insert(format!("{name}:{arch}"), installed);
-        }
-        Ok(found)
+        dpkg::installed(host)
     }
 
     fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
@@ -84,13 +67,13 @@ impl Manager for Apt {
         let text = query_policy(host, [name])?;
         let offers = offers(&text);
         let Some(Offer { candidate, versions }) = find(&offers, name) else {
-            return require_index(host, &text).and(Err(manager::not_found(name, UPDATE)));
+            return require_index(host, &text).and(Err(manager::not_found(name)));
         };
         let fits = |version: &&str| wanted.is_none_or(|w| version::matches(w, version));
         match (candidate.filter(fits), wanted) {
             (Some(candidate), _) => Ok(Some(candidate.to_owned())),
             (None, Some(wanted)) if !versions.is_empty() => {
-                manager::choose(name, wanted, versions, UPDATE).map(Some)
+                manager::choose(name, wanted, versions).map(Some)
             }
             _ => {
                 require_index(host, &text)?;
@@ -108,7 +91,7 @@ impl Manager for Apt {
             ..problem
         })?;
         let mut effects = effects(&output.text);
-        let native = native_architecture(host)?;
+        let native = dpkg::native_architecture(host)?;
         for effect in effects.iter_mut().filter(|effect| !effect.name.contains(':')) {
             effect.full_name = format!("{}:{native}", effect.name);
         }
@@ -117,30 +100,72 @@ impl Manager for Apt {
 
     fn perform(&self, host: &Host, request: &Request, removes: bool) -> Result<()> {
         // Another program may change the packages while apt waits for the lock.
-        let command = apt_get(request)
-            .args((!removes).then_some("--no-remove"))
-            .env("DEBIAN_FRONTEND", "noninteractive")
-            .env("APT_LISTBUGS_FRONTEND", "none")
-            .env("APT_LISTCHANGES_FRONTEND", "none")
-            .env("NEEDRESTART_SUSPEND", "1")
-            .env("UCF_FORCE_CONFFOLD", "1");
-        let output = if host.is_image() { policy::run(host, command) } else { host.run(&command) };
-        output?.success().map(drop)
+        dpkg::run(host, apt_get(request).args((!removes).then_some("--no-remove")))
+    }
+
+    fn mark(&self, host: &Host, name: &str, mark: Mark) -> Result<()> {
+        let verb = match mark {
+            Mark::Manual => "manual",
+            Mark::Hold => "hold",
+            Mark::Release => "unhold",
+            Mark::Purge => {
+                let apt_get = Command::system("apt-get").args(OPTIONS);
+                return dpkg::run(host, apt_get.args([LITERAL, "purge", name]));
+            }
+        };
+        dpkg::wait_for(host, dpkg::LOCK);
+        host.run(&Command::system("apt-mark").args([LITERAL, verb, name]))?.success().map(drop)
+    }
+
+    fn update(&self, host: &Host, only: Option<&str>) -> Result<()> {
+        // By default, a server that cannot be reached is only a warning (`--error-on`).
+        let mut command = Command::system("apt-get");
+        command = command.args(["--quiet=1", "-oAPT::Update::Error-Mode=any", "update"]);
+        if let Some(name) = only {
+            let list = format!("-oDir::Etc::sourcelist={}", Format::Apt.list(name).display());
+            let others = ["-oDir::Etc::sourceparts=/dev/null", "--no-list-cleanup"];
+            command = command.args([list]).args(others);
+        }
+        dpkg::wait_for(host, &format!("{LISTS}/lock"));
+        host.run(&command)?.success().map(drop)
+    }
+
+    fn has_index(&self, host: &Host) -> bool {
+        manager::has_entry(host, LISTS, "_Packages")
     }
 }
 
-fn apt_get(Request { name, goal, .. }: &Request) -> Command {
-    Command::system("apt-get").args(OPTIONS).args([LITERAL, "install", &spec(name, goal.version())])
+/// Unpacks half-installed packages again, and installs what other packages lack.
+pub(super) fn repair(host: &Host, packages: &ByName<Installed>) -> Result<()> {
+    let mut command = Command::system("apt-get").args(OPTIONS);
+    command = command.args([LITERAL, "--no-remove", "--fix-broken", "--reinstall", "install"]);
+    for (name, package) in packages {
+        // The index may have moved on to another version.
+        let same = Apt.resolve(host, name, package.versions.last().map(String::as_str));
+        let version = same.or_else(|_| Apt.resolve(host, name, None))?;
+        command = command.args(version.map(|version| spec(name, Some(&version))));
+    }
+    dpkg::run(host, command)
+}
+
+fn apt_get(request: &Request) -> Command {
+    let companions = request.companions.iter().map(|(name, goal)| spec(name, goal.version()));
+    let mut command = Command::system("apt-get").args(OPTIONS);
+    // apt takes a half-removed package for an installed one.
+    if request.installed.is_broken && !request.installed.is_recoverable {
+        command = command.args(["--reinstall"]);
+    }
+    if request.ignores_holds {
+        command = command.args(["--ignore-hold", "--allow-change-held-packages"]);
+    }
+    command
+        .args([LITERAL, "install", &spec(&request.name, request.goal.version())])
+        .args(companions)
 }
 
 /// Without a version, asks for removal (`install` in `apt-get(8)`).
 fn spec(name: &str, version: Option<&str>) -> String {
     version.map_or_else(|| format!("{name}-"), |version| format!("{name}={version}"))
-}
-
-fn native_architecture(host: &Host) -> Result<String> {
-    let output = host.query(&Command::system("dpkg").args(["--print-architecture"]))?;
-    Ok(output.success()?.text.trim().to_owned())
 }
 
 fn query_policy<'a>(host: &Host, names: impl IntoIterator<Item = &'a str>) -> Result<String> {
@@ -155,8 +180,7 @@ fn require_index(host: &Host, policy: &str) -> Result<()> {
     if has_source(policy) || has_source(&query_policy(host, [])?) {
         return Ok(());
     }
-    Err(Problem::new("the host has no package index")
-        .help(format!("run `{UPDATE}` first, for example in an `exec`")))
+    Err(Problem::new("the host has no package index").help(UPDATE_HELP))
 }
 
 fn offers(policy: &str) -> ByName<Offer<'_>> {

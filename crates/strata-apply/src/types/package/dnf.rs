@@ -1,6 +1,8 @@
 //! dnf 4, dnf 5 and rpm. The commands and options are those of `dnf(8)` and `dnf5(8)`.
 
-use super::manager::{self, ByName, Effect, Goal, Installed, Manager, Names, Request, Verb};
+use super::manager::{
+    self, ByName, Effect, Goal, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
+};
 use super::{isolate, version};
 use crate::host::{Host, Output};
 use crate::problem::{Problem, Result};
@@ -17,6 +19,9 @@ const KEEP_INDEX: [&str; 3] = [
     "--setopt=*.metadata_expire=never",
     "--setopt=check_config_file_age=false",
 ];
+
+/// For commands that concern only installed packages.
+const NO_INDEX: [&str; 2] = ["--cacheonly", "--disablerepo=*"];
 
 /// The status of `check-update` if there are updates.
 const HAS_UPDATES: i32 = 100;
@@ -55,6 +60,11 @@ impl Manager for Dnf {
                         versions.push(version.clone());
                     }
                 }
+            }
+        }
+        if !found.is_empty() {
+            for name in dependencies(host)? {
+                found.entry(name).and_modify(|installed| installed.is_automatic = true);
             }
         }
         Ok(found)
@@ -108,14 +118,63 @@ impl Manager for Dnf {
         }
         host.run(&command)?.success().map(drop)
     }
+
+    fn mark(&self, host: &Host, name: &str, _: Mark) -> Result<()> {
+        let mark = |reason| {
+            let dnf = Command::system("dnf").args(NO_INDEX);
+            host.run(&dnf.args(["-y", "mark", reason, name]))?.success().map(drop)
+        };
+        // dnf 5 renamed the subcommand.
+        mark("install").or_else(|problem| mark("user").map_err(|_| problem))
+    }
+
+    /// `-y` accepts the key of a repository with `repo_gpgcheck`.
+    fn update(&self, host: &Host, only: Option<&str>) -> Result<()> {
+        let command = Command::system("dnf")
+            .args(["-y", "--refresh", "--setopt=skip_if_unavailable=false"])
+            .args(only.map(|name| format!("--repo={name}")))
+            .args(["makecache"]);
+        host.run(&command)?.success().map(drop)
+    }
+
+    fn has_index(&self, host: &Host) -> bool {
+        manager::has_entry(host, "/var/cache/dnf", ".solv")
+            || manager::has_entry(host, "/var/cache/libdnf5", "-")
+    }
 }
 
-fn dnf(Request { name, goal, installed }: &Request, earlier: Vec<String>, erases: bool) -> Command {
+/// Lists the packages that `dnf autoremove` may remove, in both spellings.
+fn dependencies(host: &Host) -> Result<Names> {
+    let format = "--queryformat=%{name} %{arch} %{reason}\n";
+    let command = Command::system("dnf").args(NO_INDEX).args(["repoquery", "--installed", format]);
+    // The status is ignored: only root can read the reasons on some systems.
+    let output = isolate::query(host, &command)?;
+    let mut names = Names::new();
+    for line in output.text.lines() {
+        // dnf 4 writes `weak-dependency`, and dnf 5 `Weak Dependency`.
+        if let [name, arch, reason] = line.splitn(3, ' ').collect::<Vec<_>>()[..]
+            && reason.to_lowercase().ends_with("dependency")
+        {
+            names.extend([name.to_owned(), format!("{name}.{arch}")]);
+        }
+    }
+    Ok(names)
+}
+
+fn dnf(request: &Request, mut others: Vec<String>, erases: bool) -> Command {
+    let Request { name, goal, installed, companions, .. } = request;
+    // `remove` can take no other goals along. It removes no more than it must anyway.
+    if *goal != Goal::Remove {
+        others.extend(companions.iter().map(|(name, goal)| match goal {
+            Goal::Remove => format!("--exclude={name}"),
+            _ => target(name, goal),
+        }));
+    }
     let verb = match (goal, &installed.versions[..]) {
         (Goal::Remove, _) => "remove",
-        // `install` takes an older version too, and only it can take the planned packages along.
+        // `install` takes an older version too, and only it can take other packages along.
         (Goal::Install(Some(new)), [old])
-            if earlier.is_empty() && version::is_older_rpm(new, old) =>
+            if others.is_empty() && version::is_older_rpm(new, old) =>
         {
             "downgrade"
         }
@@ -124,8 +183,12 @@ fn dnf(Request { name, goal, installed }: &Request, earlier: Vec<String>, erases
     Command::system("dnf")
         .args([verb, "--setopt=clean_requirements_on_remove=false", "--setopt=debuglevel=2"])
         .args((erases && *goal != Goal::Remove).then_some("--allowerasing"))
-        .args(earlier)
-        .args([goal.version().map_or_else(|| name.clone(), |version| spec(name, version))])
+        .args(others)
+        .args([target(name, goal)])
+}
+
+fn target(name: &str, goal: &Goal) -> String {
+    goal.version().map_or_else(|| name.to_owned(), |version| spec(name, version))
 }
 
 /// Writes `NAME-VERSION[.ARCH]`. Other dots belong to the name, as in `python3.12`.
@@ -140,7 +203,7 @@ fn spec(name: &str, version: &str) -> String {
 }
 
 fn failure(output: &Output) -> Problem {
-    output.failure().help("if the package index is missing or old, run `dnf makecache` first")
+    output.failure().help(UPDATE_HELP)
 }
 
 /// Reads the table of a transaction. Returns `None` rather than overlook a row.

@@ -10,7 +10,10 @@ use crate::properties::one_of;
 pub(super) type Names = BTreeSet<String>;
 pub(super) type ByName<T> = BTreeMap<String, T>;
 
-/// Only `perform` changes the host, and nothing updates the index.
+pub(super) const UPDATE_HELP: &str =
+    "to update the index first, declare a `repository` with `max_age`";
+
+/// Only `perform`, `mark` and `update` change the host, and only `update` fetches the index.
 pub(super) trait Manager {
     fn program(&self) -> &'static str;
 
@@ -31,27 +34,61 @@ pub(super) trait Manager {
 
     /// Carries out a request. `removes` says whether its simulation removed any package.
     fn perform(&self, host: &Host, request: &Request, removes: bool) -> Result<()>;
+
+    /// Changes the record of a package. Only apt has marks other than [`Mark::Manual`].
+    fn mark(&self, host: &Host, name: &str, mark: Mark) -> Result<()>;
+
+    /// Updates the index of all repositories, or `only` of the declared one with this name.
+    fn update(&self, host: &Host, only: Option<&str>) -> Result<()>;
+
+    /// Whether its default directory holds the index of any repository.
+    fn has_index(&self, host: &Host) -> bool;
 }
 
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the package manager reports each by itself")]
 pub(super) struct Installed {
     /// Empty if the package is absent. rpm keeps several versions of a kernel.
     pub(super) versions: Vec<String>,
     /// Whether its installation or removal stopped halfway.
     pub(super) is_broken: bool,
+    /// Whether it is broken in a way that the recovery of dpkg repairs.
+    pub(super) is_recoverable: bool,
+    /// Whether dpkg stopped while it unpacked the files.
+    pub(super) needs_unpacking: bool,
     pub(super) is_held: bool,
+    /// Whether it counts as a mere dependency, which goes when nothing needs it.
+    pub(super) is_automatic: bool,
+    /// Whether dpkg keeps a record of it that only a purge removes.
+    pub(super) can_be_purged: bool,
 }
 
+/// A change to the package manager's record of a package.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Mark {
+    Manual,
+    Hold,
+    Release,
+    Purge,
+}
+
+#[derive(Clone)]
 pub(super) struct Request {
     pub(super) name: String,
     pub(super) goal: Goal,
     pub(super) installed: Installed,
+    /// The goals of other packages that the same transaction must meet.
+    pub(super) companions: ByName<Goal>,
+    /// Whether the package manager may change held packages. Strata then guards them itself.
+    pub(super) ignores_holds: bool,
 }
 
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub(super) enum Goal {
     Install(Option<String>),
     Upgrade(String),
+    /// Only for a companion: it stays at this version.
+    Keep(String),
     Remove,
 }
 
@@ -78,7 +115,9 @@ pub(super) enum Verb {
 impl Goal {
     pub(super) fn version(&self) -> Option<&str> {
         match self {
-            Self::Install(Some(version)) | Self::Upgrade(version) => Some(version),
+            Self::Install(Some(version)) | Self::Upgrade(version) | Self::Keep(version) => {
+                Some(version)
+            }
             Self::Install(None) | Self::Remove => None,
         }
     }
@@ -94,19 +133,27 @@ impl Effect {
     }
 }
 
-/// Picks the first of the offered versions that matches. `update` is the command for the index.
-pub(super) fn choose(name: &str, wanted: &str, offered: &[&str], update: &str) -> Result<String> {
+/// Picks the first of the offered versions that matches.
+pub(super) fn choose(name: &str, wanted: &str, offered: &[&str]) -> Result<String> {
     let found = offered.iter().find(|version| version::matches(wanted, version));
     found.map(|version| (*version).to_owned()).ok_or_else(|| {
         let others = one_of(offered.iter().copied().take(5));
         Problem::new(format!("the package index has no version `{wanted}` of `{name}`"))
-            .help(format!("use {others}, or run `{update}` first"))
+            .help(format!("use {others}; {UPDATE_HELP}"))
     })
 }
 
-pub(super) fn not_found(name: &str, update: &str) -> Problem {
+pub(super) fn not_found(name: &str) -> Problem {
     Problem::new(format!("the package index has no package `{name}`"))
-        .help(format!("check the name, or run `{update}` first; Strata never updates the index"))
+        .help(format!("check the name; {UPDATE_HELP}"))
+}
+
+/// Whether a directory has an entry whose name contains `part`.
+pub(super) fn has_entry(host: &Host, directory: &str, part: &str) -> bool {
+    let directory = host.files.target(directory.as_ref());
+    let entries = directory.and_then(|it| host.files.list(&it.path)).unwrap_or_default();
+    let mut names = entries.iter().filter_map(|entry| entry.path.file_name());
+    names.any(|name| name.to_string_lossy().contains(part))
 }
 
 /// Names the planned removals, for a program that cannot simulate them together with installations.

@@ -1,11 +1,17 @@
-//! The `package` type.
+//! The `package` and `repository` types.
 
 mod apk;
 mod apt;
 mod dnf;
+mod dpkg;
+mod index;
 mod isolate;
 mod manager;
+mod marks;
+mod negotiate;
 mod policy;
+pub(crate) mod rehearsal;
+mod repository;
 mod state;
 mod transaction;
 mod version;
@@ -17,9 +23,9 @@ use crate::host::Host;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::schema::package::{Ensure, PROVIDERS, Package, Provider};
 
-use manager::{Goal, Installed, Manager, Request};
+use manager::{ByName, Goal, Installed, Manager, Request};
+use negotiate::Verdict;
 use state::Packages;
-use transaction::Transaction;
 
 const fn manager(provider: Provider) -> &'static dyn Manager {
     match provider {
@@ -29,21 +35,39 @@ const fn manager(provider: Provider) -> &'static dyn Manager {
     }
 }
 
+/// Returns the chosen package manager, or else the first one that the host has.
+fn find_provider(host: &Host, chosen: Option<Provider>) -> Result<Provider> {
+    let is_installed = |provider: &Provider| host.has_program(manager(*provider).program());
+    match chosen {
+        Some(provider) if is_installed(&provider) => Ok(provider),
+        Some(provider) => {
+            Err(Problem::new(format!("cannot find `{}`", manager(provider).program()))
+                .help("leave out `provider` to use the host's package manager"))
+        }
+        None => {
+            PROVIDERS.iter().map(|(_, provider)| *provider).find(is_installed).ok_or_else(|| {
+                Problem::new("cannot find a package manager")
+                    .help("add the directory of `apt-get`, `dnf` or `apk` to `PATH`")
+            })
+        }
+    }
+}
+
 fn key(name: &str) -> String {
     format!("package#{name}")
 }
 
 impl Desired for Package {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
-        let manager = self.register(host)?;
+        let manager = self.register(host, true)?;
         let doubt = state::doubt(host, manager);
         let change = self.compare(host, manager).map_err(manager::hide_credentials);
-        let Some(cause) = doubt else { return change };
-        let change = change.map_err(|problem| match problem.kind {
+        let Some(cause) = doubt else { return change.map(|(change, _)| change) };
+        let (change, has_transaction) = change.map_err(|problem| match problem.kind {
             ProblemKind::Unknown => problem,
             _ => Problem::unknown(format!("{}, but {cause} may fix that", problem.message)),
         })?;
-        if !change.steps.is_empty() {
+        if has_transaction {
             host.note(format!("{cause} may alter this transaction"));
         } else if self.ensure == Ensure::Latest {
             return Err(Problem::unknown(format!("{cause} may bring a newer version")));
@@ -52,12 +76,12 @@ impl Desired for Package {
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
-        self.register(host).map(drop)
+        self.register(host, self.binds_earlier).map(drop)
     }
 
     fn assume_unknown(&self, host: &mut Host) {
         match self.ensure {
-            Ensure::Absent => host.pending.may_change_anything(),
+            Ensure::Absent | Ensure::Purged => host.pending.may_change_anything(),
             _ => host.pending.installs_package(),
         }
     }
@@ -73,44 +97,86 @@ impl Desired for Package {
 
 impl Package {
     /// Finds the package manager, and adds the name to its queries.
-    fn register(&self, host: &mut Host) -> Result<&'static dyn Manager> {
-        let mut all = PROVIDERS.iter().map(|(_, provider)| manager(*provider));
-        let manager =
-            self.provider.map(manager).or_else(|| all.find(|m| host.has_program(m.program())));
-        let manager = manager.ok_or_else(|| {
-            Problem::new("cannot find a package manager")
-                .help("add the directory of `apt-get`, `dnf` or `apk` to `PATH`")
-        })?;
-        if self.provider.is_some() && !host.has_program(manager.program()) {
-            return Err(Problem::new(format!("cannot find `{}`", manager.program()))
-                .help("leave out `provider` to use the host's package manager"));
+    ///
+    /// Once the resource `binds`, no transaction of another one may undo it.
+    fn register(&self, host: &mut Host, binds: bool) -> Result<&'static dyn Manager> {
+        let provider = find_provider(host, self.provider)?;
+        let manager = manager(provider);
+        if self.hold == Some(true) && provider != Provider::Apt {
+            return Err(Problem::certain(format!("`hold` needs apt, not `{}`", manager.program()))
+                .help("remove `hold`, and write a version in `ensure`"));
         }
-        host.caches
-            .get::<Packages>()
-            .of(manager)
-            .register(&self.name, self.ensure == Ensure::Latest);
+        let state = host.caches.get::<Packages>().of(manager);
+        state.register(self);
+        if binds {
+            state.declare(host.pending.current.clone(), self);
+        }
         Ok(manager)
     }
 
-    fn compare(&self, host: &mut Host, manager: &'static dyn Manager) -> Result<Change> {
-        let installed = state::installed(host, manager, &self.name)?;
-        let Some(goal) = self.goal(host, manager, &installed)? else { return Ok(Change::none()) };
-        let name = self.name.clone();
-        if installed.is_held {
-            return Err(Problem::certain(format!("`{name}` is held at its version"))
-                .help(format!("release it with `apt-mark unhold {name}`")));
+    /// Returns the difference, and whether it takes a transaction.
+    fn compare(&self, host: &mut Host, manager: &'static dyn Manager) -> Result<(Change, bool)> {
+        let mut change = Change::new(Outcome::Changed);
+        let mut installed = state::installed(host, manager, &self.name)?;
+        let recovery = dpkg::Recovery::find(host, manager)?;
+        if recovery.is_some() && installed.is_recoverable {
+            installed.is_broken = false;
         }
-        let outcome = match goal {
-            Goal::Remove => Outcome::Removed,
-            _ if installed.versions.is_empty() => Outcome::Created,
-            _ => Outcome::Changed,
+        let request = self.request(host, manager, &installed)?;
+        let has_transaction = request.is_some();
+        if let Some(recovery) = recovery
+            && (recovery.has_journal || has_transaction || installed.is_recoverable)
+        {
+            change = recovery.add_to(change);
+        }
+        if let Some(request) = request {
+            change = self.add_transaction(host, manager, request, change)?;
+        }
+        change = marks::add_own(change, manager, self, &installed, has_transaction);
+        Ok((if change.steps.is_empty() { Change::none() } else { change }, has_transaction))
+    }
+
+    fn add_transaction(
+        &self,
+        host: &mut Host,
+        manager: &'static dyn Manager,
+        request: Request,
+        mut change: Change,
+    ) -> Result<Change> {
+        if request.goal == Goal::Remove {
+            change.outcome = Outcome::Removed;
+        } else if request.installed.versions.is_empty() {
+            change.outcome = Outcome::Created;
+        }
+        let transaction = match negotiate::negotiate(host, manager, request)? {
+            Verdict::Agreed(transaction) => *transaction,
+            Verdict::Contradiction(problem) => return Err(problem),
         };
-        let transaction = Transaction::simulate(host, manager, Request { name, goal, installed })?;
+        let declared = host.caches.get::<Packages>().of(manager).declarations();
         if !self.allows_removal {
-            transaction.require_no_loss()?;
+            transaction.require_no_loss(|effect| declared.iter().any(|it| it.asks_for(effect)))?;
         }
-        let (actions, also) = (transaction.actions(), transaction.keys());
-        Ok(Change { actions, also, ..Change::new(outcome) }.step(transaction))
+        change.actions.extend(transaction.actions());
+        change.also.extend(transaction.keys());
+        let effects = transaction.others.clone();
+        Ok(marks::add_others(change.step(transaction), manager, &declared, &effects))
+    }
+
+    /// Returns `None` if the package needs no transaction.
+    fn request(
+        &self,
+        host: &mut Host,
+        manager: &dyn Manager,
+        installed: &Installed,
+    ) -> Result<Option<Request>> {
+        let Some(goal) = self.goal(host, manager, installed)? else { return Ok(None) };
+        let name = self.name.clone();
+        if installed.is_held && self.hold.is_none() {
+            return Err(Problem::certain(format!("`{name}` is held at its version"))
+                .help(format!("set `hold`, or release it with `apt-mark unhold {name}`")));
+        }
+        let installed = installed.clone();
+        Ok(Some(Request { name, goal, installed, companions: ByName::new(), ignores_holds: false }))
     }
 
     /// Returns `None` if the package is as desired.
@@ -122,7 +188,9 @@ impl Package {
     ) -> Result<Option<Goal>> {
         let working = if installed.is_broken { &[] } else { installed.versions.as_slice() };
         let wanted = match &self.ensure {
-            Ensure::Absent => return Ok(installed.versions.first().map(|_| Goal::Remove)),
+            Ensure::Absent | Ensure::Purged => {
+                return Ok(installed.versions.first().map(|_| Goal::Remove));
+            }
             Ensure::Version(wanted) if working.iter().any(|v| version::matches(wanted, v)) => {
                 return Ok(None);
             }

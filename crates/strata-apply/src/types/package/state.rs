@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::manager::{ByName, Effect, Installed, Manager, Names};
+use super::manager::{ByName, Effect, Installed, Manager, Mark, Names, Verb};
 use crate::host::Host;
 use crate::problem::Result;
+use crate::schema::package::{Ensure, Package};
 
 #[derive(Clone, Default)]
 pub(crate) struct Packages {
@@ -14,7 +15,7 @@ pub(crate) struct Packages {
     /// The latest resource with a planned transaction. Its effects on packages are known.
     pub(super) simulated: Option<Rc<str>>,
     /// The latest resource whose effects on packages are not known.
-    opaque: Option<Rc<str>>,
+    pub(super) opaque: Option<Rc<str>>,
 }
 
 #[derive(Clone, Default)]
@@ -23,6 +24,22 @@ pub(super) struct State {
     latest: Query<String>,
     /// The last effect on each package.
     pub(super) planned: Vec<Effect>,
+    /// The planned marks of each package, in order.
+    pub(super) marks: ByName<Vec<Mark>>,
+    /// Whether the plan has finished an interrupted dpkg.
+    pub(super) is_recovered: bool,
+    /// The generation at which dpkg was last found not to be interrupted.
+    pub(super) needs_no_recovery: Option<u64>,
+    /// Whether this run has updated the whole index, or planned to.
+    pub(super) is_updated: bool,
+    /// The resources that a transaction must not undo.
+    declared: ByName<Vec<Declaration>>,
+}
+
+#[derive(Clone)]
+pub(super) struct Declaration {
+    pub(super) id: Rc<str>,
+    pub(super) package: Package,
 }
 
 /// One question about the packages of all resources.
@@ -40,25 +57,70 @@ impl Packages {
 }
 
 impl State {
-    pub(super) fn register(&mut self, name: &str, wants_latest: bool) {
-        if self.installed.names.insert(name.to_owned()) {
+    pub(super) fn register(&mut self, package: &Package) {
+        if self.installed.names.insert(package.name.clone()) {
             self.installed.generation = None;
         }
-        if wants_latest && self.latest.names.insert(name.to_owned()) {
+        if package.ensure == Ensure::Latest && self.latest.names.insert(package.name.clone()) {
             self.latest.generation = None;
         }
     }
+
+    pub(super) fn declare(&mut self, id: Rc<str>, package: &Package) {
+        let alike = self.declared.entry(package.name.clone()).or_default();
+        alike.retain(|other| other.package != *package);
+        alike.push(Declaration { id, package: package.clone() });
+    }
+
+    pub(super) fn declarations(&self) -> Vec<Declaration> {
+        self.declared.values().flatten().cloned().collect()
+    }
 }
 
+/// Returns the state of a package, in a plan as the earlier resources will leave it.
 pub(super) fn installed(host: &mut Host, manager: &dyn Manager, name: &str) -> Result<Installed> {
-    if let Some(effect) =
-        host.caches.get::<Packages>().of(manager).planned.iter().find(|e| e.concerns(name))
-    {
-        let versions = if effect.removes() { Vec::new() } else { vec![effect.version.clone()] };
-        return Ok(Installed { versions, ..Installed::default() });
+    let mut installed = installed_today(host, manager, name)?;
+    let state = host.caches.get::<Packages>().of(manager);
+    if state.is_recovered && installed.is_recoverable {
+        installed.is_broken = false;
     }
-    let all = answers(host, manager, |state| &mut state.installed, Manager::installed)?;
-    Ok(all.get(name).cloned().unwrap_or_default())
+    if let Some(effect) = state.planned.iter().find(|effect| effect.concerns(name)) {
+        installed = if effect.removes() {
+            Installed { can_be_purged: installed.can_be_purged, ..Installed::default() }
+        } else {
+            let is_automatic = installed.is_automatic || effect.verb == Verb::Install;
+            Installed {
+                versions: vec![effect.version.clone()],
+                is_automatic,
+                ..Installed::default()
+            }
+        };
+    }
+    for mark in state.marks.get(name).into_iter().flatten() {
+        match mark {
+            Mark::Manual => installed.is_automatic = false,
+            Mark::Hold => installed.is_held = true,
+            Mark::Release => installed.is_held = false,
+            Mark::Purge => installed.can_be_purged = false,
+        }
+    }
+    Ok(installed)
+}
+
+/// Returns the state of a package that a simulation starts from.
+pub(super) fn installed_today(
+    host: &mut Host,
+    manager: &dyn Manager,
+    name: &str,
+) -> Result<Installed> {
+    Ok(all_installed(host, manager)?.get(name).cloned().unwrap_or_default())
+}
+
+pub(super) fn all_installed<'h>(
+    host: &'h mut Host,
+    manager: &dyn Manager,
+) -> Result<&'h ByName<Installed>> {
+    answers(host, manager, |state| &mut state.installed, Manager::installed)
 }
 
 pub(super) fn latest(host: &mut Host, manager: &dyn Manager, name: &str) -> Result<Option<String>> {

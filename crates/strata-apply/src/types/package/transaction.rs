@@ -1,7 +1,7 @@
 //! A request to a package manager, with the effects that its simulation showed.
 
 use super::key;
-use super::manager::{Effect, Goal, Manager, Request, Verb, hide_credentials};
+use super::manager::{Effect, Goal, Manager, Mark, Request, Verb, hide_credentials};
 use super::state::Packages;
 use crate::change::Step;
 use crate::host::Host;
@@ -13,22 +13,27 @@ const LOSSES: [(Verb, &str); 2] = [(Verb::Downgrade, "downgrades"), (Verb::Remov
 
 pub(super) struct Transaction {
     manager: &'static dyn Manager,
-    request: Request,
+    pub(super) request: Request,
     own: Vec<Effect>,
-    others: Vec<Effect>,
+    pub(super) others: Vec<Effect>,
 }
 
 impl Transaction {
+    /// Simulates a request as if the `planned` effects had happened.
     pub(super) fn simulate(
         host: &mut Host,
         manager: &'static dyn Manager,
         request: Request,
+        planned: &[Effect],
     ) -> Result<Self> {
         let name = &request.name;
         let is_own = |effect: &Effect| effect.concerns(name);
-        let (undone, planned): (Vec<_>, _) =
-            host.caches.get::<Packages>().of(manager).planned.iter().cloned().partition(is_own);
-        let mut effects = manager.simulate(host, &request, &planned)?;
+        let (undone, mut kept): (Vec<_>, _) = planned.iter().cloned().partition(is_own);
+        kept.retain(|effect| !request.companions.keys().any(|name| effect.concerns(name)));
+        let mut effects = manager.simulate(host, &request, &kept)?;
+        if host.caches.get::<Packages>().of(manager).is_recovered {
+            effects.retain(|effect| effect.verb != Verb::Repair || is_own(effect));
+        }
         // A new kernel pushes out an old one. The package stays, so the installation must come last.
         effects.sort_by_key(|effect| !effect.removes());
         let (own, mut others): (Vec<_>, _) = effects.into_iter().partition(is_own);
@@ -38,8 +43,11 @@ impl Transaction {
         if is_misread { Err(transaction.misread()) } else { Ok(transaction) }
     }
 
-    pub(super) fn require_no_loss(&self) -> Result<()> {
-        let losses = self.phrases(&LOSSES).join(" and ");
+    /// Fails if it removes or downgrades another package, unless that effect `is_wanted`.
+    pub(super) fn require_no_loss(&self, is_wanted: impl Fn(&Effect) -> bool) -> Result<()> {
+        let mut unwanted = self.others.clone();
+        unwanted.retain(|effect| !is_wanted(effect));
+        let losses = phrases(&unwanted, &LOSSES).join(" and ");
         if losses.is_empty() {
             return Ok(());
         }
@@ -58,7 +66,8 @@ impl Transaction {
             Some(new) if old == new => format!("finish installing {new}"),
             Some(new) => format!("{old} -> {new}"),
         };
-        let others = self.phrases(&GAINS).into_iter().chain(self.phrases(&LOSSES));
+        let others =
+            phrases(&self.others, &GAINS).into_iter().chain(phrases(&self.others, &LOSSES));
         [action].into_iter().chain(others.map(|phrase| format!("also {phrase}"))).collect()
     }
 
@@ -67,21 +76,9 @@ impl Transaction {
         self.others.iter().flat_map(|effect| [key(&effect.name), key(&effect.full_name)]).collect()
     }
 
-    /// Describes the effects on other packages, such as `upgrades libc6 libssl3`.
-    fn phrases(&self, verbs: &[(Verb, &str)]) -> Vec<String> {
-        let phrase = |(verb, word): &(Verb, &str)| {
-            let effects = self.others.iter().filter(|effect| effect.verb == *verb);
-            let mut names: Vec<_> = effects.map(|effect| effect.name.as_str()).collect();
-            names.sort_unstable();
-            names.dedup();
-            (!names.is_empty()).then(|| format!("{word} {}", names.join(" ")))
-        };
-        verbs.iter().filter_map(phrase).collect()
-    }
-
     fn misread(&self) -> Problem {
         let (program, name) = (self.manager.program(), &self.request.name);
-        let instead = self.phrases(&GAINS).into_iter().next();
+        let instead = phrases(&self.others, &GAINS).into_iter().next();
         let instead = instead.unwrap_or_else(|| "uses another package".to_owned());
         Problem::new(format!("`{program}` {instead} instead of `{name}`"))
             .help("name the package that provides or replaces it")
@@ -101,10 +98,32 @@ impl Step for Transaction {
             planned.retain(|earlier| earlier.full_name != effect.full_name);
             planned.push(effect.clone());
         }
+        if self.request.installed.versions.is_empty() {
+            let marks = &mut host.caches.get::<Packages>().of(self.manager).marks;
+            for name in self.own.iter().flat_map(|effect| [&effect.name, &effect.full_name]) {
+                marks.entry(name.clone()).or_default().push(Mark::Manual);
+            }
+        }
         host.caches.get::<Packages>().simulated = Some(host.pending.current.clone());
         match self.request.goal {
             Goal::Remove => host.pending.may_change_anything(),
             _ => host.pending.installs_package(),
         }
     }
+}
+
+/// Describes effects, such as `upgrades libc6 libssl3`.
+pub(super) fn describe(effects: &[Effect]) -> String {
+    [phrases(effects, &GAINS), phrases(effects, &LOSSES)].concat().join(" and ")
+}
+
+fn phrases(effects: &[Effect], verbs: &[(Verb, &str)]) -> Vec<String> {
+    let phrase = |(verb, word): &(Verb, &str)| {
+        let effects = effects.iter().filter(|effect| effect.verb == *verb);
+        let mut names: Vec<_> = effects.map(|effect| effect.name.as_str()).collect();
+        names.sort_unstable();
+        names.dedup();
+        (!names.is_empty()).then(|| format!("{word} {}", names.join(" ")))
+    };
+    verbs.iter().filter_map(phrase).collect()
 }
