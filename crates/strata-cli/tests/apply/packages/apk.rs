@@ -44,7 +44,10 @@ fn recorded_output() {
         "/lib/apk/db/installed",
         "P:broken\nV:1.0-r0\nf:s\n\nP:demo\nV:1.2-r0\nF:demo-1.2\n\nP:tool\nV:1.0-r0\nD:demo\n\n",
     );
+    host.write("/etc/apk/world", "broken\ndemo=1.2-r0\n");
     for (package, status, message) in [
+        ("tool present", 4, "mark as manually installed"),
+        ("tool present hold=true", 2, "`hold` needs apt"),
         ("demo 1.2", 0, "no changes"),
         ("demo latest", 4, "demo  1.2-r0 -> 2.0-r0"),
         ("demo 1.0", 4, "1.2-r0 -> 1.0-r0"),
@@ -75,7 +78,7 @@ fn everything() {
     converge(&host, &["demo absent"]);
     super::protects_other_packages(&host);
     super::tracks_earlier_transactions(&host);
-    converge(&host, &["demo absent allow_removal"]).says("also removes strict tool");
+    converge(&host, &["demo absent allow_removal=true"]).says("also removes strict tool");
 
     declare(&host, &["broken present"]);
     host.apply().exits(1);

@@ -8,14 +8,16 @@ const REPOSITORY: &str = r#"
     cd /repo
     package() {
         mkdir -p $1/DEBIAN
-        printf 'Package: %s\nVersion: 1.0\nArchitecture: %s\nMaintainer: m\nDescription: d\n%s\n' \
-            $1 ${3:-all} "$2" > $1/DEBIAN/control
+        printf 'Package: %s\nVersion: %s\nArchitecture: %s\nMaintainer: m\nDescription: d\n%s\n' \
+            ${1%_*} ${4:-1.0} ${3:-all} "$2" > $1/DEBIAN/control
         dpkg-deb -Znone -b $1
         { cat $1/DEBIAN/control; printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' \
             $1.deb $(stat -c %s $1.deb) "$(sha256sum $1.deb)"; } >> Packages
     }
     package strict 'Depends: demo (>> 1.3)'
     package old 'Depends: demo (= 1.0)'
+    package twin_1 'Depends: demo (= 1.0)' all 1.0
+    package twin_2 'Depends: demo (= 1.2-1)' all 1.2
     package rival 'Conflicts: demo'
     package foreign 'Multi-Arch: same' s390x
     mkdir -p daemon/DEBIAN
@@ -26,7 +28,7 @@ const REPOSITORY: &str = r#"
     apt-get update
 "#;
 
-fn system() -> Option<Host> {
+pub(super) fn system() -> Option<Host> {
     Host::system().inspect(|host| drop(host.sh(REPOSITORY)))
 }
 
@@ -40,7 +42,7 @@ fn versions() {
     refuse(&host, "old present").says("also downgrades demo");
     host.sh("apt-mark hold demo");
     refuse(&host, "demo 1.0").says("apt-mark unhold demo");
-    refuse(&host, "rival present allow_removal");
+    refuse(&host, "rival present allow_removal=true");
 }
 
 #[test]
@@ -112,7 +114,7 @@ fn only_the_source_updates_the_index() {
     let Some(host) = Host::system() else { return };
     host.sh("rm /var/lib/apt/lists/*Packages");
     refuse(&host, "demo present").says("no package index");
-    refuse(&host, "dpkg latest").says("apt-get update");
+    refuse(&host, "dpkg latest").says("`repository` with `max_age`");
     host.hcl(
         r#"resource "exec" "update" { command = "apt-get update" }
         resource "package" "demo" {
@@ -132,7 +134,7 @@ fn all_resources_share_their_queries() {
         let body = format!("echo {name} >> /calls; exec /usr/bin/{name} \"$@\"");
         host.script(&format!("/usr/local/bin/{name}"), &body);
     }
-    host.sh("apt-get install -y tool; rm /calls");
+    host.sh("apt-get install -y demo tool; rm /calls");
     declare(&host, &["demo latest", "tool latest", "bash present", "single absent"]);
     host.apply().exits(0);
     assert_eq!(host.read("/calls"), "dpkg-query\napt-cache\n");

@@ -10,6 +10,8 @@ const REPOSITORY: &str = r#"
     package tool 1.0 'Requires: demo'
     package strict 1.0 'Requires: demo > 1.2'
     package old 1.0 'Requires: demo = 1.0'
+    package twin 1.0 'Requires: demo = 1.0'
+    package twin 1.2 'Requires: demo = 1.2'
     package rival 1.0 'Conflicts: demo'
     package single 0.9
     package heir 1.0 'Epoch: 3\nObsoletes: single < 1\nProvides: server'
@@ -18,7 +20,7 @@ const REPOSITORY: &str = r#"
     rm /usr/bin/apt-get
 "#;
 
-fn system() -> Option<Host> {
+pub(super) fn system() -> Option<Host> {
     let host = Host::system_with("dnf")?;
     host.write("/etc/rpm/macros", "%_dbpath /var/lib/rpm\n");
     host.write("/etc/dnf/vars/releasever", "1\n");
@@ -52,7 +54,7 @@ fn replacements_and_provided_names() {
     host.sh("rpm -i /rpms/noarch/single-*");
     refuse(&host, "server present").says("installs heir instead of `server`");
     refuse(&host, "heir present").says("also removes single");
-    converge(&host, &["heir.noarch 1.0 allow_removal"]).says("install 3:1.0-1");
+    converge(&host, &["heir.noarch 1.0 allow_removal=true"]).says("install 3:1.0-1");
     refuse(&host, "server present").says("would leave `server` as it is");
 }
 
@@ -62,5 +64,5 @@ fn the_index_stays_even_where_nothing_can_be_mounted() {
     host.sh("echo metadata_expire=0 >> /etc/yum.repos.d/t.repo; mv /rpms/repodata /tmp");
     declare(&host, &["demo present"]);
     host.sh("setpriv --bounding-set -sys_admin strata apply /m/source; rm -r /var/cache/*dnf*");
-    refuse(&host, "demo latest").says("dnf makecache");
+    refuse(&host, "demo latest").says("`repository` with `max_age`");
 }

@@ -1,27 +1,35 @@
-//! The `package` type, with the real package managers.
+//! The `package` and `repository` types, with the real package managers.
 //!
 //! Each repository has `demo` 1.0, 1.2 and 2.0, and packages that relate to it: `tool` needs any
-//! version, `strict` a version above 1.2, `old` exactly 1.0, and `rival` conflicts with it.
+//! version, `strict` a version above 1.2, `old` exactly 1.0, and `rival` conflicts with it. For apt
+//! and dnf, `twin` 1.0 and 1.2 need the same version of it.
 
 mod apk;
 mod apt;
 mod dnf;
+mod relations;
+mod repositories;
 
 use crate::harness::{Host, Run};
 
-/// Compiles a bundle. Each package is `NAME ENSURE`, and may end in ` allow_removal`.
+/// Compiles a bundle. Each package is `NAME ENSURE`, then properties such as `hold=true`.
 fn declare(host: &Host, packages: &[&str]) {
+    host.hcl(&blocks(packages, ""));
+}
+
+/// Each block depends on the one before it, and the first on `first`.
+fn blocks(packages: &[&str], first: &str) -> String {
     let block = |(at, package): (usize, &&str)| {
         let words: Vec<_> = package.split(' ').collect();
-        let (name, ensure, allows) = (words[0], words[1], words.len() > 2);
+        let (name, ensure, rest) = (words[0], words[1], words[2..].join("\n"));
         let after = at.checked_sub(1).map(|at| format!("resource.package.p{at}"));
         format!(
             "resource \"package\" \"p{at}\" {{\n name = {name:?}\n ensure = {ensure:?}\n \
-             allow_removal = {allows}\n depends_on = [{}]\n}}\n",
-            after.unwrap_or_default()
+             {rest}\n depends_on = [{}]\n}}\n",
+            after.as_deref().unwrap_or(first)
         )
     };
-    host.hcl(&packages.iter().enumerate().map(block).collect::<String>());
+    packages.iter().enumerate().map(block).collect()
 }
 
 /// Asserts that the run does exactly what the plan says, and returns the run.
@@ -38,6 +46,12 @@ fn converge(host: &Host, packages: &[&str]) -> Run {
 fn refuse(host: &Host, package: &str) -> Run {
     declare(host, &[package]);
     host.plan().exits(1)
+}
+
+/// Declares packages after a command that does not run, so that each is judged at its turn.
+fn declare_late(host: &Host, packages: &[&str]) {
+    let idle = "resource \"exec\" \"idle\" {\n command = \"false\"\n creates = \"/etc\"\n}\n";
+    host.hcl(&(idle.to_owned() + &blocks(packages, "resource.exec.idle")));
 }
 
 fn follows_versions(host: &Host) {
@@ -63,7 +77,7 @@ fn protects_other_packages(host: &Host) {
 
 fn removes_a_rival_on_request(host: &Host) {
     refuse(host, "rival present").says("also removes demo strict tool");
-    let run = converge(host, &["rival present allow_removal", "tool absent"]);
+    let run = converge(host, &["rival present allow_removal=true", "tool absent"]);
     assert_eq!(run.ids("changed"), ["package.p0"]);
 }
 
@@ -88,11 +102,12 @@ fn invalid_input_is_refused_before_the_run() {
         ("ensure = 1", "quoted version"),
         ("ensure = \"-1\"", "quoted version"),
         ("ensure = \"installed\"", "`present`"),
+        ("ensure = \"purged\"\nhold = true", "only an installed package can be held"),
         ("version = \"1\"", "write the version in `ensure`"),
         ("provider = \"apk\"", "cannot find `apk`"),
         ("", "cannot find a package manager"),
     ] {
-        host.hcl(&format!("resource \"package\" \"demo\" {{ {property} }}"));
+        host.hcl(&format!("resource \"package\" \"demo\" {{\n{property}\n}}"));
         host.apply().exits(2).says(message);
     }
 }
