@@ -12,6 +12,8 @@ pub(crate) struct Change {
     pub(crate) diff: Option<String>,
     /// The [keys](crate::types::Desired::key) of other things that the steps change on the side.
     pub(crate) also: Vec<String>,
+    /// Whether it changes only bookkeeping, so that subscribers need no refresh.
+    pub(crate) is_bookkeeping: bool,
     pub(crate) steps: Vec<Box<dyn Step>>,
 }
 
@@ -21,7 +23,14 @@ impl Change {
     }
 
     pub(crate) fn new(outcome: Outcome) -> Self {
-        Self { outcome, actions: Vec::new(), diff: None, also: Vec::new(), steps: Vec::new() }
+        Self {
+            outcome,
+            actions: Vec::new(),
+            diff: None,
+            also: Vec::new(),
+            is_bookkeeping: false,
+            steps: Vec::new(),
+        }
     }
 
     pub(crate) fn action(mut self, action: impl Into<String>) -> Self {

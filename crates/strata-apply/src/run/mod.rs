@@ -17,6 +17,7 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use crate::host::Host;
 use crate::problem::Problem;
 use crate::source::{Body, Resource, Resources};
+use crate::types::package::rehearsal;
 use crate::{Mode, Options};
 
 pub use event::{Event, Outcome};
@@ -72,6 +73,7 @@ impl<'a> Run<'a> {
             Mode::Monitor => Owed::default(),
             Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
         };
+        require_compatible_packages(&mut host, list, &selected)?;
         let subscriptions = Subscriptions::new(resources);
         subscriptions.pass_on_debts(&mut owed);
         let pieces = (0..list.len()).filter(|at| selected[*at] && list[*at].is_piece);
@@ -225,6 +227,7 @@ fn prepare<'a>(
 ) -> Result<(), Diagnostics> {
     let mut errors = Diagnostics::new();
     for resource in resources {
+        host.pending.current = resource.id.clone();
         let desired = resource.desired().filter(|_| host.options.mode != Mode::Monitor);
         let prepared = (desired.map_or(Ok(()), |desired| desired.prepare(host)))
             .and_then(|()| resource.health_checks.iter().try_for_each(|check| check.prepare(host)));
@@ -236,6 +239,19 @@ fn prepare<'a>(
         }
     }
     if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
+fn require_compatible_packages(
+    host: &mut Host,
+    list: &[Resource<'_>],
+    selected: &[bool],
+) -> Result<(), Diagnostics> {
+    let due = list.iter().zip(selected).filter(|(_, is_selected)| **is_selected);
+    let due: Vec<_> = due.filter_map(|(it, _)| Some((&*it.id, it.desired()?))).collect();
+    match rehearsal::find_contradiction(host, &due) {
+        Some((id, problem)) => Err(problem.diagnostic("resource-provider").path(id).into()),
+        None => Ok(()),
+    }
 }
 
 fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostics> {

@@ -10,7 +10,7 @@ use super::owed::{Debt, Owed};
 use super::subscriptions::Subscriptions;
 use super::{Event, Outcome};
 use crate::Mode;
-use crate::change::Step;
+use crate::change::Change;
 use crate::host::Host;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
@@ -137,7 +137,7 @@ impl<'r> Turn<'r> {
         for broken in causes.iter().filter(|cause| cause.is_broken) {
             debts.retain(|(cause, _)| **cause != *broken.id);
         }
-        let change = desired.check(self.host, refresh(&debts))?;
+        let mut change = desired.check(self.host, refresh(&debts))?;
         if change.steps.is_empty() {
             // There is nothing to do, unless a cause that the plan could not decide does change.
             if let Some(cause) = causes.iter().find(|cause| cause.outcome == Outcome::Unknown)
@@ -152,8 +152,9 @@ impl<'r> Turn<'r> {
                 self.event.because = debts.iter().map(|(cause, _)| cause.clone()).collect();
                 self.event.owed = debts.iter().all(|(_, debt)| debt.is_old);
             }
-            (self.event.actions, self.event.diff) = (change.actions, change.diff);
-            self.make(&change.steps, &change.also)?;
+            self.event.actions = mem::take(&mut change.actions);
+            self.event.diff = change.diff.take();
+            self.make(&change)?;
             (self.event.outcome, self.event.changed) = (change.outcome, true);
             if !self.host.is_plan()
                 && desired.converges()
@@ -187,8 +188,13 @@ impl<'r> Turn<'r> {
     }
 
     /// Records the refreshes that a change causes, then performs or assumes its steps.
-    fn make(&mut self, steps: &[Box<dyn Step>], also: &[String]) -> Result<()> {
-        let refreshes = self.subscriptions.consequences(self.index, also);
+    fn make(&mut self, change: &Change) -> Result<()> {
+        let steps = &change.steps;
+        let refreshes = if change.is_bookkeeping {
+            Vec::new()
+        } else {
+            self.subscriptions.consequences(self.index, &change.also)
+        };
         let owe = |&(name, cause): &(&str, &str)| self.owed.set(name, cause, Some(Debt::default()));
         let previous: Vec<_> = refreshes.iter().map(owe).collect();
         if self.host.is_plan() {

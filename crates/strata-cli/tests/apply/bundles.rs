@@ -207,6 +207,13 @@ resource "file" "gone" {
 }
 resource "exec" "fail" { command = "false" }
 resource "other" "x" {}
+resource "directory" "site" {
+  path      = "/srv/www"
+  source    = { "css/site.css" = "b {}" }
+  owner     = "nobody"
+  file_mode = "0640"
+  purge     = true
+}
 "#;
 
 #[test]
@@ -228,6 +235,9 @@ fn any_user_extracts_from_standard_input() {
         "/tmp/x/srv 0755 1000:1000 (directory)",
         "/tmp/x/srv/t 0755 1000:1000 (directory)",
         "/tmp/x/srv/t/tool 0755 1000:1000 {}",
+        "/tmp/x/srv/www 0755 1000:1000 (directory)",
+        "/tmp/x/srv/www/css 0755 1000:1000 (directory)",
+        "/tmp/x/srv/www/css/site.css 0640 1000:1000 b {}",
     ];
     assert_eq!(found.collect::<Vec<_>>(), expected);
     host.sh("cd /tmp/x; touch etc/app/mine; rm etc/app/key srv/t/tool; mkdir srv/t/tool");

@@ -132,6 +132,7 @@ impl Package {
         if let Some(request) = request {
             change = self.add_transaction(host, manager, request, change)?;
         }
+        change.is_bookkeeping = change.steps.is_empty() && self.ensure != Ensure::Purged;
         change = marks::add_own(change, manager, self, &installed, has_transaction);
         Ok((if change.steps.is_empty() { Change::none() } else { change }, has_transaction))
     }

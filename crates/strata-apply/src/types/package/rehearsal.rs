@@ -20,7 +20,6 @@ use crate::schema::package::Package;
 use crate::types::{Desired, Subscriber};
 
 /// Takes the prepared resources in order, with their ids. Returns the one that cannot be met.
-#[expect(dead_code, reason = "`Run::start` does not call it yet")]
 pub(crate) fn find_contradiction<'r>(
     host: &mut Host,
     resources: &[(&'r str, &dyn Desired)],

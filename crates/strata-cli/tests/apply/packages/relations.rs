@@ -1,6 +1,6 @@
 //! Packages that concern each other, and the marks that a package manager keeps.
 
-use super::{apt, blocks, converge, declare_late, dnf};
+use super::{apt, blocks, converge, declare, declare_late, dnf};
 use crate::harness::Host;
 
 /// Asserts that the plan and the run fail alike.
@@ -31,6 +31,23 @@ fn apt_undoes_no_declared_package() {
 }
 
 #[test]
+fn a_contradiction_is_found_before_the_first_change() {
+    let Some(host) = apt::system() else { return };
+    let packages = ["single present", "strict present", "demo 1.0"];
+    declare(&host, &packages);
+    host.plan().exits(2);
+    host.apply().exits(2).says("also installs demo, which package.p2 declares as version 1.0");
+    assert!(!host.exists("/usr/share/single"));
+
+    // An update of the index may bring a solution.
+    let update = r#"resource "repository" "all" { max_age = "1d" }"#;
+    host.hcl(&(blocks(&packages, "resource.repository.all") + update));
+    assert_eq!(host.plan().exits(4).ids("unknown"), ["package.p1"]);
+    assert_eq!(host.apply().exits(1).ids("failed"), ["package.p1"]);
+    host.apply().exits(2);
+}
+
+#[test]
 fn apt_moves_versions_together() {
     let Some(host) = apt::system() else { return };
     let run = converge(&host, &["twin 1.0", "single 0.9", "demo 1.0 hold=true"]);
@@ -51,6 +68,8 @@ fn apt_moves_versions_together() {
         host.plan().exits(0);
         assert_eq!(host.sh("apt-mark showhold"), "demo\n");
     }
+    host.hcl(&(blocks(&["twin 1.0", "demo 1.0 hold=false"], "") + reload));
+    assert_eq!(host.apply().exits(0).ids("changed"), ["package.p1"]);
 }
 
 #[test]
