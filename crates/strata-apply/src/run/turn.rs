@@ -191,7 +191,7 @@ impl<'r> Turn<'r> {
     fn make(&mut self, change: &Change) -> Result<()> {
         let steps = &change.steps;
         let refreshes = if change.is_bookkeeping {
-            Vec::new()
+            BTreeSet::new()
         } else {
             self.subscriptions.consequences(self.index, &change.also)
         };

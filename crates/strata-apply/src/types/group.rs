@@ -72,8 +72,9 @@ fn remove(host: &mut Host, group: &Account) -> Result<Change> {
     // `groupdel(8)`, "Caveats".
     if let Some(user) = host.local_accounts(Users)?.find(|user| user.primary_group == group.id) {
         let message = format!("`{}` is the primary group of the user `{}`", group.name, user.name);
-        return Err(Problem::new(message)
-            .help("remove the user, or change its `group` and add it to this group's `depends_on`"));
+        return Err(Problem::new(message).help(
+            "remove the user, or change its `group` and add it to this group's `depends_on`",
+        ));
     }
     edit.removes(Groups, &group.name);
     Ok(Change::new(Outcome::Removed).step(edit.of(&group.name)))

@@ -21,3 +21,4 @@ mod scaffolds;
 mod services;
 mod sysctl;
 mod trees;
+mod web_host;

@@ -34,7 +34,14 @@ impl Host {
 
     /// The Debian tree with one of the layers that `.ci/tree` builds.
     pub(crate) fn system_with(layer: &str) -> Option<Self> {
-        Self::overlay(&[&format!("{}-{layer}", tree()), &tree()], "/")
+        Self::system_with_all(&[layer])
+    }
+
+    /// The Debian tree with several layers, of which the first is on top.
+    pub(crate) fn system_with_all(layers: &[&str]) -> Option<Self> {
+        let mut lower: Vec<_> = layers.iter().map(|layer| format!("{}-{layer}", tree())).collect();
+        lower.push(tree());
+        Self::overlay(&lower.iter().map(String::as_str).collect::<Vec<_>>(), "/")
     }
 
     /// A system that needs no tree, because it borrows this machine's `/usr`.
