@@ -26,7 +26,14 @@ pub(super) struct Wait {
 pub(super) struct Contradiction {
     destroyer: usize,
     victim: usize,
-    pub(super) is_purge: bool,
+    pub(super) how: Destruction,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Destruction {
+    RemovesPath,
+    RemovesPackage,
+    Purges,
 }
 
 impl Relations {
@@ -77,9 +84,9 @@ impl Relations {
     /// Lists each destroyer once, with its first victim.
     pub(super) fn contradictions(&self) -> Vec<Contradiction> {
         let mut found: Vec<Contradiction> = Vec::new();
-        let mut add = |destroyer, victim, is_purge| {
+        let mut add = |destroyer, victim, how| {
             if found.iter().all(|known| known.destroyer != destroyer) {
-                found.push(Contradiction { destroyer, victim, is_purge });
+                found.push(Contradiction { destroyer, victim, how });
             }
         };
         for (victim, claims) in self.claims.iter().enumerate() {
@@ -87,13 +94,20 @@ impl Relations {
             for path in paths.chain(claims.fills.iter().map(AsRef::as_ref)) {
                 for above in path.ancestors().take_while(|_| !self.removers.is_empty()) {
                     let removers = self.removers.get(&Thing::Path(above.to_owned()));
-                    removers.into_iter().flatten().for_each(|at| add(*at, victim, false));
+                    for at in removers.into_iter().flatten() {
+                        add(*at, victim, Destruction::RemovesPath);
+                    }
+                }
+            }
+            for package in claims.provides.iter().filter(|it| matches!(it, Thing::Package(_))) {
+                for at in self.removers.get(package).into_iter().flatten() {
+                    add(*at, victim, Destruction::RemovesPackage);
                 }
             }
             for filled in &claims.fills {
                 for (at, other) in self.claims.iter().enumerate() {
                     if other.purges.as_ref().is_some_and(|purged| purged.reaches(filled)) {
-                        add(at, victim, true);
+                        add(at, victim, Destruction::Purges);
                     }
                 }
             }
@@ -131,16 +145,19 @@ impl Contradiction {
     /// The message names no path, because that may be a secret.
     pub(super) fn diagnostic(&self, list: &[Resource<'_>]) -> Diagnostic {
         let (destroyer, victim) = (&list[self.destroyer], &list[self.victim]);
-        let (message, hint) = if self.is_purge {
-            (
-                format!("`purge` would remove the files that {} extracts", victim.id),
-                "remove `purge`, or extract into another directory",
-            )
-        } else {
-            (
+        let (message, hint) = match self.how {
+            Destruction::RemovesPath => (
                 format!("this removes a path that {} declares", victim.id),
                 "remove one of them, or make both `absent`",
-            )
+            ),
+            Destruction::RemovesPackage => (
+                format!("this removes the package that {} declares", victim.id),
+                "remove one of them",
+            ),
+            Destruction::Purges => (
+                format!("`purge` would remove the files that {} extracts", victim.id),
+                "remove `purge`, or extract into another directory",
+            ),
         };
         Diagnostic::error("resource-conflict", message)
             .at(destroyer.span, "")

@@ -213,7 +213,7 @@ fn accounts_are_those_of_the_root() {
     declare(
         &host,
         r#"group app: gid = 1000
-           file group: path = "/etc/group"; content = "web:x:33:\n"
+           file group: path = "/etc/group"; content = "app:x:1000:\nweb:x:33:\n"
            group web: gid = 33"#,
     );
     assert_eq!(host.plan().exits(4).ids("changed"), ["file.group"]);

@@ -30,7 +30,7 @@ fn the_first_run_succeeds_and_the_second_changes_nothing() {
     host.write("/etc/hostname", "web1\n");
     Run::of(Command::new("cp").args(["-r", EXAMPLE]).arg(host.path("/m"))).exits(0);
     Run::of(Command::new("sh").args(["-ec", PUBLISH]).current_dir(host.path("/"))).exits(0);
-    host.sh("mknod -m 666 /dev/urandom c 1 9; usermod --append --groups sudo app");
+    host.sh("usermod --append --groups sudo app");
     let compile = "compile . --facts facts.json --vars-file vars.yaml --strict --out source";
     host.strata(&compile.split(' ').collect::<Vec<_>>()).exits(0);
 

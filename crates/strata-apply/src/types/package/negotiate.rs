@@ -241,7 +241,7 @@ impl Declaration {
             Ensure::Latest => "the latest version".to_owned(),
             Ensure::Absent | Ensure::Purged => "absent".to_owned(),
         };
-        let id = if self.id.is_empty() { "another resource" } else { &self.id };
+        let id = &self.id;
         Problem::certain(format!("the transaction {what}, which {id} declares as {wanted}"))
             .help("change one of the two resources, so that both can be met")
     }

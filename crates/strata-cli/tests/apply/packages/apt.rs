@@ -51,7 +51,10 @@ fn other_packages() {
     super::protects_other_packages(&host);
     super::tracks_earlier_transactions(&host);
     super::removes_a_rival_on_request(&host);
-    converge(&host, &["rival absent", "lib-x++ 1.4", "demo 1.0", "lib-x++ absent"]);
+    converge(&host, &["rival absent", "lib-x++ 1.4", "demo 1.0"]);
+    declare(&host, &["lib-x++ 1.4", "lib-x++ absent"]);
+    host.apply().exits(2).says("removes the package that package.p0 declares");
+    converge(&host, &["lib-x++ absent"]);
     // A user with this home creates it, so it is no place to discard a cache.
     host.sh("mkdir /nonexistent");
     super::plans_without_writing(&host);
@@ -76,7 +79,8 @@ fn settings_and_edits_of_the_host_do_no_harm() {
     host.sh("apt-get install -y demo=1.0 single; apt-mark auto single");
     host.write("/etc/apt/apt.conf", "APT::Get { AutomaticRemove true; Purge true; };");
     host.write("/etc/demo/demo.conf", "mine");
-    converge(&host, &["demo latest", "demo absent"]);
+    converge(&host, &["demo latest"]);
+    converge(&host, &["demo absent"]);
     assert_eq!(host.read("/etc/demo/demo.conf"), "mine");
     assert!(host.exists("/usr/share/single"));
 }

@@ -23,7 +23,8 @@ proptest! {
             return Ok(());
         }
         let (planned, done) = (events(&plan), events(&run));
-        prop_assert_eq!(planned.len(), resources.len(), "{}", plan);
+        let turns = planned.iter().filter(|event| event["recheck"] != true);
+        prop_assert_eq!(turns.count(), resources.len(), "{}", plan);
         prop_assert_eq!(planned, done);
         let has_work = run.status == 0 && !run.ids("changed").is_empty();
         prop_assert_eq!(plan.status, if has_work { 4 } else { run.status });
