@@ -321,6 +321,20 @@ impl Files {
             && (self.is_other_user(own.uid) || may_be_moved && !target.starts_with(link.parent())))
     }
 
+    /// Whether another user can put something else in the place of a resolved path.
+    pub(crate) fn may_be_swapped(&self, path: &Path) -> io::Result<bool> {
+        for above in path.ancestors().skip(1) {
+            // The sticky bit does not protect a user's own entries.
+            let is_open = |it: Metadata| {
+                it.attributes.mode & 0o022 != 0 || self.is_other_user(it.attributes.uid)
+            };
+            if self.metadata(above)?.is_some_and(is_open) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// The owner of an image is its administrator.
     pub(crate) fn is_other_user(&self, uid: u32) -> bool {
         uid != 0 && !self.root.metadata().is_ok_and(|root| root.uid() == uid)

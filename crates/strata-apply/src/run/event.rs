@@ -7,6 +7,7 @@ use crate::secret::Secrets;
 /// The result for one resource. It contains no secrets, but may contain control characters.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent, like the fields in JSON")]
 pub struct Event {
     /// The id, such as `file.motd` or `file#/etc/motd`.
     pub resource: String,

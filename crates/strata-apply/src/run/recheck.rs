@@ -8,6 +8,7 @@ use super::{Event, Outcome, Run};
 use crate::Mode;
 use crate::problem::ProblemKind;
 use crate::schema::claims::Thing;
+use crate::types::Desired;
 
 impl Run<'_> {
     /// Returns an event if a resource is no longer as desired.
@@ -52,7 +53,7 @@ impl Run<'_> {
 
     /// In a manifest, the last resource that names a thing describes it.
     fn is_superseded(&self, index: usize) -> bool {
-        let subject = self.list[index].desired().and_then(|desired| desired.subject());
+        let subject = self.list[index].desired().and_then(Desired::subject);
         let paths = self.list[index].paths();
         let takes_over = |later: usize| {
             let Some(desired) = self.list[later].desired() else { return false };

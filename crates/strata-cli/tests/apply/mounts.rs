@@ -61,3 +61,22 @@ fn a_bind_mount_needs_its_source() {
     host.sh("test -e srv/t/m/passwd && ! touch srv/t/m/x");
     fails(&host, &bind("/var"), "is mounted there instead");
 }
+
+#[test]
+fn a_user_cannot_redirect_a_mount() {
+    let Some(host) = Host::system() else { return };
+    host.sh("chown app srv/t; mkdir srv/other");
+    converge(&host, &tmpfs(""));
+    converge(&host, &tmpfs(r#"options = "noexec""#));
+    assert!(mounted(&host).contains("noexec"));
+    converge(&host, &tmpfs(r#"ensure = "absent""#));
+    assert_eq!(mounted(&host), "");
+
+    // The swap comes at the last moment, after all checks.
+    let swap = r#"mv '/srv/t/a b' /srv/t/moved; ln -s ../other '/srv/t/a b'; exec /bin/mount "$@""#;
+    host.script("/usr/local/sbin/mount", swap);
+    declare(&host, &tmpfs(""));
+    host.apply().exits(1);
+    assert!(mounted(&host).contains(" /srv/t/moved "));
+    assert!(!host.sh("cat proc/self/mounts").contains("/srv/other"));
+}

@@ -28,17 +28,17 @@ impl Resources<'_> {
     pub fn of_catalog(catalog: &Catalog, skip_unknown: bool) -> Result<Self, Diagnostics> {
         let mut resources = Self { is_whole_host: true, ..Self::default() };
         let (loader, mut errors) = (Loader::new(catalog), Diagnostics::new());
-        let mut loaded = Vec::new();
+        let mut whole = Vec::new();
         for at in 0..catalog.resources.len() {
             match loader.load(at, skip_unknown) {
-                Ok(resource) => loaded.push(resource),
+                Ok(resource) => whole.push(resource),
                 Err(more) => errors.extend(more),
             }
         }
         if !errors.is_empty() {
             return Err(errors);
         }
-        let (list, split) = in_pieces(loaded);
+        let (list, split) = in_pieces(whole);
         let relations = Relations::of(&list);
         errors.extend(relations.contradictions().iter().map(|it| it.diagnostic(&list)));
         resources.list = order::sort(list, &relations, &split);

@@ -32,9 +32,9 @@ pub(super) fn sort<'a>(
         graph.add(wait);
     }
     for pieces in split {
-        let last = pieces.end - 1;
-        for earlier in relations.inside_purged(last) {
-            graph.add(Wait { later: last, earlier });
+        let sweep = pieces.end - 1;
+        for earlier in relations.inside_purged(sweep) {
+            graph.add(Wait { later: sweep, earlier });
         }
     }
     for pieces in split {
@@ -110,9 +110,9 @@ fn rearranged<'a>(list: Vec<Resource<'a>>, order: &[usize]) -> Vec<Resource<'a>>
     for (place, at) in order.iter().enumerate() {
         places[*at] = place;
     }
-    let mut placed: Vec<_> = places.iter().zip(list).collect();
-    placed.sort_unstable_by_key(|(place, _)| **place);
-    let mut list: Vec<_> = placed.into_iter().map(|(_, resource)| resource).collect();
+    let mut pairs: Vec<_> = places.iter().zip(list).collect();
+    pairs.sort_unstable_by_key(|(place, _)| **place);
+    let mut list: Vec<_> = pairs.into_iter().map(|(_, resource)| resource).collect();
     for resource in &mut list {
         for other in resource.requires.iter_mut().chain(&mut resource.subscribes) {
             *other = places[*other];

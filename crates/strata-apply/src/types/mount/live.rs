@@ -1,12 +1,16 @@
 //! Compares the mounts of the running system with an entry, and changes them with `mount(8)`.
 
-use std::fs;
+use std::fs::{self, File};
+use std::io;
+use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
+use rustix::fs::OFlags;
+
 use super::table::MountEntry;
 use crate::change::Step;
-use crate::host::Host;
+use crate::host::{Host, disk};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 
@@ -24,9 +28,18 @@ const TAGS: [(&str, &str); 4] = [
 
 /// A call of `mount` or `umount`.
 pub(super) struct MountJob {
+    /// All but the last argument, which is the mount point.
     command: Command,
-    /// The resolved path whose contents change, unless it is a remount.
-    covers: Option<PathBuf>,
+    /// The resolved mount point.
+    path: PathBuf,
+    verb: Verb,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Verb {
+    Mount,
+    Remount,
+    Unmount,
 }
 
 /// Lists the file systems at a resolved path. The last one hides the others.
@@ -77,10 +90,14 @@ fn block_device(name: &str) -> Option<u64> {
 
 impl MountJob {
     pub(super) fn mount(host: &Host, entry: &MountEntry, path: &Path) -> Result<Self> {
-        let command = Command::system("mount")
-            .args(["-t", &entry.fstype, "-o", &entry.options])
-            .args([&*entry.device, &path.to_string_lossy()]);
-        Self::new(host, command, Some(path))
+        let command = Command::system("mount").args([
+            "-t",
+            &entry.fstype,
+            "-o",
+            &entry.options,
+            &entry.device,
+        ]);
+        Self::new(host, command, path, Verb::Mount)
     }
 
     /// With both the device and the path, `mount` does not read the old options in `fstab`.
@@ -98,30 +115,51 @@ impl MountJob {
             }
         }
         options.push(&new.options);
-        let command = Command::system("mount")
-            .args(["-o", &options.join(",")])
-            .args([&*new.device, &path.to_string_lossy()]);
-        Self::new(host, command, None)
+        let command = Command::system("mount").args(["-o", &options.join(","), &new.device]);
+        Self::new(host, command, path, Verb::Remount)
     }
 
     pub(super) fn unmount(host: &Host, path: &Path) -> Result<Self> {
-        Self::new(host, Command::system("umount").args([path.to_string_lossy()]), Some(path))
+        Self::new(host, Command::system("umount"), path, Verb::Unmount)
     }
 
-    fn new(host: &Host, command: Command, covers: Option<&Path>) -> Result<Self> {
+    fn new(host: &Host, command: Command, path: &Path, verb: Verb) -> Result<Self> {
         if !rustix::process::geteuid().is_root() {
             return Err(Problem::certain("only root can change mounts").help("run Strata as root"));
         }
         host.locate(&command)?;
-        Ok(Self { command, covers: covers.map(Path::to_owned) })
+        Ok(Self { command, path: path.to_owned(), verb })
+    }
+
+    /// Returns the whole command, and the descriptor that must stay open while it runs.
+    ///
+    /// If another user could swap the mount point for a link, the program gets a descriptor's name
+    /// in `/proc` instead of the path. An existing mount cannot be renamed, and would be busy while
+    /// it is open, so the directory above it is enough.
+    fn pinned(&self, host: &Host) -> io::Result<(Command, Option<File>)> {
+        let command = self.command.clone();
+        if !host.files.may_be_swapped(&self.path)? {
+            return Ok((command.args([self.path.to_string_lossy()]), None));
+        }
+        let file = match self.verb {
+            Verb::Mount => disk::open(&host.files, &self.path, OFlags::RDONLY)?,
+            Verb::Remount | Verb::Unmount => disk::open_parent(&host.files, &self.path)?,
+        };
+        // `/proc/self` would be the program's own directory.
+        let mut name = fs::canonicalize("/proc/self")?.join(format!("fd/{}", file.as_raw_fd()));
+        if self.verb != Verb::Mount {
+            name.extend(self.path.file_name());
+        }
+        Ok((command.args(["--no-canonicalize", &name.to_string_lossy()]), Some(file)))
     }
 }
 
 impl Step for MountJob {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        match host.run(&self.command)?.success() {
+        let (command, _open) = self.pinned(host).or_cannot("open", &self.path)?;
+        match host.run(&command)?.success() {
             Ok(_) => Ok(()),
-            Err(problem) if self.covers.is_none() => {
+            Err(problem) if self.verb == Verb::Remount => {
                 Err(problem.help("check `options`; if they need a new mount, unmount it first"))
             }
             Err(problem) => Err(problem),
@@ -131,8 +169,8 @@ impl Step for MountJob {
     /// A plan cannot look into the file system. Even a remount can make a later write possible.
     fn assume(&self, host: &mut Host) {
         host.pending.may_change_anything();
-        if let Some(path) = &self.covers {
-            host.may_change(path);
+        if self.verb != Verb::Remount {
+            host.may_change(&self.path);
         }
     }
 }
