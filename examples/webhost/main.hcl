@@ -25,7 +25,7 @@ resource "package" "all" {
 
 # The packages bring these directories. Every file in them that is not declared here is removed.
 resource "directory" "drop_ins" {
-  for_each   = toset(["/etc/nginx/sites-enabled", "/etc/sudoers.d"])
+  for_each   = toset(["/etc/nginx/sites-enabled", "/etc/ssh/sshd_config.d", "/etc/sudoers.d"])
   path       = each.key
   purge      = true
   depends_on = [resource.package.all]
@@ -67,7 +67,7 @@ resource "ini_setting" "sshd" {
 resource "service" "ssh" {
   enable    = true
   refresh   = "reload"
-  subscribe = [resource.ini_setting.sshd]
+  subscribe = [resource.ini_setting.sshd, resource.directory.drop_ins["/etc/ssh/sshd_config.d"]]
 }
 
 resource "directory" "root" {
@@ -96,7 +96,7 @@ resource "sysctl" "backlog" {
 
 resource "directory" "units" {
   path   = "/etc/systemd/system"
-  source = asset("units")
+  source = assets("units")
   notify = [resource.service.backup]
 }
 

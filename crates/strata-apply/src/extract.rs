@@ -44,8 +44,12 @@ pub fn extract(catalog: &Catalog, root: &Path) -> Result<(), Diagnostics> {
     let help = "give `--root` a directory that you can write to or create";
     let root = Some(root.map_err(|problem| problem.help(help).diagnostic(FAILED))?);
     let mut host = Host::new(Options { root, ..Options::new(Mode::Apply) });
+    let others = source::declared_paths(&list);
     for resource in &list {
-        if let Some(Err(problem)) = resource.desired().map(|desired| write(desired, &mut host)) {
+        let Some(desired) = resource.desired() else { continue };
+        let pieces = desired.later_pieces(&others);
+        let mut all = [desired].into_iter().chain(pieces.iter().map(AsRef::as_ref));
+        if let Err(problem) = all.try_for_each(|desired| write(desired, &mut host)) {
             let mut error = problem.diagnostic(FAILED).path(&*resource.id);
             for text in error.hint.iter_mut().chain([&mut error.message]) {
                 resource.secrets.hide(text);
@@ -105,6 +109,5 @@ fn write(desired: &dyn Desired, host: &mut Host) -> Result<()> {
             PathStep::CreateDirectory(path, attributes).perform(host)?;
         }
     }
-    desired.check(host, None)?.steps.iter().try_for_each(|step| step.perform(host))?;
-    desired.later_pieces().iter().try_for_each(|piece| write(&**piece, host))
+    desired.check(host, None)?.steps.iter().try_for_each(|step| step.perform(host))
 }

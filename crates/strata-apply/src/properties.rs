@@ -205,7 +205,7 @@ impl<'a> Properties<'a> {
         Some(Content { bytes, is_secret: self.is_secret(name) })
     }
 
-    /// Reads a map from names to assets or strings, as `asset(…)` gives for a directory.
+    /// Reads a map from names to assets or strings, as `assets(…)` gives.
     pub(crate) fn tree(&mut self, name: &'static str) -> Option<Vec<(String, Content)>> {
         let Dialect::Bundle { catalog } = self.dialect else { return None };
         // Only the marked files are secrets, unless the whole map is marked.
@@ -219,7 +219,7 @@ impl<'a> Properties<'a> {
                 Content { bytes, is_secret: is_secret(entry.key) },
             ))
         };
-        self.parse(name, "a directory in the bundle: `asset(\"DIR\")`", |value| {
+        self.parse(name, "a directory in the bundle: `assets(\"DIR\")`", |value| {
             let is_one_file = asset_bytes(catalog, value).is_some();
             value.as_map().filter(|_| !is_one_file)?.iter().map(file).collect()
         })

@@ -57,6 +57,10 @@ impl Command {
         let signal = status.signal().unwrap_or_default();
         match status.code() {
             Some(status) => Ok(Output { status, ..output }),
+            // The script that starts a command ends this way if `cd` fails.
+            None if signal == 9 && self.directory.is_some() && self.login.is_some() => {
+                Err(output.problem("was killed by signal 9, or its user cannot enter `cwd`"))
+            }
             None => Err(output.problem(&format!("was killed by signal {signal}"))),
         }
     }

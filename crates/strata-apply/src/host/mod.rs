@@ -38,8 +38,8 @@ pub(crate) struct Host {
     pub(crate) lock: Option<Rc<Lock>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
     pub(crate) generation: u64,
-    /// The paths of all resources by file name, each with the current resources that added it.
-    managed: HashMap<OsString, HashMap<PathBuf, Vec<Rc<str>>>>,
+    /// The paths of all resources, by file name.
+    managed: HashMap<OsString, HashMap<PathBuf, Vec<Manager>>>,
     /// A resource whose paths are missing from `managed`.
     pub(crate) unlisted: Option<Rc<str>>,
     /// The secrets of all resources, to hide in the output of programs.
@@ -54,6 +54,14 @@ pub(crate) struct Host {
     pub(crate) writers: HashMap<PathBuf, (Rc<str>, u64)>,
     /// Messages about the current resource.
     pub(crate) notes: Vec<String>,
+}
+
+/// One resource's interest in a path.
+#[derive(Clone)]
+struct Manager {
+    resource: Rc<str>,
+    /// Whether the resource also decides about its owner and everything below it.
+    is_owned: bool,
 }
 
 impl Host {
@@ -87,26 +95,37 @@ impl Host {
         self.options.root.is_some()
     }
 
-    /// Records that some resource manages a path, so that `purge` spares it.
-    pub(crate) fn manage(&mut self, path: PathBuf) {
+    /// Records that the current resource manages a path, so that `purge` spares it.
+    pub(crate) fn manage(&mut self, path: PathBuf, is_owned: bool) {
         let alike = self.managed.entry(path.file_name().unwrap_or_default().into()).or_default();
-        alike.entry(path).or_default().push(self.pending.current.clone());
+        let resource = self.pending.current.clone();
+        alike.entry(path).or_default().push(Manager { resource, is_owned });
     }
 
     /// Whether any resource manages this resolved path, however it spells it.
     pub(crate) fn manages(&self, path: &Path) -> bool {
-        let alike = path.file_name().and_then(|name| self.managed.get(name));
-        alike.is_some_and(|alike| {
-            alike.contains_key(path) || alike.keys().any(|other| self.leads_to(other, path))
-        })
+        self.has_manager(path, |_| true)
     }
 
-    /// Like [`Self::manages`], but ignores the paths that only the current resource has recorded.
+    /// Like [`Self::manages`], but ignores the current resource.
     pub(crate) fn is_managed_by_others(&self, path: &Path) -> bool {
-        let alike = path.file_name().and_then(|name| self.managed.get(name));
-        alike.into_iter().flatten().any(|(other, ids)| {
-            ids.iter().any(|id| *id != self.pending.current) && self.leads_to(other, path)
-        })
+        self.has_manager(path, |manager| manager.resource != self.pending.current)
+    }
+
+    /// Like [`Self::manages`], but only if the resource [owns](Manager::is_owned) the path.
+    pub(crate) fn is_owned(&self, path: &Path) -> bool {
+        self.has_manager(path, |manager| manager.is_owned)
+    }
+
+    fn has_manager(&self, path: &Path, counts: impl Fn(&Manager) -> bool) -> bool {
+        let Some(alike) = path.file_name().and_then(|name| self.managed.get(name)) else {
+            return false;
+        };
+        let any_counts = |managers: &Vec<Manager>| managers.iter().any(&counts);
+        alike.get(path).is_some_and(any_counts)
+            || alike
+                .iter()
+                .any(|(other, managers)| any_counts(managers) && self.leads_to(other, path))
     }
 
     fn leads_to(&self, path: &Path, resolved: &Path) -> bool {

@@ -1,5 +1,6 @@
 //! Starts a run and takes its resources in order.
 
+mod conflicts;
 mod event;
 mod owed;
 mod recheck;
@@ -11,13 +12,13 @@ mod turn;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 
 use crate::host::Host;
 use crate::problem::Problem;
 use crate::source::{Body, Resource, Resources};
-use crate::types::package::rehearsal;
 use crate::{Mode, Options};
 
 pub use event::{Event, Outcome};
@@ -73,9 +74,15 @@ impl<'a> Run<'a> {
             Mode::Monitor => Owed::default(),
             Mode::Plan | Mode::Apply => open_state(&mut host, list)?,
         };
-        require_compatible_packages(&mut host, list, &selected)?;
+        if options.mode != Mode::Monitor && resources.is_whole_host {
+            conflicts::require_compatible_claims(&mut host, list)?;
+        }
+        conflicts::require_compatible_packages(&mut host, list, &selected)?;
         let subscriptions = Subscriptions::new(resources);
         subscriptions.pass_on_debts(&mut owed);
+        if resources.is_whole_host {
+            host.notes.extend(subscriptions.give_up_debts(&mut owed));
+        }
         let pieces = (0..list.len()).filter(|at| selected[*at] && list[*at].is_piece);
         Ok(Self {
             last_pieces: pieces.map(|at| (&*list[at].id, at)).collect(),
@@ -241,19 +248,6 @@ fn prepare<'a>(
     if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
-fn require_compatible_packages(
-    host: &mut Host,
-    list: &[Resource<'_>],
-    selected: &[bool],
-) -> Result<(), Diagnostics> {
-    let due = list.iter().zip(selected).filter(|(_, is_selected)| **is_selected);
-    let due: Vec<_> = due.filter_map(|(it, _)| Some((&*it.id, it.desired()?))).collect();
-    match rehearsal::find_contradiction(host, &due) {
-        Some((id, problem)) => Err(problem.diagnostic("resource-provider").path(id).into()),
-        None => Ok(()),
-    }
-}
-
 fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostics> {
     let failed = |problem: Problem| problem.diagnostic(STATE);
     let directory = state::directory(host).map_err(failed)?;
@@ -276,17 +270,21 @@ fn open_state(host: &mut Host, list: &[Resource<'_>]) -> Result<Owed, Diagnostic
     host.unlisted = unlisted.map(|resource| resource.id.clone());
     let record = directory.join("owed.json");
     let own = [record.clone(), directory.join("lock"), directory];
-    let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own).collect();
+    let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own.clone()).collect();
     state::remove_leftovers(host, &paths).map_err(failed)?;
-    for path in paths {
-        host.manage(path);
+    host.pending.current = Rc::default();
+    for path in own {
+        host.manage(path, true);
     }
     for resource in list {
-        let Some(desired) = resource.desired() else { continue };
-        // Only now, so that the paths above count as those of others for every resource.
         host.pending.current = resource.id.clone();
-        for path in desired.recorded_paths(host).map_err(failed)? {
-            host.manage(path);
+        let mut paths = resource.paths();
+        if let Some(desired) = resource.desired() {
+            paths.extend(desired.paths_on(host).map_err(failed)?);
+        }
+        for path in paths {
+            let is_owned = resource.desired().is_none_or(|desired| desired.owns(&path));
+            host.manage(path, is_owned);
         }
     }
     Ok(Owed::load(host, record).map_err(failed)?)

@@ -77,6 +77,21 @@ impl<'a> Subscriptions<'a> {
         }
     }
 
+    /// Returns a warning for each debt that no resource can pay. It counts as passed on, so that only
+    /// one run warns.
+    pub(super) fn give_up_debts(&self, owed: &mut Owed) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for (name, cause, debt) in owed.clone().all() {
+            if !debt.is_passed_on && !self.claimed.contains_key(name) {
+                owed.set(name, cause, Some(Debt { is_passed_on: true, ..debt }));
+                warnings.push(format!(
+                    "warning: {name} still owes a refresh for {cause}, but is not declared; refresh it by hand"
+                ));
+            }
+        }
+        warnings
+    }
+
     /// The name under which a resource owes refreshes, if its type has them.
     pub(super) fn name(&self, index: usize) -> Option<&str> {
         self.subscribers[index].as_ref().map(|subscription| subscription.name.as_str())

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use strata_value::Value;
 
 use super::Desired;
-use super::claims::{Claims, Declared, Thing};
+use super::claims::{Claims, Declared, Membership, Thing};
 use crate::properties::{Properties, scalar};
 
 /// `useradd(8)` and `groupadd(8)`, "Caveats".
@@ -92,29 +92,76 @@ pub(super) fn read_group(p: &mut Properties<'_>) -> Box<dyn Desired> {
 
 impl Declared for User {
     fn claims(&self) -> Claims {
+        let mut claims = self.claims_with_home(self.new_home());
+        // A guess is good enough for the order, but not to refuse a run.
+        if self.home.is_none() {
+            claims.keeps.clear();
+        }
+        claims
+    }
+}
+
+impl User {
+    /// The home that the user would get. Only the host knows its default, but nearly all have this one.
+    pub(crate) fn new_home(&self) -> PathBuf {
+        self.home.clone().unwrap_or_else(|| format!("/home/{}", self.identity.name)).into()
+    }
+
+    pub(crate) fn claims_with_home(&self, home: PathBuf) -> Claims {
         let Identity { name, is_present, .. } = &self.identity;
         let mut claims = self.identity.claims();
+        claims.membership = Some(Membership::OfUser(Box::new(self.clone())));
         let groups = self.groups.iter().chain([self.group.as_ref().unwrap_or(name)]);
         claims.needs.extend(groups.map(|group| Thing::Account(Database::Groups, group.clone())));
-        if *is_present && self.group.is_none() {
+        if !is_present {
+            claims.needs.push(Thing::OldGroup);
+        } else if self.group.is_none() {
             claims.provides.push(Thing::Account(Database::Groups, name.clone()));
         }
-        // Only the host knows its default, but nearly all have this one.
-        let home = PathBuf::from(self.home.clone().unwrap_or_else(|| format!("/home/{name}")));
-        if if *is_present { self.creates_home } else { self.removes_home } {
-            let of_home = Claims::of_path(&home, *is_present);
-            claims.provides.extend(is_present.then_some(Thing::Home(home)));
+        let of_home = Claims::of_path(&home, *is_present);
+        if *is_present && self.creates_home {
+            claims.provides.push(Thing::Home(home.clone()));
+            claims.keeps.push(home);
+            claims.needs.extend(of_home.needs);
+        } else if !is_present && self.removes_home {
             claims.removes.extend(of_home.removes);
             claims.needs.extend(of_home.needs);
         }
         claims
+    }
+
+    /// Says how the user contradicts a group's `members`, if each would undo the other in every run.
+    pub(crate) fn disagreement(&self, group: &Group) -> Option<String> {
+        let (user_name, group_name) = (&self.identity.name, &group.identity.name);
+        let is_this = |key: &String| {
+            key == group_name || parse_id(key).is_some_and(|id| group.identity.id == Some(id))
+        };
+        let is_listed = group.members.as_ref()?.contains(user_name);
+        let joins = self.groups.iter().any(is_this);
+        let is_primary = is_this(self.group.as_ref().unwrap_or(user_name));
+        let reason = match (self.identity.is_present, is_listed) {
+            (false, true) => "is absent, but is in",
+            _ if is_primary => return None,
+            (true, true) if self.has_exclusive_groups && !joins => {
+                "has exclusive `groups` without this group, but is in"
+            }
+            (true, false) if joins => "has this group in `groups`, but is not in",
+            _ => return None,
+        };
+        Some(format!("the user `{user_name}` {reason} the `members` of `{group_name}`"))
     }
 }
 
 impl Declared for Group {
     /// It does not need its members, who may need it. A user that comes later joins by itself.
     fn claims(&self) -> Claims {
-        self.identity.claims()
+        let mut claims = self.identity.claims();
+        if !self.identity.is_present {
+            claims.removes.push(Thing::OldGroup);
+        } else if self.members.is_some() {
+            claims.membership = Some(Membership::OfGroup(Box::new(self.clone())));
+        }
+        claims
     }
 }
 

@@ -106,12 +106,24 @@ fn read_extract_access(p: &mut Properties<'_>) -> Access {
     Access { owner, group, mode: None }
 }
 
+impl Archive {
+    /// Returns the entry of `extract_parent` that leads to `creates`, or else `extract_parent` itself.
+    pub(crate) fn tree(&self) -> Option<PathBuf> {
+        let parent = self.extract_parent.as_ref()?;
+        let below = self.creates.as_ref().and_then(|creates| creates.strip_prefix(parent).ok());
+        Some(parent.iter().chain(below.and_then(|below| below.iter().next())).collect())
+    }
+}
+
 impl Declared for Archive {
     fn claims(&self) -> Claims {
-        let claims = Claims {
-            fills: self.extract_parent.iter().cloned().collect(),
-            ..Claims::of_path(&self.path, true)
-        };
+        let mut claims = Claims::of_path(&self.path, true);
+        claims.fills.extend(self.extract_parent.clone());
+        claims.provides.extend(self.extract_parent.clone().map(Thing::Extraction));
+        claims.provides.extend(self.tree().map(Thing::Tree));
+        if !self.keeps_record {
+            claims.unlisted = self.tree();
+        }
         claims
             .needing(self.access.accounts())
             .needing(self.extract_access.accounts())

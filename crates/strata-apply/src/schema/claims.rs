@@ -2,10 +2,11 @@
 //!
 //! A run derives its order from these claims, and finds contradictions among them.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use super::Desired;
-use super::account::Database;
+use super::account::{Database, Group, User};
 use super::path::Access;
 use super::service::Name;
 
@@ -15,6 +16,10 @@ pub(crate) enum Thing {
     Path(PathBuf),
     /// The home of a user. Only a new user's is made, and its path may be a guess.
     Home(PathBuf),
+    /// The directory that holds an archive's files, as far as `creates` tells.
+    Tree(PathBuf),
+    /// The `extract_parent` of an archive, with the files in it.
+    Extraction(PathBuf),
     /// By name, or by the digits of its id.
     Account(Database, String),
     Package(String),
@@ -22,6 +27,8 @@ pub(crate) enum Thing {
     UnitFile(Name),
     /// Any package repository.
     Repository,
+    /// Any group that is to be removed. Only the host knows whose primary group it is.
+    OldGroup,
 }
 
 #[derive(Clone, Default)]
@@ -33,19 +40,48 @@ pub(crate) struct Claims {
     /// It runs after the resources that provide these, and before those that remove them. For a path,
     /// the nearest declared one at or above it counts.
     pub(crate) needs: Vec<Thing>,
-    /// The directory whose undeclared entries it removes.
-    pub(crate) purges: Option<Purged>,
+    /// The paths that it does not provide, but whose removal would undo it.
+    pub(crate) keeps: Vec<PathBuf>,
+    /// A setting that only one value can have.
+    pub(crate) sets: Option<Assignment>,
+    /// What it says about the members of groups.
+    pub(crate) membership: Option<Membership>,
+    /// The directory whose undeclared entries it removes, or gives its owner.
+    pub(crate) sweeps: Option<Swept>,
     /// The directories in which it creates entries that only a run can list.
     pub(crate) fills: Vec<PathBuf>,
+    /// A tree of its own whose files a run cannot list either, so that `purge` must stay out.
+    pub(crate) unlisted: Option<PathBuf>,
+    /// The attributes that it manages, if it leaves the content of its path to others.
+    pub(crate) only_attributes: Option<Access>,
     /// Whether it creates the directories above its path if they are missing.
     pub(crate) makes_parents: bool,
 }
 
 #[derive(Clone)]
-pub(crate) struct Purged {
+pub(crate) struct Assignment {
+    /// Names the setting among all others on the host, from the outside in.
+    pub(crate) key: Vec<String>,
+    /// `None` if it is to be absent.
+    pub(crate) value: Option<String>,
+}
+
+#[derive(Clone)]
+pub(crate) enum Membership {
+    OfUser(Box<User>),
+    /// Only for a group with `members`.
+    OfGroup(Box<Group>),
+}
+
+#[derive(Clone)]
+pub(crate) struct Swept {
     pub(crate) directory: PathBuf,
+    pub(crate) purges: bool,
     pub(crate) is_recursive: bool,
 }
+
+/// The paths that resources provide, each with its [`Claims::only_attributes`].
+pub(crate) type DeclaredPaths = HashMap<PathBuf, Option<Access>>;
 
 /// The part of a resource type that needs no host.
 pub(crate) trait Declared {
@@ -53,8 +89,15 @@ pub(crate) trait Declared {
         Claims::default()
     }
 
+    /// Whether it has [`Self::later_pieces`].
+    fn has_pieces(&self) -> bool {
+        false
+    }
+
     /// What a bundle does for the resource in further turns, so that others can come in between.
-    fn later_pieces(&self) -> Vec<Box<dyn Desired>> {
+    ///
+    /// The pieces give way to what `others` say about the same paths.
+    fn later_pieces(&self, _others: &DeclaredPaths) -> Vec<Box<dyn Desired>> {
         Vec::new()
     }
 }
@@ -65,8 +108,8 @@ impl Thing {
     }
 }
 
-impl Purged {
-    /// Whether the entries of a directory are purged.
+impl Swept {
+    /// Whether the entries of a directory are swept.
     pub(crate) fn reaches(&self, directory: &Path) -> bool {
         directory == self.directory || self.is_recursive && directory.starts_with(&self.directory)
     }
@@ -82,6 +125,18 @@ impl Claims {
         claims.needing(path.parent().map(|parent| Thing::Path(parent.to_owned())))
     }
 
+    /// Gives the paths that decide about contradictions another spelling.
+    pub(crate) fn respell(&mut self, spell: impl Fn(&Path) -> PathBuf) {
+        for thing in self.provides.iter_mut().chain(&mut self.removes) {
+            if let Thing::Path(path) = thing {
+                *path = spell(path);
+            }
+        }
+        for path in self.keeps.iter_mut().chain(&mut self.fills) {
+            *path = spell(path);
+        }
+    }
+
     pub(crate) fn needing(mut self, things: impl IntoIterator<Item = Thing>) -> Self {
         self.needs.extend(things);
         self
@@ -89,6 +144,15 @@ impl Claims {
 }
 
 impl Access {
+    /// Fills in the attributes that this does not manage.
+    pub(crate) fn or(&self, other: &Self) -> Self {
+        Self {
+            owner: self.owner.as_ref().or(other.owner.as_ref()).cloned(),
+            group: self.group.as_ref().or(other.group.as_ref()).cloned(),
+            mode: self.mode.or(other.mode),
+        }
+    }
+
     /// The owner and the group.
     pub(crate) fn accounts(&self) -> impl Iterator<Item = Thing> {
         let owner = self.owner.clone().map(|name| Thing::Account(Database::Users, name));

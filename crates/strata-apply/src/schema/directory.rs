@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
 use super::Desired;
-use super::claims::{Claims, Declared, Purged, Thing};
+use super::claims::{Claims, Declared, DeclaredPaths, Swept, Thing};
 use super::path::{Absent, Access, Content, File, read_mode};
 use crate::properties::Properties;
 
@@ -13,7 +13,7 @@ pub(crate) struct Directory {
     pub(crate) absent: Option<Absent>,
     pub(crate) access: Access,
     /// The files of `source`, by their paths on the host.
-    files: BTreeMap<PathBuf, Content>,
+    pub(crate) files: BTreeMap<PathBuf, Content>,
     file_mode: Option<u32>,
     pub(crate) sweep: Option<Sweep>,
     /// Whether the directory's own turn includes the sweep, as in a manifest.
@@ -91,7 +91,7 @@ impl Directory {
         }
     }
 
-    fn subdirectories(&self) -> BTreeSet<&Path> {
+    pub(crate) fn subdirectories(&self) -> BTreeSet<&Path> {
         let mut all = BTreeSet::new();
         for file in self.files.keys() {
             all.extend(file.ancestors().skip(1).take_while(|above| *above != self.path));
@@ -103,36 +103,55 @@ impl Directory {
 impl Declared for Directory {
     fn claims(&self) -> Claims {
         let mut claims = Claims::of_path(&self.path, self.absent.is_none());
-        claims.purges = self.sweep.as_ref().and_then(Sweep::purged).filter(|_| self.sweeps_at_once);
+        claims.sweeps = self.sweep.as_ref().and_then(Sweep::swept).filter(|_| self.sweeps_at_once);
         claims.makes_parents = true;
+        claims.only_attributes = Some(self.access.clone());
         // A user's home must not exist before `useradd` fills it.
         claims.needing(self.access.accounts()).needing([Thing::Home(self.path.clone())])
     }
 
-    fn later_pieces(&self) -> Vec<Box<dyn Desired>> {
-        let Some(sweep) = &self.sweep else { return Vec::new() };
+    fn has_pieces(&self) -> bool {
+        self.sweep.is_some()
+    }
+
+    fn later_pieces(&self, others: &DeclaredPaths) -> Vec<Box<dyn Desired>> {
+        let Some(mut sweep) = self.sweep.clone() else { return Vec::new() };
+        // Returns the attributes of a path, or `None` if another resource gives it its content.
+        let share = |path: &Path, own: &Access| match others.get(path) {
+            None => Some(own.clone()),
+            Some(other) => other.as_ref().map(|other| other.or(own)),
+        };
         let mut pieces: Vec<Box<dyn Desired>> = Vec::new();
         for path in self.subdirectories() {
-            pieces.push(Box::new(Self::plain(path.to_owned(), self.access.clone())));
+            if let Some(access) = share(path, &self.access) {
+                pieces.push(Box::new(Self::plain(path.to_owned(), access)));
+            }
         }
+        let of_files = Access { mode: self.file_mode, ..self.access.clone() };
         for (path, content) in &self.files {
-            let access = Access { mode: self.file_mode, ..self.access.clone() };
-            pieces.push(Box::new(File::with_content(path.clone(), content.clone(), access)));
+            if let Some(access) = share(path, &of_files) {
+                pieces.push(Box::new(File::with_content(path.clone(), content.clone(), access)));
+            }
         }
-        pieces.push(Box::new(sweep.clone()));
+        sweep.own.retain(|relative| !others.contains_key(&self.path.join(relative)));
+        pieces.push(Box::new(sweep));
         pieces
     }
 }
 
 impl Sweep {
-    fn purged(&self) -> Option<Purged> {
-        let purged = Purged { directory: self.path.clone(), is_recursive: self.is_recursive };
-        self.purges.then_some(purged)
+    fn swept(&self) -> Option<Swept> {
+        let Self { purges, is_recursive, .. } = *self;
+        (purges || is_recursive).then(|| Swept {
+            directory: self.path.clone(),
+            purges,
+            is_recursive,
+        })
     }
 }
 
 impl Declared for Sweep {
     fn claims(&self) -> Claims {
-        Claims { purges: self.purged(), ..Claims::default() }
+        Claims { sweeps: self.swept(), ..Claims::default() }
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use regex::Regex;
 
 use super::Desired;
-use super::claims::{Claims, Declared, Thing};
+use super::claims::{Assignment, Claims, Declared, Thing};
 use super::command::Command;
 use crate::properties::Properties;
 
@@ -110,7 +110,18 @@ impl Editor {
 
 impl Declared for Editor {
     fn claims(&self) -> Claims {
-        Claims::default().needing([Thing::Path(self.path.clone())])
+        let mut claims = Claims::default().needing([Thing::Path(self.path.clone())]);
+        if self.is_present {
+            claims.keeps.push(self.path.clone());
+        }
+        if let Part::Setting(Setting { section, name, value, .. }) = &self.part {
+            let file = self.path.display().to_string();
+            claims.sets = Some(Assignment {
+                key: vec![file, section.clone().unwrap_or_default(), name.clone()],
+                value: self.is_present.then(|| value.clone()),
+            });
+        }
+        claims
     }
 }
 

@@ -169,18 +169,22 @@ impl File {
 
 impl Declared for File {
     fn claims(&self) -> Claims {
-        Claims::of_path(&self.path, true).needing(self.access.accounts())
+        let mut claims = Claims::of_path(&self.path, true);
+        if self.source.is_none() {
+            claims.only_attributes = Some(self.access.clone());
+        }
+        claims.needing(self.access.accounts())
     }
 }
 
 impl Declared for Symlink {
     fn claims(&self) -> Claims {
         // A link to a file that failed would lead nowhere.
-        let target = self.target.as_ref().map(|target| {
-            let path = self.path.with_file_name("").join(target);
-            Thing::Path(strata_go::path::clean(&path.to_string_lossy()).into())
-        });
-        Claims::of_path(&self.path, self.target.is_some()).needing(target)
+        let claims = Claims::of_path(&self.path, self.target.is_some());
+        let Some(target) = &self.target else { return claims };
+        let target = self.path.with_file_name("").join(target);
+        let target = PathBuf::from(strata_go::path::clean(&target.to_string_lossy()));
+        claims.needing([Thing::Extraction(target.clone()), Thing::Path(target)])
     }
 }
 

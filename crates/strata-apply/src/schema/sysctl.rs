@@ -1,7 +1,7 @@
 //! The properties of a `sysctl`.
 
 use super::Desired;
-use super::claims::{Claims, Declared, Thing};
+use super::claims::{Assignment, Claims, Declared, Thing};
 use super::line::single_line;
 use crate::properties::Properties;
 use crate::secret::Text;
@@ -37,7 +37,11 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
 
 impl Declared for Sysctl {
     fn claims(&self) -> Claims {
-        Claims::default().needing([Thing::Path(FILE.into())])
+        let assignment = Assignment {
+            key: vec![FILE.to_owned(), key_path(&self.name)],
+            value: self.value.as_ref().map(|value| value.reveal().to_owned()),
+        };
+        Claims { sets: Some(assignment), ..Claims::default() }.needing([Thing::Path(FILE.into())])
     }
 }
 

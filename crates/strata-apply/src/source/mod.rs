@@ -1,6 +1,7 @@
 //! Loads bundles and manifests into one list of validated resources.
 
 mod bundle;
+mod contradictions;
 #[cfg(unix)]
 mod manifest;
 mod relations;
@@ -9,6 +10,8 @@ mod resource;
 pub use bundle::Warnings;
 #[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
+#[cfg(unix)]
+pub(crate) use relations::Relations;
 pub use resource::Resources;
 #[cfg(unix)]
-pub(crate) use resource::{Body, Resource};
+pub(crate) use resource::{Body, Resource, declared_paths};

@@ -1,16 +1,14 @@
-//! Finds out from the resources' claims which must wait for which, and which contradict each other.
+//! Finds out from the resources' claims which must wait for which.
 
 use std::collections::HashMap;
-use std::path::Path;
-
-use strata_diagnostics::Diagnostic;
+use std::path::{Path, PathBuf};
 
 use super::resource::Resource;
 use crate::schema::claims::{Claims, Thing};
 
 /// Indices refer to a list of resources.
-pub(super) struct Relations {
-    claims: Vec<Claims>,
+pub(crate) struct Relations {
+    pub(super) claims: Vec<Claims>,
     providers: HashMap<Thing, Vec<usize>>,
     removers: HashMap<Thing, Vec<usize>>,
 }
@@ -22,23 +20,12 @@ pub(super) struct Wait {
     pub(super) earlier: usize,
 }
 
-/// One resource would destroy what another declares.
-pub(super) struct Contradiction {
-    destroyer: usize,
-    victim: usize,
-    pub(super) how: Destruction,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Destruction {
-    RemovesPath,
-    RemovesPackage,
-    Purges,
-}
-
 impl Relations {
     pub(super) fn of(list: &[Resource<'_>]) -> Self {
-        let claims: Vec<Claims> = list.iter().map(Resource::claims).collect();
+        Self::new(list.iter().map(Resource::claims).collect())
+    }
+
+    pub(crate) fn new(claims: Vec<Claims>) -> Self {
         let mut providers: HashMap<_, Vec<_>> = HashMap::new();
         let mut removers: HashMap<_, Vec<_>> = HashMap::new();
         for (at, own) in claims.iter().enumerate() {
@@ -50,6 +37,14 @@ impl Relations {
             }
         }
         Self { claims, providers, removers }
+    }
+
+    pub(super) fn providers(&self, thing: &Thing) -> &[usize] {
+        self.providers.get(thing).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn removers(&self, thing: &Thing) -> &[usize] {
+        self.removers.get(thing).map_or(&[], Vec::as_slice)
     }
 
     /// Lists the waits. Those for paths come last, because a missing directory can be made on the way,
@@ -68,58 +63,25 @@ impl Relations {
         waits
     }
 
-    /// Lists, for a resource that purges, the resources that make or remove paths in its directory.
-    pub(super) fn inside_purged(&self, at: usize) -> Vec<usize> {
-        let Some(purged) = &self.claims[at].purges else { return Vec::new() };
-        let is_inside = |thing: &Thing| {
-            thing.path().and_then(Path::parent).is_some_and(|it| purged.reaches(it))
-        };
+    /// Lists, for a resource that sweeps a directory, the resources that make or remove paths there.
+    pub(super) fn inside_swept(&self, at: usize) -> Vec<usize> {
+        let Some(swept) = &self.claims[at].sweeps else { return Vec::new() };
+        let is_inside =
+            |thing: &Thing| thing.path().and_then(Path::parent).is_some_and(|it| swept.reaches(it));
+        let overlaps =
+            |filled: &PathBuf| swept.directory.starts_with(filled) || swept.reaches(filled);
         let has_path_inside = |claims: &Claims| {
             claims.provides.iter().chain(&claims.removes).any(is_inside)
-                || claims.fills.iter().any(|filled| purged.directory.starts_with(filled))
+                || claims.fills.iter().any(overlaps)
         };
         (0..self.claims.len()).filter(|other| has_path_inside(&self.claims[*other])).collect()
     }
 
-    /// Lists each destroyer once, with its first victim.
-    pub(super) fn contradictions(&self) -> Vec<Contradiction> {
-        let mut found: Vec<Contradiction> = Vec::new();
-        let mut add = |destroyer, victim, how| {
-            if found.iter().all(|known| known.destroyer != destroyer) {
-                found.push(Contradiction { destroyer, victim, how });
-            }
-        };
-        for (victim, claims) in self.claims.iter().enumerate() {
-            let paths = claims.provides.iter().filter_map(Thing::path);
-            for path in paths.chain(claims.fills.iter().map(AsRef::as_ref)) {
-                for above in path.ancestors().take_while(|_| !self.removers.is_empty()) {
-                    let removers = self.removers.get(&Thing::Path(above.to_owned()));
-                    for at in removers.into_iter().flatten() {
-                        add(*at, victim, Destruction::RemovesPath);
-                    }
-                }
-            }
-            for package in claims.provides.iter().filter(|it| matches!(it, Thing::Package(_))) {
-                for at in self.removers.get(package).into_iter().flatten() {
-                    add(*at, victim, Destruction::RemovesPackage);
-                }
-            }
-            for filled in &claims.fills {
-                for (at, other) in self.claims.iter().enumerate() {
-                    if other.purges.as_ref().is_some_and(|purged| purged.reaches(filled)) {
-                        add(at, victim, Destruction::Purges);
-                    }
-                }
-            }
-        }
-        found
-    }
-
     /// What is provided comes first, and what is removed goes last.
     fn add_waits(&self, at: usize, thing: &Thing, waits: &mut Vec<Wait>) {
-        let providers = self.providers.get(thing).into_iter().flatten();
+        let providers = self.providers(thing).iter();
         waits.extend(providers.filter(|it| **it != at).map(|it| Wait { later: at, earlier: *it }));
-        let removers = self.removers.get(thing).into_iter().flatten();
+        let removers = self.removers(thing).iter();
         waits.extend(removers.filter(|it| **it != at).map(|it| Wait { later: *it, earlier: at }));
     }
 
@@ -129,40 +91,14 @@ impl Relations {
         for above in path.ancestors() {
             self.add_waits(at, &Thing::Path(above.to_owned()), waits);
             self.add_waits(at, &Thing::Home(above.to_owned()), waits);
+            // Archives that share a directory need nothing of each other.
+            let tree = Thing::Tree(above.to_owned());
+            if !self.claims[at].provides.contains(&tree) {
+                self.add_waits(at, &tree, waits);
+            }
             if waits.len() > before {
                 return;
             }
         }
-    }
-}
-
-impl Contradiction {
-    /// Whether the destroyer runs after its victim.
-    pub(super) const fn comes_later(&self) -> bool {
-        self.destroyer > self.victim
-    }
-
-    /// The message names no path, because that may be a secret.
-    pub(super) fn diagnostic(&self, list: &[Resource<'_>]) -> Diagnostic {
-        let (destroyer, victim) = (&list[self.destroyer], &list[self.victim]);
-        let (message, hint) = match self.how {
-            Destruction::RemovesPath => (
-                format!("this removes a path that {} declares", victim.id),
-                "remove one of them, or make both `absent`",
-            ),
-            Destruction::RemovesPackage => (
-                format!("this removes the package that {} declares", victim.id),
-                "remove one of them",
-            ),
-            Destruction::Purges => (
-                format!("`purge` would remove the files that {} extracts", victim.id),
-                "remove `purge`, or extract into another directory",
-            ),
-        };
-        Diagnostic::error("resource-conflict", message)
-            .at(destroyer.span, "")
-            .label(victim.span, "the other resource")
-            .path(&*destroyer.id)
-            .hint(hint)
     }
 }

@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 
 use crate::Mode;
 use crate::properties::{Properties, one_of, suggestion};
-use crate::schema::claims::{Claims, Declared};
+use crate::schema::claims::{Claims, Declared, DeclaredPaths, Thing};
 use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
 use crate::secret::Secrets;
@@ -106,8 +106,8 @@ impl<'a> Resource<'a> {
     }
 
     /// Returns the resource, followed by its later pieces. `at` is its index.
-    pub(super) fn into_pieces(mut self, at: usize) -> Vec<Self> {
-        let later = self.desired().map(Declared::later_pieces).unwrap_or_default();
+    pub(super) fn into_pieces(mut self, at: usize, others: &DeclaredPaths) -> Vec<Self> {
+        let later = self.desired().map(|it| it.later_pieces(others)).unwrap_or_default();
         let health_checks = std::mem::take(&mut self.health_checks);
         self.is_piece = !later.is_empty();
         let mut pieces = vec![self];
@@ -151,4 +151,17 @@ pub(crate) fn unknown_type(ty: &str, known: &[&str]) -> Diagnostic {
     Diagnostic::error("resource-type", format!("unknown resource type `{ty}`"))
         .note(format!("expected {}", one_of(known.iter().copied())))
         .hint(suggestion(ty, known.iter().copied()).unwrap_or_else(skip))
+}
+
+/// Lists the paths that resources provide, if any resource has pieces that need to know them.
+pub(crate) fn declared_paths(list: &[Resource<'_>]) -> DeclaredPaths {
+    let mut paths = DeclaredPaths::new();
+    if list.iter().filter_map(Resource::desired).any(Declared::has_pieces) {
+        for claims in list.iter().map(Resource::claims) {
+            for path in claims.provides.iter().filter_map(Thing::path) {
+                paths.insert(path.to_owned(), claims.only_attributes.clone());
+            }
+        }
+    }
+    paths
 }

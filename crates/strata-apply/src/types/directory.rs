@@ -9,6 +9,7 @@ use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::{Problem, Result};
 use crate::schema::directory::Directory;
+use crate::schema::path::Absent;
 
 impl Desired for Directory {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -28,6 +29,7 @@ impl Desired for Directory {
         let change = path::check_attributes(host, &entry, &target, new)?;
         match &self.sweep {
             Some(sweep) if self.sweeps_at_once => sweep.add_to(host, change),
+            Some(sweep) if sweep.purges && sweep.is_recursive => self.clear_the_way(host, change),
             _ => Ok(change),
         }
     }
@@ -68,6 +70,23 @@ impl Directory {
         Ok(steps.fold(change, Change::step))
     }
 
+    /// Removes the files where `source` has directories, and the reverse. `purge` would come too late.
+    fn clear_the_way(&self, host: &mut Host, mut change: Change) -> Result<Change> {
+        let directories = self.subdirectories().into_iter().map(|path| (path, FileKind::File));
+        let files = self.files.keys().map(|path| (path.as_path(), FileKind::Directory));
+        for (path, obstacle) in directories.chain(files) {
+            // Below an obstacle, there is nothing to find.
+            let Ok(entry) = host.files.entry(path) else { continue };
+            if entry.kind() == Some(&obstacle) && !is_needed_by_others(host, &entry)? {
+                let removal = Absent { path: path.to_owned(), force: true }.check(host, None)?;
+                change.outcome = Outcome::Changed;
+                change.actions.push(format!("removes {}", path.display()));
+                change.steps.extend(removal.steps);
+            }
+        }
+        Ok(change)
+    }
+
     fn attributes(&self, host: &mut Host, base: Attributes) -> Result<Attributes> {
         let mut new = self.access.over(base, host)?;
         if let Some(mode) = self.access.mode {
@@ -78,6 +97,17 @@ impl Directory {
         }
         Ok(new)
     }
+}
+
+fn is_needed_by_others(host: &Host, entry: &Entry) -> Result<bool> {
+    if entry.is_directory() {
+        for inner in host.files.list(&entry.path)? {
+            if is_needed_by_others(host, &inner)? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(host.is_managed_by_others(&entry.path))
 }
 
 /// Adds the removal of the unmanaged files and links in a resolved directory.

@@ -35,7 +35,8 @@ impl Desired for Group {
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
-        self.declare(host)
+        self.declare(host);
+        Ok(())
     }
 
     fn subject(&self) -> Option<String> {

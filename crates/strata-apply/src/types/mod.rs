@@ -17,13 +17,13 @@ mod symlink;
 mod sysctl;
 mod user;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::change::Change;
 use crate::host::Host;
 use crate::problem::Result;
-use crate::schema::claims::Declared;
+use crate::schema::claims::{Claims, Declared};
 
 /// The state that one resource describes.
 pub(crate) trait Desired: Declared {
@@ -33,6 +33,11 @@ pub(crate) trait Desired: Declared {
     /// Runs for all resources before the first check. An error refuses the whole run.
     fn prepare(&self, _host: &mut Host) -> Result<()> {
         Ok(())
+    }
+
+    /// Returns other claims than the schema's, if those are a guess and the host knows better.
+    fn claims_on(&self, _host: &mut Host) -> Option<Claims> {
+        None
     }
 
     /// Records what the resource may change, after a plan could not check it.
@@ -55,9 +60,15 @@ pub(crate) trait Desired: Declared {
         Vec::new()
     }
 
-    /// The paths that an earlier run made for it, and that `purge` spares too.
-    fn recorded_paths(&self, _host: &Host) -> Result<Vec<PathBuf>> {
+    /// The paths that only the host knows to be its, and that `purge` spares too.
+    fn paths_on(&self, _host: &mut Host) -> Result<Vec<PathBuf>> {
         Ok(Vec::new())
+    }
+
+    /// Whether it decides about the owner of one of its paths, and about what is below it.
+    /// Otherwise a directory with `recurse` does.
+    fn owns(&self, _path: &Path) -> bool {
+        true
     }
 
     /// Whether [`Self::paths`] is complete. If not, no file is safe to purge.

@@ -76,11 +76,10 @@ impl Desired for SshKeys {
         self.path.iter().cloned().collect()
     }
 
-    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
-        // Looking up a user fills a cache, so it needs a host of its own.
-        let mut scratch = Host::new(host.options.clone());
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
         let usual = Path::new("/home").join(&self.user).join(DEFAULT_FILE);
-        Ok(edited_paths(host, &self.file(&mut scratch).unwrap_or(usual)))
+        let file = self.file(host).unwrap_or(usual);
+        Ok(edited_paths(host, &file))
     }
 }
 

@@ -74,14 +74,14 @@ impl Walk<'_> {
             self.directory(host, &entry.path)?;
             return Ok(true);
         }
-        let is_foreign = host.manages(&entry.path)
+        let is_foreign = host.is_owned(&entry.path)
             || entry.kind() == Some(&FileKind::Special)
             || disk::is_mount_point(&host.files, &entry.path);
         if is_foreign {
             return Ok(true);
         }
         let is_needed = entry.is_directory() && self.directory(host, &entry.path)?;
-        if self.sweep.purges && !is_needed {
+        if self.sweep.purges && !is_needed && !host.manages(&entry.path) {
             directory::add_removal(host, entry, &mut self.change)?;
             return Ok(false);
         }

@@ -138,7 +138,10 @@ fn a_plan_predicts_failures() {
         (r#"group app: ensure = "absent""#, "primary group of the user `app`"),
         (r#"user app: ensure = "absent"; remove_home = true"#, "does not belong to `app`"),
         (r#"user ann: ensure = "absent"; remove_home = true"#, "holds the home of `bob`"),
-        ("user ann: ensure = \"absent\"\nfile f: path = \"/f\"; owner = \"ann\"", "does not exist"),
+        (
+            "user ann: ensure = \"absent\"\nexec e: command = \"true\"; user = \"ann\"",
+            "does not exist",
+        ),
     ] {
         fails(&host, lines, message);
     }
@@ -248,6 +251,9 @@ fn membership_is_exact_in_either_order() {
         .says("`own` is in it too");
     assert_eq!(host.sh("id -Gn ann; id -Gn late"), "ann\nlate sudo\n");
 
+    host.sh("gpasswd --administrators late sudo");
+    converge(&host, "group sudo: members = []").says("lets `late` join it again");
+
     fails(&host, r#"group ops: members = ["nemo"]"#, "the user `nemo` does not exist");
     for user in
         [r#"late: groups = ["ops"]"#, "ann: exclusive_groups = true", r#"ann: ensure = "absent""#]
@@ -255,4 +261,30 @@ fn membership_is_exact_in_either_order() {
         declare(&host, &format!("group ops: members = [\"ann\"]\nuser {user}"));
         host.apply().exits(2).says("make the two resources agree");
     }
+}
+
+#[test]
+fn other_resources_spare_homes_and_groups() {
+    let Some(host) = Host::system() else { return };
+    host.sh("useradd -m -d /srv/t/shop shop; touch srv/t/shop/db srv/t/stray");
+    let purge = r#"directory t: path = "/srv/t"; purge = true; recurse = true"#;
+    converge(&host, &format!("user shop:\n{purge}"));
+    assert_eq!(host.sh("ls srv/t srv/t/shop"), "srv/t:\nshop\n\nsrv/t/shop:\ndb\n");
+    for lines in [
+        "user shop:\ndirectory t: path = \"/srv/t\"; ensure = \"absent\"; force = true",
+        "file db: path = \"/srv/t/shop/db\"\nuser shop: ensure = \"absent\"; remove_home = true",
+    ] {
+        declare(&host, lines);
+        host.apply().exits(2).says("this removes a path");
+    }
+
+    let group = host.sh("groupadd later; getent group shop");
+    converge(&host, "group shop:\nuser shop: ensure = \"absent\"");
+    assert_eq!(host.sh("getent group shop"), group);
+    host.sh("useradd -g later zoe");
+    host.hcl(
+        r#"resource "group" "later" { ensure = "absent" }
+        resource "user" "zoe" { ensure = "absent" }"#,
+    );
+    assert_eq!(host.apply().exits(0).ids("changed"), ["user.zoe", "group.later"]);
 }

@@ -59,6 +59,21 @@ fn a_corrected_command_inherits_the_refresh_once() {
 }
 
 #[test]
+fn a_refresh_that_nobody_inherits_gets_one_warning() {
+    let Some(host) = Host::system() else { return };
+    host.hcl(&RELOAD.replace("echo", "ehco"));
+    host.apply().exits(1);
+    host.hcl(
+        &RELOAD
+            .replace("\"reload\"", "\"b\"")
+            .replace("\"conf\"", "\"a\"")
+            .replace("file.conf", "file.a"),
+    );
+    host.strata(&["apply", "source"]).exits(0).says("exec.reload still owes a refresh");
+    assert!(!host.apply().exits(0).stdout.contains("warning"));
+}
+
+#[test]
 fn goss_gets_its_rules_on_standard_input() {
     let Some(host) = Host::system() else { return };
     host.sh("rm -f /usr/bin/goss /usr/local/bin/goss");

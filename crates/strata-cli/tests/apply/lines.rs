@@ -48,10 +48,34 @@ fn a_setting_lands_in_its_section() {
         ("match all\n", port, "Port 2\nmatch all\n"),
         ("port\t1\nPorts 1\nPort=3\n", port, "port\t2\nPorts 1\n"),
         ("Port 1\nMatch all\n", r#"setting = "Port"; value = 2"#, "Port 2\nMatch all\n"),
+        ("[A]\nk=C:\\php\\\nx=1\n", key, "[A]\nk=2\nx=1\n"),
+        (
+            "match  user a\nPort 1\nMatch User A\n",
+            &format!("{port}; section = \"Match User a\""),
+            "match  user a\nPort 2\nMatch User A\n",
+        ),
         ("Port 1\n", &format!("{port}; section = \"Match all\""), "Port 1\n\nMatch all\nPort 2\n"),
     ] {
         assert_eq!(edit(&host, "ini_setting", old, properties), new, "{old}");
     }
+}
+
+#[test]
+fn a_run_says_what_else_an_edit_meets() {
+    let host = Host::folder();
+    host.write("/srv/t/f", "Include f.d/*.conf\nPort 1\n");
+    host.write("/srv/t/f.d/a.conf", "Match all\nPort 2\n");
+    host.write("/srv/t/f.d/a.conf.old", "Port 2\n");
+    host.write("/srv/t/f.d/b.conf", "port 3\n");
+    let port = r#"ini_setting f: path = "/srv/t/f"; setting = "Port"; separator = " "; value ="#;
+    converge(&host, &format!("{port} 2")).says("`/srv/t/f.d/b.conf` is read first");
+    assert!(!converge(&host, &format!("{port} 3")).stdout.contains("warning"));
+
+    host.write("/srv/t/f", "k = one\n  two\nann 1\nanna 2\n");
+    converge(&host, r#"ini_setting f: path = "/srv/t/f"; setting = "k"; value = 1"#)
+        .says("line 2 is indented");
+    converge(&host, r#"line f: path = "/srv/t/f"; line = "ann 3"; match = "^ann""#)
+        .says("removes 1 other line");
 }
 
 #[test]

@@ -76,7 +76,7 @@ fn a_user_cannot_redirect_a_mount() {
     let swap = r#"mv '/srv/t/a b' /srv/t/moved; ln -s ../other '/srv/t/a b'; exec /bin/mount "$@""#;
     host.script("/usr/local/sbin/mount", swap);
     declare(&host, &tmpfs(""));
-    host.apply().exits(1);
-    assert!(mounted(&host).contains(" /srv/t/moved "));
+    let run = host.apply().exits(1);
+    assert!(mounted(&host).contains(" /srv/t/moved "), "{run}");
     assert!(!host.sh("cat proc/self/mounts").contains("/srv/other"));
 }

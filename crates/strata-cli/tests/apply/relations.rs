@@ -98,6 +98,38 @@ fn contradictions_stop_a_run_before_its_first_change() {
             }"#,
             "`purge` would remove the files that archive.app extracts",
         ),
+        (
+            r#"resource "line" "a" {
+              path = "/srv/t/d/f"
+              line = "a"
+            }
+            resource "directory" "d" {
+              path   = "/srv/t/d"
+              ensure = "absent"
+            }"#,
+            "this removes a path that line.a declares",
+        ),
+        (
+            r#"resource "user" "app" { ensure = "absent" }
+            resource "file" "f" {
+              path  = "/srv/t/f"
+              owner = "app"
+            }"#,
+            "this removes an account that file.f needs",
+        ),
+        (
+            r#"resource "sysctl" "s" {
+              for_each = { "vm.swappiness" = 1, "vm/swappiness" = 2 }
+              name     = each.key
+              value    = each.value
+            }"#,
+            "gives this setting another value",
+        ),
+        (
+            r#"resource "group" "sudo" { members = [] }
+            resource "user" "bob" { groups = ["sudo"] }"#,
+            "is not in the `members` of `sudo`",
+        ),
         (r#"resource "fiel" "a" {}"#, "unknown resource type `fiel`"),
     ] {
         compile(&host, hcl, &["--strict"]).exits(2).says("error[").says(message);
@@ -187,4 +219,24 @@ fn capabilities_stay_and_an_immutable_file_fails_the_plan() {
     host.hcl("resource \"file\" \"a\" {\npath = \"/srv/t/a\"\ncontent = \"\"\n}");
     host.sh("chattr +a /srv/t/a");
     host.plan().exits(1).says("chattr -a");
+}
+
+#[test]
+fn a_contradiction_through_a_link_is_found_unless_the_link_changes() {
+    let host = Host::folder();
+    host.sh("cd srv/t; mkdir -p old/app new; ln -s old link");
+    let hcl = r#"resource "file" "f" { path = "/srv/t/link/f" }
+        resource "directory" "old" {
+          path   = "/srv/t/old"
+          ensure = "absent"
+          force  = true
+        }
+        "#;
+    host.hcl(hcl);
+    host.apply().exits(2).says("this removes a path that file.f declares");
+    host.hcl(&format!(
+        "{hcl}resource \"symlink\" \"l\" {{\npath = \"/srv/t/link\"\ntarget = \"new\"\n}}"
+    ));
+    host.apply().exits(0);
+    assert!(host.exists("/srv/t/new/f"));
 }

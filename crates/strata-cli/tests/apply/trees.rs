@@ -95,3 +95,49 @@ fn a_file_can_be_made_only_once_and_a_link_can_replace_one() {
     assert_eq!(host.read("/srv/t/localtime"), "firstedited\n");
     host.plan().exits(0);
 }
+
+#[test]
+fn a_source_gives_way_to_other_resources_and_can_change_its_shape() {
+    let host = Host::folder();
+    let declare = |files: &str| {
+        host.hcl(&format!(
+            r#"resource "directory" "site" {{
+              path      = "/srv/t"
+              source    = {{ for name in split(" ", "uploads/.keep run own {files}") : name => "tree" }}
+              file_mode = "0640"
+              purge     = true
+              recurse   = true
+            }}
+            resource "directory" "uploads" {{ path = "/srv/t/uploads" }}
+            resource "file" "run" {{
+              path = "/srv/t/run"
+              mode = "0755"
+            }}
+            resource "file" "own" {{
+              path    = "/srv/t/own"
+              content = "own"
+            }}"#
+        ));
+    };
+    declare("a b/c");
+    host.apply().exits(0);
+    host.write("/srv/t/uploads/photo", "");
+    declare("a/x a/1 a/2 a/3 a/4 a/5 a/6 a/7 a/8 a/9 b");
+    host.strata(&["plan", "source"]).exits(4).says("14 changes\n    removes /srv/t/a\n");
+    host.apply().exits(0);
+    assert_eq!(host.sh("cd srv/t; cat a/x b run own uploads/photo"), "treetreetreeown");
+    assert_eq!(host.sh("stat -c %a srv/t/run srv/t/b"), "755\n640\n");
+    host.plan().exits(0);
+}
+
+#[test]
+fn a_file_that_waits_in_tmp_gets_no_secret() {
+    if !is_root() {
+        return;
+    }
+    let host = Host::folder();
+    host.sh("cd srv/t; chmod 1777 .; touch token; chown 1000 token");
+    host.hcl("resource \"file\" \"t\" {\npath = \"/srv/t/token\"\ncontent = sensitive(\"a\")\n}");
+    host.apply().exits(0);
+    assert_eq!(host.stat("/srv/t/token"), "0600 0:0");
+}

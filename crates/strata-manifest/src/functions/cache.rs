@@ -49,16 +49,18 @@ impl FileCache {
         content.ok_or_else(|| self.missing(&path))
     }
 
-    /// Reads the files that `fileset(path, "**")` lists. Returns `None` if the path is not a directory.
-    pub(super) fn tree(
-        &self,
-        directory: &str,
-        arguments: &[Value],
-    ) -> Result<Option<Tree>, FunctionError> {
+    /// Reads the files that `fileset(path, "**")` lists.
+    ///
+    /// Unlike there, a missing directory is an error: an empty tree could purge a host's copy.
+    pub(super) fn tree(&self, directory: &str, arguments: &[Value]) -> Result<Tree, FunctionError> {
         let path = text(arguments, 0);
-        let Ok(candidates) = Candidates::of_directory(directory, path) else { return Ok(None) };
         let list = |path: &str| Ok(self.files.list(path, Entries::Files).ok().flatten());
-        let (Some(_), top) = candidates.find(list)? else { return Ok(None) };
+        let (found, top) = Candidates::of_directory(directory, path)?.find(list)?;
+        if found.is_none() {
+            return Err(FunctionError::argument(0, "there is no such directory")
+                .code("config-file-missing")
+                .detail(format!("the path is `{}`", self.files.display(&top))));
+        }
         let names = self.set(directory, &[Value::text(path), Value::text("**")])?;
         let mut tree = Vec::new();
         for (_, name) in names.elements().into_iter().flatten() {
@@ -66,7 +68,7 @@ impl FileCache {
             let path = joined(&top, name);
             tree.push((Key::new(name), self.content(&path)?.ok_or_else(|| self.missing(&path))?));
         }
-        Ok(Some(tree))
+        Ok(tree)
     }
 
     /// Like [`Self::file`], but allows a missing file. Also returns the resolved path.

@@ -78,16 +78,24 @@ pub(super) fn asset(cache: &Arc<FileCache>, directory: &str, collected: &Assets)
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     let collected = collected.clone();
     Custom {
-        description: "Adds a file or a directory in the module to the bundle.".to_owned(),
+        description: "Adds a file in the module to the bundle.".to_owned(),
+        parameters: vec![path_parameter()],
+        variadic: None,
+        result: Box::new(|_| Ok(Type::object([("sha256", Type::String), ("size", Type::Number)]))),
+        body: Box::new(move |arguments| Ok(collected.add(&*cache.file(&directory, arguments)?))),
+    }
+}
+
+pub(super) fn assets(cache: &Arc<FileCache>, directory: &str, collected: &Assets) -> Custom {
+    let (cache, directory) = (Arc::clone(cache), directory.to_owned());
+    let collected = collected.clone();
+    Custom {
+        description: "Adds the files below a directory of the module to the bundle.".to_owned(),
         parameters: vec![path_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::Dynamic)),
         body: Box::new(move |arguments| {
-            let error = match cache.file(&directory, arguments) {
-                Ok(content) => return Ok(collected.add(&content)),
-                Err(error) => error,
-            };
-            let files = cache.tree(&directory, arguments)?.ok_or(error)?;
+            let files = cache.tree(&directory, arguments)?;
             let assets = files.into_iter().map(|(name, content)| (name, collected.add(&content)));
             Ok(Value::object(assets.collect::<Map>()))
         }),

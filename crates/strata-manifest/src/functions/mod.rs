@@ -35,11 +35,13 @@ pub(crate) fn per_host(
     collected: &Assets,
 ) -> Functions {
     let asset = Function::Custom(Arc::new(file::asset(cache, directory, collected)));
+    let assets = Function::Custom(Arc::new(file::assets(cache, directory, collected)));
     let mut in_templates = Functions::new();
     in_templates.insert("asset", asset.clone());
     let template_file = template_file::function(cache, directory, shared, in_templates);
     let mut functions = Functions::new();
     functions.insert("asset", asset);
+    functions.insert("assets", assets);
     functions.insert("templatefile", Function::Custom(Arc::new(template_file)));
     functions
 }

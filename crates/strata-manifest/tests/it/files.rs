@@ -143,7 +143,7 @@ fn file_hashes_match_string_hashes() {
 }
 
 #[test]
-fn the_asset_of_a_directory_is_a_map_of_its_files() {
+fn assets_gives_a_map_of_the_files_in_a_directory() {
     let with = |value: &str| {
         let module = format!("output \"tree\" {{ value = {value} }}\n");
         let root = "output \"tree\" { value = module.m.tree }\nmodule \"m\" { source = \"m\" }\n";
@@ -156,6 +156,9 @@ fn the_asset_of_a_directory_is_a_map_of_its_files() {
     let expected = with(r#"{ for f in fileset("u", "**") : f => asset("u/${f}") }"#);
     assert_eq!(expected.lines().filter(|line| line.starts_with("asset ")).count(), 3);
     for path in ["u", "u/", "${path.module}/u"] {
-        assert_eq!(with(&format!("asset(\"{path}\")")), expected, "{path}");
+        assert_eq!(with(&format!("assets(\"{path}\")")), expected, "{path}");
+    }
+    for path in ["typo", "u/a"] {
+        assert!(with(&format!("assets(\"{path}\")")).contains("no such directory"), "{path}");
     }
 }

@@ -14,7 +14,7 @@ use strata_manifest::Catalog;
 use strata_value::{Key, Value};
 
 use super::relations::Relations;
-use super::resource::{Body, Resource, Resources, unknown_type};
+use super::resource::{Body, Resource, Resources, declared_paths, unknown_type};
 use crate::properties::{Dialect, Properties};
 use crate::schema::{self, TYPES};
 
@@ -55,13 +55,14 @@ impl Resources<'_> {
 /// Adds the later pieces of each resource. Also returns the indices of those that have several.
 fn in_pieces(whole: Vec<Resource<'_>>) -> (Vec<Resource<'_>>, Vec<Range<usize>>) {
     let (mut list, mut starts, mut split) = (Vec::new(), Vec::new(), Vec::new());
+    let others = declared_paths(&whole);
     for mut resource in whole {
         for other in resource.requires.iter_mut().chain(&mut resource.subscribes) {
             *other = starts[*other];
         }
         let start = list.len();
         starts.push(start);
-        list.extend(resource.into_pieces(start));
+        list.extend(resource.into_pieces(start, &others));
         if list.len() > start + 1 {
             split.push(start..list.len());
         }

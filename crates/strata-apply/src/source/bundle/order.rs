@@ -33,7 +33,7 @@ pub(super) fn sort<'a>(
     }
     for pieces in split {
         let sweep = pieces.end - 1;
-        for earlier in relations.inside_purged(sweep) {
+        for earlier in relations.inside_swept(sweep) {
             graph.add(Wait { later: sweep, earlier });
         }
     }

@@ -67,8 +67,8 @@ impl<'a, F: Fn(&mut Host) -> Result<Resource<'a>>> Desired for Late<'a, F> {
         self.draft.paths()
     }
 
-    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
-        self.draft.recorded_paths(host)
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
+        self.draft.paths_on(host)
     }
 
     fn subscriber(&self) -> Option<Subscriber> {

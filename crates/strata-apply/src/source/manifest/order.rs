@@ -5,7 +5,8 @@ use std::collections::HashSet;
 use strata_diagnostics::{Diagnostic, Severity};
 
 use super::load::Loader;
-use crate::source::relations::{Destruction, Relations, Wait};
+use crate::source::contradictions::Destruction;
+use crate::source::relations::{Relations, Wait};
 use crate::source::resource::Resource;
 
 pub(super) fn check(loader: &mut Loader<'_>) {
@@ -13,7 +14,7 @@ pub(super) fn check(loader: &mut Loader<'_>) {
     let relations = Relations::of(list);
     for contradiction in relations.contradictions() {
         let error = contradiction.diagnostic(list);
-        if contradiction.how == Destruction::Purges {
+        if matches!(contradiction.how, Destruction::Purges | Destruction::PurgesUnlisted) {
             loader.errors.push(error);
         } else if contradiction.comes_later() {
             // A manifest is a script, which may well make a directory, use it and remove it.

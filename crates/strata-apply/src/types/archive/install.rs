@@ -94,7 +94,7 @@ impl Step for Install {
         };
         self.save(host, &record).map_err(Problem::harmless)?;
         for (path, _) in &merge.entries {
-            host.manage(path.clone());
+            host.manage(path.clone(), false);
         }
         destination.creation.iter().try_for_each(|step| step.perform(host))?;
         record.entries = merge.perform(&host.files)?;

@@ -21,6 +21,7 @@ use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::Result;
 use crate::schema::account::Database;
 use crate::schema::archive::{Archive, NoArchive};
+use crate::schema::claims::{Claims, Declared as _};
 use crate::schema::path::Absent;
 
 use install::{Destination, Install};
@@ -59,6 +60,12 @@ impl Desired for Archive {
             let is_verified = matches == Some(true) && outdated != Some(Outdated::Url);
             return self.install(host, Found { entry, old, is_verified, record, outdated });
         }
+        if matches.is_none() && self.lacks_record(host)? {
+            host.note(
+                "warning: there is no record of its extraction, so this may be another version; \
+                 to extract it again, delete the path in `creates`",
+            );
+        }
         let Some(attributes) = old.attributes() else { return Ok(Change::none()) };
         let attributes = self.access.over(attributes, host)?;
         path::check_attributes(host, &entry, &old, attributes)
@@ -88,7 +95,19 @@ impl Desired for Archive {
         paths
     }
 
-    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
+    fn owns(&self, path: &Path) -> bool {
+        path == self.path
+    }
+
+    fn claims_on(&self, host: &mut Host) -> Option<Claims> {
+        // The resource's own check reports a record or a path that cannot be read.
+        let is_extracted =
+            host.files.target(self.creates.as_ref().unwrap_or(&self.path)).ok()?.exists();
+        (is_extracted && self.lacks_record(host).ok()?)
+            .then(|| Claims { unlisted: self.tree(), ..self.claims() })
+    }
+
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
         let entries = self.record(host)?.into_iter().flat_map(|record| record.entries);
         Ok(entries.map(|(path, _)| path).collect())
     }
@@ -130,6 +149,12 @@ impl Archive {
         } else {
             Ok(None)
         }
+    }
+
+    /// Whether an earlier Strata, a resource of another name or nobody has extracted it.
+    fn lacks_record(&self, host: &Host) -> Result<bool> {
+        let is_due = self.keeps_record && self.extract_parent.is_some();
+        Ok(is_due && !host.files.entry(&Record::path(host))?.exists())
     }
 
     fn owner(&self, host: &mut Host) -> Result<Owner> {

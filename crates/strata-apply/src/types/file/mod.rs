@@ -43,7 +43,9 @@ impl Desired for File {
         };
         let replaces_link =
             entry.is_link() && content.is_some() && old.attributes() != Some(attributes);
-        if let Some(Content { bytes, .. }) = &content {
+        if let Some(Content { bytes, .. }) = &content
+            && self.replaces
+        {
             let digest = host.writers.hasher().hash_one(bytes);
             let earlier =
                 host.writers.insert(entry.path.clone(), (host.pending.current.clone(), digest));
@@ -133,11 +135,16 @@ impl File {
         old: &Entry,
         is_secret: bool,
     ) -> Result<Attributes> {
-        let base = if let Some(old) = old.attributes() {
+        let parent = || host.files.entry(entry.parent()).map(|parent| parent.attributes());
+        // In `/tmp`, anyone can put a file or link in wait for a secret. It must not pass on its owner.
+        let is_planted = is_secret
+            && entry.attributes().is_some_and(|own| host.files.is_other_user(own.uid))
+            && rustix::process::geteuid().is_root()
+            && parent()?.is_some_and(|parent| parent.mode & 0o002 != 0);
+        let base = if let Some(old) = old.attributes().filter(|_| !is_planted) {
             old
         } else {
-            let parent = host.files.entry(entry.parent())?.attributes();
-            path::inherited(parent, if is_secret { 0o600 } else { 0o644 }, false)
+            path::inherited(parent()?, if is_secret { 0o600 } else { 0o644 }, false)
         };
         let mut new = self.access.over(base, host)?;
         // As `chown` does: a program must not start to run as its new owner.

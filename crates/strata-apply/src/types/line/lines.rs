@@ -37,11 +37,11 @@ impl Lines {
         bytes
     }
 
-    /// Treats each line for which `continues` holds as one with the next.
-    pub(super) fn join(&mut self, continues: impl Fn(&[u8]) -> bool) {
+    /// Treats a line and the next as one if `continues` holds for them.
+    pub(super) fn join(&mut self, continues: impl Fn(&[u8], &[u8]) -> bool) {
         for line in std::mem::take(&mut self.lines) {
             match self.lines.last_mut() {
-                Some(last) if continues(&last.text) => {
+                Some(last) if continues(&last.text, &line.text) => {
                     last.text.extend(last.ending);
                     last.text.extend(line.text);
                     last.ending = line.ending;

@@ -1,10 +1,11 @@
 //! The `line` and `ini_setting` types, and what other types need to edit a file.
 
+mod includes;
 mod lines;
 mod setting;
 mod text_file;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use regex::Regex;
 
@@ -31,11 +32,20 @@ impl Desired for Editor {
             return Err(Problem::unknown(format!("{package} may change the file")));
         }
         let lines = &mut file.lines;
+        let mut others = 0;
         match (&self.part, self.is_present) {
-            (Part::Line(line), true) => line.add_to(lines),
+            (Part::Line(line), true) => others = line.add_to(lines),
             (Part::Line(line), false) => lines.remove(&line.find(lines)),
             (Part::Setting(setting), true) => host.notes.extend(setting.add_to(lines)),
             (Part::Setting(setting), false) => host.notes.extend(setting.remove_from(lines)),
+        }
+        if let Part::Setting(setting) = &self.part
+            && let Some(other) = includes::overriding_file(host, setting, &mut file)
+        {
+            host.note(format!(
+                "warning: `{}` is read first, and sets another value",
+                other.display()
+            ));
         }
         let options = SaveOptions {
             is_secret: self.is_secret,
@@ -43,7 +53,13 @@ impl Desired for Editor {
             in_place: self.in_place,
             ..SaveOptions::default()
         };
-        file.save(host, options)
+        let change = file.save(host, options)?;
+        // The diff may be hidden, and a pattern may match more than its author thought.
+        Ok(match others {
+            0 => change,
+            1 => change.action("removes 1 other line that matches"),
+            _ => change.action(format!("removes {others} other lines that match")),
+        })
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
@@ -57,7 +73,11 @@ impl Desired for Editor {
         vec![self.path.clone()]
     }
 
-    fn recorded_paths(&self, host: &Host) -> Result<Vec<PathBuf>> {
+    fn owns(&self, _: &Path) -> bool {
+        false
+    }
+
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
         Ok(edited_paths(host, &self.path))
     }
 }
@@ -71,14 +91,17 @@ impl Line {
         })
     }
 
-    fn add_to(&self, lines: &mut Lines) {
+    /// Returns the number of lines that it removes, besides one that it replaces.
+    fn add_to(&self, lines: &mut Lines) -> usize {
         let text = self.text.as_deref().unwrap_or_default().as_bytes();
         let found = self.find(lines);
         if found.is_empty() {
             lines.insert(self.position(lines).unwrap_or(lines.len()), text);
-        } else {
-            lines.replace(&found, |line| line == text, text);
+            return 0;
         }
+        let before = lines.len();
+        lines.replace(&found, |line| line == text, text);
+        before - lines.len()
     }
 
     /// Returns the index for a new line, if `after` or `before` matches.

@@ -2,7 +2,7 @@
 //!
 //! There is no standard, so the rules are those that `php.ini`, `systemd.syntax(7)` and
 //! `sshd_config(5)` can share. `#` and `;` start a comment only at the start of a line. A backslash
-//! at the end continues a line. A section starts at `[name]`, or at a line such as `Match User ann`.
+//! at the end may continue a line. A section starts at `[name]`, or at a line such as `Match User ann`.
 
 use super::Lines;
 use crate::schema::line::Setting;
@@ -45,7 +45,7 @@ impl Setting {
     }
 
     fn survey(&self, lines: &mut Lines) -> Survey {
-        lines.join(|line| line.ends_with(b"\\") && !is_comment(line));
+        lines.join(continues);
         let wanted = self.section.as_ref().map(String::as_bytes);
         let mut survey = Survey::default();
         let mut current = None;
@@ -54,10 +54,17 @@ impl Setting {
             let header = header(line);
             current = header.or(current);
             let is_assignment = header.is_none() && self.value_in(line).is_some();
-            if current == wanted {
+            if is_same_section(current, wanted) {
                 survey.section.push(at);
                 if is_assignment {
                     survey.found.push(at);
+                } else if survey.found.last().is_some_and(|found| found + 1 == at)
+                    && self.may_extend(lines.get(at - 1), line)
+                {
+                    let line = at + 1;
+                    survey.warning = Some(format!(
+                        "warning: line {line} is indented, and may be a part of this setting's value"
+                    ));
                 }
             } else if is_assignment && wanted.is_none() && !current.is_some_and(is_match_line) {
                 // PHP ignores sections, so that line would win.
@@ -68,6 +75,25 @@ impl Setting {
             }
         }
         survey
+    }
+
+    /// Whether Python's `configparser` would add a line to the value before it.
+    fn may_extend(&self, setting: &[u8], line: &[u8]) -> bool {
+        !self.is_spaced()
+            && indentation(line) > indentation(setting)
+            && !line.trim_ascii().is_empty()
+            && !is_comment(line)
+    }
+
+    /// Returns the value that a file gives to the setting. As in `sshd_config`, the first one wins.
+    pub(super) fn first_value(&self, mut lines: Lines) -> Option<Vec<u8>> {
+        let first = *self.survey(&mut lines).found.first()?;
+        Some(self.value_in(lines.get(first))?.trim_ascii_end().to_vec())
+    }
+
+    /// Returns the index of the setting's first line.
+    pub(super) fn first_line(&self, lines: &mut Lines) -> Option<usize> {
+        self.survey(lines).found.first().copied()
     }
 
     /// Returns the index for a new line, or `None` if its section is missing.
@@ -119,6 +145,45 @@ impl Setting {
 
     fn line(&self) -> String {
         format!("{}{}{}", self.name, self.separator, self.value).trim_ascii_end().to_owned()
+    }
+}
+
+/// Whether a backslash joins two lines. In `php.ini` it does not, and a path such as `C:\php\` may end
+/// with one. So it counts only after a space, or before an indented line.
+fn continues(line: &[u8], next: &[u8]) -> bool {
+    let Some(before) = line.strip_suffix(b"\\") else { return false };
+    !is_comment(line)
+        && (before.last().is_none_or(u8::is_ascii_whitespace) || indentation(next) > 0)
+}
+
+fn indentation(line: &[u8]) -> usize {
+    line.len() - line.trim_ascii_start().len()
+}
+
+/// In a `Match` line, only the patterns count as they are written (`sshd_config(5)`).
+fn is_same_section(one: Option<&[u8]>, other: Option<&[u8]>) -> bool {
+    const KEYWORDS: [&str; 9] = [
+        "match",
+        "all",
+        "user",
+        "group",
+        "host",
+        "localaddress",
+        "localport",
+        "rdomain",
+        "address",
+    ];
+    let words = |line: &[u8]| -> Vec<Vec<u8>> {
+        let mut words = Vec::new();
+        for word in line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()) {
+            let is_keyword = KEYWORDS.iter().any(|it| word.eq_ignore_ascii_case(it.as_bytes()));
+            words.push(if is_keyword { word.to_ascii_lowercase() } else { word.to_vec() });
+        }
+        words
+    };
+    match (one, other) {
+        (Some(one), Some(other)) if is_match_line(one) => words(one) == words(other),
+        _ => one == other,
     }
 }
 

@@ -81,6 +81,7 @@ pub(crate) fn check_attributes(
         return Ok(Change::none());
     }
     if entry.is_link() {
+        target.require_direct()?;
         let message = format!("cannot set attributes through the link `{}`", entry.path.display());
         return Err(
             Problem::new(message).help(format!("manage `{}` instead", target.path.display()))

@@ -10,12 +10,12 @@ use super::{Edit, require_local};
 use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
-use crate::problem::{Problem, Result};
+use crate::problem::Result;
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::{Group, User, parse_id};
 use crate::types::group;
 
-/// The users of a run, and its groups that have `members`.
+/// The users of a run, and the groups that it wants to exist.
 #[derive(Clone, Default)]
 struct Declarations {
     users: Vec<User>,
@@ -23,11 +23,8 @@ struct Declarations {
 }
 
 impl User {
-    /// Fails if the `members` of a group contradict this user.
-    pub(super) fn declare(&self, host: &mut Host) -> Result<()> {
-        let declared = host.caches.get::<Declarations>();
-        declared.users.push(self.clone());
-        declared.groups.iter().try_for_each(|group| require_agreement(self, group))
+    pub(super) fn declare(&self, host: &mut Host) {
+        host.caches.get::<Declarations>().users.push(self.clone());
     }
 
     /// With `exclusive_groups`, takes the user out of the local groups that it does not list.
@@ -95,14 +92,10 @@ impl User {
 }
 
 impl Group {
-    /// Fails if a user contradicts `members`.
-    pub(crate) fn declare(&self, host: &mut Host) -> Result<()> {
-        if self.members.is_none() || !self.identity.is_present {
-            return Ok(());
+    pub(crate) fn declare(&self, host: &mut Host) {
+        if self.identity.is_present {
+            host.caches.get::<Declarations>().groups.push(self.clone());
         }
-        let declared = host.caches.get::<Declarations>();
-        declared.groups.push(self.clone());
-        declared.users.iter().try_for_each(|user| require_agreement(user, self))
     }
 
     /// Adds the step that makes `members` the member list. `gid` is the one that users have now.
@@ -132,6 +125,12 @@ impl Group {
         let unlisted: Vec<_> = primary.filter(is_unlisted).map(|user| user.name.clone()).collect();
         for name in unlisted {
             host.note(format!("warning: `{name}` is in it too, because it is its primary group"));
+        }
+
+        for name in able_to_join(host, &group).iter().filter(|name| !listed.contains(name)) {
+            host.note(format!(
+                "warning: `/etc/gshadow` lets `{name}` join it again; edit that with `vigr -sg`"
+            ));
         }
 
         if removed.is_empty() && members.iter().all(|name| group.members.contains(name)) {
@@ -168,24 +167,19 @@ fn groups_listing(host: &mut Host, user: &str) -> Result<Vec<String>> {
     Ok(existing)
 }
 
-/// Fails if each of the two would undo the other in every run.
-fn require_agreement(user: &User, group: &Group) -> Result<()> {
-    let (user_name, group_name) = (&user.identity.name, &group.identity.name);
-    let is_this = |key: &String| {
-        key == group_name || parse_id(key).is_some_and(|id| group.identity.id == Some(id))
-    };
-    let is_listed = group.members.iter().flatten().any(|name| name == user_name);
-    let joins = user.groups.iter().any(is_this);
-    let is_primary = is_this(user.group.as_ref().unwrap_or(user_name));
-    let reason = match (user.identity.is_present, is_listed) {
-        (false, true) => "is absent, but is in",
-        _ if is_primary => return Ok(()),
-        (true, true) if user.has_exclusive_groups && !joins => {
-            "has exclusive `groups` without this group, but is in"
-        }
-        (true, false) if joins => "has this group in `groups`, but is not in",
-        _ => return Ok(()),
-    };
-    let message = format!("the user `{user_name}` {reason} the `members` of `{group_name}`");
-    Err(Problem::new(message).help("make the two resources agree"))
+/// Whether a resource of the run wants this group to exist.
+pub(super) fn is_declared_group(host: &mut Host, name: &str) -> bool {
+    host.caches.get::<Declarations>().groups.iter().any(|group| group.identity.name == name)
+}
+
+/// Returns the group's administrators, and the members that only `gshadow(5)` lists.
+fn able_to_join(host: &Host, group: &Account) -> BTreeSet<String> {
+    // This is only for a warning, and only root can read the file.
+    let text = host.files.read_or_empty("/etc/gshadow").unwrap_or_default();
+    let mut entries = text.lines().map(|line| line.split(':').collect::<Vec<_>>());
+    let entry = entries.find(|fields| fields[0] == group.name).unwrap_or_default();
+    let [_, _, administrators, members] = entry[..] else { return BTreeSet::new() };
+    let hidden = members.split(',').filter(|name| !group.members.iter().any(|it| it == name));
+    let names = administrators.split(',').chain(hidden);
+    names.filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }

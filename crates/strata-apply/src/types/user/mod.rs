@@ -5,7 +5,7 @@ mod identity;
 mod membership;
 mod shadow;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::{Desired, Refresh, group};
 use crate::Outcome;
@@ -15,6 +15,7 @@ use crate::host::accounts::Account;
 use crate::problem::Result;
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::{LOCKS, User};
+use crate::schema::claims::Claims;
 
 use home::NewHome;
 pub(super) use identity::require_local;
@@ -51,7 +52,17 @@ impl Desired for User {
         if let Some(hash) = &self.password {
             host.secrets.add(hash.trim_start_matches(LOCKS));
         }
-        self.declare(host)
+        self.declare(host);
+        Ok(())
+    }
+
+    fn claims_on(&self, host: &mut Host) -> Option<Claims> {
+        Some(self.claims_with_home(self.home_on(host)?))
+    }
+
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
+        let keeps_home = self.identity.is_present && self.creates_home;
+        Ok(if keeps_home { Vec::from_iter(self.home_on(host)) } else { Vec::new() })
     }
 
     fn subject(&self) -> Option<String> {
@@ -60,6 +71,17 @@ impl Desired for User {
 }
 
 impl User {
+    /// Returns the home that the user has or will get. One such as `/nonexistent` does not count.
+    ///
+    /// The resource's own check reports an account that cannot be read.
+    fn home_on(&self, host: &mut Host) -> Option<PathBuf> {
+        let Some(account) = host.account(Users, &self.identity.name).ok()? else {
+            return self.identity.is_present.then(|| self.new_home());
+        };
+        let home = PathBuf::from(unparked(&account).home);
+        (home.has_root() && host.files.target(&home).ok()?.exists()).then_some(home)
+    }
+
     fn create(&self, host: &mut Host) -> Result<(Account, Change)> {
         let (mut user, mut edit, mut change) = self.identity.create(host)?;
         let (name, settings) = (&self.identity.name, Settings::read(host)?);
@@ -143,11 +165,17 @@ impl User {
             group.members.retain(|member| member != name);
             edit.writes(Groups, group);
         }
-        if has_private_group(host, user)? {
-            edit.removes(Groups, name);
-            change = change.action(format!("also removes group {name}"));
+        let Some(group) = private_group(host, user)? else { return Ok(change.step(edit.of(name))) };
+        edit.removes(Groups, name);
+        change = change.step(edit.of(name));
+        if !membership::is_declared_group(host, name) {
             change.also.push(group::key(name));
+            return Ok(change.action(format!("also removes group {name}")));
         }
+        // `userdel` has no option to keep the group, whose id may still be on files.
+        let mut edit = Edit::new(host, "groupadd")?;
+        edit.args(["--gid", &group.id.to_string()]);
+        edit.writes(Groups, Account { members: Vec::new(), ..group });
         Ok(change.step(edit.of(name)))
     }
 
@@ -185,17 +213,18 @@ fn usermod(host: &Host, old: &Account, new: &Account) -> Result<Edit> {
     Ok(edit.of(&new.name))
 }
 
-/// Whether `userdel(8)` removes the group with the user's name too ("Caveats").
-fn has_private_group(host: &mut Host, user: &Account) -> Result<bool> {
-    let Some(group) = host.account(Groups, &user.name)? else { return Ok(false) };
+/// Returns the group with the user's name, if `userdel(8)` removes it too ("Caveats").
+fn private_group(host: &mut Host, user: &Account) -> Result<Option<Account>> {
+    let Some(group) = host.account(Groups, &user.name)? else { return Ok(None) };
     let is_shared = |other: &Account| other.primary_group == group.id && other.name != user.name;
-    Ok(Settings::read(host)?
+    let is_private = Settings::read(host)?
         .get("USERGROUPS_ENAB")
         .is_some_and(|it| it.eq_ignore_ascii_case("yes"))
         && !group.is_remote
         && group.id == user.primary_group
         && group.members.iter().all(|member| *member == user.name)
-        && !host.local_accounts(Users)?.any(is_shared))
+        && !host.local_accounts(Users)?.any(is_shared);
+    Ok(is_private.then_some(group))
 }
 
 fn unparked(user: &Account) -> Account {

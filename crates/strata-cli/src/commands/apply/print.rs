@@ -8,6 +8,9 @@ use strata_apply::{Event, Mode, Outcome, Run};
 use super::Format;
 use crate::global::Global;
 
+/// More actions than these, such as those for a whole tree, get a line each.
+const MAX_INLINE_ACTIONS: usize = 12;
+
 const RED: &str = "31";
 const GREEN: &str = "32";
 const YELLOW: &str = "33";
@@ -113,6 +116,11 @@ impl Printer {
         let columns = [&event.resource, subject.unwrap_or_default(), &self.detail(event), noop];
         let columns: Vec<_> = columns.into_iter().filter(|column| !column.is_empty()).collect();
         self.line(style, &format!("{sign} {}", columns.join("  ")));
+        if event.actions.len() > MAX_INLINE_ACTIONS {
+            for action in &event.actions {
+                self.line("", &format!("    {action}"));
+            }
+        }
         for line in event.diff.iter().flat_map(|diff| diff.split_terminator('\n')) {
             let style = match line.chars().next() {
                 Some('+') => GREEN,
@@ -127,7 +135,10 @@ impl Printer {
     }
 
     fn detail(&self, event: &Event) -> String {
-        let actions = event.actions.join(", ");
+        let actions = match event.actions.len() {
+            0..=MAX_INLINE_ACTIONS => event.actions.join(", "),
+            count => format!("{count} changes"),
+        };
         match (&event.reason, event.outcome) {
             (Some(reason), Outcome::Skipped) => format!("skipped: {reason}"),
             (Some(reason), Outcome::Unknown) if !actions.is_empty() => {

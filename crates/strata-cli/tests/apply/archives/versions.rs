@@ -2,7 +2,7 @@
 
 use super::{CREATES, EXTRACT, asset, release, resource};
 use crate::downloads::{checksum, serve_files};
-use crate::harness::Host;
+use crate::harness::{Host, is_root};
 
 /// Packs `/m/NAME` from these files, each of which contains that name.
 fn pack(host: &Host, name: &str, files: &str) {
@@ -107,6 +107,39 @@ fn purge_spares_what_was_extracted() {
     host.write("/srv/t/opt/app/bin/stray", "");
     host.apply().exits(0);
     assert_eq!(found(&host), "app/VERSION app/bin/app");
+
+    // A new id has no record.
+    host.hcl(
+        &(asset("a.tgz", &[CREATES]) + purge)
+            .replace("archive.app", "archive.b")
+            .replace("\"app\"", "\"b\""),
+    );
+    host.apply().exits(2).says("of which there is no record");
+    host.hcl(&asset("a.tgz", &[CREATES, "cleanup = true"]).replace("\"app\"", "\"b\""));
+    host.sh("find srv/t -maxdepth 1 -type f -delete");
+    host.plan().exits(0).says("there is no record of its extraction");
+}
+
+#[test]
+fn paths_in_an_archive_wait_for_it() {
+    if !is_root() {
+        return;
+    }
+    let host = Host::folder();
+    release(&host, "1");
+    let others = r#"resource "symlink" "current" {
+      path   = "/srv/t/current"
+      target = "opt/app"
+    }
+    resource "directory" "app" {
+      path    = "/srv/t/opt/app"
+      owner   = "app"
+      recurse = true
+    }"#;
+    host.hcl(&(asset("a.tgz", &[CREATES, "owner = \"nemo\""]) + others));
+    assert!(host.apply().exits(1).ids("skipped").contains(&"symlink.current".to_owned()));
+    converge(&host, &(asset("a.tgz", &[CREATES]) + others));
+    assert!(host.stat("/srv/t/opt/app/bin/app").ends_with("1000:0"));
 }
 
 #[test]
