@@ -142,7 +142,7 @@ fn notify_and_subscribe_give_the_same_digest() {
     host.write("/m/tree/x/.a", "");
     let digest = |file: &str, service: &str| {
         host.hcl(&format!(
-            "resource \"file\" \"a\" {{\npath = \"/a\"\nsource = asset(\"tree\")[\"x/.a\"]\n{file}\n}}
+            "resource \"file\" \"a\" {{\npath = \"/a\"\nsource = assets(\"tree\")[\"x/.a\"]\n{file}\n}}
             resource \"service\" \"b\" {{ {service} }}"
         ));
         strata(&host, "bundle verify source").exits(0).stdout
