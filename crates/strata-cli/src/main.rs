@@ -18,23 +18,22 @@ mod interrupt;
 mod output;
 mod remote;
 mod report;
-mod repository;
 mod single_dash;
-mod site;
 mod tree;
 mod typography;
 
 use std::ffi::OsString;
+use std::path::Path;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueHint};
 use strata_diagnostics::SourceMap;
+use strata_workspace::Settings;
 
 use global::Global;
 use report::{Failure, Report, Status};
-use site::Site;
 
 /// The release and, if known, its commit.
 const VERSION: &str = env!("STRATA_VERSION");
@@ -148,12 +147,14 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     let site = match command {
         // A broken site file must not stop these.
         Command::Init(_) | Command::Explain(_) | Command::Completions(_) | Command::Man(_) => {
-            Ok(Site::default())
+            Ok(Settings::default())
         }
         // These work on the real host, so a site's facts must not reach them.
-        Command::Plan(_) | Command::Apply(_) => Ok(Site::default()),
-        Command::Lint(_) | Command::Serve(_) => Site::load(&sources).and_then(Site::for_lint),
-        _ => Site::load(&sources),
+        Command::Plan(_) | Command::Apply(_) => Ok(Settings::default()),
+        Command::Lint(_) | Command::Serve(_) => {
+            Settings::load(Path::new(""), &sources).and_then(Settings::for_lint)
+        }
+        _ => Settings::load(Path::new(""), &sources),
     };
     let site = match site {
         Ok(site) => site,
@@ -169,11 +170,11 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Eval(args) => commands::eval::run(&args, global, report),
         Command::Console(args) => commands::console::run(&args, global, report),
         Command::Explain(args) => commands::explain::run(&args),
-        Command::Lookup(args) if args.open => commands::lookup::open::run(*args, &site, report),
-        Command::Lookup(args) => commands::lookup::run(&args.in_site(&site)?, global, report),
-        Command::Lint(args) => commands::lint::run(&args.in_site(&site)?, &site, global, report),
-        Command::Diff(args) => commands::diff::run(&args.in_site(&site)?, &site, global, report),
-        Command::Test(args) => commands::test::run(&args.in_site(&site)?, &site, global, report),
+        Command::Lookup(args) if args.open => commands::lookup::open::run(&args, &site, report),
+        Command::Lookup(args) => commands::lookup::run(&args, &site, global, report),
+        Command::Lint(args) => commands::lint::run(&args, &site, global, report),
+        Command::Diff(args) => commands::diff::run(&args, &site, global, report),
+        Command::Test(args) => commands::test::run(&args, &site, global, report),
         Command::Serve(args) => commands::serve::run(&args, report),
         Command::Resolve(args) => commands::resolve::run(&args.in_site(&site)?, global, report),
         Command::Facts(args) => commands::facts::run(&args.in_site(&site)?, global, report),

@@ -4,7 +4,10 @@ use std::cell::Cell;
 use std::io::{self, Write as _};
 use std::process::ExitCode;
 
+pub(crate) use strata_diagnostics::one_line;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Severity, SourceMap};
+use strata_workspace::Workspace;
+use strata_workspace::input::ReadError;
 
 use crate::global::{Global, MessageFormat};
 
@@ -51,11 +54,6 @@ impl Report {
         }
     }
 
-    /// Drops warnings, as `--quiet` does.
-    pub(crate) const fn quiet() -> Self {
-        Self { format: Format::Concise, color: false, quiet: true, begun: Cell::new(false) }
-    }
-
     /// With `--quiet`, shows errors only.
     pub(crate) fn show(&self, diagnostics: &Diagnostics, sources: &SourceMap) {
         let shown: Diagnostics = diagnostics
@@ -74,6 +72,14 @@ impl Report {
         shown.render(sources, self.format, self.color, &mut text);
         // Nothing can be done if standard error is gone.
         let _ = io::stderr().lock().write_all(text.as_bytes());
+    }
+
+    /// Shows the warnings that a workspace has collected since the last call, and passes `result` on.
+    pub(crate) fn after_warnings<T>(&self, workspace: &Workspace, result: T) -> T {
+        for warnings in workspace.take_warnings() {
+            self.show(warnings.diagnostics(), warnings.sources());
+        }
+        result
     }
 
     /// Shows the errors that end a command. Only those of reading a file are operational.
@@ -102,13 +108,10 @@ impl Report {
     }
 
     /// Like [`Self::list_files`], for files that threads read in any order. It lists them sorted.
-    pub(crate) fn list_sorted<'s>(
-        &self,
-        read: impl IntoIterator<Item = &'s SourceMap>,
-        sources: &SourceMap,
-    ) {
-        read.into_iter().flat_map(SourceMap::names).for_each(|name| sources.add_name(name));
-        self.list_files(true, sources);
+    pub(crate) fn list_sorted<'s>(&self, read: impl IntoIterator<Item = &'s SourceMap>) {
+        let sorted = SourceMap::default();
+        read.into_iter().flat_map(SourceMap::names).for_each(|name| sorted.add_name(name));
+        self.list_files(true, &sorted);
     }
 
     pub(crate) fn failure(&self, failure: Failure) -> Status {
@@ -131,11 +134,6 @@ impl Report {
             }
         }
     }
-}
-
-/// Keeps a key or a file name from controlling a terminal, or from starting a command in a CI log.
-pub(crate) fn one_line(text: &str) -> String {
-    text.replace(char::is_control, " ")
 }
 
 /// The panic message may contain a secret, so only the location is shown.
@@ -165,6 +163,10 @@ pub(crate) enum Status {
 }
 
 impl Status {
+    pub(crate) const fn of_read(error: &ReadError) -> Self {
+        if matches!(error, ReadError::TooLarge(_)) { Self::Invalid } else { Self::Operational }
+    }
+
     /// The status is operational only if every error has one of these codes.
     pub(crate) fn of_errors(errors: &Diagnostics, operational: &[Code]) -> Self {
         let all = !errors.is_empty() && errors.iter().all(|e| operational.contains(&e.code));

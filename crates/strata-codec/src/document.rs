@@ -24,19 +24,19 @@ pub struct Document {
 impl Document {
     /// Adds a warning with this code if the file has more than one document.
     pub fn warn_of_later_documents(&mut self, code: Code, file: &SourceFile) {
-        if self.documents > 1 {
-            let at = yaml::second_document(file.text());
-            let message = format!(
-                "`{}` holds {} documents: only the first is read",
-                file.name(),
-                self.documents
-            );
-            self.warnings.push(
-                Diagnostic::warning(code, message)
-                    .at(file.span(at..at), "the second document starts here")
-                    .hint("remove the `---` to combine the documents"),
-            );
-        }
+        self.warnings.extend(self.later_documents_warning(code, file));
+    }
+
+    /// Returns the warning of [`Self::warn_of_later_documents`].
+    pub fn later_documents_warning(&self, code: Code, file: &SourceFile) -> Option<Diagnostic> {
+        let at = (self.documents > 1).then(|| yaml::second_document(file.text()))?;
+        let message =
+            format!("`{}` holds {} documents: only the first is read", file.name(), self.documents);
+        Some(
+            Diagnostic::warning(code, message)
+                .at(file.span(at..at), "the second document starts here")
+                .hint("remove the `---` to combine the documents"),
+        )
     }
 
     /// Locates the start of the second document and the first data after it, if there is any.

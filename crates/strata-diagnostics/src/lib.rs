@@ -19,6 +19,7 @@ mod report;
 mod source;
 #[cfg(feature = "terminal")]
 mod terminal;
+mod wording;
 
 pub use diagnostic::{Code, Diagnostic, Edit, Fix, Label, Severity};
 pub use diagnostics::{Diagnostics, Format};
@@ -27,3 +28,4 @@ pub use redact::{is_key_material, redact, redact_url};
 pub use report::Report;
 pub use source::{Location, SourceFile, SourceMap, Span};
 pub use strata_messages::{self as messages, Page};
+pub use wording::{count, one_line};

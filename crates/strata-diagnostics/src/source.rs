@@ -139,6 +139,12 @@ impl SourceMap {
         kept.chain(&*names_only).filter(|name| known.insert(*name)).cloned().collect()
     }
 
+    /// Returns the total length of the texts, in bytes.
+    pub fn size(&self) -> usize {
+        let files = self.files.read().unwrap_or_else(PoisonError::into_inner);
+        files.last().map_or(0, |file| file.end() as usize)
+    }
+
     /// Returns the file that contains an address.
     pub fn file_at(&self, address: u32) -> Option<Arc<SourceFile>> {
         let files = self.files.read().unwrap_or_else(PoisonError::into_inner);

@@ -56,7 +56,7 @@ impl<'t> Host<'t> {
 
     /// Removes and returns the warnings so far, deduplicated and sorted by location.
     pub fn take_warnings(&self) -> Report {
-        Report::new(self.warnings.borrow_mut().take(), &self.tree.sources)
+        Report::new(self.warnings.borrow_mut().take(), self.tree.sources())
     }
 
     /// Lists the keys of all layers in alphabetical order.
@@ -127,6 +127,6 @@ impl<'t> Host<'t> {
     }
 
     fn report<T>(&self, outcome: Outcome<T>) -> Result<T, Report> {
-        outcome.map_err(|errors| Report::new(errors, &self.tree.sources))
+        outcome.map_err(|errors| Report::new(errors, self.tree.sources()))
     }
 }

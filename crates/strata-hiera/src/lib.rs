@@ -18,6 +18,7 @@ mod lookup;
 mod lookup_options;
 mod scope;
 mod secret;
+mod store;
 mod tree;
 pub mod types;
 mod warnings;
@@ -40,6 +41,7 @@ pub use lookup::dotted_key::{LookupKey, Segment};
 pub use lookup::query::{Answer, FoundIn, Query};
 pub use scope::{MapScope, Scope};
 pub use secret::{DECRYPTED, reveal_decrypted};
+pub use store::Store;
 pub use tree::{Layout, Tree};
 
 pub use strata_diagnostics::messages::HIERA as PAGES;

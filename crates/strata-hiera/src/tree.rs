@@ -13,14 +13,15 @@ use strata_files::path::{PathExt as _, join, parent};
 use strata_files::{Decrypt, Entries, Files};
 use strata_value::Map;
 
-use crate::backends::data_file::{DataFile, read_document};
+use crate::backends::data_file::DataFile;
 use crate::backends::functions::{Format, Functions};
 use crate::config::{Config, is_quotable};
-use crate::error::{Kind, Outcome, error, file_error};
+use crate::error::{Kind, Outcome, code, error, file_error};
 use crate::hierarchy::Layer;
+use crate::index::Reader;
 use crate::lookup_options::entries::{KeyOptions, Patterns};
 use crate::types::Aliases;
-use crate::{Dialect, Facts, Host, MapScope, Settings, environment_name};
+use crate::{Dialect, Facts, Host, MapScope, Settings, Store, environment_name};
 
 /// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,11 +37,11 @@ pub struct Layout {
 
 /// A site's configuration and data, shared by all hosts and threads.
 ///
-/// Each file is read on first use and then cached. Create a new tree to pick up changes.
+/// Each file is read on first use and then kept in a [`Store`]. Create a new tree to pick up changes.
 pub struct Tree {
     pub(crate) layout: Layout,
     pub(crate) files: Arc<dyn Files>,
-    pub(crate) sources: Arc<SourceMap>,
+    store: Arc<Store>,
     pub(crate) dialect: Dialect,
     pub(crate) environment: Option<String>,
     pub(crate) functions: Functions,
@@ -55,7 +56,6 @@ pub struct Tree {
     aliases: OnceLock<Aliases>,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
     pub(crate) configs: RwLock<BTreeMap<String, Loaded<Config>>>,
-    data: RwLock<HashMap<(String, Format), Loaded<DataFile>>>,
     options: RwLock<Vec<(Map, Arc<KeyOptions>)>>,
     pub(crate) patterns: Patterns,
     modules: RwLock<HashMap<String, Option<String>>>,
@@ -97,7 +97,7 @@ impl Tree {
         Self {
             layout,
             files,
-            sources: Arc::default(),
+            store: Arc::default(),
             functions: Functions::new(),
             dialect: Dialect::default(),
             environment: None,
@@ -109,7 +109,6 @@ impl Tree {
             aliases: OnceLock::new(),
             directories: RwLock::default(),
             configs: RwLock::default(),
-            data: RwLock::default(),
             options: RwLock::default(),
             patterns: Patterns::default(),
             modules: RwLock::default(),
@@ -132,9 +131,32 @@ impl Tree {
 
     /// Registers files in a shared source map.
     #[must_use]
-    pub fn with_sources(mut self, sources: Arc<SourceMap>) -> Self {
-        self.sources = sources;
+    pub fn with_sources(self, sources: Arc<SourceMap>) -> Self {
+        self.with_store(Arc::new(Store::new(sources)))
+    }
+
+    /// Shares parsed files, and their source map, with other trees.
+    #[must_use]
+    pub fn with_store(mut self, store: Arc<Store>) -> Self {
+        self.store = store;
         self
+    }
+
+    /// Returns a tree with the same layout and settings for another version of the files.
+    #[must_use]
+    pub fn reopened(&self, files: Arc<dyn Files>, store: Arc<Store>) -> Self {
+        Self {
+            store,
+            dialect: self.dialect,
+            environment: self.environment.clone(),
+            functions: self.functions.clone(),
+            decrypt: self.decrypt.clone(),
+            assumed_missing: self.assumed_missing.clone(),
+            datadir: self.datadir.clone(),
+            is_checkout: self.is_checkout,
+            load_aliases: self.load_aliases,
+            ..Self::from_layout(self.layout.clone(), files)
+        }
     }
 
     /// Sets the custom backends.
@@ -165,7 +187,7 @@ impl Tree {
 
     /// The files read so far, for rendering diagnostics and resolving origins.
     pub fn sources(&self) -> &Arc<SourceMap> {
-        &self.sources
+        self.store.sources()
     }
 
     /// The locations of the layers.
@@ -176,6 +198,11 @@ impl Tree {
     /// The files that the tree reads from.
     pub fn files(&self) -> &dyn Files {
         &*self.files
+    }
+
+    /// Like [`Self::files`], to keep them.
+    pub fn shared_files(&self) -> Arc<dyn Files> {
+        Arc::clone(&self.files)
     }
 
     /// The dialect of [`Self::host`].
@@ -278,44 +305,45 @@ impl Tree {
     }
 
     fn read_config(&self, path: &str, layer: &Layer) -> Loaded<Config> {
-        let document = read_document(path, Format::Yaml, &*self.files, &self.sources)?;
-        match document {
-            Some((source, document)) => {
-                if is_quotable(&document.value) {
-                    source.show_values();
-                }
-                let start = strata_value::Origin::at(source.base());
-                let value = document.value.clone().at(document.value.origin().or(start));
-                let mut config = Config::read(path, &value, layer).map_err(|mut errors| {
-                    // A warning about ignored content may explain the errors.
-                    errors.extend(document.warnings.clone());
-                    errors
-                })?;
-                config.warnings.extend(document.warnings);
-                if self.is_checkout {
-                    self.relocate_datadirs(&mut config);
-                }
-                if let Some(directory) = self.datadir_of(layer) {
-                    config.replace_datadir(directory);
-                }
-                Ok(Some(Arc::new(config)))
-            }
-            None if *layer == Layer::Global => Ok(Some(Arc::new(Config::built_in(parent(path))))),
-            None => Ok(None),
+        let Some(file) = self.stored(path, Some(Format::Yaml)) else {
+            let is_built_in = *layer == Layer::Global;
+            return Ok(is_built_in.then(|| Arc::new(Config::built_in(parent(path)))));
+        };
+        let Some(document) = file.document().map_err(Clone::clone)? else { return Ok(None) };
+        if is_quotable(&document.value) {
+            file.source().show_values();
         }
+        let mut warnings = document.warnings.clone();
+        warnings.extend(document.later_documents_warning(code(Kind::Data), file.source()));
+        let start = strata_value::Origin::at(file.source().base());
+        let value = document.value.clone().at(document.value.origin().or(start));
+        let mut config = Config::read(path, &value, layer).map_err(|mut errors| {
+            // A warning about ignored content may explain the errors.
+            errors.extend(warnings.clone());
+            errors
+        })?;
+        config.warnings.extend(warnings);
+        if self.is_checkout {
+            self.relocate_datadirs(&mut config);
+        }
+        if let Some(directory) = self.datadir_of(layer) {
+            config.replace_datadir(directory);
+        }
+        Ok(Some(Arc::new(config)))
     }
 
-    pub(crate) fn data(&self, path: &str, format: Format) -> Loaded<DataFile> {
-        let key = (path.to_owned(), format);
-        let data = self.data.read().unwrap_or_else(PoisonError::into_inner);
-        if let Some(file) = data.get(&key) {
-            return file.clone();
-        }
-        drop(data);
-        let file = DataFile::read(path, format, &*self.files, &self.sources)
-            .map(|file| file.map(Arc::new));
-        let mut data = self.data.write().unwrap_or_else(PoisonError::into_inner);
-        data.entry(key).or_insert(file).clone()
+    /// Returns a file as a level with this reader sees it, or `None` if it does not exist.
+    pub fn data_file(&self, path: &str, reader: Option<Reader>) -> Option<Arc<DataFile>> {
+        self.stored(path, reader.map(Reader::format))
+    }
+
+    /// Makes lookups find a file under the path of a link to it, so that it is parsed only once.
+    pub fn link_data_file(&self, path: &str, file: &Arc<DataFile>) {
+        self.store.link(path, file);
+    }
+
+    pub(crate) fn stored(&self, path: &str, format: Option<Format>) -> Option<Arc<DataFile>> {
+        self.store.get(path, format, &*self.files)
     }
 
     /// Compiles `lookup_options` once for all hosts that share the same map.

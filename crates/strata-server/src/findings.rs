@@ -1,13 +1,12 @@
 //! The findings of `lint`, detached from the site that they were found in.
 
 use std::collections::HashSet;
-use std::sync::Arc;
 
 use strata_diagnostics::{
     Code, Diagnostic, Diagnostics, Format, Label, Report, Severity, SourceMap,
 };
+use strata_site::Location;
 use strata_site::lint::Rule;
-use strata_site::{DEFAULT_ENVIRONMENT, Location, Site};
 
 use crate::snapshot::Snapshot;
 
@@ -25,23 +24,16 @@ pub(crate) struct Finding {
 }
 
 /// Lints each tree with its own hosts. Errors come first.
-pub(crate) fn lint(Snapshot { checkout, fleet, .. }: &Snapshot) -> Vec<Finding> {
+pub(crate) fn lint(Snapshot { checkout, .. }: &Snapshot) -> Vec<Finding> {
+    let sites = match checkout.sites() {
+        Ok(sites) => sites,
+        Err(errors) => return Finding::of_report(&errors),
+    };
     let mut all = Vec::new();
-    for tree in fleet.trees() {
-        let environment = tree.environment().filter(|_| !checkout.environments.is_empty());
-        let hosts = checkout.all_hosts.iter().filter(|host| {
-            environment
-                .is_none_or(|it| it == host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT))
-        });
-        match (checkout.open)(environment, Arc::clone(&checkout.files)) {
-            Ok(tree) => {
-                let site = Site::new(tree, &hosts.cloned().collect::<Vec<_>>());
-                let report = site.lint(&checkout.lint);
-                let found = report.findings.iter().chain(report.notices.iter());
-                all.extend(found.map(|it| Finding::new(it, site.sources())));
-            }
-            Err(errors) => all.extend(Finding::of_report(&errors)),
-        }
+    for site in sites {
+        let report = site.lint(&checkout.lint);
+        let found = report.findings.iter().chain(report.notices.iter());
+        all.extend(found.map(|it| Finding::new(it, site.sources())));
     }
     // Environments share the global layer and some modules.
     let mut seen = HashSet::new();

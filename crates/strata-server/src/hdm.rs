@@ -3,7 +3,6 @@
 //! Foreman's plug-in asks for the keys of a node, and shows a key's value in each file.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use strata_hiera::index::{LOOKUP_OPTIONS, Section};
 use strata_hiera::{Layer, LookupKey};
@@ -37,7 +36,7 @@ pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Prob
     let host = in_environment.map_or_else(|| site.host(node), Ok)?;
     let moved = environment.filter(|name| *name != site.environment(host));
     let moved = moved.map(|name| in_other_environment(site, host, name)).transpose()?;
-    let (fleet, host) = moved.as_ref().map_or((&site.fleet, host), |fleet| (fleet, 0));
+    let (fleet, host) = moved.as_ref().map_or((&*site.fleet, host), |fleet| (fleet, 0));
     // HDM fails too if a file is broken, rather than leave out its keys.
     if let Some(error) = fleet.failure(host) {
         let (status, hint) = (http::StatusCode::INTERNAL_SERVER_ERROR, error.hint.as_deref());
@@ -80,8 +79,7 @@ fn in_other_environment(site: &Snapshot, host: HostId, name: &str) -> Result<Fle
     if !environments(site).contains(name) {
         return Err(Problem::not_found("environment", name, None));
     }
-    let tree = (site.checkout.open)(Some(name), Arc::clone(&site.checkout.files))?;
-    Ok(Fleet::new(tree, &[site.fleet.hosts()[host as usize].clone()].into()))
+    Ok(site.checkout.fleet_in(name, site.fleet.hosts()[host as usize].clone())?)
 }
 
 /// `lookup_options` comes first, and the others follow in alphabetical order.

@@ -28,7 +28,6 @@ mod access;
 mod address;
 mod assets;
 mod background;
-mod checkout;
 mod connection;
 mod explorer;
 mod findings;
@@ -43,15 +42,13 @@ mod revisions;
 mod snapshot;
 mod socket;
 mod views;
-mod watch;
 
 pub use access::Access;
 pub use address::{Address, Route};
-pub use checkout::Checkout;
 pub use connection::listen;
 pub use explorer::Explorer;
 pub use response::Response;
-pub use watch::Watcher;
+pub use strata_workspace::{Checkout, Watcher};
 
 /// As much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;

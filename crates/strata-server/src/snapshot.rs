@@ -8,7 +8,7 @@ use std::sync::atomic::AtomicBool;
 use strata_diagnostics::{Report, did_you_mean};
 use strata_hiera::{Layer, LookupKey};
 use strata_site::diff::Diff;
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, Row, host_name, parallel};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, Row, host_name};
 use strata_sources::History;
 use strata_value::{Key, Value};
 
@@ -30,7 +30,7 @@ type RowsQuestion = (String, Option<Value>, Vec<HostId>);
 
 pub(crate) struct Snapshot {
     pub checkout: Checkout,
-    pub fleet: Fleet,
+    pub fleet: Arc<Fleet>,
     /// For each host, its name in addresses.
     pub names: Vec<String>,
     ids: HashMap<String, HostId>,
@@ -50,14 +50,14 @@ pub(crate) struct Snapshot {
 impl Snapshot {
     /// Fails if `hiera.yaml` is invalid, which leaves nothing to show.
     pub(crate) fn new(checkout: Checkout) -> Result<Self, Report> {
-        let fleet = checkout.fleet(&checkout.files)?;
+        let fleet = checkout.fleet()?;
         for tree in fleet.trees() {
             let report = |errors| Report::new(errors, tree.sources());
             tree.levels(&Layer::Global).and(tree.levels(&Layer::Environment)).map_err(report)?;
         }
         let keys: Vec<_> = fleet.keys().into_iter().map(str::to_owned).collect();
         // This reads the Puppet code, which the first page would otherwise wait for.
-        parallel::map(&keys, |key| fleet.is_secret(&LookupKey::root_only(key)));
+        fleet.is_secret(&LookupKey::root_only(""));
         let names = names(&checkout);
         Ok(Self {
             environments: (0..names.len() as HostId)

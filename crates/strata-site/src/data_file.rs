@@ -1,32 +1,36 @@
-//! One data file, parsed and scanned for tokens and options.
+//! A file of the store, with its role in one hierarchy.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use strata_codec::Document;
 use strata_codec::yaml::Outline;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
-use strata_hiera::index::{LOOKUP_OPTIONS, Level, OptionsEntry, Reader, Tokens};
-use strata_hiera::{Dialect, Kind, Layer, Tree, code};
-use strata_value::{Entry, Map};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, Span};
+use strata_hiera::index::{self, LOOKUP_OPTIONS, Level, OptionsEntry, Reader, Tokens};
+use strata_hiera::{Kind, Layer, Tree, code};
+use strata_value::{Entry, Map, Origin};
 
 pub(crate) type FileId = usize;
 
+/// Clones share everything that is large.
+#[derive(Clone)]
 pub(crate) struct DataFile {
+    /// `None` if the file vanished after it was listed.
+    pub stored: Option<Arc<index::DataFile>>,
     /// Empty if the file cannot be read or decoded.
     pub text: Arc<SourceFile>,
     pub layer: Layer,
     /// `None` if Strata cannot run the level's function.
     pub reader: Option<Reader>,
-    /// `None` if the file was not parsed.
-    pub document: Option<Document>,
+    /// Whether the file is empty or a map, or lookups at least treat it as empty.
+    is_parsed: bool,
     /// Made on first use, since only files with findings need it.
-    pub outline: OnceLock<Outline>,
+    pub outline: Arc<OnceLock<Outline>>,
     /// The top-level keys. Empty unless the document is a map.
     pub map: Map,
     /// For each entry of `map`.
-    pub tokens: Vec<Tokens>,
-    pub options: Vec<OptionsEntry>,
+    pub tokens: Arc<[Tokens]>,
+    pub options: Arc<[OptionsEntry]>,
     /// Errors here make every lookup in the layer fail for the file's hosts.
     pub diagnostics: Diagnostics,
     /// Whether all of its values are secrets, because a filter of git decrypted it.
@@ -34,36 +38,45 @@ pub(crate) struct DataFile {
     /// Whether some host reads the file, or may do so.
     pub is_read: bool,
     /// The names in a file that was not parsed: the keys it may have or refer to.
-    pub words: BTreeSet<String>,
+    pub words: Arc<BTreeSet<String>>,
 }
 
 impl DataFile {
     pub(crate) fn read(tree: &Tree, path: &str, level: &Level) -> Self {
-        let text = read_text(tree, path);
+        let stored = tree.data_file(path, level.reader());
+        let text = match &stored {
+            Some(stored) => Arc::clone(stored.source()),
+            None => tree.sources().add(path, "".into()),
+        };
         let mut file = Self {
-            text: tree.sources().add(path, text.clone().unwrap_or_default()),
+            stored: stored.clone(),
+            text,
             layer: level.layer().clone(),
             reader: level.reader(),
-            document: None,
-            outline: OnceLock::new(),
+            is_parsed: false,
+            outline: Arc::default(),
             map: Map::default(),
-            tokens: Vec::new(),
-            options: Vec::new(),
+            tokens: Arc::default(),
+            options: Arc::default(),
             diagnostics: Diagnostics::new(),
             is_secret: tree.files().is_secret(path),
             is_read: false,
-            words: BTreeSet::new(),
+            words: Arc::default(),
         };
-        file.text.hide_values();
-        if let Some(reader) = file.reader
-            && let Err(errors) = text.and_then(|_| file.parse(tree, reader))
+        if let Some(stored) = stored.filter(|_| file.reader.is_some())
+            && let Err(errors) = file.fill(tree, &stored)
         {
             file.diagnostics.extend(located(errors, &file.text));
         }
-        if file.document.is_none() {
-            file.words = words(file.text.text()).map(str::to_owned).collect();
+        if !file.is_parsed {
+            file.words = Arc::new(words(file.text.text()).map(str::to_owned).collect());
         }
         file
+    }
+
+    /// Returns `None` if the file was not parsed.
+    pub(crate) fn document(&self) -> Option<&Document> {
+        self.stored.as_ref().filter(|_| self.is_parsed)?.document().ok()?
     }
 
     /// Lists the top-level entries that lookups can find, with their positions in `map`.
@@ -84,7 +97,7 @@ impl DataFile {
 
     /// Whether a key may be in a file that was not parsed.
     pub(crate) fn may_hide(&self, key: &str) -> bool {
-        self.document.is_none()
+        self.document().is_none()
             && (self.text.text().is_empty() || words(key).all(|word| self.words.contains(word)))
     }
 
@@ -94,13 +107,13 @@ impl DataFile {
     }
 
     pub(crate) fn is_one_string(&self) -> bool {
-        self.document.as_ref().is_some_and(|document| document.value.as_str().is_some())
+        self.document().is_some_and(|document| document.value.as_str().is_some())
     }
 
     /// Whether nothing can be told about its keys and tokens, as with a file that is still encrypted.
     pub(crate) fn is_opaque(&self) -> bool {
         let text = self.text.text();
-        let is_binary = self.document.is_none() && (text.is_empty() || text.contains('\0'));
+        let is_binary = self.document().is_none() && (text.is_empty() || text.contains('\0'));
         self.reader.is_some() && is_binary || self.is_one_string()
     }
 
@@ -122,38 +135,25 @@ impl DataFile {
         self.diagnostics.has_errors() && (self.may_hide(LOOKUP_OPTIONS) || !self.map.is_empty())
     }
 
-    fn parse(&mut self, tree: &Tree, reader: Reader) -> Result<(), Diagnostics> {
-        let document = reader.parse(&self.text)?;
-        let is_yaml = matches!(reader, Reader::Yaml | Reader::Eyaml);
-        match document.value.as_map() {
-            Some(map) => self.map = map.clone(),
-            None if is_yaml
-                && (document.value.is_null() || document.value.as_bool() == Some(false)) => {}
-            None if is_yaml && tree.dialect() != Dialect::Puppet8 => {
-                let error = self
-                    .not_a_map(&document)
-                    .note("Puppet 7 treats it as empty, and Puppet 8 fails");
-                self.diagnostics.push(Diagnostic { severity: Severity::Warning, ..error });
+    fn fill(&mut self, tree: &Tree, stored: &index::DataFile) -> Result<(), Diagnostics> {
+        stored.document().map_err(Clone::clone)?;
+        if let Some(diagnostic) = stored.not_a_map(tree.dialect()) {
+            if diagnostic.severity == Severity::Error {
+                return Err(diagnostic.into());
             }
-            None => return Err(self.not_a_map(&document).into()),
+            self.diagnostics.push(diagnostic);
         }
-        self.document = Some(document);
-        self.tokens = self.map.iter().map(|entry| tree.tokens(&entry.value)).collect();
-        if let Some(options) = self.map.entry(LOOKUP_OPTIONS.into()) {
-            self.options = tree.options_entries(options, &self.layer)?;
-        }
+        self.is_parsed = true;
+        self.map = stored.map().clone();
+        self.tokens = stored.tokens(tree);
+        self.options = stored.options(tree, &self.layer)?;
         Ok(())
     }
+}
 
-    fn not_a_map(&self, document: &Document) -> Diagnostic {
-        let hint = document.mapping_hint(&self.text);
-        Diagnostic::error(
-            code(Kind::Data),
-            format!("the file contains {}, not a map", document.value.kind_phrase()),
-        )
-        .at(crate::lint::span(document.value.origin()), "")
-        .hint(hint.as_deref().unwrap_or("write keys and values, for example `key: value`"))
-    }
+/// Returns the location at which a value or a key starts.
+pub(crate) fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
 }
 
 /// Splits text into anything that could be a key.

@@ -9,7 +9,7 @@ use hashbrown::HashMap;
 use strata_hiera::{Facts, MapScope, Scope, Tree};
 use strata_value::Value;
 
-use crate::code::Code;
+use crate::code::LazyCode;
 use crate::parallel;
 
 /// The position of a host among the facts given to [`Site::new`](crate::Site::new).
@@ -36,7 +36,17 @@ const FROM_SERVER: [&str; 13] = [
     "calling_module",
 ];
 
+/// What to make of a variable or a file that is missing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Assume {
+    /// It is empty, as for `strata lookup`.
+    Complete,
+    /// It is unknown if code, a classifier or another checkout may have it. Findings need this.
+    OnlyProven,
+}
+
 pub(crate) struct Hosts {
+    pub assume: Assume,
     by_id: Vec<Host>,
     pub all: Arc<[HostId]>,
     columns: Columns,
@@ -55,8 +65,8 @@ pub(crate) struct Host {
     scope: Option<MapScope>,
     has_certificate: bool,
     has_environment: bool,
-    /// The code that may set variables. Without it, a variable that the facts lack is undefined.
-    code: Option<Arc<Code>>,
+    /// The code that may set variables. `None` with [`Assume::Complete`].
+    code: Option<LazyCode>,
 }
 
 /// Hosts with equal readings get the same result from a token.
@@ -70,21 +80,22 @@ enum Reading {
 }
 
 impl Hosts {
-    pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: Option<&Arc<Code>>) -> Self {
+    pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: &LazyCode, assume: Assume) -> Self {
         let host = |facts: &Facts| Host {
             name: facts.name.clone(),
             scope: Some(tree.scope(facts)),
             has_certificate: facts.trusted.is_some()
                 || facts.values.get("trusted".into()).is_some(),
             has_environment: facts.environment.is_some() || tree.environment().is_some(),
-            code: code.cloned(),
+            code: (assume == Assume::OnlyProven).then(|| code.clone()),
         };
         let hosts = if facts.is_empty() {
             vec![Host { scope: None, ..host(&Facts::default()) }]
         } else {
-            parallel::map(facts, |facts| host(facts))
+            parallel::map_cheap(facts, |facts| host(facts))
         };
         Self {
+            assume,
             all: (0..hosts.len() as HostId).collect(),
             by_id: hosts,
             columns: Columns::default(),
@@ -97,11 +108,6 @@ impl Hosts {
 
     pub(crate) fn have_facts(&self) -> bool {
         self[0].scope.is_some()
-    }
-
-    /// Whether the facts and files are taken as complete, as `strata lookup` takes them.
-    pub(crate) fn are_complete(&self) -> bool {
-        self[0].code.is_none()
     }
 
     /// Whether every host is known to lack a variable.

@@ -17,7 +17,7 @@ use crate::{HostId, Site, parallel};
 pub(crate) struct Keys {
     /// The keys that some host has or may have, in alphabetical order.
     pub all: Vec<IndexedKey>,
-    positions: HashMap<Key, usize>,
+    pub positions: HashMap<Key, usize>,
     /// The sources whose keys are unknown.
     pub opaque: Vec<SourceId>,
     exact_options: HashMap<Key, Vec<Link>>,
@@ -71,8 +71,8 @@ impl Keys {
     pub(crate) fn new(hierarchy: &Hierarchy) -> Self {
         let mut keys = Self::default();
         let mut values: HashMap<&str, Vec<Link>> = HashMap::new();
-        for (id, source) in (0..).zip(&hierarchy.sources) {
-            if source.file.is_none_or(|file| hierarchy.files[file].document.is_none()) {
+        for (id, source) in (0..).zip(hierarchy.sources.iter()) {
+            if source.file.is_none_or(|file| hierarchy.files[file].document().is_none()) {
                 keys.opaque.push(id);
             }
             let Some(file) = source.file else { continue };
@@ -95,8 +95,9 @@ impl Keys {
         }
         let mut values: Vec<_> = values.into_iter().collect();
         values.sort_unstable_by_key(|(name, _)| *name);
-        keys.all =
-            parallel::map(&values, |(name, values)| keys.index(hierarchy, name, values.clone()));
+        keys.all = parallel::map_cheap(&values, |(name, values)| {
+            keys.index(hierarchy, name, values.clone())
+        });
         keys.positions = keys.all.iter().map(|key| key.name.root()).zip(0..).collect();
         keys
     }
@@ -180,6 +181,18 @@ impl Site {
     /// Whether the entry is known, and the hosts of its source read it for sure.
     pub(crate) fn is_certain(&self, link: Link) -> bool {
         link.entry.is_some() && self.hierarchy.source(link.source).slot.is_certain
+    }
+
+    pub(crate) fn is_read_by_all(&self, link: Link) -> bool {
+        self.hierarchy.source(link.source).hosts.len() == self.hosts.all.len()
+    }
+
+    /// Lists where a key is written, in search order.
+    pub(crate) fn definitions<'s>(
+        &'s self,
+        key: &'s IndexedKey,
+    ) -> impl Iterator<Item = Definition<'s>> {
+        key.values.iter().filter_map(|link| self.definition(*link))
     }
 
     pub(crate) fn inputs(&self, key: &IndexedKey) -> Inputs<'_> {

@@ -30,8 +30,8 @@
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
+mod builder;
 mod code;
-mod cohort;
 mod data_file;
 pub mod diff;
 mod fleet;
@@ -40,16 +40,18 @@ mod hosts;
 mod keys;
 pub mod lint;
 pub mod parallel;
+mod question;
 pub mod records;
+pub mod secrets;
 mod select;
 mod site;
 pub mod test;
 
+pub use builder::Builder;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
-pub use fleet::{
-    Ciphertext, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State,
-};
+pub use fleet::{Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State};
 pub use hosts::HostId;
+pub use secrets::marks::Ciphertext;
 pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name};
 pub use site::{Answer, Site};
 pub use strata_hiera::index::Outcome;

@@ -26,6 +26,15 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
     results.into_iter().filter_map(take).collect()
 }
 
+/// Like [`map`], for work so cheap that a few items are done before a thread would have started.
+pub(crate) fn map_cheap<'a, T: Sync, R: Send>(
+    items: &'a [T],
+    work: impl Fn(&'a T) -> R + Sync,
+) -> Vec<R> {
+    const FEW: usize = 32;
+    if items.len() <= FEW { items.iter().map(work).collect() } else { map(items, work) }
+}
+
 /// Each call has its own workers, for two reasons. A page of the explorer never queues behind `lint`.
 /// And the allocator keeps the memory that a thread once used until that thread ends.
 ///

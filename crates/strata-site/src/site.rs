@@ -1,23 +1,30 @@
 //! [`Site`] and its public questions.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::SourceMap;
+use strata_files::Files;
 use strata_hiera::index::Outcome;
-use strata_hiera::{Facts, LookupKey, Tree};
+use strata_hiera::{Facts, LookupKey, Store, Tree};
 
-use crate::code::Code;
-use crate::hierarchy::Hierarchy;
-use crate::hosts::{HostId, Hosts};
+use crate::Builder;
+use crate::code::LazyCode;
+use crate::hierarchy::{Hierarchy, Reach};
+use crate::hosts::{Assume, HostId, Hosts};
 use crate::keys::Keys;
+use crate::question::{self, Question};
+use crate::secrets::Verdicts;
 
 /// A tree, its Puppet code and its hosts, read and indexed. It can be shared between threads.
 pub struct Site {
     pub(crate) tree: Tree,
-    pub(crate) code: Arc<Code>,
-    pub(crate) hosts: Hosts,
+    pub(crate) code: LazyCode,
+    pub(crate) hosts: Arc<Hosts>,
     pub(crate) hierarchy: Hierarchy,
     pub(crate) keys: Keys,
+    pub(crate) verdicts: Verdicts,
+    pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
 }
 
 /// The result of a lookup for some hosts.
@@ -26,7 +33,7 @@ pub struct Site {
 pub struct Answer {
     /// The hosts, in ascending order.
     pub hosts: Vec<HostId>,
-    /// Their result. Values carry their origins. Encrypted strings stay encrypted.
+    /// Their result. Values carry their origins, and the marks of a plain lookup. Encrypted strings stay encrypted.
     pub outcome: Outcome,
 }
 
@@ -35,22 +42,61 @@ impl Site {
     ///
     /// A site without facts has one host, whose variables are all unknown.
     pub fn new(tree: Tree, facts: &[Facts]) -> Self {
-        let tree = tree.in_checkout();
-        let code = Arc::new(Code::read(&tree));
-        Self::index(tree, &Vec::from_iter(facts), Some(code))
+        Builder::default().site(tree, facts)
     }
 
-    /// Without code, the facts and files are taken as complete: a missing file or variable is empty.
-    pub(crate) fn index(tree: Tree, facts: &[&Facts], code: Option<Arc<Code>>) -> Self {
-        let hosts = Hosts::new(&tree, facts, code.as_ref());
-        let hierarchy = Hierarchy::new(&tree, &hosts);
+    pub(crate) fn index(
+        tree: Tree,
+        facts: &[&Facts],
+        code: LazyCode,
+        assume: Assume,
+        reach: Reach,
+    ) -> Self {
+        let hosts = Hosts::new(&tree, facts, &code, assume);
+        let hierarchy = Hierarchy::new(&tree, &hosts, reach);
+        Self::of_hierarchy(tree, code, Arc::new(hosts), hierarchy)
+    }
+
+    /// Lists the paths by which the site reads the data file with this [identity](strata_files::Files::identity).
+    pub fn paths_of(&self, identity: &str) -> Vec<&str> {
+        self.hierarchy.paths_of(identity)
+    }
+
+    /// Returns the site after the content of some data files has changed, and nothing else.
+    ///
+    /// It keeps the table of hosts and files. `paths` come from [`Self::paths_of`], and `store` is the
+    /// old one [without](Store::without) them.
+    #[must_use]
+    pub fn with_files_read_again(
+        &self,
+        paths: &[String],
+        files: &Arc<dyn Files>,
+        store: &Arc<Store>,
+    ) -> Self {
+        let tree = self.tree.reopened(Arc::clone(files), Arc::clone(store));
+        let hierarchy = self.hierarchy.with_files_read_again(&tree, paths);
+        Self::of_hierarchy(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy)
+    }
+
+    fn of_hierarchy(tree: Tree, code: LazyCode, hosts: Arc<Hosts>, hierarchy: Hierarchy) -> Self {
         let keys = Keys::new(&hierarchy);
-        Self { tree, code: code.unwrap_or_default(), hosts, hierarchy, keys }
+        let verdicts = Verdicts::new(&keys);
+        let missing_modules = OnceLock::new();
+        let mut site = Self { tree, code, hosts, hierarchy, keys, verdicts, missing_modules };
+        if site.hosts.assume == Assume::Complete {
+            site.hierarchy.failures.extend(question::failures_of_options(&site));
+        }
+        site
     }
 
     /// The files that were read, for rendering diagnostics and resolving origins.
     pub fn sources(&self) -> &Arc<SourceMap> {
         self.tree.sources()
+    }
+
+    /// Lists the data files that some level can name. Unlike [`Self::sources`], no other site adds to them.
+    pub fn files(&self) -> impl Iterator<Item = &str> {
+        self.hierarchy.files.iter().map(|file| file.text.name())
     }
 
     /// Lists the root keys that some host has or may have, in alphabetical order.
@@ -62,27 +108,9 @@ impl Site {
     ///
     /// Hosts share an answer if they reach it the same way, so two answers may have equal values.
     pub fn answers(&self, key: &LookupKey) -> Vec<Answer> {
-        let indexed = self.key(key.root());
-        let inputs = self.inputs(&indexed);
-        let failures: Vec<_> =
-            self.hierarchy.failures.iter().filter(|failure| failure.affects(key)).collect();
-        let mut answers = Vec::new();
-        for cohort in
-            self.cohorts(&indexed, &inputs, failures.iter().map(|failure| &*failure.hosts))
-        {
-            if let Some(failure) = failures.iter().find(|failure| failure.has(cohort.hosts[0])) {
-                answers.push(Answer {
-                    hosts: cohort.hosts.to_vec(),
-                    outcome: Outcome::Failed(failure.errors.clone()),
-                });
-                continue;
-            }
-            answers.extend(cohort.variants().iter().map(|hosts| {
-                let resolved =
-                    self.tree.resolve(key, None, &self.hosts[hosts[0]], &self.view(hosts[0]));
-                Answer { hosts: hosts.clone(), outcome: resolved.outcome }
-            }));
-        }
-        answers
+        let question = Question::new(self, key, None);
+        let answer =
+            |hosts: Vec<HostId>| Answer { outcome: question.plain_outcome(hosts[0]), hosts };
+        question.groups().into_iter().map(answer).collect()
     }
 }

@@ -7,14 +7,14 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::{self as manifest, Explanation};
+use strata_workspace::Settings;
+use strata_workspace::hosts::is_fleet;
 
 use crate::configuration::{Fleet, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
-use crate::hosts::is_fleet;
 use crate::interrupt;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-use crate::site::Site;
 
 /// Check a configuration and its layers for one or more hosts
 ///
@@ -63,7 +63,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         let (one, is_selected) =
             (self.explain_inputs.then_some("--explain-inputs"), self.host.is_selected());
         self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;

@@ -8,12 +8,13 @@ use strata_facts::with_facter_names;
 use strata_files::path::PathExt as _;
 use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Key, Value};
+use strata_workspace::hosts::{self, HostFile, Reader, hiera_facts, is_one_host};
+use strata_workspace::{Select, Settings};
 
 use super::HostArgs;
-use crate::hosts::{self, FactOptions, HostFile, Reader, hiera_facts, is_one_host, the_one};
+use crate::hosts::FactOptions;
 use crate::input;
 use crate::report::Status;
-use crate::site::Site;
 
 /// Facter's names for a host, best first. `strata facts` is read with the same names.
 const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname", "hostname"];
@@ -27,7 +28,7 @@ pub(crate) struct Host {
 
 /// Facts in a directory are read on demand, to save memory.
 enum Facts {
-    Read { source: String, host: hosts::Host },
+    Read { source: String, host: strata_facts::Host },
     In(HostFile),
 }
 
@@ -38,7 +39,7 @@ impl HostArgs {
     /// that needs a single host, if any.
     pub(crate) fn in_site(
         mut self,
-        site: &Site,
+        site: &Settings,
         one: Option<&'static str>,
         wants_all: impl Fn(&Path) -> bool,
     ) -> Result<Self, Diagnostics> {
@@ -51,10 +52,10 @@ impl HostArgs {
             let is_fleet = one.is_none() && wants_all(&facts);
             *if is_fleet { &mut self.from.hosts } else { &mut self.from.facts } = Some(facts);
         }
-        if self.select.is_broad() {
+        if self.select().is_broad() {
             // With no hosts to select from, `--node` names the only one.
-            self.select.is_literal = self.from.facts.as_deref().is_some_and(is_one_host);
-            if one.is_none() && !self.select.is_literal {
+            self.is_literal = self.from.facts.as_deref().is_some_and(is_one_host);
+            if one.is_none() && !self.is_literal {
                 self.from.hosts = self.from.hosts.take().or_else(|| self.from.facts.take());
             }
         }
@@ -62,22 +63,27 @@ impl HostArgs {
         Ok(self)
     }
 
+    fn select(&self) -> Select {
+        let mut select = self.select.plain();
+        select.is_literal = self.is_literal;
+        select
+    }
+
     pub(crate) fn is_selected(&self) -> bool {
-        self.select.is_given()
+        self.select().is_given()
     }
 
     pub(crate) fn one(&self, facts: &Path, sources: &SourceMap) -> Result<Host, Failure> {
         let only = || {
-            let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
+            let host = reader(sources).one(facts, self.select().name(), &mut Diagnostics::new());
             Ok(self.host(host.map_err(failure)?, facts))
         };
-        if !self.select.is_broad() {
+        if !self.select().is_broad() {
             return only();
         }
-        let hosts =
-            if self.select.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
+        let hosts = if self.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
         let option = self.single_host_option.unwrap_or("--facts");
-        the_one(self.selected(hosts, sources)?, option).map_err(failure)
+        Select::the_one(self.selected(hosts, sources)?, option).map_err(failure)
     }
 
     /// Returns the selected hosts of a directory or an inventory file.
@@ -86,7 +92,7 @@ impl HostArgs {
     }
 
     fn selected(&self, hosts: Vec<Host>, sources: &SourceMap) -> Result<Vec<Host>, Failure> {
-        let selection = self.select.compile(sources).map_err(failure)?;
+        let selection = self.select().compile(sources).map_err(failure)?;
         let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
         let facts = |at: usize| {
             Some(hiera_facts(hosts[at].read(reader(sources).without_locations()).ok()?.1))
@@ -107,14 +113,14 @@ impl HostArgs {
             return Ok(hosts::files(from).map_err(failure)?.into_iter().map(host).collect());
         }
         let all = reader(sources).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
-        let host = |host: &hosts::Host| match &host.name {
+        let host = |host: &strata_facts::Host| match &host.name {
             Some(name) if is_file_name(name) => Ok(self.host(host.clone(), from)),
             _ => Err(failure(nameless(&input::name(from)).into())),
         };
         all.all().iter().map(host).collect()
     }
 
-    fn host(&self, host: hosts::Host, from: &Path) -> Host {
+    fn host(&self, host: strata_facts::Host, from: &Path) -> Host {
         let name = host.name.clone().unwrap_or_default();
         Host {
             name,
@@ -153,7 +159,7 @@ impl Host {
     }
 
     /// Returns the name of the facts file, and the host with `--fact` applied.
-    fn read(&self, reader: Reader<'_>) -> Result<(String, hosts::Host), Diagnostics> {
+    fn read(&self, reader: Reader<'_>) -> Result<(String, strata_facts::Host), Diagnostics> {
         let (source, host) = match &self.facts {
             Facts::Read { source, host } => (source.clone(), host.clone()),
             Facts::In(file) => {
@@ -161,7 +167,7 @@ impl Host {
             }
         };
         let facts = self.given.over(with_facter_names(&host.facts))?;
-        Ok((source, hosts::Host { facts, ..host }))
+        Ok((source, strata_facts::Host { facts, ..host }))
     }
 }
 

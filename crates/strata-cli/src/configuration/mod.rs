@@ -37,6 +37,9 @@ pub(crate) struct HostArgs {
     pub(crate) from: HostSource,
     #[command(flatten)]
     select: SelectOptions,
+    /// Whether a lone `--node` is a name even if it looks like a glob.
+    #[arg(skip)]
+    is_literal: bool,
     #[command(flatten)]
     given: FactOptions,
     #[arg(skip)]

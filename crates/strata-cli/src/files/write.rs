@@ -63,3 +63,20 @@ fn check_writable(draft: &Draft<'_>) -> Result<(), PublishError> {
     let is_same = fs::read(draft.name).map_err(failed)? == draft.old;
     if is_same { Ok(()) } else { Err(PublishError::Changed { path: draft.name.into() }) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_edit_saved_during_the_run_stops_all_writing() {
+        let directory = tempfile::tempdir().unwrap();
+        let names = ["a", "b"].map(|name| directory.path().join(name).display().to_string());
+        fs::write(&names[0], "old").unwrap();
+        fs::write(&names[1], "saved").unwrap();
+        let drafts = names.each_ref().map(|name| Draft { name, old: b"old", new: b"fixed" });
+        let errors = replace_all(&drafts, "site-fix", "it").unwrap_err();
+        assert!(errors.iter().any(|error| error.message.ends_with("it changed during the run")));
+        assert_eq!(names.map(|name| fs::read_to_string(name).unwrap()), ["old", "saved"]);
+    }
+}

@@ -1,5 +1,6 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
+pub(crate) use strata_diagnostics::count;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
 use strata_value::Value;
@@ -86,10 +87,6 @@ impl Brief<'_> {
             None => text.to_owned(),
         }
     }
-}
-
-pub(crate) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 fn text(value: &Value) -> String {

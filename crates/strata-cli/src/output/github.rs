@@ -1,7 +1,7 @@
 //! Annotations: "Setting an error message" in GitHub's "Workflow commands for GitHub Actions".
 
+use crate::output::place::Place;
 use crate::report::one_line;
-use crate::repository::Place;
 
 /// `level` is `error`, `warning` or `notice`.
 pub(crate) fn annotation(level: &str, title: &str, place: Option<Place>, message: &str) -> String {

@@ -2,8 +2,8 @@
 
 use strata_diagnostics::Diagnostic;
 
+use crate::output::place::Place;
 use crate::report::one_line;
-use crate::repository::Place;
 
 pub(crate) struct Case {
     pub(crate) class: String,

@@ -6,6 +6,7 @@ mod json;
 pub(crate) mod junit;
 mod notation;
 mod number;
+pub(crate) mod place;
 mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};

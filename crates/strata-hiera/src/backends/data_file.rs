@@ -3,37 +3,35 @@
 //! Each file is parsed once and shared by all hosts. Each value is scanned once for tokens and
 //! unsupported types, so a lookup can share a plain value without walking or copying it.
 
-use std::sync::Arc;
+use std::fmt;
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::{Arc, OnceLock};
 
-use strata_codec::{Limits, decode, hocon, json, yaml};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_codec::{Document, Limits, decode, hocon, json, yaml};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_value::{CapsuleData, Entry, Key, KeyName, Kind as ValueKind, Map, Value};
 
 use crate::backends::functions::Format;
 use crate::error::{Kind, Outcome, code, error, file_error, span};
+use crate::index::{LOOKUP_OPTIONS, OptionsEntry, Tokens};
+use crate::{Dialect, Layer, Tree};
 
-#[derive(Debug)]
-pub(crate) struct DataFile {
+/// One version of a file in a [`Store`](crate::Store). Get it from [`Tree::data_file`].
+pub struct DataFile {
+    source: Arc<SourceFile>,
+    pub(crate) format: Option<Format>,
+    /// `Ok(None)` for a file without a format.
+    document: Outcome<Option<Document>>,
     /// Empty if the document is not a map.
-    pub map: Map,
-    pub content: Content,
-    pub warnings: Diagnostics,
+    pub(crate) map: Map,
+    /// The warnings that a lookup gives about the file.
+    pub(crate) warnings: Diagnostics,
     /// Flags for each entry's value, computed on first use.
     flags: Box<[AtomicU8]>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Content {
-    Map,
-    /// An empty document, null or false. These count as an empty map.
-    Empty,
-    Other {
-        found: String,
-        at: Span,
-        hint: Option<String>,
-    },
+    tokens: OnceLock<Arc<[Tokens]>>,
+    /// As the first layer that asked reads them.
+    options: OnceLock<(Layer, Outcome<Arc<[OptionsEntry]>>)>,
 }
 
 const KNOWN: u8 = 1;
@@ -44,28 +42,79 @@ impl DataFile {
     /// Returns `None` if the file does not exist.
     pub(crate) fn read(
         path: &str,
-        format: Format,
+        format: Option<Format>,
         files: &dyn Files,
         sources: &SourceMap,
-    ) -> Outcome<Option<Self>> {
-        let Some((source, document)) = read_document(path, format, files, sources)? else {
-            return Ok(None);
+    ) -> Option<Self> {
+        let text = match files.read(path, u64::MAX) {
+            Ok(contents) => decode(path, contents?.into_vec()).map_err(Diagnostics::from),
+            Err(failure) => Err(file_error(Kind::Io, failure).into()),
         };
-        let value = &document.value;
-        let (map, content) = match value.kind() {
-            ValueKind::Map(map) => (map.clone(), Content::Map),
-            ValueKind::Null | ValueKind::Bool(false) if format == Format::Yaml => {
-                (Map::default(), Content::Empty)
-            }
-            _ => {
-                let (at, hint) = (span(value.origin()), document.mapping_hint(&source));
-                (Map::default(), Content::Other { found: value.kind_phrase(), at, hint })
-            }
-        };
+        let source = sources.add(path, text.clone().unwrap_or_default());
+        source.hide_values();
+        let document = text.and_then(|_| format.map(|format| parse(&source, format)).transpose());
+
+        let (mut map, mut warnings) = (Map::default(), Diagnostics::new());
+        if let Ok(Some(document)) = &document {
+            map = document.value.as_map().cloned().unwrap_or_default();
+            warnings = document.warnings.clone();
+            warnings.extend(document.later_documents_warning(code(Kind::Data), &source));
+            warnings.extend(map.iter().filter(|entry| !entry.key.is_text()).map(non_string_key));
+        }
         let flags = map.iter().map(|_| AtomicU8::new(0)).collect();
-        let mut warnings = document.warnings;
-        warnings.extend(map.iter().filter(|entry| !entry.key.is_text()).map(non_string_key));
-        Ok(Some(Self { map, content, warnings, flags }))
+        let (tokens, options) = (OnceLock::new(), OnceLock::new());
+        Some(Self { source, format, document, map, warnings, flags, tokens, options })
+    }
+
+    /// The text, which is empty if the file cannot be read or decoded.
+    pub fn source(&self) -> &Arc<SourceFile> {
+        &self.source
+    }
+
+    /// The parsed file, or `None` if Strata does not know its format.
+    pub fn document(&self) -> Result<Option<&Document>, &Diagnostics> {
+        self.document.as_ref().map(Option::as_ref)
+    }
+
+    /// The top-level keys. There are none unless the document is a map.
+    pub fn map(&self) -> &Map {
+        &self.map
+    }
+
+    /// Says if the document is a string or a list. That is an error if lookups refuse the file.
+    pub fn not_a_map(&self, dialect: Dialect) -> Option<Diagnostic> {
+        let document = self.document().ok()??;
+        let is_yaml = self.format == Some(Format::Yaml);
+        match document.value.kind() {
+            ValueKind::Map(_) => return None,
+            ValueKind::Null | ValueKind::Bool(false) if is_yaml => return None,
+            _ => {}
+        }
+        let message = format!("`{}` does not contain a mapping", self.source.name());
+        let label = format!("the document is {}", document.value.kind_phrase());
+        let diagnostic = if is_yaml && !dialect.is_strict() {
+            Diagnostic::warning(code(Kind::Data), message)
+                .note("Puppet 7 and Hiera treat it as empty, and Puppet 8 fails")
+        } else {
+            error(Kind::Data, message)
+        };
+        let hint = document.mapping_hint(&self.source);
+        let hint = hint.as_deref().unwrap_or("write keys and values, for example `key: value`");
+        Some(diagnostic.at(span(document.value.origin()), label).hint(hint))
+    }
+
+    /// The tokens of each entry of [`Self::map`].
+    pub fn tokens(&self, tree: &Tree) -> Arc<[Tokens]> {
+        let scan = || self.map.iter().map(|entry| tree.tokens(&entry.value)).collect();
+        Arc::clone(self.tokens.get_or_init(scan))
+    }
+
+    /// The entries of `lookup_options`. An error makes every lookup in the layer fail.
+    pub fn options(&self, tree: &Tree, layer: &Layer) -> Result<Arc<[OptionsEntry]>, Diagnostics> {
+        let Some(written) = self.map.entry(LOOKUP_OPTIONS.into()) else { return Ok(Arc::new([])) };
+        let read = || tree.options_entries(written, layer).map(Arc::from);
+        let (first, options) = self.options.get_or_init(|| (layer.clone(), read()));
+        if first == layer { options.clone() } else { read() }
     }
 
     pub(crate) fn get(&self, key: Key) -> Option<DataEntry<'_>> {
@@ -77,6 +126,12 @@ impl DataFile {
             self.flags[at].store(flags, Ordering::Relaxed);
         }
         Some(DataEntry { entry, flags })
+    }
+}
+
+impl fmt::Debug for DataFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("DataFile").field("name", &self.source.name()).finish_non_exhaustive()
     }
 }
 
@@ -113,22 +168,7 @@ fn non_string_key(entry: &Entry) -> Diagnostic {
 /// The nesting limit of Ruby's JSON parser.
 const RUBY_JSON_DEPTH: u32 = 100;
 
-pub(crate) fn read_document(
-    path: &str,
-    format: Format,
-    files: &dyn Files,
-    sources: &SourceMap,
-) -> Outcome<Option<(Arc<SourceFile>, strata_codec::Document)>> {
-    let contents = files.read(path, u64::MAX).map_err(|failure| file_error(Kind::Io, failure))?;
-    let Some(contents) = contents else { return Ok(None) };
-    let text = decode(path, contents.into_vec())?;
-    let source = sources.add(path, text);
-    let mut document = parse(&source, format)?;
-    document.warn_of_later_documents(code(Kind::Data), &source);
-    Ok(Some((source, document)))
-}
-
-pub(crate) fn parse(source: &SourceFile, format: Format) -> Outcome<strata_codec::Document> {
+pub(crate) fn parse(source: &SourceFile, format: Format) -> Outcome<Document> {
     let limits = Limits::default();
     match format {
         Format::Yaml => yaml::read(source, yaml::Profile::Psych, &limits),

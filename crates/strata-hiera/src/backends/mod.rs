@@ -8,13 +8,13 @@ pub(crate) mod unknown;
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostics, Severity};
 use strata_value::Value;
 
-use crate::backends::data_file::{Content, DataFile, rejected};
+use crate::backends::data_file::{DataFile, rejected};
 use crate::backends::functions::{Backend, Format};
 use crate::config::Entry;
-use crate::error::{Kind, Outcome, code, error, span};
+use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::locations::{Location, Target};
 use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
@@ -67,23 +67,13 @@ impl Host<'_> {
     }
 
     fn load(&self, path: &str, format: Format) -> Outcome<Option<Arc<DataFile>>> {
-        let Some(file) = self.tree.data(path, format)? else { return Ok(None) };
+        let Some(file) = self.tree.stored(path, Some(format)) else { return Ok(None) };
+        file.document().map_err(Clone::clone)?;
         for warning in &file.warnings {
             self.warn(warning.code, || warning.clone());
         }
-        if let Content::Other { found, at, hint } = &file.content {
-            let message = format!("`{path}` does not contain a mapping");
-            let rejected = format != Format::Yaml || self.dialect.is_strict();
-            let diagnostic = if rejected {
-                error(Kind::Data, message)
-            } else {
-                Diagnostic::warning(code(Kind::Data), message)
-                    .note("Puppet 7 and Hiera treat it as empty")
-            };
-            let diagnostic = diagnostic
-                .at(*at, format!("the document is {found}"))
-                .hint(hint.as_deref().unwrap_or("write keys and values, for example `key: value`"));
-            if rejected {
+        if let Some(diagnostic) = file.not_a_map(self.dialect) {
+            if diagnostic.severity == Severity::Error {
                 return Err(diagnostic.into());
             }
             self.warn(diagnostic.code, || diagnostic);

@@ -35,6 +35,8 @@ pub(crate) struct Config {
     /// The levels that only Bolt plans read.
     pub plan_hierarchy: Vec<Entry>,
     pub warnings: Vec<Diagnostic>,
+    /// See [`Tree::relocation_note`](crate::Tree::relocation_note).
+    pub relocation_note: Option<Diagnostic>,
 }
 
 /// One level of a hierarchy.
@@ -138,6 +140,7 @@ impl Config {
             path: None,
             root: root.to_owned(),
             warnings: Vec::new(),
+            relocation_note: None,
             version: 5,
             version_at: Origin::NONE,
             datadir: join(root, "data").into(),

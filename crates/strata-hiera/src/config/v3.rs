@@ -39,6 +39,7 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
         path: Some(path.to_owned()),
         root: root.to_owned(),
         warnings: Vec::new(),
+        relocation_note: None,
         version: 3,
         version_at,
         datadir: ArcStr::new(),

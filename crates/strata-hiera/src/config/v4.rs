@@ -53,6 +53,7 @@ pub(super) fn read(
         path: Some(path.to_owned()),
         root: root.to_owned(),
         warnings: Vec::new(),
+        relocation_note: None,
         version: 4,
         version_at,
         datadir: join(root, &datadir.text).into(),

@@ -80,6 +80,7 @@ pub(super) fn read(
         path: Some(path.to_owned()),
         root: root.to_owned(),
         warnings: Vec::new(),
+        relocation_note: None,
         version: 5,
         version_at,
         datadir: join(root, &defaults.datadir.text).into(),

@@ -35,6 +35,13 @@ impl Tree {
         self
     }
 
+    /// Returns a note if the [checkout](Self::in_checkout) reads its data from another `datadir` than the one written.
+    pub fn relocation_note(&self) -> Option<Diagnostic> {
+        let layers = [Layer::Global, Layer::Environment];
+        let mut configs = layers.iter().filter_map(|layer| self.config(layer).ok()?);
+        configs.find_map(|config| config.relocation_note.clone())
+    }
+
     pub(crate) fn relocate_datadirs(&self, config: &mut Config) {
         const DEPLOYED: [&str; 3] =
             ["%{environment}/", "%{::environment}/", "%{server_facts.environment}/"];
@@ -46,6 +53,10 @@ impl Tree {
                 .find_map(|name| rest.strip_prefix(name))
                 .map(|rest| join(root, rest));
             if let Some(local) = local.filter(|local| self.has_directory(local)) {
+                let message = format!("reading `{local}` instead of the server's `datadir`");
+                config.relocation_note = Some(
+                    Diagnostic::info("hiera-datadir", message).at(span(entry.datadir.origin), ""),
+                );
                 entry.datadir.text = local.into();
             }
         }

@@ -237,7 +237,7 @@ impl Host<'_> {
                         redact_url(&template.text)
                     );
                     Diagnostic::warning(code(Kind::UndefinedVariable), message)
-                        .at(find_text(&self.tree.sources, template.origin, variable, 0), "")
+                        .at(find_text(self.tree.sources(), template.origin, variable, 0), "")
                         .hint(self.variable_hint(variable))
                 },
             );

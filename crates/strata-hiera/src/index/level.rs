@@ -244,12 +244,15 @@ impl Section {
 impl Reader {
     /// Parses a file as this backend does.
     pub fn parse(self, file: &SourceFile) -> Result<Document, Diagnostics> {
-        let format = match self {
+        data_file::parse(file, self.format())
+    }
+
+    pub(crate) const fn format(self) -> Format {
+        match self {
             Self::Yaml | Self::Eyaml => Format::Yaml,
             Self::Json => Format::Json,
             Self::Hocon => Format::Hocon,
-        };
-        data_file::parse(file, format)
+        }
     }
 }
 

@@ -15,6 +15,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_merge::{DecisionLog, Strategy};
 use strata_value::{Entry, Key, Origin, Value};
 
+pub use crate::backends::data_file::DataFile;
 pub use crate::interpolation::scan::{Tokens, Use};
 pub use crate::limits::{MAX_CHAIN, MAX_TOKENS};
 use crate::lookup::invocation::Invocation;

@@ -11,7 +11,7 @@ use crate::lookup::invocation::Invocation;
 impl Host<'_> {
     pub(super) fn token_span(&self, at: Occurrence<'_>) -> Span {
         let before = at.subject[..at.offset].matches(at.token).count();
-        find_text(&self.tree.sources, at.origin, at.token, before)
+        find_text(self.tree.sources(), at.origin, at.token, before)
     }
 
     pub(super) fn token_error(

@@ -67,7 +67,7 @@ impl Host<'_> {
             };
             let at = Occurrence { token: &rest.token[..=close], ..rest };
             // Escapes can hide a token from the search. Giving up then keeps the work linear.
-            let found = find_text(&self.tree.sources, cursor, at.token, 0);
+            let found = find_text(self.tree.sources(), cursor, at.token, 0);
             let (location, next) = if found.start == found.end {
                 (span(origin), Origin::NONE)
             } else {

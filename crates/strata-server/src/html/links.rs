@@ -56,9 +56,7 @@ pub(crate) fn wrapping(name: &str) -> Markup {
     html! { @for (at, part) in parts.enumerate() { @if at > 0 { wbr; } (part) } }
 }
 
-pub(crate) fn count(number: usize, noun: &str) -> String {
-    format!("{} {noun}{}", thousands(number), if number == 1 { "" } else { "s" })
-}
+pub(crate) use strata_diagnostics::count;
 
 pub(crate) fn thousands(number: usize) -> String {
     match number {

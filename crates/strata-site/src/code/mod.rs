@@ -6,18 +6,19 @@ mod constants;
 mod file;
 mod layout;
 mod modules;
-mod parameters;
 pub(crate) mod puppetfile;
+mod sensitive;
 mod settings;
 mod unseen;
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::ops::Deref;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Span};
-use strata_hiera::Tree;
 use strata_hiera::types::Aliases;
+use strata_hiera::{Store, Tree};
 use strata_puppet::{Definition, Lookup, Owner, Parameter};
 
 use crate::parallel;
@@ -30,7 +31,7 @@ use layout::Layout;
 pub(crate) use layout::module_directories;
 use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
-pub(crate) use parameters::Parameters;
+use sensitive::Wrapped;
 use unseen::Unseen;
 
 /// A file, and a position in one of its lists.
@@ -48,12 +49,17 @@ pub(crate) struct Code {
     strings: OnceLock<HashSet<String>>,
     loaded_files: OnceLock<HashSet<String>>,
     unseen: OnceLock<Unseen>,
+    wrapped: OnceLock<Wrapped>,
     classes: BTreeMap<String, Position>,
     defined_types: BTreeMap<String, Position>,
     top_variables: HashSet<String>,
     local_variables: HashSet<String>,
     node_variables: HashSet<String>,
 }
+
+/// Code that is read on first use. Clones share it.
+#[derive(Clone)]
+pub(crate) struct LazyCode(Arc<(Tree, OnceLock<Code>)>);
 
 #[derive(Clone, Copy)]
 pub(crate) struct Class<'c> {
@@ -62,10 +68,39 @@ pub(crate) struct Class<'c> {
     pub owner: Owner,
 }
 
+impl LazyCode {
+    pub(crate) fn new(tree: &Tree) -> Self {
+        // The code outlives the versions of the data, and must not keep them.
+        let tree =
+            tree.reopened(tree.shared_files(), Arc::new(Store::new(Arc::clone(tree.sources()))));
+        Self(Arc::new((tree, OnceLock::new())))
+    }
+
+    /// Whether a tree has the same code.
+    pub(crate) fn is_of(&self, tree: &Tree) -> bool {
+        let own = &self.0.0;
+        own.layout() == tree.layout() && Arc::ptr_eq(own.sources(), tree.sources())
+    }
+
+    /// Reads the code now, on all cores. A first use in parallel work would have only one.
+    pub(crate) fn read(&self) -> &Code {
+        let (tree, code) = &*self.0;
+        code.get_or_init(|| Code::read(tree))
+    }
+}
+
+impl Deref for LazyCode {
+    type Target = Code;
+
+    fn deref(&self) -> &Code {
+        self.read()
+    }
+}
+
 impl Code {
     pub(crate) fn read(tree: &Tree) -> Self {
         let Layout { places, mut modules, errors } = Layout::find(tree);
-        let files = parallel::map(&places, |place| CodeFile::read(tree, place));
+        let files = parallel::map_cheap(&places, |place| CodeFile::read(tree, place));
         modules.add_code(&files);
         let mut code = Self {
             calls: Calls::new(&files),

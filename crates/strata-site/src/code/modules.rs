@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::OnceLock;
 
 use hashbrown::HashSet;
 use strata_hiera::Layer;
@@ -30,8 +29,6 @@ pub(crate) struct Modules {
     /// The modules that any code refers to in any way.
     mentioned: HashSet<String>,
     external: HashSet<PathBuf>,
-    /// Depends on the data, which is read after the code.
-    missing: OnceLock<BTreeSet<String>>,
 }
 
 impl Modules {
@@ -111,7 +108,7 @@ impl Site {
     /// The modules that are not in the module path, although the site lists them or their classes.
     pub(crate) fn missing_modules(&self) -> &BTreeSet<String> {
         let modules = &self.code.modules;
-        modules.missing.get_or_init(|| {
+        self.missing_modules.get_or_init(|| {
             let mut names = modules.expected.clone();
             names.extend(self.named_classes().iter().map(|class| module_of(class)));
             names.retain(|name| is_module_name(name) && !modules.installed.contains(name));

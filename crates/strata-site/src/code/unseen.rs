@@ -15,7 +15,7 @@ use super::file::lossy;
 use super::layout::join;
 use super::{Code, module_directories};
 use crate::data_file::{DataFile, words};
-use crate::fleet::ENCRYPTED;
+use crate::secrets::content::ENCRYPTED;
 use crate::{Site, parallel};
 
 /// A larger file is a download for hosts, not a template or a function.
@@ -51,7 +51,7 @@ impl Unseen {
             let tags = file.text.text().split("<%").skip(1).filter_map(|it| it.split("%>").next());
             unseen.add(file.text.name().to_owned(), &tags.collect::<Vec<_>>().join("\n"));
         }
-        for (file, level) in hierarchy.files.iter().zip(&hierarchy.named_by) {
+        for (file, level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
             if file.is_read && file.reader == Some(Reader::Eyaml) {
                 unseen.add_decrypted(tree, file, &hierarchy.levels[*level]);
             }

@@ -5,13 +5,12 @@ use strata_value::{Key, Map, Step, Value};
 
 use super::{Edit, Kind};
 use crate::State;
-use crate::fleet::{hidden_if, redacted, with_secrets_marked};
+use crate::secrets::marks::{hidden_if, redacted};
 
 /// Returns the edits between two results of a key, which differ and are known.
 ///
-/// The edits contain no secret. With `is_secret`, both values are one as a whole.
-pub(super) fn compare(key: &str, states: [&State; 2], is_secret: bool) -> Vec<Edit> {
-    let [old, new] = states.map(|state| state.map(|value| with_secrets_marked(value, is_secret)));
+/// Their secrets must be marked. The edits contain none.
+pub(super) fn compare(key: &str, [old, new]: [&State; 2]) -> Vec<Edit> {
     let whole = |kind| vec![Edit::whole(key, kind, old.map(redacted), new.map(redacted))];
     match (old.error(), new.error()) {
         (Some(old), Some(new)) if old.is_like(new) => Vec::new(),

@@ -48,7 +48,7 @@ impl<'c> Ledger<'c> {
     fn add_changed(&mut self, side: &Side<'_>, path: &'c str) {
         let hierarchy = &side.site.hierarchy;
         let name = side.name(path, self.changes);
-        if is_data(path) && side.part.code().loads(path) {
+        if is_data(path) && side.site.code.loads(path) {
             self.add_gap(Gap::Loaded, name.clone());
         }
         if self.changes.absent.iter().any(|submodule| submodule == path) {

@@ -22,7 +22,8 @@ use strata_value::{Map, Value};
 
 #[cfg(doc)]
 use crate::Fleet;
-use crate::fleet::{hidden_if, redacted};
+use crate::secrets::content;
+use crate::secrets::marks::{hidden_if, redacted};
 use crate::{HostId, Location, State, parallel};
 use compare::compare;
 pub(crate) use gaps::listed;
@@ -210,7 +211,10 @@ impl Diff {
 impl Edit {
     /// Returns the edits between two results of a key. Their secrets must be marked.
     pub fn between(key: &str, old: &State, new: &State) -> Vec<Self> {
-        if old == new { Vec::new() } else { compare(key, [old, new], false) }
+        if old == new {
+            return Vec::new();
+        }
+        compare(key, [&old.map(content::mark), &new.map(content::mark)])
     }
 
     fn whole(key: &str, kind: Kind, old: State, new: State) -> Self {
@@ -261,11 +265,10 @@ fn edits_of_maps(maps: [Option<Map>; 2]) -> Vec<Edit> {
         [Some(_), None] => return host(Kind::Removed),
         [None, None] => return Vec::new(),
     };
-    let state = |value: Option<&Value>| value.cloned().map_or(State::Missing, State::Value);
+    let state =
+        |value: Option<&Value>| value.map(content::mark).map_or(State::Missing, State::Value);
     compare::keys(&old, &new)
         .filter(|key| old.get(*key) != new.get(*key))
-        .flat_map(|key| {
-            compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))], false)
-        })
+        .flat_map(|key| compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))]))
         .collect()
 }

@@ -15,7 +15,6 @@ use crate::fleet::Part;
 
 /// One tree on one side. Paths are identities, as in [`Changes`].
 pub(super) struct Side<'s> {
-    pub part: &'s Part,
     pub site: &'s Site,
     /// The data files that a level can name, with their positions in the hierarchy.
     pub files: BTreeMap<String, usize>,
@@ -40,7 +39,6 @@ impl<'s> Side<'s> {
             homes.push(directory);
         }
         Self {
-            part,
             site,
             files: paths.map(|(path, id)| (files.identity(path), *id)).collect(),
             configs,
@@ -67,9 +65,8 @@ impl<'s> Side<'s> {
         } else if level.reader().is_none() {
             Some(Gap::Level)
         } else {
-            let is_open = |name: &str| {
-                self.site.hosts.may_get_later(name) || self.part.code().hides_fact(name)
-            };
+            let is_open =
+                |name: &str| self.site.hosts.may_get_later(name) || self.site.code.hides_fact(name);
             variables.any(|it| is_open(&it.name)).then_some(Gap::Variable)
         }
     }

@@ -11,8 +11,9 @@ use super::ledger::Ledger;
 use super::tally::Tally;
 use super::unchanged::Pair;
 use super::{Diff, Edit, Gap, Groups, Kind, WHOLE_HOST, fold};
-use crate::fleet::{Part, Question};
+use crate::fleet::Part;
 use crate::hierarchy::Failure;
+use crate::question::Question;
 use crate::{Fleet, HostId, Site, State, parallel};
 
 impl Fleet {
@@ -39,22 +40,28 @@ impl Fleet {
         }
         groups.add(broken);
 
+        // Any key that differs needs the code, to tell if it is a secret.
+        for part in self.parts.iter().chain(&new.parts) {
+            part.site.code.read();
+        }
         let results = parallel::map(&keys, |key| {
             let mut gaps = Vec::new();
             let (mut tally, mut variables, mut is_known) =
                 (Tally::default(), BTreeSet::new(), true);
             for (parts, pair) in &parts {
-                let [old, new] = parts.map(|part| Question::new(part, key, None));
+                let [old, new] = parts.map(|part| Question::new(&part.site, key, None));
                 if !pair.is_unchanged(&old, &new) {
-                    is_known &= add_changes(key.as_str(), &old, &new, &mut tally);
+                    is_known &= add_changes(key.as_str(), [&old, &new], parts[1], &mut tally);
                     variables.extend(old.inputs.variables.union(&new.inputs.variables));
-                    gaps.extend(new.missing_modules().map(|name| (Gap::Module, name.clone())));
+                    gaps.extend(
+                        parts[1].missing_modules_of(&new).map(|name| (Gap::Module, name.clone())),
+                    );
                     if old.is_merged_by_code() || new.is_merged_by_code() {
                         gaps.push((Gap::Merge, key.as_str().to_owned()));
                     }
                     let mut differing =
                         old.inputs.variables.symmetric_difference(&new.inputs.variables);
-                    if differing.any(|name| new.part.site.hosts.may_get_later(name)) {
+                    if differing.any(|name| new.site.hosts.may_get_later(name)) {
                         gaps.push((Gap::Variable, key.as_str().to_owned()));
                     }
                 }
@@ -109,7 +116,8 @@ impl Fleet {
         tally.add(&[0], broken_edits(sides, |it| keys.iter().any(|key| it.affects(key))), None);
 
         let results = keys.iter().map(|key| {
-            let [old, new] = places.map(|(part, host)| (Question::new(part, key, None), host));
+            let [old, new] =
+                places.map(|(part, host)| (Question::new(&part.site, key, None), host));
             if old.0.failure(old.1).or(new.0.failure(new.1)).is_some() {
                 return Some(Vec::new());
             }
@@ -150,9 +158,9 @@ impl Fleet {
 }
 
 /// Returns whether the key's value is known for all hosts.
-fn add_changes(key: &str, old: &Question<'_>, new: &Question<'_>, tally: &mut Tally) -> bool {
+fn add_changes(key: &str, [old, new]: [&Question<'_>; 2], part: &Part, tally: &mut Tally) -> bool {
     let mut is_known = true;
-    for cohort in new.part.site.hosts.by_sets(old.sets().chain(new.sets())) {
+    for cohort in new.site.hosts.by_sets(old.sets().chain(new.sets())) {
         if old.failure(cohort[0]).or(new.failure(cohort[0])).is_some() {
             continue;
         }
@@ -161,7 +169,7 @@ fn add_changes(key: &str, old: &Question<'_>, new: &Question<'_>, tally: &mut Ta
                 Some(edits) if edits.is_empty() => {}
                 Some(edits) => {
                     let sources = Some([old.sources(), new.sources()]);
-                    tally.add(&new.part.in_fleet(&hosts), edits, sources);
+                    tally.add(&part.in_fleet(&hosts), edits, sources);
                 }
                 None => is_known = false,
             }
@@ -176,19 +184,10 @@ fn edits(
     sides: [(&Question<'_>, HostId); 2],
     is_secret_elsewhere: impl Fn() -> bool,
 ) -> Option<Vec<Edit>> {
-    let states = sides.map(|(question, host)| question.resolve(host));
-    if states.contains(&State::Unknown) {
-        return None;
-    } else if states[0] == states[1] {
+    let Some(states) = Question::differing_states(sides, is_secret_elsewhere) else {
         return Some(Vec::new());
-    }
-    let [(old, _), (new, _)] = sides;
-    // A key that stops being `Sensitive` shows in the strings that refer to it.
-    let is_secret = old.is_secret()
-        || new.is_secret()
-        || !old.converted_references().eq(new.converted_references())
-        || is_secret_elsewhere();
-    Some(compare(key, states.each_ref(), is_secret))
+    };
+    (!states.contains(&State::Unknown)).then(|| compare(key, states.each_ref()))
 }
 
 fn add_broken_layers(parts: [&Part; 2], keys: &[LookupKey], tally: &mut Tally) {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use hashbrown::HashSet;
 use strata_value::{Entry, Value};
 
-use crate::fleet::Question;
 use crate::hosts::numbered;
 use crate::keys::Link;
+use crate::question::Question;
 use crate::{Site, parallel};
 
 /// Two sites with the same number of hosts, old and new.
@@ -31,7 +31,7 @@ impl<'s> Pair<'s> {
         let mut old = numbered(roles);
         let new = old.split_off(sites[0].hierarchy.sources.len());
 
-        let tokens = sites[1].hierarchy.files_in_use().flat_map(|file| &file.tokens);
+        let tokens = sites[1].hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
         let used: BTreeSet<_> =
             tokens.flat_map(|it| &it.variables).map(|it| it.name.as_str()).collect();
         let changed = parallel::map(&Vec::from_iter(used), |name| {

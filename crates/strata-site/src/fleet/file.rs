@@ -8,12 +8,13 @@ use strata_hiera::index::{Index as _, Level, OptionsEntry};
 use strata_merge::Strategy;
 use strata_value::{Key, Value};
 
-use super::{Fleet, Location, Part, with_secrets_marked};
+use super::{Fleet, Location, Part};
 use crate::HostId;
-use crate::cohort::Cohort;
 use crate::data_file::{DataFile, FileId};
 use crate::hierarchy::Source;
 use crate::keys::Definition;
+use crate::question::Cohort;
+use crate::secrets::marks::hidden_if;
 
 /// A file that some level can name. Get it from [`Fleet::file`].
 pub struct File<'f> {
@@ -104,8 +105,8 @@ impl<'f> File<'f> {
     /// Returns a root key's value as it is written, with its secrets marked.
     pub fn written(&self, key: &str) -> Option<Value> {
         let value = self.data().map.get(Key::known(key)?)?;
-        let value = self.copies[0].0.with_copies_marked(value);
-        Some(with_secrets_marked(&value, self.is_secret(key)))
+        let value = self.copies[0].0.site.secrets().mark_leaves(value);
+        Some(hidden_if(self.is_secret(key), &value))
     }
 
     /// Counts the hosts for which the file's value of a root key wins, is merged, or loses.
@@ -123,9 +124,8 @@ impl<'f> File<'f> {
         fate
     }
 
-    /// The options of a file that no host reads are not in the index.
     pub(super) fn is_secret(&self, key: &str) -> bool {
-        self.data().options.iter().any(|options| options.is_secret() && options.matches(key))
+        self.copies[0].0.site.secrets().of_key_in(self.data(), Key::new(key))
             || self.fleet.is_secret(&LookupKey::root_only(key))
     }
 

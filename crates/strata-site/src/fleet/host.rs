@@ -8,9 +8,9 @@ use strata_hiera::index::{Level, Place, Section};
 use strata_hiera::{Explanation, LookupKey, Query, Scope as _};
 use strata_value::{Origin, Value};
 
-use super::question::Merge;
-use super::{Error, Fleet, FleetQuestion, Location, State};
+use super::{Error, Fleet, Location, State};
 use crate::HostId;
+use crate::question::{FleetQuestion, Merge};
 
 /// A level, resolved for one host.
 #[non_exhaustive]
@@ -67,19 +67,23 @@ impl Fleet {
 
     /// Explains a host's value, with all secrets marked. Origins refer to the host's [tree](Self::tree).
     pub fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        let mut explanation =
+        let explanation =
             self.tree(host).host(self.facts[host as usize].clone()).explain(key, query);
-        // A lookup does not know every secret, such as a `Sensitive` parameter. The result of another
-        // dialect could show one even where this lookup fails.
+        // The result of another dialect could show a secret even where this lookup fails.
+        let mut explanation = self.with_explanation_marked(key, explanation);
         explanation.difference = None;
-        if let Ok(Some(answer)) = &mut explanation.result {
-            let value = self.place(host).0.with_copies_marked(&answer.value);
-            answer.value = self.with_secrets_marked(key, &value);
-        }
-        if self.is_secret(key) {
-            explanation.decisions.clear();
-        }
         explanation
+    }
+
+    /// Marks the secrets that a lookup does not know, such as a `Sensitive` parameter.
+    ///
+    /// The lookup must use a tree that shares its [`Store`](strata_hiera::Store) with the fleet.
+    pub fn with_explanation_marked(
+        &self,
+        key: &LookupKey,
+        explanation: Explanation,
+    ) -> Explanation {
+        FleetQuestion::new(self, key, None).marked_explanation(explanation)
     }
 
     /// Resolves an origin in a host's tree. A data file has the same name by whichever link it was read.
@@ -123,7 +127,7 @@ impl Fleet {
     /// Finds the class parameter of a root key in the Puppet code of a host.
     pub fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
         let part = self.place(host).0;
-        let parameter = part.parameters().of(key, &part.site.tree).next()?;
+        let parameter = part.site.code.parameter(key)?;
         Some(Parameter {
             ty: parameter.ty.as_ref().map(|ty| ty.text.clone()),
             location: Location::at(parameter.span.start, part.site.sources())?,

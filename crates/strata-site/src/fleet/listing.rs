@@ -10,10 +10,9 @@ use strata_codec::yaml;
 use strata_value::{Key, Map, Marks, Value};
 
 use super::File;
-use super::secret::ENCRYPTED;
 use crate::data_file::DataFile;
-use crate::lint::suggests_secret;
 use crate::records::{SENSITIVE, redacted_as};
+use crate::secrets::{content, suggests_secret};
 
 /// A line of a [`File::listing`].
 #[derive(Debug, PartialEq, Eq)]
@@ -37,7 +36,7 @@ impl File<'_> {
     /// Comments are hidden if they are next to a secret, or look as if they had one.
     pub fn listing(&self) -> Vec<Line> {
         let file = self.data();
-        if file.document.is_none() {
+        if file.document().is_none() {
             return Vec::new();
         }
         let written = |(_, name, _)| Some((name, self.written(name)?));
@@ -77,7 +76,7 @@ fn gaps(
         let comments = &outline.comments;
         comments.get(comments.partition_point(|it| it.end <= at)).is_some_and(|it| it.start <= at)
     };
-    for (at, _) in text[..end].match_indices(ENCRYPTED).filter(|(at, _)| !is_comment(*at)) {
+    for at in content::secrets_in(&text[..end]).into_iter().filter(|at| !is_comment(*at)) {
         hidden.push(value_at(at)?);
     }
 
@@ -103,7 +102,7 @@ fn hidden_comments(
     let line = |at: usize| file.text.line_at(at as u32);
     let ends: BTreeSet<_> = hidden.iter().flat_map(|it| [line(it.start), line(it.end)]).collect();
     let is_suspect = |comment: &str| {
-        comment.contains(ENCRYPTED)
+        content::is_secret(comment)
             || comment.split(['\r', '\n']).filter_map(key_of).any(&is_secret)
             || comment.split([':', '=']).rev().skip(1).any(suggests_secret)
     };

@@ -3,33 +3,25 @@
 mod file;
 mod host;
 mod listing;
-mod options;
-mod question;
 mod rows;
-mod secret;
 mod state;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_files::Files;
 use strata_hiera::index::{Level, Section};
-use strata_hiera::{Facts, Kind, LookupKey, Tree, code};
-use strata_value::Origin;
+use strata_hiera::{Facts, Kind, LookupKey, Store, Tree, code};
 
-use crate::code::{Code, Parameters};
 use crate::hierarchy::absent;
-use crate::select::{DEFAULT_ENVIRONMENT, host_name};
-use crate::{HostId, Site};
+use crate::question::Question;
+use crate::select::host_name;
+use crate::{Builder, HostId, Site};
 pub use file::{Fate, File};
 pub use host::{HostLevel, Parameter};
 pub use listing::Line;
-pub(crate) use question::{FleetQuestion, Question};
 pub use rows::Row;
-pub use secret::Ciphertext;
-pub(crate) use secret::ENCRYPTED;
-pub(crate) use secret::{hidden_if, redacted, replace_leaves, with_secrets_marked};
 pub use state::{Error, Location, State};
 
 /// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].
@@ -58,41 +50,49 @@ pub struct Fleet {
     pub(crate) facts: Arc<[Facts]>,
     pub(crate) parts: Vec<Part>,
     /// For each host, its part and its id there.
-    places: Vec<(usize, HostId)>,
+    pub(crate) places: Vec<(usize, HostId)>,
 }
 
 /// The hosts of one tree.
 pub(crate) struct Part {
     pub site: Site,
     /// For each host of the site, its id in the fleet.
-    pub ids: Vec<HostId>,
-    parameters: OnceLock<Parameters>,
-    /// Only a diff reads all code, to find out what it leaves out.
-    code: OnceLock<Code>,
+    pub ids: Arc<[HostId]>,
+    /// Those of the Puppetfile.
     missing_modules: OnceLock<BTreeSet<String>>,
-    /// The origins of the leaves that a YAML anchor shares with a `Sensitive` key.
-    copies: OnceLock<HashSet<Origin>>,
 }
 
 impl Fleet {
     /// Creates a fleet whose hosts all read one tree.
     pub fn new(tree: Tree, hosts: &Arc<[Facts]>) -> Self {
-        let ids = (0..hosts.len() as HostId).collect();
-        Self::of_parts(hosts, (!hosts.is_empty()).then_some((tree, ids)))
+        Builder::default().fleet(tree, hosts)
     }
 
     /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
     pub fn of_environments<E>(
         hosts: &Arc<[Facts]>,
-        mut open: impl FnMut(&str) -> Result<Tree, E>,
+        open: impl FnMut(&str) -> Result<Tree, E>,
     ) -> Result<Self, E> {
-        let mut members: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
-        for (id, host) in (0..).zip(hosts.iter()) {
-            let name = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
-            members.entry(name).or_default().push(id);
-        }
-        let parts = members.into_iter().map(|(name, ids)| Ok((open(name)?, ids)));
-        Ok(Self::of_parts(hosts, parts.collect::<Result<Vec<_>, E>>()?))
+        Builder::default().fleet_of_environments(hosts, open)
+    }
+
+    /// See [`Site::paths_of`].
+    pub fn paths_of(&self, identity: &str) -> Vec<&str> {
+        self.parts.iter().flat_map(|part| part.site.paths_of(identity)).collect()
+    }
+
+    /// See [`Site::with_files_read_again`].
+    #[must_use]
+    pub fn with_files_read_again(
+        &self,
+        paths: &[String],
+        files: &Arc<dyn Files>,
+        store: &Arc<Store>,
+    ) -> Self {
+        let next = |part: &Part| {
+            (part.site.with_files_read_again(paths, files, store), Arc::clone(&part.ids))
+        };
+        Self::of_sites(&self.facts, self.parts.iter().map(next).collect())
     }
 
     /// The hosts, in the order given. A [`HostId`] is a position in this list.
@@ -162,7 +162,9 @@ impl Fleet {
         let mut modules = BTreeSet::new();
         for key in keys {
             for part in &self.parts {
-                modules.extend(Question::new(part, key, None).missing_modules().cloned());
+                modules.extend(
+                    part.missing_modules_of(&Question::new(&part.site, key, None)).cloned(),
+                );
             }
         }
         modules
@@ -174,29 +176,16 @@ impl Fleet {
         (&self.parts[part], local)
     }
 
-    fn of_parts(
-        hosts: &Arc<[Facts]>,
-        parts: impl IntoIterator<Item = (Tree, Vec<HostId>)>,
-    ) -> Self {
+    /// Each site comes with the ids of its hosts.
+    pub(crate) fn of_sites(hosts: &Arc<[Facts]>, sites: Vec<(Site, Arc<[HostId]>)>) -> Self {
         let mut places = vec![(0, 0); hosts.len()];
-        let part = |(at, (tree, ids)): (usize, (Tree, Vec<HostId>))| {
-            for (local, id) in (0..).zip(&ids) {
-                places[*id as usize] = (at, local);
+        let mut parts = Vec::new();
+        for (site, ids) in sites {
+            for (local, id) in (0..).zip(ids.iter()) {
+                places[*id as usize] = (parts.len(), local);
             }
-            let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
-            let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
-            let mut site = Site::index(tree, &facts, None);
-            site.hierarchy.failures.extend(options::failures(&site));
-            Part {
-                site,
-                ids,
-                parameters: OnceLock::new(),
-                code: OnceLock::new(),
-                missing_modules: OnceLock::new(),
-                copies: OnceLock::new(),
-            }
-        };
-        let parts = parts.into_iter().enumerate().map(part).collect();
+            parts.push(Part { site, ids, missing_modules: OnceLock::new() });
+        }
         Self { facts: Arc::clone(hosts), parts, places }
     }
 }
@@ -207,16 +196,15 @@ impl Part {
         hosts.iter().map(|host| self.ids[*host as usize]).collect()
     }
 
-    pub(crate) fn code(&self) -> &Code {
-        self.code.get_or_init(|| Code::read(&self.site.tree))
-    }
-
-    fn missing_modules(&self) -> &BTreeSet<String> {
-        self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree))
-    }
-
-    fn parameters(&self) -> &Parameters {
-        self.parameters.get_or_init(|| Parameters::new(&self.site.tree))
+    /// Lists the missing modules of a key, and of the keys in its tokens.
+    pub(crate) fn missing_modules_of(
+        &self,
+        question: &Question<'_>,
+    ) -> impl Iterator<Item = &String> {
+        let modules = question.keys.iter().filter_map(|key| key.name.module());
+        modules.filter_map(|module| {
+            self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree)).get(module)
+        })
     }
 
     fn levels(&self) -> impl Iterator<Item = &Level> {

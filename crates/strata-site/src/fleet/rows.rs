@@ -8,9 +8,9 @@ use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
 use strata_value::Value;
 
-use super::question::Merge;
-use super::{Fleet, FleetQuestion, Location, State, with_secrets_marked};
+use super::{Fleet, Location, State};
 use crate::HostId;
+use crate::question::{FleetQuestion, Merge};
 
 /// One result of a lookup, with the hosts that get it.
 #[derive(Debug)]
@@ -75,11 +75,11 @@ impl Fleet {
 
     /// Marks the secrets in a value of a key as [`Self::rows`] does. A lookup leaves some unmarked.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        with_secrets_marked(value, self.is_secret(key))
+        FleetQuestion::new(self, key, None).marked(value)
     }
 
     /// Whether a key's whole value is a secret. Other keys may still have secrets inside their values.
     pub fn is_secret(&self, key: &LookupKey) -> bool {
-        FleetQuestion::new(self, key, None).is_secret()
+        self.parts.iter().any(|part| part.site.secrets().of_key(key.root()))
     }
 }

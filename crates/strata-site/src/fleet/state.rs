@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostics, Severity, SourceMap};
+use strata_hiera::index::Outcome;
 use strata_value::Value;
 
 /// What a host gets for a key. Equality ignores where a value was written.
@@ -58,6 +59,15 @@ impl State {
     /// Whether the value is a secret or contains one.
     pub fn has_secret(&self) -> bool {
         self.value().is_some_and(Value::contains_marks)
+    }
+
+    pub(crate) fn of(outcome: Outcome, sources: &SourceMap) -> Self {
+        match outcome {
+            Outcome::Value(value) => Self::Value(value),
+            Outcome::Missing => Self::Missing,
+            Outcome::Unknown => Self::Unknown,
+            Outcome::Failed(errors) => Self::failed(&errors, sources),
+        }
     }
 
     pub(crate) fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {

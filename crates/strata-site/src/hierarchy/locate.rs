@@ -11,10 +11,10 @@ use strata_diagnostics::Diagnostics;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
 use strata_hiera::{Scope, Tree, Value};
 
-use super::Failure;
 use super::absent::{Absent, absent};
+use super::{Failure, Reach};
 use crate::data_file::io_error;
-use crate::hosts::{Host, HostId, Hosts};
+use crate::hosts::{Assume, Host, HostId, Hosts};
 use crate::parallel;
 
 /// The place of a file among the locations of a level.
@@ -38,6 +38,7 @@ pub(super) struct Located {
 pub(super) struct Locator<'a> {
     tree: &'a Tree,
     hosts: &'a Hosts,
+    reach: Reach,
     /// The files that a path without variables names. No pattern stands for them.
     fixed: HashSet<String>,
     /// The files that a pattern matches strictly.
@@ -54,7 +55,7 @@ struct Classified<'a> {
 type Matches = HashMap<Vec<String>, Vec<String>>;
 
 impl<'a> Locator<'a> {
-    pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level]) -> Self {
+    pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level], reach: Reach) -> Self {
         let (mut fixed, mut patterns) = (HashSet::new(), Vec::new());
         // `locate` meets the same errors, and reports them.
         for level in levels.iter().filter(|level| level.section() != Section::Plan) {
@@ -66,9 +67,12 @@ impl<'a> Locator<'a> {
                 }
             }
         }
+        if reach == Reach::OwnFiles {
+            patterns.clear();
+        }
         let matched =
             parallel::map(&patterns, |pattern| tree.files().glob(pattern).unwrap_or_default());
-        Self { tree, hosts, fixed, matched: matched.into_iter().flatten().collect() }
+        Self { tree, hosts, reach, fixed, matched: matched.into_iter().flatten().collect() }
     }
 
     pub(super) fn locate(&self, level: &Level) -> Located {
@@ -76,9 +80,9 @@ impl<'a> Locator<'a> {
         let variables: BTreeSet<_> =
             level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
         let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
-        let groups =
+        let mut groups =
             if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
-        let is_complete = self.hosts.are_complete();
+        let is_complete = self.hosts.assume == Assume::Complete;
         let absent = if is_complete { Vec::new() } else { absent(self.tree, level) };
         for Absent { position, .. } in absent {
             let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
@@ -88,8 +92,11 @@ impl<'a> Locator<'a> {
             !is_complete && self.hosts.all_lack(name.split('.').next().unwrap_or(name))
         };
         let unset: Vec<_> = variables.iter().copied().filter(is_unset).collect();
-        // The last group has no hosts. It finds the files that are for none of them.
-        for hosts in groups.iter().chain([&Vec::new()]) {
+        if self.reach == Reach::AllFiles {
+            // A group without hosts finds the files that are for none of them.
+            groups.push(Vec::new());
+        }
+        for hosts in &groups {
             let host =
                 hosts.first().map(|first| Classified { host: &self.hosts[*first], unset: &unset });
             let scope: &dyn Scope = host.as_ref().map_or(&AnyHost, |host| host);

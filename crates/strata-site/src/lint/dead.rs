@@ -13,9 +13,9 @@ use strata_value::Value;
 
 use super::{Rule, fix, span};
 use crate::Site;
-use crate::cohort::Cohort;
 use crate::hosts::HostId;
 use crate::keys::{Definition, IndexedKey, Link};
+use crate::question::Cohort;
 
 /// The number of other values that a finding points to.
 const MAX_LABELS: usize = 3;

@@ -17,7 +17,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let decrypted = decrypted_files(site);
     for file in site.hierarchy.files_in_use() {
         let name = file.text.name();
-        let Some(document) = &file.document else { continue };
+        let Some(document) = file.document() else { continue };
         let findings = &mut report.findings;
         findings.extend(document.warnings.iter().map(|warning| of_warning(site, file, warning)));
         findings.extend(document.later_data(&file.text).map(later_data));
@@ -117,7 +117,7 @@ fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic 
         }
         // The keys inside a secret are secret too.
         let is_nested = file.outline().around(loser).count() > 1;
-        if let Some(root) = root.filter(|root| is_nested && site.is_secret(*root)) {
+        if let Some(root) = root.filter(|root| is_nested && site.secrets().of_key(*root)) {
             finding.message = format!("duplicate key in `{root}`");
         }
     }

@@ -13,7 +13,6 @@ mod missing_value;
 mod options;
 mod overlap;
 mod rule;
-mod secrets;
 mod surprise;
 mod tokens;
 mod unreachable;
@@ -21,14 +20,13 @@ mod values;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
 use strata_hiera::Layer;
-use strata_value::{Key, Origin};
 
+use crate::data_file::span;
 use crate::keys::IndexedKey;
 use crate::{Site, parallel};
 pub use fix::doubt::withhold;
 pub use fix::{Change, changes};
 pub use rule::Rule;
-pub(crate) use secrets::suggests_secret;
 
 /// Selects the findings to report.
 #[derive(Clone, Debug, Default)]
@@ -69,19 +67,27 @@ impl Site {
         }
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|finding| self.is_wanted(finding, settings));
-        for finding in &mut findings {
-            self.hide_secret(finding);
-        }
         report.findings = allow::apply(self, settings, overlap::join(self, findings));
         for finding in &mut report.findings {
             fix::doubt::check(self, settings, finding);
         }
-        secrets::hide_excerpts(self, &mut report.findings);
+        self.secrets().hide_excerpts(&mut report.findings);
         report.findings.sort_by_cached_key(|finding| {
             let place = self.sources().resolve(location(finding));
             place.map(|(file, range)| (file.name().to_owned(), range.start))
         });
         report
+    }
+
+    /// Returns those findings of [`Self::lint`] that are in one data file.
+    pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
+        let Some(file) = self.hierarchy.by_path.get(path) else { return Vec::new() };
+        let base = self.hierarchy.files[*file].text.base();
+        let mut findings = self.lint(settings).findings;
+        findings.retain(|it| {
+            self.sources().file_at(location(it).start).is_some_and(|it| it.base() == base)
+        });
+        findings
     }
 
     fn check_data(&self, settings: &Settings, report: &mut Report) {
@@ -132,20 +138,6 @@ impl Site {
             && !settings.ignore.iter().any(|rule| rule.code() == finding.code)
     }
 
-    fn hide_secret(&self, finding: &mut Diagnostic) {
-        finding.hide_source |=
-            finding.path.as_deref().is_some_and(|key| self.is_secret(Key::new(key)));
-    }
-
-    /// Whether a key is `Sensitive` by its options or its type, for any host.
-    fn is_secret(&self, key: Key) -> bool {
-        let key = self.key(key);
-        let ty = self.code.parameter(key.name.as_str()).and_then(|parameter| parameter.ty.as_ref());
-        key.options.iter().any(|link| {
-            self.options_entry(*link).is_none_or(strata_hiera::index::OptionsEntry::is_secret)
-        }) || ty.is_some_and(|ty| self.code.aliases.is_sensitive(&ty.text))
-    }
-
     /// Whether the data and options of a key's module are unknown.
     fn lacks_module_of(&self, key: &str) -> bool {
         key.split_once("::").is_some_and(|(module, _)| {
@@ -157,10 +149,6 @@ impl Site {
                     .any(|layer| matches!(layer, Layer::Module(name) if name == module))
         })
     }
-}
-
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }
 
 fn location(finding: &Diagnostic) -> Span {

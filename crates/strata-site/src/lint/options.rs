@@ -14,7 +14,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let keys: BTreeSet<&str> =
         site.hierarchy.files.iter().flat_map(DataFile::entries).map(|(_, name, _)| name).collect();
     for file in site.hierarchy.files_in_use() {
-        for entry in &file.options {
+        for entry in file.options.iter() {
             let problems = entry.check(&site.code.aliases);
             // A module declares options for the data of its users.
             let is_of_module = file.layer.is_module() || site.code.modules.own.is_some();

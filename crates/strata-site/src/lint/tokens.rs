@@ -6,10 +6,10 @@ use strata_hiera::Scope as _;
 use strata_hiera::index::{MAX_CHAIN, MAX_TOKENS, Section, Tokens};
 use strata_value::Key;
 
-use super::secrets::suggests_secret;
 use super::{Report, Rule, span};
 use crate::Site;
 use crate::keys::IndexedKey;
+use crate::secrets::suggests_secret;
 
 const ESCAPE: &str = "if this is plain text, write `%{` as `%{literal('%')}{`";
 
@@ -30,11 +30,11 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         report.findings.extend(undefined_in(level.tokens()));
     }
     for file in site.hierarchy.files_in_use() {
-        for (entry, tokens) in file.map.iter().zip(&file.tokens) {
+        for (entry, tokens) in file.map.iter().zip(file.tokens.iter()) {
             let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
             for mut finding in malformed.chain(undefined_in(tokens)) {
                 // Such a token is probably part of a password.
-                if site.is_secret(entry.key) || looks_accidental(entry.key, tokens) {
+                if site.secrets().of_key(entry.key) || looks_accidental(entry.key, tokens) {
                     finding.hide_source = true;
                     finding.message = format!(
                         "the secret `{}` contains a `%{{…}}` that cannot be resolved",

@@ -14,7 +14,7 @@ pub(super) fn check(site: &Site, report: &mut Report) {
     let hierarchy = &site.hierarchy;
     let read: HashSet<&str> =
         hierarchy.files.iter().filter(|file| file.is_read).map(|file| file.text.name()).collect();
-    for (file, level) in hierarchy.files.iter().zip(&hierarchy.named_by) {
+    for (file, level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
         let level = &hierarchy.levels[*level];
         // A module also has data for systems that this site does not run.
         let is_for_hosts = !level.layer().is_module()
@@ -44,7 +44,7 @@ fn for_no_host(level: &Level) -> Diagnostic {
 
 fn unnamed(site: &Site, path: &str) -> Diagnostic {
     let mut candidates = Vec::new();
-    for level in &site.hierarchy.levels {
+    for level in site.hierarchy.levels.iter() {
         let (datadir, _) = level.datadir();
         let Some(relative) = path.strip_prefix(datadir).and_then(|rest| rest.strip_prefix('/'))
         else {

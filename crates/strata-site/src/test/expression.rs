@@ -9,8 +9,9 @@ use strata_hiera::{DECRYPTED, Dialect, LookupKey};
 use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 
 use super::{Observed, Problem};
-use crate::fleet::{FleetQuestion, redacted, replace_leaves};
 use crate::hosts::{Column, Columns, by_columns};
+use crate::question::FleetQuestion;
+use crate::secrets::marks::{redacted, replace_leaves};
 use crate::select::{Condition, OPTIONAL_FACTS, variables};
 use crate::{Fleet, HostId, Location, State, parallel};
 

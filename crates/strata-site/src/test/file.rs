@@ -10,7 +10,7 @@ use super::expression::Expression;
 use super::{Check, Test};
 use crate::Location;
 use crate::data_file::located;
-use crate::lint::span;
+use crate::data_file::span;
 
 const CODE: Code = "test-file";
 const SETTINGS: [&str; 5] = ["name", "where", "expect", "absent", "assert"];

@@ -4,7 +4,7 @@ use strata_hiera::LookupKey;
 use strata_value::{Key, Kind, Map, Value};
 
 use crate::Fleet;
-use crate::lint::suggests_secret;
+use crate::secrets::suggests_secret;
 
 const HEAD: &str = "\
 # `strata test` checks these for every host. A test may have:

@@ -8,8 +8,9 @@ use strata_value::{Step, Value};
 
 use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict};
-use crate::fleet::{FleetQuestion, hidden_if, redacted};
 use crate::hosts::by_columns;
+use crate::question::FleetQuestion;
+use crate::secrets::marks::{hidden_if, redacted};
 use crate::{Fleet, HostId, Location, State, parallel};
 
 impl Fleet {

@@ -9,11 +9,11 @@ use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_site::records::list;
 use strata_value::{Key, Map, Value};
+use strata_workspace::hosts::natural_order;
 
 use super::{Failed, bytes, decode, unreadable};
 use crate::changes::{Changes, FormatOptions};
 use crate::global::Global;
-use crate::hosts::natural_order;
 use crate::input;
 use crate::report::{Failure, Report, Status};
 

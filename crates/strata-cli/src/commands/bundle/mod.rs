@@ -171,6 +171,7 @@ fn decode(name: &str, bytes: &[u8]) -> Result<Bundle, Failed> {
 }
 
 fn unreadable(error: ReadError, name: &str) -> Failed {
-    let (error, status) = error.diagnostic(name, "io", input::CHECK_PATH);
+    let status = Status::of_read(&error);
+    let error = error.diagnostic(name, "io", input::CHECK_PATH);
     (error.into(), status)
 }

@@ -11,12 +11,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_manifest::bundle::{self, Encoded};
 use strata_manifest::{self as manifest, Cause};
 use strata_value::Value;
+use strata_workspace::Settings;
 
 use crate::configuration::{Fleet, Host, HostArgs, Project, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::report::{Failure, Report, Status};
-use crate::site::Site;
 
 use store::Store;
 
@@ -91,7 +91,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.host = self.host.in_site(site, self.out.as_ref().map(|_| "--out"), |_| true)?;
         Ok(self)
     }

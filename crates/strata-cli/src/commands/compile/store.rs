@@ -120,7 +120,7 @@ fn existing(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Ok(found) if !found.is_file() => Err(in_the_way(path, "a regular file")),
         _ => input::file(path).map(Some).map_err(|error| {
-            operational(error.diagnostic(&input::name(path), "io", input::CHECK_PATH).0)
+            operational(error.diagnostic(&input::name(path), "io", input::CHECK_PATH))
         }),
     }
 }

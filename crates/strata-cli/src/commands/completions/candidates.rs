@@ -4,19 +4,16 @@
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use clap::{ArgMatches, CommandFactory as _, Parser};
 use clap_complete::{ArgValueCandidates, CompletionCandidate};
-use strata_diagnostics::{Diagnostics, SourceMap, messages};
-use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
+use strata_diagnostics::{Diagnostics, messages};
 use strata_site::lint::Rule;
+use strata_workspace::Workspace;
 
-use crate::fleet::{self, FleetOptions};
-use crate::report::Report;
-use crate::site::Site;
-use crate::{directories, tree};
+use crate::directories;
+use crate::fleet::FleetOptions;
 
 /// The words before the cursor. `clap_complete` does not pass them on.
 static CONTEXT: OnceLock<Vec<String>> = OnceLock::new();
@@ -31,16 +28,8 @@ pub(super) fn set_context(words: &[String]) {
 
 /// The keys of the selected hosts.
 pub(crate) fn keys() -> ArgValueCandidates {
-    from_site(|options| {
-        let sources = SourceMap::default();
-        let mut hosts = options.hosts(&Report::quiet(), &sources).unwrap_or_default();
-        if hosts.is_empty() {
-            let mut host = Facts::default();
-            host.name = options.select.name().map(str::to_owned);
-            hosts.push(host);
-        }
-        let hosts: Arc<[Facts]> = options.selected(hosts, &sources)?.into();
-        let fleet = options.open(&hosts, &fleet::disk())?;
+    from_site(|workspace| {
+        let fleet = workspace.fleet_or_stand_in()?;
         // Without quotes, a dot would dig into a value.
         let written =
             |key: &str| if key.contains('.') { format!("\"{key}\"") } else { key.to_owned() };
@@ -49,21 +38,11 @@ pub(crate) fn keys() -> ArgValueCandidates {
 }
 
 pub(crate) fn hosts() -> ArgValueCandidates {
-    from_site(|options| {
-        let hosts = options.read_hosts(
-            options.own_environment(),
-            &Report::quiet(),
-            &SourceMap::default(),
-        )?;
-        Ok(hosts.into_iter().filter_map(|host| host.name).collect())
-    })
+    from_site(Workspace::host_names)
 }
 
 pub(crate) fn environments() -> ArgValueCandidates {
-    from_site(|options| {
-        let base = options.tree.environments();
-        Ok(base.map(|base| tree::trees_in(&base.slashed())).unwrap_or_default())
-    })
+    from_site(|workspace| Ok(workspace.environments()))
 }
 
 pub(crate) fn strategies() -> ArgValueCandidates {
@@ -88,9 +67,9 @@ pub(crate) fn commands() -> ArgValueCandidates {
     })
 }
 
-fn from_site(list: fn(&FleetOptions) -> Result<Vec<String>, Diagnostics>) -> ArgValueCandidates {
+fn from_site(list: fn(&Workspace) -> Result<Vec<String>, Diagnostics>) -> ArgValueCandidates {
     ArgValueCandidates::new(move || {
-        let names = options().and_then(|options| list(&options).ok());
+        let names = workspace().and_then(|workspace| list(&workspace).ok());
         names.into_iter().flatten().map(CompletionCandidate::new).collect()
     })
 }
@@ -107,7 +86,7 @@ fn typed() -> Option<ArgMatches> {
     crate::Cli::command().ignore_errors(true).try_get_matches_from(CONTEXT.get()?).ok()
 }
 
-fn options() -> Option<FleetOptions> {
+fn workspace() -> Option<Workspace> {
     let matches = typed()?;
     let (_, matches) = matches.subcommand()?;
     let typed = Typed::command();
@@ -120,7 +99,7 @@ fn options() -> Option<FleetOptions> {
         }
     }
     let options = Typed::try_parse_from(words).ok()?.options;
-    options.in_site(&Site::load(&SourceMap::default()).ok()?).ok()
+    Workspace::open(Path::new(""), options.plain()).ok()
 }
 
 fn values(matches: &ArgMatches, id: &str) -> Vec<OsString> {

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::merged;
 use strata_value::{Key, Map, Value};
+use strata_workspace::Settings;
 
 use super::host::HostArgs;
 use crate::hosts::nested;
-use crate::site::Site;
 
 #[derive(clap::Args, Clone, Debug)]
 pub(in crate::commands) struct FactArgs {
@@ -33,7 +33,7 @@ struct Given {
 }
 
 impl FactArgs {
-    pub(in crate::commands) fn in_site(self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(in crate::commands) fn in_site(self, site: &Settings) -> Result<Self, Diagnostics> {
         Ok(Self { facts: self.host.facts_in_site(self.facts, site)?, ..self })
     }
 

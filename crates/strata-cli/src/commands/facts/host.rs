@@ -7,10 +7,10 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::{Gathered, Manager, Options};
 use strata_files::path::PathExt as _;
 use strata_value::Map;
+use strata_workspace::Settings;
+use strata_workspace::hosts::{Reader, is_fleet};
 
 use crate::commands::completions::candidates;
-use crate::hosts::{Reader, is_fleet};
-use crate::site::Site;
 
 const VARIABLE: &str = "STRATA_HOST_FACTS";
 
@@ -30,7 +30,7 @@ impl HostArgs {
     pub(in crate::commands) fn facts_in_site(
         &self,
         facts: Option<PathBuf>,
-        site: &Site,
+        site: &Settings,
     ) -> Result<Option<PathBuf>, Diagnostics> {
         if facts.is_some() || self.is_given() {
             return Ok(facts);

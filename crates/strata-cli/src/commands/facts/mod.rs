@@ -7,12 +7,12 @@ mod query;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_value::Value;
+use strata_workspace::Settings;
 
 use crate::global::Global;
 use crate::hosts::FactOptions;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-use crate::site::Site;
 
 pub(super) use given::FactArgs;
 pub(super) use host::HostArgs;
@@ -83,7 +83,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 }
 
 impl Args {
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.given = self.given.in_site(site)?;
         Ok(self)
     }

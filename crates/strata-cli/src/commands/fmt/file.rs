@@ -53,7 +53,8 @@ pub(super) fn format_path(path: &Path, wanted: Wanted) -> Outcome {
     let bytes = match input::file(path) {
         Ok(bytes) => bytes,
         Err(error) => {
-            let (failure, status) = error.diagnostic(&name, "fmt-read", CHECK_PATH);
+            let status = Status::of_read(&error);
+            let failure = error.diagnostic(&name, "fmt-read", CHECK_PATH);
             return Outcome::failed(name, failure, status);
         }
     };

@@ -125,7 +125,8 @@ impl Run<'_> {
         let bytes = match input::standard() {
             Ok(bytes) => bytes,
             Err(error) => {
-                let (failure, status) = error.diagnostic(name, "fmt-read", input::CHECK_PATH);
+                let status = Status::of_read(&error);
+                let failure = error.diagnostic(name, "fmt-read", input::CHECK_PATH);
                 self.fail(failure, status);
                 return Ok(self.end(&sources));
             }

@@ -2,13 +2,14 @@
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_diagnostics::{Diagnostic, Severity};
 use strata_site::lint::Rule;
+use strata_workspace::lint::LintOptions;
+use strata_workspace::rule_named;
 
 use super::output::Format;
 use crate::commands::completions::candidates;
 use crate::fleet::FleetOptions;
-use crate::site::{Site, rule_named};
 
 /// Check Hiera data against the Puppet code and the hosts
 ///
@@ -53,15 +54,14 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    /// Takes the options that the command line leaves unset from the site file.
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.fleet = self.fleet.in_site(site)?;
-        if self.select.is_empty() {
-            self.ignore.extend(&site.lint.ignore);
-        } else {
-            self.ignore.extend(Rule::ALL.iter().filter(|rule| !self.select.contains(rule)));
-        }
-        Ok(self)
+    pub(super) fn plain(&self) -> LintOptions {
+        let mut options = LintOptions::default();
+        options.paths.clone_from(&self.paths);
+        options.select.clone_from(&self.select);
+        options.ignore.clone_from(&self.ignore);
+        options.since.clone_from(&self.since);
+        (options.staged, options.fix, options.diff) = (self.staged, self.fix, self.diff);
+        options
     }
 
     pub(super) fn fails_on(&self, finding: &Diagnostic) -> bool {

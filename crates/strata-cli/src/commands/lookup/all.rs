@@ -29,7 +29,7 @@ impl Command<'_> {
             let answer = match self.args.explain {
                 None => host.query_key(key, query).map_err(Report::into_diagnostics),
                 Some(detail) => {
-                    let explanation = host.explain(key, query);
+                    let explanation = self.explanation(host, key, query);
                     self.add_explanation(&explanation, detail.into(), &mut text, &mut values);
                     explanation.result
                 }

@@ -6,12 +6,11 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
 use strata_value::{Key, Map, Value};
+use strata_workspace::{Options, Settings, Workspace};
 
 use crate::commands::completions::candidates;
-use crate::fleet::FleetOptions;
-use crate::hosts::{FactOptions, SelectOptions, is_fleet, is_one_host, only_host};
+use crate::hosts::{FactOptions, SelectOptions};
 use crate::output::Format;
-use crate::site::Site;
 use crate::tree::TreeOptions;
 
 /// Look up keys in a Hiera 5 tree
@@ -144,29 +143,27 @@ fn strictness(word: &str) -> Result<bool, String> {
 }
 
 impl Args {
-    /// Takes the options that the command line leaves unset from the site file.
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
-        self.tree = self.tree.in_site(site)?;
-        if self.facts.is_none() {
-            self.facts = site.existing_facts()?;
-            if !self.hosts && !self.select.is_given() {
-                // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
-                let is_ad_hoc = self.scope.is_some() || self.fact.is_given();
-                self.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
-                self.select.node.extend(self.facts.as_deref().and_then(only_host));
-            }
+    pub(crate) fn plain(&self) -> Result<Options, Diagnostics> {
+        let mut options = Options::default();
+        options.tree = self.tree.plain();
+        options.facts.clone_from(&self.facts);
+        options.select = self.select.plain();
+        options.scope.clone_from(&self.scope);
+        options.overrides = self.fact.over(Map::default())?;
+        Ok(options)
+    }
+
+    pub(crate) fn workspace(&self, site: &Settings) -> Result<Workspace, Diagnostics> {
+        let mut workspace = Workspace::with_settings(site.clone(), self.plain()?)?;
+        if !self.hosts {
+            workspace.prefer_one_host()?;
         }
-        if !self.hosts && self.select.is_broad() {
-            // With no hosts to select from, `--node` names the only one.
-            let has_default = self.fleet().default_facts()?.is_dir();
-            self.select.is_literal = self.facts.as_deref().map_or(!has_default, is_one_host);
-        }
-        Ok(self)
+        Ok(workspace)
     }
 
     /// Whether to answer for all selected hosts.
-    pub(crate) fn wants_hosts(&self) -> bool {
-        self.hosts || self.select.is_broad() && self.single_host_option().is_none()
+    pub(crate) fn wants_hosts(&self, workspace: &Workspace) -> bool {
+        self.hosts || workspace.options().select.is_broad() && self.single_host_option().is_none()
     }
 
     /// Returns an option that has a meaning only for one host.
@@ -180,14 +177,6 @@ impl Args {
             ("KEY KEY…", self.keys.len() > 1),
         ];
         options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
-    }
-
-    pub(crate) fn fleet(&self) -> FleetOptions {
-        FleetOptions {
-            facts: self.facts.clone(),
-            select: self.select.clone(),
-            tree: self.tree.clone(),
-        }
     }
 
     pub(crate) fn strict(&self) -> bool {

@@ -3,25 +3,21 @@
 use std::io::{self, Write as _};
 
 use strata_hiera::{DECRYPTED, LookupKey};
-use strata_site::Fleet;
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_value::{Key, Marks, Origin, Value};
 
 use super::Command;
-use crate::fleet::disk;
 use crate::output::brief::{aligned, painted};
 use crate::report::{Failure, one_line};
-use crate::tree;
 
 impl Command<'_> {
     pub(super) fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
         let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { Marks::NONE };
-        let tree = tree::open(&self.args.tree, self.facts.environment.as_deref(), disk())?;
-        let alone = Fleet::new(tree, &[self.facts.clone()].into());
         let entry = |(key, value): &(LookupKey, Value)| {
+            let marked = self.judge.as_ref().map(|judge| judge.with_secrets_marked(key, value));
             (
                 Key::new(key.as_str()),
-                redacted_as(&alone.with_secrets_marked(key, value), revealed, SENSITIVE),
+                redacted_as(marked.as_ref().unwrap_or(value), revealed, SENSITIVE),
             )
         };
         let lines = strata_codec::yaml::write_lines(&found.iter().map(entry).collect());

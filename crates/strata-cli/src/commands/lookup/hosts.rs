@@ -2,15 +2,16 @@
 
 use std::fmt::Write as _;
 use std::io;
-use std::mem::ManuallyDrop;
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
 use strata_hiera::{Explanation, LookupKey, Query};
 use strata_site::records::{self, list, number, record};
 use strata_site::{Fleet, Row, State};
 use strata_value::{Marks, Value};
+use strata_workspace::Workspace;
 
-use super::{Args, facts};
+use super::Args;
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::{Failure, Report, Status, one_line};
@@ -20,22 +21,26 @@ struct Table<'a> {
     args: &'a Args,
     key: LookupKey,
     merge: Option<Value>,
-    fleet: Fleet,
+    fleet: Arc<Fleet>,
     rows: Vec<Row>,
 }
 
-pub(super) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
+pub(super) fn run(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     if let Some(option) = args.single_host_option() {
         let error = Diagnostic::error("usage", format!("`--hosts` cannot be used with `{option}`"));
         return Err(Failure::Usage(
             error.hint("look up one key, or select one host with `--node`").into(),
         ));
     }
-    let sources = SourceMap::default();
-    let table = match Table::new(args, report, &sources) {
-        // Freeing a large site takes time, and the program is about to end.
-        Ok(table) => ManuallyDrop::new(table),
-        Err(errors) => return Ok(report.errors(&errors, &sources)),
+    let sources = workspace.sources();
+    let table = match report.after_warnings(workspace, Table::new(args, workspace)) {
+        Ok(table) => table,
+        Err(errors) => return Ok(report.errors(&errors, sources)),
     };
     let (status, mut messages) = table.verdict();
     messages
@@ -45,19 +50,19 @@ pub(super) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     } else {
         output::print_result(status, |out| out.write_all(table.text(global).as_bytes()))?;
     }
-    report.show(&messages, &sources);
+    report.show(&messages, sources);
     if global.verbose {
-        report.list_sorted(fleet::sources_of(&table.fleet), &sources);
+        report.list_sorted([&**sources]);
     }
     Ok(status)
 }
 
 impl<'a> Table<'a> {
-    fn new(args: &'a Args, report: &Report, sources: &SourceMap) -> Result<Self, Diagnostics> {
-        let key = LookupKey::parse(&args.keys[0], args.tree.dialect()).map_err(|error| *error)?;
+    fn new(args: &'a Args, workspace: &Workspace) -> Result<Self, Diagnostics> {
+        let key = LookupKey::parse(&args.keys[0], workspace.options().tree.dialect())
+            .map_err(|error| *error)?;
         let merge = args.merge_option()?;
-        let fleet =
-            args.fleet().open_disk(&facts::selected(args, report, sources)?.into(), report)?;
+        let fleet = workspace.fleet()?;
         let default = args.default.as_deref().map(Value::string);
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
         for row in rows.iter_mut().filter(|_| args.reveal) {

@@ -3,67 +3,77 @@
 mod all;
 mod args;
 mod blame;
-mod facts;
 mod hosts;
 pub(crate) mod open;
 mod options;
 
 use std::io::{self, Write as _};
+use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, did_you_mean};
-use strata_files::{Decrypt, Disk};
+use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
+use strata_files::Decrypt;
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Facts, Host, Kind, LookupKey, Query, Tree, UnknownLevel, code,
 };
 use strata_secrets::HieraEyaml;
-use strata_site::Ciphertext;
+use strata_site::{Ciphertext, Fleet};
 use strata_value::{Marks, Value};
+use strata_workspace::{Settings, Workspace};
 
 pub(crate) use args::Args;
 
 use crate::global::Global;
+use crate::output;
 use crate::report::{Failure, Report, Status};
-use crate::{output, tree};
 
-pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
-    if args.wants_hosts() {
-        return hosts::run(args, global, report);
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    // Freeing a large site takes time, and the program is about to end.
+    let workspace = ManuallyDrop::new(args.workspace(site)?);
+    if args.wants_hosts(&workspace) {
+        return hosts::run(args, &workspace, global, report);
     }
-    let sources = Arc::new(SourceMap::default());
     let failed = |errors: Diagnostics| {
-        report.show(&errors, &sources);
+        report.show(&errors, workspace.sources());
         Ok(status_of(&errors))
     };
-    let mut warnings = Diagnostics::new();
-    let facts = match facts::read(args, report, &sources, &mut warnings) {
-        Ok(facts) => facts,
+    let host = workspace.one_host(args.single_host_option().unwrap_or("--node"));
+    let (facts, mut warnings) = match report.after_warnings(&workspace, host) {
+        Ok(host) => host,
         Err(errors) => return failed(errors),
     };
     if args.strict() {
         warnings.deny_warnings();
     }
-    report.show(&warnings, &sources);
+    report.show(&warnings, workspace.sources());
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    match open(args, facts.environment.as_deref(), &sources) {
-        Ok(tree) => Command { args, global, report, tree: &tree, facts: &facts }
-            .run(&tree.host(facts.clone())),
+    match report.after_warnings(&workspace, open(args, &workspace, &facts)) {
+        Ok((tree, judge)) => {
+            Command { args, global, report, tree: &tree, judge }.run(&tree.host(facts))
+        }
         Err(errors) => failed(errors),
     }
 }
 
-fn open(args: &Args, of_host: Option<&str>, sources: &Arc<SourceMap>) -> Result<Tree, Diagnostics> {
+/// Returns the host's tree and, unless this is a plain lookup, the fleet that knows its secrets.
+fn open(
+    args: &Args,
+    workspace: &Workspace,
+    host: &Facts,
+) -> Result<(Tree, Option<Fleet>), Diagnostics> {
+    let is_plain = !args.blame && args.explain.is_none();
+    let judge = if is_plain { None } else { Some(workspace.fleet_of_one(host)?) };
     // `--blame` hides secrets, so it needs no key.
     let decrypt: Arc<dyn Decrypt> =
         if args.blame && !args.reveal { Arc::new(Ciphertext) } else { Arc::new(HieraEyaml::new()) };
-    let tree = tree::open(&args.tree, of_host, Arc::new(Disk::unconfined()))?
-        .with_sources(Arc::clone(sources))
-        .with_aliases(strata_site::type_aliases)
-        .with_decrypt(decrypt);
-    tree::check_assumed(&args.tree, [&tree])?;
-    Ok(tree)
+    Ok((workspace.tree(host)?.with_decrypt(decrypt), judge))
 }
 
 struct Command<'a> {
@@ -71,7 +81,8 @@ struct Command<'a> {
     global: Global,
     report: &'a Report,
     tree: &'a Tree,
-    facts: &'a Facts,
+    /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
+    judge: Option<Fleet>,
 }
 
 impl Command<'_> {
@@ -180,7 +191,7 @@ impl Command<'_> {
         if let Some(detail) = self.args.explain {
             // Stop at the first key found, as the lookup does.
             for key in &keys {
-                let explanation = host.explain(key, query);
+                let explanation = self.explanation(host, key, query);
                 status = status_of_explanation(&explanation);
                 self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
                 if let Err(more) = &explanation.result {
@@ -194,6 +205,14 @@ impl Command<'_> {
         self.print_explanations(&out, values)?;
         self.report.show(&errors, self.tree.sources());
         Ok(status)
+    }
+
+    fn explanation(&self, host: &Host<'_>, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        let explanation = host.explain(key, query);
+        match &self.judge {
+            Some(judge) => judge.with_explanation_marked(key, explanation),
+            None => explanation,
+        }
     }
 
     fn add_explanation(

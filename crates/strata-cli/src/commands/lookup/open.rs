@@ -5,32 +5,31 @@ use std::net::SocketAddr;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_server::{Address, Route};
+use strata_workspace::hosts::{is_fleet, is_stream};
+use strata_workspace::{Select, Settings, Workspace};
 
 use super::Args;
 use crate::browser;
-use crate::commands::serve::{self, background, registry};
-use crate::hosts::{SelectOptions, is_fleet};
+use crate::commands::serve::{background, registry};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::site::Site;
 
-pub(crate) fn run(args: Args, site: &Site, report: &Report) -> Result<Status, Failure> {
-    let mut given = args.fleet();
-    let args = args.in_site(site)?;
-    check(&args)?;
+pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
+    let workspace = args.workspace(site)?;
+    check(args, &workspace)?;
     // One server answers for all hosts of a fleet.
-    let facts = args.facts.clone().map_or_else(|| args.fleet().default_facts(), Ok)?;
-    if is_fleet(&facts) || args.select.is_broad() {
-        given.select = SelectOptions::default();
+    let mut options = args.plain()?;
+    if is_fleet(&workspace.facts_path()?) || workspace.options().select.is_broad() {
+        options.select = Select::default();
     }
     if background::is_server() {
-        return background::run(&given, report);
+        return background::run(options, report);
     }
-    let running = registry::find(&serve::identity(&given.in_site(site)?)?);
+    let running = registry::find(&Workspace::with_settings(site.clone(), options)?.id()?);
     let server = match running.map_or_else(|| background::start(report), Ok) {
         Ok(server) => server,
         Err(status) => return Ok(status),
     };
-    let address = address(&args, server);
+    let address = address(args, &workspace, server);
     if let Some((error, status)) = refusal(server, &address) {
         report.show(&error.into(), &SourceMap::default());
         return Ok(status);
@@ -45,10 +44,10 @@ pub(crate) fn run(args: Args, site: &Site, report: &Report) -> Result<Status, Fa
     Ok(Status::Success)
 }
 
-fn check(args: &Args) -> Result<(), Diagnostics> {
+fn check(args: &Args, workspace: &Workspace) -> Result<(), Diagnostics> {
     let (message, hint) = if args.keys.len() > 1 {
         ("`--open` shows one key", "remove the others")
-    } else if serve::is_stream(args.facts.as_deref()) {
+    } else if workspace.options().facts.as_deref().is_some_and(is_stream) {
         ("`--open` cannot read facts from a pipe", "save them in a file, or use `strata serve`")
     } else {
         return Ok(());
@@ -56,17 +55,18 @@ fn check(args: &Args) -> Result<(), Diagnostics> {
     Err(Diagnostic::error("usage", message).hint(hint).into())
 }
 
-fn address(args: &Args, server: SocketAddr) -> Address {
+fn address(args: &Args, workspace: &Workspace, server: SocketAddr) -> Address {
     let only_host = || {
         let list =
             registry::get(server, "/api/hosts?limit=1").ok().filter(|it| it["total"] == 1)?;
         list["hosts"][0]["name"].as_str().map(str::to_owned)
     };
-    let is_broad = args.wants_hosts() || args.select.is_broad();
-    let host = (!is_broad).then(|| args.select.name().map(str::to_owned).or_else(only_host));
+    let selected = &workspace.options().select;
+    let is_broad = args.wants_hosts(workspace) || selected.is_broad();
+    let host = (!is_broad).then(|| selected.name().map(str::to_owned).or_else(only_host));
     let select = |route: Route| {
-        let condition = args.select.condition.as_deref().unwrap_or_default();
-        route.with("node", args.select.node.join(" ")).with("where", condition)
+        let condition = selected.condition.as_deref().unwrap_or_default();
+        route.with("node", selected.names.join(" ")).with("where", condition)
     };
     let address = match (host.flatten(), args.keys.first().cloned()) {
         (Some(host), Some(key)) => Route::Key(host, key).into(),

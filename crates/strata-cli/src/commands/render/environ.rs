@@ -30,7 +30,7 @@ pub(super) fn with_file(warnings: &mut Diagnostics) -> Result<Map, Diagnostics> 
         }
         Err(error) => {
             let hint = "check its permissions, or remove `--read-env`";
-            return Err(error.diagnostic(FILE, "io", hint).0.into());
+            return Err(error.diagnostic(FILE, "io", hint).into());
         }
     };
     let text = strata_codec::decode(FILE, bytes)?;

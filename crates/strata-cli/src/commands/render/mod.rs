@@ -17,13 +17,13 @@ use strata_ccm::manifest::Manifest;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_merge::NoLog;
 use strata_value::{Marks, Value};
+use strata_workspace::Settings;
 
 use super::now;
 use crate::global::Global;
 use crate::output::{self, Format, redacted};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
-use crate::site::Site;
 
 use context::Context;
 pub(super) use context::ContextArgs;
@@ -86,7 +86,7 @@ enum Rendering {
 }
 
 impl Args {
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.context.facts = self.context.facts.in_site(site)?;
         Ok(self)
     }

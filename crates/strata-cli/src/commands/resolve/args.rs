@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_workspace::Settings;
 
 use crate::commands::facts::HostArgs;
 use crate::hosts::FactOptions;
 use crate::output::Format;
 use crate::remote;
-use crate::site::Site;
 
 /// Resolve a Choria CCM data document
 ///
@@ -81,7 +81,7 @@ pub(crate) enum Form {
 }
 
 impl Args {
-    pub(crate) fn in_site(mut self, site: &Site) -> Result<Self, Diagnostics> {
+    pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.facts = self.host.facts_in_site(self.facts, site)?;
         Ok(self)
     }

@@ -53,7 +53,7 @@ impl AccessOptions {
 fn token(path: &Path) -> Result<String, Diagnostics> {
     let name = input::name(path);
     let bytes = input::at_most(path, MAX_TOKEN_BYTES)
-        .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH).0)?;
+        .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH))?;
     let text = strata_codec::decode(&name, bytes)?;
     let token = text.trim_start_matches('\u{feff}').trim();
     let why = if !token.bytes().all(|byte| byte.is_ascii_graphic()) {

@@ -8,11 +8,11 @@ use std::{env, thread};
 
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_server::Access;
+use strata_workspace::Options;
 
 use super::Server;
 use super::access::DEFAULT_ADDRESS;
 use crate::browser::detached;
-use crate::fleet::FleetOptions;
 use crate::report::{Failure, Report, Status};
 
 const VARIABLE: &str = "STRATA_SERVE_IN_BACKGROUND";
@@ -32,9 +32,9 @@ pub(crate) fn is_server() -> bool {
 }
 
 /// Serves on any loopback port until it is idle. It prints only its socket address.
-pub(crate) fn run(fleet: &FleetOptions, report: &Report) -> Result<Status, Failure> {
+pub(crate) fn run(options: Options, report: &Report) -> Result<Status, Failure> {
     let addresses = [DEFAULT_ADDRESS, SocketAddr::new(DEFAULT_ADDRESS.ip(), 0)];
-    let server = match Server::start(fleet, &addresses, Access::loopback(), report) {
+    let server = match Server::start(options, &addresses, Access::loopback(), report) {
         Ok(server) => server,
         Err(status) => return Ok(status),
     };

@@ -2,23 +2,22 @@
 
 mod access;
 pub(crate) mod background;
-mod checkout;
 pub(crate) mod registry;
 
 use std::io::{self, Write as _};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_server::{Access, Explorer, Watcher};
+use strata_server::{Access, Explorer};
+use strata_workspace::{Change, Checkout, Options, Settings, Watcher, Workspace};
 
 use crate::fleet::FleetOptions;
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
-use checkout::Reader;
-pub(crate) use checkout::{identity, is_stream};
 
 /// Show where every value comes from, in the browser and as an HTTP API
 ///
@@ -44,7 +43,7 @@ const TICK: Duration = Duration::from_secs(10);
 
 struct Server<'r> {
     explorer: Arc<Explorer>,
-    reader: Reader,
+    workspace: Workspace,
     /// `None` if the system cannot watch files.
     watcher: Option<Watcher>,
     address: SocketAddr,
@@ -56,7 +55,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         Ok(access) => access,
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
-    let server = match Server::start(&args.fleet, &[args.access.listen], access, report) {
+    let server = match Server::start(args.fleet.plain(), &[args.access.listen], access, report) {
         Ok(server) => server,
         Err(status) => return Ok(status),
     };
@@ -73,7 +72,7 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
 impl<'r> Server<'r> {
     /// Listens on the first of `addresses` that is free. It shows its errors.
     fn start(
-        fleet: &FleetOptions,
+        options: Options,
         addresses: &[SocketAddr],
         access: Access,
         report: &'r Report,
@@ -89,16 +88,17 @@ impl<'r> Server<'r> {
         let listener = TcpListener::bind(addresses).map_err(refused)?;
         let address = reachable(listener.local_addr().map_err(refused)?);
         let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
-        let mut reader = Reader::new(fleet.clone());
-        let checkout = reader.read(&[].into(), watcher.as_mut(), report).map_err(invalid)?;
+        if let Some(watcher) = &mut watcher {
+            show(&watcher.add([Settings::path_in(Path::new(""))]));
+        }
+        let workspace = Workspace::open(Path::new(""), options).map_err(invalid)?;
+        let checkout = read(&workspace, watcher.as_mut(), report);
+        let checkout = report.after_warnings(&workspace, checkout).map_err(invalid)?;
         let id = checkout.id.clone();
         let explorer = Explorer::new(checkout, access).map_err(invalid)?;
         strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;
         registry::record(&id, address);
-        for warnings in explorer.warnings() {
-            report.show(warnings.diagnostics(), warnings.sources());
-        }
-        Ok(Self { explorer, reader, watcher, address, report })
+        Ok(Self { explorer, workspace, watcher, address, report })
     }
 
     /// Reads the site again after each change, until no request has come for `idle_time`.
@@ -115,12 +115,28 @@ impl<'r> Server<'r> {
             let changed = watcher.wait(TICK);
             has_changed = !changed.is_empty();
             if has_changed {
-                // The pages show the errors. A log in the tree would itself be a change.
-                self.explorer.reload(self.reader.read(&changed, Some(watcher), &Report::quiet()));
+                let applied = self.workspace.apply(changed.into_iter().map(Change::Saved));
+                self.explorer.reload(
+                    applied.and_then(|()| read(&self.workspace, Some(watcher), self.report)),
+                );
+                // The pages show these. A log in the tree would itself be a change.
+                self.workspace.take_warnings();
             }
         }
         Status::Success
     }
+}
+
+/// Watches the paths before it reads them, so that it misses no change.
+fn read(
+    workspace: &Workspace,
+    watcher: Option<&mut Watcher>,
+    report: &Report,
+) -> Result<Checkout, strata_diagnostics::Report> {
+    if let Some(watcher) = watcher {
+        report.show(&watcher.add(workspace.inputs()), &SourceMap::default());
+    }
+    workspace.checkout()
 }
 
 /// A browser cannot connect to `0.0.0.0`.

@@ -29,7 +29,7 @@ pub(crate) fn files_in(directory: &Path) -> Result<TestFiles, Diagnostics> {
             Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
             Err(error) => {
                 let name = input::name(&next);
-                return Err(ReadError::from(error).diagnostic(&name, "io", CHECK_PATH).0.into());
+                return Err(ReadError::from(error).diagnostic(&name, "io", CHECK_PATH).into());
             }
         };
         for file in files {

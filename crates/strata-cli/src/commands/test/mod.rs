@@ -8,20 +8,16 @@ use std::io;
 use std::mem::ManuallyDrop;
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
 use strata_site::test::{self, Test, Verdict};
-use strata_site::{Fleet, HostId};
+use strata_workspace::{Settings, Tested, Workspace};
 
-use crate::fleet::{self, FleetOptions, NO_FACTS};
+use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::input;
 use crate::output::brief::{Brief, count};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::repository::{Repository, real};
-use crate::site::Site;
-use crate::tree;
 pub(crate) use files::files_in;
 use output::{Format, Results};
 
@@ -58,67 +54,64 @@ const EXAMPLE: &str = r#"A file of tests:
 
 pub(crate) fn run(
     args: &Args,
-    site: &Site,
+    site: &Settings,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let sources = SourceMap::default();
-    match args.test(site, global, report, &sources) {
+    let workspace = args.fleet.open(site)?;
+    match args.test(workspace, global, report) {
         Ok((text, status)) => {
             crate::output::print_result(status, |out| out.write_all(text.as_bytes()))
         }
-        Err(errors) => Ok(report.errors(&errors, &sources)),
+        Err(errors) => Ok(report.errors(&errors, workspace.sources())),
     }
 }
 
 impl Args {
-    pub(crate) fn in_site(self, site: &Site) -> Result<Self, Diagnostics> {
-        Ok(Self { fleet: self.fleet.in_site(site)?, ..self })
-    }
-
     fn test(
         &self,
-        site: &Site,
+        workspace: &Workspace,
         global: Global,
         report: &Report,
-        sources: &SourceMap,
     ) -> Result<(String, Status), Diagnostics> {
-        let home = tree::home(&self.fleet.tree)?;
-        let base = site.file.as_deref().and_then(Path::parent).unwrap_or(&home);
-        let (tests, mut unchecked) = self.read(base, sources)?;
-        let (fleet, selected) = self.open(&mut unchecked, report, sources)?;
+        let (home, sources) = (workspace.home()?, workspace.sources());
+        let base = workspace.settings().file().and_then(Path::parent).unwrap_or(&home);
+        let (tests, mut unchecked) = self.read(base, workspace)?;
         // Freeing a large site takes time, and the program is about to end.
-        let fleet = ManuallyDrop::new(fleet);
-        let verdicts = fleet.test(&tests, &selected);
+        let tested = ManuallyDrop::new(report.after_warnings(workspace, workspace.test(&tests))?);
+        let Tested { fleet, verdicts, missing_environments, .. } = &*tested;
+        for name in missing_environments {
+            unchecked.push(not_checked("the hosts of the environment", name));
+        }
         if global.verbose {
-            report.list_sorted(fleet::sources_of(&fleet), sources);
+            report.list_sorted([&**sources]);
         }
         let incomplete = verdicts.iter().filter(|verdict| verdict.is_incomplete).count();
         if incomplete > 0 {
             let message = format!("cannot finish {}", count(incomplete, "test"));
-            report.show(&fleet::unknown(message, &[&fleet]).into(), sources);
+            report.show(&fleet::unknown(message, &[fleet]).into(), sources);
         }
         let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
         unchecked.extend(strata_site::missing_modules_warning(&modules));
         unchecked.extend(fleet.files_without_keys().map(|name| not_checked("the data in", name)));
-        let repository = Repository::around(&home, site)?;
-        unchecked.extend(repository.sparse_notice(&[real(&home)]));
+        let repository = workspace.repository()?;
+        unchecked.extend(repository.sparse_notice(&[home]));
         report.show(&unchecked, sources);
         let results = Results {
             unchecked: &unchecked,
-            all: tests.iter().zip(&verdicts).collect(),
-            hosts: selected.len(),
+            all: tests.iter().zip(verdicts).collect(),
+            hosts: tested.selected,
             brief: Brief { names: &fleet.names(), is_verbose: global.verbose },
             repository,
         };
-        Ok((results.render(self.format, global.colors(&io::stdout())), status(&verdicts)))
+        Ok((results.render(self.format, global.colors(&io::stdout())), status(verdicts)))
     }
 
     /// Returns the tests, and notes about the files that are left out.
     fn read(
         &self,
         base: &Path,
-        sources: &SourceMap,
+        workspace: &Workspace,
     ) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
         let mut notes = Diagnostics::new();
         let default = [base.join(DIRECTORY)];
@@ -135,38 +128,14 @@ impl Args {
                 errors.push(no_tests(given));
             }
             for path in paths {
-                let file = input::source(&path, sources);
-                match file.and_then(|file| test::read(&file, self.fleet.tree.dialect())) {
+                let file = input::source(&path, workspace.sources());
+                match file.and_then(|file| test::read(&file, workspace.options().tree.dialect())) {
                     Ok(more) => tests.extend(more),
                     Err(more) => errors.extend(more),
                 }
             }
         }
         if errors.is_empty() { Ok((tests, notes)) } else { Err(errors) }
-    }
-
-    /// Opens all hosts, because a `where` must match one of them, and returns those selected.
-    fn open(
-        &self,
-        unchecked: &mut Diagnostics,
-        report: &Report,
-        sources: &SourceMap,
-    ) -> Result<(Fleet, Vec<HostId>), Diagnostics> {
-        let (mut hosts, missing) = self.fleet.hosts_and_missing(report, sources)?;
-        unchecked
-            .extend(missing.iter().map(|name| not_checked("the hosts of the environment", name)));
-        if hosts.is_empty() {
-            if self.fleet.select.is_given() {
-                return Err(self.fleet.no_hosts()?.into());
-            }
-            let note =
-                Diagnostic::info(NO_FACTS, "no facts, so the tests run for one host without any");
-            report.show(&note.hint(self.fleet.facts_hint()?).into(), sources);
-            hosts.push(Facts::default());
-        }
-        let selected = self.fleet.select.compile(sources)?.of(&hosts, self.fleet.environment())?;
-        let selected = selected.into_iter().map(|at| at as HostId).collect();
-        Ok((self.fleet.open_disk(&hosts.into(), report)?, selected))
     }
 }
 

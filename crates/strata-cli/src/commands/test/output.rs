@@ -5,12 +5,13 @@ use strata_site::Location;
 use strata_site::records::{self, list, number, record};
 use strata_site::test::{Failure, Test, Verdict};
 use strata_value::Value;
+use strata_workspace::Repository;
 
 use super::problem::{self, problems};
 use crate::output::brief::{Brief, count, painted};
+use crate::output::place::Place;
 use crate::output::{github, junit};
 use crate::report::one_line;
-use crate::repository::{Place, Repository};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {

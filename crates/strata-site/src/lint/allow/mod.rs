@@ -139,7 +139,6 @@ impl Filter<'_> {
             allow.rule.is_none_or(is_unused).then(|| {
                 let mut finding = allow.unused().at(comments.file.span(allow.at.clone()), "");
                 finding.path = key.map(|key| key.to_string());
-                self.site.hide_secret(&mut finding);
                 finding
             })
         });

@@ -7,8 +7,8 @@ use strata_diagnostics::{Edit, Fix};
 use strata_value::{Entry, Key};
 
 use crate::data_file::DataFile;
+use crate::data_file::span;
 use crate::lint::documents::offset;
-use crate::lint::span;
 
 const BLANKS: [char; 2] = [' ', '\t'];
 const BREAKS: [char; 2] = ['\r', '\n'];

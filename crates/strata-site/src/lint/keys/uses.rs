@@ -6,8 +6,8 @@ use hashbrown::{HashMap, HashSet};
 
 use super::namespace;
 use crate::Site;
+use crate::data_file::span;
 use crate::data_file::{DataFile, read_text, words};
-use crate::lint::span;
 
 /// The keys that tokens look up, in any file that a level can name.
 #[derive(Default)]
@@ -34,7 +34,7 @@ impl<'s> References<'s> {
         }
         for file in &site.hierarchy.files {
             all.words.extend(file.words.iter().cloned());
-            for (entry, tokens) in file.map.iter().zip(&file.tokens) {
+            for (entry, tokens) in file.map.iter().zip(file.tokens.iter()) {
                 for key in tokens.keys.iter().filter_map(|used| used.name.root().as_str()) {
                     if all.keys.insert(key) && site.key(key.into()).values.is_empty() {
                         all.meant.extend(site.similar_key(key));

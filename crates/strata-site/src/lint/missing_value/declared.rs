@@ -13,8 +13,8 @@ use strata_value::Value;
 use super::nodes;
 use crate::Site;
 use crate::code::{CLASSES, CodeFile, class_names, looked_up_key};
+use crate::data_file::span;
 use crate::hosts::HostId;
-use crate::lint::span;
 
 /// Stands for the unknown hosts of a file or a node definition. It only lacks keys that no file has.
 pub(super) const SOME_HOST: HostId = HostId::MAX;

@@ -11,10 +11,10 @@ use strata_hiera::types::{Problem, Verdict};
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
 use super::documents::offset;
-use super::secrets::suggests_secret;
 use super::{Rule, span};
 use crate::Site;
 use crate::data_file::DataFile;
+use crate::secrets::{is_suspect_file, suggests_secret};
 use reading::{Reading, describe};
 
 /// Bounds the type checks for one root key. If it has more suspects, neighbors share a verdict.
@@ -45,7 +45,7 @@ struct Search<'a> {
 }
 
 pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diagnostic> {
-    let has_secrets = has_secrets || is_secret_file(file);
+    let has_secrets = has_secrets || is_suspect_file(file);
     let (mut surprises, mut secrets) = (Vec::new(), HashSet::new());
     for entry in &file.map {
         let mut search = Search { site, file, entry, path: Vec::new(), suspects: Vec::new() };
@@ -60,11 +60,6 @@ pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diag
         .iter()
         .map(|it| it.finding(file, has_secrets || secrets.contains(&it.at.start)))
         .collect()
-}
-
-fn is_secret_file(file: &DataFile) -> bool {
-    let mut parts = file.text.name().rsplit('/').take(2);
-    parts.any(|part| part.contains("eyaml") || part.starts_with("secret"))
 }
 
 impl Search<'_> {
@@ -93,7 +88,8 @@ impl Search<'_> {
         let (root, start) = (self.entry.key, self.offset(value.origin()));
         let Some(reading) = self.reading(value, start, is_key) else { return };
         let at = self.file.outline().plain_at(start).unwrap_or(start..start);
-        let is_secret = self.site.is_secret(root)
+        let is_secret = self.site.secrets().of_key(root)
+            || self.site.secrets().is_secret_leaf(value)
             || self.path.iter().filter_map(|key| key.as_str()).any(suggests_secret);
         self.suspects.push(Suspect { root, at, value: value.clone(), reading, is_key, is_secret });
     }

@@ -60,7 +60,7 @@ impl Trial<'_> {
             name if name == code(Kind::Dig) => None,
             _ if self.definitions().any(|written| !written.tokens.errors.is_empty()) => None,
             _ => {
-                if self.site.is_secret(self.key.into()) {
+                if self.site.secrets().of_key(self.key.into()) {
                     error.message = format!("the secret `{}` cannot be interpolated", self.key);
                 }
                 Some(Rule::Syntax.adopt(error).at(at, ""))

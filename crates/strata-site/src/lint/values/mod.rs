@@ -17,9 +17,9 @@ use strata_value::{Entry, Origin, Value};
 
 use super::{Rule, location, span};
 use crate::Site;
-use crate::cohort::Cohort;
 use crate::hosts::HostId;
 use crate::keys::{Definition, IndexedKey, Link};
+use crate::question::Cohort;
 
 /// One way to look up the key.
 #[derive(Clone, Copy)]

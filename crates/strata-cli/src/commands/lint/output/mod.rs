@@ -8,13 +8,14 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, Label, Severity, SourceMap};
+use strata_workspace::lint::Linted;
 
-use super::linter::{Checked, Linter};
+use super::Args;
 use crate::global::Global;
 use crate::output::brief::count;
+use crate::output::place::Place;
 use crate::output::{github, junit};
 use crate::report::one_line;
-use crate::repository::Place;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -35,15 +36,16 @@ pub(super) enum Format {
     Junit,
 }
 
-pub(super) fn render(linter: &Linter<'_>, checked: &Checked, global: Global) -> String {
+pub(super) fn render(args: &Args, checked: &Linted, global: Global) -> String {
     use strata_diagnostics::Format::{Concise, Json, Terminal};
     let findings = Findings {
         all: &checked.report.findings,
         notices: &checked.report.notices,
         sources: checked.site.sources(),
-        linter,
+        args,
+        linted: checked,
     };
-    match linter.args.format {
+    match args.format {
         Format::Text => {
             let mut parts = findings.each(Terminal, global.colors(&io::stdout()));
             parts.extend((!global.quiet).then(|| findings.summary(checked)));
@@ -76,7 +78,8 @@ struct Findings<'a> {
     /// What could not be checked.
     notices: &'a Diagnostics,
     sources: &'a SourceMap,
-    linter: &'a Linter<'a>,
+    args: &'a Args,
+    linted: &'a Linted,
 }
 
 impl Findings<'_> {
@@ -92,20 +95,15 @@ impl Findings<'_> {
         self.all.iter().map(render).collect()
     }
 
-    fn summary(&self, result: &Checked) -> String {
+    fn summary(&self, result: &Linted) -> String {
         let files = count(result.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
-        let checked = match self.linter.selected.as_ref().unwrap_or(&self.linter.hosts).len() {
+        let checked = match result.hosts {
             0 => format!("{partly}checked {files} without facts"),
             hosts => format!("{partly}checked {files} for {}", count(hosts, "host")),
         };
-        let since = self
-            .linter
-            .args
-            .since
-            .as_ref()
-            .map(|name| format!(" since `{name}`"))
-            .unwrap_or_default();
+        let since =
+            self.args.since.as_ref().map(|name| format!(" since `{name}`")).unwrap_or_default();
         let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
             let older = match result.older {
                 0 => String::new(),
@@ -137,7 +135,7 @@ impl Findings<'_> {
         let case = |(finding, name): (&Diagnostic, String)| {
             let (place, message) = (self.place(finding.primary.as_ref()), finding.message.clone());
             let is_notice = self.notices.iter().any(|notice| std::ptr::eq(notice, finding));
-            let is_failure = !is_notice && self.linter.args.fails_on(finding);
+            let is_failure = !is_notice && self.args.fails_on(finding);
             let kind = finding.severity.name();
             let problem =
                 junit::Problem { is_failure, kind, message, details: self.description(finding) };
@@ -165,13 +163,13 @@ impl Findings<'_> {
         };
         let (line, column) = position(range.start)?;
         let end = position(range.end)?;
-        Some(Place { file: self.linter.repository.path_of(file.name()), line, column, end })
+        Some(Place { file: self.linted.repository.path_of(file.name()), line, column, end })
     }
 
     /// For formats in which everything needs a location. `hiera.yaml` stands in for a missing one.
     fn some_place(&self, finding: &Diagnostic) -> Option<Place> {
         self.place(finding.primary.as_ref()).or_else(|| {
-            let file = self.linter.repository.path_of(self.linter.configs.first()?);
+            let file = self.linted.repository.path_of(self.linted.config.as_ref()?);
             Some(Place::start_of_line(file, 1))
         })
     }

@@ -1,0 +1,109 @@
+//! `strata diff`: what a change does, and to which hosts.
+
+use std::mem::ManuallyDrop;
+
+use globset::{Glob, GlobMatcher};
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_workspace::{Comparison, Settings};
+
+use crate::changes::{Changes, FormatOptions};
+use crate::commands::completions::candidates;
+use crate::fleet::{self, FleetOptions};
+use crate::global::Global;
+use crate::output::brief::count;
+use crate::report::{Failure, Report, Status, one_line};
+
+/// Show what a change does, and to which hosts
+///
+/// Compares every key of every host, each merged by its own options. By default, the last commit is
+/// compared with the working tree. The facts are always those of the working tree. It needs no
+/// private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
+/// something could not be compared, such as Puppet code.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    /// One git revision to compare with the working tree, two revisions, `A..B` or `A...B`
+    #[arg(value_name = "REVISION", num_args = 0..=2)]
+    revisions: Vec<String>,
+    /// Compare two hosts, or two environments, instead of revisions
+    #[arg(long, num_args = 2, value_names = ["A", "B"], conflicts_with = "revisions",
+        action = clap::ArgAction::Set)]
+    between: Vec<String>,
+    /// Compare with the staged files instead of the working tree
+    #[arg(long, visible_alias = "cached", conflicts_with = "between")]
+    staged: bool,
+    /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable
+    #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
+    key: Vec<GlobMatcher>,
+    #[command(flatten)]
+    format: FormatOptions,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  strata diff
+  strata diff --staged
+  strata diff origin/production...HEAD --format markdown
+  strata diff --key 'nginx::*' --where 'facts.role == \"web\"'
+  strata diff --between web1.example.com web2.example.com";
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    args.format.check()?;
+    let workspace = args.fleet.open(site)?;
+    let is_wanted = |key: &str| args.key.is_empty() || args.key.iter().any(|it| it.is_match(key));
+    let result = match &args.between[..] {
+        [a, b] => workspace.compare_between([a, b], &is_wanted),
+        _ => workspace.compare_revisions(&args.revisions, args.staged, &is_wanted),
+    };
+    let comparison = match report.after_warnings(workspace, result) {
+        // Freeing a large site takes time, and the program is about to end.
+        Ok(comparison) => ManuallyDrop::new(comparison),
+        Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+    };
+    let Comparison { diff, fleets, pair, .. } = &*comparison;
+    if global.verbose {
+        report.list_sorted(
+            fleets.iter().flat_map(|it| fleet::sources_of(it)).chain([&**workspace.sources()]),
+        );
+    }
+    let pair = pair.as_ref().map(|names| names.each_ref().map(String::as_str));
+    let names = pair.map_or_else(|| fleets[1].names(), |[_, new]| vec![new]);
+    let notes = args.notes(&comparison);
+    Changes { diff, names: &names, pair, notes }.print(args.format, global, report)
+}
+
+impl Args {
+    /// Lists the reasons why the diff may show less than the user expects.
+    fn notes(&self, comparison: &Comparison) -> Vec<Diagnostic> {
+        let Comparison { diff, fleets: [old, new], .. } = comparison;
+        let keys = &old.keys() | &new.keys();
+        let unused = self.key.iter().filter(|glob| !keys.iter().any(|key| glob.is_match(key)));
+        let mut notes: Vec<_> =
+            unused.map(|glob| no_key(glob.glob().glob(), keys.iter().copied())).collect();
+        if !diff.unknown.is_empty() {
+            let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
+            notes.push(fleet::unknown(message, &[old, new]));
+        }
+        notes.extend(diff.notes());
+        notes
+    }
+}
+
+fn glob(text: &str) -> Result<GlobMatcher, String> {
+    Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
+}
+
+fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str>) -> Diagnostic {
+    let hint = did_you_mean(glob, keys).map_or_else(
+        || "write a whole root key, with `*` for any characters".to_owned(),
+        |close| format!("did you mean `{}`?", one_line(close)),
+    );
+    Diagnostic::warning("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
+}

@@ -1,0 +1,66 @@
+//! `--node`, `--where` and `--fact`.
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_facts::merged;
+use strata_value::{Key, Map, Value};
+use strata_workspace::Select;
+
+use crate::commands::completions::candidates;
+
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct SelectOptions {
+    /// Select a host by name, or several by a glob such as `'web*'`; repeatable
+    #[arg(short, long, value_name = "NAME", help_heading = "Hosts", add = candidates::hosts())]
+    node: Vec<String>,
+    /// Select hosts by an Expr condition over `facts`, `trusted`, `name` and `environment`
+    #[arg(long = "where", value_name = "EXPR", help_heading = "Hosts")]
+    condition: Option<String>,
+}
+
+impl SelectOptions {
+    pub(crate) fn plain(&self) -> Select {
+        let mut select = Select::default();
+        select.names.clone_from(&self.node);
+        select.condition.clone_from(&self.condition);
+        select
+    }
+}
+
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct FactOptions {
+    /// Override a fact, for example `role=db` or `os.family=Debian`; repeatable
+    #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
+    fact: Vec<String>,
+}
+
+impl FactOptions {
+    pub(crate) fn over(&self, facts: Map) -> Result<Map, Diagnostics> {
+        nested(&self.fact, facts)
+    }
+}
+
+/// Merges words like `os.family=Debian` over `facts`. Dots nest, and values are strings.
+pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
+    let mut all = Value::map(facts);
+    for word in words {
+        let fact =
+            word.split_once(['=', ':']).filter(|(name, _)| name.split('.').all(|n| !n.is_empty()));
+        let (name, value) = fact.ok_or_else(|| not_a_fact(word))?;
+        let fact = name.rsplit('.').fold(Value::string(value), |value, name| {
+            Value::map([(Key::new(name), value)].into_iter().collect::<Map>())
+        });
+        all = merged(&all, &fact).map_err(|why| {
+            let message = format!("cannot apply `--fact`: {why}");
+            Diagnostic::error("usage", message).hint("use fewer dots in the name")
+        })?;
+    }
+    Ok(all.as_map().cloned().unwrap_or_default())
+}
+
+#[cold]
+fn not_a_fact(word: &str) -> Diagnostic {
+    // A value may be private.
+    let name = word.split(['=', ':']).next().unwrap_or_default();
+    Diagnostic::error("usage", format!("`--fact {name}` needs a name and a value"))
+        .hint("write both, for example `--fact role=db`")
+}

@@ -1,0 +1,85 @@
+//! The options that describe a Hiera tree.
+
+use std::path::PathBuf;
+
+use clap::ValueEnum;
+use strata_hiera::Dialect;
+
+use crate::commands::completions::candidates;
+
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct TreeOptions {
+    /// The environment's hiera.yaml, or its directory [default: hiera.yaml]
+    #[arg(long, value_name = "FILE", help_heading = "Tree")]
+    config: Option<PathBuf>,
+    /// The global layer's hiera.yaml
+    #[arg(
+        long,
+        visible_alias = "hiera_config",
+        alias = "hiera-config",
+        value_name = "FILE",
+        help_heading = "Tree"
+    )]
+    global_config: Option<PathBuf>,
+    /// A directory of environments; `--environment` selects one
+    #[arg(long, value_name = "DIR", conflicts_with = "config", help_heading = "Tree")]
+    environmentpath: Option<PathBuf>,
+    /// Module directories, separated by `:` or, on Windows, `;` [default: from environment.conf, or modules]
+    #[arg(long, value_name = "DIRS", help_heading = "Tree")]
+    modulepath: Option<String>,
+    /// Module directories shared by all environments, `$basemodulepath` in environment.conf
+    /// [default: `modules` next to `environments`]
+    #[arg(long, value_name = "DIRS", help_heading = "Tree")]
+    basemodulepath: Option<String>,
+    /// Read the data from this directory instead of the `datadir` in hiera.yaml
+    #[arg(long, value_name = "DIR", help_heading = "Tree")]
+    datadir: Option<PathBuf>,
+    /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
+    #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
+    assume_missing: Vec<String>,
+    /// The environment's name, `%{environment}`
+    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
+    environment: Option<String>,
+    /// The rules to follow where implementations differ [default: hiera]
+    #[arg(long, value_enum, help_heading = "Tree")]
+    dialect: Option<DialectName>,
+    /// Puppet's setting: its hiera.yaml is the default global layer
+    #[arg(long, value_name = "DIR", hide = true)]
+    confdir: Option<PathBuf>,
+    /// Puppet's setting: the parent of `environments` and `modules`
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["config", "environmentpath"], hide = true)]
+    codedir: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum DialectName {
+    /// Interpolation as Hiera documents it, otherwise Puppet.
+    Hiera,
+    /// Exactly Puppet 8.
+    Puppet,
+    /// Exactly Puppet 7.
+    Puppet7,
+}
+
+impl TreeOptions {
+    pub(crate) fn plain(&self) -> strata_workspace::TreeOptions {
+        let given = self.clone();
+        let mut options = strata_workspace::TreeOptions::default();
+        options.config = given.config;
+        options.global_config = given.global_config;
+        options.environmentpath = given.environmentpath;
+        options.modulepath = given.modulepath;
+        options.basemodulepath = given.basemodulepath;
+        options.datadir = given.datadir;
+        options.assume_missing = given.assume_missing;
+        options.environment = given.environment;
+        options.confdir = given.confdir;
+        options.codedir = given.codedir;
+        options.dialect = given.dialect.map(|name| match name {
+            DialectName::Hiera => Dialect::Hiera,
+            DialectName::Puppet => Dialect::Puppet8,
+            DialectName::Puppet7 => Dialect::Puppet7,
+        });
+        options
+    }
+}

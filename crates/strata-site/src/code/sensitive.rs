@@ -1,0 +1,116 @@
+//! Finds the keys that code treats as `Sensitive`.
+
+use hashbrown::HashSet;
+use strata_puppet::Lookup;
+
+use super::{Code, CodeFile, Precision, Wildcard};
+
+/// The keys whose values code wraps in `Sensitive(…)`.
+///
+/// These all count, as do `Sensitive.new(…)` and `Sensitive[String](…)`:
+///
+/// ```puppet
+/// Sensitive(lookup('db::password'))
+/// $token = lookup('api::token')
+/// Sensitive($token)
+/// class db (String $login) { notice(Sensitive($login)) }
+/// ```
+#[derive(Default)]
+pub(super) struct Wrapped {
+    keys: HashSet<String>,
+    computed: Vec<Wildcard>,
+}
+
+impl Code {
+    /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
+    pub(crate) fn is_sensitive(&self, key: &str) -> bool {
+        let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files));
+        let parameter = key.rsplit_once("::").map(|(class, name)| (class.to_lowercase(), name));
+        let has_type = parameter.as_ref().is_some_and(|(class, name)| {
+            let ty = self.parameter(&format!("{class}::{name}")).and_then(|it| it.ty.as_ref());
+            ty.is_some_and(|ty| self.aliases.is_sensitive(&ty.text))
+        });
+        let mut broken = self.unparsed().filter(|file| file.words.contains("Sensitive"));
+        has_type
+            || wrapped.keys.contains(key)
+            || wrapped.computed.iter().any(|pattern| pattern.matches(key))
+            || broken.any(|file| {
+                let names = |word: &str| file.words.contains(word);
+                names(key)
+                    || parameter.as_ref().is_some_and(|(class, name)| names(class) && names(name))
+            })
+    }
+}
+
+impl Wrapped {
+    fn new(files: &[CodeFile]) -> Self {
+        let mut wrapped = Self::default();
+        for file in files {
+            let Some(source) = &file.source else { continue };
+            let text = source.text();
+            // The addresses at which a wrapped value starts.
+            let mut starts = Vec::new();
+            let mut variables = HashSet::new();
+            for (at, name) in text.match_indices("Sensitive") {
+                let Some(argument) = argument(&text[at + name.len()..]) else { continue };
+                starts.push(source.base() as usize + text.len() - argument.len());
+                variables.extend(variable(argument));
+            }
+            for assignment in &file.found.assignments {
+                if variables.contains(assignment.name.as_str()) {
+                    let rest = text.get((assignment.span.end - source.base()) as usize..);
+                    let value = rest.and_then(|rest| rest.trim_start().strip_prefix('='));
+                    starts.extend(
+                        value.map(|it| source.base() as usize + text.len() - it.trim_start().len()),
+                    );
+                }
+            }
+            for call in &file.found.lookups {
+                if starts.contains(&(call.span.start as usize)) {
+                    wrapped.add_call(call);
+                }
+            }
+            for class in &file.found.classes {
+                let parameters = class.parameters.iter().map(|parameter| &parameter.name);
+                for name in parameters.filter(|name| variables.contains(name.as_str())) {
+                    wrapped.keys.insert(format!("{}::{name}", class.name.to_lowercase()));
+                }
+            }
+            // Such as `$db::login`, the parameter of another class.
+            let qualified = variables.iter().map(|name| name.trim_start_matches("::"));
+            wrapped.keys.extend(qualified.filter(|name| name.contains("::")).map(str::to_owned));
+        }
+        wrapped
+    }
+
+    fn add_call(&mut self, call: &Lookup) {
+        let key = Wildcard::new(&call.key).root();
+        // A call that could read any key would hide the whole site.
+        if key.precision() != Precision::Nothing {
+            self.computed.push(key);
+        }
+    }
+}
+
+/// Takes the text after the word `Sensitive`. Returns the text from its argument on, if it is a call.
+fn argument(after: &str) -> Option<&str> {
+    let mut rest = after;
+    if rest.starts_with('[') {
+        let mut depth = 0;
+        let end = rest.bytes().position(|byte| {
+            depth += i32::from(byte == b'[') - i32::from(byte == b']');
+            depth == 0
+        })?;
+        rest = &rest[end + 1..];
+    }
+    let argument = rest.trim_start_matches(".new").strip_prefix('(')?.trim_start();
+    Some(argument.strip_prefix("\"${").unwrap_or(argument))
+}
+
+/// Returns the name of the variable that is a whole argument.
+fn variable(argument: &str) -> Option<&str> {
+    let name = argument.strip_prefix('$').unwrap_or(argument);
+    let end = name.find(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '_' | ':'))?;
+    let is_whole = name[end..].trim_start().starts_with([')', '}']);
+    (is_whole && end > 0).then(|| &name[..end])
+}

@@ -1,0 +1,21 @@
+//! Guesses from names what may be a secret, although nothing declares it.
+
+use crate::data_file::DataFile;
+
+/// A generous guess, for places where a hidden value is hardly missed: excerpts, comments and hints.
+pub(crate) fn suggests_secret(text: &str) -> bool {
+    const PARTS: [&str; 6] = ["passw", "phrase", "secret", "token", "credential", "private"];
+    const ENDINGS: [&str; 10] =
+        ["pass", "pw", "pwd", "pin", "key", "code", "psk", "salt", "otp", "community"];
+    let text = text.to_ascii_lowercase();
+    let words = text.split(|c: char| !c.is_ascii_alphabetic());
+    let mut words = words.flat_map(|word| [word, word.trim_end_matches('s')]);
+    PARTS.iter().any(|part| text.contains(part))
+        || words.any(|word| ENDINGS.iter().any(|ending| word.ends_with(ending)))
+}
+
+/// Whether a file's name or directory says that it is for secrets.
+pub(crate) fn is_suspect_file(file: &DataFile) -> bool {
+    let mut parts = file.text.name().rsplit('/').take(2);
+    parts.any(|part| part.contains("eyaml") || part.starts_with("secret"))
+}

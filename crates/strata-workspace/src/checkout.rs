@@ -1,0 +1,179 @@
+//! One state of a site, for a server that answers from several threads.
+
+use std::fmt::Write as _;
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+
+use sha2::{Digest as _, Sha256};
+use strata_diagnostics::{Diagnostics, Report};
+use strata_files::Files;
+use strata_hiera::{Facts, LookupKey, Tree};
+use strata_site::diff::Diff;
+use strata_site::{Fleet, Site, lint};
+use strata_sources::{RevisionError, Version as GitVersion};
+
+use crate::hosts::environment_of;
+use crate::repository::{real, revision_error};
+use crate::revisions::unlocated;
+use crate::version::Version;
+use crate::{Workspace, layout, revisions};
+
+type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync;
+
+/// A site's hosts, and the way to open its trees.
+#[non_exhaustive]
+pub struct Checkout {
+    /// Tells this site from others, so that a client can recognize its server.
+    pub id: String,
+    /// The hosts, in the order to show them. Without any, the explorer shows one that has no facts.
+    pub hosts: Arc<[Facts]>,
+    /// All hosts, if [`Self::hosts`] is a selection. Without them, `lint` would call their data unused.
+    pub all_hosts: Arc<[Facts]>,
+    /// The environments that have a tree of their own. It is empty if all hosts share one tree.
+    pub environments: Vec<String>,
+    /// The findings to report.
+    pub lint: lint::Settings,
+    /// The top directory of the git work tree, for comparing revisions.
+    pub repository: Option<PathBuf>,
+    version: Version,
+    open: Box<Open>,
+    fleet: OnceLock<Arc<Fleet>>,
+}
+
+impl Checkout {
+    /// `open` returns the tree of an environment, or the default one. It must read from the files
+    /// that it is given, which are `files` or those of a revision.
+    pub fn new(
+        hosts: Arc<[Facts]>,
+        files: Arc<dyn Files>,
+        open: impl Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            id: String::new(),
+            all_hosts: Arc::clone(&hosts),
+            hosts,
+            environments: Vec::new(),
+            lint: lint::Settings::default(),
+            repository: None,
+            version: Version::of(files),
+            open: Box::new(open),
+            fleet: OnceLock::new(),
+        }
+    }
+
+    /// Returns the hosts with their trees.
+    pub fn fleet(&self) -> Result<Arc<Fleet>, Report> {
+        if let Some(fleet) = self.fleet.get() {
+            return Ok(Arc::clone(fleet));
+        }
+        let fleet = self.fleet_of(&self.version)?;
+        Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
+    }
+
+    /// Returns a fleet of one host, as if it were in another environment.
+    pub fn fleet_in(&self, environment: &str, host: Facts) -> Result<Fleet, Report> {
+        Ok(self.version.builder.fleet_of_one(self.tree(&self.version, Some(environment))?, host))
+    }
+
+    /// Returns each tree of the fleet with all of its hosts, for `lint`. It parses no file again.
+    pub fn sites(&self) -> Result<Vec<Site>, Report> {
+        let mut sites = Vec::new();
+        for tree in self.fleet()?.trees() {
+            let environment = tree.environment().filter(|_| !self.environments.is_empty());
+            let mut hosts = self.all_hosts.to_vec();
+            hosts.retain(|host| environment.is_none_or(|it| it == environment_of(host)));
+            sites.push(self.version.builder.site(self.tree(&self.version, environment)?, &hosts));
+        }
+        Ok(sites)
+    }
+
+    /// Compares two revisions. Without `to`, the new side is the working tree.
+    ///
+    /// A key that is a secret today is hidden too.
+    pub fn compare(&self, from: &str, to: Option<&str>) -> Result<Diff, Report> {
+        let Some(root) = &self.repository else {
+            return Err(unlocated(revision_error(&RevisionError::NoRepository(".".into()))));
+        };
+        let fleet = self.fleet()?;
+        let commit = |name: &str| GitVersion::Commit(name.to_owned());
+        let versions = [commit(from), to.map_or(GitVersion::Working, commit)];
+        let modules: Vec<_> =
+            fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
+        let open = |version: &Version| self.fleet_of(version);
+        let mut diff = revisions::compare(root, &versions, &modules, &open, &|_| true)?.diff;
+        diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
+        Ok(diff)
+    }
+
+    fn tree(&self, version: &Version, environment: Option<&str>) -> Result<Tree, Report> {
+        let tree = (self.open)(environment, Arc::clone(&version.files))?;
+        Ok(tree.with_store(Arc::clone(&version.store)))
+    }
+
+    fn fleet_of(&self, version: &Version) -> Result<Fleet, Report> {
+        let hosts = if self.hosts.is_empty() { &[Facts::default()].into() } else { &self.hosts };
+        if self.environments.is_empty() {
+            return Ok(version.builder.fleet(self.tree(version, None)?, hosts));
+        }
+        version.builder.fleet_of_environments(hosts, |name| self.tree(version, Some(name)))
+    }
+}
+
+impl Workspace {
+    /// Returns the current state, which later changes leave alone.
+    pub fn checkout(&self) -> Result<Checkout, Report> {
+        self.read_checkout().map_err(|errors| Report::new(errors, self.sources()))
+    }
+
+    /// Digests the options that decide the values, so that it is the same from every working directory.
+    pub fn id(&self) -> Result<String, Diagnostics> {
+        let options = &self.options.tree;
+        let mut paths = vec![self.facts_path()?, self.home()?];
+        paths.extend(options.datadir.clone());
+        // A directory of environments need not have the default one.
+        if let Ok(tree) = self.version.tree(options, None) {
+            let layout = tree.layout();
+            let configs = layout.global.iter().chain(&layout.environment);
+            paths.extend(configs.chain(&layout.module_path).map(PathBuf::from));
+        }
+        let paths: Vec<_> = paths.iter().map(real).collect();
+        let select = &self.options.select;
+        let parts =
+            (paths, select, options.dialect(), &options.environment, &options.assume_missing);
+        let digest = Sha256::digest(format!("{parts:?}"));
+        Ok(digest[..16].iter().fold(String::new(), |mut text, byte| {
+            let _ = write!(text, "{byte:02x}");
+            text
+        }))
+    }
+
+    fn read_checkout(&self) -> Result<Checkout, Diagnostics> {
+        let (all_hosts, select) = (&self.hosts()?.all, &self.options.select);
+        if all_hosts.is_empty() && select.is_broad() {
+            return Err(self.no_hosts()?.into());
+        }
+        let fleet = self.fleet_or_stand_in()?;
+        // Without facts, `--node` names the only host, as it does for `lookup`.
+        let has_hosts = !all_hosts.is_empty() || select.is_given();
+        let hosts = if has_hosts { fleet.hosts().into() } else { Arc::default() };
+
+        let options = self.options.tree.clone();
+        let open = move |environment: Option<&str>, files| {
+            let mut options = options.clone();
+            options.environment = environment.map(str::to_owned).or(options.environment);
+            layout::open(&options, None, files).map_err(unlocated)
+        };
+        let has_several_trees = self.options.tree.has_several_trees();
+        Ok(Checkout {
+            id: self.id()?,
+            hosts,
+            all_hosts: Arc::clone(all_hosts),
+            environments: if has_several_trees { self.environments() } else { Vec::new() },
+            lint: self.settings.lint.clone(),
+            repository: Some(self.repository()?.root).filter(|root| root.join(".git").exists()),
+            version: self.version.clone(),
+            open: Box::new(open),
+            fleet: fleet.into(),
+        })
+    }
+}

@@ -1,0 +1,227 @@
+//! The hosts of a workspace: all of them, a selection, or one.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count};
+use strata_facts::Host;
+use strata_files::path::PathExt as _;
+use strata_hiera::{Facts, Kind, code};
+use strata_site::{DEFAULT_ENVIRONMENT, host_name};
+use strata_value::{Map, Value};
+
+use super::{Reader, fleet, hiera_facts, natural_order};
+use crate::{Select, Workspace, layout};
+
+/// The errors of a directory that is empty or holds something other than facts.
+const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
+
+const NO_FACTS: Code = "site-no-facts";
+
+/// The hosts that have a tree here. There are none if the site has no facts.
+#[derive(Clone)]
+pub(crate) struct SiteHosts {
+    /// Sorted by name.
+    pub all: Arc<[Facts]>,
+    /// The environments that only the other hosts have.
+    pub missing_environments: Vec<String>,
+}
+
+impl Workspace {
+    /// Where the facts are, or would be.
+    pub fn facts_path(&self) -> Result<PathBuf, Diagnostics> {
+        match &self.options.facts {
+            Some(path) => Ok(path.clone()),
+            None => Ok(layout::home(&self.options.tree)?.join("facts")),
+        }
+    }
+
+    /// Lists the names of all hosts, selected or not.
+    pub fn host_names(&self) -> Result<Vec<String>, Diagnostics> {
+        let hosts = self.read_hosts(self.own_environment())?;
+        Ok(hosts.into_iter().filter_map(|host| host.name).collect())
+    }
+
+    /// Returns the one host that the options describe, and the warnings about its files.
+    ///
+    /// `option` is what needs a single host, for the error if several are selected.
+    pub fn one_host(&self, option: &str) -> Result<(Facts, Diagnostics), Diagnostics> {
+        let mut warnings = Diagnostics::new();
+        if self.options.select.is_broad() {
+            let host = Select::the_one(self.selected_hosts()?.to_vec(), option)?;
+            return Ok((host, warnings));
+        }
+        let name = self.options.select.name();
+        let host = match &self.options.facts {
+            Some(path) => self.reader().one(path, name, &mut warnings)?,
+            None => Host { name: name.map(str::to_owned), ..Host::default() },
+        };
+        let variables = self.variables(&mut warnings)?;
+        Ok((self.overridden(hiera_facts(host), &variables)?, warnings))
+    }
+
+    pub(crate) fn hosts(&self) -> Result<&SiteHosts, Diagnostics> {
+        if let Some(hosts) = self.hosts.get() {
+            return Ok(hosts);
+        }
+        let hosts = self.with_trees(self.read_hosts(self.own_environment())?)?;
+        Ok(self.hosts.get_or_init(|| hosts))
+    }
+
+    /// Returns the selected hosts, for a question that has no answer without any.
+    pub(crate) fn selected_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        let hosts = &self.hosts()?.all;
+        if hosts.is_empty() {
+            return Err(self.no_hosts()?.into());
+        }
+        self.selected(hosts)
+    }
+
+    pub(crate) fn selected(&self, hosts: &Arc<[Facts]>) -> Result<Arc<[Facts]>, Diagnostics> {
+        if !self.options.select.is_given() {
+            return Ok(Arc::clone(hosts));
+        }
+        let selected =
+            self.options.select.compile(self.sources())?.of(hosts, self.environment())?;
+        Ok(selected.into_iter().map(|at| hosts[at].clone()).collect())
+    }
+
+    /// Reads all hosts, sorted by name. With an `environment`, hosts that name another one are left out.
+    pub(crate) fn read_hosts(&self, environment: Option<&str>) -> Result<Vec<Facts>, Diagnostics> {
+        let (hosts, warnings) = self.read_hosts_quietly(environment)?;
+        self.warn(warnings);
+        Ok(hosts)
+    }
+
+    pub(crate) fn read_hosts_quietly(
+        &self,
+        environment: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let path = self.facts_path()?;
+        let is_default = self.options.facts.is_none();
+        if is_default && !path.is_dir() {
+            return Ok(Default::default());
+        }
+        let (mut hosts, mut messages) = fleet::read(&path, environment, self.sources());
+        let is_unrelated =
+            hosts.is_empty() && messages.iter().all(|it| NOT_HOSTS.contains(&it.code));
+        if is_default && is_unrelated {
+            return Ok(Default::default());
+        } else if messages.has_errors() {
+            return Err(messages);
+        }
+        if let [Facts { name: name @ None, .. }] = &mut hosts[..] {
+            *name = self.options.select.name().map(str::to_owned);
+        }
+        hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
+        if self.options.has_overrides() {
+            let variables = self.variables(&mut messages)?;
+            let overridden = hosts.into_iter().map(|host| self.overridden(host, &variables));
+            hosts = overridden.collect::<Result<_, _>>()?;
+        }
+        Ok((hosts, messages))
+    }
+
+    pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
+        Ok(Diagnostic::error(NO_FACTS, "there are no facts, and so no hosts")
+            .hint(self.facts_hint()?))
+    }
+
+    /// Returns a note about what a command does without facts.
+    pub(crate) fn no_facts_note(&self, message: String) -> Result<Diagnostic, Diagnostics> {
+        Ok(Diagnostic::info(NO_FACTS, message).hint(self.facts_hint()?))
+    }
+
+    pub(crate) fn environment(&self) -> Option<&str> {
+        self.options.tree.environment.as_deref()
+    }
+
+    /// The environment whose hosts alone count. With one tree, all hosts do.
+    pub(crate) fn own_environment(&self) -> Option<&str> {
+        self.environment().filter(|_| self.options.tree.has_environments())
+    }
+
+    /// Lists the environments to open for some hosts. `None` stands for the only tree.
+    pub(crate) fn environments_of(&self, hosts: &[Facts]) -> BTreeSet<Option<String>> {
+        if !self.options.tree.has_several_trees() {
+            return [None].into();
+        }
+        let names: BTreeSet<_> = hosts.iter().map(environment_of).collect();
+        names.into_iter().map(|name| Some(name.to_owned())).collect()
+    }
+
+    /// Leaves out the hosts whose environment is missing, with a warning.
+    fn with_trees(&self, mut hosts: Vec<Facts>) -> Result<SiteHosts, Diagnostics> {
+        let mut missing = Diagnostics::new();
+        let mut missing_environments = Vec::new();
+        for name in self.environments_of(&hosts).into_iter().flatten() {
+            if let Err(errors) = layout::check_environment(&self.options.tree, &name) {
+                let before = hosts.len();
+                hosts.retain(|host| environment_of(host) != name);
+                let note = format!("{} left out", count(before - hosts.len(), "host"));
+                missing.extend(errors.into_iter().map(|error| error.note(&note)));
+                missing_environments.push(name);
+            }
+        }
+        if hosts.is_empty() && !missing.is_empty() {
+            return Err(missing);
+        }
+        for error in missing {
+            let warning = Diagnostic::warning(error.code, error.message);
+            self.warn(Diagnostic { notes: error.notes, ..warning }.into());
+        }
+        Ok(SiteHosts { all: hosts.into(), missing_environments })
+    }
+
+    fn facts_hint(&self) -> Result<String, Diagnostics> {
+        Ok(format!(
+            "save `facter --json` of all hosts as `{}/HOST.json`, or pass a PuppetDB export with `--facts`",
+            layout::home(&self.options.tree)?.join("facts").slashed()
+        ))
+    }
+
+    fn reader(&self) -> Reader<'_> {
+        Reader::new(Flavor::PsychObjects, self.sources())
+            .io_code(code(Kind::Io))
+            .in_environment(self.environment())
+    }
+
+    fn overridden(&self, host: Facts, variables: &Map) -> Result<Facts, Diagnostics> {
+        let mut facts = host.with_variables(variables);
+        if !self.options.overrides.is_empty() {
+            let [own, overrides] =
+                [&facts.values, &self.options.overrides].map(|it| Value::map(it.clone()));
+            let merged = strata_facts::merged(&own, &overrides).map_err(|why| {
+                let message = format!("cannot apply `--fact`: {why}");
+                Diagnostic::error("usage", message).hint("use fewer dots in the name")
+            })?;
+            facts.values = merged.as_map().cloned().unwrap_or_default();
+        }
+        Ok(facts)
+    }
+
+    /// Reads the file of `--scope`.
+    fn variables(&self, warnings: &mut Diagnostics) -> Result<Map, Diagnostics> {
+        let Some(path) = &self.options.scope else { return Ok(Map::default()) };
+        let document = self.reader().document(path)?;
+        warnings.extend(document.warnings);
+        let value = document.value;
+        match value.as_map() {
+            Some(map) => Ok(map.clone()),
+            None if value.is_null() => Ok(Map::default()),
+            None => {
+                let message = format!("expected a map of variables, found {}", value.kind_phrase());
+                Err(Diagnostic::error("usage", message)
+                    .at(value.origin().address().map_or(Span::NONE, Span::at), "")
+                    .hint("write names and values, for example `os: {family: Debian}`")
+                    .into())
+            }
+        }
+    }
+}
+
+pub(crate) fn environment_of(host: &Facts) -> &str {
+    host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT)
+}

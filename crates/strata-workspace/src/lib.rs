@@ -1,0 +1,41 @@
+//! Finds a Hiera site on the disk, opens it, and follows its changes.
+//!
+//! A [`Workspace`] takes the [`Options`] of a command, and adds the [`Settings`] of the site file. It reads
+//! the hosts and the files once, for any number of questions. It prints nothing and writes no file.
+//!
+//! ```
+//! use strata_workspace::{Change, Options, Workspace};
+//!
+//! # let site = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/site");
+//! let mut workspace = Workspace::open(&site, Options::default())?;
+//! let before = workspace.fleet().expect("the site has hosts");
+//!
+//! workspace.apply([Change::Text(site.join("data/common.yaml"), "new: 1".into())])?;
+//! assert!(workspace.fleet().is_ok_and(|fleet| fleet.keys().contains("new")));
+//! assert!(!before.keys().contains("new"));
+//! # Ok::<(), strata_hiera::Report>(())
+//! ```
+
+mod changes;
+mod checkout;
+pub mod hosts;
+pub mod input;
+mod layout;
+pub mod lint;
+mod options;
+mod overlay;
+mod repository;
+mod revisions;
+mod settings;
+mod version;
+mod watch;
+mod workspace;
+
+pub use changes::Change;
+pub use checkout::Checkout;
+pub use options::{Options, Select, TreeOptions};
+pub use repository::Repository;
+pub use revisions::Comparison;
+pub use settings::{Settings, rule_named};
+pub use watch::Watcher;
+pub use workspace::{Tested, Workspace};

@@ -1,0 +1,87 @@
+//! `--since`: the findings that an earlier revision already had.
+
+use std::collections::{BTreeSet, HashMap};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, count, one_line};
+use strata_files::Files as _;
+use strata_sources::Revision;
+
+use super::{Checked, Linter, file_of};
+use crate::repository::{real, revision_error};
+use crate::version::Version;
+
+/// Counts findings by their identity.
+#[derive(Clone)]
+pub(super) struct Baseline {
+    revision: Arc<Revision>,
+    known: HashMap<Identity, usize>,
+    /// The files with findings whose past git does not know.
+    untracked: BTreeSet<String>,
+}
+
+/// It has no line, because edits move lines.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Identity {
+    code: Code,
+    severity: Severity,
+    /// `None` if only one side has the file. This follows renames, even those not yet staged.
+    file: Option<PathBuf>,
+    key: Option<String>,
+    message: String,
+}
+
+impl Baseline {
+    pub(super) fn read(name: &str, linter: &Linter<'_>) -> Result<Self, Diagnostics> {
+        let module_path = &linter.module_path;
+        let revision = Revision::open(&linter.repository.root, name, module_path);
+        let revision = Arc::new(revision.map_err(|error| revision_error(&error))?);
+        let Checked { site, report, .. } = linter.unfiltered(&Version::of(revision.clone()))?;
+        if let Some(error) = revision.failure() {
+            return Err(revision_error(error));
+        }
+        let mut baseline = Self { revision, known: HashMap::new(), untracked: BTreeSet::new() };
+        let modules: Vec<_> = module_path.iter().map(real).collect();
+        for finding in &report.findings {
+            let file = file_of(finding, &site);
+            // Such a file comes from the disk, so all of its findings would seem old.
+            let is_installed =
+                || modules.iter().any(|directory| real(&file).starts_with(directory));
+            if !file.is_empty() && baseline.revision.is_untracked(&file) && !is_installed() {
+                baseline.untracked.insert(file);
+                continue;
+            }
+            let identity = baseline.identity(finding, &file);
+            *baseline.known.entry(identity).or_default() += 1;
+        }
+        Ok(baseline)
+    }
+
+    pub(super) fn notice(&self) -> Option<Diagnostic> {
+        let first = one_line(self.untracked.first()?);
+        let message =
+            format!("git ignores `{first}` or does not track it, so its findings count as new");
+        let notice = Diagnostic::info("site-untracked", message);
+        Some(match self.untracked.len() - 1 {
+            0 => notice,
+            more => notice.note(format!("so do those of {}", count(more, "more file"))),
+        })
+    }
+
+    /// Uses up a matching old finding, if one is left.
+    pub(super) fn take(&mut self, finding: &Diagnostic, file: &str) -> bool {
+        let left = self.known.get_mut(&self.identity(finding, file));
+        left.filter(|left| **left > 0).map(|left| *left -= 1).is_some()
+    }
+
+    fn identity(&self, finding: &Diagnostic, file: &str) -> Identity {
+        Identity {
+            code: finding.code,
+            severity: finding.severity,
+            file: Some(real(file)).filter(|real| real.exists() && self.revision.exists(file)),
+            key: finding.path.clone(),
+            message: finding.message.clone(),
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! What a user can say about a site on the command line.
+
+use std::path::PathBuf;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_hiera::Dialect;
+use strata_site::Selection;
+use strata_value::Map;
+
+use crate::Settings;
+
+/// Describes a site. The site file fills in whatever is not set.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Options {
+    /// The Hiera tree.
+    pub tree: TreeOptions,
+    /// A facts file, a directory of them, or `-` for standard input.
+    pub facts: Option<PathBuf>,
+    /// The hosts to answer for.
+    pub select: Select,
+    /// A file of variables for each host.
+    pub scope: Option<PathBuf>,
+    /// Facts that replace those of each host.
+    pub overrides: Map,
+}
+
+/// Each field is the option of `strata lookup` with the same name.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the manual describes the options")]
+pub struct TreeOptions {
+    pub config: Option<PathBuf>,
+    pub global_config: Option<PathBuf>,
+    pub environmentpath: Option<PathBuf>,
+    pub modulepath: Option<String>,
+    pub basemodulepath: Option<String>,
+    pub datadir: Option<PathBuf>,
+    pub assume_missing: Vec<String>,
+    pub environment: Option<String>,
+    pub dialect: Option<Dialect>,
+    pub confdir: Option<PathBuf>,
+    pub codedir: Option<PathBuf>,
+    /// Where the user works, and where a tree is by default.
+    pub(crate) directory: PathBuf,
+}
+
+/// Selects hosts. The default is all of them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Select {
+    /// Names and globs.
+    pub names: Vec<String>,
+    /// An Expr condition.
+    pub condition: Option<String>,
+    /// Whether a lone name is one even if it looks like a glob.
+    pub is_literal: bool,
+}
+
+impl Options {
+    pub(crate) fn in_site(mut self, settings: &Settings) -> Result<Self, Diagnostics> {
+        self.tree = self.tree.in_site(settings)?;
+        if self.facts.is_none() {
+            self.facts = settings.existing_facts()?;
+        }
+        Ok(self)
+    }
+
+    /// Whether the command line adds to the facts.
+    pub(crate) fn has_overrides(&self) -> bool {
+        self.scope.is_some() || !self.overrides.is_empty()
+    }
+}
+
+impl TreeOptions {
+    /// Takes the options that the command line leaves unset from the site file.
+    fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        if self.config.is_none() && self.environmentpath.is_none() && self.codedir.is_none() {
+            self.config = site.existing("config", site.config.as_deref())?;
+            self.environmentpath =
+                site.existing("environmentpath", site.environmentpath.as_deref())?;
+        }
+        if self.global_config.is_none() && self.confdir.is_none() {
+            self.global_config = site.existing("global-config", site.global_config.as_deref())?;
+        }
+        self.environment = self.environment.or_else(|| site.environment.clone());
+        self.modulepath = self.modulepath.or_else(|| site.modulepath.clone());
+        self.basemodulepath = self.basemodulepath.or_else(|| site.basemodulepath.clone());
+        self.dialect = self.dialect.or(site.dialect);
+        self.directory.clone_from(&site.directory);
+        Ok(self)
+    }
+
+    /// The chosen dialect, or the default one.
+    pub fn dialect(&self) -> Dialect {
+        self.dialect.unwrap_or_default()
+    }
+
+    /// Whether the tree is one of several environments, each with its own hosts.
+    pub(crate) fn has_environments(&self) -> bool {
+        self.environments().is_some()
+    }
+
+    /// Whether each host reads the tree of its own environment.
+    pub(crate) fn has_several_trees(&self) -> bool {
+        self.has_environments() && self.environment.is_none()
+    }
+
+    pub(crate) fn environments(&self) -> Option<PathBuf> {
+        let of_puppet = || self.codedir.as_ref().map(|directory| directory.join("environments"));
+        self.environmentpath.clone().or_else(of_puppet)
+    }
+}
+
+impl Select {
+    /// Whether there is a name or a condition.
+    pub fn is_given(&self) -> bool {
+        !self.names.is_empty() || self.condition.is_some()
+    }
+
+    /// Whether it may select more than one host.
+    pub fn is_broad(&self) -> bool {
+        self.is_given() && self.name().is_none()
+    }
+
+    /// Returns the name if it is the whole selection. It also names a host whose facts do not.
+    pub fn name(&self) -> Option<&str> {
+        match (&self.names[..], &self.condition) {
+            ([name], None) if self.is_literal || !Selection::is_glob(name) => Some(name),
+            _ => None,
+        }
+    }
+
+    /// Parses the globs and the condition, which is added to `sources`.
+    pub fn compile(&self, sources: &SourceMap) -> Result<Selection, Diagnostics> {
+        Selection::new(&self.names, self.condition.as_deref(), sources)
+    }
+
+    /// Returns the only one of the selected hosts, for an option that cannot handle more.
+    pub fn the_one<H>(mut hosts: Vec<H>, option: &str) -> Result<H, Diagnostics> {
+        if hosts.len() == 1 {
+            return Ok(hosts.remove(0));
+        }
+        let message = format!("`{option}` needs one host, but {} are selected", hosts.len());
+        Err(Diagnostic::error("site-selection", message)
+            .hint("select one with `--node NAME`")
+            .into())
+    }
+}

@@ -1,0 +1,120 @@
+//! The disk, with changes that exist only in memory.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_files::path::PathExt as _;
+use strata_files::{Contents, Disk, Entries, FileError, Files};
+
+use crate::repository::real;
+
+/// By [real] path, the content of each changed file. A removed one has none.
+#[derive(Clone, Default)]
+pub(crate) struct Overlay(BTreeMap<PathBuf, Option<Arc<[u8]>>>);
+
+/// An overlay with the default `glob`, which asks for each listing.
+struct Listed<'o>(&'o Overlay);
+
+impl Overlay {
+    /// Replaces, adds or removes a file. Returns its real path.
+    pub(crate) fn set(&mut self, path: &Path, bytes: Option<Vec<u8>>) -> PathBuf {
+        let path = real(path);
+        self.0.insert(path.clone(), bytes.map(Arc::from));
+        path
+    }
+
+    pub(crate) fn unset(&mut self, path: &Path) {
+        self.0.remove(&real(path));
+    }
+
+    /// Resolving a path is slow, so an empty overlay does not.
+    fn real(&self, path: &str) -> Option<PathBuf> {
+        (!self.0.is_empty()).then(|| real(path))
+    }
+
+    /// Lists the changes at or below a real path, each with whether its file exists.
+    fn below<'o>(&'o self, path: &'o Path) -> impl Iterator<Item = (&'o Path, bool)> {
+        let changes = self.0.range(path.to_owned()..);
+        changes.map_while(move |(inner, bytes)| {
+            Some((inner.strip_prefix(path).ok()?, bytes.is_some()))
+        })
+    }
+
+    /// Whether a file was added or removed.
+    fn changes_listings(&self) -> bool {
+        self.0.iter().any(|(path, bytes)| bytes.is_some() != path.exists())
+    }
+}
+
+impl Files for Overlay {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
+        match self.real(path).and_then(|path| self.0.get(&path)) {
+            Some(Some(bytes)) => Contents::from(Arc::clone(bytes)).within(limit).map(Some),
+            Some(None) => Ok(None),
+            None => Files::read(&Disk::unconfined(), path, limit),
+        }
+    }
+
+    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        let mut listed = Files::list(&Disk::unconfined(), directory, entries)?;
+        let Some(directory) = self.real(directory) else { return Ok(listed) };
+        for (inner, exists) in self.below(&directory) {
+            let Some(name) = inner.iter().next().map(|name| name.to_string_lossy()) else {
+                continue;
+            };
+            let is_directory = inner.iter().nth(1).is_some();
+            if exists {
+                let names = listed.get_or_insert_default();
+                let is_wanted = match entries {
+                    Entries::Files => !is_directory,
+                    Entries::Directories => is_directory,
+                    Entries::All => true,
+                };
+                if is_wanted && let Err(at) = names.binary_search_by(|it| (**it).cmp(&name)) {
+                    names.insert(at, name.into_owned());
+                }
+            } else if let Some(names) = listed.as_mut().filter(|_| !is_directory) {
+                names.retain(|it| *it != name);
+            }
+        }
+        Ok(listed)
+    }
+
+    fn exists(&self, path: &str) -> bool {
+        let Some(real) = self.real(path) else { return Disk::unconfined().exists(path) };
+        match self.0.get(&real) {
+            Some(bytes) => bytes.is_some(),
+            None => Disk::unconfined().exists(path) || self.below(&real).any(|(_, exists)| exists),
+        }
+    }
+
+    fn glob(&self, pattern: &str) -> Result<Vec<String>, FileError> {
+        if self.changes_listings() {
+            Listed(self).glob(pattern)
+        } else {
+            Files::glob(&Disk::unconfined(), pattern)
+        }
+    }
+
+    fn identity(&self, path: &str) -> String {
+        match self.real(path).filter(|real| !real.exists()) {
+            Some(added) => added.slashed().into_owned(),
+            None => Disk::unconfined().identity(path),
+        }
+    }
+}
+
+impl Files for Listed<'_> {
+    fn read(&self, path: &str, limit: u64) -> Result<Option<Contents>, FileError> {
+        self.0.read(path, limit)
+    }
+
+    fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
+        self.0.list(directory, entries)
+    }
+
+    fn exists(&self, path: &str) -> bool {
+        self.0.exists(path)
+    }
+}

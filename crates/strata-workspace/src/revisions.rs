@@ -1,0 +1,212 @@
+//! Compares revisions, environments or hosts.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_files::Changes;
+use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_site::diff::{Diff, Gap, Gaps};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
+use strata_sources::{Revision, Version as GitVersion};
+
+use crate::hosts::environment_of;
+use crate::repository::{real, revision_error};
+use crate::version::Version;
+use crate::{Workspace, layout};
+
+const HEAD: &str = "HEAD";
+
+/// A diff with its two sides.
+#[non_exhaustive]
+pub struct Comparison {
+    /// The differences.
+    pub diff: Diff,
+    /// The old side and the new one. They are the same fleet if two hosts are compared.
+    pub fleets: [Arc<Fleet>; 2],
+    /// The names of the hosts, if two hosts are compared.
+    pub pair: Option<[String; 2]>,
+}
+
+impl Workspace {
+    /// Compares revisions for the wanted root keys. Both sides have the hosts of the working tree.
+    ///
+    /// `arguments` are as for git-diff(1): none, one revision, two, `A..B` or `A...B`.
+    pub fn compare_revisions(
+        &self,
+        arguments: &[String],
+        is_staged: bool,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<Comparison, Diagnostics> {
+        let root = self.repository()?.root;
+        let versions = versions(revision_names(arguments, &root)?, is_staged)?;
+        let hosts = self.selected_hosts()?;
+        let mut module_path = Vec::new();
+        for name in self.environments_of(&hosts) {
+            let tree = self.version.tree(&self.options.tree, name.as_deref())?;
+            module_path.extend_from_slice(&tree.layout().module_path);
+        }
+        let open = |version: &Version| version.fleet(&self.options.tree, &hosts).map_err(unlocated);
+        let Compared { mut diff, fleets, changes } =
+            compare(&root, &versions, &module_path, &open, is_wanted)
+                .map_err(Report::into_diagnostics)?;
+        diff.gaps.extend(self.gaps_of_hosts(&changes)?);
+        if self.options.select.is_given() {
+            // They are probably for the other hosts.
+            diff.unread.clear();
+        }
+        self.checked(Comparison { diff, fleets: fleets.map(Arc::new), pair: None })
+    }
+
+    /// Compares two hosts, or two environments if one name is an environment and neither is a host.
+    pub fn compare_between(
+        &self,
+        names: [&str; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<Comparison, Diagnostics> {
+        let hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
+        if hosts.is_empty() {
+            return Err(self.no_hosts()?.into());
+        }
+        if !hosts.iter().any(|host| names.contains(&host_name(host))) {
+            let selected = self.selected(&hosts)?;
+            let [a, b] = names.map(|name| self.in_environment(name, &hosts, &selected));
+            if a.is_ok() || b.is_ok() {
+                let fleets = [a?, b?].map(Arc::new);
+                let diff = fleets[0].diff(&fleets[1], is_wanted);
+                return self.checked(Comparison { diff, fleets, pair: None });
+            }
+        }
+        let [a, b] = names.map(|name| self.host_named(name, &hosts));
+        let pair = [a?, b?].into();
+        if self.options.select.is_given() {
+            let message = "`--between` with two hosts takes no `--node` or `--where`";
+            return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
+        }
+        let fleet = Arc::new(self.version.fleet(&self.options.tree, &pair)?);
+        let diff = fleet.diff_hosts([0, 1], is_wanted);
+        let fleets = [Arc::clone(&fleet), fleet];
+        self.checked(Comparison { diff, fleets, pair: Some(names.map(str::to_owned)) })
+    }
+
+    fn checked(&self, comparison: Comparison) -> Result<Comparison, Diagnostics> {
+        let [old, new] = &comparison.fleets;
+        layout::check_assumed(&self.options.tree, old.trees().chain(new.trees()))?;
+        self.add_warnings(new.warnings());
+        Ok(comparison)
+    }
+
+    /// Names the changed facts files, and the missing environments that changed.
+    fn gaps_of_hosts(&self, changes: &Changes) -> Result<Gaps, Diagnostics> {
+        let facts = real(self.facts_path()?);
+        let environments = self.options.tree.environments().map(real).unwrap_or_default();
+        let missing = &self.hosts()?.missing_environments;
+        let mut gaps = Gaps::new();
+        for path in changes.changed.iter().map(Path::new) {
+            let is_in = |name: &&String| path.starts_with(environments.join(name));
+            // A fresh export in the working tree is not part of the change.
+            if path.starts_with(&facts) && !changes.has_working_tree {
+                let name = path.strip_prefix(&changes.root).unwrap_or(path);
+                gaps.entry(Gap::Facts).or_default().insert(name.slashed().into_owned());
+            } else if let Some(name) = missing.iter().find(is_in) {
+                gaps.entry(Gap::Environment).or_default().insert(name.clone());
+            }
+        }
+        Ok(gaps)
+    }
+
+    fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
+        // A host may have facts in several environments.
+        let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
+        let found = hosts.iter().filter(|host| host_name(host) == name);
+        found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
+            let names: Vec<_> = hosts.iter().map(host_name).collect();
+            let error = Selection::no_match(name, &names);
+            error.note("`--between` takes two hosts or two environments").into()
+        })
+    }
+
+    /// Puts the selected hosts into one environment. With one tree, the facts or the data must know it.
+    fn in_environment(
+        &self,
+        name: &str,
+        all: &[Facts],
+        selected: &Arc<[Facts]>,
+    ) -> Result<Fleet, Diagnostics> {
+        let mut options = self.options.tree.clone();
+        options.environment = Some(name.to_owned());
+        let fleet = self.version.fleet(&options, selected)?;
+        let is_of_hosts =
+            name == DEFAULT_ENVIRONMENT || all.iter().any(|host| environment_of(host) == name);
+        if options.has_environments() || is_of_hosts || fleet.has_environment_data() {
+            return Ok(fleet);
+        }
+        let message = format!("the environment `{name}` has neither hosts nor data");
+        let hint =
+            "set `--environmentpath`; if environments are git branches, compare them as revisions";
+        Err(Diagnostic::error("site-selection", message).hint(hint).into())
+    }
+}
+
+pub(crate) struct Compared {
+    pub diff: Diff,
+    fleets: [Fleet; 2],
+    changes: Changes,
+}
+
+/// Compares two versions in the repository at `root`. `open` gives a version its hosts.
+pub(crate) fn compare(
+    root: &Path,
+    versions: &[GitVersion; 2],
+    module_path: &[String],
+    open: &dyn Fn(&Version) -> Result<Fleet, Report>,
+    is_wanted: &dyn Fn(&str) -> bool,
+) -> Result<Compared, Report> {
+    let (revisions, changes) = Revision::compare(root, versions, module_path)
+        .map_err(|error| unlocated(revision_error(&error)))?;
+    let revisions = revisions.map(Arc::new);
+    let [old, new] = revisions.clone().map(|revision| Version::of(revision));
+    let fleets = [open(&old)?, open(&new)?];
+    let diff = fleets[0].diff_revisions(&fleets[1], &changes, is_wanted);
+    // If git failed, files only seemed missing or broken.
+    if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
+        return Err(unlocated(revision_error(failure)));
+    }
+    Ok(Compared { diff, fleets, changes })
+}
+
+/// For errors that are about options or about git, and so quote no file.
+pub(crate) fn unlocated(errors: Diagnostics) -> Report {
+    Report::new(errors, &SourceMap::default())
+}
+
+fn versions(names: Vec<String>, is_staged: bool) -> Result<[GitVersion; 2], Diagnostics> {
+    let mut commits = names.into_iter().map(GitVersion::Commit);
+    let old = commits.next().unwrap_or_else(|| GitVersion::Commit(HEAD.to_owned()));
+    match commits.next() {
+        Some(_) if is_staged => {
+            let error = Diagnostic::error("usage", "`--staged` takes at most one revision");
+            Err(error.hint("the staged files are the new side").into())
+        }
+        Some(new) => Ok([old, new]),
+        None => Ok([old, if is_staged { GitVersion::Staged } else { GitVersion::Working }]),
+    }
+}
+
+/// Returns the old revision, and the new one unless that is the working tree. See git-diff(1).
+fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
+    let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
+    let [range] = arguments else { return Ok(arguments.to_vec()) };
+    // This searches the messages of commits, which may have dots.
+    if range.starts_with(":/") {
+        return Ok(vec![range.clone()]);
+    }
+    if let Some((a, b)) = range.split_once("...") {
+        let base = Revision::merge_base(root, &or_head(a), &or_head(b));
+        return Ok(vec![base.map_err(|error| revision_error(&error))?, or_head(b)]);
+    }
+    Ok(range
+        .split_once("..")
+        .map_or_else(|| vec![range.clone()], |(a, b)| vec![or_head(a), or_head(b)]))
+}

@@ -1,0 +1,116 @@
+//! The site file, `strata.toml`: defaults for the options that describe a site.
+
+mod draft;
+mod read;
+
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::path::PathExt as _;
+use strata_hiera::Dialect;
+use strata_site::lint;
+
+use crate::input;
+pub use read::rule_named;
+
+const MAX_BYTES: u64 = 1 << 20;
+
+/// The settings of `[site]`, each named for its option. Paths are relative to the working
+/// directory, so that messages show them as the user would type them.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// Where the user works.
+    pub(crate) directory: PathBuf,
+    pub(crate) config: Option<PathBuf>,
+    pub(crate) global_config: Option<PathBuf>,
+    pub(crate) environmentpath: Option<PathBuf>,
+    pub(crate) environment: Option<String>,
+    pub(crate) modulepath: Option<String>,
+    pub(crate) basemodulepath: Option<String>,
+    pub(crate) facts: Option<PathBuf>,
+    pub(crate) dialect: Option<Dialect>,
+    pub(crate) lint: lint::Settings,
+    /// Unknown rules and invalid globs, which stop only `strata lint`.
+    lint_errors: Diagnostics,
+    pub(crate) file: Option<PathBuf>,
+}
+
+impl Settings {
+    /// The name of the site file.
+    pub const FILE_NAME: &str = "strata.toml";
+
+    /// Reads the site file in a directory or its nearest parent. Without one, nothing is set.
+    ///
+    /// All paths start with `directory`, which is empty for the working directory.
+    pub fn load(directory: &Path, sources: &SourceMap) -> Result<Self, Diagnostics> {
+        let Some(home) = find(directory, Self::FILE_NAME) else {
+            return Ok(Self { directory: directory.to_owned(), ..Self::default() });
+        };
+        let path = home.join(Self::FILE_NAME);
+        let name = input::name(&path);
+        let bytes = input::at_most(&path, MAX_BYTES)
+            .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH))?;
+        let file = sources.add(name.as_str(), strata_codec::decode(&name, bytes)?);
+        let mut settings = read::read(&file, &home)?;
+        if settings.config.is_none() && settings.environmentpath.is_none() {
+            settings.config = Some(home.join("hiera.yaml")).filter(|config| config.is_file());
+        }
+        Ok(Self { file: Some(path), directory: directory.to_owned(), ..settings })
+    }
+
+    /// Fails if the settings of `lint` are invalid. Other commands can do without them.
+    pub fn for_lint(self) -> Result<Self, Diagnostics> {
+        if self.lint_errors.is_empty() { Ok(self) } else { Err(self.lint_errors) }
+    }
+
+    /// The path of the site file, if there is one.
+    pub fn file(&self) -> Option<&Path> {
+        self.file.as_deref()
+    }
+
+    /// The path at which a site file would be read now.
+    pub fn path_in(directory: &Path) -> PathBuf {
+        find(directory, Self::FILE_NAME)
+            .unwrap_or_else(|| directory.to_owned())
+            .join(Self::FILE_NAME)
+    }
+
+    /// Explains a missing path that the user did not type.
+    ///
+    /// Only a command that uses a path checks it: facts are often absent from a fresh checkout,
+    /// and `strata fmt` should still run there.
+    pub(crate) fn existing(
+        &self,
+        setting: &str,
+        path: Option<&Path>,
+    ) -> Result<Option<PathBuf>, Diagnostics> {
+        match (path, &self.file) {
+            (Some(path), Some(file)) if matches!(path.try_exists(), Ok(false)) => {
+                let message = format!("`{}` does not exist", input::name(path));
+                let hint =
+                    format!("change `{setting}` in `{}`, or pass `--{setting}`", file.slashed());
+                Err(Diagnostic::error("site-setting", message).hint(hint).into())
+            }
+            _ => Ok(path.map(Path::to_owned)),
+        }
+    }
+
+    /// The facts that the site file names. It is an error if they are missing.
+    pub fn existing_facts(&self) -> Result<Option<PathBuf>, Diagnostics> {
+        self.existing("facts", self.facts.as_deref())
+    }
+}
+
+/// Returns the way from a directory up to the nearest one that has `name`, such as `../..`.
+pub(crate) fn find(directory: &Path, name: &str) -> Option<PathBuf> {
+    let here = if directory.is_absolute() {
+        directory.to_owned()
+    } else {
+        std::env::current_dir().ok()?.join(directory)
+    };
+    // A dangling link counts, so that it gives an error instead of another site's settings.
+    let steps = here.ancestors().position(|dir| dir.join(name).symlink_metadata().is_ok())?;
+    let mut found = directory.to_owned();
+    found.extend(std::iter::repeat_n("..", steps));
+    Some(found)
+}

@@ -1,0 +1,233 @@
+//! Reads the TOML of a site file.
+
+use std::path::{Path, PathBuf};
+
+use globset::Glob;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
+use strata_files::path::{PathExt as _, split_list};
+use strata_hiera::Dialect;
+use strata_site::lint::{self, Rule};
+use toml_span::value::Key;
+use toml_span::{ErrorKind, Span, Value};
+
+use super::Settings;
+
+const SITE_SETTINGS: &[&str] = &[
+    "config",
+    "global-config",
+    "environmentpath",
+    "environment",
+    "modulepath",
+    "basemodulepath",
+    "facts",
+    "dialect",
+];
+
+const DIALECTS: [(&str, Dialect); 3] =
+    [("hiera", Dialect::Hiera), ("puppet", Dialect::Puppet8), ("puppet7", Dialect::Puppet7)];
+
+/// `directory` is that of the file.
+pub(super) fn read(file: &SourceFile, directory: &Path) -> Result<Settings, Diagnostics> {
+    let root = toml_span::parse(file.text()).map_err(|error| syntax_error(&error, file))?;
+    let mut reader = Reader {
+        file,
+        directory,
+        errors: Diagnostics::new(),
+        lint: lint::Settings::default(),
+        lint_errors: Diagnostics::new(),
+    };
+    let site = reader.root(&root);
+    if !reader.errors.is_empty() {
+        reader.errors.sort();
+        return Err(reader.errors);
+    }
+    reader.lint.directory = directory.slashed().into_owned();
+    Ok(Settings { lint: reader.lint, lint_errors: reader.lint_errors, ..site })
+}
+
+fn syntax_error(error: &toml_span::Error, file: &SourceFile) -> Diagnostic {
+    let hint = match error.kind {
+        ErrorKind::DuplicateKey { .. } | ErrorKind::DuplicateTable { .. } => "keep only one",
+        ErrorKind::InvalidEscape(_) | ErrorKind::InvalidHexEscape(_) => "use `/` in paths",
+        ErrorKind::Unexpected('\r') => "save the file with LF or CRLF line endings",
+        ErrorKind::Unexpected(c) if !c.is_ascii() => "retype it with plain spaces and quotes",
+        _ => "write one setting per line, for example `facts = \"facts\"`",
+    };
+    Diagnostic::error("site-syntax", error.to_string())
+        .at(file.span(error.span.start..error.span.start), "")
+        .hint(hint)
+}
+
+struct Reader<'a> {
+    file: &'a SourceFile,
+    directory: &'a Path,
+    errors: Diagnostics,
+    lint: lint::Settings,
+    lint_errors: Diagnostics,
+}
+
+impl Reader<'_> {
+    fn root(&mut self, root: &Value<'_>) -> Settings {
+        let mut site = Settings::default();
+        for (key, value) in self.entries(root) {
+            match &*key.name {
+                "site" => site = self.site(value),
+                "lint" => self.lint(value),
+                _ => self.unknown_setting(key, &["site", "lint"]),
+            }
+        }
+        site
+    }
+
+    fn site(&mut self, table: &Value<'_>) -> Settings {
+        let mut site = Settings::default();
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "config" => site.config = self.path(value),
+                "global-config" => site.global_config = self.path(value),
+                "environmentpath" if table.has_key("config") => self.error(
+                    key.span,
+                    "`environmentpath` conflicts with `config`",
+                    "keep `config` for one tree, or `environmentpath` for several environments",
+                ),
+                "environmentpath" => site.environmentpath = self.path(value),
+                "environment" => site.environment = self.string(value).map(str::to_owned),
+                "modulepath" => site.modulepath = Some(self.search_path(value)),
+                "basemodulepath" => site.basemodulepath = Some(self.search_path(value)),
+                "facts" => site.facts = self.path(value),
+                "dialect" => site.dialect = self.dialect(value),
+                _ => self.unknown_setting(key, SITE_SETTINGS),
+            }
+        }
+        site
+    }
+
+    fn lint(&mut self, table: &Value<'_>) {
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "ignore" => {
+                    for (name, span) in self.strings(value) {
+                        let rule = self.rule(name, span);
+                        self.lint.ignore.extend(rule);
+                    }
+                }
+                "allow" => {
+                    for (rule, globs) in self.entries(value) {
+                        self.allow(rule, globs);
+                    }
+                }
+                _ => self.unknown_setting(key, &["ignore", "allow"]),
+            }
+        }
+    }
+
+    fn allow(&mut self, rule: &Key<'_>, globs: &Value<'_>) {
+        let rule = self.rule(&rule.name, rule.span);
+        for (glob, span) in self.strings(globs) {
+            match Glob::new(glob) {
+                Ok(glob) => self.lint.allow.extend(rule.map(|rule| (rule, glob.compile_matcher()))),
+                Err(error) => {
+                    let message = format!("invalid glob: {}", error.kind());
+                    let hint = "write a key, with `*` for any characters";
+                    self.lint_errors.push(self.diagnostic(span, &message, hint));
+                }
+            }
+        }
+    }
+
+    fn rule(&mut self, name: &str, span: Span) -> Option<Rule> {
+        let message = format!("unknown rule `{}`", name.escape_debug());
+        rule_named(name)
+            .map_err(|hint| self.lint_errors.push(self.diagnostic(span, &message, &hint)))
+            .ok()
+    }
+
+    fn dialect(&mut self, value: &Value<'_>) -> Option<Dialect> {
+        let name = self.string(value)?;
+        let dialect =
+            DIALECTS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|it| it.1);
+        if dialect.is_none() {
+            let hint = suggestion(name, &DIALECTS.map(|(name, _)| name));
+            self.error(value.span, "unknown dialect", &hint);
+        }
+        dialect
+    }
+
+    fn path(&mut self, value: &Value<'_>) -> Option<PathBuf> {
+        self.string(value).map(|path| self.directory.join(path))
+    }
+
+    /// Reads a list of directories, or a string that separates them with `:` as Puppet does.
+    fn search_path(&mut self, value: &Value<'_>) -> String {
+        let parts =
+            value.as_str().map_or_else(|| self.strings(value), |path| vec![(path, value.span)]);
+        if parts.iter().any(|(part, _)| part.contains('$')) {
+            let hint = "list the directories, or set `modulepath` in environment.conf instead";
+            self.error(value.span, "`$` settings are not expanded in the site file", hint);
+        }
+        let parts = parts.iter().flat_map(|(part, _)| split_list(part));
+        let parts = parts.map(|part| self.directory.join(part).slashed().into_owned());
+        parts.collect::<Vec<_>>().join(":")
+    }
+
+    fn string<'v>(&mut self, value: &'v Value<'_>) -> Option<&'v str> {
+        match value.as_str() {
+            None => self.error(value.span, "expected a string", "write one value, in quotes"),
+            Some("") => self.error(value.span, "the value is empty", "fill it in, or remove it"),
+            string => return string,
+        }
+        None
+    }
+
+    fn strings<'v>(&mut self, value: &'v Value<'_>) -> Vec<(&'v str, Span)> {
+        if value.as_array().is_none() {
+            self.error(value.span, "expected a list of strings", "write `[\"one\", \"two\"]`");
+        }
+        value
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|item| Some((self.string(item)?, item.span)))
+            .collect()
+    }
+
+    fn entries<'v, 't>(&mut self, value: &'v Value<'t>) -> Vec<(&'v Key<'t>, &'v Value<'t>)> {
+        if value.as_table().is_none() {
+            let hint = "start it with a header in single brackets, such as `[site]`";
+            self.error(value.span, "expected a table", hint);
+        }
+        value.as_table().into_iter().flatten().collect()
+    }
+
+    fn unknown_setting(&mut self, key: &Key<'_>, known: &[&str]) {
+        let hint = if SITE_SETTINGS.contains(&&*key.name) {
+            "move it under `[site]`".to_owned()
+        } else {
+            suggestion(&key.name, known)
+        };
+        self.error(key.span, &format!("unknown setting `{}`", key.name.escape_debug()), &hint);
+    }
+
+    fn error(&mut self, span: Span, message: &str, hint: &str) {
+        self.errors.push(self.diagnostic(span, message, hint));
+    }
+
+    fn diagnostic(&self, span: Span, message: &str, hint: &str) -> Diagnostic {
+        Diagnostic::error("site-setting", message)
+            .hint(hint)
+            .at(self.file.span(span.start..span.end), "")
+    }
+}
+
+/// Finds a rule of `lint`. The error is help for the user.
+pub fn rule_named(name: &str) -> Result<Rule, String> {
+    let names: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
+    Rule::named(name).ok_or_else(|| suggestion(name, &names))
+}
+
+fn suggestion(name: &str, known: &[&str]) -> String {
+    match did_you_mean(name, known.iter().copied()) {
+        Some(close) => format!("did you mean `{close}`?"),
+        None => format!("use one of `{}`", known.join("`, `")),
+    }
+}

@@ -1,0 +1,47 @@
+//! One version of a site's files.
+
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::Files;
+use strata_hiera::{Facts, Store, Tree};
+use strata_site::{Builder, Fleet};
+
+use crate::{TreeOptions, layout};
+
+/// The working tree or a revision, with all that was parsed from it. Clones share that.
+#[derive(Clone)]
+pub(crate) struct Version {
+    pub files: Arc<dyn Files>,
+    pub store: Arc<Store>,
+    pub builder: Arc<Builder>,
+}
+
+impl Version {
+    pub(crate) fn of(files: Arc<dyn Files>) -> Self {
+        Self { files, store: Arc::default(), builder: Arc::default() }
+    }
+
+    /// `of_host` is the environment that a host's facts name.
+    pub(crate) fn tree(
+        &self,
+        options: &TreeOptions,
+        of_host: Option<&str>,
+    ) -> Result<Tree, Diagnostics> {
+        let tree = layout::open(options, of_host, Arc::clone(&self.files))?;
+        Ok(tree.with_store(Arc::clone(&self.store)))
+    }
+
+    /// Opens the tree, or with several environments, that of each host.
+    pub(crate) fn fleet(
+        &self,
+        options: &TreeOptions,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<Fleet, Diagnostics> {
+        if options.has_several_trees() {
+            self.builder.fleet_of_environments(hosts, |name| self.tree(options, Some(name)))
+        } else {
+            Ok(self.builder.fleet(self.tree(options, None)?, hosts))
+        }
+    }
+}

@@ -1,0 +1,220 @@
+//! [`Workspace`], and the questions that need nothing but its hosts and trees.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use strata_diagnostics::{Diagnostics, Report, SourceMap};
+use strata_files::path::PathExt as _;
+use strata_hiera::{Facts, Tree};
+use strata_site::test::{Test, Verdict};
+use strata_site::{Fleet, HostId, Site};
+
+use crate::hosts::{SiteHosts, is_fleet, is_one_host, only_host};
+use crate::overlay::Overlay;
+use crate::version::Version;
+use crate::{Options, Repository, Settings, layout};
+
+/// A site on the disk: its settings, its files and its hosts.
+///
+/// It reads each part on first use, and keeps it until a [change](Self::apply). The locations of its
+/// errors refer to [`Self::sources`]. Warnings wait in [`Self::take_warnings`].
+pub struct Workspace {
+    /// As on the command line, because the site file may change.
+    pub(crate) given: Options,
+    pub(crate) settings: Settings,
+    /// With the defaults from the site file.
+    pub(crate) options: Options,
+    /// Whether the last attempt to read the site file again has failed.
+    pub(crate) has_old_settings: bool,
+    pub(crate) overlay: Arc<Overlay>,
+    pub(crate) version: Version,
+    /// The size of the sources at the first change since they were new.
+    pub(crate) first_size: Option<usize>,
+    pub(crate) hosts: OnceLock<SiteHosts>,
+    pub(crate) fleet: OnceLock<Arc<Fleet>>,
+    /// The site that [`Self::findings_in`] checks.
+    pub(crate) site: OnceLock<Site>,
+    warnings: Mutex<Vec<Report>>,
+}
+
+/// The result of [`Workspace::test`].
+#[non_exhaustive]
+pub struct Tested {
+    /// It has all hosts, because the `where` of a test must match one of them.
+    pub fleet: Fleet,
+    /// The number of hosts that were tested.
+    pub selected: usize,
+    /// For each test.
+    pub verdicts: Vec<Verdict>,
+    /// The environments whose hosts were left out, because they have no tree here.
+    pub missing_environments: Vec<String>,
+}
+
+impl Workspace {
+    /// Finds the site that a user in `directory` means. Paths in results start with `directory`.
+    pub fn open(directory: &Path, options: Options) -> Result<Self, Report> {
+        let sources = SourceMap::default();
+        let opened =
+            Settings::load(directory, &sources).and_then(|it| Self::with_settings(it, options));
+        opened.map_err(|errors| Report::new(errors, &sources))
+    }
+
+    /// Like [`Self::open`], for a site file that was read already.
+    pub fn with_settings(settings: Settings, options: Options) -> Result<Self, Diagnostics> {
+        let overlay = Arc::new(Overlay::default());
+        Ok(Self {
+            options: options.clone().in_site(&settings)?,
+            given: options,
+            settings,
+            has_old_settings: false,
+            version: Version::of(overlay.clone()),
+            overlay,
+            first_size: None,
+            hosts: OnceLock::new(),
+            fleet: OnceLock::new(),
+            site: OnceLock::new(),
+            warnings: Mutex::default(),
+        })
+    }
+
+    /// Reads the options as those of a question about one host, as far as they allow that.
+    pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
+        let has_default = || Ok::<_, Diagnostics>(self.facts_path()?.is_dir());
+        if self.options.select.is_broad() {
+            // With no hosts to select from, `--node` names the only one.
+            self.options.select.is_literal = match &self.options.facts {
+                Some(facts) => is_one_host(facts),
+                None => !has_default()?,
+            };
+        } else if self.given.facts.is_none() && !self.options.select.is_given() {
+            // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
+            let is_ad_hoc = self.options.has_overrides();
+            self.options.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
+            self.options.select.names.extend(self.options.facts.as_deref().and_then(only_host));
+        }
+        Ok(())
+    }
+
+    /// The options, with the defaults from the site file.
+    pub fn options(&self) -> &Options {
+        &self.options
+    }
+
+    /// The site file.
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    /// The files that were read from the working tree.
+    pub fn sources(&self) -> &Arc<SourceMap> {
+        self.version.store.sources()
+    }
+
+    /// Returns the warnings and notes since the last call.
+    pub fn take_warnings(&self) -> Vec<Report> {
+        std::mem::take(&mut self.warnings.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Returns the directory of `hiera.yaml`, or that of the environments if the default one is missing.
+    pub fn home(&self) -> Result<PathBuf, Diagnostics> {
+        layout::home(&self.options.tree)
+    }
+
+    /// Finds the repository around the site.
+    pub fn repository(&self) -> Result<Repository, Diagnostics> {
+        Repository::around(&self.home()?, &self.settings)
+    }
+
+    /// Lists the environments that have a `hiera.yaml`, if there is a directory of them.
+    pub fn environments(&self) -> Vec<String> {
+        let base = self.options.tree.environments();
+        base.map(|base| layout::trees_in(&base.slashed())).unwrap_or_default()
+    }
+
+    /// Opens the tree of one host. It has no key to decrypt with.
+    pub fn tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
+        let tree = self.quiet_tree(host)?;
+        self.warn(tree.relocation_note().map(Diagnostics::from).unwrap_or_default());
+        Ok(tree)
+    }
+
+    /// Returns a fleet of one host, which can mark the secrets in the results of [`Self::tree`].
+    ///
+    /// Call it before the lookups, so that they find the same version of each file.
+    pub fn fleet_of_one(&self, host: &Facts) -> Result<Fleet, Diagnostics> {
+        Ok(self.version.builder.fleet_of_one(self.quiet_tree(host)?, host.clone()))
+    }
+
+    /// Returns the selected hosts with their trees. It is an error if the site has no facts.
+    pub fn fleet(&self) -> Result<Arc<Fleet>, Diagnostics> {
+        if let Some(fleet) = self.fleet.get() {
+            return Ok(Arc::clone(fleet));
+        }
+        let fleet = self.checked_fleet(&self.selected_hosts()?)?;
+        Ok(Arc::clone(self.fleet.get_or_init(|| Arc::new(fleet))))
+    }
+
+    /// Like [`Self::fleet`], but a site without facts gets one host that has none.
+    pub fn fleet_or_stand_in(&self) -> Result<Arc<Fleet>, Diagnostics> {
+        if !self.hosts()?.all.is_empty() {
+            return self.fleet();
+        }
+        let mut host = Facts::default();
+        host.name = self.options.select.name().map(str::to_owned);
+        Ok(Arc::new(self.checked_fleet(&[host].into())?))
+    }
+
+    /// Runs tests for the selected hosts.
+    pub fn test(&self, tests: &[Test]) -> Result<Tested, Diagnostics> {
+        let SiteHosts { all: mut hosts, missing_environments } = self.hosts()?.clone();
+        if hosts.is_empty() {
+            if self.options.select.is_given() {
+                return Err(self.no_hosts()?.into());
+            }
+            let message = "no facts, so the tests run for one host without any";
+            self.warn(self.no_facts_note(message.to_owned())?.into());
+            hosts = [Facts::default()].into();
+        }
+        let selected =
+            self.options.select.compile(self.sources())?.of(&hosts, self.environment())?;
+        let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
+        let fleet = self.checked_fleet(&hosts)?;
+        let verdicts = fleet.test(tests, &selected);
+        Ok(Tested { fleet, selected: selected.len(), verdicts, missing_environments })
+    }
+
+    pub(crate) fn warn(&self, warnings: Diagnostics) {
+        if !warnings.is_empty() {
+            self.add_warnings([Report::new(warnings, self.sources())]);
+        }
+    }
+
+    pub(crate) fn add_warnings(&self, reports: impl IntoIterator<Item = Report>) {
+        self.warnings.lock().unwrap_or_else(PoisonError::into_inner).extend(reports);
+    }
+
+    fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
+        let mut tree = self.version.tree(&self.options.tree, host.environment.as_deref())?;
+        // A host of a site must get what it gets in the fleet. Without any facts, a lookup takes
+        // `datadir` as Puppet does, and warns if it is missing.
+        if !host.values.is_empty() || self.facts_path().is_ok_and(|path| path.exists()) {
+            tree = tree.in_checkout();
+        }
+        layout::check_assumed(&self.options.tree, [&tree])?;
+        Ok(tree)
+    }
+
+    fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
+        let fleet = self.version.fleet(&self.options.tree, hosts)?;
+        layout::check_assumed(&self.options.tree, fleet.trees())?;
+        self.warn(
+            fleet
+                .trees()
+                .find_map(Tree::relocation_note)
+                .map(Diagnostics::from)
+                .unwrap_or_default(),
+        );
+        self.add_warnings(fleet.warnings());
+        Ok(fleet)
+    }
+}
