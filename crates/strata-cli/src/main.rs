@@ -16,6 +16,7 @@ mod hosts;
 mod input;
 mod interrupt;
 mod output;
+mod progress;
 mod remote;
 mod report;
 mod single_dash;

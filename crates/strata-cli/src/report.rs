@@ -10,11 +10,13 @@ use strata_workspace::Workspace;
 use strata_workspace::input::ReadError;
 
 use crate::global::{Global, MessageFormat};
+use crate::progress::Progress;
 
 pub(crate) struct Report {
     format: Format,
     color: bool,
     quiet: bool,
+    progress: Progress,
     /// Whether the next message needs a blank line before it.
     begun: Cell<bool>,
 }
@@ -50,6 +52,7 @@ impl Report {
             format,
             color: global.colors(&io::stderr()),
             quiet: global.quiet,
+            progress: Progress::new(global),
             begun: Cell::new(false),
         }
     }
@@ -74,8 +77,14 @@ impl Report {
         let _ = io::stderr().lock().write_all(text.as_bytes());
     }
 
-    /// Shows the warnings that a workspace has collected since the last call, and passes `result` on.
-    pub(crate) fn after_warnings<T>(&self, workspace: &Workspace, result: T) -> T {
+    /// Asks a workspace, and shows its warnings. If that takes long, a terminal shows `activity` meanwhile.
+    pub(crate) fn while_asking<T>(
+        &self,
+        workspace: &Workspace,
+        activity: &str,
+        ask: impl FnOnce() -> T,
+    ) -> T {
+        let result = self.progress.during(|| activity.to_owned(), ask);
         for warnings in workspace.take_warnings() {
             self.show(warnings.diagnostics(), warnings.sources());
         }

@@ -58,11 +58,11 @@ pub(crate) fn run(
     args.format.check()?;
     let workspace = args.fleet.open(site)?;
     let is_wanted = |key: &str| args.key.is_empty() || args.key.iter().any(|it| it.is_match(key));
-    let result = match &args.between[..] {
+    let compare = || match &args.between[..] {
         [a, b] => workspace.compare_between([a, b], &is_wanted),
         _ => workspace.compare_revisions(&args.revisions, args.staged, &is_wanted),
     };
-    let comparison = match report.after_warnings(workspace, result) {
+    let comparison = match report.while_asking(workspace, "comparing", compare) {
         // Freeing a large site takes time, and the program is about to end.
         Ok(comparison) => ManuallyDrop::new(comparison),
         Err(errors) => return Ok(report.errors(&errors, workspace.sources())),

@@ -1,7 +1,5 @@
 //! Processes hosts in parallel.
 
-use std::env;
-use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -13,7 +11,8 @@ use strata_value::Value;
 use super::failures::Failures;
 use super::hosts::Host;
 use super::project::Project;
-use crate::global::{Global, MessageFormat};
+use crate::global::Global;
+use crate::progress::Progress;
 use crate::report::{Report, Status};
 
 pub(crate) struct Fleet<'a> {
@@ -37,11 +36,11 @@ impl<'a> Fleet<'a> {
         global: Global,
         work: impl Fn(&Host, &Value) -> Result<(), Failure> + Sync,
     ) -> Outcome<'a> {
-        let progress = Progress::new(self.hosts.len(), global);
+        let finished = AtomicUsize::new(0);
         let done = AtomicUsize::new(0);
         // Failures are grouped as they come, because each holds its diagnostics.
         let failures = Mutex::new(Failures::default());
-        parallel::map(self.hosts, |host| {
+        let of_host = |host: &'a Host| {
             if self.project.is_interrupted() {
                 return;
             }
@@ -54,9 +53,10 @@ impl<'a> Fleet<'a> {
                     all.add(&host.name, failure, self.sources);
                 }
             }
-            progress.advance();
-        });
-        progress.draw("");
+            finished.fetch_add(1, Ordering::Relaxed);
+        };
+        let status = || format!("{}/{} hosts", finished.load(Ordering::Relaxed), self.hosts.len());
+        Progress::new(global).during(status, || parallel::map(self.hosts, of_host));
         Outcome {
             done: done.into_inner(),
             all: self.hosts.len(),
@@ -112,35 +112,5 @@ impl Outcome<'_> {
         diagnostics.push(summary);
         report.show(&diagnostics, sources);
         if missing > 0 { Status::Operational } else { failures.status() }
-    }
-}
-
-/// A counter on the last line of a terminal.
-struct Progress {
-    is_shown: bool,
-    finished: AtomicUsize,
-    total: usize,
-}
-
-impl Progress {
-    fn new(total: usize, global: Global) -> Self {
-        let is_wanted = !global.quiet && global.message_format == MessageFormat::Full;
-        let is_dumb = env::var_os("TERM").is_none_or(|term| term == "dumb");
-        let is_shown = is_wanted && io::stderr().is_terminal() && !is_dumb;
-        Self { is_shown, finished: AtomicUsize::new(0), total }
-    }
-
-    fn advance(&self) {
-        let finished = self.finished.fetch_add(1, Ordering::Relaxed) + 1;
-        if finished.is_multiple_of(self.total.div_ceil(100)) {
-            self.draw(&format!("{finished}/{} hosts", self.total));
-        }
-    }
-
-    fn draw(&self, line: &str) {
-        if self.is_shown {
-            // `CSI K` erases the rest of the line (ECMA-48, 8.3.41). A lost update does no harm.
-            let _ = write!(io::stderr().lock(), "\r{line}\x1b[K");
-        }
     }
 }

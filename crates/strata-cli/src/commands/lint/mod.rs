@@ -35,9 +35,9 @@ fn lint(
     global: Global,
     report: &Report,
 ) -> Result<(String, Status), Diagnostics> {
+    let linted = report.while_asking(workspace, "checking", || workspace.lint(&args.plain()))?;
     // Freeing a large site takes time, and the program is about to end.
-    let linted =
-        ManuallyDrop::new(report.after_warnings(workspace, workspace.lint(&args.plain()))?);
+    let linted = ManuallyDrop::new(linted);
     let sources = linted.site.sources();
     for notice in &linted.report.notices {
         report.show(&output::for_people(notice).into(), sources);

@@ -38,7 +38,7 @@ pub(super) fn run(
         ));
     }
     let sources = workspace.sources();
-    let table = match report.after_warnings(workspace, Table::new(args, workspace)) {
+    let table = match report.while_asking(workspace, "looking up", || Table::new(args, workspace)) {
         Ok(table) => table,
         Err(errors) => return Ok(report.errors(&errors, sources)),
     };

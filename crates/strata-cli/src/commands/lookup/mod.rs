@@ -42,8 +42,8 @@ pub(crate) fn run(
         report.show(&errors, workspace.sources());
         Ok(status_of(&errors))
     };
-    let host = workspace.one_host(args.single_host_option().unwrap_or("--node"));
-    let (facts, mut warnings) = match report.after_warnings(&workspace, host) {
+    let host = || workspace.one_host(args.single_host_option().unwrap_or("--node"));
+    let (facts, mut warnings) = match report.while_asking(&workspace, "finding the host", host) {
         Ok(host) => host,
         Err(errors) => return failed(errors),
     };
@@ -54,7 +54,7 @@ pub(crate) fn run(
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
-    match report.after_warnings(&workspace, open(args, &workspace, &facts)) {
+    match report.while_asking(&workspace, "reading the site", || open(args, &workspace, &facts)) {
         Ok((tree, judge)) => {
             Command { args, global, report, tree: &tree, judge }.run(&tree.host(facts))
         }

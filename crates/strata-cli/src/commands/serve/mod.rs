@@ -92,8 +92,11 @@ impl<'r> Server<'r> {
             show(&watcher.add([Settings::path_in(Path::new(""))]));
         }
         let workspace = Workspace::open(Path::new(""), options).map_err(invalid)?;
-        let checkout = read(&workspace, watcher.as_mut(), report);
-        let checkout = report.after_warnings(&workspace, checkout).map_err(invalid)?;
+        if let Some(watcher) = &mut watcher {
+            show(&watcher.add(workspace.inputs()));
+        }
+        let checkout = report.while_asking(&workspace, "reading the site", || workspace.checkout());
+        let checkout = checkout.map_err(invalid)?;
         let id = checkout.id.clone();
         let explorer = Explorer::new(checkout, access).map_err(invalid)?;
         strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;

@@ -77,8 +77,9 @@ impl Args {
         let (home, sources) = (workspace.home()?, workspace.sources());
         let base = workspace.settings().file().and_then(Path::parent).unwrap_or(&home);
         let (tests, mut unchecked) = self.read(base, workspace)?;
+        let tested = report.while_asking(workspace, "testing", || workspace.test(&tests))?;
         // Freeing a large site takes time, and the program is about to end.
-        let tested = ManuallyDrop::new(report.after_warnings(workspace, workspace.test(&tests))?);
+        let tested = ManuallyDrop::new(tested);
         let Tested { fleet, verdicts, missing_environments, .. } = &*tested;
         for name in missing_environments {
             unchecked.push(not_checked("the hosts of the environment", name));

@@ -7,6 +7,7 @@
 mod data;
 mod errors;
 mod run;
+mod site;
 mod tree;
 
 use libtest_mimic::{Failed, Trial};
@@ -27,7 +28,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         Trial::test("secrets: a successful run", || property(6, without_error)),
         Trial::test("secrets: --reveal shows the planted secrets", || property(1, revealed)),
     ];
-    errors.chain(others).chain(data::trials()).collect()
+    errors.chain(others).chain(data::trials()).chain(site::trials()).collect()
 }
 
 /// The random inputs of one case.

@@ -1,0 +1,6 @@
+//! Workspaces on scratch directories.
+
+#![cfg(unix)]
+
+mod changes;
+mod reads;
