@@ -2,19 +2,20 @@
 
 import assert from "node:assert/strict";
 import fs from "node:fs";
-import { after, before, test } from "node:test";
+import { after, before, describe, test } from "node:test";
 import axe from "axe-core";
 import { Site, launch } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
+const tests = [];
 let browser;
 before(async () => (browser = await launch()));
 after(() => browser.close());
 
 /** `options` are those of a browser context, plus `serve` for the server and `errors` for expected messages. */
 function inBrowser(name, options, steps) {
-  test(name, async () => {
+  const run = async () => {
     const { serve = () => [], errors = /^$/, ...settings } = options;
     const site = new Site();
     const context = await browser.newContext(settings);
@@ -32,7 +33,8 @@ function inBrowser(name, options, steps) {
       await context.close();
       await site.close();
     }
-  });
+  };
+  tests.push([name, run]);
 }
 
 const shows = (page, selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
@@ -214,3 +216,8 @@ for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
     }
   });
 }
+
+// Each test has its own site and server.
+describe("in Chromium", { concurrency: 3 }, () => {
+  for (const [name, run] of tests) test(name, run);
+});

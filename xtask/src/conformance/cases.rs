@@ -32,10 +32,11 @@ pub(super) fn run(dir: &Path, suite: &mut Suite) -> Result<(), String> {
     let mut cases = Vec::new();
     find(dir, &mut cases)?;
     cases.sort();
-    for folder in cases {
+    let results = process::in_parallel(&cases, |folder| check(folder, &program))?;
+    for (folder, result) in cases.iter().zip(results) {
         suite.total += 1;
-        if let Err(detail) = check(&folder, &program) {
-            let name = folder.strip_prefix(dir).unwrap_or(&folder);
+        if let Err(detail) = result {
+            let name = folder.strip_prefix(dir).unwrap_or(folder);
             suite.failures.push(Failure { case: name.display().to_string(), detail });
         }
     }

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
+use rayon::prelude::*;
 use serde_json::Value as Json;
 
 pub(super) struct Call<'a> {
@@ -101,6 +102,17 @@ impl Call<'_> {
             pause = (pause * 2).min(Duration::from_millis(20));
         }
     }
+}
+
+/// Runs cases on more threads than there are cores, because many of them wait for a server or a timeout.
+pub(super) fn in_parallel<C: Sync, R: Send>(
+    cases: &[C],
+    run: impl Fn(&C) -> R + Sync + Send,
+) -> Result<Vec<R>, String> {
+    let threads = 2 * thread::available_parallelism().map_or(1, usize::from);
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
+    let pool = pool.map_err(|error| error.to_string())?;
+    Ok(pool.install(|| cases.par_iter().with_max_len(1).map(run).collect()))
 }
 
 /// Reads a stream on another thread, so that the pipe never fills up.

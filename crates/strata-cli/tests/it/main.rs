@@ -64,7 +64,9 @@ fn main() -> ExitCode {
         manual::update().expect("the manual can be updated");
         return ExitCode::SUCCESS;
     }
-    let mut trials: Vec<Trial> = paths.iter().flat_map(|path| trials(&cases, path)).collect();
+    // The longest test starts first, so that it does not run alone at the end.
+    let mut trials = pages::trials();
+    trials.extend(paths.iter().flat_map(|path| trials_of(&cases, path)));
     trials.extend(manual::trials());
     trials.extend(piped::trials());
     #[cfg(unix)]
@@ -75,7 +77,6 @@ fn main() -> ExitCode {
     trials.extend(guard::trials());
     #[cfg(unix)]
     trials.extend(shells::trials());
-    trials.extend(pages::trials());
     trials.extend(servers::trials());
     let mut arguments = Arguments::from_args();
     // Unlike the standard harness, `libtest-mimic` ignores the variable.
@@ -100,7 +101,7 @@ fn collect(directory: &Path, paths: &mut Vec<PathBuf>) {
 }
 
 /// Returns one test per case, or a single failing test if the document is malformed.
-fn trials(cases: &Path, path: &Path) -> Vec<Trial> {
+fn trials_of(cases: &Path, path: &Path) -> Vec<Trial> {
     let name = path.strip_prefix(cases).unwrap_or(path).with_extension("");
     let name = name.display();
     match Document::read(path) {

@@ -12,7 +12,6 @@ mod tree;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rayon::prelude::*;
 use scenario::{Outcome, Scenario};
 
 use super::{Suite, process};
@@ -53,7 +52,8 @@ fn entries(dir: &Path) -> Result<Vec<PathBuf>, String> {
 }
 
 fn run_all(scenarios: &[Scenario], program: &Path, suite: &mut Suite) -> Result<(), String> {
-    let mut done: Vec<_> = scenarios.par_iter().map(|it| (it, it.run(program))).collect();
+    let outcomes = process::in_parallel(scenarios, |it| it.run(program))?;
+    let mut done: Vec<_> = scenarios.iter().zip(outcomes).collect();
     done.sort_by(|(a, _), (b, _)| a.name().cmp(b.name()));
     let mut skipped = Vec::new();
     for (scenario, outcome) in done {
