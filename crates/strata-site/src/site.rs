@@ -13,7 +13,7 @@ use crate::code::LazyCode;
 use crate::hierarchy::{Hierarchy, Reach};
 use crate::hosts::{Assume, HostId, Hosts};
 use crate::keys::Keys;
-use crate::question::{self, Question};
+use crate::question::{self, ComputedOptions, Question};
 use crate::secrets::Verdicts;
 
 /// A tree, its Puppet code and its hosts, read and indexed. It can be shared between threads.
@@ -24,6 +24,7 @@ pub struct Site {
     pub(crate) hierarchy: Hierarchy,
     pub(crate) keys: Keys,
     pub(crate) verdicts: Verdicts,
+    pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
 }
 
@@ -81,8 +82,18 @@ impl Site {
     fn of_hierarchy(tree: Tree, code: LazyCode, hosts: Arc<Hosts>, hierarchy: Hierarchy) -> Self {
         let keys = Keys::new(&hierarchy);
         let verdicts = Verdicts::new(&keys);
+        let computed_options = OnceLock::new();
         let missing_modules = OnceLock::new();
-        let mut site = Self { tree, code, hosts, hierarchy, keys, verdicts, missing_modules };
+        let mut site = Self {
+            tree,
+            code,
+            hosts,
+            hierarchy,
+            keys,
+            verdicts,
+            computed_options,
+            missing_modules,
+        };
         if site.hosts.assume == Assume::Complete {
             site.hierarchy.failures.extend(question::failures_of_options(&site));
         }

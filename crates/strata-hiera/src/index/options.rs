@@ -6,13 +6,14 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Map, Value};
 
-use super::Unknown;
+use super::{Found, Index, Section, Tokens, Unknown};
 use crate::error::{Kind, error, span};
+use crate::lookup::invocation::Invocation;
 use crate::lookup_options::entries::{Options, non_string_key, not_a_map};
 use crate::lookup_options::pattern::KeyPattern;
 use crate::lookup_options::{checked_options, convert_to, merge};
 use crate::types::{self, Aliases, ConvertError};
-use crate::{Layer, Tree};
+use crate::{Host, Layer, Scope, Tree};
 
 /// The reserved key that holds the options of other keys.
 pub const LOOKUP_OPTIONS: &str = crate::lookup_options::LOOKUP_OPTIONS;
@@ -34,6 +35,19 @@ enum Keys {
     Pattern(Arc<KeyPattern>),
     /// The part of a name before its first token.
     Prefix(&'static str),
+}
+
+/// An index in which every lookup has an unknown result.
+struct NoData;
+
+impl Index for NoData {
+    fn entries(&self, _: Key, _: Section) -> Vec<Found<'_>> {
+        Vec::new()
+    }
+
+    fn options(&self, _: Key, _: Section) -> Result<Option<&OptionsEntry>, Unknown> {
+        Err(Unknown)
+    }
 }
 
 /// Parses the `merge` argument of a lookup: a name, or a map with `strategy` and its options.
@@ -62,6 +76,38 @@ impl Tree {
         let read = |entry| self.options_entry(entry).map_err(|error| errors.extend(error)).ok();
         let entries = map.iter().flat_map(Map::iter).filter_map(read).collect();
         if errors.is_empty() { Ok(entries) } else { Err(errors) }
+    }
+
+    /// Finds the tokens in the name and the options of one entry.
+    pub fn tokens_in_options(&self, entry: &OptionsEntry) -> Tokens {
+        self.tokens(&entry.as_map())
+    }
+
+    /// Resolves the variables in an entry of a layer's `lookup_options`, so that an [`Index`] can apply it.
+    ///
+    /// Returns `None` if a token fails or looks up a key, or if the result is not a valid entry.
+    pub fn resolved_options(
+        &self,
+        entry: &OptionsEntry,
+        layer: &Layer,
+        scope: &dyn Scope,
+    ) -> Option<OptionsEntry> {
+        // This entry stands for a whole `lookup_options` that is a string.
+        if entry.written.key.as_str() == Some(LOOKUP_OPTIONS) {
+            return None;
+        }
+        let mut host = Host::new(self, scope, self.dialect());
+        host.index = Some(&NoData);
+        let mut run = Invocation::default();
+        let resolved = host.interpolate(&entry.as_map(), &mut run).ok()?;
+        if run.is_partial || resolved.contains_marks() {
+            return None;
+        }
+        let module = if let Layer::Module(name) = layer { Some(name.as_str()) } else { None };
+        let map = checked_options(Some(resolved), module).ok()??;
+        let resolved = self.options_entry(map.entries().first()?).ok()?;
+        // A variable can leave a `%{` behind, which would be taken for another token.
+        if resolved.is_computed { None } else { Some(resolved) }
     }
 
     fn options_entry(&self, entry: &Entry) -> Result<OptionsEntry, Diagnostics> {
@@ -115,6 +161,11 @@ impl OptionsEntry {
         &self.written
     }
 
+    /// Returns `lookup_options` with only this entry.
+    fn as_map(&self) -> Value {
+        Value::map(Map::from(vec![self.written.clone()]))
+    }
+
     /// The key that the entry is for, unless it can match several.
     pub fn exact_key(&self) -> Option<Key> {
         matches!(self.keys, Keys::One).then_some(self.written.key)
@@ -129,7 +180,7 @@ impl OptionsEntry {
         }
     }
 
-    /// Whether the entry has tokens. An [`Index`](super::Index) cannot apply such an entry.
+    /// Whether the entry has tokens. An [`Index`] must [resolve](Tree::resolved_options) such an entry first.
     pub fn is_computed(&self) -> bool {
         self.is_computed
     }

@@ -1,4 +1,8 @@
 //! Finds the smallest edits between two values: maps by key, lists by member.
+//!
+//! From `{port: 80, tags: [a, b]}` to `{port: 443, tags: [b, c]}`, there are three: `port` changes, and
+//! `tags` loses `a` and gains `c`. An edit has no more context than that, so hosts whose values differ
+//! elsewhere still share it.
 
 use hashbrown::HashMap;
 use strata_value::{Key, Map, Step, Value};
@@ -27,7 +31,7 @@ pub(super) fn compare(key: &str, [old, new]: [&State; 2]) -> Vec<Edit> {
 }
 
 /// Lists the keys of the new map, and then those that only the old one has.
-pub(super) fn keys<'m>(old: &'m Map, new: &'m Map) -> impl Iterator<Item = Key> + 'm {
+pub(super) fn keys_of_both<'m>(old: &'m Map, new: &'m Map) -> impl Iterator<Item = Key> + 'm {
     let gone = old.iter().filter(|entry| new.get(entry.key).is_none());
     new.iter().chain(gone).map(|entry| entry.key)
 }
@@ -39,99 +43,111 @@ struct Edits<'k> {
 
 impl Edits<'_> {
     fn values(&mut self, path: &str, old: Option<&Value>, new: Option<&Value>) {
+        if old == new {
+            return;
+        }
         let (old, new) = match (old, new) {
-            _ if old == new => return,
             (Some(old), Some(new)) => (old, new),
-            (None, _) => return self.push(path, Kind::Added, old, new, 0),
-            (_, None) => return self.push(path, Kind::Removed, old, new, 0),
+            (None, _) => return self.push(path, Kind::Added, [old, new], 0),
+            (_, None) => return self.push(path, Kind::Removed, [old, new], 0),
         };
-        if let Some((old, new)) = old.as_map().zip(new.as_map()) {
-            for key in keys(old, new).filter(|key| old.get(*key) != new.get(*key)) {
+        if let (Some(old), Some(new)) = (old.as_map(), new.as_map()) {
+            for key in keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)) {
                 self.values(&format!("{path}.{}", Step::Key(key)), old.get(key), new.get(key));
             }
-        } else if let Some((old, new)) = old.as_seq().zip(new.as_seq()) {
+        } else if let (Some(old), Some(new)) = (old.as_seq(), new.as_seq()) {
             self.lists(path, old, new);
         } else {
             // A value that becomes a secret, or stops being one, may be the same secret.
             let is_secret = old.contains_marks() || new.contains_marks();
-            let [old, new] = [old, new].map(|value| hidden_if(is_secret, value));
-            self.push(path, Kind::Changed, Some(&old), Some(&new), 0);
+            let old = hidden_if(is_secret, old);
+            let new = hidden_if(is_secret, new);
+            self.push(path, Kind::Changed, [Some(&old), Some(&new)], 0);
         }
     }
 
+    /// Compares two lists in three steps. Take `[a, b, {port: 80, to: x}, c]` and `[b, a, {port: 443, to: x}, d]`.
+    ///
+    /// 1. Equal members are kept, wherever they are: `a` and `b`. Their order has changed.
+    /// 2. Similar maps at one position are one member that has changed: its `port`.
+    /// 3. The other members are lost or gained: `c` and `d`.
     fn lists(&mut self, path: &str, old: &[Value], new: &[Value]) {
-        let (mut in_new, mut in_old) = (shared(old, new), shared(new, old));
-        let is_reordered = !members(old, &in_new, true).eq(members(new, &in_old, true));
+        let mut old_is_kept = is_in_other(old, new);
+        let mut new_is_kept = is_in_other(new, old);
+        let is_reordered = members(old, &old_is_kept, true) != members(new, &new_is_kept, true);
+
         for (at, (old, new)) in old.iter().zip(new).enumerate() {
-            if !in_new[at] && !in_old[at] && is_same_member(old, new) {
-                (in_new[at], in_old[at]) = (true, true);
+            if !old_is_kept[at] && !new_is_kept[at] && are_similar_maps(old, new) {
+                old_is_kept[at] = true;
+                new_is_kept[at] = true;
                 self.values(&format!("{path}.{at}"), Some(old), Some(new));
             }
         }
-        let lost: Vec<_> = members(old, &in_new, false).collect();
-        let gained: Vec<_> = members(new, &in_old, false).collect();
-        for (kind, own, others) in
-            [(Kind::MemberRemoved, &lost, &gained), (Kind::MemberAdded, &gained, &lost)]
-        {
-            let is_secret = others.iter().any(|other| other.contains_marks());
-            let mut repeats: HashMap<Value, usize> = HashMap::new();
-            for member in own.iter().map(|member| redacted(&hidden_if(is_secret, member))) {
-                let repeat = repeats.entry(member.clone()).or_default();
-                let sides = if kind == Kind::MemberAdded {
-                    (None, Some(&member))
-                } else {
-                    (Some(&member), None)
-                };
-                self.push(path, kind, sides.0, sides.1, *repeat);
-                *repeat += 1;
-            }
-        }
+
+        let lost = members(old, &old_is_kept, false);
+        let gained = members(new, &new_is_kept, false);
+        // A lost member may be the plain text of a gained secret, and the reverse.
+        let has_secret = |members: &[&Value]| members.iter().any(|member| member.contains_marks());
+        self.push_members(path, Kind::MemberRemoved, &lost, has_secret(&gained));
+        self.push_members(path, Kind::MemberAdded, &gained, has_secret(&lost));
+
         if is_reordered {
             // Without values, hosts with different lists share the edit. Origins say where to look.
             let [old, new] = [old, new].map(|list| Value::NULL.at(list[0].origin()));
-            self.push(path, Kind::Reordered, Some(&old), Some(&new), 0);
+            self.push(path, Kind::Reordered, [Some(&old), Some(&new)], 0);
         }
     }
 
-    fn push(
-        &mut self,
-        path: &str,
-        kind: Kind,
-        old: Option<&Value>,
-        new: Option<&Value>,
-        repeat: usize,
-    ) {
+    fn push_members(&mut self, path: &str, kind: Kind, members: &[&Value], is_secret: bool) {
+        let mut repeats: HashMap<Value, usize> = HashMap::new();
+        for member in members {
+            let member = redacted(&hidden_if(is_secret, member));
+            let repeat = repeats.entry(member.clone()).or_default();
+            let sides = match kind {
+                Kind::MemberAdded => [None, Some(&member)],
+                _ => [Some(&member), None],
+            };
+            self.push(path, kind, sides, *repeat);
+            *repeat += 1;
+        }
+    }
+
+    fn push(&mut self, path: &str, kind: Kind, sides: [Option<&Value>; 2], repeat: usize) {
         let [old, new] =
-            [old, new].map(|value| value.map(redacted).map_or(State::Missing, State::Value));
-        self.all.push(Edit {
-            key: self.key.to_owned(),
-            path: path.to_owned(),
-            kind,
-            old,
-            new,
-            repeat,
-        });
+            sides.map(|value| value.map(redacted).map_or(State::Missing, State::Value));
+        let key = self.key.to_owned();
+        self.all.push(Edit { key, path: path.to_owned(), kind, old, new, repeat });
     }
 }
 
-/// For each member of a list, whether the other list has it too. Repeats count.
-fn shared(list: &[Value], other: &[Value]) -> Vec<bool> {
-    let mut left: HashMap<&Value, usize> = HashMap::new();
+/// For each member of a list, whether the other list has it too. Of `[a, a]`, only the first is in `[a]`.
+fn is_in_other(list: &[Value], other: &[Value]) -> Vec<bool> {
+    let mut unmatched: HashMap<&Value, usize> = HashMap::new();
     for member in other {
-        *left.entry(member).or_default() += 1;
+        *unmatched.entry(member).or_default() += 1;
     }
-    let take = |member| left.get_mut(member).filter(|left| **left > 0).map(|left| *left -= 1);
-    list.iter().map(take).map(|taken| taken.is_some()).collect()
+    let mut flags = Vec::with_capacity(list.len());
+    for member in list {
+        match unmatched.get_mut(member) {
+            Some(count) if *count > 0 => {
+                *count -= 1;
+                flags.push(true);
+            }
+            _ => flags.push(false),
+        }
+    }
+    flags
 }
 
-fn members<'v>(list: &'v [Value], flags: &[bool], wanted: bool) -> impl Iterator<Item = &'v Value> {
-    list.iter().zip(flags).filter(move |(_, flag)| **flag == wanted).map(|(member, _)| member)
+/// Selects the members whose flag is `wanted`.
+fn members<'v>(list: &'v [Value], flags: &[bool], wanted: bool) -> Vec<&'v Value> {
+    let flagged = list.iter().zip(flags);
+    flagged.filter(|(_, flag)| **flag == wanted).map(|(member, _)| member).collect()
 }
 
-/// Whether two maps at one position of a list agree on at least half of their entries.
-fn is_same_member(old: &Value, new: &Value) -> bool {
-    old.as_map().zip(new.as_map()).is_some_and(|(old, new)| {
-        let equal = old.iter().filter(|entry| new.get(entry.key) == Some(&entry.value)).count();
-        2 * equal >= old.len().max(new.len())
-    })
+/// Whether two values are maps that agree on at least half of their entries.
+fn are_similar_maps(old: &Value, new: &Value) -> bool {
+    let (Some(old), Some(new)) = (old.as_map(), new.as_map()) else { return false };
+    let equal = old.iter().filter(|entry| new.get(entry.key) == Some(&entry.value)).count();
+    2 * equal >= old.len().max(new.len())
 }

@@ -2,10 +2,21 @@
 //!
 //! A key whose inputs are the same on both sides is never looked up. Any other key is looked up once
 //! per side for each group of hosts that agree on its files and variables on both sides.
+//!
+//! Suppose that `users.ann.shell` changes in `common.yaml`, and that the web servers merge more users:
+//!
+//! 1. `unchanged` finds that only the key `users` has other inputs.
+//! 2. `sites` looks it up on both sides, once for the web servers and once for the other hosts.
+//! 3. `compare` reduces each pair of values to *edits*. Here both give the one edit of Ann's shell.
+//! 4. `tally` joins equal edits and their hosts, and `fold` those that differ only by a host's name.
+//! 5. Edits that reach the same hosts form a [`Group`].
+//!
+//! For two revisions, `ledger` then checks that each changed file was compared, or else names a [`Gap`].
 
 mod compare;
 mod fold;
 mod gaps;
+mod inputs;
 mod ledger;
 mod side;
 mod sites;
@@ -134,9 +145,10 @@ impl Diff {
             Ok(())
         });
         results.into_iter().collect::<Result<(), E>>()?;
-        let (groups, tally) = (Groups::default(), tally.into_inner());
-        groups.add(fold::by_name(tally.unwrap_or_else(PoisonError::into_inner), names));
-        Ok(groups.finish(names.len(), BTreeSet::new()))
+        let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let groups = Groups::default();
+        groups.add(fold::by_name(tally, names));
+        Ok(groups.finish(names.len()))
     }
 
     /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
@@ -161,26 +173,16 @@ impl Diff {
 
     /// Hides the changes of more root keys, such as those that became secret after both revisions.
     pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
-        for Group { changes, .. } in &mut self.groups {
-            let mut hidden = BTreeSet::new();
-            changes.retain_mut(|Change { edit, .. }| {
-                if edit.old.value().or(edit.new.value()).is_none() && edit.path == edit.key
-                    || !is_secret(&edit.key)
-                {
+        for group in &mut self.groups {
+            let mut hidden_keys = BTreeSet::new();
+            group.changes.retain_mut(|change| {
+                let edit = &mut change.edit;
+                if !edit.shows_data() || !is_secret(&edit.key) {
                     return true;
                 }
-                let secret = State::Value(redacted(&hidden_if(true, &Value::NULL)));
-                let is_inside = edit.path != edit.key
-                    || matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
-                let [old, new] = [&edit.old, &edit.new]
-                    .map(|it| if is_inside || it.value().is_some() { &secret } else { it }.clone());
-                *edit = Edit::whole(
-                    &edit.key,
-                    if is_inside { Kind::Changed } else { edit.kind },
-                    old,
-                    new,
-                );
-                hidden.insert(edit.key.clone())
+                *edit = edit.as_secret();
+                // The number of edits would show the shape of the secret, so only the first one stays.
+                hidden_keys.insert(edit.key.clone())
             });
         }
     }
@@ -188,7 +190,8 @@ impl Diff {
     /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
     /// count as [`Kind::Changed`].
     pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
-        let mut groups: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
+        // For each key and kind, the positions of the groups that have such a change.
+        let mut positions: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
         for (at, group) in self.groups.iter().enumerate() {
             for Change { edit, .. } in &group.changes {
                 let kind = match edit.kind {
@@ -196,15 +199,22 @@ impl Diff {
                     Kind::MemberAdded | Kind::MemberRemoved | Kind::Reordered => Kind::Changed,
                     kind => kind,
                 };
-                groups.entry((edit.key.as_str(), kind)).or_default().insert(at);
+                positions.entry((edit.key.as_str(), kind)).or_default().insert(at);
             }
         }
-        let row = |((key, kind), groups): (_, BTreeSet<usize>)| {
-            (key, kind, count_hosts(self.hosts, groups.into_iter().map(|at| &self.groups[at])))
-        };
-        let mut rows: Vec<_> = groups.into_iter().map(row).collect();
+        let mut rows = Vec::new();
+        for ((key, kind), positions) in positions {
+            let groups = positions.into_iter().map(|at| &self.groups[at]);
+            rows.push((key, kind, count_hosts(self.hosts, groups)));
+        }
         rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
         rows
+    }
+
+    fn add_gaps(&mut self, gaps: Gaps) {
+        for (gap, items) in gaps {
+            self.gaps.entry(gap).or_default().extend(items);
+        }
     }
 }
 
@@ -219,6 +229,25 @@ impl Edit {
 
     fn whole(key: &str, kind: Kind, old: State, new: State) -> Self {
         Self { key: key.to_owned(), path: key.to_owned(), kind, old, new, repeat: 0 }
+    }
+
+    /// Whether the edit has a value, or a path into one.
+    fn shows_data(&self) -> bool {
+        self.old.value().is_some() || self.new.value().is_some() || self.path != self.key
+    }
+
+    /// Returns the edit as it would be if its whole key were a secret.
+    fn as_secret(&self) -> Self {
+        let secret = redacted(&hidden_if(true, &Value::NULL));
+        let is_inside_value =
+            self.path != self.key || matches!(self.kind, Kind::MemberAdded | Kind::MemberRemoved);
+        if is_inside_value {
+            let state = State::Value(secret);
+            return Self::whole(&self.key, Kind::Changed, state.clone(), state);
+        }
+        let old = self.old.map(|_| secret.clone());
+        let new = self.new.map(|_| secret.clone());
+        Self::whole(&self.key, self.kind, old, new)
     }
 }
 
@@ -235,9 +264,10 @@ impl Groups {
         }
     }
 
-    fn finish(self, hosts: usize, unknown: BTreeSet<String>) -> Diff {
+    fn finish(self, hosts: usize) -> Diff {
         let groups = self.0.into_inner().unwrap_or_else(PoisonError::into_inner).into_iter();
         let mut groups: Vec<_> = groups.map(|(hosts, changes)| Group { hosts, changes }).collect();
+        // Most hosts first. The hosts break a tie, so that the order of the hash map does not show.
         groups.sort_unstable_by(|a, b| (b.hosts.len(), &a.hosts).cmp(&(a.hosts.len(), &b.hosts)));
         for group in &mut groups {
             group.changes.sort_by(|a, b| a.edit.key.cmp(&b.edit.key));
@@ -245,10 +275,18 @@ impl Groups {
         let has_change =
             |group: &&Group| group.changes.iter().any(|it| it.edit.kind != Kind::StillFails);
         let changed = count_hosts(hosts, groups.iter().filter(has_change));
-        Diff { hosts, changed, groups, unknown, gaps: Gaps::new(), unread: BTreeSet::new() }
+        Diff {
+            hosts,
+            changed,
+            groups,
+            unknown: BTreeSet::new(),
+            gaps: Gaps::new(),
+            unread: BTreeSet::new(),
+        }
     }
 }
 
+/// Counts the distinct hosts in some groups. `hosts` is the number of all hosts.
 fn count_hosts<'g>(hosts: usize, groups: impl Iterator<Item = &'g Group>) -> usize {
     let mut is_reached = vec![false; hosts];
     for host in groups.flat_map(|group| &group.hosts) {
@@ -258,17 +296,20 @@ fn count_hosts<'g>(hosts: usize, groups: impl Iterator<Item = &'g Group>) -> usi
 }
 
 fn edits_of_maps(maps: [Option<Map>; 2]) -> Vec<Edit> {
-    let host = |kind| vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)];
+    let of_host = |kind| vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)];
     let (old, new) = match maps {
         [Some(old), Some(new)] => (old, new),
-        [None, Some(_)] => return host(Kind::Added),
-        [Some(_), None] => return host(Kind::Removed),
+        [None, Some(_)] => return of_host(Kind::Added),
+        [Some(_), None] => return of_host(Kind::Removed),
         [None, None] => return Vec::new(),
     };
     let state =
         |value: Option<&Value>| value.map(content::mark).map_or(State::Missing, State::Value);
-    compare::keys(&old, &new)
-        .filter(|key| old.get(*key) != new.get(*key))
-        .flat_map(|key| compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))]))
-        .collect()
+    let mut edits = Vec::new();
+    for key in compare::keys_of_both(&old, &new) {
+        if old.get(key) != new.get(key) {
+            edits.extend(compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))]));
+        }
+    }
+    edits
 }

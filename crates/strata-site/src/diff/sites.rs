@@ -5,16 +5,33 @@ use std::collections::{BTreeMap, BTreeSet};
 use strata_files::Changes;
 use strata_hiera::index::Section;
 use strata_hiera::{Layer, LookupKey, Scope as _};
+use strata_value::Value;
 
 use super::compare::compare;
+use super::inputs::HostInputs;
 use super::ledger::Ledger;
 use super::tally::Tally;
-use super::unchanged::Pair;
-use super::{Diff, Edit, Gap, Groups, Kind, WHOLE_HOST, fold};
+use super::unchanged::SitePair;
+use super::{Diff, Edit, Gap, Gaps, Groups, Kind, WHOLE_HOST, fold};
 use crate::fleet::Part;
 use crate::hierarchy::Failure;
 use crate::question::Question;
 use crate::{Fleet, HostId, Site, State, parallel};
+
+/// The hosts of one tree, on both sides.
+struct PartPair<'f> {
+    old: &'f Part,
+    new: &'f Part,
+    sites: SitePair<'f>,
+}
+
+/// What the comparison of one key left out.
+#[derive(Default)]
+struct Omissions {
+    /// Whether the value is unknown for some host.
+    is_unknown: bool,
+    gaps: Gaps,
+}
 
 impl Fleet {
     /// Compares each host with the host at the same position in `new`, for the wanted root keys.
@@ -26,61 +43,42 @@ impl Fleet {
     /// If the fleets differ in their number of hosts, or in which hosts share a tree.
     pub fn diff(&self, new: &Self, is_wanted: impl Fn(&str) -> bool) -> Diff {
         assert!(self.parts.iter().map(|it| &it.ids).eq(new.parts.iter().map(|it| &it.ids)));
-        let parts = self.parts.iter().zip(&new.parts);
-        let parts: Vec<_> =
-            parts.map(|(old, new)| ([old, new], Pair::new([&old.site, &new.site]))).collect();
-        let (old_keys, new_keys) = (self.keys(), new.keys());
-        let keys = old_keys.union(&new_keys).filter(|key| is_wanted(key));
-        let keys: Vec<_> = keys.map(|key| LookupKey::root_only(key)).collect();
-        let (groups, names) = (Groups::default(), new.names());
+        let mut pairs = Vec::new();
+        for (old, new) in self.parts.iter().zip(&new.parts) {
+            pairs.push(PartPair { old, new, sites: SitePair::new([&old.site, &new.site]) });
+        }
+        let all_keys = &self.keys() | &new.keys();
+        let wanted = all_keys.into_iter().filter(|key| is_wanted(key));
+        let keys: Vec<_> = wanted.map(LookupKey::root_only).collect();
+        let groups = Groups::default();
 
         let mut broken = Tally::default();
-        for (parts, _) in &parts {
-            add_broken_layers(*parts, &keys, &mut broken);
+        for pair in &pairs {
+            pair.add_broken_layers(&keys, &mut broken);
         }
         groups.add(broken);
 
-        // Any key that differs needs the code, to tell if it is a secret.
-        for part in self.parts.iter().chain(&new.parts) {
-            part.site.code.read();
-        }
-        let results = parallel::map(&keys, |key| {
-            let mut gaps = Vec::new();
-            let (mut tally, mut variables, mut is_known) =
-                (Tally::default(), BTreeSet::new(), true);
-            for (parts, pair) in &parts {
-                let [old, new] = parts.map(|part| Question::new(&part.site, key, None));
-                if !pair.is_unchanged(&old, &new) {
-                    is_known &= add_changes(key.as_str(), [&old, &new], parts[1], &mut tally);
-                    variables.extend(old.inputs.variables.union(&new.inputs.variables));
-                    gaps.extend(
-                        parts[1].missing_modules_of(&new).map(|name| (Gap::Module, name.clone())),
-                    );
-                    if old.is_merged_by_code() || new.is_merged_by_code() {
-                        gaps.push((Gap::Merge, key.as_str().to_owned()));
-                    }
-                    let mut differing =
-                        old.inputs.variables.symmetric_difference(&new.inputs.variables);
-                    if differing.any(|name| new.site.hosts.may_get_later(name)) {
-                        gaps.push((Gap::Variable, key.as_str().to_owned()));
-                    }
-                }
-            }
-            let mut tally = fold::by_name(tally, &names);
-            if !variables.is_empty() {
-                tally = fold::by_variables(tally, &names, |host| new.strings(host, &variables));
-            }
-            groups.add(tally);
-            (is_known, gaps)
+        let touched = parallel::map(&keys, |key| {
+            let is_touched = pairs.iter().any(|pair| pair.differing_questions(key).is_some());
+            is_touched.then_some(key)
         });
-        let mut diff = groups.finish(names.len(), BTreeSet::new());
-        for (key, (is_known, gaps)) in keys.iter().zip(results) {
-            if !is_known {
-                diff.unknown.insert(key.as_str().to_owned());
+        let touched: Vec<_> = touched.into_iter().flatten().collect();
+        if !touched.is_empty() {
+            // The code says which keys are secrets. Read it on all cores, before the workers wait for it.
+            for part in self.parts.iter().chain(&new.parts) {
+                part.site.code.read();
             }
-            for (gap, item) in gaps {
-                diff.gaps.entry(gap).or_default().insert(item);
-            }
+        }
+
+        let names = new.names();
+        let omissions = parallel::map(&touched, |key| {
+            let (tally, omissions) = compare_key(key, &pairs, new, &names);
+            groups.add(tally);
+            omissions
+        });
+        let mut diff = groups.finish(names.len());
+        for (key, omissions) in touched.into_iter().zip(omissions) {
+            omissions.add_to(&mut diff, key);
         }
         diff
     }
@@ -98,9 +96,7 @@ impl Fleet {
             ledger.add([old, new]);
         }
         diff.unread = ledger.unread();
-        for (gap, items) in ledger.gaps {
-            diff.gaps.entry(gap).or_default().extend(items);
-        }
+        diff.add_gaps(ledger.gaps);
         diff
     }
 
@@ -112,31 +108,42 @@ impl Fleet {
         keys.dedup_by_key(|key| key.root());
         let places = hosts.map(|host| self.place(host));
         let sides = places.map(|(part, host)| (&part.site, host));
-        let mut tally = Tally::default();
-        tally.add(&[0], broken_edits(sides, |it| keys.iter().any(|key| it.affects(key))), None);
+        let sources = sides.map(|(site, _)| &**site.sources());
 
-        let results = keys.iter().map(|key| {
-            let [old, new] =
-                places.map(|(part, host)| (Question::new(&part.site, key, None), host));
-            if old.0.failure(old.1).or(new.0.failure(new.1)).is_some() {
-                return Some(Vec::new());
+        let mut tally = Tally::default();
+        let is_asked = |failure: &Failure| keys.iter().any(|key| failure.affects(key));
+        tally.add(&[0], broken_edits(sides, is_asked), None);
+
+        let mut all_omissions = Vec::new();
+        for key in keys {
+            let [(old_part, old_host), (new_part, new_host)] = places;
+            let old = Question::new(&old_part.site, key, None);
+            let new = Question::new(&new_part.site, key, None);
+            // The edits of the broken layers stand for their keys.
+            if old.failure(old_host).is_some() || new.failure(new_host).is_some() {
+                continue;
             }
-            edits(key.as_str(), [(&old.0, old.1), (&new.0, new.1)], || self.is_secret(key))
-        });
-        let mut unknown = BTreeSet::new();
-        for (key, edits) in keys.iter().zip(results) {
-            match edits {
-                Some(edits) => tally.add(&[0], edits, Some(sides.map(|(it, _)| &**it.sources()))),
-                None => drop(unknown.insert(key.as_str().to_owned())),
+            let asked = [(&old, old_host), (&new, new_host)];
+            let mut omissions = Omissions::of_hosts(asked, new_part);
+            match edits(key.as_str(), asked, || self.is_secret(key)) {
+                Some(edits) => tally.add(&[0], edits, Some(sources)),
+                None => omissions.is_unknown = true,
             }
+            all_omissions.push((key, omissions));
         }
+
         let groups = Groups::default();
         groups.add(tally);
-        groups.finish(1, unknown)
+        let mut diff = groups.finish(1);
+        for (key, omissions) in all_omissions {
+            omissions.add_to(&mut diff, key);
+        }
+        diff
     }
 
     /// Lists the data files that differ in `new`, but that no host reads on either side.
     pub fn unread_changes<'f>(&'f self, new: &'f Self) -> Vec<&'f str> {
+        // For each file, its text on both sides, and whether some host reads it.
         let mut files: BTreeMap<&str, ([Option<&str>; 2], bool)> = BTreeMap::new();
         for (side, fleet) in [self, new].into_iter().enumerate() {
             for file in fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files) {
@@ -152,30 +159,135 @@ impl Fleet {
     /// Returns those of a host's variables that are strings.
     fn strings<'n>(&self, host: HostId, names: &BTreeSet<&'n str>) -> Vec<fold::Variable<'n>> {
         let (part, local) = self.place(host);
-        let string = |name| Some(part.site.hosts[local].lookup(name)?.as_str()?.to_owned());
-        names.iter().filter_map(|name| Some((*name, string(name)?))).collect()
+        let mut strings = Vec::new();
+        for name in names {
+            let value = part.site.hosts[local].lookup(name);
+            if let Some(text) = value.as_ref().and_then(Value::as_str) {
+                strings.push((*name, text.to_owned()));
+            }
+        }
+        strings
     }
 }
 
-/// Returns whether the key's value is known for all hosts.
-fn add_changes(key: &str, [old, new]: [&Question<'_>; 2], part: &Part, tally: &mut Tally) -> bool {
-    let mut is_known = true;
-    for cohort in new.site.hosts.by_sets(old.sets().chain(new.sets())) {
-        if old.failure(cohort[0]).or(new.failure(cohort[0])).is_some() {
-            continue;
+/// Compares one key for all hosts. `new_fleet` has the variables that may stand for parts of the edits.
+fn compare_key(
+    key: &LookupKey,
+    pairs: &[PartPair<'_>],
+    new_fleet: &Fleet,
+    names: &[&str],
+) -> (Tally, Omissions) {
+    let mut tally = Tally::default();
+    let mut omissions = Omissions::default();
+    let mut variables = BTreeSet::new();
+    for pair in pairs {
+        let Some([old, new]) = pair.differing_questions(key) else { continue };
+        let is_known = pair.add_changes(key, [&old, &new], &mut tally);
+        omissions.is_unknown |= !is_known;
+        variables.extend(old.inputs.variables.union(&new.inputs.variables));
+
+        omissions.add_missing_modules(pair.new, &new);
+        if old.is_merged_by_code() || new.is_merged_by_code() {
+            omissions.add_gap(Gap::Merge, key.as_str());
         }
-        for hosts in old.variants(&cohort).iter().flat_map(|hosts| new.variants(hosts)) {
-            match edits(key, [(old, hosts[0]), (new, hosts[0])], || false) {
-                Some(edits) if edits.is_empty() => {}
-                Some(edits) => {
-                    let sources = Some([old.sources(), new.sources()]);
-                    tally.add(&part.in_fleet(&hosts), edits, sources);
-                }
-                None => is_known = false,
-            }
+        let mut on_one_side = old.inputs.variables.symmetric_difference(&new.inputs.variables);
+        if on_one_side.any(|name| new.site.hosts.may_get_later(name)) {
+            omissions.add_gap(Gap::Variable, key.as_str());
         }
     }
-    is_known
+    tally = fold::by_name(tally, names);
+    if !variables.is_empty() {
+        tally = fold::by_variables(tally, names, |host| new_fleet.strings(host, &variables));
+    }
+    (tally, omissions)
+}
+
+impl<'f> PartPair<'f> {
+    /// Asks both sides for a key. Returns `None` if its inputs are the same, so that no host can differ.
+    fn differing_questions(&self, key: &LookupKey) -> Option<[Question<'f>; 2]> {
+        let old = Question::new(&self.old.site, key, None);
+        let new = Question::new(&self.new.site, key, None);
+        if self.sites.is_unchanged(&old, &new) { None } else { Some([old, new]) }
+    }
+
+    /// Looks up a key once for each group of hosts that agree on both sides. Returns whether all values are known.
+    fn add_changes(
+        &self,
+        key: &LookupKey,
+        [old, new]: [&Question<'_>; 2],
+        tally: &mut Tally,
+    ) -> bool {
+        let old_variables = old.variables();
+        let new_variables = new.variables();
+        let sources = Some([old.sources(), new.sources()]);
+        let mut is_known = true;
+        for cohort in new.site.hosts.by_sets(old.sets().chain(new.sets())) {
+            // The edits of the broken layers stand for their keys.
+            if old.failure(cohort[0]).is_some() || new.failure(cohort[0]).is_some() {
+                continue;
+            }
+            // The two sides may have different facts for a host.
+            for old_group in old.site.hosts.by_variables(&cohort, &old_variables) {
+                for hosts in new.site.hosts.by_variables(&old_group, &new_variables) {
+                    match edits(key.as_str(), [(old, hosts[0]), (new, hosts[0])], || false) {
+                        Some(edits) if edits.is_empty() => {}
+                        Some(edits) => tally.add(&self.new.in_fleet(&hosts), edits, sources),
+                        None => is_known = false,
+                    }
+                }
+            }
+        }
+        is_known
+    }
+
+    fn add_broken_layers(&self, keys: &[LookupKey], tally: &mut Tally) {
+        let sites = [&self.old.site, &self.new.site];
+        let failures = sites.into_iter().flat_map(broken_layers);
+        let is_asked = |failure: &Failure| keys.iter().any(|key| failure.affects(key));
+        for hosts in self.new.site.hosts.by_sets(failures.map(|failure| &*failure.hosts)) {
+            let edits = broken_edits(sites.map(|site| (site, hosts[0])), is_asked);
+            tally.add(&self.new.in_fleet(&hosts), edits, None);
+        }
+    }
+}
+
+impl Omissions {
+    /// Finds what may make a key differ between two hosts, besides the results of their lookups.
+    fn of_hosts(asked: [(&Question<'_>, HostId); 2], new_part: &Part) -> Self {
+        let mut omissions = Self::default();
+        let [old, new] = asked.map(|(question, host)| HostInputs::new(question, host));
+        if old.is_same(&new) {
+            return omissions;
+        }
+        let (question, _) = asked[1];
+        let key = question.keys[0].name.as_str();
+        omissions.add_missing_modules(new_part, question);
+        if old.is_merged_by_code() || new.is_merged_by_code() {
+            omissions.add_gap(Gap::Merge, key);
+        }
+        let mut on_one_side = old.variables.symmetric_difference(&new.variables);
+        if on_one_side.any(|name| question.site.hosts.may_get_later(name)) {
+            omissions.add_gap(Gap::Variable, key);
+        }
+        omissions
+    }
+
+    fn add_missing_modules(&mut self, part: &Part, question: &Question<'_>) {
+        for module in part.missing_modules_of(question) {
+            self.add_gap(Gap::Module, module);
+        }
+    }
+
+    fn add_gap(&mut self, gap: Gap, item: &str) {
+        self.gaps.entry(gap).or_default().insert(item.to_owned());
+    }
+
+    fn add_to(self, diff: &mut Diff, key: &LookupKey) {
+        if self.is_unknown {
+            diff.unknown.insert(key.as_str().to_owned());
+        }
+        diff.add_gaps(self.gaps);
+    }
 }
 
 /// Compares the results of one host on each side. Returns `None` if one is unknown.
@@ -187,28 +299,29 @@ fn edits(
     let Some(states) = Question::differing_states(sides, is_secret_elsewhere) else {
         return Some(Vec::new());
     };
-    (!states.contains(&State::Unknown)).then(|| compare(key, states.each_ref()))
-}
-
-fn add_broken_layers(parts: [&Part; 2], keys: &[LookupKey], tally: &mut Tally) {
-    let sites = parts.map(|part| &part.site);
-    let failures = sites.into_iter().flat_map(broken_layers);
-    for hosts in sites[1].hosts.by_sets(failures.map(|failure| &*failure.hosts)) {
-        let is_asked = |failure: &Failure| keys.iter().any(|key| failure.affects(key));
-        let edits = broken_edits(sites.map(|site| (site, hosts[0])), is_asked);
-        tally.add(&parts[1].in_fleet(&hosts), edits, None);
+    if states.contains(&State::Unknown) {
+        return None;
     }
+    Some(compare(key, states.each_ref()))
 }
 
 /// Returns one edit for the host, or for each of its modules, if all lookups fail on some side.
 fn broken_edits(sides: [(&Site, HostId); 2], is_asked: impl Fn(&Failure) -> bool) -> Vec<Edit> {
-    let own = sides.iter().flat_map(|(site, host)| broken_layers(site).filter(|it| it.has(*host)));
-    let asked = own.filter(|failure| !failure.layer.is_module() || is_asked(failure));
-    let mut modules: BTreeSet<_> = asked.map(module).collect();
+    // `None` stands for the global and the environment layer, which all keys are searched in.
+    let mut modules = BTreeSet::new();
+    for (site, host) in sides {
+        for failure in broken_layers(site).filter(|failure| failure.has(host)) {
+            if !failure.layer.is_module() || is_asked(failure) {
+                modules.insert(module(failure));
+            }
+        }
+    }
     if modules.contains(&None) {
         modules.retain(Option::is_none);
     }
-    let edit = |module: Option<&str>| {
+
+    let mut edits = Vec::new();
+    for module in modules {
         let [old, new] = sides.map(|(site, host)| state_of_layer(site, module, host));
         let kind = match (old.error(), new.error()) {
             (Some(old), Some(new)) if old.is_like(new) => Kind::StillFails,
@@ -216,9 +329,9 @@ fn broken_edits(sides: [(&Site, HostId); 2], is_asked: impl Fn(&Failure) -> bool
             (_, None) => Kind::Recovers,
         };
         let key = module.map_or(WHOLE_HOST.to_owned(), |name| format!("{name}::*"));
-        Edit::whole(&key, kind, old, new)
-    };
-    modules.into_iter().map(edit).collect()
+        edits.push(Edit::whole(&key, kind, old, new));
+    }
+    edits
 }
 
 fn broken_layers(site: &Site) -> impl Iterator<Item = &Failure> {

@@ -1,4 +1,11 @@
 //! Recognizes keys whose inputs are the same in two sites, without looking them up.
+//!
+//! A key is unchanged if it and the keys in its tokens have the same values and options, in sources that
+//! are searched in the same way, and if its variables are the same for every host.
+//!
+//! Sources are compared by their *signature* instead of their path: the layer, the kind of level and the
+//! hosts that read them. So `port: 80` may move from `common.yaml` to `defaults.yaml` without a lookup,
+//! but not to `roles/web.yaml`, which fewer hosts read.
 
 use std::collections::BTreeSet;
 
@@ -6,94 +13,119 @@ use hashbrown::HashSet;
 use strata_value::{Entry, Value};
 
 use crate::hosts::numbered;
-use crate::keys::Link;
+use crate::keys::{IndexedKey, Link};
 use crate::question::Question;
 use crate::{Site, parallel};
 
 /// Two sites with the same number of hosts, old and new.
-pub(super) struct Pair<'s> {
+pub(super) struct SitePair<'s> {
     sites: [&'s Site; 2],
-    /// For each source of a site, a number. Sources with equal numbers play the same part in a lookup.
-    roles: [Vec<u32>; 2],
+    /// For each source of each site, the number of its signature.
+    signatures: [Vec<u32>; 2],
     /// The variables in data that differ for some host.
     changed_variables: HashSet<&'s str>,
 }
 
-impl<'s> Pair<'s> {
+impl<'s> SitePair<'s> {
     pub(super) fn new(sites: [&'s Site; 2]) -> Self {
-        let roles = sites.iter().flat_map(|site| {
-            site.hierarchy.sources.iter().map(|source| {
+        let mut signatures = Vec::new();
+        for site in sites {
+            for source in site.hierarchy.sources.iter() {
                 let level = &site.hierarchy.levels[source.level];
-                let shape = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
-                (level.layer(), shape, &source.hosts)
-            })
-        });
-        let mut old = numbered(roles);
-        let new = old.split_off(sites[0].hierarchy.sources.len());
-
-        let tokens = sites[1].hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
-        let used: BTreeSet<_> =
-            tokens.flat_map(|it| &it.variables).map(|it| it.name.as_str()).collect();
-        let changed = parallel::map(&Vec::from_iter(used), |name| {
-            let mut hosts = sites[0].hosts.iter().zip(sites[1].hosts.iter());
-            hosts.any(|(old, new)| !old.agrees_with(new, name)).then_some(*name)
-        });
-        Self {
-            sites,
-            roles: [old, new],
-            changed_variables: changed.into_iter().flatten().collect(),
+                let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
+                signatures.push((level.layer(), kind, &source.hosts));
+            }
         }
+        // Both sides are numbered together, so that their numbers can be compared.
+        let mut old = numbered(signatures.into_iter());
+        let new = old.split_off(sites[0].hierarchy.sources.len());
+        Self { sites, signatures: [old, new], changed_variables: changed_variables(sites) }
     }
 
     /// Whether every host gets the same result on both sides, unless the key's own layers are broken.
     pub(super) fn is_unchanged(&self, old: &Question<'_>, new: &Question<'_>) -> bool {
-        let is_value = |site: &'s Site, link| site.definition(link).map(|it| it.entry);
-        let is_option = |site: &'s Site, link| {
-            site.options_entry(link).map(strata_hiera::index::OptionsEntry::written)
-        };
-        let refers_to_broken =
-            |it: &Question<'_>| it.failures.iter().any(|failure| !failure.breaks(&it.keys[0].name));
-        old.inputs.references == new.inputs.references
-            && !refers_to_broken(old)
-            && !refers_to_broken(new)
-            && !new.inputs.variables.iter().any(|name| self.changed_variables.contains(name))
-            && old.keys.iter().zip(&new.keys).all(|(old, new)| {
-                self.are_same(&old.values, &new.values, is_value)
-                    && self.are_same(&old.options, &new.options, is_option)
-            })
+        if old.inputs.references != new.inputs.references {
+            return false;
+        }
+        if refers_to_broken_layer(old) || refers_to_broken_layer(new) {
+            return false;
+        }
+        if new.inputs.variables.iter().any(|name| self.changed_variables.contains(name)) {
+            return false;
+        }
+        old.keys.iter().zip(&new.keys).all(|(old, new)| self.is_written_alike(old, new))
     }
 
+    fn is_written_alike(&self, old: &IndexedKey, new: &IndexedKey) -> bool {
+        let value = |site: &'s Site, link| Some(site.definition(link)?.entry);
+        let options = |site: &'s Site, link| Some(site.options_entry(link)?.written());
+        self.are_same(&old.values, &new.values, value)
+            && self.are_same(&old.options, &new.options, options)
+    }
+
+    /// Compares two chains of links. `entry` follows one link, and gives `None` for unknown data.
     fn are_same(
         &self,
         old: &[Link],
         new: &[Link],
         entry: impl Fn(&'s Site, Link) -> Option<&'s Entry>,
     ) -> bool {
-        // Values merge within a level first, and options within a file.
-        let shape = |side: usize, links: &[Link], at: usize| {
-            let (this, above) = (links[at].source, links[at.saturating_sub(1)].source);
-            let level = |source| self.sites[side].hierarchy.source(source).level;
-            (self.roles[side][this as usize], level(this) == level(above), this == above)
-        };
-        let is_same = |at: usize| {
-            shape(0, old, at) == shape(1, new, at)
-                && match (entry(self.sites[0], old[at]), entry(self.sites[1], new[at])) {
-                    (Some(a), Some(b)) => {
-                        a.key == b.key && a.value == b.value && is_same_order(&a.value, &b.value)
-                    }
-                    (a, b) => a.is_none() && b.is_none(),
-                }
-        };
-        old.len() == new.len() && (0..old.len()).all(is_same)
+        if old.len() != new.len() {
+            return false;
+        }
+        (0..old.len()).all(|at| {
+            self.position(0, old, at) == self.position(1, new, at)
+                && is_same_entry(entry(self.sites[0], old[at]), entry(self.sites[1], new[at]))
+        })
+    }
+
+    /// Returns the signature of a link's source, and whether the link above it has the same level and
+    /// the same source. That matters because values merge within a level first, and options within a file.
+    fn position(&self, side: usize, links: &[Link], at: usize) -> (u32, bool, bool) {
+        let hierarchy = &self.sites[side].hierarchy;
+        let source = links[at].source;
+        let above = links[at.saturating_sub(1)].source;
+        let is_same_level = hierarchy.source(source).level == hierarchy.source(above).level;
+        (self.signatures[side][source as usize], is_same_level, source == above)
+    }
+}
+
+fn changed_variables([old, new]: [&Site; 2]) -> HashSet<&str> {
+    let mut used = BTreeSet::new();
+    for tokens in new.hierarchy.files_in_use().flat_map(|file| file.tokens.iter()) {
+        used.extend(tokens.variables.iter().map(|variable| variable.name.as_str()));
+    }
+    let changed = parallel::map(&Vec::from_iter(used), |name| {
+        let mut hosts = old.hosts.iter().zip(new.hosts.iter());
+        let differs = hosts.any(|(old, new)| !old.agrees_with(new, name));
+        differs.then_some(*name)
+    });
+    changed.into_iter().flatten().collect()
+}
+
+/// Whether a lookup may or may not reach a broken layer. Only running it can tell.
+fn refers_to_broken_layer(question: &Question<'_>) -> bool {
+    let own_key = &question.keys[0].name;
+    question.failures.iter().any(|failure| !failure.breaks(own_key))
+}
+
+fn is_same_entry(old: Option<&Entry>, new: Option<&Entry>) -> bool {
+    match (old, new) {
+        (Some(old), Some(new)) => {
+            old.key == new.key && old.value == new.value && is_same_order(&old.value, &new.value)
+        }
+        (None, None) => true,
+        _ => false,
     }
 }
 
 /// Equal maps give different strings in a token if their keys are in another order.
 pub(crate) fn is_same_order(a: &Value, b: &Value) -> bool {
-    if let Some((a, b)) = a.as_map().zip(b.as_map()) {
-        return a.iter().zip(b).all(|(a, b)| a.key == b.key && is_same_order(&a.value, &b.value));
+    if let (Some(a), Some(b)) = (a.as_map(), b.as_map()) {
+        a.iter().zip(b).all(|(a, b)| a.key == b.key && is_same_order(&a.value, &b.value))
+    } else if let (Some(a), Some(b)) = (a.as_seq(), b.as_seq()) {
+        a.iter().zip(b).all(|(a, b)| is_same_order(a, b))
+    } else {
+        true
     }
-    a.as_seq()
-        .zip(b.as_seq())
-        .is_none_or(|(a, b)| a.iter().zip(b).all(|(a, b)| is_same_order(a, b)))
 }

@@ -32,6 +32,7 @@ impl<'f> FleetQuestion<'f> {
         groups
     }
 
+    /// Like [`Self::groups`], with only the wanted hosts.
     pub(crate) fn groups_among(&self, is_wanted: impl Fn(HostId) -> bool) -> Vec<Vec<HostId>> {
         let mut groups = self.groups();
         groups.retain_mut(|hosts| {
@@ -69,6 +70,7 @@ impl<'f> FleetQuestion<'f> {
         hidden_if(self.is_secret(), &value)
     }
 
+    /// Marks the secrets in the result, and removes the parts that could show one in another way.
     pub(crate) fn marked_explanation(&self, mut explanation: Explanation) -> Explanation {
         let mut has_secret = self.is_secret();
         if let Ok(Some(answer)) = &mut explanation.result {
@@ -76,7 +78,9 @@ impl<'f> FleetQuestion<'f> {
             has_secret |= answer.value.contains_marks();
         }
         // The result of another dialect is text, and can have a value that lost here.
-        if has_secret || self.parts.iter().any(|it| it.site.secrets().may_reach(&it.keys)) {
+        let reaches_secret =
+            |question: &Question<'_>| question.site.secrets().may_reach(&question.keys);
+        if has_secret || self.parts.iter().any(reaches_secret) {
             explanation.difference = None;
         }
         // The path of a decision shows the names inside the value.

@@ -19,18 +19,21 @@
 
 mod cohort;
 mod fleet;
+mod limit;
 mod options;
 
 use std::borrow::Cow;
-use std::iter::once;
+use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
-use strata_diagnostics::{Diagnostics, Report, SourceMap};
-use strata_hiera::index::{OptionsEntry, Outcome, merge_strategy};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_hiera::index::{MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
 use strata_hiera::{Host, Kind, LookupKey, Query, UnknownLevel, code};
 use strata_merge::Strategy;
-use strata_puppet::Merge as Asked;
+use strata_puppet::Merge as MergeInCode;
 use strata_value::{Key, Value};
 
+use crate::data_file::span;
 use crate::hierarchy::Failure;
 use crate::hosts::{Assume, HostId};
 use crate::keys::{IndexedKey, Inputs, Link};
@@ -38,10 +41,15 @@ use crate::secrets::marks::hidden_if;
 use crate::{Site, State};
 pub(crate) use cohort::Cohort;
 pub(crate) use fleet::FleetQuestion;
-pub(crate) use options::failures_of_options;
+pub(crate) use limit::{Counted, has_too_many_tokens};
+use options::ExpandedIndex;
+pub(crate) use options::{ComputedOptions, failures_of_options};
 
 /// A merge that overrides `lookup_options`, as written and as parsed.
-pub(crate) struct Merge<'a>(&'a Value, Strategy);
+pub(crate) struct Merge<'a> {
+    written: &'a Value,
+    strategy: Strategy,
+}
 
 /// A key in one site.
 pub(crate) struct Question<'s> {
@@ -53,11 +61,13 @@ pub(crate) struct Question<'s> {
     pub inputs: Inputs<'s>,
     /// The broken layers that one of `keys` is searched in.
     pub failures: Vec<&'s Failure>,
+    /// Whether any host's lookup could pass the limit on tokens.
+    may_have_too_many_tokens: OnceLock<bool>,
 }
 
 impl<'a> Merge<'a> {
     pub(crate) fn new(written: &'a Value) -> Result<Self, Diagnostics> {
-        Ok(Self(written, merge_strategy(written)?))
+        Ok(Self { written, strategy: merge_strategy(written)? })
     }
 }
 
@@ -65,11 +75,16 @@ impl<'s> Question<'s> {
     pub(crate) fn new(site: &'s Site, key: &LookupKey, merge: Option<&'s Merge<'s>>) -> Self {
         let own = site.key(key.root());
         let inputs = site.inputs(&own);
-        let keys: Vec<_> =
-            once(own).chain(inputs.references.iter().map(|it| site.key(*it))).collect();
-        let failures = site.hierarchy.failures.iter();
-        let failures = failures.filter(|it| keys.iter().any(|key| it.affects(&key.name))).collect();
-        Self { site, key: key.clone(), merge, keys, inputs, failures }
+        let mut keys = vec![own];
+        keys.extend(inputs.references.iter().map(|reference| site.key(*reference)));
+        let mut failures = Vec::new();
+        for failure in &site.hierarchy.failures {
+            if keys.iter().any(|key| failure.affects(&key.name)) {
+                failures.push(failure);
+            }
+        }
+        let may_have_too_many_tokens = OnceLock::new();
+        Self { site, key: key.clone(), merge, keys, inputs, failures, may_have_too_many_tokens }
     }
 
     pub(crate) fn sources(&self) -> &SourceMap {
@@ -79,18 +94,34 @@ impl<'s> Question<'s> {
     /// Divides all hosts into groups that get the same result for the same reasons.
     pub(crate) fn groups(&self) -> Vec<Vec<HostId>> {
         let cohorts = self.site.hosts.by_sets(self.sets());
-        cohorts.iter().flat_map(|cohort| self.variants(cohort)).collect()
+        let variables = self.variables();
+        cohorts.iter().flat_map(|cohort| self.site.hosts.by_variables(cohort, &variables)).collect()
     }
 
     /// The sets of hosts that tell cohorts apart.
     pub(crate) fn sets(&self) -> impl Iterator<Item = &[HostId]> {
-        let readers = self.inputs.sources.iter().map(|id| &*self.site.hierarchy.source(*id).hosts);
-        readers.chain(self.failures.iter().map(|failure| &*failure.hosts))
+        let mut sets: Vec<&[HostId]> = Vec::new();
+        sets.extend(self.inputs.sources.iter().map(|id| &*self.site.hierarchy.source(*id).hosts));
+        sets.extend(self.failures.iter().map(|failure| &*failure.hosts));
+        if self.expands_options() {
+            for key in &self.keys {
+                sets.extend(ComputedOptions::of(self.site).hosts_matching(key));
+            }
+        }
+        sets.into_iter()
     }
 
-    /// Splits a cohort into its groups.
-    pub(crate) fn variants(&self, hosts: &[HostId]) -> Vec<Vec<HostId>> {
-        self.site.hosts.by_variables(hosts, &self.inputs.variables)
+    /// The variables that split a cohort into its groups.
+    pub(crate) fn variables(&self) -> Cow<'_, BTreeSet<&str>> {
+        if !self.expands_options() {
+            return Cow::Borrowed(&self.inputs.variables);
+        }
+        // The sets stand for the variables in `lookup_options`, and split only the hosts that match.
+        let mut variables = BTreeSet::new();
+        for written in self.keys.iter().flat_map(|key| self.site.definitions(key)) {
+            variables.extend(written.tokens.variables.iter().map(|used| used.name.as_str()));
+        }
+        Cow::Owned(variables)
     }
 
     /// Returns the error of a broken layer that the key itself is searched in.
@@ -116,12 +147,12 @@ impl<'s> Question<'s> {
         sides: [(&Self, HostId); 2],
         is_secret_elsewhere: impl Fn() -> bool,
     ) -> Option<[State; 2]> {
-        let states = sides
-            .map(|(question, host)| State::of(question.plain_outcome(host), question.sources()));
-        if states[0] == states[1] && states[0] != State::Unknown {
+        let [(old, old_host), (new, new_host)] = sides;
+        let old_state = State::of(old.plain_outcome(old_host), old.sources());
+        let new_state = State::of(new.plain_outcome(new_host), new.sources());
+        if old_state == new_state && old_state != State::Unknown {
             return None;
         }
-        let [(old, _), (new, _)] = sides;
         // A key that stops being `Sensitive` shows in the strings that refer to it.
         let is_secret = old.is_secret()
             || new.is_secret()
@@ -130,7 +161,7 @@ impl<'s> Question<'s> {
         let marked = |question: &Self, state: &State| {
             state.map(|value| hidden_if(is_secret, &question.site.secrets().mark_leaves(value)))
         };
-        Some([marked(old, &states[0]), marked(new, &states[1])])
+        Some([marked(old, &old_state), marked(new, &new_state)])
     }
 
     /// Whether the key's whole value is a secret.
@@ -146,11 +177,11 @@ impl<'s> Question<'s> {
         }
         let calls = self.site.code.lookups(key.name.as_str());
         calls.iter().any(|(call, _)| match &call.merge {
-            Asked::Unspecified => false,
-            Asked::Literal(asked) if asked.as_str() == Some("first") && key.options.is_empty() => {
-                false
+            MergeInCode::Unspecified => false,
+            MergeInCode::Literal(merge) => {
+                let is_default = merge.as_str() == Some("first") && key.options.is_empty();
+                !is_default && !self.is_in_options(merge)
             }
-            Asked::Literal(asked) => !self.is_in_options(asked),
             _ => true,
         })
     }
@@ -180,27 +211,77 @@ impl<'s> Question<'s> {
         if let Some(failure) = self.failure(host) {
             return Outcome::Failed(failure.errors.clone());
         }
-        // The lookup may or may not reach one of the other broken layers.
-        let mut others = self.failures.iter().filter(|failure| failure.has(host)).peekable();
-        if is_complete && others.peek().is_some() {
-            return self.look_up(host);
-        } else if let Some(failure) = others.find(|failure| failure.affects(&self.key)) {
-            return Outcome::Failed(failure.errors.clone());
+        if let Some(error) = self.too_many_tokens(host) {
+            return Outcome::Failed(error.into());
         }
-        let strategy = self.merge.map(|merge| &merge.1);
-        let found = site.tree.resolve(&self.key, strategy, &site.hosts[host], &site.view(host));
-        match found.outcome {
-            outcome if !is_complete => outcome,
-            outcome @ (Outcome::Value(_) | Outcome::Missing) if !found.is_partial => outcome,
-            outcome @ Outcome::Failed(_) => outcome,
-            _ if self.options().any(OptionsEntry::is_computed) => self.look_up(host),
-            _ => Outcome::Unknown,
+
+        // The lookup may or may not reach one of the other broken layers.
+        for failure in self.failures.iter().filter(|failure| failure.has(host)) {
+            if is_complete {
+                return self.look_up(host);
+            }
+            if failure.affects(&self.key) {
+                return Outcome::Failed(failure.errors.clone());
+            }
+        }
+
+        let found = self.resolve_in_index(host);
+        let is_decided = match found.outcome {
+            Outcome::Value(_) | Outcome::Missing => !found.is_partial,
+            Outcome::Failed(_) => true,
+            Outcome::Unknown => false,
+        };
+        if is_decided || !is_complete {
+            found.outcome
+        } else if self.has_computed_options() {
+            self.look_up(host)
+        } else {
+            // The host's own lookup would stop at the same unknown level.
+            Outcome::Unknown
         }
     }
 
-    fn options(&self) -> impl Iterator<Item = &OptionsEntry> {
+    fn resolve_in_index(&self, host: HostId) -> Resolution {
+        let site = self.site;
+        let strategy = self.merge.map(|merge| &merge.strategy);
+        let scope = &site.hosts[host];
+        let view = site.view(host);
+        if site.hosts.assume == Assume::Complete {
+            let expanded = ExpandedIndex { site, host, written: &view };
+            site.tree.resolve(&self.key, strategy, scope, &expanded)
+        } else {
+            site.tree.resolve(&self.key, strategy, scope, &view)
+        }
+    }
+
+    /// Returns the error that a host's lookup would reach only after a million tokens.
+    fn too_many_tokens(&self, host: HostId) -> Option<Diagnostic> {
+        if self.inputs.references.is_empty() {
+            return None;
+        }
+        let is_over = |counted| has_too_many_tokens(self.site, self.key.root(), counted);
+        let may_be_over =
+            *self.may_have_too_many_tokens.get_or_init(|| is_over(Counted::Costliest));
+        if !may_be_over || !is_over(Counted::FirstOf(host)) {
+            return None;
+        }
+        let first = self.keys[0].values.iter().find(|link| reads(self.site, host, **link))?;
+        let written = self.site.definition(*first)?;
+        let message = format!("the lookup resolves more than {MAX_TOKENS} tokens");
+        let error = Diagnostic::error(code(Kind::Interpolation), message)
+            .at(span(written.entry.key_origin), "")
+            .hint("use fewer references between keys");
+        Some(error)
+    }
+
+    /// Whether the key has options with tokens, and the facts are trusted to resolve them.
+    fn expands_options(&self) -> bool {
+        self.site.hosts.assume == Assume::Complete && self.has_computed_options()
+    }
+
+    fn has_computed_options(&self) -> bool {
         let links = self.keys.iter().flat_map(|key| &key.options);
-        links.filter_map(|link| self.site.options_entry(*link))
+        links.filter_map(|link| self.site.options_entry(*link)).any(OptionsEntry::is_computed)
     }
 
     /// Runs the host's own lookup. It is slow, but handles what the index cannot.
@@ -208,7 +289,7 @@ impl<'s> Question<'s> {
         // The last two may succeed with the plaintext of a secret, or with a type alias.
         let undecided = [UnknownLevel::CODE, code(Kind::Convert), "merge-order"];
         let site = self.site;
-        let query = Query { merge: self.merge.map(|merge| merge.0), ..Query::default() };
+        let query = Query { merge: self.merge.map(|merge| merge.written), ..Query::default() };
         let host = Host::new(&site.tree, &site.hosts[host], site.tree.dialect());
         match host.query_key(&self.key, &query).map_err(Report::into_diagnostics) {
             Ok(found) => found.map_or(Outcome::Missing, |answer| Outcome::Value(answer.value)),
@@ -216,4 +297,9 @@ impl<'s> Question<'s> {
             Err(errors) => Outcome::Failed(errors),
         }
     }
+}
+
+/// Whether a host reads the source of a link, or may do so.
+pub(crate) fn reads(site: &Site, host: HostId, link: Link) -> bool {
+    site.hierarchy.source(link.source).hosts.binary_search(&host).is_ok()
 }

@@ -9,6 +9,7 @@ mod keys;
 mod laws;
 mod levels;
 mod missing_value;
+mod shared_work;
 mod surprise;
 mod values;
 

@@ -11,7 +11,7 @@ use strata_site::{Fleet, HostId, State};
 use super::case::{Case, FILES, HIERA, KEYS};
 
 /// Lines that the laws of `lint` cannot have, because a site calls their results unknown.
-const EXTRAS: [&str; 8] = [
+const EXTRAS: [&str; 14] = [
     "c: 'to %{trusted.certname}'",
     "m::a: {'%{trusted.certname}': ['%{trusted.hostname}']}",
     "m::b: '%{nobody}'",
@@ -19,6 +19,12 @@ const EXTRAS: [&str; 8] = [
     "c: \"%{lookup('m::b')}\"",
     "lookup_options: {'m::%{zone}': {merge: unique}}",
     "lookup_options: {c: {merge: \"%{lookup('m::a')}\"}}",
+    "lookup_options: {'^m::%{zone}': {merge: deep}}",
+    "lookup_options: {'^%{role}|m::%{zone}': {merge: unique}, '^m::': {merge: hash}}",
+    "lookup_options: {'m::%{zone}': {merge: unique}, m::a: {merge: deep}}",
+    "lookup_options: {'m::%{zone}': ~}",
+    "lookup_options: {'^m::%{facts.tags.0}?b': {convert_to: Array}}",
+    "lookup_options: {'^m::': {merge: {strategy: deep, knockout_prefix: '%{zone}'}}}",
     "broken: [",
 ];
 
