@@ -3,12 +3,13 @@
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::Scope as _;
-use strata_hiera::index::{MAX_CHAIN, MAX_TOKENS, Section, Tokens};
+use strata_hiera::index::{MAX_TOKENS, Section, Tokens};
 use strata_value::Key;
 
 use super::{Report, Rule, span};
 use crate::Site;
 use crate::keys::IndexedKey;
+use crate::question::{Counted, has_too_many_tokens};
 use crate::secrets::suggests_secret;
 
 const ESCAPE: &str = "if this is plain text, write `%{` as `%{literal('%')}{`";
@@ -52,30 +53,13 @@ pub(super) fn check(site: &Site, report: &mut Report) {
 pub(super) fn too_many(site: &Site, key: &IndexedKey) -> Option<Diagnostic> {
     let name = key.name.root();
     let written = key.values.iter().find_map(|link| site.definition(*link))?;
-    (least_tokens(site, name, MAX_CHAIN, &mut HashMap::new()) > MAX_TOKENS).then(|| {
+    has_too_many_tokens(site, name, Counted::Cheapest).then(|| {
         Rule::Syntax
             .finding(format!("the lookup of `{name}` resolves more than {MAX_TOKENS} tokens"))
             .at(span(written.entry.key_origin), "")
             .path(key.name.as_str())
             .hint("use fewer references between keys")
     })
-}
-
-/// Counts the references behind the cheapest of a key's values. Loops count as nothing.
-fn least_tokens(site: &Site, key: Key, depth: usize, known: &mut HashMap<Key, usize>) -> usize {
-    if let Some(count) = known.get(&key).or((depth == 0).then_some(&0)) {
-        return *count;
-    }
-    known.insert(key, 0);
-    let count = |link: &_| {
-        let targets = site.definition(*link).into_iter().flat_map(|written| &written.tokens.keys);
-        targets
-            .map(|used| least_tokens(site, used.name.root(), depth - 1, known).saturating_add(1))
-            .fold(0, usize::saturating_add)
-    };
-    let least = site.key(key).values.iter().map(count).min().unwrap_or(0);
-    known.insert(key, least);
-    least
 }
 
 /// Whether a key is named like a secret, and none of its tokens names a key or a structured fact.
