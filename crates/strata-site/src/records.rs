@@ -1,8 +1,10 @@
 //! The JSON forms of results, which the program and the explorer share. They show no secret.
 
+use std::collections::BTreeSet;
+
 use strata_value::{Key, Kind, Map, Marks, Value, json};
 
-use crate::diff::{self, Change};
+use crate::diff::{self, Change, Diff};
 use crate::{Error, HostId, Location, State};
 
 /// The placeholder for a secret.
@@ -55,10 +57,10 @@ pub fn error(error: &Error) -> Value {
 pub fn state(state: &State) -> Vec<Field> {
     let flag = |name| (name, Value::bool(true));
     match state {
-        State::Value(value) => [("value", writable(value))]
-            .into_iter()
-            .chain(value.contains_marks().then(|| flag("sensitive")))
-            .collect(),
+        State::Value(value) if value.contains_marks() => {
+            vec![("value", writable(value)), flag("sensitive")]
+        }
+        State::Value(value) => vec![("value", writable(value))],
         State::Missing => vec![flag("missing")],
         State::Unknown => vec![flag("unknown")],
         State::Failed(failure) => vec![("error", error(failure))],
@@ -66,22 +68,32 @@ pub fn state(state: &State) -> Vec<Field> {
 }
 
 /// Returns the fields of a change. Those that do not apply are left out.
-pub fn change(Change { edit, old_locations, new_locations, is_per_host }: &Change) -> Vec<Field> {
-    let flag = |is_set: bool| is_set.then_some(Value::bool(true));
-    let fields = [
-        ("key", Some(Value::string(&edit.key))),
-        ("path", Some(Value::string(&edit.path))),
-        ("change", Some(kind(edit.kind))),
-        ("old", edit.old.value().map(writable)),
-        ("new", edit.new.value().map(writable)),
-        ("old_error", edit.old.error().map(error)),
-        ("new_error", edit.new.error().map(error)),
-        ("old_locations", Some(locations(old_locations))),
-        ("new_locations", Some(locations(new_locations))),
-        ("sensitive", flag(edit.old.has_secret() || edit.new.has_secret())),
-        ("per_host", flag(*is_per_host)),
+pub fn change(change: &Change) -> Vec<Field> {
+    let edit = &change.edit;
+    let mut fields = vec![
+        ("key", Value::string(&edit.key)),
+        ("path", Value::string(&edit.path)),
+        ("change", kind(edit.kind)),
     ];
-    fields.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+    for (name, state) in [("old", &edit.old), ("new", &edit.new)] {
+        if let Some(value) = state.value() {
+            fields.push((name, writable(value)));
+        }
+    }
+    for (name, state) in [("old_error", &edit.old), ("new_error", &edit.new)] {
+        if let Some(failure) = state.error() {
+            fields.push((name, error(failure)));
+        }
+    }
+    fields.push(("old_locations", locations(&change.old_locations)));
+    fields.push(("new_locations", locations(&change.new_locations)));
+    if edit.old.has_secret() || edit.new.has_secret() {
+        fields.push(("sensitive", Value::bool(true)));
+    }
+    if change.is_per_host {
+        fields.push(("per_host", Value::bool(true)));
+    }
+    fields
 }
 
 /// Names a kind of change.
@@ -141,9 +153,8 @@ fn description(value: &Value) -> String {
 }
 
 /// The fields that say what a diff leaves out. Each is there only if it has something to say.
-pub fn omissions(diff: &crate::diff::Diff) -> Vec<(&'static str, Value)> {
-    let strings =
-        |items: &std::collections::BTreeSet<String>| list(items.iter().map(Value::string));
+pub fn omissions(diff: &Diff) -> Vec<Field> {
+    let strings = |items: &BTreeSet<String>| list(items.iter().map(Value::string));
     let mut fields = Vec::new();
     if !diff.gaps.is_empty() {
         let gaps = diff.gaps.iter().map(|(gap, items)| {

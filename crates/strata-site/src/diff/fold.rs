@@ -2,6 +2,10 @@
 //!
 //! Each such string is replaced with a token. Edits that become equal are joined; the others keep
 //! their values. Putting a host's strings back always gives its exact edit.
+//!
+//! Suppose that `motd` becomes `"Hi web1"` on web1, `"Hi web2"` on web2 and `"Bye db1"` on db1. The
+//! *templates* are `"Hi %{trusted.certname}"` twice, and `"Bye %{trusted.certname}"` once. So the first two
+//! are joined, and the third stays `"Bye db1"`.
 
 use std::cmp::Reverse;
 
@@ -39,6 +43,7 @@ fn own_names(name: &str) -> Vec<Variable<'static>> {
     vec![("trusted.certname", name.to_owned()), ("trusted.hostname", short.to_owned())]
 }
 
+/// Replaces each edit with its template, if `at_least` edits have the same one.
 fn fold<'n>(
     tally: Tally,
     at_least: usize,
@@ -48,83 +53,119 @@ fn fold<'n>(
         return tally;
     }
     let all = tally.into_sorted();
-    let template = |tallied: &Tallied| {
-        let mut shared = variables(tallied.hosts[0]);
-        shared.retain(|variable| {
-            mentions(&tallied.change.edit, &variable.1)
-                && tallied.hosts[1..].iter().all(|host| variables(*host).contains(variable))
-        });
-        shared.sort_by_key(|(_, text)| Reverse(text.len()));
-        (!shared.is_empty()).then(|| with_tokens(&tallied.change.edit, &shared))
-    };
-    let templates: Vec<_> = all.iter().map(template).collect();
-    let mut counts: HashMap<&Edit, usize> = HashMap::new();
-    for template in templates.iter().flatten() {
-        *counts.entry(template).or_default() += 1;
-    }
-    let is_common: Vec<_> =
-        templates.iter().map(|it| it.as_ref().is_some_and(|it| counts[it] >= at_least)).collect();
-    drop(counts);
+    let templates: Vec<_> = all.iter().map(|tallied| template(tallied, &variables)).collect();
+    let is_common = are_common(&templates, at_least);
+
     let mut folded = Tally::default();
-    for ((mut tallied, template), is_common) in all.into_iter().zip(templates).zip(is_common) {
-        if let Some(template) = template.filter(|_| is_common) {
-            (tallied.change.edit, tallied.change.is_per_host) = (template, true);
+    for (at, (mut tallied, template)) in all.into_iter().zip(templates).enumerate() {
+        if let Some(template) = template
+            && is_common[at]
+        {
+            tallied.change.edit = template;
+            tallied.change.is_per_host = true;
         }
         folded.merge(tallied);
     }
     folded
 }
 
-fn mentions(edit: &Edit, text: &str) -> bool {
-    fn has(value: &Value, text: &str) -> bool {
-        let in_entry = |it: &Entry| {
-            it.key.as_str().is_some_and(|key| key.contains(text)) || has(&it.value, text)
-        };
-        value.as_str().is_some_and(|string| string.contains(text))
-            || value.as_seq().is_some_and(|list| list.iter().any(|member| has(member, text)))
-            || value.as_map().is_some_and(|map| map.iter().any(in_entry))
+/// Returns an edit with tokens for the variables that it mentions, or `None` if there are none.
+fn template<'n>(
+    tallied: &Tallied,
+    variables: impl Fn(HostId) -> Vec<Variable<'n>>,
+) -> Option<Edit> {
+    let edit = &tallied.change.edit;
+    let (first_host, other_hosts) = tallied.hosts.split_first()?;
+    let mut shared = variables(*first_host);
+    shared.retain(|(_, text)| mentions(edit, text));
+    // A token must give the same string back for every host of the edit.
+    shared.retain(|variable| other_hosts.iter().all(|host| variables(*host).contains(variable)));
+    if shared.is_empty() {
+        return None;
     }
+    // Replace `web1.example.com` before `web1`.
+    shared.sort_by_key(|(_, text)| Reverse(text.len()));
+    Some(with_tokens(edit, &shared))
+}
+
+/// For each template, whether it occurs `at_least` times.
+fn are_common(templates: &[Option<Edit>], at_least: usize) -> Vec<bool> {
+    let mut counts: HashMap<&Edit, usize> = HashMap::new();
+    for template in templates.iter().flatten() {
+        *counts.entry(template).or_default() += 1;
+    }
+    let is_common = |template: &Edit| counts[template] >= at_least;
+    templates.iter().map(|template| template.as_ref().is_some_and(is_common)).collect()
+}
+
+fn mentions(edit: &Edit, text: &str) -> bool {
+    if text.is_empty() {
+        return false;
+    }
+    let steps = &edit.path[edit.key.len()..];
     let mut values = edit.old.value().into_iter().chain(edit.new.value());
-    !text.is_empty()
-        && (edit.path[edit.key.len()..].contains(text) || values.any(|it| has(it, text)))
+    steps.contains(text) || values.any(|value| contains(value, text))
+}
+
+fn contains(value: &Value, text: &str) -> bool {
+    if let Some(list) = value.as_seq() {
+        list.iter().any(|member| contains(member, text))
+    } else if let Some(map) = value.as_map() {
+        let is_in_key = |key: Key| key.as_str().is_some_and(|key| key.contains(text));
+        map.iter().any(|entry| is_in_key(entry.key) || contains(&entry.value, text))
+    } else {
+        value.as_str().is_some_and(|string| string.contains(text))
+    }
 }
 
 /// The variables must be sorted by length, longest first. The root key is never a template.
 fn with_tokens(edit: &Edit, variables: &[Variable<'_>]) -> Edit {
-    let [old, new] = [&edit.old, &edit.new].map(|state| state.map(|it| in_value(it, variables)));
-    let path = edit.key.clone() + &in_text(&edit.path[edit.key.len()..], variables);
-    Edit { key: edit.key.clone(), path, old, new, ..*edit }
+    let old = edit.old.map(|value| tokens_in_value(value, variables));
+    let new = edit.new.map(|value| tokens_in_value(value, variables));
+    let steps = tokens_in_text(&edit.path[edit.key.len()..], variables);
+    Edit { key: edit.key.clone(), path: format!("{}{steps}", edit.key), old, new, ..*edit }
 }
 
-fn in_value(value: &Value, variables: &[Variable<'_>]) -> Value {
+/// A collection without tokens is returned as it is, so that hosts keep sharing its memory.
+fn tokens_in_value(value: &Value, variables: &[Variable<'_>]) -> Value {
     if let Some(text) = value.as_str() {
-        Value::string(in_text(text, variables))
+        Value::string(tokens_in_text(text, variables))
     } else if let Some(list) = value.as_seq() {
-        let members: Vec<_> = list.iter().map(|member| in_value(member, variables)).collect();
+        let members: Vec<_> =
+            list.iter().map(|member| tokens_in_value(member, variables)).collect();
         if members == **list { value.clone() } else { Value::list(members) }
     } else if let Some(map) = value.as_map() {
-        let key = |key: Key| key.as_str().map_or(key, |text| Key::new(&in_text(text, variables)));
-        let entries: Map =
-            map.iter().map(|it| (key(it.key), in_value(&it.value, variables))).collect();
+        let entries: Map = map.iter().map(|entry| tokens_in_entry(entry, variables)).collect();
         if entries == *map { value.clone() } else { Value::map(entries) }
     } else {
         value.clone()
     }
 }
 
-fn in_text(text: &str, variables: &[Variable<'_>]) -> String {
-    fn append(text: &str, variables: &[Variable<'_>], out: &mut String) {
-        let Some(((name, value), shorter)) = variables.split_first() else {
-            return out.push_str(text);
-        };
-        for (at, part) in text.split(value.as_str()).enumerate() {
-            if at > 0 {
-                out.extend(["%{", name, "}"]);
-            }
-            append(part, shorter, out);
-        }
-    }
+fn tokens_in_entry(entry: &Entry, variables: &[Variable<'_>]) -> (Key, Value) {
+    let key = match entry.key.as_str() {
+        Some(text) => Key::new(&tokens_in_text(text, variables)),
+        None => entry.key,
+    };
+    (key, tokens_in_value(&entry.value, variables))
+}
+
+fn tokens_in_text(text: &str, variables: &[Variable<'_>]) -> String {
     let mut out = String::with_capacity(2 * text.len());
-    append(text, variables, &mut out);
+    append_with_tokens(text, variables, &mut out);
     out
+}
+
+/// Splits the text at the first variable, and looks for the others only between its occurrences.
+/// So a token is never changed again, even if another variable's value is `trusted`.
+fn append_with_tokens(text: &str, variables: &[Variable<'_>], out: &mut String) {
+    let Some(((name, value), shorter)) = variables.split_first() else {
+        return out.push_str(text);
+    };
+    for (at, between) in text.split(value.as_str()).enumerate() {
+        if at > 0 {
+            out.extend(["%{", name, "}"]);
+        }
+        append_with_tokens(between, shorter, out);
+    }
 }

@@ -1,4 +1,8 @@
 //! Accounts for every file that differs between two revisions: it was compared, or it is a [`Gap`].
+//!
+//! Each side of each tree says what a changed file is to it. `data/common.yaml` is data that hosts read,
+//! so the lookups have covered it. `data/roles/wbe.yaml` is data that no host reads, which gets a note.
+//! `manifests/site.pp` is code, and so a gap. `README.md` is none of these, and cannot change a host.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -16,8 +20,15 @@ use crate::hierarchy::is_data;
 pub(super) struct Ledger<'c> {
     changes: &'c Changes,
     pub gaps: Gaps,
-    /// The changed data files by identity, each with its name, and whether some host reads it.
-    data: BTreeMap<&'c str, (String, bool)>,
+    /// The changed data files, by identity.
+    data: BTreeMap<&'c str, ChangedData>,
+}
+
+struct ChangedData {
+    /// The path as the user knows it.
+    name: String,
+    /// Whether some host reads the file, on either side.
+    is_read: bool,
 }
 
 impl<'c> Ledger<'c> {
@@ -40,9 +51,15 @@ impl<'c> Ledger<'c> {
 
     /// Lists the changed data files that no host reads.
     pub(super) fn unread(&self) -> BTreeSet<String> {
-        let unread = self.data.values().filter(|(_, is_read)| !is_read);
-        let names = unread.map(|(name, _)| name.clone());
-        names.filter(|name| self.gaps.values().all(|items| !items.contains(name))).collect()
+        let mut unread = BTreeSet::new();
+        for file in self.data.values() {
+            // A file in a gap may have readers that Strata does not know.
+            let is_in_gap = self.gaps.values().any(|items| items.contains(&file.name));
+            if !file.is_read && !is_in_gap {
+                unread.insert(file.name.clone());
+            }
+        }
+        unread
     }
 
     fn add_changed(&mut self, side: &Side<'_>, path: &'c str) {
@@ -61,48 +78,48 @@ impl<'c> Ledger<'c> {
             } else if file.is_read && file.has_no_keys() {
                 self.add_gap(Gap::NoKeys, name.to_owned());
             }
-            let (_, is_read) = self.data.entry(path).or_insert_with(|| (name.to_owned(), false));
-            *is_read |= file.is_read;
+            let unread = ChangedData { name: name.to_owned(), is_read: false };
+            self.data.entry(path).or_insert(unread).is_read |= file.is_read;
         } else if let Some(layer) = side.configs.get(path) {
             let levels = hierarchy.levels.iter().filter(|level| level.layer() == layer);
             for gap in levels.filter_map(|level| side.gap_of(level)) {
                 self.add_gap(gap, name.clone());
             }
-            self.data.insert(path, (name, true));
+            self.data.insert(path, ChangedData { name, is_read: true });
         } else if let Some(gap) =
             side.gap_of_unnamed(path).or_else(|| side.gap_of_linked_code(path, self.changes))
         {
             self.add_gap(gap, name);
         } else if is_data(path) && side.is_in_some_tree(path) {
-            self.data.entry(path).or_insert((name, false));
+            self.data.entry(path).or_insert(ChangedData { name, is_read: false });
         }
     }
 
     /// Notes the data that is the same on both sides only because git does not have it.
     fn add_unseen(&mut self, side: &Side<'_>) {
         let Changes { root, changed, untracked, absent, has_working_tree, .. } = self.changes;
-        let is_own = |id: usize| {
-            let file = &side.site.hierarchy.files[id];
-            file.is_read && !file.layer.is_module()
-        };
-        let own: Vec<&Path> = side
-            .files
-            .iter()
-            .filter(|(_, id)| is_own(**id))
-            .map(|(path, _)| path.as_ref())
-            .collect();
+        // Installed modules are expected to be outside git.
+        let mut own_files: Vec<&Path> = Vec::new();
+        for (path, id) in &side.files {
+            let file = &side.site.hierarchy.files[*id];
+            if file.is_read && !file.layer.is_module() {
+                own_files.push(Path::new(path));
+            }
+        }
         let untracked: BTreeSet<&Path> = untracked.iter().map(Path::new).collect();
         let untracked_around = |file: &Path| file.ancestors().find_map(|up| untracked.get(up));
-        let has_no_history =
-            own.iter().all(|file| !file.starts_with(root) || untracked_around(file).is_some());
-        for file in own {
+        let has_no_history = own_files
+            .iter()
+            .all(|file| !file.starts_with(root) || untracked_around(file).is_some());
+        for file in own_files {
             let is_changed = changed.iter().any(|path| Path::new(path) == file);
-            let place = match untracked_around(file) {
-                Some(place) if *has_working_tree || has_no_history || is_changed => place,
+            // Between two commits, untracked data is no part of the change, unless git has no data at all.
+            let unseen = match untracked_around(file) {
+                Some(around) if *has_working_tree || has_no_history || is_changed => around,
                 None if has_no_history => file,
                 _ => continue,
             };
-            self.add_gap(Gap::Untracked, side.name(&place.slashed(), self.changes));
+            self.add_gap(Gap::Untracked, side.name(&unseen.slashed(), self.changes));
         }
         // An absent file may have the options that decide whether a change counts.
         if changed.iter().any(|path| side.files.contains_key(path)) {

@@ -20,139 +20,182 @@ pub(super) struct Side<'s> {
     pub files: BTreeMap<String, usize>,
     /// Each `hiera.yaml`, with its layer.
     pub configs: BTreeMap<String, Layer>,
-    /// The directories of the environment and its modules, each with the path that the user knows.
-    homes: Vec<(PathBuf, String)>,
+    /// The directory of the environment, and then those of its modules.
+    homes: Vec<Home>,
+}
+
+/// The directory of an environment or a module.
+struct Home {
+    identity: PathBuf,
+    /// The path as the user knows it.
+    name: String,
 }
 
 impl<'s> Side<'s> {
     pub(super) fn new(part: &'s Part) -> Self {
         let site = &part.site;
-        let (tree, files) = (&site.tree, site.tree.files());
-        let paths = site.hierarchy.by_path.iter();
-        let mut homes = vec![tree.layout().environment_directory(files)];
+        let layout = site.tree.layout();
+        let files = site.tree.files();
+        let home = |name: String| Home { identity: files.identity(&name).into(), name };
+
         let mut configs = BTreeMap::new();
-        configs.extend(tree.layout().global.iter().map(|it| (files.identity(it), Layer::Global)));
-        let environment = tree.layout().environment.iter();
-        configs.extend(environment.map(|it| (files.identity(it), Layer::Environment)));
-        for (name, directory) in module_directories(tree) {
+        configs.extend(layout.global.iter().map(|it| (files.identity(it), Layer::Global)));
+        configs
+            .extend(layout.environment.iter().map(|it| (files.identity(it), Layer::Environment)));
+        let mut homes = vec![home(layout.environment_directory(files))];
+        for (name, directory) in module_directories(&site.tree) {
             configs.insert(files.identity(&format!("{directory}/hiera.yaml")), Layer::Module(name));
-            homes.push(directory);
+            homes.push(home(directory));
         }
-        Self {
-            site,
-            files: paths.map(|(path, id)| (files.identity(path), *id)).collect(),
-            configs,
-            homes: homes.into_iter().map(|home| (files.identity(&home).into(), home)).collect(),
-        }
+
+        let paths = site.hierarchy.by_path.iter();
+        let data_files = paths.map(|(path, id)| (files.identity(path), *id)).collect();
+        Self { site, files: data_files, configs, homes }
     }
 
     /// Names a path as the user would: from the nearest known directory, or else from the repository.
     pub(super) fn name(&self, path: &str, changes: &Changes) -> String {
         let path = Path::new(path);
-        for (identity, known) in self.homes.iter().rev() {
-            if let Ok(rest) = path.strip_prefix(identity) {
-                return clean(&Path::new(known).join(rest).slashed());
-            }
+        if let Some((home, rest)) = self.home_of(path) {
+            return clean(&Path::new(&home.name).join(rest).slashed());
         }
         path.strip_prefix(&changes.root).unwrap_or(path).slashed().into_owned()
     }
 
     /// Says why it is unknown who reads the files of a level.
     pub(super) fn gap_of(&self, level: &Level) -> Option<Gap> {
-        let mut variables = level.tokens().variables.iter();
         if level.is_assumed_missing() {
-            None
-        } else if level.reader().is_none() {
-            Some(Gap::Level)
-        } else {
-            let is_open =
-                |name: &str| self.site.hosts.may_get_later(name) || self.site.code.hides_fact(name);
-            variables.any(|it| is_open(&it.name)).then_some(Gap::Variable)
+            return None;
         }
+        if level.reader().is_none() {
+            return Some(Gap::Level);
+        }
+        for variable in &level.tokens().variables {
+            let name = &variable.name;
+            if self.site.hosts.may_get_later(name) || self.site.code.hides_fact(name) {
+                return Some(Gap::Variable);
+            }
+        }
+        None
     }
 
-    /// A custom function may find its files by itself.
+    /// Finds the gap for a file that no level names. A custom function may find its files by itself.
     pub(super) fn gap_of_unnamed(&self, path: &str) -> Option<Gap> {
-        let levels = self.site.hierarchy.levels.iter();
-        let mut around = levels.filter(|level| {
-            self.datadir(level).is_some_and(|datadir| Path::new(path).starts_with(datadir))
-        });
-        around.find_map(|level| self.gap_of(level).filter(|gap| *gap == Gap::Level))
+        for level in self.site.hierarchy.levels.iter() {
+            let is_in_datadir =
+                self.datadir(level).is_some_and(|it| Path::new(path).starts_with(it));
+            if is_in_datadir && self.gap_of(level) == Some(Gap::Level) {
+                return Some(Gap::Level);
+            }
+        }
+        None
     }
 
     /// Returns the identity of a level's `datadir`, unless that holds more than data.
     fn datadir(&self, level: &Level) -> Option<PathBuf> {
         let (datadir, _) = level.datadir();
         let identity = PathBuf::from(self.site.tree.files().identity(datadir));
-        self.homes.iter().all(|(home, _)| *home != identity).then_some(identity)
+        if self.homes.iter().any(|home| home.identity == identity) { None } else { Some(identity) }
+    }
+
+    fn datadirs(&self) -> impl Iterator<Item = PathBuf> {
+        self.site.hierarchy.levels.iter().filter_map(|level| self.datadir(level))
     }
 
     pub(super) fn may_have_data(&self, submodule: &str) -> bool {
-        let mut datadirs = self.site.hierarchy.levels.iter().filter_map(|it| self.datadir(it));
-        datadirs.any(|it| it.starts_with(submodule) || Path::new(submodule).starts_with(it))
+        let submodule = Path::new(submodule);
+        self.datadirs().any(|it| it.starts_with(submodule) || submodule.starts_with(it))
     }
 
     /// Whether a file is in a `datadir`, or belongs to a `hiera.yaml` that no host uses.
     pub(super) fn is_in_some_tree(&self, path: &str) -> bool {
         let path = Path::new(path);
-        let mut datadirs = self.site.hierarchy.levels.iter().filter_map(|it| self.datadir(it));
-        let mut configs =
-            path.ancestors().skip(1).map(|up| up.join("hiera.yaml").slashed().into_owned());
-        let config = configs.find(|config| self.site.tree.files().exists(config));
-        datadirs.any(|datadir| path.starts_with(datadir))
-            || config
-                .is_some_and(|it| !self.configs.contains_key(&it) && !is_for_tests(Path::new(&it)))
+        if self.datadirs().any(|datadir| path.starts_with(datadir)) {
+            return true;
+        }
+        // Only the nearest `hiera.yaml` above the file counts.
+        for directory in path.ancestors().skip(1) {
+            let config = directory.join("hiera.yaml").slashed().into_owned();
+            if self.site.tree.files().exists(&config) {
+                return !self.configs.contains_key(&config) && !is_for_tests(Path::new(&config));
+            }
+        }
+        false
     }
 
     /// Classifies a file by its own path, and by the paths through links that lead to it.
     pub(super) fn gap_of_linked_code(&self, path: &str, changes: &Changes) -> Option<Gap> {
-        let mut through_links = changes.links.iter().filter_map(|(link, target)| {
-            Some(Path::new(link).join(Path::new(path).strip_prefix(target).ok()?))
-        });
-        self.gap_of_code(path)
-            .or_else(|| through_links.find_map(|it| self.gap_of_code(&it.slashed())))
+        if let Some(gap) = self.gap_of_code(path) {
+            return Some(gap);
+        }
+        changes.links.iter().find_map(|(link, target)| {
+            let below_target = Path::new(path).strip_prefix(target).ok()?;
+            self.gap_of_code(&Path::new(link).join(below_target).slashed())
+        })
     }
 
     /// Classifies a file by its directory in a module ("Module structure" in Puppet's manual).
+    ///
+    /// It walks down from the file's home. In `dist/web/templates/a.erb`, the name `templates` counts if
+    /// `dist/web` is a known module or has `manifests`. So modules outside the module path are found too.
     fn gap_of_code(&self, path: &str) -> Option<Gap> {
+        // An editor's backup, which Puppet does not load.
         if path.ends_with(".pp~") {
             return None;
         }
         let path = Path::new(path);
-        let mut homes = self.homes.iter().rev();
-        let (home, rest) =
-            homes.find_map(|(home, _)| Some((home, path.strip_prefix(home).ok()?)))?;
-        // A module may lie outside the module path that Strata knows.
-        let mut module = home.clone();
+        let (home, rest) = self.home_of(path)?;
+        let mut parent = home.identity.clone();
         for name in rest {
-            let gap = match name.to_str() {
-                Some(
-                    "manifests" | "functions" | "types" | "lib" | "facts.d" | "environment.conf",
-                ) => Some(Gap::Code),
-                // Such as `Puppetfile.lock`, or a part that the Puppetfile loads.
-                Some(name) if name.starts_with("Puppetfile") && name != "Puppetfile" => {
-                    Some(Gap::Puppetfile)
-                }
-                Some("templates") => Some(Gap::Template),
-                Some("files" | "scripts") if module != self.homes[0].0 || name == "files" => {
-                    Some(Gap::File)
-                }
-                _ if is_for_tests(Path::new(name)) || name == "plans" => return None,
-                _ => None,
-            };
-            let has_manifests =
-                || self.site.tree.files().exists(&module.join("manifests").slashed());
-            if gap.is_some() && (module == *home || has_manifests()) {
-                return gap;
+            if is_for_tests(Path::new(name)) || name == "plans" {
+                return None;
             }
-            module.push(name);
+            let is_in_environment = parent == self.homes[0].identity;
+            if let Some(gap) = gap_of_entry(name.to_str().unwrap_or_default(), is_in_environment)
+                && (parent == home.identity || self.has_manifests(&parent))
+            {
+                return Some(gap);
+            }
+            parent.push(name);
         }
-        // A link in the module path stands for a whole module.
-        let is_module = self.homes[1..].iter().any(|(_, known)| {
-            let (base, name) = known.rsplit_once('/').unwrap_or((".", known));
-            path == Path::new(&self.site.tree.files().identity(base)).join(name)
-        });
-        (is_module || path.extension().is_some_and(|it| it == "pp")).then_some(Gap::Code)
+        let is_manifest = path.extension().is_some_and(|extension| extension == "pp");
+        if is_manifest || self.is_module(path) { Some(Gap::Code) } else { None }
+    }
+
+    /// Returns the home that a path is in, and the rest of the path. A module wins over its environment.
+    fn home_of<'p>(&self, path: &'p Path) -> Option<(&Home, &'p Path)> {
+        self.homes
+            .iter()
+            .rev()
+            .find_map(|home| Some((home, path.strip_prefix(&home.identity).ok()?)))
+    }
+
+    fn has_manifests(&self, directory: &Path) -> bool {
+        self.site.tree.files().exists(&directory.join("manifests").slashed())
+    }
+
+    /// Whether a path is an entry of the module path. If git lists it as a file, it is a link to a module.
+    fn is_module(&self, path: &Path) -> bool {
+        self.homes[1..].iter().any(|module| {
+            let (parent, name) = module.name.rsplit_once('/').unwrap_or((".", &module.name));
+            path == Path::new(&self.site.tree.files().identity(parent)).join(name)
+        })
+    }
+}
+
+/// Classifies a name at the top of a module or an environment.
+fn gap_of_entry(name: &str, is_in_environment: bool) -> Option<Gap> {
+    match name {
+        "manifests" | "functions" | "types" | "lib" | "facts.d" | "environment.conf" => {
+            Some(Gap::Code)
+        }
+        "templates" => Some(Gap::Template),
+        "files" => Some(Gap::File),
+        // Puppet serves the scripts of modules only.
+        "scripts" if !is_in_environment => Some(Gap::File),
+        // Such as `Puppetfile.lock`, or a part that the Puppetfile loads. Its own lines are compared.
+        _ if name.starts_with("Puppetfile") && name != "Puppetfile" => Some(Gap::Puppetfile),
+        _ => None,
     }
 }
 

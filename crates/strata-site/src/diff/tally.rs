@@ -8,9 +8,11 @@ use strata_diagnostics::SourceMap;
 use super::{Change, Edit, Kind};
 use crate::{HostId, State};
 
+/// The distinct edits so far.
 #[derive(Default)]
 pub(super) struct Tally(HashMap<Edit, Tallied>);
 
+/// One edit, with all its hosts and locations.
 pub(super) struct Tallied {
     /// In any order, until [`Tally::into_sorted`].
     pub hosts: Vec<HostId>,
@@ -28,12 +30,16 @@ impl Tally {
         sources: Option<[&SourceMap; 2]>,
     ) {
         for (at, mut edit) in edits.into_iter().enumerate() {
-            let locate = |state: &State, side: usize| -> BTreeSet<_> {
-                sources.iter().flat_map(|sources| state.locations(sources[side])).collect()
-            };
-            let (old_locations, new_locations) = (locate(&edit.old, 0), locate(&edit.new, 1));
+            let mut old_locations = BTreeSet::new();
+            let mut new_locations = BTreeSet::new();
+            if let Some([old_sources, new_sources]) = sources {
+                old_locations.extend(edit.old.locations(old_sources));
+                new_locations.extend(edit.new.locations(new_sources));
+            }
             if edit.kind == Kind::Reordered {
-                (edit.old, edit.new) = (State::Missing, State::Missing);
+                // Its values only carried the locations.
+                edit.old = State::Missing;
+                edit.new = State::Missing;
             }
             let change = Change { edit, old_locations, new_locations, is_per_host: false };
             self.merge(Tallied { hosts: hosts.to_vec(), change, rank: (hosts[0], at) });
@@ -49,8 +55,9 @@ impl Tally {
         known.change.old_locations.extend(more.change.old_locations);
         known.change.new_locations.extend(more.change.new_locations);
         if more.rank < known.rank {
-            // Equal maps may list their keys in another order.
-            (known.rank, known.change.edit) = (more.rank, more.change.edit);
+            // Equal maps may list their keys in another order. Show the order of the first host.
+            known.change.edit = more.change.edit;
+            known.rank = more.rank;
         }
     }
 

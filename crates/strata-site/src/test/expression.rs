@@ -1,8 +1,11 @@
 //! The conditions in `where` and `assert`.
 //!
 //! A condition is evaluated once for all hosts that agree on the facts and the keys that it names.
+//! `facts.role != "web" or lookup("port") == 443` reads one fact and one key. With three roles, and one
+//! host that has its own `port`, four evaluations decide it for any number of hosts.
 
 use std::cell::RefCell;
+use std::ops::Range;
 
 use strata_expr::{Environment, ExprError, Reference, Signature, Stage, Type};
 use strata_hiera::{DECRYPTED, Dialect, LookupKey};
@@ -28,8 +31,20 @@ pub(super) struct Expression {
     is_dynamic: bool,
 }
 
-/// A variable, and the field if only that is read.
-type Variable = (Key, Option<Key>);
+/// The setting of a test that a condition is in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Clause {
+    Where,
+    Assert,
+}
+
+/// A variable that a condition reads, such as `facts`.
+#[derive(Clone, Copy)]
+struct Variable {
+    name: Key,
+    /// The field, such as `role`, if only that is read.
+    field: Option<Key>,
+}
 
 /// The hosts as conditions see them.
 pub(super) struct Subjects<'f> {
@@ -38,6 +53,7 @@ pub(super) struct Subjects<'f> {
     columns: Columns,
 }
 
+/// The result of a check for a group of hosts.
 pub(super) enum Truth {
     Holds,
     /// The problem has an error if the condition cannot be evaluated.
@@ -51,14 +67,21 @@ struct Evaluation<'e> {
     subjects: &'e Subjects<'e>,
     questions: &'e [FleetQuestion<'e>],
     host: HostId,
-    /// Each lookup so far, and whether its key is secret.
-    lookups: RefCell<Vec<(String, State, bool)>>,
+    /// The lookups so far, each key once. A failure shows them.
+    lookups: RefCell<Vec<Lookup>>,
+}
+
+struct Lookup {
+    key: String,
+    state: State,
+    /// Whether the key is a secret, even if this host has no value for it.
+    is_secret: bool,
 }
 
 impl Expression {
     pub(super) fn new(
         text: &str,
-        may_look_up: bool,
+        clause: Clause,
         location: Location,
         dialect: Dialect,
     ) -> Result<Self, ExprError> {
@@ -71,27 +94,22 @@ impl Expression {
         });
         let condition =
             Condition::new(text, &names).map_err(|error| without_literal(error, text))?;
-        let (mut variables, mut keys, mut is_dynamic) =
-            (Vec::new(), Vec::new(), text.contains("$env"));
+        let mut variables = Vec::new();
+        let mut keys = Vec::new();
+        // `$env` is a map of all variables.
+        let mut is_dynamic = text.contains("$env");
         for reference in condition.program.references() {
             match reference {
-                Reference::Variable { name, field, .. } => variables.push((name, field)),
-                Reference::Call { range, .. } if !may_look_up => {
+                Reference::Variable { name, field, .. } => variables.push(Variable { name, field }),
+                Reference::Call { range, .. } if clause == Clause::Where => {
                     let message = "`where` cannot look up keys".to_owned();
-                    let hint =
-                        Some("select hosts by their facts, and check keys in `assert`".to_owned());
-                    return Err(ExprError { stage: Stage::Type, message, range, hint });
+                    let hint = "select hosts by their facts, and check keys in `assert`".to_owned();
+                    return Err(ExprError { stage: Stage::Type, message, range, hint: Some(hint) });
                 }
+                // The key is computed.
                 Reference::Call { argument: None, .. } => is_dynamic = true,
                 Reference::Call { argument: Some(key), range, .. } => {
-                    keys.push(LookupKey::parse(&key.to_string(), dialect).map_err(|error| {
-                        ExprError {
-                            stage: Stage::Type,
-                            message: error.message,
-                            range,
-                            hint: error.hint,
-                        }
-                    })?);
+                    keys.push(parse_key(&key.to_string(), range, dialect)?);
                 }
             }
         }
@@ -113,11 +131,18 @@ impl Expression {
             let variables = self.variables.iter().map(|variable| subjects.column(*variable));
             by_columns(hosts, variables.chain(questions.iter().map(FleetQuestion::column)))
         };
-        let evaluate = |hosts: Vec<HostId>| {
-            let (expression, host, lookups) = (self, hosts[0], RefCell::default());
-            (hosts, Evaluation { expression, subjects, questions: &questions, host, lookups }.run())
-        };
-        groups.into_iter().map(evaluate).collect()
+        let mut results = Vec::new();
+        for group in groups {
+            let evaluation = Evaluation {
+                expression: self,
+                subjects,
+                questions: &questions,
+                host: group[0],
+                lookups: RefCell::default(),
+            };
+            results.push((group, evaluation.run()));
+        }
+        results
     }
 }
 
@@ -129,12 +154,20 @@ impl<'f> Subjects<'f> {
         Self { fleet, variables, columns: Columns::default() }
     }
 
-    fn column(&self, (name, field): Variable) -> Column {
-        let value = |variables: &'_ Map| {
-            let whole = variables.get(name)?;
-            field.zip(whole.as_map()).map_or(Some(whole), |(field, map)| map.get(field)).cloned()
-        };
-        self.columns.get(&format!("{name} {field:?}"), || self.variables.iter().map(value))
+    /// Numbers the hosts by their value of a variable. All conditions share the result.
+    fn column(&self, variable: Variable) -> Column {
+        let name = format!("{} {:?}", variable.name, variable.field);
+        self.columns.get(&name, || self.variables.iter().map(|all| variable.value_in(all)))
+    }
+}
+
+impl Variable {
+    fn value_in(self, variables: &Map) -> Option<&Value> {
+        let whole = variables.get(self.name)?;
+        match (self.field, whole.as_map()) {
+            (Some(field), Some(map)) => map.get(field),
+            _ => Some(whole),
+        }
     }
 }
 
@@ -144,27 +177,30 @@ impl Evaluation<'_> {
         if result == Ok(true) {
             return Truth::Holds;
         }
-        let lookups = self.lookups.into_inner();
-        if lookups.iter().any(|(_, state, _)| *state == State::Unknown) {
+        let lookups = self.lookups.take();
+        if lookups.iter().any(|lookup| lookup.state == State::Unknown) {
             return Truth::Unknown;
         }
-        // A branch that did not run may quote a secret too.
-        let reads_secret = lookups
-            .iter()
-            .any(|(_, state, is_secret)| *is_secret || state.has_secret())
+        // A condition on a secret may quote it, even in a branch that did not run.
+        let reads_secret = lookups.iter().any(|it| it.is_secret || it.state.has_secret())
             || self.questions.iter().any(|it| it.is_secret() || it.state(self.host).has_secret());
+        let text = if reads_secret { None } else { Some(self.expression.text.clone()) };
+
+        let error = result.err().map(|mut error| {
+            // Without a lookup, the likely cause is a fact that the host lacks.
+            if error.hint.is_none() && lookups.is_empty() {
+                error.hint = Some(OPTIONAL_FACTS.to_owned());
+            }
+            (error.message, error.hint)
+        });
+
         let sources = self.subjects.fleet.tree(self.host).sources();
-        let observed = |(key, state, _): (String, State, bool)| Observed {
-            key,
-            locations: state.locations(sources),
-            state: state.map(redacted),
-        };
-        let facts = lookups.is_empty().then(|| OPTIONAL_FACTS.to_owned());
-        Truth::Fails(Problem::Condition {
-            text: (!reads_secret).then(|| self.expression.text.clone()),
-            error: result.err().map(|error| (error.message, error.hint.or(facts))),
-            lookups: lookups.into_iter().map(observed).collect(),
-        })
+        let mut observed = Vec::new();
+        for Lookup { key, state, .. } in lookups {
+            let locations = state.locations(sources);
+            observed.push(Observed { key, state: state.map(redacted), locations });
+        }
+        Truth::Fails(Problem::Condition { text, error, lookups: observed })
     }
 
     fn look_up(&self, key: &Value, default: Option<&Value>) -> Result<Value, String> {
@@ -178,8 +214,9 @@ impl Evaluation<'_> {
         };
         let state = question.state(self.host);
         let mut lookups = self.lookups.borrow_mut();
-        if !lookups.iter().any(|(seen, ..)| seen == text) {
-            lookups.push((text.to_owned(), state.clone(), question.is_secret()));
+        if !lookups.iter().any(|lookup| lookup.key == text) {
+            let is_secret = question.is_secret();
+            lookups.push(Lookup { key: text.to_owned(), state: state.clone(), is_secret });
         }
         match (state, default) {
             (State::Value(value), _) => Ok(opaque(&value)),
@@ -200,17 +237,31 @@ impl Environment for Evaluation<'_> {
     }
 
     fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
-        let key = arguments.first().filter(|_| function == LOOKUP)?;
-        Some(self.look_up(key, arguments.get(1)))
+        if function != LOOKUP {
+            return None;
+        }
+        Some(self.look_up(arguments.first()?, arguments.get(1)))
     }
+}
+
+fn parse_key(text: &str, range: Range<usize>, dialect: Dialect) -> Result<LookupKey, ExprError> {
+    LookupKey::parse(text, dialect).map_err(|error| ExprError {
+        stage: Stage::Type,
+        message: error.message,
+        range,
+        hint: error.hint,
+    })
 }
 
 /// Keeps an error from quoting something that a key's value is compared with, which may be a secret.
 fn without_literal(error: ExprError, text: &str) -> ExprError {
     let (before, rest) = text.split_at_checked(error.range.start).unwrap_or_default();
-    let is_quoted = error.stage == Stage::Syntax
+    let is_at_literal = error.stage == Stage::Syntax
         && rest.starts_with(|c: char| c.is_ascii_digit() || "\"'`".contains(c));
-    if !text.contains(LOOKUP) || !is_quoted && !before.trim_end().ends_with('=') {
+    // A value that lacks its quotes is reported as an unknown name.
+    let follows_comparison = before.trim_end().ends_with('=');
+    let may_quote_secret = text.contains(LOOKUP) && (is_at_literal || follows_comparison);
+    if !may_quote_secret {
         return error;
     }
     let hint = "check the quotes of the value, and the operator before it";

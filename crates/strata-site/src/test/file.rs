@@ -6,11 +6,10 @@ use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, Span, did_yo
 use strata_hiera::{Dialect, LookupKey};
 use strata_value::{Entry, Origin, Value};
 
-use super::expression::Expression;
+use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::Location;
-use crate::data_file::located;
-use crate::data_file::span;
+use crate::data_file::{located, span};
 
 const CODE: Code = "test-file";
 const SETTINGS: [&str; 5] = ["name", "where", "expect", "absent", "assert"];
@@ -51,21 +50,32 @@ impl Reader<'_> {
             self.wrong_type(written, "a test", "write its settings, starting with `name: …`");
             return None;
         };
-        let (location, errors) = (self.location(written.origin()), self.errors.len());
-        let (mut name, mut condition, mut checks) = (None, None, Vec::new());
+        let location = self.location(written.origin());
+        let errors_before = self.errors.len();
+        let mut name = None;
+        let mut condition = None;
+        let mut checks = Vec::new();
         for setting in settings {
-            let (value, items) = (&setting.value, items(&setting.value).iter());
+            let value = &setting.value;
             match setting.key.as_str() {
                 Some("name") => name = self.string(value),
-                Some("where") => condition = self.expression(value, false),
+                Some("where") => condition = self.expression(value, Clause::Where),
                 Some("expect") => checks.extend(self.expectations(value)),
-                Some("absent") => checks.extend(items.filter_map(|key| self.absence(key))),
-                Some("assert") => checks
-                    .extend(items.filter_map(|it| self.expression(it, true)).map(Check::Assertion)),
+                Some("absent") => {
+                    for key in items(value) {
+                        checks.extend(self.absence(key));
+                    }
+                }
+                Some("assert") => {
+                    for item in items(value) {
+                        checks.extend(self.expression(item, Clause::Assert).map(Check::Assertion));
+                    }
+                }
                 _ => self.unknown_setting(setting),
             }
         }
-        if checks.is_empty() && self.errors.len() == errors {
+        // After another error, the checks may only seem to be missing.
+        if checks.is_empty() && self.errors.len() == errors_before {
             let hint = "add `expect`, `absent` or `assert`";
             self.error(written.origin(), "the test checks nothing", hint);
         }
@@ -73,47 +83,63 @@ impl Reader<'_> {
         Some(Test { name, location, condition, checks })
     }
 
-    fn absence(&mut self, key: &Value) -> Option<Check> {
-        let (text, origin) = (self.string(key)?, key.origin());
-        Some(Check::Value(self.key(text, origin)?, None, self.location(origin)))
+    fn absence(&mut self, written: &Value) -> Option<Check> {
+        let text = self.string(written)?;
+        let key = self.key(text, written.origin())?;
+        Some(Check::Value { key, expected: None, location: self.location(written.origin()) })
     }
 
     fn expectations(&mut self, value: &Value) -> Vec<Check> {
-        if value.as_map().is_none() {
+        let mut checks = Vec::new();
+        let Some(entries) = value.as_map() else {
             self.wrong_type(value, "a map", "write one `key: value` per line, without a dash");
-        }
-        let check = |entry: &Entry| {
-            let key = self.key(&entry.key.to_string(), entry.key_origin)?;
-            Some(Check::Value(key, Some(entry.value.clone()), self.location(entry.key_origin)))
+            return checks;
         };
-        value.as_map().into_iter().flatten().filter_map(check).collect()
+        for entry in entries {
+            let Some(key) = self.key(&entry.key.to_string(), entry.key_origin) else { continue };
+            let location = self.location(entry.key_origin);
+            checks.push(Check::Value { key, expected: Some(entry.value.clone()), location });
+        }
+        checks
     }
 
-    fn expression(&mut self, value: &Value, may_look_up: bool) -> Option<Expression> {
-        let literal = value.as_bool().map(|holds| if holds { "true" } else { "false" });
-        let text = literal.or_else(|| self.string(value))?;
-        let compiled =
-            Expression::new(text, may_look_up, self.location(value.origin()), self.dialect);
-        compiled
-            .map_err(|error| {
-                self.errors.push(error.diagnostic(self.within(value, text, error.range.start)));
-            })
-            .ok()
+    fn expression(&mut self, value: &Value, clause: Clause) -> Option<Expression> {
+        // YAML reads the conditions `true` and `false` as booleans.
+        let text = match value.as_bool() {
+            Some(true) => "true",
+            Some(false) => "false",
+            None => self.string(value)?,
+        };
+        match Expression::new(text, clause, self.location(value.origin()), self.dialect) {
+            Ok(expression) => Some(expression),
+            Err(error) => {
+                let span = self.span_in_string(value, text, error.range.start);
+                self.errors.push(error.diagnostic(span));
+                None
+            }
+        }
     }
 
     /// Locates a position in a string. After an escape or a folded line, it gives the string's start.
-    fn within(&self, value: &Value, text: &str, position: usize) -> Span {
-        let start = self.offset(value.origin());
+    fn span_in_string(&self, value: &Value, text: &str, position: usize) -> Span {
+        let mut at = self.offset(value.origin());
         let before = text.get(..position).unwrap_or_default();
-        let source = &self.file.text()[start..];
-        let quote = usize::from(source.starts_with(['"', '\'']));
-        let at = start + if source[quote..].starts_with(before) { quote + before.len() } else { 0 };
+        let source = &self.file.text()[at..];
+        let quote_length = usize::from(source.starts_with(['"', '\'']));
+        if source[quote_length..].starts_with(before) {
+            at += quote_length + before.len();
+        }
         self.file.span(at..at)
     }
 
     fn key(&mut self, text: &str, origin: Origin) -> Option<LookupKey> {
-        let key = LookupKey::parse(text, self.dialect);
-        key.map_err(|error| self.errors.push(error.at(span(origin), ""))).ok()
+        match LookupKey::parse(text, self.dialect) {
+            Ok(key) => Some(key),
+            Err(error) => {
+                self.errors.push(error.at(span(origin), ""));
+                None
+            }
+        }
     }
 
     fn string<'v>(&mut self, value: &'v Value) -> Option<&'v str> {

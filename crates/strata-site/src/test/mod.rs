@@ -32,8 +32,12 @@ pub struct Test {
 }
 
 enum Check {
-    /// A key, its value or `None` if it must be absent, and where the test says so.
-    Value(LookupKey, Option<Value>, Location),
+    /// An entry of `expect`, or of `absent` if `expected` is `None`.
+    Value {
+        key: LookupKey,
+        expected: Option<Value>,
+        location: Location,
+    },
     Assertion(Expression),
 }
 
@@ -98,7 +102,7 @@ impl Test {
     /// Lists the keys that it spells out.
     pub fn keys(&self) -> impl Iterator<Item = &LookupKey> {
         self.checks.iter().flat_map(|check| match check {
-            Check::Value(key, ..) => std::slice::from_ref(key),
+            Check::Value { key, .. } => std::slice::from_ref(key),
             Check::Assertion(expression) => &expression.keys,
         })
     }

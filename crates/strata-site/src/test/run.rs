@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use hashbrown::HashMap;
 use strata_hiera::LookupKey;
-use strata_value::{Step, Value};
+use strata_value::{Key, Map, Step, Value};
 
 use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict};
@@ -27,22 +27,29 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> Verdict {
     let mut verdict = Verdict::default();
     let hosts = hosts_of(test, subjects, selected, &mut verdict);
     verdict.hosts = hosts.len();
-    for check in test.checks.iter().filter(|_| !hosts.is_empty()) {
+    if hosts.is_empty() {
+        return verdict;
+    }
+    for check in &test.checks {
         match check {
-            Check::Value(key, expected, location) => {
+            Check::Value { key, expected, location } => {
                 let question = FleetQuestion::new(subjects.fleet, key, None);
-                let results = by_columns(&hosts, [question.column()]).into_iter().map(|hosts| {
-                    let truth = check_value(&question, key, expected.as_ref(), hosts[0]);
-                    (hosts, truth)
-                });
+                let mut results = Vec::new();
+                for group in by_columns(&hosts, [question.column()]) {
+                    let truth = check_value(&question, key, expected.as_ref(), group[0]);
+                    results.push((group, truth));
+                }
                 verdict.add(location, results);
             }
-            Check::Assertion(it) => verdict.add(&it.location, it.evaluate(subjects, &hosts)),
+            Check::Assertion(assertion) => {
+                verdict.add(&assertion.location, assertion.evaluate(subjects, &hosts));
+            }
         }
     }
     verdict
 }
 
+/// Returns the selected hosts that match a test's `where`, and adds its problems to the verdict.
 fn hosts_of(
     test: &Test,
     subjects: &Subjects<'_>,
@@ -50,15 +57,24 @@ fn hosts_of(
     verdict: &mut Verdict,
 ) -> Vec<HostId> {
     let Some(condition) = &test.condition else { return selected.to_vec() };
+    // All hosts are tried, to tell a `where` that is wrong from one that is for hosts not selected now.
     let all: Vec<_> = (0..subjects.fleet.hosts().len() as HostId).collect();
-    let (mut matches, mut errors) = (vec![false; all.len()], Vec::new());
+    let mut matches = vec![false; all.len()];
+    let mut errors = Vec::new();
     for (mut hosts, truth) in condition.evaluate(subjects, &all) {
         match truth {
-            Truth::Holds => hosts.iter().for_each(|host| matches[*host as usize] = true),
+            Truth::Holds => {
+                for host in hosts {
+                    matches[host as usize] = true;
+                }
+            }
             Truth::Fails(Problem::Condition { error: Some(_), .. }) => {
                 hosts.retain(|host| selected.binary_search(host).is_ok());
-                errors.extend((!hosts.is_empty()).then_some((hosts, truth)));
+                if !hosts.is_empty() {
+                    errors.push((hosts, truth));
+                }
             }
+            // A condition that is only false leaves its hosts out.
             _ => {}
         }
     }
@@ -69,44 +85,51 @@ fn hosts_of(
     selected.iter().copied().filter(|host| matches[*host as usize]).collect()
 }
 
+/// Compares a host's value with the expected one, and narrows a failure to the first entry that differs.
+///
+/// If `users` should be `{ann: {uid: 1}}` and is `{ann: {uid: 2}}`, the problem is that `users.ann.uid` is 2.
 fn check_value(
     question: &FleetQuestion<'_>,
     key: &LookupKey,
-    expected: Option<&Value>,
+    mut expected: Option<&Value>,
     host: HostId,
 ) -> Truth {
-    let (mut key, mut expected) = (key.as_str().to_owned(), expected);
     let mut state = question.state(host);
-    match &state {
-        State::Unknown => return Truth::Unknown,
-        State::Failed(_) => {}
-        _ if is_equal(expected, state.value()) => return Truth::Holds,
-        _ => {}
+    if state == State::Unknown {
+        return Truth::Unknown;
     }
-    while let Some((wanted, actual)) =
-        expected.and_then(Value::as_map).zip(state.value().and_then(Value::as_map))
-        && let Some(step) = wanted
-            .iter()
-            .chain(actual)
-            .map(|entry| entry.key)
-            .find(|it| !is_equal(wanted.get(*it), actual.get(*it)))
+    // A failed lookup has no value, but that does not make its key absent.
+    if state.error().is_none() && is_equal(expected, state.value()) {
+        return Truth::Holds;
+    }
+
+    let mut path = key.as_str().to_owned();
+    while let Some(expected_map) = expected.and_then(Value::as_map)
+        && let Some(actual_map) = state.value().and_then(Value::as_map)
+        && let Some(step) = first_difference(expected_map, actual_map)
     {
-        key = format!("{key}.{}", Step::Key(step));
-        expected = wanted.get(step);
-        state = actual.get(step).cloned().map_or(State::Missing, State::Value);
+        path = format!("{path}.{}", Step::Key(step));
+        expected = expected_map.get(step);
+        state = actual_map.get(step).cloned().map_or(State::Missing, State::Value);
     }
+
+    // The value that is expected of a secret is one too.
     let is_secret = question.is_secret() || state.has_secret();
-    Truth::Fails(Problem::Value {
-        expected: expected
-            .map_or(State::Missing, |it| State::Value(redacted(&hidden_if(is_secret, it)))),
-        actual: Observed {
-            key,
-            locations: question.locations(host, &state),
-            state: state.map(redacted),
-        },
-    })
+    let expected = match expected {
+        Some(value) => State::Value(redacted(&hidden_if(is_secret, value))),
+        None => State::Missing,
+    };
+    let locations = question.locations(host, &state);
+    let actual = Observed { key: path, state: state.map(redacted), locations };
+    Truth::Fails(Problem::Value { expected, actual })
 }
 
+fn first_difference(expected: &Map, actual: &Map) -> Option<Key> {
+    let mut keys = expected.iter().chain(actual).map(|entry| entry.key);
+    keys.find(|key| !is_equal(expected.get(*key), actual.get(*key)))
+}
+
+/// A test cannot write marks, so they do not count.
 fn is_equal(expected: Option<&Value>, actual: Option<&Value>) -> bool {
     expected == actual.map(|value| value.unmark_deep().0).as_ref()
 }
