@@ -1,5 +1,7 @@
 //! Unified diffs for `--diff`.
 
+mod long;
+
 use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 
 use crate::output::brief::painted;
@@ -27,7 +29,16 @@ pub(crate) fn formatted(name: &str, old: &str, new: &str, color: bool) -> String
 
 /// Finds the steps between the [`lines`] of two texts.
 pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
-    capture_diff_slices(Algorithm::Patience, &lines(old), &lines(new))
+    steps_between(Algorithm::Patience, &lines(old), &lines(new))
+}
+
+/// Finds the steps between two lists of lines. Both algorithms are quadratic, so they get only short lists.
+pub(crate) fn steps_between(algorithm: Algorithm, old: &[&str], new: &[&str]) -> Vec<DiffOp> {
+    if old.len().max(new.len()) <= long::WINDOW {
+        capture_diff_slices(algorithm, old, new)
+    } else {
+        long::steps(old, new)
+    }
 }
 
 /// Shows the steps between the [`lines`] of an old and a new text.
@@ -88,7 +99,9 @@ impl Painter {
 
 #[cfg(test)]
 mod tests {
-    use super::formatted;
+    use similar::DiffTag;
+
+    use super::{formatted, lines, steps};
 
     #[test]
     fn distant_changes_are_hunks_of_their_own() {
@@ -98,6 +111,36 @@ mod tests {
              @@ -6,6 +6,6 @@\n \n \n \n-b=2\n+b = 2\n \n-c=3\n\\ No newline at end of file\n\
              +c = 3\n\\ No newline at end of file\n";
         assert_eq!(formatted("f", &old, &new, false), expected);
+    }
+
+    /// Checks that the steps lead from the old text to the new, and counts the lines that they change.
+    fn changed_lines(old: &str, new: &str) -> usize {
+        let old_lines = lines(old);
+        let new_lines = lines(new);
+        let mut rebuilt = String::new();
+        let mut changed = 0;
+        for step in steps(old, new) {
+            if step.tag() == DiffTag::Equal {
+                rebuilt += &old_lines[step.old_range()].concat();
+            } else {
+                rebuilt += &new_lines[step.new_range()].concat();
+                changed += step.old_range().len() + step.new_range().len();
+            }
+        }
+        assert_eq!(rebuilt, new);
+        changed
+    }
+
+    #[test]
+    fn long_texts_are_compared_in_pieces() {
+        let numbered: Vec<_> = (0..1000).map(|number| format!("{number}\n\n")).collect();
+        let text = numbered.concat();
+        assert_eq!(changed_lines(&text, &numbered[300..].concat()), 600);
+        assert_eq!(changed_lines(&text, &text.replace("77\n", "x\n")), 20);
+        let rotated = numbered[10..].concat() + &numbered[..10].concat();
+        assert_eq!(changed_lines(&text, &rotated), 40);
+        let same = "a\n".repeat(1000);
+        assert_eq!(changed_lines(&same, &format!("{same}b\n")), 1);
     }
 
     #[test]

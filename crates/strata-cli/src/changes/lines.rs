@@ -1,6 +1,6 @@
 //! The lines that show changes to people.
 
-use similar::{Algorithm, ChangeTag, capture_diff_slices};
+use similar::{Algorithm, ChangeTag};
 use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 use strata_value::Value;
@@ -10,8 +10,6 @@ use crate::report::one_line;
 
 /// The most changed lines to show of one string, unless `--verbose` is given.
 const MAX_LINES: usize = 10;
-/// Finding the changed lines is quadratic at worst.
-const MAX_COMPARED_LINES: usize = 10_000;
 
 pub(super) struct Line {
     sign: char,
@@ -127,14 +125,18 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
         return vec![Line::detail(&format!("help: {}", one_line(hint)))];
     }
     let Some([old, new]) = texts(edit) else { return Vec::new() };
-    let steps = capture_diff_slices(Algorithm::Myers, &old, &new);
-    let changes = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
-    let mut lines = changes.filter(|change| change.tag() != ChangeTag::Equal).map(|change| {
-        Line::detail(&format!("{} {}", change.tag(), brief.value(&Value::string(change.value()))))
-    });
-    let mut shown: Vec<_> = lines.by_ref().take(brief.at_most(MAX_LINES)).collect();
-    let more = lines.count();
-    shown.extend((more > 0).then(|| Line::detail(&format!("… and {more} more"))));
+    let steps = crate::diff::steps_between(Algorithm::Myers, &old, &new);
+    let all = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
+    let mut changes = all.filter(|change| change.tag() != ChangeTag::Equal);
+    let mut shown = Vec::new();
+    for change in changes.by_ref().take(brief.at_most(MAX_LINES)) {
+        let line = brief.value(&Value::string(change.value()));
+        shown.push(Line::detail(&format!("{} {line}", change.tag())));
+    }
+    let more = changes.count();
+    if more > 0 {
+        shown.push(Line::detail(&format!("… and {more} more")));
+    }
     shown
 }
 
@@ -142,6 +144,6 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
 fn texts(edit: &Edit) -> Option<[Vec<&str>; 2]> {
     let texts = [edit.old.value()?.as_str()?, edit.new.value()?.as_str()?];
     let lines = texts.map(crate::diff::lines);
-    let most = lines.iter().map(Vec::len).max()?;
-    (2..=MAX_COMPARED_LINES).contains(&most).then_some(lines)
+    let has_several = lines.iter().any(|lines| lines.len() > 1);
+    has_several.then_some(lines)
 }
