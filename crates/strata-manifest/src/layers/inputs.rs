@@ -15,6 +15,7 @@ use super::prefix::{NoRemovalLog, Prefix};
 use super::schema::{self, Manifest};
 use super::select::Selection;
 use super::usage::Usage;
+use crate::limits::MAX_READ;
 use crate::{DecryptSops, Failure, Files, Variable, Variables};
 
 /// The capacity of the prefix cache. A value takes about 32 bytes.
@@ -84,8 +85,20 @@ impl<'s> Inputs<'s> {
             is_layer: false,
             secret_elsewhere: &[],
         };
-        let read_vars =
-            vars_file.map(|file| rules.read(file).map_err(Failure::of_configuration)).transpose();
+        let read_vars = vars_file.map(|file| {
+            rules.read(file).map_err(|errors| {
+                // Check again, so that the errors name no member of a secret variable.
+                let secret = match &read_manifest {
+                    Ok(Some((manifest, _))) => encrypted_variables(manifest, &variables, &*files),
+                    Err(_) if manifest.is_some_and(|it| it.text().contains("decrypt")) => None,
+                    _ => Some(Vec::new()),
+                };
+                let secret = secret.unwrap_or_else(|| (0..variables.len()).collect());
+                let hiding = Rules { secret_elsewhere: &secret, ..rules };
+                Failure::of_configuration(hiding.read(file).err().unwrap_or(errors))
+            })
+        });
+        let read_vars = read_vars.transpose();
         let (manifest_read, vars) = both(read_manifest, read_vars)?;
         let vars = vars.unwrap_or_default();
         let (read, usage) = manifest_read.unwrap_or_else(|| {
@@ -181,6 +194,27 @@ fn read_manifest(file: &SourceFile, variables: &Variables) -> Result<(Manifest, 
     let data = data::read(file).map_err(Failure::of_configuration)?;
     let manifest = schema::read(file, &data.map, variables).map_err(Failure::of_configuration)?;
     Ok((manifest, data.usage))
+}
+
+/// Lists the variables that encrypted layers set. `sops` leaves their names in plain text.
+///
+/// Returns `None` if any variable could be secret: a layer depends on the host, or cannot be read.
+#[cold]
+fn encrypted_variables(
+    manifest: &Manifest,
+    variables: &Variables,
+    files: &dyn Files,
+) -> Option<Vec<usize>> {
+    let no_facts = Value::object(Map::default());
+    let mut secret = Vec::new();
+    for layer in manifest.layers.iter().filter(|layer| layer.is_encrypted) {
+        let path = layer.template.path(&no_facts).ok()?;
+        let Some(bytes) = files.read(&path, MAX_READ).ok()? else { continue };
+        let text = strata_codec::decode(&path, bytes.into_vec()).ok()?;
+        let cipher = data::read(&SourceFile::without_place(path.as_str(), text)).ok()?;
+        secret.extend(cipher.map.iter().filter_map(|entry| variables.position(entry.key)));
+    }
+    Some(secret)
 }
 
 fn fixed(variables: &Variables, vars: &Content) -> Vec<Option<Fixed>> {

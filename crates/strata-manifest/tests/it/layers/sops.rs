@@ -39,6 +39,16 @@ fn a_variable_from_an_encrypted_layer_stays_secret() {
 }
 
 #[test]
+fn errors_in_the_vars_file_name_no_member_of_a_secret_variable() {
+    let vars = ("vars.yaml", "db: {host: y, hunter2: 1}\n");
+    for (encrypted, is_shown) in [("db: ENC # {}", false), ("plain: ENC # {}", true)] {
+        let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", encrypted), vars]);
+        let report = site.concise(&site.resolve("{}").expect_err("an unknown member"));
+        assert_eq!(report.contains("hunter2"), is_shown, "{report}");
+    }
+}
+
+#[test]
 fn a_layer_is_decrypted_once_for_all_hosts() {
     let site = Site::new(VARIABLES, &[MANIFEST, A, ("s.yaml", "db: ENC # {}")]);
     let inputs = site.inputs().expect("valid");
