@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_value::{Key, Map, Marks, Value};
+use strata_value::{Key, Map, Value};
 
 /// The desired state of a host, as stored in a bundle.
 #[derive(Clone, Debug, Default)]
@@ -52,17 +52,12 @@ pub struct Resource {
 }
 
 impl Resource {
-    /// Returns the attributes with a user's `password` marked as sensitive.
+    /// Returns the attributes with their [credentials](crate::credentials) marked as sensitive.
     ///
     /// A bundle does not store that mark, because it would change the digest.
     pub fn attributes_to_show(&self) -> Map {
-        if self.ty.as_str() != Some("user") {
-            return self.attributes.clone();
-        }
-        self.attributes.map_values(|_, entry| {
-            let is_secret = entry.key.as_str() == Some("password") && !entry.value.is_null();
-            entry.value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
-        })
+        let resource_type = self.ty.as_str().unwrap_or_default();
+        self.attributes.map_values(|_, entry| crate::credentials::marked(resource_type, entry))
     }
 }
 

@@ -43,6 +43,7 @@ pub mod bundle;
 mod catalog;
 mod compat;
 mod configuration;
+pub mod credentials;
 mod declaration;
 mod evaluate;
 mod expression;

@@ -9,7 +9,7 @@ use crate::properties::{Properties, scalar};
 use crate::secret::Text;
 
 /// The properties that only make sense with `url`.
-pub(super) const REQUEST: [&str; 3] = ["username", "password", "headers"];
+pub(super) const REQUEST: [&str; 3] = strata_manifest::credentials::OF_REQUEST;
 
 /// A `file` with `url`.
 pub(crate) struct DownloadedFile {

@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use strata_manifest::credentials;
+
 use super::Desired;
 use super::claims::{Claims, Declared, Thing};
 use super::package::{PROVIDERS, Provider};
@@ -88,8 +90,8 @@ impl Definition {
             });
         let url = url.unwrap_or_default();
         let options = read_options(p);
-        let is_secret = url.contains(['@', '?'])
-            || options.iter().any(|(name, _)| name.contains("password"))
+        let is_secret = credentials::is_in_repository_url(&url)
+            || options.iter().any(|(name, _)| credentials::is_repository_option(name))
             || p.is_secret("url")
             || DETAILS.iter().any(|name| *name != "key" && p.is_secret(name));
         let definition = Self {

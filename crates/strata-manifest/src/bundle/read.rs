@@ -77,6 +77,19 @@ impl Bundle {
     pub fn catalog_value(&self, reveal: bool) -> Value {
         value(&self.catalog_json(reveal)).expect("an encoded catalog is valid JSON")
     }
+
+    /// Like [`Self::catalog_value`] without `reveal`, but also hides what `mark` marks in the outputs
+    /// and attributes. `mark` must only add marks.
+    pub fn catalog_value_hiding(&self, mark: impl Fn(&Value) -> Value) -> Value {
+        let mut catalog = self.catalog.clone();
+        for output in &mut catalog.outputs {
+            output.value = mark(&output.value);
+        }
+        for resource in &mut catalog.resources {
+            resource.attributes = resource.attributes.map_values(|_, entry| mark(&entry.value));
+        }
+        Self { catalog, digest: self.digest, host: self.host.clone() }.catalog_value(false)
+    }
 }
 
 fn value(document: &str) -> Result<Value, Damage> {

@@ -1,0 +1,53 @@
+//! The properties of resources that hold credentials, whether or not their values are marked.
+//!
+//! Plans, runs and the commands that show bundles all hide them.
+
+use strata_value::{Entry, Marks, Value};
+
+/// The properties that authenticate a download.
+pub const OF_REQUEST: [&str; 3] = ["username", "password", "headers"];
+
+/// Whether a repository's `url` may have a login or a token.
+pub fn is_in_repository_url(url: &str) -> bool {
+    url.contains(['@', '?'])
+}
+
+/// Whether an entry of a repository's `options` is a credential.
+pub fn is_repository_option(name: &str) -> bool {
+    name.contains("password")
+}
+
+/// Returns the value of a resource's attribute, with its credentials marked.
+pub(crate) fn marked(resource_type: &str, attribute: &Entry) -> Value {
+    let name = attribute.key.as_str().unwrap_or_default();
+    let value = &attribute.value;
+    let is_credential = match (resource_type, name) {
+        ("user", "password") => true,
+        ("file" | "archive", "url") => value.as_str().is_some_and(is_in_download_url),
+        ("file" | "archive", _) => OF_REQUEST.contains(&name),
+        ("repository", "url") => value.as_str().is_some_and(is_in_repository_url),
+        // The user's name is one of the other options.
+        ("repository", "options") => {
+            let options = value.as_map().into_iter().flatten();
+            options.filter_map(|option| option.key.as_str()).any(is_repository_option)
+        }
+        _ => false,
+    };
+    if !is_credential || value.is_null() {
+        return value.clone();
+    }
+    match value.as_map() {
+        // The names of headers and options are no secrets.
+        Some(map) => {
+            Value::object(map.map_values(|_, entry| entry.value.clone().marked(Marks::SENSITIVE)))
+        }
+        None => value.clone().marked(Marks::SENSITIVE),
+    }
+}
+
+/// Whether a URL has a query or a login. An `@` in the path, as in npm's `/@scope/`, is neither.
+fn is_in_download_url(url: &str) -> bool {
+    let after_scheme = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let authority = after_scheme.split('/').next().unwrap_or_default();
+    url.contains('?') || authority.contains('@')
+}
