@@ -8,13 +8,14 @@ use strata_files::Changes;
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::diff::{Diff, Gap, Gaps};
+use strata_site::secrets::Publication;
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::hosts::environment_of;
 use crate::repository::{real, revision_error};
 use crate::version::Version;
-use crate::{Workspace, layout};
+use crate::{Settings, Workspace, layout};
 
 const HEAD: &str = "HEAD";
 
@@ -27,6 +28,20 @@ pub struct Comparison {
     pub fleets: [Arc<Fleet>; 2],
     /// The names of the hosts, if two hosts are compared.
     pub pair: Option<[String; 2]>,
+}
+
+impl Comparison {
+    /// Applies the stricter rule for secrets, for output that many people read.
+    pub fn hide_for_publishing(&mut self, settings: &Settings) {
+        if self.diff.groups.is_empty() {
+            return;
+        }
+        let mut publication = Publication::new(settings.secret_names());
+        for fleet in &self.fleets {
+            publication.add_fleet(fleet);
+        }
+        publication.hide(&mut self.diff);
+    }
 }
 
 impl Workspace {

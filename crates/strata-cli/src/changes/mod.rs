@@ -61,6 +61,11 @@ struct Section {
 }
 
 impl FormatOptions {
+    /// Whether values go where many people read them, and so need the stricter rule for secrets.
+    pub(crate) fn publishes_values(self) -> bool {
+        self.format == Format::Markdown && !self.stat
+    }
+
     pub(crate) fn check(self) -> Result<(), Diagnostics> {
         if self.limit.is_some() && self.format != Format::Markdown {
             let error = Diagnostic::error("usage", "`--limit` requires `--format markdown`");

@@ -58,9 +58,15 @@ pub(crate) fn run(
     args.format.check()?;
     let workspace = args.fleet.open(site)?;
     let is_wanted = |key: &str| args.key.is_empty() || args.key.iter().any(|it| it.is_match(key));
-    let compare = || match &args.between[..] {
-        [a, b] => workspace.compare_between([a, b], &is_wanted),
-        _ => workspace.compare_revisions(&args.revisions, args.staged, &is_wanted),
+    let compare = || {
+        let mut comparison = match &args.between[..] {
+            [a, b] => workspace.compare_between([a, b], &is_wanted),
+            _ => workspace.compare_revisions(&args.revisions, args.staged, &is_wanted),
+        }?;
+        if args.format.publishes_values() {
+            comparison.hide_for_publishing(site);
+        }
+        Ok(comparison)
     };
     let comparison = match report.while_asking(workspace, "comparing", compare) {
         // Freeing a large site takes time, and the program is about to end.

@@ -15,7 +15,8 @@
 //!    and a token takes the value into `db::url`. See `copies`.
 //! 3. Whatever its key, a string can be a secret by its [`content`], as a URL with a password is.
 //!
-//! Names such as `password` are only a *guess*. It counts where hiding too much costs little.
+//! Names such as `password` are only a *guess*. It counts where hiding too much costs little, and
+//! in a [`Publication`], where showing too much costs most.
 
 pub mod content;
 mod copies;
@@ -23,6 +24,8 @@ mod excerpts;
 mod guess;
 pub(crate) mod marks;
 mod mask;
+mod names;
+mod published;
 
 use std::borrow::Cow;
 use std::sync::OnceLock;
@@ -37,6 +40,8 @@ use copies::Copies;
 pub(crate) use guess::{is_suspect_file, suggests_secret};
 use marks::{hidden_if, replace_leaves};
 pub use mask::masked;
+pub use names::Names;
+pub use published::Publication;
 
 /// The judge of one site.
 #[derive(Clone, Copy)]

@@ -99,6 +99,11 @@ impl Found {
 # Keys that a rule leaves alone, for example because something outside the site reads them.
 # [lint.allow]
 # unused-key = ["icinga::*"]
+
+# `strata diff --format markdown` hides the values under names such as `password`.
+# [secrets]
+# names = ["*_dsn"]        # hide these too
+# plain = ["csrf_token"]   # show these
 "#
         )
     }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
-use strata_site::lint;
+use strata_site::{lint, secrets};
 
 use crate::input;
 pub use read::rule_named;
@@ -32,6 +32,7 @@ pub struct Settings {
     pub(crate) lint: lint::Settings,
     /// Unknown rules and invalid globs, which stop only `strata lint`.
     lint_errors: Diagnostics,
+    secret_names: secrets::Names,
     pub(crate) file: Option<PathBuf>,
 }
 
@@ -61,6 +62,11 @@ impl Settings {
     /// Fails if the settings of `lint` are invalid. Other commands can do without them.
     pub fn for_lint(self) -> Result<Self, Diagnostics> {
         if self.lint_errors.is_empty() { Ok(self) } else { Err(self.lint_errors) }
+    }
+
+    /// The settings of `[secrets]`, for output that is published.
+    pub fn secret_names(&self) -> &secrets::Names {
+        &self.secret_names
     }
 
     /// The path of the site file, if there is one.

@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use globset::Glob;
+use globset::{Glob, GlobBuilder, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
 use strata_files::path::{PathExt as _, split_list};
 use strata_hiera::Dialect;
 use strata_site::lint::{self, Rule};
+use strata_site::secrets::Names;
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
@@ -69,14 +70,16 @@ struct Reader<'a> {
 impl Reader<'_> {
     fn root(&mut self, root: &Value<'_>) -> Settings {
         let mut site = Settings::default();
+        let mut secret_names = Names::default();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
-                _ => self.unknown_setting(key, &["site", "lint"]),
+                "secrets" => secret_names = self.secrets(value),
+                _ => self.unknown_setting(key, &["site", "lint", "secrets"]),
             }
         }
-        site
+        Settings { secret_names, ..site }
     }
 
     fn site(&mut self, table: &Value<'_>) -> Settings {
@@ -100,6 +103,33 @@ impl Reader<'_> {
             }
         }
         site
+    }
+
+    fn secrets(&mut self, table: &Value<'_>) -> Names {
+        let mut names = Names::default();
+        for (key, value) in self.entries(table) {
+            match &*key.name {
+                "names" => names.secret = self.name_globs(value),
+                "plain" => names.plain = self.name_globs(value),
+                _ => self.unknown_setting(key, &["names", "plain"]),
+            }
+        }
+        names
+    }
+
+    /// An invalid glob stops every command, because skipping it could publish a secret.
+    fn name_globs(&mut self, value: &Value<'_>) -> Vec<GlobMatcher> {
+        let mut globs = Vec::new();
+        for (text, span) in self.strings(value) {
+            match GlobBuilder::new(text).case_insensitive(true).build() {
+                Ok(glob) => globs.push(glob.compile_matcher()),
+                Err(error) => {
+                    let message = format!("invalid glob: {}", error.kind());
+                    self.error(span, &message, "write a name, with `*` for any characters");
+                }
+            }
+        }
+        globs
     }
 
     fn lint(&mut self, table: &Value<'_>) {

@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_manifest::{Catalog, Resource};
 use strata_site::diff::Diff;
 use strata_site::records::list;
+use strata_site::secrets::Publication;
 use strata_value::{Key, Map, Value};
+use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
 
 use super::{Failed, bytes, decode, unreadable};
@@ -27,10 +30,13 @@ pub(super) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     format.check()?;
-    let (sources, sides_named) = (SourceMap::default(), sides.map(input::name));
+    let sources = SourceMap::default();
     let compared = hosts(sides).and_then(|hosts| {
-        let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
-        let diff = Diff::of_maps(&names, |host| maps(&hosts[host as usize].1, &sources))?;
+        let diff = if format.publishes_values() {
+            compare_for_publishing(&hosts, &sources)?
+        } else {
+            compare(&hosts, &sources, |_| {})?
+        };
         Ok((hosts, diff))
     });
     let (hosts, diff) = match compared {
@@ -42,8 +48,37 @@ pub(super) fn run(
     };
     report.list_files(global.verbose, &sources);
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
-    let pair = (!sides[0].is_dir()).then(|| sides_named.each_ref().map(String::as_str));
+    let [old_name, new_name] = sides.map(input::name);
+    let pair = if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
     Changes { diff: &diff, names: &names, pair, notes: Vec::new() }.print(format, global, report)
+}
+
+/// `visit` sees the entries of each bundle.
+fn compare(
+    hosts: &[(String, Paths)],
+    sources: &SourceMap,
+    visit: impl Fn(&Map) + Sync,
+) -> Result<Diff, Failed> {
+    let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
+    Diff::of_maps(&names, |host| {
+        let (_, paths) = &hosts[host as usize];
+        let maps = maps(paths, sources)?;
+        maps.iter().flatten().for_each(&visit);
+        Ok(maps)
+    })
+}
+
+fn compare_for_publishing(hosts: &[(String, Paths)], sources: &SourceMap) -> Result<Diff, Failed> {
+    let settings = Settings::load(Path::new(""), sources).map_err(|errors| {
+        let status = Status::of_errors(&errors, &["io"]);
+        (errors, status)
+    })?;
+    let publication = Mutex::new(Publication::new(settings.secret_names()));
+    let mut diff = compare(hosts, sources, |entries| {
+        publication.lock().unwrap_or_else(PoisonError::into_inner).add_resources(entries);
+    })?;
+    publication.into_inner().unwrap_or_else(PoisonError::into_inner).hide(&mut diff);
+    Ok(diff)
 }
 
 fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use clap::{Subcommand, ValueEnum};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::bundle::Bundle;
+use strata_site::secrets::content;
 
 use crate::changes::FormatOptions;
 use crate::global::Global;
@@ -127,7 +128,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                 Form::Json => Format::Json,
                 Form::Yaml => Format::Yaml,
             };
-            output::print(&bundle.catalog_value(reveal), form, global)?;
+            let catalog = if reveal {
+                bundle.catalog_value(true)
+            } else {
+                bundle.catalog_value_hiding(content::mark)
+            };
+            output::print(&catalog, form, global)?;
         }
         Command::Output { ref name, format, reveal, .. } => {
             match outputs::select(&bundle.catalog().outputs, name.as_deref(), reveal) {

@@ -1,0 +1,104 @@
+//! The names whose values published output hides.
+//!
+//! This guess is stricter than that of `guess`, because a diff without values is of little use. It
+//! reads a name as words. `db_password` and `secretKeyBase` have a word for a secret. So has
+//! `password_min_length`, but its last word says that the value only describes one.
+
+use globset::GlobMatcher;
+
+/// These count anywhere in a name, also at the end of a word such as `rootpassword`.
+const SECRET_WORDS: [&str; 6] =
+    ["password", "passwd", "passphrase", "secret", "credential", "token"];
+
+/// These count at the end of a name, as in `bindpw`.
+const SECRET_ENDINGS: [&str; 6] = ["pass", "pw", "pwd", "psk", "salt", "community"];
+
+/// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
+const HARMLESS_ENDINGS: [&str; 5] =
+    ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
+
+/// Most keys are public, or are no keys in this sense. Those with one of these words before `key` are secrets.
+const KINDS_OF_KEY: &str = "access account admin api app application auth client crypt deploy \
+    encrypt encryption hmac licence license master priv private session shared signing ssl tls";
+
+/// Last words that make a name describe a secret.
+const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \
+    count day dir directory enable enabled endpoint ensure expiration expire expiry file format group \
+    history host interval len length lifetime max method min mode name owner path policy port provider \
+    required retry size timeout ttl type uri url user username version";
+
+/// Namespaces whose keys are all secrets, as in `profile::secrets::db`.
+const SECRET_NAMESPACES: [&str; 3] = ["secrets", "passwords", "credentials"];
+
+/// The site file's changes to the names that [published](super::Publication) output hides.
+///
+/// A glob matches one name, or the names from the root key down to it, joined with dots.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Names {
+    /// More names whose values are hidden.
+    pub secret: Vec<GlobMatcher>,
+    /// Names that are no reason to hide a value. They win over all other names.
+    pub plain: Vec<GlobMatcher>,
+}
+
+impl Names {
+    /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
+    pub(super) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+        let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
+        let matches =
+            |glob: &GlobMatcher| [own_name, name, path].iter().any(|text| glob.is_match(text));
+        if self.plain.iter().any(matches) {
+            return Some(false);
+        }
+        let is_secret = self.secret.iter().any(matches)
+            || namespace.split("::").any(|part| SECRET_NAMESPACES.contains(&part))
+            || names_secret(own_name);
+        is_secret.then_some(true)
+    }
+}
+
+fn names_secret(name: &str) -> bool {
+    let words = words(name);
+    let Some(last) = words.last() else { return false };
+    let joined = words.concat();
+    if is_listed(DESCRIPTIONS, last) || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
+        return false;
+    }
+    if SECRET_ENDINGS.iter().any(|ending| last.ends_with(ending)) {
+        return true;
+    }
+    let mut previous = "";
+    for word in &words {
+        let kind_of_key = if word == "key" { Some(previous) } else { word.strip_suffix("key") };
+        let is_secret_key =
+            kind_of_key.is_some_and(|kind| kind == "secret" || is_listed(KINDS_OF_KEY, kind));
+        if is_secret_key || SECRET_WORDS.iter().any(|secret| word.ends_with(secret)) {
+            return true;
+        }
+        previous = word;
+    }
+    false
+}
+
+fn is_listed(list: &str, word: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
+}
+
+/// Splits a name into singular words in lower case: `apiKeys_2` gives `api` and `key`.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    let mut follows_lower_case = false;
+    for c in name.chars() {
+        if follows_lower_case && c.is_ascii_uppercase() {
+            spaced.push(' ');
+        }
+        spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
+        follows_lower_case = c.is_ascii_lowercase();
+    }
+    spaced.split_whitespace().map(|word| singular(word).to_owned()).collect()
+}
+
+fn singular(word: &str) -> &str {
+    if word.ends_with("ss") { word } else { word.strip_suffix('s').unwrap_or(word) }
+}
