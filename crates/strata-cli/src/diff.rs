@@ -1,8 +1,7 @@
 //! Unified diffs for `--diff`.
 
-mod long;
-
-use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
+use imara_diff::{Algorithm, Diff, InternedInput};
+use similar::{DiffOp, DiffTag, group_diff_ops};
 
 use crate::output::brief::painted;
 
@@ -29,16 +28,39 @@ pub(crate) fn formatted(name: &str, old: &str, new: &str, color: bool) -> String
 
 /// Finds the steps between the [`lines`] of two texts.
 pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
-    steps_between(Algorithm::Patience, &lines(old), &lines(new))
+    steps_between(&lines(old), &lines(new))
 }
 
-/// Finds the steps between two lists of lines. Both algorithms are quadratic, so they get only short lists.
-pub(crate) fn steps_between(algorithm: Algorithm, old: &[&str], new: &[&str]) -> Vec<DiffOp> {
-    if old.len().max(new.len()) <= long::WINDOW {
-        capture_diff_slices(algorithm, old, new)
-    } else {
-        long::steps(old, new)
+/// Finds the steps between two lists of lines. As in git, the search takes nearly linear time, and so
+/// may miss the fewest steps if very many lines change.
+pub(crate) fn steps_between(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
+    let mut input = InternedInput::default();
+    input.update_before(old.iter().copied());
+    input.update_after(new.iter().copied());
+    let mut diff = Diff::compute(Algorithm::Myers, &input);
+    diff.postprocess_no_heuristic(&input);
+
+    let mut steps = Vec::new();
+    let mut old_index = 0;
+    let mut new_index = 0;
+    for hunk in diff.hunks() {
+        let len = hunk.before.start as usize - old_index;
+        if len > 0 {
+            steps.push(DiffOp::Equal { old_index, new_index, len });
+        }
+        steps.push(DiffOp::Replace {
+            old_index: old_index + len,
+            old_len: hunk.before.len(),
+            new_index: new_index + len,
+            new_len: hunk.after.len(),
+        });
+        old_index = hunk.before.end as usize;
+        new_index = hunk.after.end as usize;
     }
+    if old_index < old.len() {
+        steps.push(DiffOp::Equal { old_index, new_index, len: old.len() - old_index });
+    }
+    steps
 }
 
 /// Shows the steps between the [`lines`] of an old and a new text.
@@ -132,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn long_texts_are_compared_in_pieces() {
+    fn long_texts_get_few_changes() {
         let numbered: Vec<_> = (0..1000).map(|number| format!("{number}\n\n")).collect();
         let text = numbered.concat();
         assert_eq!(changed_lines(&text, &numbered[300..].concat()), 600);

@@ -1,6 +1,6 @@
 //! The lines that show changes to people.
 
-use similar::{Algorithm, ChangeTag};
+use similar::ChangeTag;
 use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 use strata_value::Value;
@@ -125,7 +125,7 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
         return vec![Line::detail(&format!("help: {}", one_line(hint)))];
     }
     let Some([old, new]) = texts(edit) else { return Vec::new() };
-    let steps = crate::diff::steps_between(Algorithm::Myers, &old, &new);
+    let steps = crate::diff::steps_between(&old, &new);
     let all = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
     let mut changes = all.filter(|change| change.tag() != ChangeTag::Equal);
     let mut shown = Vec::new();
