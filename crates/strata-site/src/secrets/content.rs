@@ -42,7 +42,7 @@ pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
         }
     }
     for (at, separator) in text.match_indices("://") {
-        if has_password(&text[at + separator.len()..]) {
+        if password_at(&text[at + separator.len()..]).is_some() {
             starts.push(at);
         }
     }
@@ -63,12 +63,18 @@ pub(crate) fn plaintext_blocks(text: &str) -> impl Iterator<Item = usize> {
         .map(|(at, _)| at)
 }
 
+/// Returns the passwords of the URLs in a text.
+pub(super) fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
+    text.split("://").skip(1).filter_map(password_at)
+}
+
 /// Takes the text after `://`. See RFC 3986, section 3.2.1.
-fn has_password(rest: &str) -> bool {
-    let authority =
-        rest.split(|c: char| matches!(c, '/' | '?' | '#' | '"') || c.is_whitespace()).next();
-    let user_info = authority.and_then(|it| it.rsplit_once('@')).map(|(user_info, _)| user_info);
-    user_info.and_then(|it| it.split_once(':')).is_some_and(|(_, password)| !password.is_empty())
+fn password_at(rest: &str) -> Option<&str> {
+    let ends_authority = |c: char| matches!(c, '/' | '?' | '#' | '"') || c.is_whitespace();
+    let authority = rest.split(ends_authority).next()?;
+    let (user_info, _) = authority.rsplit_once('@')?;
+    let (_, password) = user_info.split_once(':')?;
+    if password.is_empty() { None } else { Some(password) }
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@
 use globset::GlobMatcher;
 
 /// These count anywhere in a name, also at the end of a word such as `rootpassword`.
-const SECRET_WORDS: [&str; 6] =
-    ["password", "passwd", "passphrase", "secret", "credential", "token"];
+const SECRET_WORDS: [&str; 7] =
+    ["password", "passwd", "passphrase", "secret", "credential", "token", "authorization"];
 
 /// These count at the end of a name, as in `bindpw`.
 const SECRET_ENDINGS: [&str; 6] = ["pass", "pw", "pwd", "psk", "salt", "community"];
@@ -17,9 +17,9 @@ const SECRET_ENDINGS: [&str; 6] = ["pass", "pw", "pwd", "psk", "salt", "communit
 const HARMLESS_ENDINGS: [&str; 5] =
     ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
 
-/// Most keys are public, or are no keys in this sense. Those with one of these words before `key` are secrets.
-const KINDS_OF_KEY: &str = "access account admin api app application auth client crypt deploy \
-    encrypt encryption hmac licence license master priv private session shared signing ssl tls";
+/// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
+const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg host hot mon partition pgp primary pub \
+    public registry repo routing sort ssh sshpub";
 
 /// Last words that make a name describe a secret.
 const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \
@@ -51,10 +51,23 @@ impl Names {
         if self.plain.iter().any(matches) {
             return Some(false);
         }
+        // The class completes a name that says little, as in `munge::key` and `root_password::hash`.
+        let class = namespace.rsplit("::").next().unwrap_or_default();
+        let is_vague = matches!(own_name, "key" | "hash" | "value" | "content");
         let is_secret = self.secret.iter().any(matches)
             || namespace.split("::").any(|part| SECRET_NAMESPACES.contains(&part))
-            || names_secret(own_name);
-        is_secret.then_some(true)
+            || names_secret(own_name)
+            || is_vague && names_secret(&format!("{class}_{own_name}"));
+        if is_secret { Some(true) } else { None }
+    }
+
+    /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid` or `--token=tulip`.
+    pub(super) fn is_assigned_in(&self, text: &str) -> bool {
+        let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
+        text.match_indices('=').any(|(at, _)| {
+            let name = text[..at].trim_end().rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
+            self.verdict(name, name) == Some(true)
+        })
     }
 }
 
@@ -62,7 +75,9 @@ fn names_secret(name: &str) -> bool {
     let words = words(name);
     let Some(last) = words.last() else { return false };
     let joined = words.concat();
-    if is_listed(DESCRIPTIONS, last) || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
+    // In `passwords_by_user`, the last word describes only the names inside.
+    let describes = is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
+    if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
         return false;
     }
     if SECRET_ENDINGS.iter().any(|ending| last.ends_with(ending)) {
@@ -72,7 +87,7 @@ fn names_secret(name: &str) -> bool {
     for word in &words {
         let kind_of_key = if word == "key" { Some(previous) } else { word.strip_suffix("key") };
         let is_secret_key =
-            kind_of_key.is_some_and(|kind| kind == "secret" || is_listed(KINDS_OF_KEY, kind));
+            kind_of_key.is_some_and(|kind| !kind.is_empty() && !is_listed(HARMLESS_KEYS, kind));
         if is_secret_key || SECRET_WORDS.iter().any(|secret| word.ends_with(secret)) {
             return true;
         }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 use aho_corasick::AhoCorasick;
 use hashbrown::HashSet;
 use strata_hiera::index::Outcome;
-use strata_value::{Kind, Map, Value};
+use strata_value::{Entry, Key, Kind, Map, Value};
 
 use super::marks::{hidden_if, redacted};
 use super::{Names, content};
@@ -59,7 +59,9 @@ struct Place {
 /// Finds the hidden texts in other texts.
 struct TextSearch<'t> {
     texts: &'t HashSet<String>,
-    /// `None` if there are too many texts to search for. Then every text counts as hidden.
+    /// Those of them that also count inside other texts.
+    searched: Vec<&'t str>,
+    /// Finds the `searched` ones. `None` if there are too many texts to search for. Then every text counts as hidden.
     parts: Option<AhoCorasick>,
 }
 
@@ -148,10 +150,13 @@ impl<'n> Publication<'n> {
     fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
         if !value.marks().is_empty() {
             let (plain, _) = value.unmark_deep();
-            texts.extend(plain.leaves().filter_map(|(_, leaf)| text_of(leaf)));
+            for text in plain.leaves().filter_map(|(_, leaf)| text_of(leaf)) {
+                texts.extend(content::url_passwords(&text).map(str::to_owned));
+                texts.push(text);
+            }
         } else if let Some(map) = value.as_map() {
             for entry in map {
-                self.collect(&self.below(place, &entry.key.to_string()), &entry.value, texts);
+                self.collect(&self.of_entry(place, map, entry), &entry.value, texts);
             }
         } else if let Some(list) = value.as_seq() {
             for member in list {
@@ -206,8 +211,7 @@ impl<'n> Publication<'n> {
                 return placeholder(value);
             }
             return Value::map(map.map_values(|_, entry| {
-                let place = self.below(place, &entry.key.to_string());
-                self.hidden_value(&place, &entry.value, search)
+                self.hidden_value(&self.of_entry(place, map, entry), &entry.value, search)
             }));
         }
         if let Some(list) = value.as_seq() {
@@ -218,7 +222,8 @@ impl<'n> Publication<'n> {
         if value.is_null() || value.as_bool().is_some() {
             return value.clone();
         }
-        if place.is_secret || text_of(value).is_some_and(|text| search.finds(&text)) {
+        let has_secret = |text: String| search.finds(&text) || self.names.is_assigned_in(&text);
+        if place.is_secret || text_of(value).is_some_and(has_secret) {
             return placeholder(value);
         }
         value.clone()
@@ -241,6 +246,17 @@ impl<'n> Publication<'n> {
         Place { path, is_secret, has_secret_content: false }
     }
 
+    /// In `{name: DB_PASSWORD, value: orchid}`, the value goes by the name beside it.
+    fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
+        let mut place = self.below(above, &entry.key.to_string());
+        if entry.key.as_str() == Some("value")
+            && let Some(name) = map.get(Key::new("name")).and_then(Value::as_str)
+        {
+            place.is_secret |= self.below(above, name).is_secret;
+        }
+        place
+    }
+
     fn place_of(&self, edit: &Edit) -> Place {
         let mut place = self.root(&edit.key);
         for step in steps_of(edit) {
@@ -256,14 +272,26 @@ impl<'n> Publication<'n> {
 impl<'t> TextSearch<'t> {
     fn new(texts: &'t HashSet<String>) -> Self {
         // A text that has ciphertext or a private key in it is already hidden for its content.
-        let is_searched =
-            |text: &&String| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
-        Self { texts, parts: AhoCorasick::new(texts.iter().filter(is_searched)).ok() }
+        let is_searched = |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
+        let searched: Vec<_> = texts.iter().map(String::as_str).filter(is_searched).collect();
+        Self { texts, parts: AhoCorasick::new(&searched).ok(), searched }
     }
 
     fn finds(&self, text: &str) -> bool {
         self.texts.contains(text.trim())
             || self.parts.as_ref().is_none_or(|parts| parts.is_match(text))
+            || self.finds_beside_token(text)
+    }
+
+    /// A diff writes a host's own strings as tokens, also inside a secret. For the secret `web1-orchid`, a
+    /// command reads `dump -p %{trusted.hostname}-orchid`. So the text beside a token must be part of none.
+    fn finds_beside_token(&self, text: &str) -> bool {
+        text.match_indices("%{").any(|(start, _)| {
+            let end = text[start..].find('}').map_or(text.len(), |at| start + at + 1);
+            let before = start.checked_sub(MIN_CONTAINED_BYTES).and_then(|at| text.get(at..start));
+            let after = text.get(end..end + MIN_CONTAINED_BYTES);
+            before.into_iter().chain(after).any(|edge| self.searched.iter().any(|it| it.contains(edge)))
+        })
     }
 }
 

@@ -14,6 +14,7 @@ use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 use super::{Observed, Problem};
 use crate::hosts::{Column, Columns, by_columns};
 use crate::question::FleetQuestion;
+use crate::secrets::content;
 use crate::secrets::marks::{redacted, replace_leaves};
 use crate::select::{Condition, OPTIONAL_FACTS, variables};
 use crate::{Fleet, HostId, Location, State, parallel};
@@ -184,7 +185,8 @@ impl Evaluation<'_> {
         // A condition on a secret may quote it, even in a branch that did not run.
         let reads_secret = lookups.iter().any(|it| it.is_secret || it.state.has_secret())
             || self.questions.iter().any(|it| it.is_secret() || it.state(self.host).has_secret());
-        let text = if reads_secret { None } else { Some(self.expression.text.clone()) };
+        let is_hidden = reads_secret || content::is_secret(&self.expression.text);
+        let text = if is_hidden { None } else { Some(self.expression.text.clone()) };
 
         let error = result.err().map(|mut error| {
             // Without a lookup, the likely cause is a fact that the host lacks.

@@ -10,6 +10,7 @@ use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict};
 use crate::hosts::by_columns;
 use crate::question::FleetQuestion;
+use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
 use crate::{Fleet, HostId, Location, State, parallel};
 
@@ -116,7 +117,7 @@ fn check_value(
     // The value that is expected of a secret is one too.
     let is_secret = question.is_secret() || state.has_secret();
     let expected = match expected {
-        Some(value) => State::Value(redacted(&hidden_if(is_secret, value))),
+        Some(value) => State::Value(redacted(&hidden_if(is_secret, &content::mark(value)))),
         None => State::Missing,
     };
     let locations = question.locations(host, &state);
