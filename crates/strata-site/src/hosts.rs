@@ -76,18 +76,23 @@ enum Reading {
     Unknown,
     /// With the length and the kind of the longest prefix that is defined, which decide the error.
     Undefined(Option<(usize, &'static str)>),
+    /// A value that may act differently from an equal one, so that the host shares it with no other.
     Unshared(HostId),
 }
 
 impl Hosts {
     pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: &LazyCode, assume: Assume) -> Self {
+        let code = match assume {
+            Assume::Complete => None,
+            Assume::OnlyProven => Some(code),
+        };
         let host = |facts: &Facts| Host {
             name: facts.name.clone(),
             scope: Some(tree.scope(facts)),
             has_certificate: facts.trusted.is_some()
                 || facts.values.get("trusted".into()).is_some(),
             has_environment: facts.environment.is_some() || tree.environment().is_some(),
-            code: (assume == Assume::OnlyProven).then(|| code.clone()),
+            code: code.cloned(),
         };
         let hosts = if facts.is_empty() {
             vec![Host { scope: None, ..host(&Facts::default()) }]
@@ -118,12 +123,11 @@ impl Hosts {
     /// Whether a variable is undefined for all, so that code or a classifier may set it. For a fact, its
     /// whole top-level name must be missing, as it is from an export of only some facts.
     pub(crate) fn may_get_later(&self, variable: &str) -> bool {
-        match variable.trim_start_matches("::").strip_prefix("facts.") {
-            Some(path) => {
-                self.all_lack(&format!("facts.{}", path.split('.').next().unwrap_or(path)))
-            }
-            None => self.all_lack(variable),
-        }
+        let Some(path) = variable.trim_start_matches("::").strip_prefix("facts.") else {
+            return self.all_lack(variable);
+        };
+        let top_level = path.split('.').next().unwrap_or(path);
+        self.all_lack(&format!("facts.{top_level}"))
     }
 
     /// Splits hosts into groups that agree on some variables.
@@ -136,10 +140,21 @@ impl Hosts {
     }
 
     /// Splits all hosts into groups that each of the sets contains wholly or not at all.
+    ///
+    /// All hosts start in one group. Each set moves its members out of their groups, into one new group
+    /// for each old one. So the work is the size of the sets, however many groups there are:
+    ///
+    /// ```text
+    /// host           a  b  c  d
+    /// at first       0  0  0  0
+    /// after {a, b}   1  1  0  0
+    /// after {b, c}   1  2  3  0
+    /// ```
     pub(crate) fn by_sets<'a>(
         &self,
         sets: impl Iterator<Item = &'a [HostId]>,
     ) -> Vec<Arc<[HostId]>> {
+        // A set of all hosts splits nothing.
         let mut sets = sets.filter(|set| set.len() < self.all.len()).peekable();
         if sets.peek().is_none() {
             return vec![Arc::clone(&self.all)];
@@ -151,6 +166,7 @@ impl Hosts {
             let first_new = split_off.len() as u32;
             for host in set {
                 let old = groups[*host as usize] as usize;
+                // Is this the set's first member in that group?
                 if split_off[old] < first_new {
                     split_off[old] = split_off.len() as u32;
                     split_off.push(0);
@@ -179,17 +195,22 @@ impl Hosts {
     /// Reads variables ahead of their use, for a few hosts at a time, while their facts are in the cache.
     pub(crate) fn prefetch(&self, variables: &[&str]) {
         const HOSTS_AT_ONCE: usize = 64;
+        // For each variable, the number of each reading. All batches must agree on them.
         let numbers: Vec<_> = variables.iter().map(|_| Mutex::new(HashMap::new())).collect();
-        let parts = parallel::map(&self.all.chunks(HOSTS_AT_ONCE).collect::<Vec<_>>(), |hosts| {
-            let part = |(name, numbers): (&&str, &Mutex<_>)| {
+        let batches: Vec<_> = self.all.chunks(HOSTS_AT_ONCE).collect();
+        let numbered_batches = parallel::map(&batches, |hosts| {
+            let mut columns = Vec::new();
+            for (name, numbers) in variables.iter().zip(&numbers) {
+                // Reading is the slow part, so it happens outside the lock.
                 let readings: Vec<_> =
                     hosts.iter().map(|id| self[*id].reading(name, *id)).collect();
-                numbered_in(&mut numbers.lock().unwrap_or_else(PoisonError::into_inner), readings)
-            };
-            variables.iter().zip(&numbers).map(part).collect::<Vec<_>>()
+                let mut numbers = numbers.lock().unwrap_or_else(PoisonError::into_inner);
+                columns.push(numbered_in(&mut numbers, readings));
+            }
+            columns
         });
         for (at, name) in variables.iter().enumerate() {
-            self.columns.get(name, || parts.iter().flat_map(|part| &part[at]));
+            self.columns.get(name, || numbered_batches.iter().flat_map(|batch| &batch[at]));
         }
     }
 
@@ -207,6 +228,7 @@ impl Columns {
     ) -> Column {
         let mut columns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let cell = Arc::clone(columns.entry_ref(name).or_default());
+        // Other columns must not wait while this one is filled.
         drop(columns);
         Arc::clone(cell.get_or_init(|| numbered(values()).into()))
     }
@@ -221,6 +243,7 @@ impl Index<HostId> for Hosts {
 }
 
 impl Host {
+    /// Whether the variable is undefined for sure.
     pub(crate) fn lacks(&self, variable: &str) -> bool {
         self.knows(variable) && self.lookup(variable).is_none()
     }
@@ -232,10 +255,17 @@ impl Host {
 
     /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
     pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
-        let prefix =
-            |host: &Self| host.defined_prefix(reference).map(|(at, it)| (at, it.kind_name()));
         let value = self.lookup(reference);
-        value == other.lookup(reference) && (value.is_some() || prefix(self) == prefix(other))
+        if value != other.lookup(reference) {
+            return false;
+        }
+        value.is_some() || self.dead_end(reference) == other.dead_end(reference)
+    }
+
+    /// Returns the length and the kind of the defined prefix of an undefined variable.
+    fn dead_end(&self, reference: &str) -> Option<(usize, &'static str)> {
+        let (length, value) = self.defined_prefix(reference)?;
+        Some((length, value.kind_name()))
     }
 
     fn reading(&self, reference: &str, id: HostId) -> Reading {
@@ -251,9 +281,7 @@ impl Host {
         match self.lookup(reference) {
             Some(value) if is_plain(&value) => Reading::Value(value),
             Some(_) => Reading::Unshared(id),
-            None => Reading::Undefined(
-                self.defined_prefix(reference).map(|(at, value)| (at, value.kind_name())),
-            ),
+            None => Reading::Undefined(self.dead_end(reference)),
         }
     }
 }
@@ -265,10 +293,14 @@ impl Scope for Host {
 
     fn knows(&self, reference: &str) -> bool {
         let Some(code) = &self.code else { return true };
+        if self.scope.is_none() {
+            return false;
+        }
         let mut segments = reference.split('.');
-        let (written, next) = (segments.next().unwrap_or_default(), segments.next());
+        let written = segments.next().unwrap_or_default();
+        let next = segments.next();
+        // Whether Puppet may set the variable, although the facts lack it.
         let may_come_later = match (written.trim_start_matches("::"), next) {
-            _ if self.scope.is_none() => return false,
             ("environment", _) | ("server_facts", Some("environment")) => {
                 return self.has_environment;
             }
@@ -289,6 +321,8 @@ impl Scope for Host {
 }
 
 /// Splits hosts into groups that agree on all columns.
+///
+/// Each column refines the groups so far: groups `0 0 1 1` and a column `7 8 7 7` give `0 1 2 2`.
 pub(crate) fn by_columns(
     hosts: &[HostId],
     columns: impl IntoIterator<Item = Column>,
@@ -321,10 +355,11 @@ fn numbered_in<T: Hash + Eq>(
 fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
     let mut gathered = vec![Vec::new(); groups.iter().max().map_or(0, |last| *last as usize + 1)];
     let mut rest = hosts;
+    // Neighbors are often in the same group, so they are copied together.
     for run in groups.chunk_by(PartialEq::eq) {
-        let members;
-        (members, rest) = rest.split_at(run.len());
+        let (members, after) = rest.split_at(run.len());
         gathered[run[0] as usize].extend_from_slice(members);
+        rest = after;
     }
     gathered.retain(|hosts| !hosts.is_empty());
     gathered.sort_unstable_by_key(|hosts| hosts[0]);

@@ -1,4 +1,7 @@
 //! The index from root keys to the calls that may read them.
+//!
+//! `lookup('users.alice')` reads the root key `users` exactly. `lookup("web::${name}::port")` becomes a
+//! [`Wildcard`] of the pieces `web::` and `::port`, and is only tried for the keys of the module `web`.
 
 use std::collections::BTreeMap;
 
@@ -47,6 +50,7 @@ impl Calls {
         calls
     }
 
+    /// Lists the calls that read a root key, or may do so.
     pub(crate) fn of<'c>(&'c self, key: &str) -> impl Iterator<Item = (&'c Lookup, Precision)> {
         let exact = self.exact.get(key).map(|calls| (calls, Precision::Exact));
         let modules = key.split_once("::").map(|(module, _)| module).into_iter().chain([""]);
@@ -80,7 +84,8 @@ fn is_counted_elsewhere(file: &CodeFile, call: &Lookup) -> bool {
 
 impl Wildcard {
     pub(crate) fn new(pattern: &Pattern) -> Self {
-        let (mut pieces, mut piece) = (Vec::new(), String::new());
+        let mut pieces = Vec::new();
+        let mut piece = String::new();
         for part in pattern.parts() {
             match part {
                 Part::Literal(text) => piece.push_str(text),
@@ -93,10 +98,14 @@ impl Wildcard {
 
     pub(crate) fn matches(&self, text: &str) -> bool {
         let [first, middle @ .., last] = &self.0[..] else { return self.0[0] == text };
-        let inner = text.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
-        let skip =
-            |inner| middle.iter().try_fold(inner, |rest, it| Some(str::split_once(rest, it)?.1));
-        inner.and_then(skip).is_some()
+        let Some(after_first) = text.strip_prefix(first) else { return false };
+        let Some(mut rest) = after_first.strip_suffix(last) else { return false };
+        // The earliest match of each piece leaves the most room for the next.
+        for piece in middle {
+            let Some((_, after)) = rest.split_once(piece) else { return false };
+            rest = after;
+        }
+        true
     }
 
     /// The first segment, if it is literal.

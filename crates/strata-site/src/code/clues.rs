@@ -32,6 +32,7 @@ impl Unparsed {
         let text = source.text();
         let mut clues = Self { words: words(text).map(str::to_owned).collect(), ..Self::default() };
         for call in CALL.captures_iter(text) {
+            // A key that is a variable is treated like the string `"$key"`.
             let pieces = INTERPOLATION.split(call.get(1).map_or("$key", |key| key.as_str()));
             let parts = pieces.flat_map(|piece| [Part::Computed, Part::Literal(piece.into())]);
             let key = Wildcard::new(&parts.skip(1).collect()).root();
@@ -54,14 +55,21 @@ impl Unparsed {
 
 /// Lists the variables that a Ruby function may set, as with `scope['role'] = name`.
 pub(super) fn ruby_variables(text: &str) -> Vec<String> {
-    let sets = |line: &&str| {
-        let after = line.split_once("scope[").and_then(|(_, rest)| rest.split_once(']'));
-        let after = after.map_or("", |(_, after)| after.trim_start_matches([' ', '\t', '|']));
-        line.contains("setvar") || after.starts_with('=') && !after[1..].starts_with(['=', '~'])
-    };
-    let strings =
-        text.lines().filter(sets).flat_map(|line| line.split(['\'', '"']).skip(1).step_by(2));
-    strings.flat_map(words).map(str::to_owned).collect()
+    let mut names = Vec::new();
+    for line in text.lines().filter(|line| line.contains("setvar") || assigns_to_scope(line)) {
+        // Every second piece is between quotes.
+        let strings = line.split(['\'', '"']).skip(1).step_by(2);
+        names.extend(strings.flat_map(words).map(str::to_owned));
+    }
+    names
+}
+
+/// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
+fn assigns_to_scope(line: &str) -> bool {
+    let Some((_, rest)) = line.split_once("scope[") else { return false };
+    let Some((_, after)) = rest.split_once(']') else { return false };
+    let value = after.trim_start_matches([' ', '\t', '|']).strip_prefix('=');
+    value.is_some_and(|value| !value.starts_with(['=', '~']))
 }
 
 /// Lists anything that could be a quoted string without spaces.
@@ -76,6 +84,7 @@ pub(super) fn loaded_files(text: &str) -> Vec<String> {
         return Vec::new();
     }
     let ends = strings(text).filter_map(|path| {
+        // Keep the file's name and its directory, as far as they follow the last interpolation.
         let end = path.rsplit('}').next()?;
         let (start, _) = end.rmatch_indices('/').take(2).last()?;
         Some(end[start..].to_owned())

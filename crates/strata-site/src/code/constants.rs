@@ -1,4 +1,13 @@
 //! Fills in the variables of keys and class names where one manifest determines them.
+//!
+//! ```puppet
+//! $prefix = "${module_name}::tls"     # in the module `web`
+//! $role = lookup('role')
+//! lookup("${prefix}::key")            # becomes the literal key `web::tls::key`
+//! include "role::${role}"             # becomes `role::`, and the value of the key `role`
+//! ```
+//!
+//! Assignments are applied in the order of the text. One in conditional code makes its variable unknown.
 
 use hashbrown::HashMap;
 use strata_diagnostics::{SourceFile, Span};
@@ -29,15 +38,18 @@ pub(super) fn fill_in(found: &mut Signatures, source: &SourceFile, module: Optio
         found.lookups.iter().filter_map(|it| plain_call(source, it)).collect();
     let mut constants = Constants::built_in(found, module);
     for Assignment { name, span, context, value, .. } in &found.assignments {
-        let value = match calls.get(&span.end) {
-            _ if context.conditional => Part::Computed.into(),
-            Some(call) => call.clone().into(),
-            None => constants.apply(value, context.owner, *span),
+        let value = if context.conditional {
+            Part::Computed.into()
+        } else if let Some(call) = calls.get(&span.end) {
+            call.clone().into()
+        } else {
+            constants.apply(value, context.owner, *span)
         };
         constants.0.insert((context.owner, name.clone()), (span.end, value));
     }
     for declaration in &mut found.declarations {
         let Span { start, end } = declaration.span;
+        // As in `include "role::${lookup('role')}"`.
         if let [prefix @ Part::Literal(_), Part::Computed] = declaration.class.parts()
             && let Some(call) = (start..end).take(MAX_BYTES).find_map(|at| calls.get(&at))
         {
@@ -76,21 +88,34 @@ impl Constants {
         all
     }
 
+    /// Replaces the variables of a pattern that is written at `at`.
     fn apply(&self, pattern: &Pattern, owner: Owner, at: Span) -> Pattern {
-        let parts = pattern.parts().iter().flat_map(|part| {
-            let Part::Variable(path) = part else { return vec![part.clone()] };
+        let mut parts = Vec::new();
+        for part in pattern.parts() {
+            let Part::Variable(path) = part else {
+                parts.push(part.clone());
+                continue;
+            };
             let name = path.split('.').next().unwrap_or(path);
-            let of = |owner| self.0.get(&(owner, name.to_owned()));
-            let outer = || of(Owner::Top).filter(|_| matches!(owner, Owner::Node(_)));
-            match of(owner).or_else(outer) {
+            match self.get(owner, name) {
                 Some((from, value)) if *from <= at.start && name == path && is_short(value) => {
-                    value.parts().to_vec()
+                    parts.extend_from_slice(value.parts());
                 }
-                Some(_) => vec![Part::Computed],
-                None => vec![part.clone()],
+                Some(_) => parts.push(Part::Computed),
+                // The manifest does not set it, so it may be a fact.
+                None => parts.push(part.clone()),
             }
-        });
-        parts.collect()
+        }
+        parts.into_iter().collect()
+    }
+
+    fn get(&self, owner: Owner, name: &str) -> Option<&(u32, Pattern)> {
+        let own = self.0.get(&(owner, name.to_owned()));
+        // A node definition also sees the top scope of its file.
+        if own.is_none() && matches!(owner, Owner::Node(_)) {
+            return self.0.get(&(Owner::Top, name.to_owned()));
+        }
+        own
     }
 }
 
@@ -105,14 +130,22 @@ fn is_short(value: &Pattern) -> bool {
 /// Recognizes `$name = lookup('key')` and `${lookup('key')}`, if nothing is done to the result.
 /// Returns the address after `$name` or of `${`, and the part that stands for the result.
 fn plain_call(source: &SourceFile, call: &Lookup) -> Option<(u32, Part)> {
-    let key = call.key.as_literal().filter(|_| matches!(&*call.function, "lookup" | "hiera"))?;
+    if !matches!(&*call.function, "lookup" | "hiera") {
+        return None;
+    }
+    let key = call.key.as_literal()?;
     let (before, rest) =
         source.text().split_at_checked((call.span.start - source.base()) as usize)?;
     let arguments =
         rest.strip_prefix(&call.function)?.strip_prefix('(')?.strip_prefix(['\'', '"'])?;
+    // A nested call among the arguments ends the attempt.
     let after = arguments[arguments.find(['(', ')'])?..].strip_prefix(')')?.trim_start();
     let before = before.strip_suffix("${").or_else(|| before.trim_end().strip_suffix('='))?;
+    // Anything else, such as `.downcase` or `[0]`, changes the result.
     let ends = after.starts_with(|c: char| c.is_alphabetic() || matches!(c, '$' | '}' | '#' | ';'));
+    if !ends {
+        return None;
+    }
     let address = source.base() + before.trim_end().len() as u32;
-    ends.then(|| (address, Part::Variable(format!("{LOOKUP}{key}"))))
+    Some((address, Part::Variable(format!("{LOOKUP}{key}"))))
 }

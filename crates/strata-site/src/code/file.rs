@@ -43,6 +43,7 @@ impl CodeFile {
     fn parse(&mut self, tree: &Tree, bytes: &[u8]) {
         let path = &self.place.path;
         let Some(language) = self.place.language else {
+            // Such a file cannot be parsed, but its words tell which keys it may read.
             let text = lossy(bytes);
             let is_code = self.place.directory == "plans" || text.contains("<%");
             if is_code && (text.contains("lookup") || text.contains("hiera")) {
@@ -52,6 +53,7 @@ impl CodeFile {
         };
         let source = match strata_codec::as_text(path, bytes) {
             Ok(text) => register(tree, path, text),
+            // Ruby accepts other encodings.
             Err(_) if matches!(language, Language::Erb | Language::Ruby) => {
                 register(tree, path, &lossy(bytes))
             }
@@ -69,10 +71,12 @@ impl CodeFile {
         self.source = Some(source);
     }
 
+    /// Records errors, and keeps the clues in the text instead of its signatures.
     fn fail(&mut self, source: &SourceFile, errors: Diagnostics) {
         self.errors = located(errors, source).collect();
         let mut unparsed = Unparsed::new(source);
         unparsed.words.extend(self.place.name.clone());
+        // A file that cannot be read has no text, and could do anything.
         if source.text().is_empty() {
             unparsed.reads_any = Some(source.span(0..0));
         }

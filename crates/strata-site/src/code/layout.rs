@@ -71,11 +71,12 @@ impl Layout {
         }
         let overlooked = finder.overlooked(&root, &modules);
         let mut layout = finder.layout;
-        for part in parallel::map(&[&modules[..], &overlooked].concat(), |module| {
+        let of_modules = parallel::map(&[&modules[..], &overlooked].concat(), |module| {
             let mut finder = Finder::new(tree.files());
             finder.walk_all(module, &DIRECTORIES);
             finder.layout
-        }) {
+        });
+        for part in of_modules {
             layout.places.extend(part.places);
             layout.errors.extend(part.errors);
         }
@@ -93,10 +94,12 @@ impl Place {
         self.name.as_deref()?.split("::").next()
     }
 
+    /// Returns the directory and the name of the definition that Puppet loads from this file.
     pub(super) fn home(&self) -> Option<(&str, &str)> {
         Some((self.directory, self.name.as_deref()?))
     }
 
+    /// A module can only define names in its own namespace.
     pub(super) fn may_define(&self, name: &str) -> bool {
         self.name.is_none() || self.module() == name.split("::").next()
     }
@@ -146,7 +149,9 @@ impl<'a> Finder<'a> {
                 let place =
                     Place { path, name: Some(name.clone()), is_external, ..Place::default() };
                 // A Git submodule is an empty directory until it is checked out.
-                found.entry(name).or_insert((!entries.is_empty()).then_some(place));
+                let installed = if entries.is_empty() { None } else { Some(place) };
+                // The first directory of the module path wins.
+                found.entry(name).or_insert(installed);
             }
         }
         self.layout.modules.expect(listed.iter().chain(found.keys()));
@@ -160,11 +165,10 @@ impl<'a> Finder<'a> {
             let path = join(base, name);
             let is_new =
                 is_module_name(name) && installed.iter().all(|it| it.module() != Some(name));
-            (is_new && files.exists(&join(&path, "manifests"))).then(|| Place {
-                path,
-                name: Some(name.to_owned()),
-                ..Place::default()
-            })
+            if !is_new || !files.exists(&join(&path, "manifests")) {
+                return None;
+            }
+            Some(Place { path, name: Some(name.to_owned()), ..Place::default() })
         };
         let has_roles = |base: &String| {
             ["profile", "profiles", "role"].iter().any(|it| find(base, it).is_some())
@@ -194,10 +198,12 @@ impl<'a> Finder<'a> {
         let path = join(root, manifest.unwrap_or("manifests"));
         let main = Place { path, directory: "manifests", ..Place::default() };
         if !self.files.exists(&main.path) {
-            self.layout.errors.extend(manifest.map(|path| {
-                Diagnostic::error("io", format!("cannot find the main manifest `{path}`"))
-                    .hint("check `manifest` in environment.conf")
-            }));
+            // Only the default one may be missing.
+            if let Some(path) = manifest {
+                let error =
+                    Diagnostic::error("io", format!("cannot find the main manifest `{path}`"));
+                self.layout.errors.push(error.hint("check `manifest` in environment.conf"));
+            }
         } else if self.list(&main.path).is_some() {
             self.walk(main);
         } else {
@@ -262,7 +268,13 @@ impl<'a> Finder<'a> {
     }
 
     fn record<T>(&mut self, result: Result<Option<T>, FileError>) -> Option<T> {
-        result.map_err(|failure| self.layout.errors.extend(io_error(failure))).ok()?
+        match result {
+            Ok(found) => found,
+            Err(failure) => {
+                self.layout.errors.extend(io_error(failure));
+                None
+            }
+        }
     }
 }
 
@@ -280,7 +292,8 @@ pub(crate) fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
 
 /// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.
 pub(super) fn tidy(path: impl AsRef<Path>) -> PathBuf {
-    Some(join(".", path)).filter(|path| path != ".").unwrap_or_default().into()
+    let path = join(".", path);
+    if path == "." { PathBuf::new() } else { path.into() }
 }
 
 pub(super) fn join(directory: &str, name: impl AsRef<Path>) -> String {

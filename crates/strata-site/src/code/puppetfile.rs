@@ -22,7 +22,7 @@ impl Statement {
     /// The module that a `mod` statement names literally.
     pub(super) fn module(&self) -> Option<String> {
         let (title, _) = self.text.strip_prefix("mod'")?.split_once('\'')?;
-        (!title.contains("#{")).then(|| without_author(title))
+        if title.contains("#{") { None } else { Some(without_author(title)) }
     }
 
     /// Whether the module is part of the repository.
@@ -37,12 +37,17 @@ impl Statement {
     }
 }
 
+/// Splits the text into statements, in a form that ignores their layout.
+///
+/// `mod("puppetlabs/ntp",` and a next line `'9.0.0')` become `mod'puppetlabs/ntp','9.0.0'`.
 pub(super) fn statements(text: &str) -> Vec<Statement> {
     let mut all: Vec<Statement> = Vec::new();
     for (at, line) in text.replace("\r\n", "\n").split(['\n', '\r']).enumerate() {
         let text = without_comment(line).replace([' ', '\t', '(', ')'], "").replace('"', "'");
+        if text.is_empty() {
+            continue;
+        }
         match all.last_mut() {
-            _ if text.is_empty() => {}
             Some(open) if open.text.ends_with([',', '\\', '>']) && !text.starts_with("mod'") => {
                 open.text += &text;
             }

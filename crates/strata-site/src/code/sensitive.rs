@@ -25,20 +25,25 @@ impl Code {
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
         let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files));
-        let parameter = key.rsplit_once("::").map(|(class, name)| (class.to_lowercase(), name));
-        let has_type = parameter.as_ref().is_some_and(|(class, name)| {
-            let ty = self.parameter(&format!("{class}::{name}")).and_then(|it| it.ty.as_ref());
-            ty.is_some_and(|ty| self.aliases.is_sensitive(&ty.text))
-        });
+        if wrapped.keys.contains(key) || wrapped.computed.iter().any(|it| it.matches(key)) {
+            return true;
+        }
         let mut broken = self.unparsed().filter(|file| file.words.contains("Sensitive"));
-        has_type
-            || wrapped.keys.contains(key)
-            || wrapped.computed.iter().any(|pattern| pattern.matches(key))
-            || broken.any(|file| {
-                let names = |word: &str| file.words.contains(word);
-                names(key)
-                    || parameter.as_ref().is_some_and(|(class, name)| names(class) && names(name))
-            })
+        let Some((class, name)) = key.rsplit_once("::") else {
+            return broken.any(|file| file.words.contains(key));
+        };
+        let class = class.to_lowercase();
+        if let Some(parameter) = self.parameter(&format!("{class}::{name}"))
+            && let Some(ty) = &parameter.ty
+            && self.aliases.is_sensitive(&ty.text)
+        {
+            return true;
+        }
+        // A broken file may look up the key, or define its class and parameter.
+        broken.any(|file| {
+            let has = |word: &str| file.words.contains(word);
+            has(key) || (has(&class) && has(name))
+        })
     }
 }
 
@@ -48,21 +53,20 @@ impl Wrapped {
         for file in files {
             let Some(source) = &file.source else { continue };
             let text = source.text();
+            let address_of = |rest: &str| source.base() as usize + text.len() - rest.len();
             // The addresses at which a wrapped value starts.
             let mut starts = Vec::new();
             let mut variables = HashSet::new();
             for (at, name) in text.match_indices("Sensitive") {
                 let Some(argument) = argument(&text[at + name.len()..]) else { continue };
-                starts.push(source.base() as usize + text.len() - argument.len());
+                starts.push(address_of(argument));
                 variables.extend(variable(argument));
             }
             for assignment in &file.found.assignments {
                 if variables.contains(assignment.name.as_str()) {
                     let rest = text.get((assignment.span.end - source.base()) as usize..);
                     let value = rest.and_then(|rest| rest.trim_start().strip_prefix('='));
-                    starts.extend(
-                        value.map(|it| source.base() as usize + text.len() - it.trim_start().len()),
-                    );
+                    starts.extend(value.map(|value| address_of(value.trim_start())));
                 }
             }
             for call in &file.found.lookups {
@@ -95,6 +99,7 @@ impl Wrapped {
 /// Takes the text after the word `Sensitive`. Returns the text from its argument on, if it is a call.
 fn argument(after: &str) -> Option<&str> {
     let mut rest = after;
+    // Skip the type's parameters, as in `Sensitive[Array[String]](…)`.
     if rest.starts_with('[') {
         let mut depth = 0;
         let end = rest.bytes().position(|byte| {

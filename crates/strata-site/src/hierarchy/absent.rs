@@ -27,39 +27,46 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     if level.layer().is_module() || level.section() != Section::Main || level.is_assumed_missing() {
         return Vec::new();
     }
-    // Git leaves an empty directory for a submodule that is not checked out.
-    let is_empty = |directory: &str| {
-        tree.files()
-            .list(directory, Entries::All)
-            .is_ok_and(|names| names.iter().flatten().all(|name| name.starts_with('.')))
-    };
     let (datadir, span) = level.datadir();
-    let fixed = if datadir.contains("%{") { fixed_directory(datadir) } else { datadir };
-    if !span.is_none() && level.paths().any(|(path, _)| !is_absolute(path)) && is_empty(fixed) {
+    let has_tokens = datadir.contains("%{");
+    let fixed = if has_tokens { fixed_directory(datadir) } else { datadir };
+    let is_datadir_used = level.paths().any(|(path, _)| !is_absolute(path));
+    // A `datadir` without a location is the default one, which nobody asked for.
+    if !span.is_none() && is_datadir_used && is_empty(tree, fixed) {
         return vec![Absent { path: fixed.to_owned(), span, position: None }];
     }
+
     // An error here is reported when the level is located.
     let places = if level.has_plain_paths() {
         tree.places(level, &AnyHost).unwrap_or_default()
     } else {
         Vec::new()
     };
-    let of_path = |(at, (template, span)): (usize, (&str, Span))| {
-        let private = private_directory(template)
-            .filter(|_| fixed == datadir)
-            .map(|directory| format!("{datadir}/{directory}"));
-        let path = match (private, places.get(at)) {
-            (Some(directory), _) if is_empty(&directory) => directory,
-            (_, Some(Place::Path(path)))
-                if !is_boilerplate(template) && !tree.files().exists(path) =>
-            {
-                path.clone()
+    let mut all = Vec::new();
+    for (at, (template, span)) in level.paths().enumerate() {
+        let position = Some(if places.is_empty() { 0 } else { at });
+        if !has_tokens && let Some(name) = private_directory(template) {
+            let directory = format!("{datadir}/{name}");
+            if is_empty(tree, &directory) {
+                all.push(Absent { path: directory, span, position });
+                continue;
             }
-            _ => return None,
-        };
-        Some(Absent { path, span, position: Some(if places.is_empty() { 0 } else { at }) })
-    };
-    level.paths().enumerate().filter_map(of_path).collect()
+        }
+        if let Some(Place::Path(path)) = places.get(at)
+            && !is_boilerplate(template)
+            && !tree.files().exists(path)
+        {
+            all.push(Absent { path: path.clone(), span, position });
+        }
+    }
+    all
+}
+
+/// Whether a directory is missing, or has only hidden files. Git leaves an empty directory for a
+/// submodule that is not checked out.
+fn is_empty(tree: &Tree, directory: &str) -> bool {
+    let Ok(names) = tree.files().list(directory, Entries::All) else { return false };
+    names.iter().flatten().all(|name| name.starts_with('.'))
 }
 
 /// Hiera 3 leaves out the extension, and tries that of each backend.
@@ -73,6 +80,7 @@ fn fixed_directory(path: &str) -> &str {
     fixed.rsplit_once('/').map_or(".", |(directory, _)| directory)
 }
 
+/// Returns the first directory of a path, if its name suggests secrets.
 fn private_directory(template: &str) -> Option<&str> {
     let first = fixed_directory(template).split('/').next()?;
     PRIVATE.iter().any(|word| first.to_lowercase().contains(word)).then_some(first)

@@ -36,7 +36,8 @@ impl Hierarchy {
     pub(crate) fn new(tree: &Tree, hosts: &Hosts, reach: Reach) -> Self {
         let Layers { levels, warnings, failures: of_layers } = Layers::read(tree, hosts);
         let used = levels.iter().flat_map(|level| &level.tokens().variables);
-        hosts.prefetch(&Vec::from_iter(used.map(|it| it.name.as_str()).collect::<BTreeSet<_>>()));
+        let variables: BTreeSet<_> = used.map(|it| it.name.as_str()).collect();
+        hosts.prefetch(&Vec::from_iter(variables));
         let locator = Locator::new(tree, hosts, &levels, reach);
         let located = match reach {
             Reach::AllFiles => parallel::map(&levels, |level| locator.locate(level)),
@@ -47,24 +48,7 @@ impl Hierarchy {
         let mut files = parallel::map_cheap(&distinct.names, |(level, path)| {
             DataFile::read(tree, path, &levels[*level])
         });
-        let mut sources = Vec::new();
-        for (level, located) in located.iter().enumerate() {
-            let reader = levels[level].reader();
-            let mut readers: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
-            for ((slot, path), hosts) in &located.readers {
-                let file = path.as_deref().map(|path| distinct.ids[&(path, reader)]);
-                if let Some(file) = file {
-                    files[file].is_read = true;
-                }
-                // The files of an unknown level are all alike, so they need not separate their hosts.
-                readers.entry((*slot, reader.and(file))).or_default().extend(hosts);
-            }
-            for ((slot, file), mut hosts) in readers {
-                hosts.sort_unstable();
-                hosts.dedup();
-                sources.push(Source { level, slot, file, hosts });
-            }
-        }
+        let sources = sources(&levels, &located, &distinct, &mut files);
         let mut sources_of = vec![Vec::new(); hosts.all.len()];
         for (id, source) in sources.iter().enumerate() {
             for host in &source.hosts {
@@ -115,9 +99,12 @@ impl Hierarchy {
 
     /// Derives what depends on the content of the files.
     fn finish(&mut self, tree: &Tree) {
+        // A host's own lookup must find the same version of a file through any link to it.
         for (path, id) in &*self.by_path {
             let file = &self.files[*id];
-            if let Some(stored) = file.stored.as_ref().filter(|_| file.text.name() != path) {
+            if file.text.name() != path
+                && let Some(stored) = &file.stored
+            {
                 tree.link_data_file(path, stored);
             }
         }
@@ -131,10 +118,47 @@ impl Hierarchy {
         let of_file =
             source.file.map(|file| &self.files[file].diagnostics).filter(|all| all.has_errors());
         let errors = level.function_error().or_else(|| of_file.cloned())?;
+        // The error is reported even if no host is sure to meet it.
         let hosts = if source.slot.is_certain { &source.hosts[..] } else { &[] };
-        let (layer, section) = (level.layer().clone(), level.section());
-        Some(Failure { layer, section, hosts: hosts.into(), errors })
+        Some(Failure {
+            layer: level.layer().clone(),
+            section: level.section(),
+            hosts: hosts.into(),
+            errors,
+        })
     }
+}
+
+/// Lists the sources in search order, and marks the files that have hosts.
+fn sources(
+    levels: &[Level],
+    located: &[Located],
+    distinct: &Distinct<'_>,
+    files: &mut [DataFile],
+) -> Vec<Source> {
+    let mut sources = Vec::new();
+    for (level, located) in located.iter().enumerate() {
+        let reader = levels[level].reader();
+        // Paths that lead to the same file become one source.
+        let mut readers: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
+        for ((slot, path), hosts) in &located.readers {
+            let mut file = path.as_deref().map(|path| distinct.ids[&(path, reader)]);
+            if let Some(file) = file {
+                files[file].is_read = true;
+            }
+            // The files of an unknown level are all alike, so they need not separate their hosts.
+            if reader.is_none() {
+                file = None;
+            }
+            readers.entry((*slot, file)).or_default().extend(hosts);
+        }
+        for ((slot, file), mut hosts) in readers {
+            hosts.sort_unstable();
+            hosts.dedup();
+            sources.push(Source { level, slot, file, hosts });
+        }
+    }
+    sources
 }
 
 impl Layers {
@@ -174,6 +198,7 @@ impl<'a> Distinct<'a> {
         let mut by_identity = HashMap::new();
         for ((level, path), identity) in paths.into_iter().zip(&identities) {
             let reader = levels[level].reader();
+            // Both YAML backends parse a file in the same way, so they share it.
             let decrypts = reader == Some(Reader::Eyaml);
             let format = if decrypts { Some(Reader::Yaml) } else { reader };
             let id = *by_identity.entry((identity, format)).or_insert_with(|| {

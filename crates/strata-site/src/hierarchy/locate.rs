@@ -3,6 +3,10 @@
 //! An unknown variable turns a path into a pattern, and the host *may* read each file that matches.
 //! The variable could be empty or contain `/`, but then `%{role}.yaml` would match the whole tree. So
 //! such loose matches only count for files that no path names otherwise.
+//!
+//! With an unknown role, `roles/%{role}.yaml` matches `roles/web.yaml` *strictly*, as `roles/*.yaml` does.
+//! It matches `roles/eu/web.yaml` *loosely*, which counts unless a level such as `roles/%{zone}/%{role}.yaml`
+//! matches that file strictly.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,6 +25,7 @@ use crate::parallel;
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Slot {
     pub position: usize,
+    /// Whether the level has no other location for the hosts, which matters to `unique`.
     pub is_only: bool,
     /// False if the hosts only may read the file.
     pub is_certain: bool,
@@ -56,7 +61,8 @@ type Matches = HashMap<Vec<String>, Vec<String>>;
 
 impl<'a> Locator<'a> {
     pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level], reach: Reach) -> Self {
-        let (mut fixed, mut patterns) = (HashSet::new(), Vec::new());
+        let mut fixed = HashSet::new();
+        let mut patterns = Vec::new();
         // `locate` meets the same errors, and reports them.
         for level in levels.iter().filter(|level| level.section() != Section::Plan) {
             for place in tree.places(level, &AnyHost).unwrap_or_default() {
@@ -76,22 +82,27 @@ impl<'a> Locator<'a> {
     }
 
     pub(super) fn locate(&self, level: &Level) -> Located {
-        let (mut located, mut matches) = (Located::default(), Matches::new());
+        let mut located = Located::default();
+        let mut matches = Matches::new();
         let variables: BTreeSet<_> =
             level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
         let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
         let mut groups =
             if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
-        let is_complete = self.hosts.assume == Assume::Complete;
-        let absent = if is_complete { Vec::new() } else { absent(self.tree, level) };
-        for Absent { position, .. } in absent {
-            let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
-            located.readers.insert((slot, None), self.hosts.all.to_vec());
+        let mut unset = Vec::new();
+        if self.hosts.assume == Assume::OnlyProven {
+            // Data that the checkout lacks is a source without a file, which any host may read.
+            for Absent { position, .. } in absent(self.tree, level) {
+                let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
+                located.readers.insert((slot, None), self.hosts.all.to_vec());
+            }
+            for &name in &variables {
+                let root = name.split('.').next().unwrap_or(name);
+                if self.hosts.all_lack(root) {
+                    unset.push(name);
+                }
+            }
         }
-        let is_unset = |name: &&str| {
-            !is_complete && self.hosts.all_lack(name.split('.').next().unwrap_or(name))
-        };
-        let unset: Vec<_> = variables.iter().copied().filter(is_unset).collect();
         if self.reach == Reach::AllFiles {
             // A group without hosts finds the files that are for none of them.
             groups.push(Vec::new());
@@ -100,15 +111,19 @@ impl<'a> Locator<'a> {
             let host =
                 hosts.first().map(|first| Classified { host: &self.hosts[*first], unset: &unset });
             let scope: &dyn Scope = host.as_ref().map_or(&AnyHost, |host| host);
-            let found = self.files(level, scope, &mut matches).unwrap_or_else(|errors| {
-                located.failures.push(Failure {
-                    layer: level.layer().clone(),
-                    section: level.section(),
-                    hosts: hosts[..].into(),
-                    errors,
-                });
-                vec![(Slot::default(), None)]
-            });
+            let found = match self.files(level, scope, &mut matches) {
+                Ok(found) => found,
+                Err(errors) => {
+                    located.failures.push(Failure {
+                        layer: level.layer().clone(),
+                        section: level.section(),
+                        hosts: hosts[..].into(),
+                        errors,
+                    });
+                    // The level's data is unknown for these hosts.
+                    vec![(Slot::default(), None)]
+                }
+            };
             for (slot, path) in found {
                 located.paths.extend(path.clone());
                 if !hosts.is_empty() {
@@ -119,6 +134,7 @@ impl<'a> Locator<'a> {
         located
     }
 
+    /// Lists the existing files that a level names in a scope. Data that is not in a file has no path.
     fn files(
         &self,
         level: &Level,
@@ -147,6 +163,7 @@ impl<'a> Locator<'a> {
         Ok(found)
     }
 
+    /// Lists the files that a path with unknown variables can name. `parts` are the text around those.
     fn expand(&self, parts: &[String]) -> Result<Vec<String>, Diagnostics> {
         let glob = |pattern: String| self.tree.files().glob(&pattern).map_err(io_error);
         let mut paths = glob(loose(parts))?;
@@ -167,20 +184,24 @@ impl Scope for Classified<'_> {
     }
 }
 
+/// Makes a glob in which each variable is a part of one name.
 fn strict(parts: &[String]) -> String {
     parts.join("*")
 }
 
+/// Makes a glob in which each variable can span directories.
 fn loose(parts: &[String]) -> String {
     /// Each loose variable doubles the number of patterns.
     const MAX_LOOSE: usize = 4;
     let mut pattern = parts[0].clone();
     for (at, part) in parts[1..].iter().enumerate() {
         let is_directory = pattern.ends_with('/') && part.starts_with('/');
-        pattern += match at {
-            _ if is_directory => "**",
-            ..MAX_LOOSE => "{*,*/**/*}",
-            _ => "*",
+        pattern += if is_directory {
+            "**"
+        } else if at < MAX_LOOSE {
+            "{*,*/**/*}"
+        } else {
+            "*"
         };
         pattern += part;
     }

@@ -2,6 +2,9 @@
 //!
 //! Hosts rarely agree on all their files, but a key is written in few of them. Most keys therefore
 //! have one cohort or a handful, however many hosts there are.
+//!
+//! If `roles/web.yaml` and `common.yaml` set `port`, it has two cohorts. The *chain* of the web servers has
+//! both values, and that of all other hosts has the second. A rule asks "what if?" by resolving another chain.
 
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -56,17 +59,15 @@ impl Site {
     fn links_of(&self, host: HostId, links: &[Link]) -> Vec<Link> {
         let sources = &self.hierarchy.sources_of[host as usize];
         if links.len() <= sources.len() {
-            return links
-                .iter()
-                .filter(|link| sources.binary_search(&link.source).is_ok())
-                .copied()
-                .collect();
+            let is_read = |link: &Link| sources.binary_search(&link.source).is_ok();
+            return links.iter().copied().filter(is_read).collect();
         }
-        let to_source = |source| {
+        let mut selected = Vec::new();
+        for &source in sources {
             let start = links.partition_point(|link| link.source < source);
-            links[start..].iter().take_while(move |link| link.source == source)
-        };
-        sources.iter().copied().flat_map(to_source).copied().collect()
+            selected.extend(links[start..].iter().take_while(|link| link.source == source));
+        }
+        selected
     }
 }
 
@@ -112,11 +113,13 @@ impl Cohort<'_> {
 }
 
 impl View<'_> {
+    /// Whether the host reads a link's source for sure, or is assumed to.
     fn reads(&self, link: Link) -> bool {
-        self.site.is_certain(link)
-            || self
-                .assumed
-                .is_some_and(|(_, chain)| chain.iter().any(|assumed| assumed.source == link.source))
+        if self.site.is_certain(link) {
+            return true;
+        }
+        let Some((_, chain)) = self.assumed else { return false };
+        chain.iter().any(|assumed| assumed.source == link.source)
     }
 
     fn is_in(&self, link: Link, section: Section) -> bool {
@@ -131,16 +134,17 @@ impl Index for View<'_> {
             Some((assumed, chain)) if assumed == key => chain,
             _ => &site.links_of(host, &site.key(key).values),
         };
-        let found = |&link: &Link| Found {
-            level: site.hierarchy.level_of(link.source),
-            is_only_location: site.hierarchy.source(link.source).slot.is_only,
-            entry: site
-                .definition(link)
-                .filter(|_| self.reads(link))
-                .map(|written| written.entry)
-                .ok_or(Unknown),
-        };
-        chain.iter().filter(|link| self.is_in(**link, section)).map(found).collect()
+        let mut found = Vec::new();
+        for &link in chain.iter().filter(|link| self.is_in(**link, section)) {
+            let entry = match site.definition(link) {
+                Some(written) if self.reads(link) => Ok(written.entry),
+                _ => Err(Unknown),
+            };
+            let level = site.hierarchy.level_of(link.source);
+            let is_only_location = site.hierarchy.source(link.source).slot.is_only;
+            found.push(Found { level, is_only_location, entry });
+        }
+        found
     }
 
     fn options(&self, key: Key, section: Section) -> Result<Option<&OptionsEntry>, Unknown> {

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics, Fix, count, one_line};
 use strata_site::Site;
 use strata_site::lint::{Rule, withhold};
 
@@ -31,9 +31,8 @@ pub(super) fn unchecked_notice(
     others: &[String],
     paths: &[PathBuf],
 ) -> Result<Option<Diagnostic>, Diagnostics> {
-    let (Some(base), Some(first)) = (options.environments(), others.first()) else {
-        return Ok(None);
-    };
+    let Some(base) = options.environments() else { return Ok(None) };
+    let Some(first) = others.first() else { return Ok(None) };
     for name in others {
         if paths.iter().any(|path| path.starts_with(real(&base).join(name))) {
             let name = one_line(name);
@@ -42,13 +41,13 @@ pub(super) fn unchecked_notice(
             return Err(error.hint(format!("to check it, pass `--environment {name}`")).into());
         }
     }
+    if options.environment.is_some() {
+        return Ok(None);
+    }
     let others = count(others.len(), "other environment");
     let message = format!("not checked: {others}, such as `{}`", one_line(first));
     let notice = Diagnostic::info("site-other-environments", message);
-    Ok(options
-        .environment
-        .is_none()
-        .then(|| notice.hint("run once for each, with `--environment`")))
+    Ok(Some(notice.hint("run once for each, with `--environment`")))
 }
 
 /// Returns the file and the offset of a finding about dead data.
@@ -70,28 +69,32 @@ impl Checked {
     /// Drops the findings that do not hold in another environment, and the fixes that it does not share.
     pub(super) fn confirm_in(&mut self, other: &Self, environment: &str) {
         let read = files_of(&other.site);
-        let mut fixes = HashMap::new();
+        // The dead data of the other environment, each with its fix there.
+        let mut dead_there = HashMap::new();
         for finding in &other.report.findings {
-            fixes.extend(
-                dead_place(finding, &other.site).map(|place| (place, finding.fix.as_ref())),
-            );
+            if let Some(place) = dead_place(finding, &other.site) {
+                dead_there.insert(place, finding.fix.as_ref());
+            }
         }
         self.report.findings.retain_mut(|finding| {
-            let place = dead_place(finding, &self.site).filter(|(file, _)| read.contains(file));
-            let Some(place) = place else { return true };
-            let Some(fix) = fixes.get(&place) else { return false };
-            let texts = |fix: &strata_diagnostics::Fix| {
-                fix.edits.iter().map(|it| it.text.clone()).collect::<Vec<_>>()
-            };
-            if fix.map(texts) != finding.fix.as_ref().map(texts) {
-                withhold(
-                    finding,
-                    &format!("it is not proved safe for the environment `{environment}`"),
-                );
+            let Some(place) = dead_place(finding, &self.site) else { return true };
+            let (file, _) = &place;
+            if !read.contains(file) {
+                return true;
+            }
+            let Some(fix_there) = dead_there.get(&place) else { return false };
+            if fix_there.map(new_texts) != finding.fix.as_ref().map(new_texts) {
+                let reason = format!("it is not proved safe for the environment `{environment}`");
+                withhold(finding, &reason);
             }
             true
         });
     }
+}
+
+/// Lists the texts that a fix inserts. At one place, they tell a removal from each rename.
+fn new_texts(fix: &Fix) -> Vec<&str> {
+    fix.edits.iter().map(|edit| edit.text.as_str()).collect()
 }
 
 /// Lists the data files of a site.

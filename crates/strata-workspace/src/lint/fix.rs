@@ -1,4 +1,7 @@
 //! Makes the fixes of `lint` in memory.
+//!
+//! Each round applies the fixes to drafts of the files, and lints the drafts. If nothing reads `a`, and only
+//! `a` refers to `b`, the first round removes `a`, the second removes `b`, and the third finds nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -71,9 +74,11 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
             findings += change.fixed;
             paths.insert(real(&change.path));
             if let Some(draft) = drafts.lock().get_mut(&real(&change.path)) {
-                (draft.name, draft.new) = (change.path, change.bytes.into());
+                draft.name = change.path;
+                draft.new = change.bytes.into();
             }
         }
+        // Only the changed files are parsed again.
         version.store = Arc::new(version.store.without(|path| paths.contains(&real(path))));
         checked = linter.check(&version)?;
     }

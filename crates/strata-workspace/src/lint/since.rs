@@ -1,4 +1,6 @@
 //! `--since`: the findings that an earlier revision already had.
+//!
+//! Each old finding hides one equal new finding. If a key had one duplicate and now has two, one is reported.
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
@@ -21,7 +23,7 @@ pub(super) struct Baseline {
     untracked: BTreeSet<String>,
 }
 
-/// It has no line, because edits move lines.
+/// The parts of a finding that stay the same when an edit moves it to another line.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Identity {
     code: Code,
@@ -72,14 +74,22 @@ impl Baseline {
     /// Uses up a matching old finding, if one is left.
     pub(super) fn take(&mut self, finding: &Diagnostic, file: &str) -> bool {
         let left = self.known.get_mut(&self.identity(finding, file));
-        left.filter(|left| **left > 0).map(|left| *left -= 1).is_some()
+        match left {
+            Some(left) if *left > 0 => {
+                *left -= 1;
+                true
+            }
+            _ => false,
+        }
     }
 
     fn identity(&self, finding: &Diagnostic, file: &str) -> Identity {
+        let real = real(file);
+        let is_on_both_sides = real.exists() && self.revision.exists(file);
         Identity {
             code: finding.code,
             severity: finding.severity,
-            file: Some(real(file)).filter(|real| real.exists() && self.revision.exists(file)),
+            file: is_on_both_sides.then_some(real),
             key: finding.path.clone(),
             message: finding.message.clone(),
         }
