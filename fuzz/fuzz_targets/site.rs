@@ -8,6 +8,8 @@ libfuzzer_sys::fuzz_target!(|choices: &[u8]| {
     laws::answers_equal_lookups(choices);
     laws::dead_values_change_nothing(choices);
     laws::failures_are_reported(choices);
+    laws::files_get_their_share_of_lint(choices);
+    laws::edits_equal_new_sites(choices);
     laws::fleet::rows_equal_lookups(choices);
     laws::fleet::diffs_equal_lookups(choices);
     laws::fleet::hosts_differ_as_fleets_do(choices);

@@ -25,7 +25,7 @@ pub(crate) struct DataFile {
     /// Whether the file is empty or a map, or lookups at least treat it as empty.
     is_parsed: bool,
     /// Made on first use, since only files with findings need it.
-    pub outline: Arc<OnceLock<Outline>>,
+    outline: Arc<OnceLock<Outline>>,
     /// The top-level keys. Empty unless the document is a map.
     pub map: Map,
     /// For each entry of `map`.
@@ -63,7 +63,8 @@ impl DataFile {
             is_read: false,
             words: Arc::default(),
         };
-        if let Some(stored) = stored.filter(|_| file.reader.is_some())
+        if file.reader.is_some()
+            && let Some(stored) = stored
             && let Err(errors) = file.fill(tree, &stored)
         {
             file.diagnostics.extend(located(errors, &file.text));
@@ -76,17 +77,23 @@ impl DataFile {
 
     /// Returns `None` if the file was not parsed.
     pub(crate) fn document(&self) -> Option<&Document> {
-        self.stored.as_ref().filter(|_| self.is_parsed)?.document().ok()?
+        if !self.is_parsed {
+            return None;
+        }
+        self.stored.as_ref()?.document().ok()?
+    }
+
+    /// Locates the file's keys and comments in its text.
+    pub(crate) fn outline(&self) -> &Outline {
+        self.outline.get_or_init(|| outline(&self.text, self.reader))
     }
 
     /// Lists the top-level entries that lookups can find, with their positions in `map`.
     pub(crate) fn entries(&self) -> impl Iterator<Item = (usize, &'static str, &Entry)> {
-        let named = self
-            .map
-            .iter()
-            .enumerate()
-            .filter_map(|(at, entry)| Some((at, entry.key.as_str()?, entry)));
-        named.filter(|(_, name, _)| *name != LOOKUP_OPTIONS)
+        self.map.iter().enumerate().filter_map(|(position, entry)| match entry.key.as_str() {
+            Some(LOOKUP_OPTIONS) | None => None,
+            Some(name) => Some((position, name, entry)),
+        })
     }
 
     /// Returns the line of an entry's key.
@@ -114,7 +121,7 @@ impl DataFile {
     pub(crate) fn is_opaque(&self) -> bool {
         let text = self.text.text();
         let is_binary = self.document().is_none() && (text.is_empty() || text.contains('\0'));
-        self.reader.is_some() && is_binary || self.is_one_string()
+        (self.reader.is_some() && is_binary) || self.is_one_string()
     }
 
     pub(crate) fn no_keys_warning(&self) -> Option<&Diagnostic> {
@@ -122,15 +129,18 @@ impl DataFile {
         self.diagnostics.iter().filter(is_warning).find(|it| it.code == code(Kind::Data))
     }
 
+    /// Whether `sops` has encrypted the file, and added its checksum.
     pub(crate) fn is_sops(&self) -> bool {
         let metadata = self.map.get("sops".into()).and_then(strata_value::Value::as_map);
         metadata.is_some_and(|metadata| metadata.get("mac".into()).is_some())
     }
 
+    /// Returns the tokens in the file's `lookup_options`.
     pub(crate) fn option_tokens(&self) -> Option<&Tokens> {
         Some(&self.tokens[self.map.position(LOOKUP_OPTIONS.into())?])
     }
 
+    /// Whether the file is broken, and may have `lookup_options`. If it has keys, the error is in its options.
     pub(crate) fn has_unknown_options(&self) -> bool {
         self.diagnostics.has_errors() && (self.may_hide(LOOKUP_OPTIONS) || !self.map.is_empty())
     }
@@ -156,18 +166,43 @@ pub(crate) fn span(origin: Origin) -> Span {
     origin.address().map_or(Span::NONE, Span::at)
 }
 
+/// Converts the start of a span in `file` to a byte offset.
+pub(crate) fn offset(file: &SourceFile, span: Span) -> usize {
+    span.start.saturating_sub(file.base()) as usize
+}
+
+/// Reads the layout of a data file. For HOCON, it has only the comments.
+pub(crate) fn outline(file: &SourceFile, reader: Option<Reader>) -> Outline {
+    let Some(reader @ (Reader::Json | Reader::Hocon)) = reader else {
+        return Outline::new(file.text());
+    };
+    let Ok(document) = reader.parse(file) else { return Outline::default() };
+    let range = |span: Span| offset(file, span)..offset(file, Span::at(span.end));
+    let comments: Vec<_> = document.comments.all().iter().map(|it| range(it.span)).collect();
+    let mut outline = Outline::default();
+    if reader == Reader::Json {
+        // Without its comments and tabs, JSON is YAML.
+        let mut text = file.text().replace('\t', " ");
+        for comment in &comments {
+            text.replace_range(comment.clone(), &" ".repeat(comment.len()));
+        }
+        outline = Outline::new(&text);
+    }
+    outline.comments = comments;
+    outline
+}
+
 /// Splits text into anything that could be a key.
 pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
     let parts = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '_' | ':'));
     parts.map(|word| word.trim_matches(':')).filter(|word| !word.is_empty())
 }
 
+/// Reads a file that is not in the store. A missing file is empty.
 pub(crate) fn read_text(tree: &Tree, path: &str) -> Result<Arc<str>, Diagnostics> {
     let contents = tree.files().read(path, u64::MAX).map_err(io_error)?;
-    Ok(strata_codec::decode(
-        path,
-        contents.map(strata_files::Contents::into_vec).unwrap_or_default(),
-    )?)
+    let bytes = contents.map(strata_files::Contents::into_vec).unwrap_or_default();
+    Ok(strata_codec::decode(path, bytes)?)
 }
 
 pub(crate) fn io_error(failure: strata_files::FileError) -> Diagnostics {

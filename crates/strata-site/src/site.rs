@@ -9,7 +9,7 @@ use strata_hiera::index::Outcome;
 use strata_hiera::{Facts, LookupKey, Store, Tree};
 
 use crate::Builder;
-use crate::code::LazyCode;
+use crate::code::{LazyCode, Unseen};
 use crate::hierarchy::{Hierarchy, Reach};
 use crate::hosts::{Assume, HostId, Hosts};
 use crate::keys::Keys;
@@ -26,6 +26,7 @@ pub struct Site {
     pub(crate) verdicts: Verdicts,
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
+    pub(crate) unseen_in_data: OnceLock<Unseen>,
 }
 
 /// The result of a lookup for some hosts.
@@ -55,7 +56,8 @@ impl Site {
     ) -> Self {
         let hosts = Hosts::new(&tree, facts, &code, assume);
         let hierarchy = Hierarchy::new(&tree, &hosts, reach);
-        Self::of_hierarchy(tree, code, Arc::new(hosts), hierarchy)
+        let keys = Keys::new(&hierarchy);
+        Self::of_index(tree, code, Arc::new(hosts), hierarchy, keys)
     }
 
     /// Lists the paths by which the site reads the data file with this [identity](strata_files::Files::identity).
@@ -76,14 +78,18 @@ impl Site {
     ) -> Self {
         let tree = self.tree.reopened(Arc::clone(files), Arc::clone(store));
         let hierarchy = self.hierarchy.with_files_read_again(&tree, paths);
-        Self::of_hierarchy(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy)
+        let keys = self.keys.after_edit(&self.hierarchy, &hierarchy);
+        Self::of_index(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy, keys)
     }
 
-    fn of_hierarchy(tree: Tree, code: LazyCode, hosts: Arc<Hosts>, hierarchy: Hierarchy) -> Self {
-        let keys = Keys::new(&hierarchy);
+    fn of_index(
+        tree: Tree,
+        code: LazyCode,
+        hosts: Arc<Hosts>,
+        hierarchy: Hierarchy,
+        keys: Keys,
+    ) -> Self {
         let verdicts = Verdicts::new(&keys);
-        let computed_options = OnceLock::new();
-        let missing_modules = OnceLock::new();
         let mut site = Self {
             tree,
             code,
@@ -91,8 +97,9 @@ impl Site {
             hierarchy,
             keys,
             verdicts,
-            computed_options,
-            missing_modules,
+            computed_options: OnceLock::new(),
+            missing_modules: OnceLock::new(),
+            unseen_in_data: OnceLock::new(),
         };
         if site.hosts.assume == Assume::Complete {
             site.hierarchy.failures.extend(question::failures_of_options(&site));

@@ -29,10 +29,10 @@ pub(crate) use constants::looked_up_key;
 pub(crate) use file::CodeFile;
 use layout::Layout;
 pub(crate) use layout::module_directories;
-use modules::Modules;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
+use modules::{Declared, Modules};
 use sensitive::Wrapped;
-use unseen::Unseen;
+pub(crate) use unseen::Unseen;
 
 /// A file, and a position in one of its lists.
 type Position = (usize, usize);
@@ -45,21 +45,30 @@ pub(crate) struct Code {
     pub modules: Modules,
     /// Errors that concern no file of code, such as an unreadable directory.
     pub errors: Vec<Diagnostic>,
+    /// The positions in `files` of those that were not parsed.
     unparsed: Vec<usize>,
+    // These five are searched for on first use, and then serve all versions of the data.
+    declared: OnceLock<Declared>,
     strings: OnceLock<HashSet<String>>,
     loaded_files: OnceLock<HashSet<String>>,
     unseen: OnceLock<Unseen>,
     wrapped: OnceLock<Wrapped>,
     classes: BTreeMap<String, Position>,
     defined_types: BTreeMap<String, Position>,
+    /// The variables that code sets in the top scope.
     top_variables: HashSet<String>,
+    /// Those that it sets in any other scope.
     local_variables: HashSet<String>,
+    /// Those of the `local_variables` that a node definition sets.
     node_variables: HashSet<String>,
 }
 
 /// Code that is read on first use. Clones share it.
 #[derive(Clone)]
-pub(crate) struct LazyCode(Arc<(Tree, OnceLock<Code>)>);
+pub(crate) struct LazyCode {
+    tree: Arc<Tree>,
+    code: Arc<OnceLock<Code>>,
+}
 
 #[derive(Clone, Copy)]
 pub(crate) struct Class<'c> {
@@ -71,21 +80,19 @@ pub(crate) struct Class<'c> {
 impl LazyCode {
     pub(crate) fn new(tree: &Tree) -> Self {
         // The code outlives the versions of the data, and must not keep them.
-        let tree =
-            tree.reopened(tree.shared_files(), Arc::new(Store::new(Arc::clone(tree.sources()))));
-        Self(Arc::new((tree, OnceLock::new())))
+        let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
+        let tree = Arc::new(tree.reopened(tree.shared_files(), empty_store));
+        Self { tree, code: Arc::default() }
     }
 
     /// Whether a tree has the same code.
     pub(crate) fn is_of(&self, tree: &Tree) -> bool {
-        let own = &self.0.0;
-        own.layout() == tree.layout() && Arc::ptr_eq(own.sources(), tree.sources())
+        self.tree.layout() == tree.layout() && Arc::ptr_eq(self.tree.sources(), tree.sources())
     }
 
     /// Reads the code now, on all cores. A first use in parallel work would have only one.
     pub(crate) fn read(&self) -> &Code {
-        let (tree, code) = &*self.0;
-        code.get_or_init(|| Code::read(tree))
+        self.code.get_or_init(|| Code::read(&self.tree))
     }
 }
 
@@ -153,10 +160,11 @@ impl Code {
 
     /// Whether code that could not be read names a root key, or may define its class.
     pub(crate) fn may_hide_name(&self, key: &str) -> bool {
-        let class = key.rsplit_once("::").map(|(class, _)| class);
-        let unknown = class.filter(|class| !self.classes.contains_key(*class));
-        self.unparsed().any(|file| file.may_name(key))
-            || unknown.is_some_and(|class| self.may_hide_class(class))
+        if self.unparsed().any(|file| file.may_name(key)) {
+            return true;
+        }
+        let Some((class, _)) = key.rsplit_once("::") else { return false };
+        !self.classes.contains_key(class) && self.may_hide_class(class)
     }
 
     /// Locates the calls that may read a root key although they spell out none of it.
@@ -176,6 +184,7 @@ impl Code {
     pub(crate) fn loads(&self, path: &str) -> bool {
         let ends =
             self.loaded_files.get_or_init(|| self.texts().flat_map(clues::loaded_files).collect());
+        // The code's path starts elsewhere, so try each end of this one: `/data/a.yaml`, `/a.yaml`.
         let path = format!("/{path}");
         path.match_indices('/').any(|(at, _)| ends.contains(&path[at..]))
     }
@@ -218,20 +227,23 @@ impl Code {
         let homes: HashSet<_> = files.iter().filter_map(|file| file.place.home()).collect();
         // In reverse, so that the main manifest wins.
         for (id, CodeFile { place, found, .. }) in files.iter().enumerate().rev() {
+            let is_in_module_path = !place.module().is_some_and(|it| self.modules.lacks(it));
             // Puppet loads a definition from the file that is named for it, never from a copy.
             let is_loaded = |directory, name: &str| {
                 let home = (directory, name);
-                place.may_define(name)
-                    && !place.module().is_some_and(|module| self.modules.lacks(module))
-                    && place.home().is_none_or(|own| own == home || !homes.contains(&home))
+                let is_copy = place.home().is_some_and(|own| own != home) && homes.contains(&home);
+                is_in_module_path && place.may_define(name) && !is_copy
             };
             for (index, definitions) in [
                 (&mut self.classes, &found.classes),
                 (&mut self.defined_types, &found.defined_types),
             ] {
-                let names = definitions.iter().map(|it| it.name.to_lowercase()).enumerate();
-                let loaded = names.filter(|(_, name)| is_loaded("manifests", name));
-                index.extend(loaded.map(|(at, name)| (name, (id, at))));
+                for (position, definition) in definitions.iter().enumerate() {
+                    let name = definition.name.to_lowercase();
+                    if is_loaded("manifests", &name) {
+                        index.insert(name, (id, position));
+                    }
+                }
             }
             for alias in &found.aliases {
                 if is_loaded("types", &alias.name.to_lowercase()) {

@@ -7,8 +7,8 @@ use hashbrown::HashSet;
 use strata_hiera::Layer;
 use strata_value::{Origin, Value};
 
-use super::CodeFile;
 use super::layout::{Place, is_inside, tidy};
+use super::{Code, CodeFile};
 use crate::Site;
 use crate::data_file::DataFile;
 
@@ -31,6 +31,46 @@ pub(crate) struct Modules {
     external: HashSet<PathBuf>,
 }
 
+/// The classes that the code asks for, whether or not they exist.
+#[derive(Default)]
+pub(super) struct Declared {
+    /// Those that the site's own code names.
+    classes: BTreeSet<String>,
+    /// The modules of `classes`.
+    modules: BTreeSet<String>,
+    /// The keys whose values are included as classes.
+    keys: BTreeSet<String>,
+}
+
+impl Declared {
+    fn new(files: &[CodeFile]) -> Self {
+        let mut declared = Self::default();
+        declared.keys.insert(CLASSES.to_owned());
+        for file in files {
+            for call in file.found.lookups.iter().filter(|call| call.included.is_some()) {
+                declared.keys.extend(call.key.as_literal().map(str::to_owned));
+            }
+            if !file.place.is_external {
+                let declarations = file.found.declarations.iter();
+                declared.classes.extend(declarations.map(|it| it.class.to_string()));
+            }
+        }
+        declared.modules = declared.classes.iter().map(|class| module_of(class)).collect();
+        declared
+    }
+}
+
+impl Code {
+    /// Whether the site's own code names a class, whether or not it exists.
+    pub(crate) fn declares(&self, class: &str) -> bool {
+        self.declared().classes.contains(class)
+    }
+
+    fn declared(&self) -> &Declared {
+        self.declared.get_or_init(|| Declared::new(&self.files))
+    }
+}
+
 impl Modules {
     pub(super) fn expect<'a>(&mut self, names: impl Iterator<Item = &'a String>) {
         self.expected.extend(names.cloned());
@@ -38,7 +78,9 @@ impl Modules {
 
     pub(super) fn install(&mut self, modules: Vec<Place>) {
         for module in modules {
-            self.external.extend(module.is_external.then(|| tidy(module.path)));
+            if module.is_external {
+                self.external.insert(tidy(module.path));
+            }
             self.installed.extend(module.name);
         }
     }
@@ -47,6 +89,7 @@ impl Modules {
         for CodeFile { place, found, .. } in files {
             // `$settings::…` is built in.
             self.mentioned.extend(found.modules.iter().filter(|name| *name != "settings").cloned());
+            // A class in the main manifest needs no module.
             if place.is_main_manifest() {
                 let definitions = found.classes.iter().chain(&found.defined_types);
                 let own = definitions.map(|definition| module_of(&definition.name));
@@ -68,12 +111,14 @@ impl Modules {
 impl Site {
     /// Whether a file is other people's. The environment's data never is, even in a fetched module.
     pub(crate) fn is_third_party(&self, path: &str) -> bool {
-        let mut own = self.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
-        self.code.is_external(path)
-            && !own.any(|level| {
-                let (datadir, _) = level.datadir();
-                self.code.is_external(datadir) && tidy(path).starts_with(tidy(datadir))
-            })
+        if !self.code.is_external(path) {
+            return false;
+        }
+        let own_levels = self.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
+        let mut own_datadirs = own_levels.map(|level| level.datadir().0);
+        let path = tidy(path);
+        !own_datadirs
+            .any(|datadir| path.starts_with(tidy(datadir)) && self.code.is_external(datadir))
     }
 
     /// Whether other environments may read a file. Those that are branches of one repository each have
@@ -81,9 +126,11 @@ impl Site {
     pub(crate) fn may_share(&self, file: &DataFile) -> bool {
         let files = self.tree.files();
         let root = files.identity(&self.tree.layout().environment_directory(files));
+        if is_inside(&tidy(files.identity(file.text.name())), &tidy(&root)) {
+            return false;
+        }
         let siblings = format!("{}/../*/hiera.yaml", strata_files::escape_glob(&root));
-        !is_inside(&tidy(files.identity(file.text.name())), &tidy(&root))
-            && (file.layer == Layer::Global || files.glob(&siblings).is_ok_and(|all| all.len() > 1))
+        file.layer == Layer::Global || files.glob(&siblings).is_ok_and(|all| all.len() > 1)
     }
 
     /// Whether the site uses a module that is not in the module path. It may have data and options.
@@ -91,18 +138,15 @@ impl Site {
         self.code.lacks_module(name) || self.missing_modules().contains(name)
     }
 
-    /// The classes that the data or the site's own code names, whether or not they exist.
-    pub(crate) fn named_classes(&self) -> BTreeSet<String> {
-        let calls = self.code.files.iter().flat_map(|file| &file.found.lookups);
-        let keys = calls.filter_map(|call| call.included.and(call.key.as_literal()));
-        let keys: BTreeSet<_> = keys.chain([CLASSES]).collect();
-        let links = keys.into_iter().flat_map(|key| self.key(key.into()).values.clone());
-        let in_data = links
-            .filter_map(|link| self.definition(link))
-            .flat_map(|written| class_names(&written.entry.value));
-        let own = self.code.files.iter().filter(|file| !file.place.is_external);
-        let in_code = own.flat_map(|file| &file.found.declarations).map(|it| it.class.to_string());
-        in_data.map(|(class, _)| class).chain(in_code).collect()
+    /// Lists the classes that the data names for `include`, whether or not they exist.
+    pub(crate) fn classes_in_data(&self) -> BTreeSet<String> {
+        let mut classes = BTreeSet::new();
+        for key in &self.code.declared().keys {
+            for written in self.definitions(&self.key(key.as_str().into())) {
+                classes.extend(class_names(&written.entry.value).into_iter().map(|(name, _)| name));
+            }
+        }
+        classes
     }
 
     /// The modules that are not in the module path, although the site lists them or their classes.
@@ -110,7 +154,8 @@ impl Site {
         let modules = &self.code.modules;
         self.missing_modules.get_or_init(|| {
             let mut names = modules.expected.clone();
-            names.extend(self.named_classes().iter().map(|class| module_of(class)));
+            names.extend(self.code.declared().modules.iter().cloned());
+            names.extend(self.classes_in_data().iter().map(|class| module_of(class)));
             names.retain(|name| is_module_name(name) && !modules.installed.contains(name));
             names
         })

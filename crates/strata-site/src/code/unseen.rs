@@ -2,6 +2,9 @@
 //!
 //! Findings take the code that was read for all there is. A removal needs more, so this searches the
 //! rest of the checkout, as a careful person does before deleting a key.
+//!
+//! The data can hide readers too: in a template that is a value, and in the tokens of an encrypted value.
+//! That part of the search belongs to one version of the data, while the rest is kept with the code.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -15,6 +18,7 @@ use super::file::lossy;
 use super::layout::join;
 use super::{Code, module_directories};
 use crate::data_file::{DataFile, words};
+use crate::hierarchy::Hierarchy;
 use crate::secrets::content::ENCRYPTED;
 use crate::{Site, parallel};
 
@@ -28,15 +32,15 @@ static ABSOLUTE_TEMPLATE: LazyLock<Regex> =
 #[derive(Default)]
 pub(crate) struct Unseen {
     /// Why some code cannot be searched at all.
-    pub reason: Option<String>,
+    reason: Option<String>,
     /// Whether some values could not be decrypted, so that their tokens are unknown.
-    pub has_ciphertext: bool,
+    has_ciphertext: bool,
     /// The other files that mention a lookup, each with its words.
     files: Vec<(String, BTreeSet<String>)>,
 }
 
 impl Unseen {
-    fn find(Site { tree, code, hierarchy, .. }: &Site) -> Self {
+    fn in_checkout(tree: &Tree, code: &Code) -> Self {
         let root = tree.layout().environment_directory(tree.files());
         let mut homes: Vec<String> = module_directories(tree).into_values().collect();
         homes.push(root.clone());
@@ -46,6 +50,11 @@ impl Unseen {
             unseen.reason = unseen.reason.or(found.reason);
             unseen.files.extend(found.files);
         }
+        unseen
+    }
+
+    fn in_data(tree: &Tree, hierarchy: &Hierarchy) -> Self {
+        let mut unseen = Self::default();
         // `inline_epp(lookup(…))` makes a template of any string.
         for file in hierarchy.files.iter().filter(|file| file.text.text().contains("<%")) {
             let tags = file.text.text().split("<%").skip(1).filter_map(|it| it.split("%>").next());
@@ -61,23 +70,23 @@ impl Unseen {
 
     /// Hiera interpolates a value after it has decrypted it.
     fn add_decrypted(&mut self, tree: &Tree, file: &DataFile, level: &Level) {
-        let leaves = file.map.iter().flat_map(|entry| entry.value.leaves());
-        for text in leaves.filter_map(|(_, leaf)| leaf.as_str()).filter(|it| it.contains(ENCRYPTED))
-        {
+        for (_, leaf) in file.map.iter().flat_map(|entry| entry.value.leaves()) {
+            let Some(text) = leaf.as_str().filter(|text| text.contains(ENCRYPTED)) else {
+                continue;
+            };
             let Some(plaintext) = tree.plaintext(level, text) else {
                 self.has_ciphertext = true;
                 continue;
             };
             let plaintext = lossy(&plaintext);
             for token in plaintext.split("%{").skip(1).filter_map(|it| it.split('}').next()) {
-                self.files
-                    .push((file.text.name().to_owned(), words(token).map(str::to_owned).collect()));
+                let words = words(token).map(str::to_owned).collect();
+                self.files.push((file.text.name().to_owned(), words));
             }
         }
     }
 
-    /// Returns a file that may look up a key.
-    pub(crate) fn file_with(&self, key: &str) -> Option<&str> {
+    fn file_with(&self, key: &str) -> Option<&str> {
         let has_key = |all: &BTreeSet<String>| words(key).all(|word| all.contains(word));
         self.files.iter().find(|(_, all)| has_key(all)).map(|(path, _)| path.as_str())
     }
@@ -113,6 +122,7 @@ impl Unseen {
     }
 }
 
+/// Says why some code is out of reach for any search.
 fn reason(tree: &Tree, code: &Code, root: &str) -> Option<String> {
     let modules = &code.modules;
     let own = || code.files.iter().filter(|file| !file.place.is_external);
@@ -155,11 +165,24 @@ fn unread_manifests(tree: &Tree, code: &Code, root: &str) -> Option<String> {
 impl Site {
     /// Whether the search for readers of a key met values that it could not decrypt.
     pub fn has_unsearched_secrets(&self) -> bool {
-        self.unseen().has_ciphertext
+        self.unseen_in_data().has_ciphertext
     }
 
-    /// Searches the rest of the checkout for readers, on first use.
-    pub(crate) fn unseen(&self) -> &Unseen {
-        self.code.unseen.get_or_init(|| Unseen::find(self))
+    /// Returns a file that was not read as code, but may look up a key.
+    pub(crate) fn unseen_mention(&self, key: &str) -> Option<&str> {
+        self.unseen_in_checkout().file_with(key).or_else(|| self.unseen_in_data().file_with(key))
+    }
+
+    /// Says why some code cannot be searched at all.
+    pub(crate) fn unsearchable_code(&self) -> Option<&str> {
+        self.unseen_in_checkout().reason.as_deref()
+    }
+
+    fn unseen_in_checkout(&self) -> &Unseen {
+        self.code.unseen.get_or_init(|| Unseen::in_checkout(&self.tree, &self.code))
+    }
+
+    fn unseen_in_data(&self) -> &Unseen {
+        self.unseen_in_data.get_or_init(|| Unseen::in_data(&self.tree, &self.hierarchy))
     }
 }

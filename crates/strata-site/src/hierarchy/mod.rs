@@ -1,4 +1,15 @@
 //! Which hosts read which files, and in which order.
+//!
+//! Take the levels `roles/%{role}.yaml` and `common.yaml`, two web servers and a database server. They
+//! give three [`Source`]s, numbered in search order:
+//!
+//! ```text
+//! 0  roles/db.yaml    host 2
+//! 1  roles/web.yaml   hosts 0 and 1
+//! 2  common.yaml      hosts 0, 1 and 2
+//! ```
+//!
+//! A file such as `roles/mail.yaml` is read too, but it has no source, because no host reads it.
 
 mod absent;
 mod build;
@@ -14,7 +25,7 @@ use strata_hiera::{Layer, LookupKey};
 
 use crate::data_file::{DataFile, FileId};
 use crate::hosts::HostId;
-pub(crate) use absent::absent;
+pub(crate) use absent::{Absent, absent};
 use locate::Slot;
 pub(crate) use unnamed::{EXTENSIONS, is_data};
 
@@ -100,9 +111,12 @@ impl Hierarchy {
     /// Whether every host reads a source, whatever its facts are.
     pub(crate) fn is_fixed(&self, id: SourceId) -> bool {
         let level = self.level_of(id);
-        let own =
-            level.paths().nth(self.source(id).slot.position).filter(|_| level.has_plain_paths());
-        level.tokens().variables.is_empty() || own.is_some_and(|(path, _)| !path.contains("%{"))
+        if level.tokens().variables.is_empty() {
+            return true;
+        }
+        // Another path of the level may be the one that has the variables.
+        let own = level.paths().nth(self.source(id).slot.position);
+        level.has_plain_paths() && own.is_some_and(|(path, _)| !path.contains("%{"))
     }
 
     /// Orders sources as far as that is known. The matches of one pattern have the same rank.
@@ -121,7 +135,11 @@ impl Failure {
         self.section == Section::Main && self.affects(key)
     }
 
+    /// Whether the key is searched in the layer. A module is only asked for its own keys.
     pub(crate) fn affects(&self, key: &LookupKey) -> bool {
-        !matches!(&self.layer, Layer::Module(name) if key.module() != Some(name))
+        match &self.layer {
+            Layer::Module(name) => key.module() == Some(name),
+            _ => true,
+        }
     }
 }

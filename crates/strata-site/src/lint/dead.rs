@@ -1,7 +1,17 @@
 //! `never-wins` and `redundant`: values that change nothing for any host.
 //!
-//! Values are judged from the top down, each as if the redundant ones above it were already gone. That
-//! makes it safe to remove them all at once.
+//! Each value is tried in each lookup that has it: is the result the same without it? Values are judged
+//! from the top down, each as if the redundant ones above it were already gone. That makes it safe to
+//! remove them all at once. Take a host that reads these three files:
+//!
+//! ```text
+//! nodes/a.yaml     port: 80
+//! roles/web.yaml   port: 443
+//! common.yaml      port: 443
+//! ```
+//!
+//! The node's value is needed. The role's value is replaced by it, and so never wins if the role has no
+//! other host. With a second host that has no file of its own, the role's value is redundant instead.
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
@@ -9,10 +19,11 @@ use strata_hiera::index::{Outcome, merge_strategy};
 use strata_hiera::types::UNKNOWN;
 use strata_merge::Strategy;
 use strata_puppet::Merge;
-use strata_value::Value;
+use strata_value::{Key, Value};
 
-use super::{Rule, fix, span};
+use super::{Focus, Report, Rule, fix, span};
 use crate::Site;
+use crate::data_file::FileId;
 use crate::hosts::HostId;
 use crate::keys::{Definition, IndexedKey, Link};
 use crate::question::Cohort;
@@ -20,8 +31,14 @@ use crate::question::Cohort;
 /// The number of other values that a finding points to.
 const MAX_LABELS: usize = 3;
 
-/// How a value fares in one lookup.
-enum Fate {
+/// Bounds the values that are tried in one merge, because each try repeats the whole merge.
+const MAX_TRIED: usize = 50;
+
+/// A value in a file, as in [`Link::entry`]. Several levels can read the same one.
+type ValueId = Option<(FileId, usize)>;
+
+/// The effect of a value on one lookup.
+enum Effect {
     /// It matters, or may do so.
     Needed,
     ReplacedBy(Link),
@@ -31,54 +48,73 @@ enum Fate {
     SameAs(Link),
 }
 
-/// One value in one lookup.
-struct Trial<'a> {
+/// One way in which a cohort looks up the key.
+struct Lookup<'a> {
     site: &'a Site,
     cohort: &'a Cohort<'a>,
-    strategy: &'a Strategy,
-    link: Link,
-    value: &'a Value,
-    above: &'a [Link],
-    below: &'a [Link],
+    strategy: Strategy,
+    /// In a merge of more than [`MAX_TRIED`] values, those that may be dead. The others count as needed.
+    candidates: Option<Vec<Link>>,
 }
 
-pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Vec<Diagnostic> {
-    let Some(merges) =
-        (key.values.len() > 1).then(|| merges_in_code(site, key.name.as_str())).flatten()
-    else {
-        return Vec::new();
+/// One value in one lookup.
+struct Trial<'a> {
+    lookup: &'a Lookup<'a>,
+    link: Link,
+    value: &'a Value,
+    /// The values that count as gone.
+    removed: &'a HashSet<ValueId>,
+}
+
+pub(super) fn check(
+    site: &Site,
+    focus: Focus<'_>,
+    key: &IndexedKey,
+    cohorts: &[Cohort<'_>],
+    report: &mut Report,
+) {
+    if key.values.len() < 2 {
+        return;
+    }
+    // A verdict depends on those above it, but not on those below.
+    let Some(last) = key.values.iter().rposition(|link| focus.has_link(site, *link)) else {
+        return;
     };
-    let mut uses: HashMap<_, Vec<_>> = HashMap::new();
-    for cohort in cohorts {
+    let Some(merges) = merges_in_code(site, key.name.as_str()) else { return };
+
+    // For each cohort, its lookups. There are none if its options are unknown.
+    let lookups: Vec<_> = cohorts.iter().map(|cohort| Lookup::all(site, cohort, &merges)).collect();
+    if lookups.iter().flatten().any(Lookup::skips_candidates) {
+        report.notices.push(too_many_values(site, key));
+    }
+    let mut uses: HashMap<ValueId, Vec<_>> = HashMap::new();
+    for (cohort, lookups) in cohorts.iter().zip(&lookups) {
         for link in &cohort.chain {
-            uses.entry(link.entry).or_default().push((cohort, *link));
+            uses.entry(link.entry).or_default().push((&lookups[..], *link));
         }
     }
-    let (mut findings, mut removed) = (Vec::new(), HashSet::new());
-    for link in &key.values {
+
+    let mut removed = HashSet::new();
+    for link in &key.values[..=last] {
+        let Some(definition) = site.definition(*link) else { continue };
         // The data of a module is there to be replaced.
-        let definition =
-            site.definition(*link).filter(|definition| !definition.file.layer.is_module());
-        let (Some(definition), Some(uses)) = (definition, uses.remove(&link.entry)) else {
+        if definition.file.layer.is_module() {
             continue;
-        };
-        let judge = |removed: &HashSet<_>| {
-            let is_left =
-                |other: &Link| other.entry != link.entry && !removed.contains(&other.entry);
-            finding(
-                site,
-                definition,
-                &fates(site, &definition.entry.value, &uses, &merges, is_left)?,
-            )
-        };
-        let Some(finding) = judge(&removed) else { continue };
+        }
+        let Some(uses) = uses.remove(&link.entry) else { continue };
+        let value = &definition.entry.value;
+        let Some(verdict) = Verdict::of(value, &uses, &removed) else { continue };
         // If an equal value above hides this one, the finding there is enough.
-        if removed.is_empty() || judge(&HashSet::new()).is_some() {
-            removed.extend((finding.code == Rule::Redundant.code()).then_some(link.entry));
-            findings.push(finding.path(key.name.as_str()));
+        if !removed.is_empty() && Verdict::of(value, &uses, &HashSet::new()).is_none() {
+            continue;
+        }
+        if verdict.rule == Rule::Redundant {
+            removed.insert(link.entry);
+        }
+        if focus.has_file(definition.file) {
+            report.findings.push(verdict.finding(site, definition).path(key.name.as_str()));
         }
     }
-    findings
 }
 
 /// Returns the strategies that calls use for a key, or `None` if one of them is unknown.
@@ -97,146 +133,282 @@ fn merges_in_code(site: &Site, key: &str) -> Option<Vec<Strategy>> {
     merges.into_iter().map(|merge| merge_strategy(merge).ok()).collect()
 }
 
-/// Returns the fate of a value in each lookup, or `None` as soon as one needs it.
-fn fates(
-    site: &Site,
-    value: &Value,
-    uses: &[(&Cohort<'_>, Link)],
-    merges: &[Strategy],
-    is_left: impl Fn(&Link) -> bool,
-) -> Option<Vec<Fate>> {
-    let mut fates = Vec::new();
-    for &(cohort, link) in uses {
-        let others = cohort.chain.iter().filter(|other| {
-            !site.hierarchy.are_exclusive(link.source, other.source) && is_left(other)
-        });
-        let (above, below): (Vec<Link>, Vec<Link>) = others.partition(|other| {
-            site.hierarchy.rank(other.source) < site.hierarchy.rank(link.source)
-        });
-        for strategy in [&cohort.strategy(None)?].into_iter().chain(merges) {
-            let trial = Trial { site, cohort, strategy, link, value, above: &above, below: &below };
-            match if matches!(strategy, Strategy::First) { trial.first() } else { trial.merged() } {
-                Fate::Needed => return None,
-                fate => fates.push(fate),
-            }
-        }
-    }
-    Some(fates)
+fn too_many_values(site: &Site, key: &IndexedKey) -> Diagnostic {
+    let first = site.definitions(key).next().map(|first| span(first.entry.key_origin));
+    let message = format!("some values of `{}` are not checked for being dead", key.name.as_str());
+    Diagnostic::info("site-long-merge", message)
+        .at(first.unwrap_or_default(), "")
+        .note(format!("a host merges more than {MAX_TRIED} values that may have no effect"))
+        .hint("remove the values that are reported, and run again")
+        .hide_source()
 }
 
-impl Trial<'_> {
-    fn first(&self) -> Fate {
-        if let Some(&winner) = self.above.iter().find(|link| self.site.is_certain(**link)) {
-            return if self.agree(&[self.link], &[winner]) {
-                Fate::Repeated
-            } else {
-                Fate::ReplacedBy(winner)
-            };
+impl<'a> Lookup<'a> {
+    /// Lists the lookup by `lookup_options`, and one for each merge that the code asks for.
+    fn all(site: &'a Site, cohort: &'a Cohort<'a>, merges: &[Strategy]) -> Vec<Self> {
+        let Some(by_options) = cohort.strategy(None) else { return Vec::new() };
+        let certain = cohort.chain.iter().filter(|link| site.is_certain(**link)).count();
+        let mut lookups = Vec::new();
+        for strategy in [by_options].into_iter().chain(merges.iter().cloned()) {
+            let mut lookup = Self { site, cohort, strategy, candidates: None };
+            if lookup.is_merge() && certain > MAX_TRIED {
+                lookup.candidates = Some(lookup.find_candidates());
+            }
+            lookups.push(lookup);
         }
-        let mut equal = self.below.iter().take_while(|next| self.agree(&[self.link], &[**next]));
-        equal
-            .find(|next| self.site.is_certain(**next))
-            .map_or(Fate::Needed, |next| Fate::SameAs(*next))
+        lookups
     }
 
-    fn merged(&self) -> Fate {
-        let without = [self.above, self.below].concat();
-        let with = [self.above, &[self.link], self.below].concat();
-        if !without.iter().all(|link| self.site.is_certain(*link)) || !self.agree(&with, &without) {
-            return Fate::Needed;
-        }
-        match (self.above.last(), self.below.first()) {
-            (_, Some(next)) if self.agree(&with[self.above.len()..], self.below) => {
-                Fate::SameAs(*next)
-            }
-            (Some(winner), _) if self.is_replaced_in(&with) => Fate::ReplacedBy(*winner),
-            _ => Fate::Repeated,
-        }
+    const fn is_merge(&self) -> bool {
+        !matches!(self.strategy, Strategy::First)
     }
 
-    /// Whether the result has something else in place of each part of the value. Lists only add.
-    fn is_replaced_in(&self, chain: &[Link]) -> bool {
-        fn is_replaced(value: &Value, result: &Value) -> bool {
-            match (value.as_map(), result.as_map()) {
-                (Some(map), Some(result)) => {
-                    !map.is_empty()
-                        && map.iter().all(|entry| {
-                            result
-                                .get(entry.key)
-                                .is_none_or(|result| is_replaced(&entry.value, result))
-                        })
-                }
-                _ => {
-                    result.as_seq().is_none()
-                        && !result.contains_marks()
-                        && !value.is_null()
-                        && value != result
-                }
+    fn skips_candidates(&self) -> bool {
+        self.candidates.as_ref().is_some_and(|candidates| candidates.len() > MAX_TRIED)
+    }
+
+    fn is_tried(&self, link: Link) -> bool {
+        let Some(candidates) = &self.candidates else { return true };
+        candidates.iter().take(MAX_TRIED).any(|candidate| *candidate == link)
+    }
+
+    /// Lists the values that may be dead, with only one merge.
+    ///
+    /// A value is needed if the result has a leaf that no other value has. `{a: 1}`, `{a: 2, b: 3}` and
+    /// `{b: 3}` give `{a: 1, b: 3}`. Only the first has `a: 1`, so the other two are the candidates.
+    fn find_candidates(&self) -> Vec<Link> {
+        let chain = &self.cohort.chain;
+        let mut owners: HashMap<_, Vec<Link>> = HashMap::new();
+        for &link in chain {
+            let Some(definition) = self.site.definition(link) else { continue };
+            for leaf in leaves_by_keys(&definition.entry.value) {
+                owners.entry(leaf).or_default().push(link);
             }
         }
-        self.result(chain, None).is_some_and(|result| is_replaced(self.value, &result))
+        let resolved = self.cohort.resolve(chain, Some(&self.strategy), Some(self.cohort.hosts[0]));
+        // If the result is unknown or the lookup fails, no value can be proved dead.
+        let Outcome::Value(result) = resolved.outcome else { return Vec::new() };
+        let mut needed = HashSet::new();
+        for leaf in leaves_by_keys(&result) {
+            if let Some([only]) = owners.get(&leaf).map(Vec::as_slice) {
+                needed.insert(only.entry);
+            }
+        }
+        chain.iter().copied().filter(|link| !needed.contains(&link.entry)).collect()
     }
 
     /// Whether two chains give the same value for each host.
     fn agree(&self, one: &[Link], other: &[Link]) -> bool {
-        let agree = |host| {
+        let agree_for = |host| {
             self.result(one, host).is_some_and(|value| self.result(other, host) == Some(value))
         };
+        if agree_for(None) {
+            return true;
+        }
         // Trying one host first usually saves grouping them all.
-        agree(None)
-            || self.cohort.depends_on_facts()
-                && agree(Some(self.cohort.hosts[0]))
-                && self.cohort.variants().iter().all(|hosts| agree(Some(hosts[0])))
+        self.cohort.depends_on_facts()
+            && agree_for(Some(self.cohort.hosts[0]))
+            && self.cohort.variants().iter().all(|hosts| agree_for(Some(hosts[0])))
     }
 
+    /// Returns the value that a chain gives, unless the lookup fails or the value is in doubt.
     fn result(&self, chain: &[Link], host: Option<HostId>) -> Option<Value> {
-        let resolved = self.cohort.resolve(chain, Some(self.strategy), host);
+        let resolved = self.cohort.resolve(chain, Some(&self.strategy), host);
         let Outcome::Value(value) = resolved.outcome else { return None };
         // An unknown string may turn out to be a duplicate or a knockout, which changes a merge.
-        let may_merge =
-            !matches!(self.strategy, Strategy::First) || !resolved.references.is_empty();
-        let is_final = !may_merge || !value.all_marks().contains(UNKNOWN);
-        (is_final && resolved.references.iter().all(|reference| reference.found_at.is_some()))
-            .then_some(value)
+        let may_merge = self.is_merge() || !resolved.references.is_empty();
+        if may_merge && value.all_marks().contains(UNKNOWN) {
+            return None;
+        }
+        if resolved.references.iter().any(|reference| reference.found_at.is_none()) {
+            return None;
+        }
+        Some(value)
     }
 }
 
-fn finding(site: &Site, definition: Definition<'_>, fates: &[Fate]) -> Option<Diagnostic> {
-    let Definition { file, entry, .. } = definition;
-    let (mut lower, mut higher) = (Vec::new(), Vec::new());
-    for fate in fates {
-        match fate {
-            Fate::SameAs(link) => lower.push(*link),
-            Fate::ReplacedBy(link) => higher.push(*link),
-            Fate::Needed | Fate::Repeated => {}
+/// Lists each leaf with the keys that lead to it. Positions in lists are left out, as merges change them.
+fn leaves_by_keys(value: &Value) -> Vec<(Vec<Key>, &Value)> {
+    let mut leaves = Vec::new();
+    let mut pending = vec![(Vec::new(), value)];
+    while let Some((keys, part)) = pending.pop() {
+        if let Some(map) = part.as_map() {
+            for entry in map {
+                pending.push(([&keys[..], &[entry.key]].concat(), &entry.value));
+            }
+        } else if let Some(list) = part.as_seq() {
+            pending.extend(list.iter().map(|element| (keys.clone(), element)));
+        } else {
+            leaves.push((keys, part));
         }
     }
-    let (finding, mut others, label) = if !lower.is_empty() {
-        let finding = Rule::Redundant
-            .finding(format!("`{}` repeats the value of a lower level", entry.key))
-            .hint("remove it; no host's value changes");
-        (
-            Diagnostic { fix: fix::remove(file, entry), ..finding },
-            lower,
-            "hosts get it from here anyway",
-        )
-    } else if higher.len() == fates.len() {
-        let finding = Rule::NeverWins
-            .finding(format!("no host gets this value of `{}`", entry.key))
-            .hint("remove it, or change the levels that replace it");
-        (finding, higher, "replaced here")
-    } else {
-        return None;
+    leaves
+}
+
+impl Trial<'_> {
+    fn effect(&self) -> Effect {
+        if self.lookup.is_merge() { self.in_merge() } else { self.in_first() }
+    }
+
+    /// Lists the other values of higher rank, highest first.
+    fn above(&self) -> impl Iterator<Item = Link> {
+        let hierarchy = &self.lookup.site.hierarchy;
+        let chain = &self.lookup.cohort.chain;
+        let own = hierarchy.rank(self.link.source);
+        let end = chain.partition_point(|other| hierarchy.rank(other.source) < own);
+        self.remaining(&chain[..end])
+    }
+
+    /// Lists the other values of the same or a lower rank that a host can read together with this one.
+    fn below(&self) -> impl Iterator<Item = Link> {
+        let hierarchy = &self.lookup.site.hierarchy;
+        let chain = &self.lookup.cohort.chain;
+        let own = hierarchy.rank(self.link.source);
+        // A plain path names one file for a host, so its other matches are for other hosts.
+        let is_plain = hierarchy.level_of(self.link.source).has_plain_paths();
+        let start = chain.partition_point(|other| {
+            let rank = hierarchy.rank(other.source);
+            rank < own || rank == own && is_plain
+        });
+        self.remaining(&chain[start..])
+    }
+
+    fn remaining(&self, links: &[Link]) -> impl Iterator<Item = Link> {
+        let is_gone = |id: ValueId| id == self.link.entry || self.removed.contains(&id);
+        links.iter().copied().filter(move |link| !is_gone(link.entry))
+    }
+
+    fn in_first(&self) -> Effect {
+        let site = self.lookup.site;
+        let is_equal = |other: Link| self.lookup.agree(&[self.link], &[other]);
+        if let Some(winner) = self.above().find(|link| site.is_certain(*link)) {
+            return if is_equal(winner) { Effect::Repeated } else { Effect::ReplacedBy(winner) };
+        }
+        // Without this value, a host gets any of the next ones, down to the first that it surely reads.
+        for next in self.below() {
+            if !is_equal(next) {
+                break;
+            }
+            if site.is_certain(next) {
+                return Effect::SameAs(next);
+            }
+        }
+        Effect::Needed
+    }
+
+    fn in_merge(&self) -> Effect {
+        let lookup = self.lookup;
+        if !lookup.is_tried(self.link)
+            || !self.above().chain(self.below()).all(|link| lookup.site.is_certain(link))
+        {
+            return Effect::Needed;
+        }
+        let above: Vec<_> = self.above().collect();
+        let below: Vec<_> = self.below().collect();
+        let with = [&above[..], &[self.link], &below].concat();
+        let without = [&above[..], &below].concat();
+        if !lookup.agree(&with, &without) {
+            return Effect::Needed;
+        }
+        let from_here = &with[above.len()..];
+        if let Some(next) = below.first()
+            && lookup.agree(from_here, &below)
+        {
+            return Effect::SameAs(*next);
+        }
+        if let Some(winner) = above.last()
+            && lookup.result(&with, None).is_some_and(|result| is_replaced(self.value, &result))
+        {
+            return Effect::ReplacedBy(*winner);
+        }
+        Effect::Repeated
+    }
+}
+
+/// Whether the result has something else in place of each part of the value. Lists only add.
+fn is_replaced(value: &Value, result: &Value) -> bool {
+    let (Some(map), Some(merged)) = (value.as_map(), result.as_map()) else {
+        return result.as_seq().is_none()
+            && !result.contains_marks()
+            && !value.is_null()
+            && value != result;
     };
-    others.sort_unstable_by_key(|link| link.entry);
-    others.dedup_by_key(|link| link.entry);
-    let shown = others.iter().take(MAX_LABELS).filter_map(|link| site.definition(*link));
-    let finding = shown.fold(finding.at(span(entry.key_origin), ""), |finding, other| {
-        finding.label(span(other.entry.key_origin), label)
-    });
-    Some(if others.len() > MAX_LABELS {
-        finding.note(format!("showing {MAX_LABELS} of {} files", others.len()))
-    } else {
+    for entry in map {
+        if merged.get(entry.key).is_some_and(|part| !is_replaced(&entry.value, part)) {
+            return false;
+        }
+    }
+    !map.is_empty()
+}
+
+/// Why a value is dead.
+struct Verdict {
+    /// `Redundant` or `NeverWins`.
+    rule: Rule,
+    /// The values that hosts get instead.
+    others: Vec<Link>,
+}
+
+impl Verdict {
+    /// Returns `None` if some lookup needs the value, or if a higher level merely repeats it.
+    fn of(
+        value: &Value,
+        uses: &[(&[Lookup<'_>], Link)],
+        removed: &HashSet<ValueId>,
+    ) -> Option<Self> {
+        let mut lower = Vec::new();
+        let mut higher = Vec::new();
+        let mut is_repeated = false;
+        for &(lookups, link) in uses {
+            if lookups.is_empty() {
+                return None;
+            }
+            for lookup in lookups {
+                let trial = Trial { lookup, link, value, removed };
+                match trial.effect() {
+                    Effect::Needed => return None,
+                    Effect::SameAs(other) => lower.push(other),
+                    Effect::ReplacedBy(other) => higher.push(other),
+                    Effect::Repeated => is_repeated = true,
+                }
+            }
+        }
+        if !lower.is_empty() {
+            Some(Self { rule: Rule::Redundant, others: lower })
+        } else if is_repeated {
+            None
+        } else {
+            Some(Self { rule: Rule::NeverWins, others: higher })
+        }
+    }
+
+    fn finding(self, site: &Site, definition: Definition<'_>) -> Diagnostic {
+        let Self { rule, mut others } = self;
+        let Definition { file, entry, .. } = definition;
+        let mut finding;
+        let label;
+        if rule == Rule::Redundant {
+            finding = rule
+                .finding(format!("`{}` repeats the value of a lower level", entry.key))
+                .hint("remove it; no host's value changes");
+            finding.fix = fix::remove(file, entry);
+            label = "hosts get it from here anyway";
+        } else {
+            finding = rule
+                .finding(format!("no host gets this value of `{}`", entry.key))
+                .hint("remove it, or change the levels that replace it");
+            label = "replaced here";
+        }
+        finding = finding.at(span(entry.key_origin), "");
+
+        others.sort_unstable_by_key(|link| link.entry);
+        others.dedup_by_key(|link| link.entry);
+        for other in others.iter().take(MAX_LABELS).filter_map(|link| site.definition(*link)) {
+            finding = finding.label(span(other.entry.key_origin), label);
+        }
+        if others.len() > MAX_LABELS {
+            finding = finding.note(format!("showing {MAX_LABELS} of {} files", others.len()));
+        }
         finding
-    })
+    }
 }

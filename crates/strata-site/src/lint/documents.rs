@@ -1,27 +1,27 @@
 //! `duplicate-key`, `ignored-data`, and the other things that the readers notice.
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, Severity, SourceFile, Span};
 use strata_hiera::index::{LOOKUP_OPTIONS, Reader};
-use strata_value::Value;
+use strata_value::{Key, Value};
 
-use super::{Report, Rule, fix, location, span, surprise};
+use super::{Focus, Report, Rule, fix, location, span, surprise};
 use crate::Site;
-use crate::data_file::DataFile;
+use crate::data_file::{DataFile, offset};
+use crate::secrets::content::ENCRYPTED;
 
-pub(super) fn check(site: &Site, report: &mut Report) {
-    let decrypted = decrypted_files(site);
-    for file in site.hierarchy.files_in_use() {
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    let decrypted = decrypted_files(site, focus);
+    for file in focus.files_in_use(site) {
         let name = file.text.name();
         let Some(document) = file.document() else { continue };
         let findings = &mut report.findings;
         findings.extend(document.warnings.iter().map(|warning| of_warning(site, file, warning)));
         findings.extend(document.later_data(&file.text).map(later_data));
-        if !decrypted.contains(name) && file.text.text().contains("ENC[") {
+        if !decrypted.contains(name) && file.text.text().contains(ENCRYPTED) {
             findings.extend(not_decrypted(file));
         }
         if matches!(file.reader, Some(Reader::Yaml | Reader::Eyaml)) {
@@ -45,15 +45,21 @@ fn rule_of(diagnostic: &Diagnostic) -> Option<Rule> {
 pub(super) fn of_error(site: &Site, error: &Diagnostic) -> Vec<Diagnostic> {
     let rule = rule_of(error).unwrap_or(Rule::Syntax);
     let finding = rule.adopt(error.clone());
-    let place = site.sources().resolve(location(error)).filter(|_| rule == Rule::YamlSurprise);
-    let Some((file, first)) = place else { return vec![finding] };
+    if rule != Rule::YamlSurprise {
+        return vec![finding];
+    }
+    let Some((file, first)) = site.sources().resolve(location(error)) else { return vec![finding] };
     let outline = Outline::new(file.text());
-    let dates = outline.dates(file.text()).filter(|at| error.code == "yaml-date" && *at != first);
-    let place = |at: Range<usize>| Diagnostic {
-        path: outline.root(at.start).map(|key| key.to_string()),
-        ..finding.clone().at(file.span(at), "")
-    };
-    [first.clone()].into_iter().chain(dates).map(place).collect()
+    let mut ranges = vec![first.clone()];
+    if error.code == "yaml-date" {
+        ranges.extend(outline.dates(file.text()).filter(|range| *range != first));
+    }
+    let mut findings = Vec::new();
+    for range in ranges {
+        let path = outline.root(range.start).map(|key| key.to_string());
+        findings.push(Diagnostic { path, ..finding.clone().at(file.span(range), "") });
+    }
+    findings
 }
 
 /// Turns a warning about a whole file, such as `hiera.yaml`, into a finding if a rule covers it.
@@ -64,43 +70,17 @@ pub(super) fn of_notice(site: &Site, warning: &Diagnostic) -> Option<Diagnostic>
     let (file, at) = site.sources().resolve(location(warning))?;
     // Parsing marks a file as data, which would hide the values of hiera.yaml in excerpts.
     let copy = SourceFile::new(file.name(), Arc::clone(file.text()));
-    let places = Reader::Yaml.parse(&copy).ok()?.later_data(&file)?;
-    (offset(&file, places.0) == at.start).then(|| later_data(places))
+    let (second_document, data) = Reader::Yaml.parse(&copy).ok()?.later_data(&file)?;
+    if offset(&file, second_document) != at.start {
+        return None;
+    }
+    Some(later_data((second_document, data)))
 }
 
 /// The names of the files that some level decrypts, or may decrypt.
-fn decrypted_files(site: &Site) -> HashSet<&str> {
+fn decrypted_files<'s>(site: &'s Site, focus: Focus<'_>) -> HashSet<&'s str> {
     let decrypts = |file: &&DataFile| matches!(file.reader, None | Some(Reader::Eyaml));
-    site.hierarchy.files.iter().filter(decrypts).map(|file| file.text.name()).collect()
-}
-
-/// Converts the start of a span in `file` to a byte offset.
-pub(super) fn offset(file: &SourceFile, span: Span) -> usize {
-    span.start.saturating_sub(file.base()) as usize
-}
-
-impl DataFile {
-    pub(crate) fn outline(&self) -> &Outline {
-        self.outline.get_or_init(|| outline(&self.text, self.reader))
-    }
-}
-
-/// Reads the layout of a data file. For HOCON, it has only the comments.
-pub(super) fn outline(file: &SourceFile, reader: Option<Reader>) -> Outline {
-    let Some(reader @ (Reader::Json | Reader::Hocon)) = reader else {
-        return Outline::new(file.text());
-    };
-    let Ok(document) = reader.parse(file) else { return Outline::default() };
-    let range = |span: Span| offset(file, span)..offset(file, Span::at(span.end));
-    let comments: Vec<_> = document.comments.all().iter().map(|it| range(it.span)).collect();
-    // Without its comments and tabs, JSON is YAML.
-    let mut text = file.text().replace('\t', " ");
-    for comment in &comments {
-        text.replace_range(comment.clone(), &" ".repeat(comment.len()));
-    }
-    let mut outline = if reader == Reader::Json { Outline::new(&text) } else { Outline::default() };
-    outline.comments = comments;
-    outline
+    focus.files(site).filter(decrypts).map(|file| file.text.name()).collect()
 }
 
 fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic {
@@ -115,13 +95,24 @@ fn of_warning(site: &Site, file: &DataFile, warning: &Diagnostic) -> Diagnostic 
         if root.is_some_and(|root| root.as_str() == Some(LOOKUP_OPTIONS)) {
             fix::doubt::withhold(&mut finding, "the options were probably meant to be combined");
         }
-        // The keys inside a secret are secret too.
-        let is_nested = file.outline().around(loser).count() > 1;
-        if let Some(root) = root.filter(|root| is_nested && site.secrets().of_key(*root)) {
+        if let Some(root) = root
+            && is_secret_name(site, file, root, loser)
+        {
             finding.message = format!("duplicate key in `{root}`");
+            finding.hide_source = true;
         }
     }
     finding
+}
+
+/// Whether the key at an offset is below `root`, and a secret. The keys inside a secret are secret too.
+fn is_secret_name(site: &Site, file: &DataFile, root: Key, at: usize) -> bool {
+    let secrets = site.secrets();
+    let mut around = file.outline().around(at);
+    let name = around.next().and_then(|entry| entry.name);
+    let is_nested = around.next().is_some();
+    let is_secret_by_content = name.is_some_and(|name| secrets.is_secret_leaf(&name.to_value()));
+    is_nested && (is_secret_by_content || secrets.of_key(root))
 }
 
 fn later_data((start, data): (Span, Span)) -> Diagnostic {
@@ -136,7 +127,9 @@ fn later_data((start, data): (Span, Span)) -> Diagnostic {
 }
 
 fn not_decrypted(file: &DataFile) -> Vec<Diagnostic> {
-    let (mut findings, mut seen) = (Vec::new(), HashSet::new());
+    let mut findings = Vec::new();
+    // An alias repeats a string, which is reported once.
+    let mut seen = HashSet::new();
     for (_, key, entry) in file.entries() {
         entry.value.visit(&mut |_, value: &Value| {
             if value.as_str().is_some_and(is_encrypted) && seen.insert(span(value.origin())) {
@@ -153,9 +146,7 @@ fn not_decrypted(file: &DataFile) -> Vec<Diagnostic> {
 
 /// Matches `ENC[SCHEME,…]` and `ENC[base64]`, but not prose such as `ENC[...]`.
 fn is_encrypted(text: &str) -> bool {
-    let mut blocks = text.split("ENC[").skip(1).filter_map(|rest| rest.split_once(']'));
-    blocks.any(|(block, _)| {
-        !block.is_empty()
-            && block.chars().all(|c| c.is_ascii_alphanumeric() || "+/=,:_- \t\r\n".contains(c))
-    })
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "+/=,:_- \t\r\n".contains(c);
+    let mut blocks = text.split(ENCRYPTED).skip(1).filter_map(|rest| rest.split_once(']'));
+    blocks.any(|(block, _)| !block.is_empty() && block.chars().all(is_allowed))
 }

@@ -7,77 +7,83 @@ use strata_hiera::index::{Level, Section};
 use strata_hiera::{Kind, UnknownLevel, code};
 
 use super::documents::{of_error, of_notice};
-use super::{Report, Rule, location};
+use super::{Focus, Report, Rule};
 use crate::Site;
-use crate::hierarchy::absent;
+use crate::hierarchy::{Absent, absent};
 
-pub(super) fn check(site: &Site, report: &mut Report) {
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let hierarchy = &site.hierarchy;
-    let failures = hierarchy.failures.iter().flat_map(|failure| &failure.errors);
-    let tokens = hierarchy.levels.iter().flat_map(|level| &level.tokens().errors);
-    report.findings.extend(failures.chain(tokens).flat_map(|error| of_error(site, error)));
-
-    let readable = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
-    let own = readable.map(|file| (file.is_one_string(), &file.diagnostics));
-    let warnings = [(false, &hierarchy.warnings)].into_iter().chain(own);
-    for (is_one_string, warning) in
-        warnings.flat_map(|(flag, all)| all.iter().map(move |it| (flag, it)))
-    {
-        let file = site.sources().file_at(location(warning).start);
-        match of_notice(site, warning) {
-            Some(finding) => report.findings.push(finding),
-            None if file.is_some_and(|file| site.is_third_party(file.name())) => {}
-            // It was meant to have keys, and lacks the spaces after its colons.
-            None if is_one_string && warning.code == code(Kind::Data) => {
-                report.findings.push(Rule::Syntax.adopt(warning.clone()));
-            }
-            None => report.notices.push(warning.clone()),
+    let of_failures = hierarchy.failures.iter().flat_map(|failure| &failure.errors);
+    let of_paths = hierarchy.levels.iter().flat_map(|level| &level.tokens().errors);
+    for error in of_failures.chain(of_paths) {
+        if focus.has_finding(site, error) {
+            report.findings.extend(of_error(site, error));
         }
     }
-    check_unknown(site, report);
+
+    for warning in &hierarchy.warnings {
+        add_warning(site, warning, false, report);
+    }
+    for file in focus.files_in_use(site).filter(|file| !file.diagnostics.has_errors()) {
+        for warning in &file.diagnostics {
+            add_warning(site, warning, file.is_one_string(), report);
+        }
+    }
+    if focus == Focus::Site {
+        check_unknown_data(site, report);
+    }
 }
 
-fn check_unknown(site: &Site, report: &mut Report) {
-    let has_data = site.hierarchy.files.iter().any(|file| !file.layer.is_module());
+/// Reports a warning about a whole file as a finding if a rule covers it, and otherwise as a notice.
+fn add_warning(site: &Site, warning: &Diagnostic, is_one_string: bool, report: &mut Report) {
+    if let Some(finding) = of_notice(site, warning) {
+        report.findings.push(finding);
+        return;
+    }
+    if site.is_in_third_party(warning) {
+        return;
+    }
+    if is_one_string && warning.code == code(Kind::Data) {
+        // The file was meant to have keys, and lacks the spaces after its colons.
+        report.findings.push(Rule::Syntax.adopt(warning.clone()));
+    } else {
+        report.notices.push(warning.clone());
+    }
+}
+
+/// Reports each function that Strata cannot run, and each path that the checkout lacks, once.
+fn check_unknown_data(site: &Site, report: &mut Report) {
     let mut reported = BTreeSet::new();
-    for level in site
-        .hierarchy
-        .levels
-        .iter()
-        .filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
-    {
-        if level.reader().is_none() {
-            match level.function_error() {
-                Some(typo) => {
-                    report.findings.extend(typo.into_iter().map(|error| Rule::Syntax.adopt(error)));
-                }
-                None if reported.insert(level.function().0.to_owned()) => {
-                    report.notices.push(cannot_run(level));
-                }
-                None => {}
-            }
+    for level in site.hierarchy.levels.iter() {
+        if level.section() == Section::Plan || level.is_assumed_missing() {
             continue;
         }
-        for absent in absent(&site.tree, level)
-            .into_iter()
-            .filter(|absent| reported.insert(absent.path.clone()))
-        {
-            let notice = Diagnostic::info(
-                "site-absent-data",
-                format!("there is no data at `{}`", absent.path),
-            )
-            .at(absent.span, "");
-            if has_data || absent.position.is_some() || site.tree.files().exists(&absent.path) {
-                let hint = "check it out or generate it; if Puppet has no such data either, remove the path";
-                report.notices.push(notice.note(SILENT).hint(hint));
-            } else {
-                report.findings.push(
-                    Rule::Syntax
-                        .adopt(notice)
-                        .hint("correct `datadir`, or point to the data with `--datadir DIR`"),
-                );
+        if level.reader().is_some() {
+            for absent in absent(&site.tree, level) {
+                if reported.insert(absent.path.clone()) {
+                    add_absent(site, &absent, report);
+                }
             }
+        } else if let Some(typo) = level.function_error() {
+            report.findings.extend(typo.into_iter().map(|error| Rule::Syntax.adopt(error)));
+        } else if reported.insert(level.function().0.to_owned()) {
+            report.notices.push(cannot_run(level));
         }
+    }
+}
+
+fn add_absent(site: &Site, absent: &Absent, report: &mut Report) {
+    let message = format!("there is no data at `{}`", absent.path);
+    let notice = Diagnostic::info("site-absent-data", message).at(absent.span, "");
+    let has_data = site.hierarchy.files.iter().any(|file| !file.layer.is_module());
+    if has_data || absent.position.is_some() || site.tree.files().exists(&absent.path) {
+        let hint =
+            "check it out or generate it; if Puppet has no such data either, remove the path";
+        report.notices.push(notice.note(SILENT).hint(hint));
+    } else {
+        // With no data at all, a run without findings would be misleading.
+        let hint = "correct `datadir`, or point to the data with `--datadir DIR`";
+        report.findings.push(Rule::Syntax.adopt(notice).hint(hint));
     }
 }
 

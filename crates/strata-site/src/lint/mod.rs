@@ -2,16 +2,21 @@
 //!
 //! A finding is a [`Diagnostic`] with the code of its [`Rule`]. Its `path` is the root key that it is
 //! about, if any. A rule reports only what the files prove, and is silent about the unknown.
+//!
+//! The rules run first, each on its own. Then `overlap` joins findings that have one cause, `allow` drops
+//! those that the user accepts, `fix::doubt` withholds unsafe fixes, and the judge of secrets hides excerpts.
 
 mod allow;
 mod dead;
 mod documents;
 mod fix;
+mod focus;
 mod keys;
 mod levels;
 mod missing_value;
 mod options;
 mod overlap;
+mod plaintext;
 mod rule;
 mod surprise;
 mod tokens;
@@ -20,12 +25,14 @@ mod values;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
 use strata_hiera::Layer;
+use strata_value::Entry;
 
 use crate::data_file::span;
 use crate::keys::IndexedKey;
 use crate::{Site, parallel};
 pub use fix::doubt::withhold;
 pub use fix::{Change, changes};
+use focus::Focus;
 pub use rule::Rule;
 
 /// Selects the findings to report.
@@ -57,20 +64,46 @@ pub struct Report {
     pub files: usize,
 }
 
+impl Report {
+    fn append(&mut self, other: Self) {
+        self.findings.extend(other.findings);
+        self.notices.extend(other.notices);
+    }
+}
+
+/// A group of rules that walks the site by itself, rather than key by key.
+type Pass<'a> = &'a (dyn Fn(&Site, Focus<'_>, &mut Report) + Sync);
+
 impl Site {
     /// Checks the data against the hierarchy, the Puppet code and the hosts.
     pub fn lint(&self, settings: &Settings) -> Report {
+        self.lint_in(Focus::Site, settings)
+    }
+
+    /// Returns those findings of [`Self::lint`] that are in one file.
+    ///
+    /// For a data file that some level can name, it checks only what can have a finding there. Any other
+    /// file, such as `hiera.yaml`, takes a whole run.
+    pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
+        if let Some(&file) = self.hierarchy.by_path.get(path) {
+            let name = self.hierarchy.files[file].text.name();
+            return self.lint_in(Focus::File(name), settings).findings;
+        }
+        let mut findings = self.lint(settings).findings;
+        findings.retain(|finding| Focus::File(path).has_finding(self, finding));
+        findings
+    }
+
+    fn lint_in(&self, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut report = Report::default();
-        levels::check(self, &mut report);
-        if self.hierarchy.invalid_layers.iter().all(Layer::is_module) {
-            self.check_data(settings, &mut report);
+        levels::check(self, focus, &mut report);
+        if self.has_valid_hierarchy() {
+            self.check_data(focus, settings, &mut report);
         }
         let mut findings = std::mem::take(&mut report.findings);
-        findings.retain(|finding| self.is_wanted(finding, settings));
-        report.findings = allow::apply(self, settings, overlap::join(self, findings));
-        for finding in &mut report.findings {
-            fix::doubt::check(self, settings, finding);
-        }
+        findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
+        report.findings = allow::apply(self, focus, settings, overlap::join(self, findings));
+        fix::doubt::check(self, settings, &mut report.findings);
         self.secrets().hide_excerpts(&mut report.findings);
         report.findings.sort_by_cached_key(|finding| {
             let place = self.sources().resolve(location(finding));
@@ -79,78 +112,84 @@ impl Site {
         report
     }
 
-    /// Returns those findings of [`Self::lint`] that are in one data file.
-    pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
-        let Some(file) = self.hierarchy.by_path.get(path) else { return Vec::new() };
-        let base = self.hierarchy.files[*file].text.base();
-        let mut findings = self.lint(settings).findings;
-        findings.retain(|it| {
-            self.sources().file_at(location(it).start).is_some_and(|it| it.base() == base)
-        });
-        findings
-    }
-
-    fn check_data(&self, settings: &Settings, report: &mut Report) {
-        type Check<'c> = &'c (dyn Fn(&Site, &mut Report) + Sync);
-        let checks: [Check<'_>; 6] = [
+    fn check_data(&self, focus: Focus<'_>, settings: &Settings, report: &mut Report) {
+        let passes: [Pass<'_>; 7] = [
             &missing_value::check,
-            &|site, report| keys::check(site, settings, report),
+            &|site, focus, report| keys::check(site, focus, settings, report),
             &documents::check,
+            &plaintext::check,
             &tokens::check,
             &options::check,
             &unreachable::check,
         ];
-        let parts = parallel::map(&checks, |check| {
+        let of_passes = parallel::map(&passes, |pass| {
             let mut part = Report::default();
-            check(self, &mut part);
+            pass(self, focus, &mut part);
             part
         });
-        for part in parts {
-            report.findings.extend(part.findings);
-            report.notices.extend(part.notices);
+        let of_keys = parallel::map(&focus.keys(self), |key| self.check_key(focus, key));
+        for part in of_passes.into_iter().chain(of_keys) {
+            report.append(part);
         }
-        report
-            .findings
-            .extend(parallel::map(&self.keys.all, |key| self.check_key(key)).into_iter().flatten());
-        report.files = self.hierarchy.files_in_use().count();
+        report.files = focus.files_in_use(self).count();
     }
 
-    fn check_key(&self, key: &IndexedKey) -> Vec<Diagnostic> {
+    /// Runs the rules that look up a key.
+    fn check_key(&self, focus: Focus<'_>, key: &IndexedKey) -> Report {
+        let mut report = Report::default();
         if let Some(finding) = tokens::too_many(self, key) {
-            return vec![finding];
+            report.findings.push(finding);
+            return report;
         }
         let inputs = self.inputs(key);
         let cohorts = self.cohorts(key, &inputs, []);
-        let mut findings = values::check(self, key, &cohorts);
-        findings.extend(dead::check(self, key, &cohorts));
+        report.findings = values::check(self, key, &cohorts);
+        dead::check(self, focus, key, &cohorts, &mut report);
         // A value that a merge drops is reported as that.
-        if findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
-            findings.retain(|finding| finding.code != Rule::NeverWins.code());
+        if report.findings.iter().any(|finding| finding.code == Rule::MergeConflict.code()) {
+            report.findings.retain(|finding| finding.code != Rule::NeverWins.code());
         }
-        findings
+        report
     }
 
-    /// In other people's modules, only errors are worth the user's time.
+    /// Whether each `hiera.yaml` outside the modules is valid. Otherwise, no data can be checked.
+    fn has_valid_hierarchy(&self) -> bool {
+        self.hierarchy.invalid_layers.iter().all(Layer::is_module)
+    }
+
     fn is_wanted(&self, finding: &Diagnostic, settings: &Settings) -> bool {
-        let file = self.sources().file_at(location(finding).start);
-        let is_third_party = file.is_some_and(|file| self.is_third_party(file.name()));
-        (finding.severity == Severity::Error || !is_third_party)
-            && !settings.ignore.iter().any(|rule| rule.code() == finding.code)
+        if settings.ignore.iter().any(|rule| rule.code() == finding.code) {
+            return false;
+        }
+        // In other people's modules, only errors are worth the user's time.
+        finding.severity == Severity::Error || !self.is_in_third_party(finding)
+    }
+
+    fn is_in_third_party(&self, diagnostic: &Diagnostic) -> bool {
+        let file = self.sources().file_at(location(diagnostic).start);
+        file.is_some_and(|file| self.is_third_party(file.name()))
     }
 
     /// Whether the data and options of a key's module are unknown.
     fn lacks_module_of(&self, key: &str) -> bool {
-        key.split_once("::").is_some_and(|(module, _)| {
-            self.lacks_module(module)
-                || self
-                    .hierarchy
-                    .invalid_layers
-                    .iter()
-                    .any(|layer| matches!(layer, Layer::Module(name) if name == module))
+        let Some((module, _)) = key.split_once("::") else { return false };
+        let is_its_layer = |layer: &Layer| matches!(layer, Layer::Module(name) if name == module);
+        self.lacks_module(module) || self.hierarchy.invalid_layers.iter().any(is_its_layer)
+    }
+
+    /// Whether the text of a token in an entry may be part of a secret, so that no message may repeat it.
+    fn has_token_in_secret(&self, entry: &Entry) -> bool {
+        let secrets = self.secrets();
+        if secrets.of_key(entry.key) {
+            return true;
+        }
+        entry.value.leaves().any(|(_, leaf)| {
+            leaf.as_str().is_some_and(|text| text.contains("%{")) && secrets.is_secret_leaf(leaf)
         })
     }
 }
 
+/// Returns the span at which a finding is shown.
 fn location(finding: &Diagnostic) -> Span {
     finding.primary.as_ref().map_or(Span::NONE, |label| label.span)
 }

@@ -3,6 +3,9 @@
 //! Findings about one key on one line are one. So are a finding about a whole entry and a finding of
 //! an earlier rule anywhere in that entry, and findings about a token that keys share through an anchor.
 //! The earlier rule wins, and its notes say the rest.
+//!
+//! For example, `port: "%{facts.prot}"` gets `undefined-fact`, and also `unused-key` if nothing reads it.
+//! The user sees the first, with the note "also, nothing reads `port`".
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostic;
@@ -22,36 +25,50 @@ const MAX_SHOWN: usize = 5;
 pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
     findings.sort_by_cached_key(|finding| Rule::named(finding.code));
     let mut all: Vec<Joined> = Vec::new();
-    let mut taken: HashMap<_, usize> = HashMap::new();
-    let mut tokens = HashMap::new();
+    // Each of these holds positions in `all`.
+    let mut by_entry = HashMap::new();
+    let mut by_line = HashMap::new();
+    let mut by_token = HashMap::new();
     for finding in findings {
         let rule = Rule::named(finding.code);
         let place = site.sources().locate(location(&finding).start);
-        // These two are not about the entry or the line at which they are shown.
-        let is_apart = matches!(rule, Some(Rule::UnknownModule | Rule::MissingValue));
-        let subject =
-            finding.path.clone().filter(|_| !is_apart).unwrap_or_else(|| finding.message.clone());
-        let entry = (place.as_ref().map(|place| place.file.name().to_owned()), subject);
+        let file = place.as_ref().map(|place| place.file.name().to_owned());
+        let entry = (file, subject(&finding));
         let line = (entry.clone(), place.map(|place| place.line));
-        let entry = (entry, None);
+
         let is_about_entry =
             matches!(rule, Some(Rule::NeverWins | Rule::UnusedKey | Rule::Redundant));
         let is_about_token = finding.path.is_some()
             && matches!(rule, Some(Rule::Syntax | Rule::MissingReference | Rule::UndefinedFact));
-        let earlier = taken.get(if is_about_entry { &entry } else { &line });
-        let mut at = earlier.copied().unwrap_or(all.len());
+        let earlier = if is_about_entry { by_entry.get(&entry) } else { by_line.get(&line) };
+        let mut position = earlier.copied().unwrap_or(all.len());
         if is_about_token {
-            at = *tokens.entry(location(&finding)).or_insert(at);
+            position = *by_token.entry(location(&finding)).or_insert(position);
         }
-        if let Some(earlier) = all.get_mut(at) {
+
+        if let Some(earlier) = all.get_mut(position) {
             earlier.cover(finding);
         } else {
-            taken.entry(entry).or_insert(all.len());
-            taken.insert(line, all.len());
+            by_entry.entry(entry).or_insert(position);
+            by_line.insert(line, position);
             all.push(Joined { finding, covered: Vec::new() });
         }
     }
     all
+}
+
+/// Returns what two findings must have in common to be joined. That is usually their key.
+fn subject(finding: &Diagnostic) -> String {
+    // The first two are not about the entry at which they are shown. An exposed secret must not be a
+    // mere note of another finding.
+    let stands_alone = matches!(
+        Rule::named(finding.code),
+        Some(Rule::UnknownModule | Rule::MissingValue | Rule::PlaintextSecret)
+    );
+    match &finding.path {
+        Some(key) if !stands_alone => key.clone(),
+        _ => finding.message.clone(),
+    }
 }
 
 impl Joined {

@@ -38,6 +38,7 @@ rules! {
     Redundant, "lint-redundant", Note, "Every host would get the same value from a lower level";
     UnknownModule, "lint-unknown-module", Note, "Keys belong to a module that is not in the module path";
     UnusedAllow, "lint-unused-allow", Note, "An `allow` comment silences nothing";
+    PlaintextSecret, "lint-plaintext-secret", Error, "A secret for hiera-eyaml is not encrypted";
 }
 
 impl Rule {

@@ -6,8 +6,9 @@ use strata_hiera::Scope as _;
 use strata_hiera::index::{MAX_TOKENS, Section, Tokens};
 use strata_value::Key;
 
-use super::{Report, Rule, span};
+use super::{Focus, Report, Rule, span};
 use crate::Site;
+use crate::hosts::Host;
 use crate::keys::IndexedKey;
 use crate::question::{Counted, has_too_many_tokens};
 use crate::secrets::suggests_secret;
@@ -17,25 +18,22 @@ const ESCAPE: &str = "if this is plain text, write `%{` as `%{literal('%')}{`";
 /// The number of hosts whose facts are searched for a similar name.
 const SAMPLE: usize = 20;
 
-pub(super) fn check(site: &Site, report: &mut Report) {
-    let mut verdicts: HashMap<String, Option<Diagnostic>> = HashMap::new();
-    let mut undefined_in = |tokens: &Tokens| -> Vec<Diagnostic> {
-        let findings = tokens.variables.iter().filter_map(|used| {
-            let verdict =
-                verdicts.entry_ref(&used.name).or_insert_with(|| undefined(site, &used.name));
-            Some(verdict.clone()?.at(used.span, ""))
-        });
-        findings.collect()
-    };
-    for level in site.hierarchy.levels.iter().filter(|level| level.section() != Section::Plan) {
-        report.findings.extend(undefined_in(level.tokens()));
+/// For each variable that was met, its finding without a location, or `None` if it is fine.
+type Undefined = HashMap<String, Option<Diagnostic>>;
+
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    let mut known = Undefined::new();
+    if focus == Focus::Site {
+        for level in site.hierarchy.levels.iter().filter(|level| level.section() != Section::Plan) {
+            report.findings.extend(undefined_in(site, level.tokens(), &mut known));
+        }
     }
-    for file in site.hierarchy.files_in_use() {
+    for file in focus.files_in_use(site) {
         for (entry, tokens) in file.map.iter().zip(file.tokens.iter()) {
             let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
-            for mut finding in malformed.chain(undefined_in(tokens)) {
+            for mut finding in malformed.chain(undefined_in(site, tokens, &mut known)) {
                 // Such a token is probably part of a password.
-                if site.secrets().of_key(entry.key) || looks_accidental(entry.key, tokens) {
+                if site.has_token_in_secret(entry) || looks_accidental(entry.key, tokens) {
                     finding.hide_source = true;
                     finding.message = format!(
                         "the secret `{}` contains a `%{{…}}` that cannot be resolved",
@@ -47,6 +45,17 @@ pub(super) fn check(site: &Site, report: &mut Report) {
             }
         }
     }
+}
+
+fn undefined_in(site: &Site, tokens: &Tokens, known: &mut Undefined) -> Vec<Diagnostic> {
+    let mut findings = Vec::new();
+    for used in &tokens.variables {
+        let verdict = known.entry_ref(&used.name).or_insert_with(|| undefined(site, &used.name));
+        if let Some(finding) = verdict {
+            findings.push(finding.clone().at(used.span, ""));
+        }
+    }
+    findings
 }
 
 /// Refuses a key whose references multiply past the limit. A lookup would first do all the work.
@@ -82,7 +91,8 @@ fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
         None => "the token expands to nothing; in a value, it makes Puppet 8 fail",
     };
     let finding = Rule::UndefinedFact.finding(format!("no host defines `{variable}`")).note(effect);
-    Some(match similar(site, variable) {
+    let close = site.hosts.iter().take(SAMPLE).find_map(|host| similar(host, variable));
+    Some(match close {
         Some(close) => finding.hint(format!("did you mean `{close}`?")),
         None if parent.is_some() => finding.hint("correct the name, or export the facts again"),
         None => finding
@@ -91,32 +101,39 @@ fn undefined(site: &Site, variable: &str) -> Option<Diagnostic> {
     })
 }
 
-/// Corrects the first segment that is undefined, or finds where a legacy fact has moved.
-fn similar(site: &Site, variable: &str) -> Option<String> {
-    site.hosts.iter().take(SAMPLE).find_map(|host| {
-        let (start, parent) = match host.defined_prefix(variable) {
-            Some((length, parent)) => (length + 1, parent),
-            None => {
-                (variable.len() - variable.trim_start_matches("::").len(), host.variable("facts")?)
-            }
-        };
-        let (before, rest) = variable.split_at(start);
-        let (segment, after) = rest.split_at(rest.find('.').unwrap_or(rest.len()));
-        let names = parent.as_map()?.iter().filter_map(|entry| entry.key.as_str());
-        let close = did_you_mean(segment, names.chain(["facts", "trusted"]))
-            .map(|close| format!("{before}{close}{after}"));
-        let structured = match rest {
-            "osfamily" => "os.family",
-            "operatingsystem" => "os.name",
-            "operatingsystemrelease" => "os.release.full",
-            "operatingsystemmajrelease" => "os.release.major",
-            "lsbdistcodename" => "os.distro.codename",
-            "ipaddress" => "networking.ip",
-            other => &format!("networking.{other}"),
-        };
-        [format!("facts.{structured}")]
-            .into_iter()
-            .chain(close)
-            .find(|name| host.lookup(name).is_some())
-    })
+/// Finds where a legacy fact has moved, or corrects the first segment that is undefined.
+///
+/// In `facts.os.relaese.major`, the host has `facts.os`. So `relaese` is compared with the keys there.
+fn similar(host: &Host, variable: &str) -> Option<String> {
+    let (start, parent) = if let Some((length, parent)) = host.defined_prefix(variable) {
+        (length + ".".len(), parent)
+    } else {
+        let colons = variable.len() - variable.trim_start_matches("::").len();
+        (colons, host.variable("facts")?)
+    };
+    let siblings = parent.as_map()?.iter().filter_map(|entry| entry.key.as_str());
+    let (before, rest) = variable.split_at(start);
+    let moved = structured_fact(rest);
+    if host.lookup(&moved).is_some() {
+        return Some(moved);
+    }
+    let (segment, after) = rest.split_at(rest.find('.').unwrap_or(rest.len()));
+    let close = did_you_mean(segment, siblings.chain(["facts", "trusted"]))?;
+    let corrected = format!("{before}{close}{after}");
+    host.lookup(&corrected).is_some().then_some(corrected)
+}
+
+/// Guesses the structured fact that replaces a legacy one.
+fn structured_fact(legacy: &str) -> String {
+    let path = match legacy {
+        "osfamily" => "os.family",
+        "operatingsystem" => "os.name",
+        "operatingsystemrelease" => "os.release.full",
+        "operatingsystemmajrelease" => "os.release.major",
+        "lsbdistcodename" => "os.distro.codename",
+        "ipaddress" => "networking.ip",
+        // Such as `fqdn` and `domain`.
+        other => return format!("facts.networking.{other}"),
+    };
+    format!("facts.{path}")
 }

@@ -6,15 +6,19 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::index::{Level, Section};
 
-use super::{Report, Rule};
+use super::{Focus, Report, Rule};
 use crate::Site;
 use crate::hierarchy::EXTENSIONS;
 
-pub(super) fn check(site: &Site, report: &mut Report) {
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let hierarchy = &site.hierarchy;
+    // By name, because levels with different formats each have their own copy of a file.
     let read: HashSet<&str> =
-        hierarchy.files.iter().filter(|file| file.is_read).map(|file| file.text.name()).collect();
+        focus.files(site).filter(|file| file.is_read).map(|file| file.text.name()).collect();
     for (file, level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
+        if !focus.has_file(file) {
+            continue;
+        }
         let level = &hierarchy.levels[*level];
         // A module also has data for systems that this site does not run.
         let is_for_hosts = !level.layer().is_module()
@@ -23,6 +27,9 @@ pub(super) fn check(site: &Site, report: &mut Report) {
         if is_for_hosts && !read.contains(file.text.name()) && !site.code.loads(file.text.name()) {
             report.findings.push(for_no_host(level).at(file.text.span(0..0), "").hide_source());
         }
+    }
+    if focus != Focus::Site {
+        return;
     }
     let others = site.unnamed_files();
     report.findings.extend(others.errors.iter().map(|error| Rule::Syntax.adopt(error.clone())));
@@ -50,10 +57,11 @@ fn unnamed(site: &Site, path: &str) -> Diagnostic {
         else {
             continue;
         };
-        let fitted = level.paths().filter_map(|(template, _)| {
-            Some((format!("{datadir}/{}", fit(relative, template)?), template))
-        });
-        candidates.extend(fitted);
+        for (template, _) in level.paths() {
+            if let Some(fitted) = fit(relative, template) {
+                candidates.push((format!("{datadir}/{fitted}"), template));
+            }
+        }
     }
     let close = did_you_mean(path, candidates.iter().map(|(path, _)| path.as_str()));
     let hint = match candidates.iter().find(|(path, _)| Some(path.as_str()) == close) {
@@ -72,21 +80,29 @@ fn unnamed(site: &Site, path: &str) -> Diagnostic {
 
 /// Returns the path that matches a template and differs from `path` only by typos, the extension
 /// or extra directories.
+///
+/// For the template `roles/%{role}.yaml`, the path `role/old/web.yml` gives `roles/web.yaml`.
 fn fit(path: &str, template: &str) -> Option<String> {
-    let ((path, _), (template, extension)) = (path.rsplit_once('.')?, template.rsplit_once('.')?);
-    let (mut have, want): (Vec<&str>, Vec<&str>) =
-        (path.split('/').collect(), template.split('/').collect());
-    if have.len() < want.len()
-        || want.len() == 1 && have.len() > 1
-        || !EXTENSIONS.contains(&extension)
-    {
+    let (path, _) = path.rsplit_once('.')?;
+    let (template, extension) = template.rsplit_once('.')?;
+    let mut names: Vec<&str> = path.split('/').collect();
+    let wanted: Vec<&str> = template.split('/').collect();
+    // A template without a directory would fit nearly every file.
+    let is_too_general = wanted.len() == 1 && names.len() > 1;
+    if names.len() < wanted.len() || is_too_general || !EXTENSIONS.contains(&extension) {
         return None;
     }
-    have.drain(want.len() - 1..have.len() - 1);
-    let fitted = have.into_iter().zip(want).map(|(have, want)| {
-        let is_any =
-            want == "*" || want.starts_with("%{") && want.find('}') == Some(want.len() - 1);
-        if is_any || have == want { Some(have) } else { did_you_mean(have, [want]) }
-    });
-    Some(format!("{}.{extension}", fitted.collect::<Option<Vec<_>>>()?.join("/")))
+    // The innermost directories are the extra ones.
+    names.drain(wanted.len() - 1..names.len() - 1);
+
+    let mut fitted = Vec::new();
+    for (name, wanted) in names.into_iter().zip(wanted) {
+        let is_one_token = wanted.starts_with("%{") && wanted.find('}') == Some(wanted.len() - 1);
+        if name == wanted || wanted == "*" || is_one_token {
+            fitted.push(name);
+        } else {
+            fitted.push(did_you_mean(name, [wanted])?);
+        }
+    }
+    Some(format!("{}.{extension}", fitted.join("/")))
 }

@@ -6,10 +6,13 @@ mod dead;
 mod documents;
 mod fix;
 mod keys;
+mod large;
 mod laws;
 mod levels;
 mod missing_value;
 mod shared_work;
+mod one_file;
+mod secrets_in_findings;
 mod surprise;
 mod values;
 

@@ -20,43 +20,57 @@ pub(super) struct Allow {
 
 /// Returns the names from the last comment to the first.
 pub(super) fn read(file: &SourceFile, comments: &[Range<usize>]) -> Vec<Allow> {
-    let (mut allows, text) = (Vec::new(), file.text());
-    // A block of comment lines applies to the line below it.
+    let text = file.text();
+    let mut allows = Vec::new();
+    // A block of comment lines applies to the line below it, which is the end of this range.
     let mut block = 0..0;
     for at in comments.iter().rev() {
-        let own = line_of(file, at.start);
-        let is_alone = text[file.line_start(own).unwrap_or(0)..at.start].trim_start().is_empty();
-        if is_alone {
-            block = own..if block.start == own + 1 { block.end } else { own + 1 };
+        let own_line = line_of(file, at.start);
+        let before = &text[file.line_start(own_line).unwrap_or(0)..at.start];
+        let mut parts: Vec<_> =
+            text[at.clone()].trim_start_matches(['#', '/', '*']).split('#').collect();
+        let mut line = own_line;
+        if before.trim_start().is_empty() {
+            let continues_block = block.start == own_line + 1;
+            line = if continues_block { block.end } else { own_line + 1 };
+            block = own_line..line;
+            // A second `#` on a comment line belongs to data that was commented out.
+            parts.truncate(1);
         }
-        // A second `#` on a comment line belongs to data that was commented out.
-        let (line, parts) = if is_alone { (block.end, 1) } else { (own, usize::MAX) };
-        let parts = text[at.clone()].trim_start_matches(['#', '/', '*']).split('#').take(parts);
-        allows.extend(parts.flat_map(names).map(|name| Allow {
-            at: at.clone(),
-            line,
-            name: name.map(str::to_owned),
-            rule: name.and_then(Rule::named),
-        }));
+        for name in parts.into_iter().flat_map(names) {
+            let rule = name.and_then(Rule::named);
+            allows.push(Allow { at: at.clone(), line, name: name.map(str::to_owned), rule });
+        }
     }
     allows
 }
 
 /// Finds the comments of Puppet code: on each line, the first `#` outside quotes.
 pub(super) fn in_code(text: &str) -> Vec<Range<usize>> {
-    let comment = |line: &str| {
-        let start = line.as_ptr().addr() - text.as_ptr().addr();
-        let (mut chars, mut quote) = (line.char_indices(), None);
-        loop {
-            match (chars.next()?, quote) {
-                ((at, '#'), None) => return Some(start + at..start + line.len()),
-                ((_, '\\'), _) => _ = chars.next(),
-                ((_, c @ ('"' | '\'')), None) => quote = Some(c),
-                ((_, c), _) => quote = quote.filter(|open| *open != c),
-            }
+    let mut comments = Vec::new();
+    for line in text.lines() {
+        let line_start = line.as_ptr().addr() - text.as_ptr().addr();
+        if let Some(at) = comment_start(line) {
+            comments.push(line_start + at..line_start + line.len());
         }
-    };
-    text.lines().filter_map(comment).collect()
+    }
+    comments
+}
+
+fn comment_start(line: &str) -> Option<usize> {
+    let mut open_quote = None;
+    let mut is_escaped = false;
+    for (at, character) in line.char_indices() {
+        match (character, open_quote) {
+            _ if is_escaped => is_escaped = false,
+            ('#', None) => return Some(at),
+            ('\\', _) => is_escaped = true,
+            ('"' | '\'', None) => open_quote = Some(character),
+            (_, Some(quote)) if quote == character => open_quote = None,
+            _ => {}
+        }
+    }
+    None
 }
 
 pub(super) fn line_of(file: &SourceFile, at: usize) -> usize {
@@ -69,15 +83,18 @@ fn names(comment: &str) -> Vec<Option<&str>> {
     let list =
         [":", "allow", "("].iter().try_fold(rest, |rest, it| rest.trim_start().strip_prefix(it));
     if let Some((list, _reason)) = list.and_then(|list| list.split_once(')')) {
-        let names = list.trim_end_matches([',', ' ']).split(',').map(str::trim);
-        return names
-            .map(|name| (!name.is_empty() && !name.contains(' ')).then_some(name))
-            .collect();
+        let mut names = Vec::new();
+        for name in list.trim_end_matches([',', ' ']).split(',').map(str::trim) {
+            let is_malformed = name.is_empty() || name.contains(' ');
+            names.push(if is_malformed { None } else { Some(name) });
+        }
+        return names;
     }
+    // `strata: ignore unused-key` was meant as such a comment, but "strata reads this" is prose.
     let rest = rest.trim_start_matches([':', ' ']);
     let (verb, rest) = rest.split_at(rest.find(|c: char| !c.is_alphabetic()).unwrap_or(rest.len()));
-    let is_attempt =
-        matches!(verb, "allow" | "ignore" | "disable") || !verb.is_empty() && rest.starts_with('(');
+    let is_attempt = matches!(verb, "allow" | "ignore" | "disable")
+        || (!verb.is_empty() && rest.starts_with('('));
     if is_attempt { vec![None] } else { Vec::new() }
 }
 

@@ -1,4 +1,15 @@
 //! `# strata: allow(…)` comments, `[lint.allow]` and `unused-allow`.
+//!
+//! Each finding claims the comments on its line, and on the lines of the keys around it:
+//!
+//! ```yaml
+//! # strata: allow(yaml-surprise, redundant)
+//! modes:
+//!   log: 0644
+//! ```
+//!
+//! The finding on `0644` claims the first name through `modes`, and is dropped. Nothing claims the second,
+//! so that gets `unused-allow`, provided that the rule had all it needs to reach a verdict.
 
 mod comment;
 
@@ -10,14 +21,13 @@ use globset::GlobMatcher;
 use hashbrown::HashMap;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, Edit, Severity, SourceFile};
-use strata_hiera::Layer;
 use strata_hiera::index::Reader;
 use strata_value::Key;
 
-use super::documents::{offset, outline};
 use super::overlap::Joined;
-use super::{Rule, Settings, location};
+use super::{Focus, Rule, Settings, location};
 use crate::Site;
+use crate::data_file::{offset, outline, read_text};
 use comment::{Allow, line_of};
 
 /// Stands for the line of a finding that is about its whole file.
@@ -41,9 +51,14 @@ struct Comments {
     used: HashMap<(usize, Rule), bool>,
 }
 
-pub(super) fn apply(site: &Site, settings: &Settings, findings: Vec<Joined>) -> Vec<Diagnostic> {
+pub(super) fn apply(
+    site: &Site,
+    focus: Focus<'_>,
+    settings: &Settings,
+    findings: Vec<Joined>,
+) -> Vec<Diagnostic> {
     let mut filter = Filter { site, settings, files: BTreeMap::new() };
-    let checked = filter.read_checked_files();
+    let checked = filter.read_checked_files(focus);
     let mut kept = Vec::new();
     for Joined { mut finding, mut covered } in findings {
         covered.retain(|other| !filter.allows(other));
@@ -55,9 +70,7 @@ pub(super) fn apply(site: &Site, settings: &Settings, findings: Vec<Joined>) -> 
             kept.push(finding);
         }
     }
-    if !settings.ignore.contains(&Rule::UnusedAllow)
-        && site.hierarchy.invalid_layers.iter().all(Layer::is_module)
-    {
+    if !settings.ignore.contains(&Rule::UnusedAllow) && site.has_valid_hierarchy() {
         let files = checked.iter().filter_map(|name| filter.files[name].as_ref());
         let unused: Vec<_> = files.flat_map(|comments| filter.unused(comments)).collect();
         kept.extend(unused.into_iter().filter(|finding| !filter.allows(finding)));
@@ -67,46 +80,64 @@ pub(super) fn apply(site: &Site, settings: &Settings, findings: Vec<Joined>) -> 
 
 impl Filter<'_> {
     /// Reads the comments of the files that all rules have seen, and returns the files' names.
-    fn read_checked_files(&mut self) -> Vec<String> {
-        let Site { hierarchy, code, .. } = self.site;
-        let data = hierarchy.files_in_use().filter(|file| !file.diagnostics.has_errors());
-        let paths = hierarchy.levels.iter().flat_map(|level| level.paths().take(1));
-        let configs =
-            paths.filter_map(|(_, at)| Some((self.site.sources().file_at(at.start)?, None)));
-        for (file, reader) in data.map(|file| (Arc::clone(&file.text), file.reader)).chain(configs)
-        {
-            if file.text().contains(comment::PREFIX) && !code.is_external(file.name()) {
-                self.files
-                    .entry(file.name().to_owned())
-                    .or_insert_with(|| Comments::read(file, reader));
+    fn read_checked_files(&mut self, focus: Focus<'_>) -> Vec<String> {
+        let site = self.site;
+        for file in focus.files_in_use(site) {
+            if !file.diagnostics.has_errors() {
+                self.read_own_file(&file.text, file.reader);
+            }
+        }
+        if focus == Focus::Site {
+            // The paths of a level are written in its `hiera.yaml`.
+            for level in site.hierarchy.levels.iter() {
+                if let Some((_, span)) = level.paths().next()
+                    && let Some(config) = site.sources().file_at(span.start)
+                    && !self.files.contains_key(config.name())
+                {
+                    self.read_own_file(&config, None);
+                }
             }
         }
         self.files.keys().cloned().collect()
     }
 
+    /// Reads the comments of a file, unless it is third-party.
+    fn read_own_file(&mut self, file: &Arc<SourceFile>, reader: Option<Reader>) {
+        if file.text().contains(comment::PREFIX) && !self.site.code.is_external(file.name()) {
+            let comments = self.files.entry(file.name().to_owned());
+            comments.or_insert_with(|| Comments::read(Arc::clone(file), reader));
+        }
+    }
+
+    /// Whether a comment or the site file accepts a finding. Such a comment then counts as used.
     fn allows(&mut self, finding: &Diagnostic) -> bool {
         let Some(rule) = Rule::named(finding.code) else { return false };
         let file = self.site.sources().file_at(location(finding).start);
-        let by_comment = file.as_ref().is_some_and(|file| self.has_comment(file, rule, finding));
+        if let Some(file) = &file
+            && self.has_comment(file, rule, finding)
+        {
+            return true;
+        }
         let mut globs = self.settings.allow.iter().filter(|(allowed, _)| *allowed == rule);
-        by_comment
-            || globs.any(|(_, glob)| match &finding.path {
-                Some(key) => glob.is_match(key),
-                None => file.as_ref().is_some_and(|file| self.matches_file(glob, file.name())),
-            })
+        match (&finding.path, &file) {
+            (Some(key), _) => globs.any(|(_, glob)| glob.is_match(key)),
+            (None, Some(file)) => globs.any(|(_, glob)| self.matches_file(glob, file.name())),
+            (None, None) => false,
+        }
     }
 
     /// Tries the path as it is named, and with its links resolved.
     fn matches_file(&self, glob: &GlobMatcher, name: &str) -> bool {
-        let (files, base) = (self.site.tree.files(), &self.settings.directory);
         let matches = |name: &str, base: &str| {
             Path::new(name).strip_prefix(base).is_ok_and(|path| glob.is_match(path))
         };
-        matches(name, base)
-            || matches(
-                &files.identity(name),
-                &files.identity(if base.is_empty() { "." } else { base }),
-            )
+        let base = &self.settings.directory;
+        if matches(name, base) {
+            return true;
+        }
+        let files = self.site.tree.files();
+        let real_base = files.identity(if base.is_empty() { "." } else { base });
+        matches(&files.identity(name), &real_base)
     }
 
     /// Whether an edit removes a line with an `allow` comment, which would then apply to another key.
@@ -124,25 +155,36 @@ impl Filter<'_> {
             return false;
         };
         let has_two_places = matches!(rule, Rule::DuplicateKey | Rule::IgnoredData);
-        let places = finding.primary.iter().chain(finding.labels.iter().filter(|_| has_two_places));
-        places.filter(|place| comments.claim(rule, offset(file, place.span))).count() > 0
+        let other_places = if has_two_places { &finding.labels[..] } else { &[] };
+        let mut is_allowed = false;
+        // All of the comments count as used, so this must not stop at the first.
+        for place in finding.primary.iter().chain(other_places) {
+            is_allowed |= comments.claim(rule, offset(file, place.span));
+        }
+        is_allowed
     }
 
     fn unused(&self, comments: &Comments) -> Vec<Diagnostic> {
         let mut judged = HashMap::new();
-        let findings = comments.allows.iter().filter_map(|allow| {
+        let mut findings = Vec::new();
+        for allow in &comments.allows {
             let key = comments.root(allow.line);
-            let is_unused = |rule| {
-                !comments.used[&(allow.line, rule)]
-                    && *judged.entry((rule, key)).or_insert_with(|| self.is_judged(rule, key))
-            };
-            allow.rule.is_none_or(is_unused).then(|| {
-                let mut finding = allow.unused().at(comments.file.span(allow.at.clone()), "");
-                finding.path = key.map(|key| key.to_string());
-                finding
-            })
-        });
-        findings.collect()
+            // A name that is not a rule is always reported.
+            if let Some(rule) = allow.rule {
+                if comments.used[&(allow.line, rule)] {
+                    continue;
+                }
+                let is_judged =
+                    judged.entry((rule, key)).or_insert_with(|| self.is_judged(rule, key));
+                if !*is_judged {
+                    continue;
+                }
+            }
+            let mut finding = allow.unused().at(comments.file.span(allow.at.clone()), "");
+            finding.path = key.map(|key| key.to_string());
+            findings.push(finding);
+        }
+        findings
     }
 
     /// Whether a rule would also be silent on a machine that has all facts, modules and data.
@@ -155,7 +197,7 @@ impl Filter<'_> {
         match rule {
             _ if self.settings.ignore.contains(&rule) => false,
             Rule::UnusedAllow => false,
-            Rule::Syntax | Rule::DuplicateKey | Rule::IgnoredData => true,
+            Rule::Syntax | Rule::DuplicateKey | Rule::IgnoredData | Rule::PlaintextSecret => true,
             // It is needed wherever the modules are not installed.
             Rule::UnknownModule => name.is_none_or(|name| !name.contains("::")),
             Rule::UndefinedFact | Rule::UnreachableFile => site.hosts.have_facts(),
@@ -179,6 +221,7 @@ impl Comments {
         let mut allows = comment::read(&file, &layout.comments);
         let top =
             layout.entries.first().map_or(usize::MAX, |first| line_of(&file, first.key.start));
+        // Above the first key, `allow(unreachable-file)` is about the file.
         for allow in &mut allows {
             if allow.rule == Some(Rule::UnreachableFile) && allow.line <= top {
                 allow.line = WHOLE_FILE;
@@ -191,15 +234,24 @@ impl Comments {
 
     /// Marks the comments that allow a finding as used, and returns whether there are any.
     fn claim(&mut self, rule: Rule, at: usize) -> bool {
-        let keys = self.outline.around(at).map(|entry| entry.key.start);
-        let lines = keys.chain([at]).map(|at| line_of(&self.file, at));
-        // A finding about a comment belongs to the line that the comment applies to.
-        let comment = self.allows.binary_search_by(|allow| at.cmp(&allow.at.start));
-        let lines = lines.chain(comment.map(|found| self.allows[found].line)).chain([WHOLE_FILE]);
-        lines.filter_map(|line| self.used.get_mut(&(line, rule)).map(|used| *used = true)).count()
-            > 0
+        let mut lines = vec![WHOLE_FILE, line_of(&self.file, at)];
+        lines.extend(self.outline.around(at).map(|entry| line_of(&self.file, entry.key.start)));
+        // A finding about a comment belongs to the line that the comment applies to. The comparison is
+        // reversed, because `allows` starts with the last comment.
+        if let Ok(found) = self.allows.binary_search_by(|allow| at.cmp(&allow.at.start)) {
+            lines.push(self.allows[found].line);
+        }
+        let mut is_allowed = false;
+        for line in lines {
+            if let Some(is_used) = self.used.get_mut(&(line, rule)) {
+                *is_used = true;
+                is_allowed = true;
+            }
+        }
+        is_allowed
     }
 
+    /// Returns the top-level key whose entry has a line.
     fn root(&self, line: usize) -> Option<Key> {
         let indent = self.file.line(line)?.find(|c| c != ' ')?;
         self.outline.root(self.file.line_start(line)? + indent)
@@ -213,11 +265,11 @@ fn is_type_judged(site: &Site, key: Key) -> bool {
         return true;
     };
     let knows_hosts = site.hosts.have_facts() && site.keys.opaque.is_empty();
-    key.values.iter().filter_map(|link| site.definition(*link)).all(|it| {
-        let is_fixed =
-            key.options.is_empty() && it.tokens.variables.is_empty() && it.tokens.keys.is_empty();
-        (is_fixed || knows_hosts)
-            && !site.code.aliases.check(&ty.text, &it.entry.value).is_unresolved
+    site.definitions(&key).all(|written| {
+        let has_tokens = !written.tokens.variables.is_empty() || !written.tokens.keys.is_empty();
+        let depends_on_host = has_tokens || !key.options.is_empty();
+        (knows_hosts || !depends_on_host)
+            && !site.code.aliases.check(&ty.text, &written.entry.value).is_unresolved
     })
 }
 
@@ -226,6 +278,5 @@ fn with_text(site: &Site, file: &Arc<SourceFile>) -> Option<Arc<SourceFile>> {
     if !file.text().is_empty() {
         return Some(Arc::clone(file));
     }
-    let bytes = site.tree.files().read(file.name(), u64::MAX).ok()??.into_vec();
-    Some(SourceFile::new(file.name(), strata_codec::decode(file.name(), bytes).ok()?))
+    Some(SourceFile::new(file.name(), read_text(&site.tree, file.name()).ok()?))
 }

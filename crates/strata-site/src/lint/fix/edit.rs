@@ -1,4 +1,11 @@
 //! The text edits that remove or rename one entry.
+//!
+//! An edit keeps everything that is not the entry, including the comments inside it. These remove `b`:
+//!
+//! ```text
+//! - b: 1           - c: 2          {a: 1, b: 2}     {a: 1}
+//!   c: 2      ─►                   {b: 2, c: 3} ─►  {c: 3}
+//! ```
 
 use std::ops::Range;
 
@@ -6,9 +13,7 @@ use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Edit, Fix};
 use strata_value::{Entry, Key};
 
-use crate::data_file::DataFile;
-use crate::data_file::span;
-use crate::lint::documents::offset;
+use crate::data_file::{DataFile, offset, span};
 
 const BLANKS: [char; 2] = [' ', '\t'];
 const BREAKS: [char; 2] = ['\r', '\n'];
@@ -20,7 +25,11 @@ pub(in crate::lint) fn remove(file: &DataFile, entry: &Entry) -> Option<Fix> {
 
 /// Renames a top-level key, unless the file already has the new one.
 pub(in crate::lint) fn rename(file: &DataFile, entry: &Entry, name: &str) -> Option<Fix> {
-    let key = own_key(file, entry).filter(|_| file.map.get(Key::new(name)).is_none())?;
+    if file.map.get(Key::new(name)).is_some() {
+        return None;
+    }
+    let key = own_key(file, entry)?;
+    // The quotes stay.
     let quote = usize::from(file.text.text()[key.clone()].starts_with(['"', '\'']));
     let span = file.text.span(key.start + quote..key.end - quote);
     Some(Fix {
@@ -31,20 +40,24 @@ pub(in crate::lint) fn rename(file: &DataFile, entry: &Entry, name: &str) -> Opt
 
 /// Removes the entry whose key starts at an offset, at any depth.
 pub(in crate::lint) fn remove_at(file: &DataFile, at: usize, title: &str) -> Option<Fix> {
-    let (text, outline) = (file.text.text(), file.outline());
+    let text = file.text.text();
+    let outline = file.outline();
     let entry = written(outline, at).filter(|entry| !entry.is_shared)?;
     let (comma, range) =
         if entry.is_flow { in_flow(text, outline, entry)? } else { (None, in_block(text, entry)?) };
     let edit = |range, text: &str| Edit { span: file.text.span(range), text: text.to_owned() };
     let mut edits = Vec::from_iter(comma.map(|at| edit(at..at + 1, "")));
     // Comments stay, at the indentation of the key.
-    let (mut from, indent) = (range.start, &text[range.start..entry.key.start]);
+    let indent = &text[range.start..entry.key.start];
+    let mut from = range.start;
     let comments = &outline.comments[outline.comments.partition_point(|it| it.start < from)..];
     for comment in comments.iter().take_while(|it| it.start < range.end) {
         edits.push(edit(from..comment.start, indent));
         from = after_break(text, comment.end);
     }
-    edits.extend((from < range.end).then(|| edit(from..range.end, "")));
+    if from < range.end {
+        edits.push(edit(from..range.end, ""));
+    }
     edits.sort_unstable_by_key(|edit| edit.span);
     Some(Fix { title: title.to_owned(), edits })
 }
@@ -60,20 +73,26 @@ fn own_key(file: &DataFile, entry: &Entry) -> Option<Range<usize>> {
     written.parent.is_none().then(|| written.key.clone())
 }
 
+/// Finds the entry whose key starts at an offset.
 fn written(outline: &Outline, at: usize) -> Option<&WrittenEntry> {
+    // Without an end, the outline is incomplete.
     outline.end?;
     outline.around(at).next().filter(|entry| entry.key.start == at && entry.name.is_some())
 }
 
 fn in_block(text: &str, entry: &WrittenEntry) -> Option<Range<usize>> {
-    let (start, end) = (entry.key.start, line_end(text, entry.end));
-    whole_lines(text, start..end).or_else(|| {
-        // The dash of a list element stays. A key on the next line moves up to it.
-        let next = text[after_break(text, end)..].trim_start_matches(BLANKS);
-        let stays = next.starts_with(['#', '\r', '\n']) || text[start..end].contains('#');
-        let end = if stays { end } else { text.len() - next.len() };
-        text[..start].trim_end_matches(BLANKS).ends_with('-').then_some(start..end)
-    })
+    let start = entry.key.start;
+    let end = line_end(text, entry.end);
+    if let Some(lines) = whole_lines(text, start..end) {
+        return Some(lines);
+    }
+    if !text[..start].trim_end_matches(BLANKS).ends_with('-') {
+        return None;
+    }
+    // The dash of a list element stays. A key on the next line moves up to it.
+    let next = text[after_break(text, end)..].trim_start_matches(BLANKS);
+    let next_stays = next.starts_with(['#', '\r', '\n']) || text[start..end].contains('#');
+    Some(if next_stays { start..end } else { start..text.len() - next.len() })
 }
 
 /// Returns the entry's range, and its comma if that is elsewhere.
@@ -85,9 +104,11 @@ fn in_flow(
     let comma_after = |entry: &WrittenEntry| {
         Some(next_token(text, outline, entry.end)).filter(|at| text[*at..].starts_with(','))
     };
-    let (start, end) = (entry.key.start, after_blanks(text, entry.end));
+    let start = entry.key.start;
     let (comma, end) = match (comma_after(entry), entry.previous) {
-        (Some(comma), _) if comma == end => (None, comma + 1),
+        // The comma follows on the same line, so it is part of the range.
+        (Some(comma), _) if comma == after_blanks(text, entry.end) => (None, comma + 1),
+        // The last entry takes the comma before it.
         (None, Some(previous)) => (Some(comma_after(&outline.entries[previous])?), entry.end),
         (comma, _) => (comma, entry.end),
     };
@@ -97,20 +118,20 @@ fn in_flow(
     } else {
         start..next
     };
-    Some((
-        comma,
-        whole_lines(text, start..comment_end(outline, next).unwrap_or(next)).unwrap_or(in_line),
-    ))
+    let with_comment = start..comment_end(outline, next).unwrap_or(next);
+    Some((comma, whole_lines(text, with_comment).unwrap_or(in_line)))
 }
 
 /// Adds the indentation and the line break, if nothing else is on these lines.
 fn whole_lines(text: &str, range: Range<usize>) -> Option<Range<usize>> {
-    let (before, after) = (text[..range.start].trim_end_matches(BLANKS), &text[range.end..]);
+    let before = text[..range.start].trim_end_matches(BLANKS);
+    let after = &text[range.end..];
     let is_alone = (before.is_empty() || before.ends_with(BREAKS))
         && (after.is_empty() || after.starts_with(BREAKS));
     is_alone.then(|| before.len()..after_break(text, range.end))
 }
 
+/// Skips white space and comments.
 fn next_token(text: &str, outline: &Outline, mut at: usize) -> usize {
     loop {
         at = text.len() - text[at..].trim_ascii_start().len();

@@ -1,4 +1,7 @@
 //! Applies the fixes of findings, and proves that nothing else changes.
+//!
+//! The proof is a parse: the edited text must give the old data, except for the keys that were meant to
+//! be removed or renamed.
 
 pub(super) mod doubt;
 mod edit;
@@ -47,6 +50,7 @@ pub fn changes(site: &Site, findings: &[Diagnostic]) -> Vec<Change> {
     let steps = findings.iter().filter_map(|finding| Step::of(site, &files, finding));
     let (mut renames, removals): (Vec<_>, Vec<_>) =
         steps.partition(|step| step.becomes.is_some_and(|new| new != step.key));
+    // If two keys would get the same name, only the first is renamed.
     let mut claimed = HashMap::new();
     renames.retain(|step| *claimed.entry(step.becomes).or_insert(step.key) == step.key);
     // A rename changes what hosts get, so removals must be judged again after it.
@@ -62,9 +66,10 @@ impl<'a> Step<'a> {
     ) -> Option<Self> {
         let edits = &finding.fix.as_ref()?.edits;
         let (source, at) = site.sources().resolve(location(finding))?;
-        let file = *files
-            .get(source.name())
-            .filter(|file| !file.is_sops() && !site.code.is_external(source.name()))?;
+        let file = *files.get(source.name())?;
+        if file.is_sops() || site.code.is_external(source.name()) {
+            return None;
+        }
         let key = file.outline().root(at.start)?;
         let becomes = match (Rule::named(finding.code)?, edits.first()?.text.trim()) {
             (Rule::DuplicateKey, _) => Some(key),
@@ -96,23 +101,31 @@ fn disjoint<'a>(mut steps: Vec<&'a Step<'a>>) -> Vec<&'a Step<'a>> {
 
 fn change(site: &Site, steps: &[&Step<'_>]) -> Option<Change> {
     let file = steps.first()?.file;
-    let (path, old) = (file.text.name(), file.text.text());
+    let path = file.text.name();
+    let old = file.text.text();
     let (new, fixed) = apply_harmless(file, steps)?;
     let current = site.tree.files().read(path, u64::MAX).ok()??.into_vec();
-    let mark = current
-        .strip_suffix(old.as_bytes())
-        .filter(|mark| matches!(mark, [] | [0xEF, 0xBB, 0xBF]))?;
+    // The file must still be the text that was linted, in UTF-8. A byte order mark stays.
+    let mark = current.strip_suffix(old.as_bytes())?;
+    if !matches!(mark, [] | [0xEF, 0xBB, 0xBF]) {
+        return None;
+    }
     Some(Change { path: path.to_owned(), bytes: [mark, new.as_bytes()].concat(), fixed })
 }
 
 /// Tries all steps together, and halves any group that fails. Returns the text and the steps taken.
+///
+/// If only `c` is harmful, it tries `abcd`, `ab`, `abcd`, `abc` and `abd`, and takes the last.
 fn apply_harmless(file: &DataFile, steps: &[&Step<'_>]) -> Option<(String, usize)> {
-    let (mut taken, mut pending, mut result) = (Vec::new(), vec![steps], None);
+    let mut taken = Vec::new();
+    let mut pending = vec![steps];
+    let mut result = None;
     for _ in 0..MAX_PROOFS {
         let Some(group) = pending.pop() else { break };
         let trial = [&taken, group].concat();
         if let Some(text) = apply(file, &trial).filter(|text| is_intended(file, &trial, text)) {
-            (taken, result) = (trial, Some(text));
+            taken = trial;
+            result = Some(text);
         } else if group.len() > 1 {
             let (first, second) = group.split_at(group.len() / 2);
             pending.extend([second, first]);
@@ -122,7 +135,9 @@ fn apply_harmless(file: &DataFile, steps: &[&Step<'_>]) -> Option<(String, usize
 }
 
 fn apply(file: &DataFile, steps: &[&Step<'_>]) -> Option<String> {
-    let (old, mut new, mut done) = (file.text.text(), String::new(), 0);
+    let old = file.text.text();
+    let mut new = String::new();
+    let mut done = 0;
     for (range, text) in steps.iter().flat_map(|step| &step.edits) {
         new.extend([old.get(done..range.start)?, text]);
         done = range.end;
@@ -130,6 +145,7 @@ fn apply(file: &DataFile, steps: &[&Step<'_>]) -> Option<String> {
     Some(new + old.get(done..)?)
 }
 
+/// Whether the new text has the old data, except for what the steps remove or rename.
 fn is_intended(file: &DataFile, steps: &[&Step<'_>], text: &str) -> bool {
     let changed = steps.iter().filter(|step| step.becomes != Some(step.key));
     let changed: HashMap<_, _> = changed.map(|step| (step.key, step.becomes)).collect();
@@ -140,12 +156,15 @@ fn is_intended(file: &DataFile, steps: &[&Step<'_>], text: &str) -> bool {
     let (expected, clashes) = Map::with_duplicates(expected.collect());
     let source = SourceFile::new(file.text.name(), text);
     let Some(Ok(new)) = file.reader.map(|reader| reader.parse(&source)) else { return false };
-    // Puppet 7 and 8 read a YAML file without data as an empty map.
-    let keeps_order = |entry: &Entry| {
-        let value = new.value.as_map().and_then(|map| map.get(entry.key));
-        value.is_none_or(|value| crate::diff::is_same_order(&entry.value, value))
+    if !clashes.is_empty() {
+        return false;
+    }
+    let Some(map) = new.value.as_map() else {
+        // Puppet 7 and 8 read a YAML file without data as an empty map.
+        return new.value.is_null() && expected.is_empty();
     };
-    clashes.is_empty()
-        && expected.iter().all(keeps_order)
-        && (new.value.is_null() && expected.is_empty() || new.value.as_map() == Some(&expected))
+    let keeps_order = |entry: &Entry| {
+        map.get(entry.key).is_none_or(|value| crate::diff::is_same_order(&entry.value, value))
+    };
+    *map == expected && expected.iter().all(keeps_order)
 }

@@ -13,14 +13,17 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
         |error: &Diagnostic| error.clone().note("keys that this code may read are not checked");
     let notice = |error| Diagnostic { severity: Severity::Note, ..explain(error) };
     report.notices.extend(site.code.errors.iter().map(notice));
-    report.notices.extend(site.code.modules.overlooked.as_deref().map(|it| overlooked(site, it)));
+    if let Some(directory) = &site.code.modules.overlooked {
+        report.notices.push(overlooked(site, directory));
+    }
     for file in &site.code.files {
-        if file.place.is_external {
-            report.notices.extend(file.errors.iter().map(notice));
-        } else {
-            report
-                .findings
-                .extend(file.errors.iter().map(|error| Rule::Syntax.adopt(explain(error))));
+        for error in &file.errors {
+            // The user cannot correct other people's code.
+            if file.place.is_external {
+                report.notices.push(notice(error));
+            } else {
+                report.findings.push(Rule::Syntax.adopt(explain(error)));
+            }
         }
     }
 }
@@ -46,15 +49,13 @@ pub(super) fn no_code() -> Diagnostic {
 
 pub(super) fn computed_keys(calls: &[Span]) -> Option<Diagnostic> {
     let (first, others) = calls.split_first()?;
-    let notice = Diagnostic::info("puppet-computed-key", "unused keys are not reported")
+    let mut notice = Diagnostic::info("puppet-computed-key", "unused keys are not reported")
         .at(*first, "this call could read any key")
         .hint("spell out part of the key, for example `lookup(\"users::${name}\")`");
-    Some(
-        others
-            .iter()
-            .take(MAX_SHOWN - 1)
-            .fold(notice, |notice, at| notice.label(*at, "so could this")),
-    )
+    for other in others.iter().take(MAX_SHOWN - 1) {
+        notice = notice.label(*other, "so could this");
+    }
+    Some(notice)
 }
 
 /// Names the missing modules, if there are any.

@@ -1,6 +1,5 @@
 //! `unknown-parameter`, for keys that nothing reads by name.
 
-use std::collections::BTreeSet;
 use std::iter::successors;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
@@ -14,16 +13,24 @@ use crate::lint::Rule;
 /// How many parent classes are searched. They can form a loop.
 const MAX_PARENTS: usize = 16;
 
-pub(super) fn check(site: &Site, key: &str, named_classes: &BTreeSet<String>) -> Option<Verdict> {
-    misspelled(site, key).or_else(|| {
-        let (owner, name) = key.rsplit_once("::")?;
-        match (site.code.class(owner), site.code.defined_type(owner)) {
-            (Some(class), _) => Some(not_in_class(site, class.definition, key, name)),
-            (_, Some(definition)) => Some(of_defined_type(definition, key)),
-            _ if named_classes.contains(owner) => of_absent_class(&site.code, owner),
-            _ => of_close_class(&site.code, owner, name),
-        }
-    })
+pub(super) fn check(
+    site: &Site,
+    key: &str,
+    is_named_class: impl Fn(&str) -> bool,
+) -> Option<Verdict> {
+    if let Some(verdict) = misspelled(site, key) {
+        return Some(verdict);
+    }
+    let (owner, name) = key.rsplit_once("::")?;
+    if let Some(class) = site.code.class(owner) {
+        Some(not_in_class(site, class.definition, key, name))
+    } else if let Some(definition) = site.code.defined_type(owner) {
+        Some(of_defined_type(definition, key))
+    } else if is_named_class(owner) {
+        of_absent_class(&site.code, owner)
+    } else {
+        of_close_class(&site.code, owner, name)
+    }
 }
 
 /// Recognizes `::a::b`, `a:b` and `A::b`.
@@ -34,15 +41,20 @@ pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
     if class.is_empty() || proper == key || key.contains('[') {
         return None;
     }
-    let (code, module) = (&site.code, namespace(&proper)?);
+    let code = &site.code;
+    let module = namespace(&proper)?;
     let is_read =
         code.parameter(&proper).is_some() || code.calls.keys(&proper).next() == Some(&proper);
     let is_module = code.modules.installed.contains(module) || site.lacks_module(module);
-    let reason = match key {
-        _ if key.starts_with(':') => "a key must not start with `::`",
-        _ if !is_read && !is_module => return None,
-        _ if key.eq_ignore_ascii_case(&proper) => "class names in keys are lower case",
-        _ => "the parts of a key are separated by two colons",
+    let reason = if key.starts_with(':') {
+        "a key must not start with `::`"
+    } else if !is_read && !is_module {
+        // A key such as `host:port` is not meant as a parameter.
+        return None;
+    } else if key.eq_ignore_ascii_case(&proper) {
+        "class names in keys are lower case"
+    } else {
+        "the parts of a key are separated by two colons"
     };
     let finding = finding(format!("Puppet never looks up `{}`", as_written(key)))
         .note(reason)
@@ -53,7 +65,7 @@ pub(super) fn misspelled(site: &Site, key: &str) -> Option<Verdict> {
 /// YAML reads `::a::b` as a symbol, which loses its first colon.
 pub(super) fn as_written(key: &str) -> String {
     let is_symbol = key.starts_with(':') && !key.starts_with("::");
-    format!("{}{key}", if is_symbol { ":" } else { "" })
+    if is_symbol { format!(":{key}") } else { key.to_owned() }
 }
 
 fn not_in_class(site: &Site, class: &Definition, key: &str, name: &str) -> Verdict {
@@ -67,13 +79,14 @@ fn not_in_class(site: &Site, class: &Definition, key: &str, name: &str) -> Verdi
             .hint(format!("did you mean `{}::{name}`?", parent.name));
         return (finding, Remedy::Manual);
     }
-    let hint = match (intended(site, key), closest(name, names(class))) {
-        (Some(hint), _) => hint,
-        (_, Some((close, is_only))) => {
-            return suggest(finding, format!("{}::{close}", class.name), is_only);
-        }
-        _ if site.code.class(key).is_some() => format!("set each parameter as `{key}::NAME`"),
-        _ => "remove the key, or use one of the class's parameters".to_owned(),
+    let hint = if let Some(hint) = intended(site, key) {
+        hint
+    } else if let Some((close, is_only)) = closest(name, names(class)) {
+        return suggest(finding, format!("{}::{close}", class.name), is_only);
+    } else if site.code.class(key).is_some() {
+        format!("set each parameter as `{key}::NAME`")
+    } else {
+        "remove the key, or use one of the class's parameters".to_owned()
     };
     (finding.hint(hint), Remedy::Manual)
 }
@@ -95,25 +108,28 @@ fn of_absent_class(code: &Code, class: &str) -> Option<Verdict> {
 }
 
 /// Looks for a class with a typo in one segment. Whole names would be close by their prefix alone.
+///
+/// For `web::vhsot::tls`, it compares `vhsot` with the `X` of each class `web::X::tls`. Then it compares
+/// `tls` with the `X` of each `web::vhsot::X`.
 fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
     let module = namespace(class)?;
-    let mut candidates = class.match_indices("::").filter_map(|(at, _)| {
-        let (before, rest) = class.split_at(at + 2);
+    let mut candidates = Vec::new();
+    for (at, separator) in class.match_indices("::") {
+        let (before, rest) = class.split_at(at + separator.len());
         let (segment, after) = rest.split_at(rest.find("::").unwrap_or(rest.len()));
         let others = code.classes(before).filter_map(|it| it[before.len()..].strip_suffix(after));
-        let (close, is_only) = closest(segment, others)?;
-        Some((format!("{before}{close}{after}"), is_only))
-    });
-    let (close, is_only) = candidates.next()?;
+        if let Some((close, is_only)) = closest(segment, others) {
+            candidates.push((format!("{before}{close}{after}"), is_only));
+        }
+    }
+    let (close, is_only) = candidates.first()?;
     let finding = no_class(module, class);
     let key = format!("{close}::{name}");
-    Some(match code.parameter(&key) {
-        Some(_) => suggest(finding, key, is_only && candidates.next().is_none()),
-        None => (
-            finding.hint(format!("remove the key, or use a parameter of `{close}`")),
-            Remedy::Manual,
-        ),
-    })
+    if code.parameter(&key).is_some() {
+        return Some(suggest(finding, key, *is_only && candidates.len() == 1));
+    }
+    let hint = format!("remove the key, or use a parameter of `{close}`");
+    Some((finding.hint(hint), Remedy::Manual))
 }
 
 /// Returns the closest name, and whether no other is close.
@@ -127,12 +143,15 @@ pub(super) fn closest<'a>(
 
 /// Shared words do not count, or `github_token` would be a typo of `github_login`.
 fn is_typo(name: &str, other: &str) -> bool {
-    let rest = |of: &str, without: &str| {
-        let words = of.split('_').filter(|word| !without.split('_').any(|shared| shared == *word));
-        words.collect::<Vec<_>>().join("_")
-    };
     let is_close = |a: &str, b: &str| a == b || did_you_mean(a, [b]).is_some();
-    is_close(name, other) && is_close(&rest(name, other), &rest(other, name))
+    is_close(name, other) && is_close(&without_words(name, other), &without_words(other, name))
+}
+
+/// Removes from a name the words that another name has too.
+fn without_words(name: &str, other: &str) -> String {
+    let is_shared = |word: &str| other.split('_').any(|shared| shared == word);
+    let words: Vec<_> = name.split('_').filter(|word| !is_shared(word)).collect();
+    words.join("_")
 }
 
 fn suggest(finding: Diagnostic, key: String, is_only: bool) -> Verdict {

@@ -1,4 +1,8 @@
 //! Finds the classes that hosts declare for sure. Conditional code is not followed.
+//!
+//! The walk starts at the main manifest and at the key `classes`. Say site.pp has `include "role::${role}"`.
+//! The web servers then wait at `role::web`, and the others at their own roles. The next round follows the
+//! body of each such class once, and its hosts move on to the classes that it declares.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,10 +40,13 @@ struct Walk<'s> {
 pub(super) fn classes(site: &Site) -> HashMap<String, Vec<Cause>> {
     let mut walk = Walk { site, causes: HashMap::new(), pending: BTreeMap::new() };
     walk.main_manifest();
-    if !site.code.may_hide(CLASSES) && site.code.calls.keys(CLASSES).next() != Some(CLASSES) {
+    // If no code reads `classes`, a node classifier does, and by convention merges it.
+    let is_read_by_code = site.code.calls.keys(CLASSES).next() == Some(CLASSES);
+    if !is_read_by_code && !site.code.may_hide(CLASSES) {
         let key = LookupKey::root_only(CLASSES);
         let has_options = !site.key(key.root()).options.is_empty();
-        walk.include(&key, (!has_options).then_some(&Strategy::Unique), &site.hosts.all);
+        let merge = if has_options { None } else { Some(&Strategy::Unique) };
+        walk.include(&key, merge, &site.hosts.all);
     }
     walk.class_bodies();
     walk.causes
@@ -48,7 +55,10 @@ pub(super) fn classes(site: &Site) -> HashMap<String, Vec<Cause>> {
 impl Walk<'_> {
     fn main_manifest(&mut self) {
         let site = self.site;
-        let (mut owners, mut definitions, mut is_complete) = (Vec::new(), Vec::new(), true);
+        let mut owners = Vec::new();
+        let mut definitions = Vec::new();
+        // A broken file may have a node definition that takes the hosts of another.
+        let mut is_complete = true;
         for file in site.code.files.iter().filter(|file| file.place.is_main_manifest()) {
             self.body(file, Owner::Top, &site.hosts.all);
             owners.extend((0..file.found.nodes.len()).map(|at| (file, Owner::Node(at))));
@@ -70,6 +80,7 @@ impl Walk<'_> {
         while !self.pending.is_empty() {
             for (name, mut hosts) in std::mem::take(&mut self.pending) {
                 let Some(class) = self.site.code.class(&name) else { continue };
+                // A host enters each class once, which also ends loops. The last flag is for `SOME_HOST`.
                 let seen = seen.entry(name).or_insert_with(|| vec![false; count + 1]);
                 hosts.retain(|host| !std::mem::replace(&mut seen[count.min(*host as usize)], true));
                 if hosts.is_empty() {
@@ -133,21 +144,25 @@ impl Walk<'_> {
 fn expand(site: &Site, pattern: &Pattern, hosts: &[HostId]) -> Vec<(String, Vec<HostId>)> {
     let mut groups = vec![(String::new(), hosts.to_vec())];
     for part in pattern.parts() {
-        let extended = groups.into_iter().flat_map(|(start, hosts)| {
+        let mut extended = Vec::new();
+        for (start, hosts) in groups {
             let values = match part {
                 Part::Literal(text) => vec![(Value::text(text.as_str()), hosts)],
                 Part::Variable(name) if hosts != [SOME_HOST] => variable(site, name, &hosts),
                 _ => Vec::new(),
             };
-            values
-                .into_iter()
-                .filter_map(move |(it, hosts)| Some((start.clone() + it.as_str()?, hosts)))
-        });
-        groups = extended.collect();
+            for (value, hosts) in values {
+                if let Some(text) = value.as_str() {
+                    extended.push((format!("{start}{text}"), hosts));
+                }
+            }
+        }
+        groups = extended;
     }
     groups
 }
 
+/// Lists the values of a variable in code, each with the hosts that are known to have it.
 fn variable(site: &Site, name: &str, hosts: &[HostId]) -> Vec<(Value, Vec<HostId>)> {
     if let Some(key) = looked_up_key(name) {
         let key = LookupKey::parse(key, site.tree.dialect());
@@ -173,7 +188,8 @@ fn values(
     }
     let indexed = site.key(key.root());
     let inputs = site.inputs(&indexed);
-    let (mut found, mut tried) = (Vec::new(), BTreeSet::new());
+    let mut found = Vec::new();
+    let mut tried = BTreeSet::new();
     let cohorts = site.cohorts(&indexed, &inputs, [hosts]);
     for cohort in cohorts.iter().filter(|cohort| hosts.binary_search(&cohort.hosts[0]).is_ok()) {
         let mut add = |host, chain: Option<&[_]>, hosts: &[HostId]| {
@@ -187,8 +203,9 @@ fn values(
             cohort.chain.iter().partition(|it| site.is_certain(**it));
         // Other files can only add to a `unique` list.
         let is_enough = matches!(merge, Some(Strategy::Unique)) || !site.hosts.have_facts();
+        let assumed = if is_enough { Some(&certain[..]) } else { None };
         for hosts in cohort.variants() {
-            add(hosts[0], is_enough.then_some(&certain), hosts);
+            add(hosts[0], assumed, hosts);
         }
         for link in others.into_iter().filter(|link| tried.insert(*link)) {
             add(cohort.hosts[0], Some(&link.added_to(&certain)), &[SOME_HOST]);

@@ -1,13 +1,19 @@
-//! `missing-value`.
+//! `missing-value`: a host declares a class, and nothing sets one of its required parameters.
+//!
+//! Take `class db ($password)`, where only `roles/db.yaml` sets `db::password`. The parameter is
+//! *required*, because it has no default, no declaration passes it, and some host may lack it. If a web
+//! server's role lists `db` under `classes`, that line is the *cause*, and gets the finding.
 
 mod declared;
 mod nodes;
+
+use std::collections::BTreeSet;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
 use strata_puppet::{Declaration, Parameter};
 
-use super::{Report, Rule, span};
+use super::{Focus, Report, Rule, span};
 use crate::Site;
 use crate::code::{Code, Wildcard};
 use crate::data_file::words;
@@ -25,32 +31,63 @@ struct Required<'s> {
 /// The declarations that pass parameters, by the name of their class if it is literal.
 type Passing<'c> = HashMap<Option<&'c str>, Vec<&'c Declaration>>;
 
-pub(super) fn check(site: &Site, report: &mut Report) {
-    let required = required(site);
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    // Following all declarations takes long, so first find the parameters that could need it.
+    let classes = match focus {
+        Focus::Site => site.code.classes("").collect(),
+        Focus::File(_) => classes_named_in(site, focus),
+    };
+    let required = required(site, &classes);
     if required.is_empty() {
         return;
     }
     let declared = declared::classes(site);
-    report
-        .findings
-        .extend(required.iter().filter_map(|it| it.check(site, declared.get(it.class)?)));
+    for parameter in &required {
+        if let Some(causes) = declared.get(parameter.class) {
+            report.findings.extend(parameter.check(site, causes));
+        }
+    }
 }
 
-fn required(site: &Site) -> Vec<Required<'_>> {
-    let (code, mut all) = (&site.code, Vec::new());
-    let passing = passing(code);
+/// Lists the classes that some string in focus names. With a token, `role::%{x}` names every `role::…`.
+fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
+    let mut names = HashSet::new();
+    let mut prefixes = BTreeSet::new();
+    for entry in focus.files_in_use(site).flat_map(|file| &file.map) {
+        for (_, leaf) in entry.value.leaves() {
+            let Some(text) = leaf.as_str() else { continue };
+            let name = text.trim_start_matches(':').to_lowercase();
+            match name.split_once("%{") {
+                Some((prefix, _)) => prefixes.insert(prefix.to_owned()),
+                None => names.insert(name),
+            };
+        }
+    }
+    let mut classes: BTreeSet<_> = site.code.classes("").filter(|it| names.contains(*it)).collect();
+    for prefix in &prefixes {
+        classes.extend(site.code.classes(prefix));
+    }
+    classes
+}
+
+fn required<'s>(site: &'s Site, classes: &BTreeSet<&'s str>) -> Vec<Required<'s>> {
+    let passing = passing(&site.code);
     // A value that only test data has stands in for one that the server keeps private.
     let elsewhere: HashSet<_> =
         site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
-    let is_for_all = |source| site.hierarchy.source(source).hosts.len() == site.hosts.all.len();
-    for class in code.classes("").filter(|class| !code.may_hide_class(class)) {
-        let parameters = code.class(class).into_iter().flat_map(|it| &it.definition.parameters);
+    let mut all = Vec::new();
+    for &class in classes {
+        let Some(found) = site.code.class(class) else { continue };
+        if site.code.may_hide_class(class) {
+            continue;
+        }
         // Puppet requires a value even if the type is `Optional`.
-        for parameter in parameters.filter(|parameter| parameter.default.is_none()) {
+        for parameter in found.definition.parameters.iter().filter(|it| it.default.is_none()) {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
+            let is_set_for_all = key.values.iter().any(|link| site.is_read_by_all(*link));
             let is_private = key.values.is_empty() && elsewhere.contains(name.as_str());
-            if !key.values.iter().any(|link| is_for_all(link.source))
+            if !is_set_for_all
                 && !is_private
                 && !may_pass(&passing, class, parameter)
                 && !site.lacks_module_of(&name)
@@ -71,8 +108,11 @@ fn passing(code: &Code) -> Passing<'_> {
     passing
 }
 
+/// Whether some declaration of the class, or of a computed name that may be it, sets the parameter.
 fn may_pass(passing: &Passing<'_>, class: &str, parameter: &Parameter) -> bool {
-    [Some(class), None].iter().filter_map(|name| passing.get(name)).flatten().any(|declaration| {
+    let by_name = passing.get(&Some(class));
+    let computed = passing.get(&None);
+    by_name.into_iter().chain(computed).flatten().any(|declaration| {
         (declaration.splat || declaration.parameters.contains(&parameter.name))
             && Wildcard::new(&declaration.class).matches(class)
     })
@@ -87,6 +127,7 @@ impl Required<'_> {
         let lacks =
             |host: &HostId| self.key.values.is_empty() || without.binary_search(host).is_ok();
         let affected = causes.iter().filter(|cause| cause.hosts.iter().any(lacks));
+        // A cause in the data is closer to the hosts than one in the code.
         let cause = affected.min_by_key(|cause| !cause.is_in_data)?;
         let mut hosts: Vec<_> = causes.iter().flat_map(|cause| &cause.hosts).copied().collect();
         hosts.retain(|host| *host != SOME_HOST && lacks(host));
@@ -108,13 +149,14 @@ impl Required<'_> {
             finding =
                 finding.note("an `Optional` parameter is still required unless it has `= undef`");
         }
-        let close = site.similar_key(key).filter(|close| site.code.parameter(close).is_none());
-        let close = close.map(|close| site.key(close.as_str().into()));
-        match close.and_then(|close| close.values.iter().find_map(|link| site.definition(*link))) {
-            Some(typo) => finding
-                .label(span(typo.entry.key_origin), "")
-                .note(format!("`{}` may be a misspelling of it", typo.entry.key)),
-            None => finding,
+        let Some(close) = site.similar_key(key) else { return finding };
+        if site.code.parameter(&close).is_some() {
+            return finding;
         }
+        let close = site.key(close.as_str().into());
+        let Some(typo) = site.definitions(&close).next() else { return finding };
+        finding
+            .label(span(typo.entry.key_origin), "")
+            .note(format!("`{}` may be a misspelling of it", typo.entry.key))
     }
 }

@@ -1,4 +1,8 @@
 //! `yaml-surprise` for the keys and values of a file that could be read.
+//!
+//! A scalar is a *suspect* if YAML reads it differently from how it looks, as `0644` is read as 420. The
+//! type of its parameter then gets a say: the value is checked again with the scalar in quotes. If that
+//! adds a problem, as it does for `Integer`, the author meant the number, and there is no finding.
 
 mod reading;
 
@@ -10,10 +14,9 @@ use strata_hiera::index::LOOKUP_OPTIONS;
 use strata_hiera::types::{Problem, Verdict};
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
-use super::documents::offset;
 use super::{Rule, span};
 use crate::Site;
-use crate::data_file::DataFile;
+use crate::data_file::{DataFile, offset};
 use crate::secrets::{is_suspect_file, suggests_secret};
 use reading::{Reading, describe};
 
@@ -31,6 +34,7 @@ struct Suspect {
     value: Value,
     reading: Reading,
     is_key: bool,
+    /// Whether this use of the scalar is a secret, or has a name that suggests one.
     is_secret: bool,
 }
 
@@ -46,20 +50,24 @@ struct Search<'a> {
 
 pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diagnostic> {
     let has_secrets = has_secrets || is_suspect_file(file);
-    let (mut surprises, mut secrets) = (Vec::new(), HashSet::new());
+    let mut surprises = Vec::new();
+    // Aliases repeat a scalar. It is reported once, and is hidden if any use of it is. The judge of secrets
+    // follows aliases too, but not from a name that is only guessed, and not for the keys of a map.
+    let mut hidden = HashSet::new();
     for entry in &file.map {
         let mut search = Search { site, file, entry, path: Vec::new(), suspects: Vec::new() };
         search.entry(entry);
-        // Aliases repeat a scalar. It is reported once, and is secret if any use of it is.
-        secrets.extend(search.suspects.iter().filter(|it| it.is_secret).map(|it| it.at.start));
+        hidden.extend(search.suspects.iter().filter(|it| it.is_secret).map(|it| it.at.start));
         surprises.extend(search.finish());
     }
+    // Of the uses of one scalar, a fatal one comes first, and so is kept.
     surprises.sort_by_key(|it| (it.at.start, !it.reading.is_fatal()));
     surprises.dedup_by_key(|it| it.at.start);
-    surprises
-        .iter()
-        .map(|it| it.finding(file, has_secrets || secrets.contains(&it.at.start)))
-        .collect()
+    let mut findings = Vec::new();
+    for surprise in &surprises {
+        findings.push(surprise.finding(file, has_secrets || hidden.contains(&surprise.at.start)));
+    }
+    findings
 }
 
 impl Search<'_> {
@@ -85,7 +93,8 @@ impl Search<'_> {
     }
 
     fn scalar(&mut self, value: &Value, is_key: bool) {
-        let (root, start) = (self.entry.key, self.offset(value.origin()));
+        let root = self.entry.key;
+        let start = self.offset(value.origin());
         let Some(reading) = self.reading(value, start, is_key) else { return };
         let at = self.file.outline().plain_at(start).unwrap_or(start..start);
         let is_secret = self.site.secrets().of_key(root)
@@ -98,21 +107,24 @@ impl Search<'_> {
         if self.path.is_empty() {
             return Some(Reading::RootKey);
         }
-        Reading::rejected(value, is_key).or_else(|| {
-            // A glance clears most scalars, so most files need no outline.
-            let text = self.file.text.text();
-            let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || b"+-.,:_".contains(byte);
-            let length = text.get(start..)?.bytes().take(GLANCE_BYTES).take_while(is_part).count();
-            Reading::of(value, &text[start..start + length])?;
-            Reading::of(value, &text[self.file.outline().plain_at(start)?])
-        })
+        if let Some(rejected) = Reading::rejected(value, is_key) {
+            return Some(rejected);
+        }
+        // A glance clears most scalars, so most files need no outline.
+        let text = self.file.text.text();
+        let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || b"+-.,:_".contains(byte);
+        let length = text.get(start..)?.bytes().take(GLANCE_BYTES).take_while(is_part).count();
+        Reading::of(value, &text[start..start + length])?;
+        let written = self.file.outline().plain_at(start)?;
+        Reading::of(value, &text[written])
     }
 
     /// Drops the suspects that the parameter's type agrees with, or may agree with.
     fn finish(mut self) -> Vec<Suspect> {
-        let Some(key) = self.entry.key.as_str().filter(|_| !self.suspects.is_empty()) else {
+        if self.suspects.is_empty() {
             return self.suspects;
-        };
+        }
+        let Some(key) = self.entry.key.as_str() else { return self.suspects };
         let mut is_unknown = key == LOOKUP_OPTIONS || self.site.lacks_module_of(key);
         let mut agreed = HashSet::new();
         if let Some(ty) = self.site.code.parameter(key).and_then(|it| it.ty.as_ref()) {
@@ -121,31 +133,28 @@ impl Search<'_> {
             let place = |problem: &Problem| (problem.origin, problem.is_incomplete);
             let known: Vec<_> = as_read.problems.iter().map(place).collect();
             for group in self.suspects.chunks(self.suspects.len().div_ceil(MAX_TRIALS)) {
-                if self
-                    .verdict(&ty.text, group)
-                    .problems
-                    .iter()
-                    .any(|it| !known.contains(&place(it)))
-                {
+                let in_quotes = self.verdict(&ty.text, group);
+                if in_quotes.problems.iter().any(|it| !known.contains(&place(it))) {
                     agreed.extend(group.iter().map(|it| it.at.start));
                 }
             }
         }
         let is_meant =
-            |it: &Suspect| agreed.contains(&it.at.start) || is_unknown && it.reading.is_idiom();
+            |it: &Suspect| agreed.contains(&it.at.start) || (is_unknown && it.reading.is_idiom());
         self.suspects.retain(|it| it.reading.is_fatal() || !is_meant(it));
         self.suspects
     }
 
     /// Checks the value as if some suspects were in quotes.
     fn verdict(&self, ty: &str, suspects: &[Suspect]) -> Verdict {
-        let (aliases, text) = (&self.site.code.aliases, self.file.text.text());
+        let text = self.file.text.text();
         let strings = suspects.iter().map(|it| (it.at.start, &text[it.at.clone()])).collect();
         let value = self.quoted(&self.entry.value, &strings);
         let marks = if ty.contains("Sensitive") { Marks::SENSITIVE } else { Marks::NONE };
-        aliases.check(ty, &value.marked(marks))
+        self.site.code.aliases.check(ty, &value.marked(marks))
     }
 
+    /// Replaces the scalars that start at some offsets with strings.
     fn quoted(&self, value: &Value, strings: &HashMap<usize, &str>) -> Value {
         let string = |origin| strings.get(&self.offset(origin)).copied();
         let entry = |entry: &Entry| Entry {
@@ -153,13 +162,14 @@ impl Search<'_> {
             key_origin: entry.key_origin,
             value: self.quoted(&entry.value, strings),
         };
-        let quoted = match (value.as_map(), value.as_seq(), string(value.origin())) {
-            (Some(map), ..) => Value::map(map.iter().map(entry).collect::<Vec<_>>()),
-            (_, Some(list), _) => {
-                Value::list(list.iter().map(|it| self.quoted(it, strings)).collect::<Vec<_>>())
-            }
-            (.., Some(text)) => Value::string(text),
-            _ => value.clone(),
+        let quoted = if let Some(map) = value.as_map() {
+            Value::map(map.iter().map(entry).collect::<Vec<_>>())
+        } else if let Some(list) = value.as_seq() {
+            Value::list(list.iter().map(|it| self.quoted(it, strings)).collect::<Vec<_>>())
+        } else if let Some(text) = string(value.origin()) {
+            Value::string(text)
+        } else {
+            value.clone()
         };
         quoted.at(value.origin())
     }

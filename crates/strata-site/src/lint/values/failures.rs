@@ -14,6 +14,9 @@ const REPORTED_ELSEWHERE: [Kind; 4] =
     [Kind::Data, Kind::LookupOptions, Kind::MergeOptions, Kind::UndefinedVariable];
 
 impl Trial<'_> {
+    /// Reports an error of the key's lookup, unless another key or rule does.
+    ///
+    /// If `a` refers to `b`, and `b` cannot be merged, both lookups fail. Only `b` gets the finding.
     pub(super) fn failed(
         &self,
         error: Diagnostic,
@@ -24,12 +27,13 @@ impl Trial<'_> {
             return None;
         }
         let Some(&(target, token)) = trail.first() else { return self.own_failure(error) };
+        if self.is_to_blame(target, trail.len(), host) {
+            return None;
+        }
         let written = self.tokens().find(|used| used.origin == token && used.name.root() == target);
         let at = written.map_or(span(token), |used| used.span);
         let cause = location(&error);
-        (!self.is_to_blame(target, trail.len(), host)).then(|| {
-            Rule::MissingReference.adopt(error).at(at, "").label(cause, "the lookup fails here")
-        })
+        Some(Rule::MissingReference.adopt(error).at(at, "").label(cause, "the lookup fails here"))
     }
 
     /// Whether another key fails too, and is in a loop or closer to the cause.
@@ -52,15 +56,19 @@ impl Trial<'_> {
             }
             name if name.starts_with("merge-") => Some(self.cannot_merge(error, at)),
             name if name == code(Kind::Convert) => {
+                // An invalid `convert_to` is reported where it is written.
+                if options?.check(&self.site.code.aliases).has_errors() {
+                    return None;
+                }
                 let finding = Rule::TypeMismatch.adopt(error).at(at, "");
-                (!options?.check(&self.site.code.aliases).has_errors())
-                    .then(|| finding.hint("change the value, or its `convert_to`"))
+                Some(finding.hint("change the value, or its `convert_to`"))
             }
             // The path of a variable leads nowhere, which is up to `undefined-fact`.
             name if name == code(Kind::Dig) => None,
+            // A malformed token has its own finding.
             _ if self.definitions().any(|written| !written.tokens.errors.is_empty()) => None,
             _ => {
-                if self.site.secrets().of_key(self.key.into()) {
+                if self.definitions().any(|written| self.site.has_token_in_secret(written.entry)) {
                     error.message = format!("the secret `{}` cannot be interpolated", self.key);
                 }
                 Some(Rule::Syntax.adopt(error).at(at, ""))

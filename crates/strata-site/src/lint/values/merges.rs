@@ -8,11 +8,14 @@ use super::Trial;
 use crate::lint::{Rule, span};
 
 impl Trial<'_> {
+    /// Reports a decision in which a value replaces one of another type, as a string does a list.
     pub(super) fn dropped(&self, path: &Path, decision: Decision) -> Option<Diagnostic> {
         let Decision::Replaced { kept, lost } = decision else { return None };
-        let ((kept_at, kept), (lost_at, lost)) = (self.part(kept)?, self.part(lost)?);
+        let (kept_at, kept) = self.part(kept)?;
+        let (lost_at, lost) = self.part(lost)?;
         // Inside a map, `false` is the usual way to switch a part off.
-        if is_placeholder(lost) || !path.is_empty() && kept.as_bool() == Some(false) {
+        let is_switched_off = !path.is_empty() && kept.as_bool() == Some(false);
+        if is_switched_off || is_placeholder(lost) {
             return None;
         }
         let message = format!(
@@ -42,6 +45,7 @@ impl Trial<'_> {
     }
 }
 
+/// Whether a value holds no data, so that nothing is lost with it.
 fn is_placeholder(value: &Value) -> bool {
     match value.kind() {
         Kind::Null | Kind::Bool(_) => true,

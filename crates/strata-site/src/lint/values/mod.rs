@@ -2,6 +2,9 @@
 //!
 //! If a cohort only may read some files, each of them is tried alone with the certain ones. Each trial
 //! first leaves variables unknown. Facts are filled in only if the result could be wrong for some host.
+//!
+//! Without facts, a host may read `roles/web.yaml` or `roles/db.yaml`, and surely reads `common.yaml`. That
+//! makes three trials: web over common, db over common, and common alone.
 
 mod failures;
 mod merges;
@@ -46,7 +49,9 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
     let key = key.name.as_str();
     let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key));
     let merges = merges_by_name(site, key);
-    let (mut findings, mut seen) = (Findings::default(), HashSet::new());
+    let mut findings = Findings::default();
+    // The values whose type was checked, and those that lose to another in some chain.
+    let mut checked = HashSet::new();
     let mut replaced = Vec::new();
     for cohort in cohorts {
         for (chain, is_complete) in chains(site, &cohort.chain) {
@@ -54,18 +59,19 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
             let trial =
                 Trial { site, key, cohort, chain: &chain, strategy, parameter, is_complete };
             trial.run(&mut findings);
+            // The result of a call does not go to the parameter.
             for strategy in &merges {
                 Trial { strategy, parameter: None, ..trial }.run(&mut findings);
             }
             if matches!(strategy, Strategy::First) {
-                seen.insert(chain[0].entry);
+                checked.insert(chain[0].entry);
                 replaced.extend(chain[1..].iter().map(|link| (cohort, *link)));
             }
         }
     }
     // A value that never wins should still fit its type, unless it is a module's placeholder.
     for (cohort, link) in replaced {
-        if seen.insert(link.entry) && !site.hierarchy.level_of(link.source).layer().is_module() {
+        if checked.insert(link.entry) && !site.hierarchy.level_of(link.source).layer().is_module() {
             let trial = Trial {
                 site,
                 key,
@@ -86,24 +92,30 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
 /// The strategies of the calls that name the key.
 fn merges_by_name(site: &Site, key: &str) -> Vec<Strategy> {
     let mut seen = HashSet::new();
-    let merges =
-        site.code.lookups(key).into_iter().filter_map(|(call, is_exact)| match &call.merge {
-            Merge::Literal(merge) if is_exact && seen.insert(merge) => merge_strategy(merge).ok(),
-            _ => None,
-        });
-    merges.collect()
+    let mut strategies = Vec::new();
+    for (call, is_exact) in site.code.lookups(key) {
+        if is_exact
+            && let Merge::Literal(merge) = &call.merge
+            && seen.insert(merge)
+        {
+            strategies.extend(merge_strategy(merge));
+        }
+    }
+    strategies
 }
 
 /// Lists the chains to try, each with whether it is complete.
 fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
     let (certain, uncertain): (Vec<Link>, Vec<Link>) =
         links.iter().partition(|link| site.is_certain(**link));
+    // If a host reads at most one of the uncertain files, each chain is all that it gets.
     let are_alternatives = uncertain
         .windows(2)
         .all(|pair| site.hierarchy.are_exclusive(pair[0].source, pair[1].source));
-    let with = |link: &Link| (link.added_to(&certain), are_alternatives);
-    let mut chains: Vec<_> =
-        uncertain.iter().filter(|link| link.entry.is_some()).map(with).collect();
+    let mut chains = Vec::new();
+    for link in uncertain.iter().filter(|link| link.entry.is_some()) {
+        chains.push((link.added_to(&certain), are_alternatives));
+    }
     if !certain.is_empty() {
         chains.push((certain, uncertain.is_empty()));
     }
@@ -112,6 +124,7 @@ fn chains(site: &Site, links: &[Link]) -> Vec<(Vec<Link>, bool)> {
 
 impl Trial<'_> {
     fn run(&self, findings: &mut Findings) {
+        // Only then can a finding name the hosts that it affects.
         let is_real = self.chain == self.cohort.chain
             && self.chain.iter().all(|link| self.site.is_certain(*link));
         let mut add =
@@ -119,11 +132,13 @@ impl Trial<'_> {
         let (found, is_decided) = self.judge(None);
         // In a merge, facts can also remove a finding: a token may expand to a knockout.
         let holds = found.is_empty() || matches!(self.strategy, Strategy::First);
-        if is_decided && holds || !self.cohort.depends_on_facts() {
-            return add(found, &self.cohort.hosts);
+        if (is_decided && holds) || !self.cohort.depends_on_facts() {
+            add(found, &self.cohort.hosts);
+            return;
         }
         for hosts in self.cohort.variants() {
-            add(self.judge(Some(hosts[0])).0, hosts);
+            let (found, _) = self.judge(Some(hosts[0]));
+            add(found, hosts);
         }
     }
 
@@ -132,24 +147,31 @@ impl Trial<'_> {
         let Resolution { outcome, references, trail, is_partial, decisions, .. } =
             self.cohort.resolve(self.chain, Some(self.strategy), host);
         let has_gaps = references.iter().any(|reference| reference.found_at.is_none());
-        let (mut found, is_decided) = match outcome {
-            Outcome::Missing | Outcome::Unknown => (Vec::new(), false),
+        let mut found = Vec::new();
+        let mut is_decided = false;
+        match outcome {
+            Outcome::Missing | Outcome::Unknown => {}
             Outcome::Failed(errors) => {
-                let report = |error| match self.in_loop(&trail) {
-                    // The failure may only be a consequence of a missing key.
-                    None if !has_gaps => Some(self.failed(error, &trail, host)?.path(self.key)),
-                    finding => finding,
-                };
-                (errors.into_iter().filter_map(report).collect(), true)
+                is_decided = true;
+                for error in errors {
+                    if let Some(finding) = self.in_loop(&trail) {
+                        found.push(finding);
+                    } else if has_gaps {
+                        // The failure may only be a consequence of a missing key.
+                    } else if let Some(finding) = self.failed(error, &trail, host) {
+                        found.push(finding.path(self.key));
+                    }
+                }
             }
             Outcome::Value(value) => {
-                let (mut found, is_decided) = self.mismatches(&value, has_gaps);
-                let decisions = decisions.iter().filter(|_| !has_gaps);
-                found
-                    .extend(decisions.filter_map(|(path, decision)| self.dropped(path, *decision)));
-                (found, is_decided)
+                (found, is_decided) = self.mismatches(&value, has_gaps);
+                if !has_gaps {
+                    for (path, decision) in &decisions {
+                        found.extend(self.dropped(path, *decision));
+                    }
+                }
             }
-        };
+        }
         found.extend(references.iter().filter_map(|reference| self.missing(reference)));
         if !self.is_read_together() {
             found.retain(|finding| finding.code != Rule::MergeConflict.code());
@@ -185,10 +207,16 @@ impl Trial<'_> {
 
     /// Finds a part of a value that the key aliases. Returns it with the location of the token.
     fn aliased(&self, origin: Origin) -> Option<(Span, &Value)> {
-        self.tokens().find_map(|token| {
-            let find = |link: &Link| in_entry(self.site.definition(*link)?.entry, origin);
-            Some((token.span, self.site.key(token.name.root()).values.iter().find_map(find)?.1))
-        })
+        for token in self.tokens() {
+            for link in &self.site.key(token.name.root()).values {
+                if let Some(definition) = self.site.definition(*link)
+                    && let Some((_, part)) = in_entry(definition.entry, origin)
+                {
+                    return Some((token.span, part));
+                }
+            }
+        }
+        None
     }
 
     fn part(&self, origin: Origin) -> Option<(Span, &Value)> {
@@ -201,20 +229,23 @@ impl Trial<'_> {
     }
 }
 
+/// Searches an entry for the part with an origin. A collection is reported at its key.
 fn in_entry(entry: &Entry, origin: Origin) -> Option<(Span, &Value)> {
     let is_collection = entry.value.as_map().is_some() || entry.value.as_seq().is_some();
-    if entry.key_origin == origin || is_collection && entry.value.origin() == origin {
+    if entry.key_origin == origin || (is_collection && entry.value.origin() == origin) {
         return Some((span(entry.key_origin), &entry.value));
     }
     in_value(&entry.value, origin)
 }
 
 fn in_value(value: &Value, origin: Origin) -> Option<(Span, &Value)> {
-    match (value.as_map(), value.as_seq()) {
-        _ if value.origin() == origin => Some((span(origin), value)),
-        (Some(map), _) => map.iter().find_map(|entry| in_entry(entry, origin)),
-        (_, list) => list?.iter().find_map(|element| in_value(element, origin)),
+    if value.origin() == origin {
+        return Some((span(origin), value));
     }
+    if let Some(map) = value.as_map() {
+        return map.iter().find_map(|entry| in_entry(entry, origin));
+    }
+    value.as_seq()?.iter().find_map(|element| in_value(element, origin))
 }
 
 impl Findings {
@@ -230,12 +261,13 @@ impl Findings {
     }
 
     fn finish(self, site: &Site) -> Vec<Diagnostic> {
-        let with_hosts = |(mut finding, mut hosts): (Diagnostic, Vec<HostId>)| {
+        let mut findings = Vec::new();
+        for (mut finding, mut hosts) in self.all {
             hosts.sort_unstable();
             hosts.dedup();
             finding.notes.extend(site.hosts.affected(&hosts));
-            finding
-        };
-        self.all.into_iter().map(with_hosts).collect()
+            findings.push(finding);
+        }
+        findings
     }
 }

@@ -28,9 +28,7 @@ impl Trial<'_> {
     fn advice(&self, wanted: &LookupKey) -> String {
         let root = self.site.key(wanted.root());
         let name = root.name.as_str();
-        if let Some(elsewhere) =
-            root.values.iter().rev().find_map(|link| self.site.definition(*link))
-        {
+        if let Some(elsewhere) = self.site.definitions(&root).last() {
             let file = elsewhere.file.text.name();
             return match wanted.segments() {
                 [] => format!(
@@ -51,10 +49,12 @@ impl Trial<'_> {
 
     /// Reports a loop that the key is part of.
     ///
-    /// All members report it at the one whose name comes first, so their findings become one.
+    /// All members report it at the one whose name comes first, so their findings become one. The lookup
+    /// of `b` has the trail `c, a, b`. Rotated to end at `a`, that is `b, c, a`, as in the lookup of `a`.
     pub(super) fn in_loop(&self, trail: &[(Key, Origin)]) -> Option<Diagnostic> {
         let own = Key::new(self.key);
-        let mut steps = trail[..=trail.iter().position(|(key, _)| *key == own)?].to_vec();
+        let back_at_own = trail.iter().position(|(key, _)| *key == own)?;
+        let mut steps = trail[..=back_at_own].to_vec();
         let (to_first, &(first, _)) =
             steps.iter().enumerate().min_by_key(|(_, (key, _))| key.as_str())?;
         steps.rotate_left(to_first + 1);
@@ -67,8 +67,11 @@ impl Trial<'_> {
         let mut labels = steps.iter().map(|(key, at)| (span(*at), format!("refers to `{key}`")));
         let (at, label) = labels.next()?;
         let finding = Rule::MissingReference.finding(format!("`{first}` refers to itself"));
-        let finding = finding.path(first.to_string()).at(at, label).hint(hint);
-        Some(labels.fold(finding, |finding, (at, label)| finding.label(at, label)))
+        let mut finding = finding.path(first.to_string()).at(at, label).hint(hint);
+        for (at, label) in labels {
+            finding = finding.label(at, label);
+        }
+        Some(finding)
     }
 
     pub(super) fn tokens(&self) -> impl Iterator<Item = &Use<LookupKey>> {

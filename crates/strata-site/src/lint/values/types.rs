@@ -12,18 +12,21 @@ impl Trial<'_> {
     /// Returns the findings, and whether the content of unknown strings could add none.
     /// With `has_gaps`, some token found no key.
     pub(super) fn mismatches(&self, value: &Value, has_gaps: bool) -> (Vec<Diagnostic>, bool) {
+        let Some(parameter) = self.parameter else { return (Vec::new(), true) };
+        let Some(ty) = &parameter.ty else { return (Vec::new(), true) };
         // Null selects the parameter's default. It also marks keys that other files must set.
-        let parameter = self.parameter.filter(|parameter| {
-            !value.is_null() || parameter.default.is_none() && self.is_complete
-        });
-        let Some(ty) = parameter.and_then(|parameter| parameter.ty.as_ref()) else {
+        if value.is_null() && (parameter.default.is_some() || !self.is_complete) {
             return (Vec::new(), true);
-        };
+        }
         let verdict = self.site.code.aliases.check(&ty.text, value);
-        let certain = verdict.problems.into_iter().filter(|problem| {
-            !self.may_be_cured(problem) && (!has_gaps || self.is_literal(problem))
-        });
-        (certain.map(|problem| self.mismatch(problem, ty.span)).collect(), !verdict.needs_content)
+        let mut findings = Vec::new();
+        for problem in verdict.problems {
+            let may_come_from_gap = has_gaps && !self.is_literal(&problem);
+            if !may_come_from_gap && !self.may_be_cured(&problem) {
+                findings.push(self.mismatch(problem, ty.span));
+            }
+        }
+        (findings, !verdict.needs_content)
     }
 
     /// Whether a problem is in a part that depends on no other key.
@@ -41,16 +44,19 @@ impl Trial<'_> {
         for step in path {
             let name = match step {
                 PathStep::Index(at) => {
-                    parts = parts
-                        .iter()
-                        .filter_map(|part| part.as_seq())
-                        .flat_map(|list| list.iter())
-                        .collect();
-                    matches!(self.strategy, Strategy::First).then(|| at.to_string())
+                    let lists = parts.iter().filter_map(|part| part.as_seq());
+                    parts = lists.flat_map(|list| list.iter()).collect();
+                    // A merge moves the elements.
+                    if matches!(self.strategy, Strategy::First) {
+                        Some(at.to_string())
+                    } else {
+                        None
+                    }
                 }
                 PathStep::Entry(key) | PathStep::Key(key) => {
                     parts = parts.iter().filter_map(|part| part.as_map()?.get(*key)).collect();
-                    (!parts.is_empty()).then(|| key.to_string())
+                    let is_secret = self.site.secrets().is_secret_leaf(&key.to_value());
+                    if parts.is_empty() || is_secret { None } else { Some(key.to_string()) }
                 }
             };
             names.push(name.unwrap_or_else(|| "*".to_owned()));
@@ -66,10 +72,12 @@ impl Trial<'_> {
         let may_knock_out =
             matches!(self.strategy, Strategy::Deep(options) if options.knockout_prefix.is_some());
         let is_marker = |text: &str| may_knock_out && !text.starts_with(char::is_alphanumeric);
-        problem.is_incomplete
-            || self
-                .written(problem.origin)
-                .is_some_and(|(_, part)| part.is_null() || part.as_str().is_some_and(is_marker))
+        if problem.is_incomplete {
+            return true;
+        }
+        // A lower value can replace a null, and use up a knockout.
+        let Some((_, part)) = self.written(problem.origin) else { return false };
+        part.is_null() || part.as_str().is_some_and(is_marker)
     }
 
     fn mismatch(&self, problem: Problem, declared: Span) -> Diagnostic {
@@ -90,16 +98,17 @@ impl Trial<'_> {
             }
         };
         let owner = self.definitions().find(|own| in_entry(own.entry, origin).is_some());
-        if let Some(key) =
-            owner.map(|own| span(own.entry.key_origin)).filter(|key| key.start > span(origin).start)
+        let owner_key = owner.map(|own| span(own.entry.key_origin));
+        // A value comes before its key only if it is an anchor.
+        if let Some(key) = owner_key
+            && key.start > span(origin).start
         {
             finding = finding.label(key, "this uses the value through a YAML alias");
         }
         finding.hint =
             hint.or_else(|| Some("change the value, or the type of the parameter".to_owned()));
-        if !is_secret
-            && written.and_then(|(_, part)| part.as_str()).is_some_and(|text| text.contains("%{"))
-        {
+        let text = written.and_then(|(_, part)| part.as_str());
+        if !is_secret && text.is_some_and(|text| text.contains("%{")) {
             finding = finding.hint("a `%{…}` token always gives a string; check what it expands to, or use `alias` or `convert_to` for another type");
         }
         if problem.is_incomplete && self.chain.len() > 1 && matches!(self.strategy, Strategy::First)

@@ -48,3 +48,18 @@ proptest! {
         sites::fleet::tests_equal_lookups(&choices);
     }
 }
+
+proptest! {
+    // Each case lints a site many times.
+    #![proptest_config(Config { cases: 20, rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+
+    #[test]
+    fn files_get_their_share_of_lint(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::files_get_their_share_of_lint(&choices);
+    }
+
+    #[test]
+    fn edits_equal_new_sites(choices in prop::collection::vec(any::<u8>(), 300)) {
+        sites::edits_equal_new_sites(&choices);
+    }
+}

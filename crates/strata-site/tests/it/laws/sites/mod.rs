@@ -3,8 +3,10 @@
 mod case;
 pub(crate) mod fleet;
 
+use std::sync::Arc;
+
 use strata_hiera::diagnostics::Severity;
-use strata_hiera::{Kind, LookupKey, Value, code};
+use strata_hiera::{Kind, LookupKey, Store, Value, code};
 use strata_site::lint::{Rule, Settings};
 use strata_site::{Outcome, Site};
 
@@ -88,6 +90,50 @@ pub(crate) fn failures_are_reported(choices: &[u8]) {
             assert!(is_exempt, "no finding for {report}\n{case:?}");
         }
     }
+}
+
+/// `lint_file` equals `lint` filtered to that file, with and without facts.
+pub(crate) fn files_get_their_share_of_lint(choices: &[u8]) {
+    let case = Case::new(choices);
+    let settings = Settings::default();
+    for hosts in [&case.hosts[..], &[]] {
+        let site = Site::new(case.tree(), hosts);
+        let all = site.lint(&settings).findings;
+        for path in case.files.keys() {
+            let mut expected = all.clone();
+            expected.retain(|finding| {
+                let at = finding.primary.as_ref().unwrap().span;
+                site.sources().file_at(at.start).unwrap().name() == path
+            });
+            assert_eq!(site.lint_file(path, &settings), expected, "{path} in {case:#?}");
+        }
+    }
+}
+
+/// After each of a few edits, the site has the same keys and findings as one that is read from scratch.
+pub(crate) fn edits_equal_new_sites(choices: &[u8]) {
+    let mut case = Case::new(choices);
+    let reversed: Vec<u8> = choices.iter().rev().copied().collect();
+    let edited = Case::new(&reversed);
+    let mut store = Arc::new(Store::default());
+    let mut site = Site::new(case.tree().with_store(Arc::clone(&store)), &case.hosts);
+    for (path, lines) in edited.files.iter().step_by(3) {
+        case.files.insert(path.clone(), lines.clone());
+        store = Arc::new(store.without(|other| other == path));
+        let tree = case.tree();
+        site = site.with_files_read_again(std::slice::from_ref(path), &tree.shared_files(), &store);
+        assert_eq!(summary(&site), summary(&Site::new(tree, &case.hosts)), "{path} in {case:#?}");
+    }
+}
+
+/// Lists a site's keys and findings, without addresses.
+fn summary(site: &Site) -> Vec<String> {
+    let mut lines: Vec<_> = site.keys().map(|key| key.as_str().to_owned()).collect();
+    for finding in site.lint(&Settings::default()).findings {
+        let place = site.sources().describe(finding.primary.unwrap().span).unwrap();
+        lines.push(format!("{place}: {} {:?}", finding.message, finding.notes));
+    }
+    lines
 }
 
 fn origins(
