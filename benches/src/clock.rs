@@ -1,4 +1,4 @@
-//! Measures CPU time and peak memory.
+//! Measures CPU time and memory.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -32,7 +32,16 @@ fn cpu_time() -> Option<Duration> {
 
 /// Returns the peak resident size in KiB, if the system reports it.
 pub fn peak_memory() -> Option<u64> {
+    status_field("VmHWM:")
+}
+
+/// Returns the current resident size in KiB, if the system reports it.
+pub fn resident_memory() -> Option<u64> {
+    status_field("VmRSS:")
+}
+
+fn status_field(name: &str) -> Option<u64> {
     let text = fs::read_to_string("/proc/self/status").ok()?;
-    let line = text.lines().find(|line| line.starts_with("VmHWM:"))?;
+    let line = text.lines().find(|line| line.starts_with(name))?;
     line.split_ascii_whitespace().nth(1)?.parse().ok()
 }

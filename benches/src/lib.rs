@@ -15,7 +15,7 @@ mod manifest;
 mod random;
 mod single_document;
 
-pub use clock::{Stopwatch, peak_memory};
+pub use clock::{Stopwatch, peak_memory, resident_memory};
 pub use digest::Digest;
 pub use document::document;
 pub use expressions::{Expressions, expressions, variables, variables_of_json};
