@@ -113,6 +113,20 @@ impl Tree {
         Ok(places.collect())
     }
 
+    /// Returns a level's [data directory](Level::datadir) with its tokens filled in.
+    pub fn resolved_datadir(
+        &self,
+        level: &Level,
+        scope: &dyn Scope,
+    ) -> Result<String, Diagnostics> {
+        let entry = level.entry();
+        if !entry.datadir_has_tokens {
+            return Ok(entry.datadir.text.to_string());
+        }
+        let host = Host::new(self, scope, self.dialect);
+        Invocation::default().in_locations(|run| host.template(&entry.datadir, run))
+    }
+
     /// Decrypts a string of an eyaml level. Returns `None` without the private key.
     pub fn plaintext(&self, level: &Level, text: &str) -> Option<Vec<u8>> {
         let (options, root) = (&level.entry().options, &level.config.root);
