@@ -18,6 +18,7 @@
 //! Names such as `password` are only a *guess*. It counts where hiding too much costs little, and
 //! in a [`Publication`], where showing too much costs most.
 
+pub(crate) mod comments;
 pub mod content;
 mod copies;
 mod excerpts;
