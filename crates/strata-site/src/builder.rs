@@ -38,7 +38,7 @@ impl Builder {
         self.fleet_of_parts(&[host].into(), vec![(tree, vec![0])], Reach::OwnFiles)
     }
 
-    /// See [`Fleet::of_environments`].
+    /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
     pub fn fleet_of_environments<E>(
         &self,
         hosts: &Arc<[Facts]>,

@@ -1,42 +1,23 @@
-//! One data file of a fleet: who reads it, and which of its values win.
+//! One data file of a fleet: who reads it, and what it says.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use strata_diagnostics::Report;
 use strata_hiera::LookupKey;
-use strata_hiera::index::{Index as _, Level, OptionsEntry};
-use strata_merge::Strategy;
+use strata_hiera::index::Level;
 use strata_value::{Key, Value};
 
 use super::{Fleet, Location, Part};
-use crate::HostId;
 use crate::data_file::{DataFile, FileId};
 use crate::hierarchy::Source;
-use crate::keys::Definition;
-use crate::question::Cohort;
 use crate::secrets::marks::hidden_if;
+use crate::{HostId, Site};
 
 /// A file that some level can name. Get it from [`Fleet::file`].
 pub struct File<'f> {
     fleet: &'f Fleet,
     /// The trees that have the file. There is at least one.
-    copies: Vec<(&'f Part, FileId)>,
-}
-
-/// How one value of a file fares. Each number counts hosts that read the file.
-#[derive(Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Fate {
-    /// The value is the answer.
-    pub won: usize,
-    /// The value is merged with others.
-    pub merged: usize,
-    /// The values that win instead.
-    pub shadowed: BTreeMap<Location, usize>,
-    /// The result depends on a level that Strata cannot run, or on a token in `lookup_options`.
-    pub unknown: usize,
-    /// A broken file makes the lookup fail.
-    pub failed: usize,
+    pub(super) copies: Vec<(&'f Part, FileId)>,
 }
 
 impl Fleet {
@@ -51,16 +32,33 @@ impl Fleet {
         let mut all = BTreeSet::new();
         for Part { site, .. } in &self.parts {
             let key = site.key(Key::new(key));
-            all.extend(key.values.iter().filter_map(|link| site.definition(*link)).map(location));
+            for link in &key.values {
+                all.extend(site.definition(*link).map(Location::of_definition));
+            }
         }
         all.into_iter().collect()
     }
 
     /// Finds one of [`Self::files`], by its own path or by that of a link to it.
     pub fn file(&self, path: &str) -> Option<File<'_>> {
-        let parts = self.parts.iter();
-        let copies = parts.filter_map(|part| Some((part, *part.site.hierarchy.by_path.get(path)?)));
-        Some(File { fleet: self, copies: copies.collect() }).filter(|file| !file.copies.is_empty())
+        let mut copies = Vec::new();
+        for part in &self.parts {
+            if let Some(id) = part.site.hierarchy.by_path.get(path) {
+                copies.push((part, *id));
+            }
+        }
+        if copies.is_empty() {
+            return None;
+        }
+        Some(File { fleet: self, copies })
+    }
+
+    /// Like [`File::written`], for a file that may belong to another fleet. The secrets of both are marked.
+    ///
+    /// A fleet of one host does not know what is secret for the others.
+    pub fn written_in(&self, file: &File<'_>, key: &str) -> Option<Value> {
+        let value = file.written(key)?;
+        Some(self.with_secrets_marked(&LookupKey::root_only(key), &value))
     }
 }
 
@@ -74,14 +72,19 @@ impl<'f> File<'f> {
     pub fn level(&self) -> &'f Level {
         let (part, id) = self.copies[0];
         let hierarchy = &part.site.hierarchy;
+        // Several levels can name a file. One through which a host reads it says more.
         let reading = sources(part, id).next().map(|source| source.level);
         &hierarchy.levels[reading.unwrap_or(hierarchy.named_by[id])]
     }
 
     /// Lists the hosts that read the file, in ascending order.
     pub fn readers(&self) -> Vec<HostId> {
-        let of_part = |&(part, id)| sources(part, id).flat_map(move |it| part.in_fleet(&it.hosts));
-        let mut hosts: Vec<_> = self.copies.iter().flat_map(of_part).collect();
+        let mut hosts = Vec::new();
+        for &(part, id) in &self.copies {
+            for source in sources(part, id) {
+                hosts.extend(part.in_fleet(&source.hosts));
+            }
+        }
         hosts.sort_unstable();
         hosts.dedup();
         hosts
@@ -89,7 +92,7 @@ impl<'f> File<'f> {
 
     /// Returns the errors and warnings of reading the file.
     pub fn messages(&self) -> Report {
-        Report::new(self.data().diagnostics.clone(), self.copies[0].0.site.sources())
+        Report::new(self.data().diagnostics.clone(), self.site().sources())
     }
 
     /// Lists the root keys, each with its line.
@@ -105,28 +108,19 @@ impl<'f> File<'f> {
     /// Returns a root key's value as it is written, with its secrets marked.
     pub fn written(&self, key: &str) -> Option<Value> {
         let value = self.data().map.get(Key::known(key)?)?;
-        let value = self.copies[0].0.site.secrets().mark_leaves(value);
+        let value = self.site().secrets().mark_leaves(value);
         Some(hidden_if(self.is_secret(key), &value))
     }
 
-    /// Counts the hosts for which the file's value of a root key wins, is merged, or loses.
-    pub fn fate(&self, key: &str) -> Fate {
-        let mut fate = Fate::default();
-        for &(Part { site, .. }, id) in &self.copies {
-            let key = site.key(Key::new(key));
-            let failures = site.hierarchy.failures.iter().filter(|it| it.breaks(&key.name));
-            let inputs = site.inputs(&key);
-            for cohort in site.cohorts(&key, &inputs, failures.clone().map(|it| &*it.hosts)) {
-                let is_broken = failures.clone().any(|it| it.has(cohort.hosts[0]));
-                fate.add(site, &cohort, key.name.root(), id, is_broken);
-            }
-        }
-        fate
+    pub(super) fn is_secret(&self, key: &str) -> bool {
+        self.site().secrets().of_key_in(self.data(), Key::new(key))
+            || self.fleet.is_secret(&LookupKey::root_only(key))
     }
 
-    pub(super) fn is_secret(&self, key: &str) -> bool {
-        self.copies[0].0.site.secrets().of_key_in(self.data(), Key::new(key))
-            || self.fleet.is_secret(&LookupKey::root_only(key))
+    /// The first site that has the file.
+    fn site(&self) -> &'f Site {
+        let (part, _) = self.copies[0];
+        &part.site
     }
 
     pub(super) fn data(&self) -> &'f DataFile {
@@ -135,44 +129,7 @@ impl<'f> File<'f> {
     }
 }
 
-impl Fate {
-    fn add(
-        &mut self,
-        site: &crate::Site,
-        cohort: &Cohort<'_>,
-        key: Key,
-        file: FileId,
-        is_broken: bool,
-    ) {
-        let (chain, hosts) = (&cohort.chain, cohort.hosts.len());
-        let Some(at) = chain.iter().position(|it| it.entry.is_some_and(|(id, _)| id == file))
-        else {
-            return;
-        };
-        // A module's `default_hierarchy` counts only if no other level has the key.
-        let section = |at: usize| site.hierarchy.level_of(chain[at].source).section();
-        let rivals = (0..chain.len()).filter(|other| section(*other) == section(0)).count();
-        let view = site.view(cohort.hosts[0]);
-        let options = view.options(key, section(0)).ok();
-        let strategy = options.and_then(|entry| OptionsEntry::strategy(entry).ok());
-        let merges = strategy.map(|strategy| !matches!(strategy, Strategy::First));
-        let count = match (merges, site.definition(chain[0])) {
-            _ if is_broken => &mut self.failed,
-            _ if at == 0 && (rivals == 1 || merges == Some(false)) => &mut self.won,
-            (Some(true), _) if at < rivals => &mut self.merged,
-            (_, Some(top)) if merges.is_some() || at >= rivals => {
-                self.shadowed.entry(location(top)).or_default()
-            }
-            _ => &mut self.unknown,
-        };
-        *count += hosts;
-    }
-}
-
-fn location(Definition { file, entry, .. }: Definition<'_>) -> Location {
-    Location { file: file.text.name().to_owned(), line: file.line_of(entry) }
-}
-
+/// Lists the places in the hierarchy at which some hosts read a file.
 fn sources(part: &Part, file: FileId) -> impl Iterator<Item = &Source> {
     part.site.hierarchy.sources.iter().filter(move |source| source.file == Some(file))
 }

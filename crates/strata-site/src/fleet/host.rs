@@ -17,6 +17,8 @@ use crate::question::{FleetQuestion, Merge};
 pub struct HostLevel<'f> {
     /// The level as it is configured.
     pub level: &'f Level,
+    /// Its data directory, with the tokens filled in.
+    pub datadir: String,
     /// The paths that it searches, highest first. The files need not exist.
     pub paths: Vec<String>,
 }
@@ -58,6 +60,7 @@ impl Fleet {
     pub fn failure(&self, host: HostId) -> Option<Arc<Error>> {
         let (part, local) = self.place(host);
         let mut own = part.site.hierarchy.failures.iter().filter(|it| it.has(local));
+        // A module, or a `default_hierarchy`, is searched only for some keys.
         let failure = own.find(|it| !it.layer.is_module() && it.section == Section::Main)?;
         match State::failed(&failure.errors, part.site.sources()) {
             State::Failed(error) => Some(error),
@@ -65,13 +68,41 @@ impl Fleet {
         }
     }
 
+    /// Looks up a key that a token in the value of `outer` refers to.
+    ///
+    /// Returns `None` if `outer` is a secret, because its parts would give it away.
+    pub fn lookup_within(&self, host: HostId, outer: &LookupKey, key: &LookupKey) -> Option<State> {
+        if self.is_secret(outer) {
+            return None;
+        }
+        Some(FleetQuestion::new(self, key, None).state(host))
+    }
+
     /// Explains a host's value, with all secrets marked. Origins refer to the host's [tree](Self::tree).
     pub fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        let explanation =
-            self.tree(host).host(self.facts[host as usize].clone()).explain(key, query);
-        // The result of another dialect could show a secret even where this lookup fails.
+        let facts = self.facts[host as usize].clone();
+        let explanation = self.tree(host).host(facts).explain(key, query);
         let mut explanation = self.with_explanation_marked(key, explanation);
+        // The result of another dialect could show a secret even where this lookup fails.
         explanation.difference = None;
+        explanation
+    }
+
+    /// Like [`Self::explain`], for a reader who may not see all facts.
+    ///
+    /// A level with a URI keeps only its template, because its variables may be credentials.
+    pub fn explain_without_uris(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        query: &Query<'_>,
+    ) -> Explanation {
+        let mut explanation = self.explain(host, key, query);
+        let levels = self.levels_of(host);
+        let paths: BTreeSet<_> = levels.iter().flat_map(|level| &level.paths).collect();
+        for level in &mut explanation.levels {
+            level.place.take_if(|place| !paths.contains(&*place));
+        }
         explanation
     }
 
@@ -99,23 +130,39 @@ impl Fleet {
     /// Lists a host's levels in search order. A level whose paths cannot be resolved has none.
     pub fn levels_of(&self, host: HostId) -> Vec<HostLevel<'_>> {
         let (part, local) = self.place(host);
-        let resolved = |level| {
-            let places = part.site.tree.places(level, &part.site.hosts[local]).unwrap_or_default();
-            let path = |place| if let Place::Path(path) = place { Some(path) } else { None };
-            HostLevel { level, paths: places.into_iter().filter_map(path).collect() }
-        };
-        part.levels().map(resolved).collect()
+        let tree = &part.site.tree;
+        let scope = &part.site.hosts[local];
+        let mut levels = Vec::new();
+        for level in part.levels() {
+            let mut paths = Vec::new();
+            for place in tree.places(level, scope).unwrap_or_default() {
+                if let Place::Path(path) = place {
+                    paths.push(path);
+                }
+            }
+            let datadir = tree.resolved_datadir(level, scope).unwrap_or_default();
+            levels.push(HostLevel { level, datadir, paths });
+        }
+        levels
     }
 
     /// Lists the variables that choose files for some host, in the order of the levels.
     ///
     /// Those of URIs are left out, because they may be credentials.
     pub fn variables(&self) -> Vec<&str> {
-        let levels = self.parts.iter().flat_map(super::Part::levels);
-        let levels = levels.filter(|level| level.paths().next().is_some());
-        let names = levels.flat_map(|level| &level.tokens().variables);
+        let mut names = Vec::new();
         let mut seen = BTreeSet::new();
-        names.map(|used| used.name.as_str()).filter(|name| seen.insert(*name)).collect()
+        for level in self.parts.iter().flat_map(super::Part::levels) {
+            if level.paths().next().is_none() {
+                continue;
+            }
+            for used in &level.tokens().variables {
+                if seen.insert(used.name.as_str()) {
+                    names.push(used.name.as_str());
+                }
+            }
+        }
+        names
     }
 
     /// Returns the value of a variable, such as `facts.os.family`, for a host.

@@ -2,7 +2,18 @@
 //!
 //! Only text that is known to be harmless is shown. A file that was not parsed shows nothing, and
 //! one whose layout is unknown shows its values as YAML.
+//!
+//! Otherwise the listing is the file's own text with *gaps*: ranges of bytes that a placeholder
+//! replaces. The gap of a value starts after its key. Lines keep their numbers:
+//!
+//! ```text
+//! 1  # Rotated in May.            1  # …
+//! 2  password: >                  2  password: (sensitive)
+//! 3    ENC[PKCS7,MIIBiQYJ]
+//! 4  user: app                    4  user: app
+//! ```
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -12,7 +23,7 @@ use strata_value::{Key, Map, Marks, Value};
 use super::File;
 use crate::data_file::DataFile;
 use crate::records::{SENSITIVE, redacted_as};
-use crate::secrets::{content, suggests_secret};
+use crate::secrets::{comments, content};
 
 /// A line of a [`File::listing`].
 #[derive(Debug, PartialEq, Eq)]
@@ -25,7 +36,10 @@ pub struct Line {
 }
 
 /// Bytes to leave out, and the text that replaces them.
-type Gap = (Range<usize>, &'static str);
+struct Gap {
+    range: Range<usize>,
+    placeholder: &'static str,
+}
 
 const HIDDEN_VALUE: &str = ": (sensitive)";
 const HIDDEN_COMMENT: &str = "# …";
@@ -39,115 +53,178 @@ impl File<'_> {
         if file.document().is_none() {
             return Vec::new();
         }
-        let written = |(_, name, _)| Some((name, self.written(name)?));
-        let values: Vec<_> = file.entries().filter_map(written).collect();
+        let mut values = Vec::new();
+        for (name, line) in self.keys() {
+            if let Some(value) = self.written(name) {
+                values.push(RootValue { name, line, value });
+            }
+        }
         match gaps(file, &values, |key| self.is_secret(key)) {
             Some(gaps) => with_gaps(file, gaps),
-            None => self.keys().zip(&values).flat_map(as_yaml).collect(),
+            None => values.iter().flat_map(RootValue::as_yaml).collect(),
         }
+    }
+}
+
+/// A root key's value as it is written, with its secrets marked.
+struct RootValue {
+    name: &'static str,
+    line: usize,
+    value: Value,
+}
+
+impl RootValue {
+    /// All lines get the number of the key, because the file's own lines are unknown.
+    fn as_yaml(&self) -> Vec<Line> {
+        let value = redacted_as(&self.value, Marks::NONE, SENSITIVE);
+        let entry = Map::from_iter([(Key::new(self.name), value)]);
+        let lines = yaml::write_lines(&entry).into_iter();
+        lines.map(|(text, _)| Line { number: self.line, text }).collect()
     }
 }
 
 /// Returns `None` if the place of some secret is unknown.
 fn gaps(
     file: &DataFile,
-    values: &[(&str, Value)],
-    is_secret: impl Fn(&str) -> bool,
+    values: &[RootValue],
+    is_secret_key: impl Fn(&str) -> bool,
 ) -> Option<Vec<Gap>> {
-    let (text, outline) = (file.text.text(), file.outline());
-    let end = outline.end?;
-    let value_at = |at| outline.around(at).next().map(|entry| entry.key.end..entry.end);
-    let secrets = values.iter().filter(|(_, value)| value.contains_marks());
+    let document_end = file.outline().end?;
+    let hidden = hidden_values(file, values, document_end)?;
 
-    // By name, because a key may be written twice.
-    let roots = outline.entries.iter().filter(|entry| entry.parent.is_none());
-    let whole: BTreeSet<_> =
-        secrets.clone().filter(|(_, it)| !it.marks().is_empty()).map(|(name, _)| *name).collect();
-    let roots =
-        roots.filter(|it| it.name.and_then(Key::as_str).is_some_and(|it| whole.contains(it)));
-    let mut hidden: Vec<_> = roots.map(|entry| entry.key.end..entry.end).collect();
-    for (_, leaf) in secrets.flat_map(|(_, value)| value.leaves()) {
-        if leaf.contains_marks() {
-            hidden
-                .push(value_at(leaf.origin().address()?.checked_sub(file.text.base())? as usize)?);
+    let mut gaps = Vec::new();
+    for range in hidden_comments(file, &hidden, is_secret_key) {
+        gaps.push(Gap { range, placeholder: HIDDEN_COMMENT });
+    }
+    for range in hidden {
+        gaps.push(Gap { range, placeholder: HIDDEN_VALUE });
+    }
+    // No host reads a second document, so nothing says which of its values are secret.
+    if let Some(start) = next_data(file, document_end) {
+        gaps.push(Gap { range: start..file.text.text().len(), placeholder: "…" });
+    }
+    Some(gaps)
+}
+
+/// Returns the ranges of the secret values, each from the end of its key. They may overlap.
+fn hidden_values(
+    file: &DataFile,
+    values: &[RootValue],
+    document_end: usize,
+) -> Option<Vec<Range<usize>>> {
+    let outline = file.outline();
+    let value_around = |offset| outline.around(offset).next().map(|it| it.key.end..it.end);
+    let mut hidden = Vec::new();
+
+    // Whole values are found by name, because a key may be written twice.
+    let marked = values.iter().filter(|root| !root.value.marks().is_empty());
+    let secret_keys: BTreeSet<_> = marked.map(|root| root.name).collect();
+    for entry in outline.entries.iter().filter(|entry| entry.parent.is_none()) {
+        if entry.name.and_then(Key::as_str).is_some_and(|name| secret_keys.contains(name)) {
+            hidden.push(entry.key.end..entry.end);
         }
     }
-    let is_comment = |at: usize| {
-        let comments = &outline.comments;
-        comments.get(comments.partition_point(|it| it.end <= at)).is_some_and(|it| it.start <= at)
-    };
-    for at in content::secrets_in(&text[..end]).into_iter().filter(|at| !is_comment(*at)) {
-        hidden.push(value_at(at)?);
+
+    // Leaves are found by their origin, which for an alias is the anchor's value.
+    for root in values.iter().filter(|root| root.value.contains_marks()) {
+        for (_, leaf) in root.value.leaves() {
+            if leaf.contains_marks() {
+                let offset = leaf.origin().address()?.checked_sub(file.text.base())?;
+                hidden.push(value_around(offset as usize)?);
+            }
+        }
     }
 
-    let comments = hidden_comments(file, &hidden, is_secret);
-    let mut gaps: Vec<_> = hidden.into_iter().map(|range| (range, HIDDEN_VALUE)).collect();
-    gaps.extend(comments.into_iter().map(|range| (range, HIDDEN_COMMENT)));
-    // No host reads a second document, so nothing says which of its values are secret.
-    let has_data = |line: &str| !line.trim().is_empty() && !line.trim().starts_with('#');
-    let mut later = file.text.line_at(end as u32) + 1..=file.text.line_count();
-    let later = later.find(|number| file.text.line(*number).is_some_and(has_data));
-    gaps.extend(
-        later.and_then(|it| file.text.line_start(it)).map(|start| (start..text.len(), "…")),
-    );
-    Some(gaps)
+    // The text can have secrets that are in no value, such as one that a duplicate key replaced.
+    for offset in content::secrets_in(&file.text.text()[..document_end]) {
+        if !is_in_comment(file, offset) {
+            hidden.push(value_around(offset)?);
+        }
+    }
+    Some(hidden)
+}
+
+fn is_in_comment(file: &DataFile, offset: usize) -> bool {
+    let comments = &file.outline().comments;
+    let next = comments.partition_point(|comment| comment.end <= offset);
+    comments.get(next).is_some_and(|comment| comment.start <= offset)
+}
+
+/// Returns the start of the first line after `offset` that is neither empty nor a comment.
+fn next_data(file: &DataFile, offset: usize) -> Option<usize> {
+    let first = file.text.line_at(offset as u32) + 1;
+    for number in first..=file.text.line_count() {
+        let line = file.text.line(number).unwrap_or_default().trim();
+        if !line.is_empty() && !line.starts_with('#') {
+            return file.text.line_start(number);
+        }
+    }
+    None
 }
 
 /// Judges adjacent comments together, because an old value may have been commented out line by line.
 fn hidden_comments(
     file: &DataFile,
-    hidden: &[Range<usize>],
-    is_secret: impl Fn(&str) -> bool,
+    hidden_values: &[Range<usize>],
+    is_secret_key: impl Fn(&str) -> bool,
 ) -> Vec<Range<usize>> {
-    let line = |at: usize| file.text.line_at(at as u32);
-    let ends: BTreeSet<_> = hidden.iter().flat_map(|it| [line(it.start), line(it.end)]).collect();
-    let is_suspect = |comment: &str| {
-        content::is_secret(comment)
-            || comment.split(['\r', '\n']).filter_map(key_of).any(&is_secret)
-            || comment.split([':', '=']).rev().skip(1).any(suggests_secret)
+    let line_at = |offset: usize| file.text.line_at(offset as u32);
+    // The first and the last line of each secret.
+    let edges: BTreeSet<_> =
+        hidden_values.iter().flat_map(|it| [line_at(it.start), line_at(it.end)]).collect();
+    let are_adjacent = |above: &Range<usize>, below: &Range<usize>| {
+        line_at(below.start) <= line_at(above.start) + 1
     };
-    let is_hidden = |run: &&[Range<usize>]| {
-        let (start, end) = (run[0].start, run[run.len() - 1].end);
-        is_suspect(&file.text.text()[start..end])
-            || ends.range(line(start) - 1..=line(end) + 1).next().is_some()
-    };
-    let runs =
-        file.outline().comments.chunk_by(|above, below| line(below.start) <= line(above.start) + 1);
-    runs.filter(is_hidden).flatten().cloned().collect()
+
+    let mut hidden = Vec::new();
+    for run in file.outline().comments.chunk_by(are_adjacent) {
+        let start = run[0].start;
+        let end = run[run.len() - 1].end;
+        let is_next_to_secret = edges.range(line_at(start) - 1..=line_at(end) + 1).next().is_some();
+        if is_next_to_secret
+            || comments::may_have_secret(&file.text.text()[start..end], &is_secret_key)
+        {
+            hidden.extend_from_slice(run);
+        }
+    }
+    hidden
 }
 
-/// Returns the key of a line that is commented out.
-fn key_of(comment: &str) -> Option<&str> {
-    let word = comment.trim_start_matches(['#', '/', ' ', '\t']).split_whitespace().next()?;
-    Some(word.strip_suffix(':')?.trim_matches(['"', '\'']))
-}
-
+/// Copies the text line by line, and writes each gap's placeholder on the line where the gap starts.
 fn with_gaps(file: &DataFile, mut gaps: Vec<Gap>) -> Vec<Line> {
-    gaps.sort_unstable_by_key(|(range, _)| (range.start, usize::MAX - range.end));
-    let (mut gaps, mut from, mut lines) = (gaps.into_iter().peekable(), 0, Vec::new());
+    // A gap comes before the gaps inside it, which then need no placeholder.
+    gaps.sort_unstable_by_key(|gap| (gap.range.start, Reverse(gap.range.end)));
+    let mut gaps = gaps.into_iter().peekable();
+    let source = file.text.text();
+    // The range is backwards if a gap goes past the end of the line.
+    let slice = |range: Range<usize>| source.get(range).unwrap_or_default();
+
+    let mut lines = Vec::new();
+    // Everything before this offset has been copied or skipped.
+    let mut done = 0;
     for number in 1..=file.text.line_count() {
         let Some((start, line)) = file.text.line_start(number).zip(file.text.line(number)) else {
             continue;
         };
-        let (end, is_inside) = (start + line.len(), from > start);
-        let part = |range: Range<usize>| file.text.text().get(range).unwrap_or_default();
+        let end = start + line.len();
+        let starts_in_gap = done > start;
+        done = done.max(start);
+
         let mut text = String::new();
-        from = from.max(start);
-        while let Some((gap, replacement)) = gaps.next_if(|(gap, _)| gap.start <= end) {
-            if gap.start >= from {
-                text.extend([part(from..gap.start), replacement]);
+        while let Some(gap) = gaps.next_if(|gap| gap.range.start <= end) {
+            if gap.range.start >= done {
+                text.push_str(slice(done..gap.range.start));
+                text.push_str(gap.placeholder);
             }
-            from = from.max(gap.end);
+            done = done.max(gap.range.end);
         }
-        text.push_str(part(from..end));
-        if !is_inside && start < file.text.text().len() || !text.trim().is_empty() {
+        text.push_str(slice(done..end));
+
+        // Empty lines stay, unless they are inside a gap or after the last line break.
+        let keeps_empty_line = !starts_in_gap && start < source.len();
+        if keeps_empty_line || !text.trim().is_empty() {
             lines.push(Line { number, text });
         }
     }
     lines
-}
-
-fn as_yaml(((name, number), (_, value)): ((&str, usize), &(&str, Value))) -> Vec<Line> {
-    let entry = Map::from_iter([(Key::new(name), redacted_as(value, Marks::NONE, SENSITIVE))]);
-    yaml::write_lines(&entry).into_iter().map(|(text, _)| Line { number, text }).collect()
 }

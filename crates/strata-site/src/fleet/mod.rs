@@ -1,24 +1,26 @@
 //! [`Fleet`]: what hosts get, as far as their facts and the files say.
 
+mod compat;
+mod fate;
 mod file;
 mod host;
 mod listing;
 mod rows;
 mod state;
+mod warnings;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_files::Files;
 use strata_hiera::index::{Level, Section};
-use strata_hiera::{Facts, Kind, LookupKey, Store, Tree, code};
+use strata_hiera::{Facts, LookupKey, Store, Tree};
 
-use crate::hierarchy::absent;
 use crate::question::Question;
 use crate::select::host_name;
 use crate::{Builder, HostId, Site};
-pub use file::{Fate, File};
+pub use fate::Fate;
+pub use file::File;
 pub use host::{HostLevel, Parameter};
 pub use listing::Line;
 pub use rows::Row;
@@ -53,12 +55,12 @@ pub struct Fleet {
     pub(crate) places: Vec<(usize, HostId)>,
 }
 
-/// The hosts of one tree.
+/// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
 pub(crate) struct Part {
     pub site: Site,
     /// For each host of the site, its id in the fleet.
     pub ids: Arc<[HostId]>,
-    /// Those of the Puppetfile.
+    /// The modules of the Puppetfile that are not installed. Found on first use.
     missing_modules: OnceLock<BTreeSet<String>>,
 }
 
@@ -66,14 +68,6 @@ impl Fleet {
     /// Creates a fleet whose hosts all read one tree.
     pub fn new(tree: Tree, hosts: &Arc<[Facts]>) -> Self {
         Builder::default().fleet(tree, hosts)
-    }
-
-    /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
-    pub fn of_environments<E>(
-        hosts: &Arc<[Facts]>,
-        open: impl FnMut(&str) -> Result<Tree, E>,
-    ) -> Result<Self, E> {
-        Builder::default().fleet_of_environments(hosts, open)
     }
 
     /// See [`Site::paths_of`].
@@ -89,10 +83,12 @@ impl Fleet {
         files: &Arc<dyn Files>,
         store: &Arc<Store>,
     ) -> Self {
-        let next = |part: &Part| {
-            (part.site.with_files_read_again(paths, files, store), Arc::clone(&part.ids))
-        };
-        Self::of_sites(&self.facts, self.parts.iter().map(next).collect())
+        let mut sites = Vec::new();
+        for part in &self.parts {
+            let site = part.site.with_files_read_again(paths, files, store);
+            sites.push((site, Arc::clone(&part.ids)));
+        }
+        Self::of_sites(&self.facts, sites)
     }
 
     /// The hosts, in the order given. A [`HostId`] is a position in this list.
@@ -133,19 +129,7 @@ impl Fleet {
 
     /// Whether some host reads a file that the name of its tree's environment leads to.
     pub fn has_environment_data(&self) -> bool {
-        self.parts.iter().any(|Part { site: Site { tree, hierarchy, .. }, .. }| {
-            hierarchy.sources.iter().any(|source| {
-                let mut used = hierarchy.levels[source.level].tokens().variables.iter();
-                let path = source.file.map(|file| hierarchy.files[file].text.name());
-                used.any(|it| it.name.ends_with("environment"))
-                    && path.zip(tree.environment()).is_some_and(|(path, name)| path.contains(name))
-            })
-        })
-    }
-
-    /// Warns of files without keys, and of levels that are empty because a variable or the `datadir` is missing.
-    pub fn warnings(&self) -> Vec<Report> {
-        self.parts.iter().map(|part| Report::new(part.warnings(), part.site.sources())).collect()
+        self.parts.iter().any(Part::has_environment_data)
     }
 
     /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
@@ -162,9 +146,8 @@ impl Fleet {
         let mut modules = BTreeSet::new();
         for key in keys {
             for part in &self.parts {
-                modules.extend(
-                    part.missing_modules_of(&Question::new(&part.site, key, None)).cloned(),
-                );
+                let question = Question::new(&part.site, key, None);
+                modules.extend(part.missing_modules_of(&question).cloned());
             }
         }
         modules
@@ -202,44 +185,30 @@ impl Part {
         question: &Question<'_>,
     ) -> impl Iterator<Item = &String> {
         let modules = question.keys.iter().filter_map(|key| key.name.module());
-        modules.filter_map(|module| {
-            self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree)).get(module)
-        })
+        modules.filter_map(|module| self.all_missing_modules().get(module))
     }
 
+    fn all_missing_modules(&self) -> &BTreeSet<String> {
+        self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree))
+    }
+
+    fn has_environment_data(&self) -> bool {
+        let Some(environment) = self.site.tree.environment() else { return false };
+        let hierarchy = &self.site.hierarchy;
+        for source in hierarchy.sources.iter() {
+            let Some(file) = source.file else { continue };
+            let variables = &hierarchy.levels[source.level].tokens().variables;
+            let uses_name = variables.iter().any(|used| used.name.ends_with("environment"));
+            if uses_name && hierarchy.files[file].text.name().contains(environment) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Lists the levels that a lookup of a host can search.
     fn levels(&self) -> impl Iterator<Item = &Level> {
         let levels = self.site.hierarchy.levels.iter();
         levels.filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
-    }
-
-    fn warnings(&self) -> Diagnostics {
-        let (mut warnings, mut seen) = (Diagnostics::new(), BTreeSet::new());
-        for level in self.levels().filter(|level| !level.layer().is_module()) {
-            for used in &level.tokens().variables {
-                if self.site.hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
-                    let message = format!("no host defines `{}`", used.name);
-                    warnings.push(
-                        Diagnostic::warning(code(Kind::UndefinedVariable), message)
-                            .at(used.span, "expands to nothing")
-                            .hint(
-                                "if Puppet code or a node classifier sets it, add it to the facts",
-                            ),
-                    );
-                }
-            }
-            for absent in absent(&self.site.tree, level) {
-                if absent.position.is_none() && seen.insert(absent.path.clone()) {
-                    let message = format!("there is no data at `{}`", absent.path);
-                    warnings.push(
-                        Diagnostic::warning("hiera-datadir", message).at(absent.span, "").hint(
-                            "check it out, or correct `datadir`; until then, its levels are empty",
-                        ),
-                    );
-                }
-            }
-        }
-        let files = self.site.hierarchy.files_in_use().filter(|file| !file.layer.is_module());
-        warnings.extend(files.filter_map(|file| file.no_keys_warning().cloned()));
-        warnings
     }
 }

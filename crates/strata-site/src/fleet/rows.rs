@@ -47,8 +47,11 @@ impl Fleet {
     ) -> Result<Vec<Row>, Diagnostics> {
         let merge = merge.map(Merge::new).transpose()?;
         let question = FleetQuestion::new(self, key, merge.as_ref());
-        let (mut rows, mut positions) = (Vec::new(), HashMap::new());
+        // Groups that read different files can still get the same result, and then share a row.
+        let mut rows = Vec::new();
+        let mut positions = HashMap::new();
         for hosts in question.groups_among(is_wanted) {
+            // Any host of a group stands for all of them.
             let state = match (question.state(hosts[0]), default) {
                 (State::Missing, Some(default)) => State::Value(default.clone()),
                 (state, _) => state,

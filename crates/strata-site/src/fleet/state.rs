@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostics, Severity, SourceMap};
 use strata_hiera::index::Outcome;
-use strata_value::Value;
+use strata_value::{Origin, Value};
+
+use crate::keys::Definition;
 
 /// What a host gets for a key. Equality ignores where a value was written.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -71,33 +73,36 @@ impl State {
     }
 
     pub(crate) fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {
-        let error = errors.iter().find(|error| error.severity == Severity::Error);
-        error.map_or(Self::Unknown, |error| {
-            Self::Failed(Arc::new(Error {
-                code: error.code,
-                message: error.message.clone(),
-                hint: error.hint.clone(),
-                location: error
-                    .primary
-                    .as_ref()
-                    .and_then(|it| Location::at(it.span.start, sources)),
-            }))
-        })
+        let Some(error) = errors.iter().find(|error| error.severity == Severity::Error) else {
+            return Self::Unknown;
+        };
+        let label = error.primary.as_ref();
+        Self::Failed(Arc::new(Error {
+            code: error.code,
+            message: error.message.clone(),
+            hint: error.hint.clone(),
+            location: label.and_then(|label| Location::at(label.span.start, sources)),
+        }))
     }
 
     pub(crate) fn map(&self, change: impl FnOnce(&Value) -> Value) -> Self {
-        self.value().map_or_else(|| self.clone(), |value| Self::Value(change(value)))
+        match self {
+            Self::Value(value) => Self::Value(change(value)),
+            other => other.clone(),
+        }
     }
 
     /// Returns where the value starts, in each file that has a part of it.
     pub(crate) fn locations(&self, sources: &SourceMap) -> Vec<Location> {
         let Some(value) = self.value() else { return Vec::new() };
-        let leaves = value.leaves().map(|(_, leaf)| leaf.origin());
+        let mut origins = vec![value.origin()];
+        origins.extend(value.leaves().map(|(_, leaf)| leaf.origin()));
+
+        // For each file, the first address in the order of the value.
         let mut starts = BTreeMap::new();
-        for address in
-            [value.origin()].into_iter().chain(leaves).filter_map(strata_value::Origin::address)
-        {
-            starts.entry(sources.file_at(address).map(|file| file.base())).or_insert(address);
+        for address in origins.into_iter().filter_map(Origin::address) {
+            let file = sources.file_at(address).map(|file| file.base());
+            starts.entry(file).or_insert(address);
         }
         let mut all: Vec<_> =
             starts.into_values().filter_map(|at| Location::at(at, sources)).collect();
@@ -118,6 +123,10 @@ impl Location {
     pub fn at(address: u32, sources: &SourceMap) -> Option<Self> {
         let file = sources.file_at(address)?;
         Some(Self { file: file.name().to_owned(), line: file.line_at(address - file.base()) })
+    }
+
+    pub(super) fn of_definition(Definition { file, entry, .. }: Definition<'_>) -> Self {
+        Self { file: file.text.name().to_owned(), line: file.line_of(entry) }
     }
 }
 
