@@ -1,8 +1,20 @@
 //! Notices changes to a site's files.
+//!
+//! The system watches directories, not paths. Take the path `current/puppet`, where `current` is a
+//! link to `releases/7`, all below `/srv`. Its content can change in three ways, and each needs a watch:
+//!
+//! | change | watch |
+//! | --- | --- |
+//! | a file inside changes | `/srv/releases/7/puppet`, the *root*, with everything below it |
+//! | the root is created or replaced | `/srv/releases/7`, the directory above the root |
+//! | the link is switched | `/srv`, the directory above the link |
+//!
+//! After the last two, the watches are on the wrong directories. [`Watcher::wait`] forgets them, and
+//! the caller adds its paths again.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -11,9 +23,14 @@ use notify::{Config, Event, EventKind, RecommendedWatcher, RecursiveMode, Watche
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 /// Editors save in several steps, so a change counts as complete after this pause.
-const QUIET_TIME: Duration = Duration::from_millis(40);
-/// The longest time to collect changes that keep coming.
-const COLLECTING_TIME: Duration = Duration::from_millis(400);
+const QUIET_TIME: Duration = Duration::from_millis(20);
+/// The longest time to collect changes that keep coming, as the facts of a large site do.
+const COLLECTING_TIME: Duration = Duration::from_millis(80);
+/// The most links to follow for one path, as on Linux. They may form a loop.
+const MAX_LINKS: usize = 40;
+
+/// The entries of `.git` that change when a branch or `HEAD` moves.
+const GIT_REFERENCES: [&str; 4] = ["HEAD", "refs", "reftable", "worktrees"];
 
 /// The endings of files that editors, git and logs write next to the data.
 const NOISE: [&str; 7] = ["~", ".swp", ".swx", ".lock", ".log", ".out", ".tmp"];
@@ -22,8 +39,12 @@ const NOISE: [&str; 7] = ["~", ".swp", ".swx", ".lock", ".log", ".out", ".tmp"];
 pub struct Watcher {
     system: RecommendedWatcher,
     events: Receiver<notify::Result<Event>>,
-    /// The paths as they were given, made absolute, and where their links lead.
+    /// The paths as they were given. Resolving thousands of them again would delay each change.
+    given: HashSet<PathBuf>,
+    /// Where the given paths lead. They are absolute, and have no links.
     roots: BTreeSet<PathBuf>,
+    /// The links on the way to the roots, except those inside a root.
+    links: BTreeSet<PathBuf>,
     /// Whether some tree is watched in pieces, and so does not take in new directories.
     is_partial: bool,
     /// The time of the last report. The caller has read the files since then.
@@ -45,71 +66,136 @@ impl Watcher {
         // A directory with two names would report its changes under only one of them.
         let system = RecommendedWatcher::new(handle, Config::default().with_follow_symlinks(false));
         let system = system.map_err(|error| warning(&error))?;
-        let (roots, missed) = (BTreeSet::new(), BTreeSet::new());
-        Ok(Self { system, events, roots, is_partial: false, since: SystemTime::now(), missed })
+        Ok(Self {
+            system,
+            events,
+            given: HashSet::new(),
+            roots: BTreeSet::new(),
+            links: BTreeSet::new(),
+            is_partial: false,
+            since: SystemTime::now(),
+            missed: BTreeSet::new(),
+        })
     }
 
     /// Watches more paths. It goes on after a failure, and returns a warning about the first.
     pub fn add(&mut self, paths: impl IntoIterator<Item = PathBuf>) -> Diagnostics {
-        let names: BTreeSet<_> = paths.into_iter().flat_map(|path| names(&path)).collect();
-        let is_watched =
-            |roots: &BTreeSet<_>, path: &Path| path.ancestors().any(|it| roots.contains(it));
-        let new: Vec<_> = names.into_iter().filter(|path| !is_watched(&self.roots, path)).collect();
-        let mut failure = None;
-        // A directory comes before its contents.
-        for path in new {
-            if !is_watched(&self.roots, &path) {
-                failure = failure.or(self.watch(&path).err());
-                self.roots.insert(path.clone());
-            }
-            let modified = path.metadata().and_then(|metadata| metadata.modified());
-            if modified.is_ok_and(|time| (self.since..=SystemTime::now()).contains(&time)) {
-                self.missed.insert(path);
+        let mut roots = BTreeSet::new();
+        let mut links = BTreeSet::new();
+        for path in paths {
+            if !self.given.contains(&path) {
+                roots.extend(resolve(&path, &mut links));
+                self.given.insert(path);
             }
         }
-        failure.map(|error| warning(&error)).unwrap_or_default()
+        roots.retain(|root| self.root_of(root).is_none());
+        links.retain(|link| self.root_of(link).is_none() && !self.links.contains(link));
+
+        // A second watch on a directory would replace its recursive one. So each path is skipped if it
+        // is inside a root by now, and the order of the set puts a directory before its contents.
+        let mut failures = Vec::new();
+        for root in roots {
+            if self.root_of(&root).is_none() {
+                failures.extend(self.watch_root(&root).err());
+                self.roots.insert(root.clone());
+            }
+            self.note_if_missed(root);
+        }
+        for link in links {
+            if self.root_of(&link).is_none() {
+                failures.extend(self.watch_above(&link).err());
+                self.links.insert(link.clone());
+            }
+            self.note_if_missed(link);
+        }
+        failures.first().map(warning).unwrap_or_default()
     }
 
     /// Waits for changes, and returns their absolute paths. Returns none after `timeout`.
     pub fn wait(&mut self, timeout: Duration) -> BTreeSet<PathBuf> {
         let mut changed = std::mem::take(&mut self.missed);
-        let mut quiet = if changed.is_empty() { timeout } else { QUIET_TIME };
-        let mut deadline = Instant::now() + quiet;
-        while let Some(left) = deadline.checked_duration_since(Instant::now())
-            && let Ok(event) = self.events.recv_timeout(left.min(quiet))
+
+        let start = Instant::now();
+        while changed.is_empty()
+            && let Some(left) = timeout.checked_sub(start.elapsed())
+            && let Ok(event) = self.events.recv_timeout(left)
         {
-            let was_empty = changed.is_empty();
-            match event {
-                Ok(event) if !event.need_rescan() => {
-                    changed.extend(event.paths.into_iter().filter(|path| self.matters(path)));
-                }
-                // Events were lost.
-                _ => changed.extend(self.roots.iter().cloned()),
-            }
-            if was_empty && !changed.is_empty() {
-                (deadline, quiet) = (Instant::now() + COLLECTING_TIME, QUIET_TIME);
-            }
+            self.collect(event, &mut changed);
         }
-        // A root that was created or replaced is not watched yet. The next `add` restores it.
-        let is_stale = |root: &PathBuf| {
-            root.ancestors().any(|above| changed.contains(above))
-                || self.is_partial && changed.iter().any(|it| it.starts_with(root) && it.is_dir())
-        };
-        self.roots.retain(|root| !is_stale(root));
+        if changed.is_empty() {
+            return changed;
+        }
+
+        let first_change = Instant::now();
+        while let Some(left) = COLLECTING_TIME.checked_sub(first_change.elapsed())
+            && let Ok(event) = self.events.recv_timeout(left.min(QUIET_TIME))
+        {
+            self.collect(event, &mut changed);
+        }
+        self.forget_stale_watches(&changed);
         self.since = SystemTime::now();
         changed
     }
 
-    /// The directory above reports when the path appears or is replaced.
-    fn watch(&mut self, path: &Path) -> notify::Result<()> {
-        if let Some(above) = path.ancestors().skip(1).find(|above| above.is_dir()) {
-            // It may be unreadable, such as `/home`. The path itself can still be watched.
-            let result = self.system.watch(above, RecursiveMode::NonRecursive);
-            if !path.is_dir() {
-                return result;
+    fn collect(&self, event: notify::Result<Event>, changed: &mut BTreeSet<PathBuf>) {
+        match event {
+            Ok(event) if !event.need_rescan() => {
+                changed.extend(event.paths.into_iter().filter(|path| self.matters(path)));
             }
+            // Events were lost, so anything may have changed.
+            _ => changed.extend(self.roots.iter().chain(&self.links).cloned()),
         }
-        self.watch_tree(path)
+    }
+
+    /// Forgets the roots and links that were created or replaced, so that the next `add` watches them.
+    fn forget_stale_watches(&mut self, changed: &BTreeSet<PathBuf>) {
+        let is_replaced = |path: &Path| path.ancestors().any(|above| changed.contains(above));
+        let directories: Vec<_> = changed.iter().filter(|path| path.is_dir()).collect();
+        let has_new_directory = |root: &Path| directories.iter().any(|it| it.starts_with(root));
+
+        let watches = self.roots.len() + self.links.len();
+        self.links.retain(|link| !is_replaced(link));
+        self.roots.retain(|root| !is_replaced(root));
+        if self.is_partial {
+            self.roots.retain(|root| !has_new_directory(root));
+        }
+
+        // Only a plain file inside a root leaves every given path leading where it did.
+        let has_lost_watch = self.roots.len() + self.links.len() < watches;
+        let has_new_link = changed.iter().any(|path| path.is_symlink());
+        if has_lost_watch || has_new_link || !directories.is_empty() {
+            self.given.clear();
+        }
+    }
+
+    /// The caller may have read a path before it was watched. Only its time tells of a change since.
+    fn note_if_missed(&mut self, path: PathBuf) {
+        let modified = path.symlink_metadata().and_then(|metadata| metadata.modified());
+        if modified.is_ok_and(|time| (self.since..=SystemTime::now()).contains(&time)) {
+            self.missed.insert(path);
+        }
+    }
+
+    /// Returns the innermost root that is or contains a path.
+    fn root_of<'p>(&self, path: &'p Path) -> Option<&'p Path> {
+        path.ancestors().find(|above| self.roots.contains(*above))
+    }
+
+    fn watch_root(&mut self, root: &Path) -> notify::Result<()> {
+        let above = self.watch_above(root);
+        if !root.is_dir() {
+            return above;
+        }
+        // The directory above may be unreadable, such as `/home`. The root can still be watched.
+        self.watch_tree(root)
+    }
+
+    /// The nearest directory above reports when the path appears or is replaced.
+    fn watch_above(&mut self, path: &Path) -> notify::Result<()> {
+        match path.ancestors().skip(1).find(|above| above.is_dir()) {
+            Some(above) => self.system.watch(above, RecursiveMode::NonRecursive),
+            None => Ok(()),
+        }
     }
 
     /// A recursive watch stops at a directory that it may not read, such as that of the private keys.
@@ -122,33 +208,80 @@ impl Watcher {
         let Ok(entries) = directory.read_dir() else { return Ok(()) };
         self.is_partial = true;
         self.system.watch(directory, RecursiveMode::NonRecursive)?;
-        let mut inside = entries.flatten().filter(|it| it.file_type().is_ok_and(|it| it.is_dir()));
-        inside.try_for_each(|entry| self.watch_tree(&entry.path()))
+        for entry in entries.flatten() {
+            if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                self.watch_tree(&entry.path())?;
+            }
+        }
+        Ok(())
     }
 
     fn matters(&self, path: &Path) -> bool {
-        let Some(inside) =
-            self.roots.iter().filter_map(|root| path.strip_prefix(root).ok()).next_back()
-        else {
-            return self.roots.iter().any(|root| root.starts_with(path));
-        };
-        let name = inside.to_string_lossy();
-        let mut in_git = inside.iter().skip_while(|part| *part != ".git");
-        let is_git_noise = in_git.next().is_some()
-            && in_git
-                .next()
-                .is_none_or(|part| !["HEAD", "refs", "worktrees"].iter().any(|it| part == *it));
-        !is_git_noise && !NOISE.iter().any(|ending| name.ends_with(ending))
+        match self.root_of(path) {
+            Some(root) => path.strip_prefix(root).is_ok_and(|inside| !is_noise(inside)),
+            // The directories above the roots and links report all their entries.
+            None => self.roots.iter().chain(&self.links).any(|it| it.starts_with(path)),
+        }
     }
 }
 
-/// Returns a path with the links in its directory resolved, and the path that it leads to.
-fn names(path: &Path) -> Vec<PathBuf> {
-    let path = Path::new(".").join(path);
-    let resolve =
-        |start: &Path| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?));
-    let own = path.file_name().and_then(|_| path.ancestors().skip(1).find_map(resolve));
-    own.into_iter().chain(path.canonicalize()).collect()
+/// Returns where a path leads, and adds the links on the way to `links`. The path need not exist.
+///
+/// It takes one name at a time, as the system does. At a link, the target replaces the name: with
+/// `current` linked to `releases/7`, the rest `current/puppet` becomes `releases/7/puppet`.
+fn resolve(path: &Path, links: &mut BTreeSet<PathBuf>) -> Option<PathBuf> {
+    let mut resolved = PathBuf::new();
+    let mut rest = std::path::absolute(Path::new(".").join(path)).ok()?;
+    let mut followed = 0;
+    loop {
+        let mut components = rest.components();
+        let Some(first) = components.next() else { break };
+        let mut after = components.as_path().to_owned();
+        match first {
+            Component::CurDir => {}
+            Component::ParentDir => {
+                resolved.pop();
+            }
+            Component::Prefix(_) | Component::RootDir => resolved.push(first),
+            Component::Normal(name) => {
+                resolved.push(name);
+                if let Ok(target) = resolved.read_link() {
+                    links.insert(canonical_directory(&resolved));
+                    followed += 1;
+                    if followed > MAX_LINKS {
+                        return None;
+                    }
+                    resolved.pop();
+                    after = target.join(after);
+                }
+            }
+        }
+        rest = after;
+    }
+    Some(canonical_directory(&resolved))
+}
+
+/// Windows has several spellings of a directory, and roots are compared by theirs.
+fn canonical_directory(path: &Path) -> PathBuf {
+    if cfg!(windows)
+        && let Some((directory, name)) = path.parent().zip(path.file_name())
+    {
+        return crate::repository::real(directory).join(name);
+    }
+    path.to_owned()
+}
+
+/// Whether a path inside a root belongs to an editor, a log or git's own work.
+fn is_noise(inside: &Path) -> bool {
+    let mut from_git = inside.iter().skip_while(|name| *name != ".git");
+    if from_git.next().is_some() {
+        let entry = from_git.next().unwrap_or_default();
+        if !GIT_REFERENCES.iter().any(|name| entry == *name) {
+            return true;
+        }
+    }
+    let name = inside.to_string_lossy();
+    NOISE.iter().any(|ending| name.ends_with(ending))
 }
 
 fn is_reading(event: &Event) -> bool {
