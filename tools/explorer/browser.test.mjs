@@ -1,10 +1,11 @@
 // Drives Chromium through the explorer. Every test also fails on a console error or a foreign request.
 
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { after, before, describe, test } from "node:test";
 import axe from "axe-core";
-import { Site, launch } from "./harness.mjs";
+import { Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
@@ -183,6 +184,29 @@ inBrowser("the token is the password", { serve: withToken, httpCredentials: { us
   await open("/hosts/db01.example.com/keys/profile::web::port");
   site.edit("data/common.yaml", "port: 443", "port: 8443");
   await shows(page, ".value", "8443");
+});
+
+test("the file of `lookup --open` lets the browser in", async () => {
+  const site = new Site();
+  const page = await browser.newPage();
+  const words = ["lookup", "--open", "profile::users", "--node", "web01.example.com"];
+  const { stderr } = spawnSync(strata, words, { cwd: site.root, env: { ...site.env, BROWSER: "true" }, encoding: "utf8" });
+  try {
+    const directory = `${site.home}/.cache/strata/redirects`;
+    await page.goto(`file://${directory}/${fs.readdirSync(directory)[0]}`, { waitUntil: "commit" });
+    await page.waitForURL((url) => url.pathname.endsWith(USERS));
+    // Links and the script's own requests must keep the token.
+    await page.getByRole("link", { name: "Files", exact: true }).click();
+    await shows(page, "h1", "Files");
+    await press(page, "/");
+    await page.keyboard.type("web01 workers");
+    await press(page, "Enter");
+    await shows(page, "h1", "profile::web::workers");
+  } finally {
+    process.kill(Number(stderr.match(/as process (\d+)/)[1]));
+    await page.close();
+    await site.close();
+  }
 });
 
 const PAGES = [

@@ -1,11 +1,13 @@
 // Tests the program over real sockets and files: its API, its limits, the watcher, and `lookup --open`.
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import http from "node:http";
 import net from "node:net";
 import { describe, test } from "node:test";
+import { promisify } from "node:util";
 import SwaggerParser from "@apidevtools/swagger-parser";
 import Ajv from "ajv";
 import { Site, strata } from "./harness.mjs";
@@ -161,6 +163,40 @@ describe("strata serve", { concurrency: 3 }, () => {
     await until(site, "/hosts", "total", 2);
   });
 
+  onSite("a link above the site is followed each time it is switched", async (site) => {
+    const release = (number) => {
+      site.write(`../releases/${number}/puppet/hiera.yaml`, "version: 5");
+      site.write(`../releases/${number}/puppet/data/common.yaml`, `port: ${number}`);
+      fs.symlinkSync(`releases/${number}`, `${site.home}/next`);
+      fs.renameSync(`${site.home}/next`, `${site.home}/current`);
+    };
+    const port = "/hosts/web02.example.com/keys/port";
+    release(1);
+    // The link that is switched appears only in the target of another.
+    fs.symlinkSync("current/puppet", `${site.home}/live`);
+    await site.serve("--config", "../live/hiera.yaml");
+    for (const number of [2, 3]) {
+      release(number);
+      await until(site, port, "value", number);
+    }
+    site.write("../releases/3/puppet/data/common.yaml", "port: 4");
+    await until(site, port, "value", 4);
+  });
+
+  onSite("a new branch shows in the header", async (site) => {
+    await site.serve();
+    site.edit("data/common.yaml", "port: 443", "port: 8443");
+    await until(site, "/hosts/db01.example.com/keys/profile::web::port", "value", 8443);
+    site.git("checkout", "-qb", "next-release");
+    const deadline = Date.now() + 20_000;
+    let [version, page] = [0, ""];
+    while (!page.includes("next-release") && Date.now() < deadline) {
+      ({ version } = await api(site, `/site?after=${version}`));
+      page = await (await fetch(site.url)).text();
+    }
+    assert.match(page, /next-release/);
+  });
+
   onSite("each environment has its own tree", async (site) => {
     for (const [name, port] of Object.entries({ production: 1, staging: 2 })) {
       site.write(`environments/${name}/hiera.yaml`, "version: 5");
@@ -208,11 +244,43 @@ describe("strata lookup --open", () => {
     const first = open(site, "data", "-C", "..", "profile::web::workers", "--node", "web01.example.com");
     const pid = Number(first.stderr.match(/as process (\d+)/)[1]);
     try {
-      assert.match(await (await fetch(first.url)).text(), /from the level <b>Node/);
+      const printed = new URL(first.stdout);
+      const token = printed.pathname.split("/")[1];
+      assert.match(await (await fetch(printed)).text(), /from the level <b>Node/);
+      assert.equal((await fetch(`${printed.origin}/hosts`)).status, 403);
+
+      // The browser gets the path of a file, and only private files have the token.
+      assert.ok(!first.url.includes(token) && fs.readFileSync(first.url, "utf8").includes(printed.href));
+      const holders = spawnSync("grep", ["-rl", "-f-", site.home], { input: token, encoding: "utf8" }).stdout.trim().split("\n");
+      assert.deepEqual(holders.map((file) => fs.statSync(file).mode & 0o777), [0o600, 0o600]);
+
       const second = open(site, "", "profile::web::workers", "--node", "web01.example.com");
-      assert.deepEqual([second.url, second.stderr], [first.url, ""]);
+      assert.deepEqual([second.stdout, second.stderr], [first.stdout, ""]);
     } finally {
       process.kill(pid);
+    }
+  });
+
+  onSite("a stale record sends its token to nobody", async (site) => {
+    await site.serve();
+    const { id } = await api(site, "/site");
+    const received = [];
+    const stranger = http.createServer((request, response) => {
+      received.push(request.url, ...request.rawHeaders);
+      response.end(JSON.stringify({ id, proof: "a guess", error: { code: "serve-access" } }));
+    });
+    await once(stranger.listen(0, "127.0.0.1"), "listening");
+    const address = `127.0.0.1:${stranger.address().port}`;
+    fs.writeFileSync(`${site.home}/.cache/strata/servers/${id}`, `${address} private oldtoken`);
+    try {
+      const options = { cwd: site.root, env: { ...site.env, BROWSER: "true" } };
+      const { stdout, stderr } = await promisify(execFile)(strata, ["lookup", "--open", "profile::users"], options);
+      process.kill(Number(stderr.match(/as process (\d+)/)[1]));
+      assert.notEqual(new URL(stdout).host, address);
+      assert.match(received[0], /^\/proof/);
+      assert.doesNotMatch(received.join(), /oldtoken/);
+    } finally {
+      stranger.close();
     }
   });
 

@@ -1,30 +1,67 @@
 //! Starts the user's browser.
 
-use std::process::{Command, Stdio};
+use std::path::{Path, PathBuf};
+use std::process::{self, Command, Stdio};
 use std::time::Duration;
-use std::{env, io, thread};
+use std::{env, fs, io, thread};
+
+use crate::directories;
 
 /// The time to wait for a browser that fails at once. One that works may not return until it is closed.
 const BROWSER_TIME: Duration = Duration::from_millis(500);
 
-/// `BROWSER` may list several commands, with `%s` for the address, as for man(1). The first one counts.
-pub(crate) fn open(url: &str) -> io::Result<()> {
-    let system = if cfg!(windows) {
-        "rundll32 url.dll,FileProtocolHandler"
-    } else if cfg!(target_os = "macos") {
-        "open"
-    } else {
-        "xdg-open"
-    };
-    let chosen = env::var_os("BROWSER").and_then(|list| env::split_paths(&list).next());
-    let chosen = chosen.filter(|it| !it.as_os_str().is_empty()).unwrap_or_else(|| system.into());
-    let line = chosen.to_string_lossy();
-    let mut words: Vec<_> =
-        if chosen.is_file() { vec![&*line] } else { line.split_whitespace().collect() };
-    words.extend((!line.contains("%s")).then_some("%s"));
-    let named = |error: io::Error| io::Error::other(format!("`{}`: {error}", words[0]));
-    let mut child = detached(Command::new(words[0]))
-        .args(words[1..].iter().map(|word| word.replace("%s", url)))
+/// The time that a browser gets to read a redirecting file.
+const REDIRECT_TIME: Duration = Duration::from_secs(300);
+
+/// Opens a URL that holds a secret.
+///
+/// Every user can see a browser's arguments. So the browser gets the path of a file that only this
+/// user can read, and the file redirects to the URL.
+pub(crate) fn open_privately(url: &str) -> io::Result<()> {
+    let cache = directories::cache().ok_or_else(|| io::Error::other("`HOME` is not set"))?;
+    let directory = cache.join("redirects");
+    fs::create_dir_all(&directory)?;
+    remove_old_redirects(&directory);
+
+    // The URL is percent-encoded, so `&` is its only character that HTML treats specially.
+    let url = url.replace('&', "&amp;");
+    let page = format!(
+        "<!DOCTYPE html>\n<title>Strata</title>\n\
+         <meta http-equiv=\"refresh\" content=\"0; url={url}\">\n\
+         <a href=\"{url}\">Open the explorer</a>\n"
+    );
+    let path = directory.join(format!("{}.html", process::id()));
+    // An earlier process may have had the same id.
+    let _ = fs::remove_file(&path);
+    strata_sources::publish::create_new(&path, page.as_bytes()).map_err(io::Error::other)?;
+    open(&path.to_string_lossy())
+}
+
+/// Nothing tells when a browser has read its file, so a later run removes it.
+fn remove_old_redirects(directory: &Path) {
+    let Ok(entries) = fs::read_dir(directory) else { return };
+    for entry in entries.flatten() {
+        let Ok(modified) = entry.metadata().and_then(|it| it.modified()) else { continue };
+        if modified.elapsed().is_ok_and(|age| age > REDIRECT_TIME) {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Opens a URL or a file.
+pub(crate) fn open(target: &str) -> io::Result<()> {
+    let command = command();
+    let line = command.to_string_lossy();
+    // The path of a program may have spaces.
+    let mut words =
+        if command.is_file() { vec![&*line] } else { line.split_whitespace().collect() };
+    if !line.contains("%s") {
+        words.push("%s");
+    }
+    let program = words[0];
+    let named = |error: io::Error| io::Error::other(format!("`{program}`: {error}"));
+    let mut child = detached(Command::new(program))
+        .args(words[1..].iter().map(|word| word.replace("%s", target)))
         .spawn()
         .map_err(named)?;
     for _ in 0..10 {
@@ -35,6 +72,24 @@ pub(crate) fn open(url: &str) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+/// `BROWSER` may list several commands, with `%s` for the address, as for man(1). The first one wins.
+fn command() -> PathBuf {
+    let list = env::var_os("BROWSER").unwrap_or_default();
+    if let Some(first) = env::split_paths(&list).next()
+        && !first.as_os_str().is_empty()
+    {
+        return first;
+    }
+    let system = if cfg!(windows) {
+        "rundll32 url.dll,FileProtocolHandler"
+    } else if cfg!(target_os = "macos") {
+        "open"
+    } else {
+        "xdg-open"
+    };
+    system.into()
 }
 
 /// Keeps a process from the terminal and its Ctrl-C.

@@ -222,10 +222,11 @@ components:
         all: {type: string, description: The address that lists them all.}
     Site:
       type: object
-      required: [id, version, hosts, keys, files, environments, error]
+      required: [id, version, has_facts, hosts, keys, files, environments, error]
       properties:
         id: {type: string, description: Tells sites apart.}
         version: {type: integer, description: Changes whenever an answer may have.}
+        has_facts: {type: boolean, description: "If false, all answers and counts are those of one host without facts."}
         hosts: *integer
         keys: *integer
         files: *integer

@@ -5,6 +5,9 @@ const all = (selector) => [...document.querySelectorAll(selector)];
 const sleep = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 const create = (name, properties) => Object.assign(document.createElement(name), properties);
 
+/** The address of the home page, without its last slash. After `lookup --open`, its path has a token. */
+const root = location.origin + $("a.brand").pathname.slice(0, -1);
+
 // Loading a page in place
 
 /** `fetch` would need `DOMParser`, which the security policy forbids. */
@@ -70,7 +73,7 @@ async function follow() {
     if (document.hidden) await untilVisible();
     try {
       const known = document.body.dataset.version;
-      const { version } = await (await fetch(`${location.origin}/api/site?after=${known}`)).json();
+      const { version } = await (await fetch(`${root}/api/site?after=${known}`)).json();
       if (version === undefined) throw new Error("the server refused the request");
       if (isLost) announce("");
       isLost = false;
@@ -93,14 +96,14 @@ const search = $("#search");
 const [field, matches] = [search.elements.q, $("#matches")];
 
 async function find(parameters) {
-  const answer = await fetch(`${location.origin}/api/search?${new URLSearchParams(parameters)}`);
+  const answer = await fetch(`${root}/api/search?${new URLSearchParams(parameters)}`);
   return (await answer.json()).matches ?? [];
 }
 
 function show(found) {
   matches.replaceChildren(
     ...found.slice(0, 12).map(({ kind, name, host, page }, at) => {
-      const option = create("a", { href: page, id: `match-${at}`, role: "option", tabIndex: -1 });
+      const option = create("a", { href: root + page, id: `match-${at}`, role: "option", tabIndex: -1 });
       const about = create("span", { className: "soft", textContent: host ? `on ${host}` : kind });
       option.append(create("span", { className: "mono", textContent: name }), " ", about);
       return option;

@@ -47,6 +47,16 @@ pub struct Address {
     query: Vec<(&'static str, String)>,
 }
 
+/// Who asks: a browser for a page, or a program for JSON.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Client {
+    Browser,
+    Program,
+}
+
+/// The parameters that only links set. They name something exactly, even with spaces around it.
+const EXACT_PARAMETERS: [&str; 4] = ["key", "like", "file", "host"];
+
 impl Route {
     /// Starts an address; see [`Address::with`].
     pub fn with(self, name: &'static str, value: impl fmt::Display) -> Address {
@@ -94,35 +104,36 @@ impl Address {
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
         self.query.retain(|(known, _)| *known != name);
-        self.query.extend(Some((name, value.to_string())).filter(|(_, value)| !value.is_empty()));
+        let value = value.to_string();
+        if !value.is_empty() {
+            self.query.push((name, value));
+        }
         self
     }
 
-    /// With `is_strict`, an unknown parameter is an error. Mail and chat programs add theirs to links.
-    pub(crate) fn parse(segments: &[&str], query: &str, is_strict: bool) -> Result<Self, Problem> {
+    /// Only a program gets an error for an unknown or repeated parameter. Mail and chat programs add
+    /// theirs to the links that browsers follow.
+    pub(crate) fn parse(segments: &[&str], query: &str, client: Client) -> Result<Self, Problem> {
         let Some(route) = Route::parse(segments) else {
-            let mut problem = Problem::not_found("page", &format!("/{}", segments.join("/")), None);
-            problem.0.error.hint = Some(
-                "the pages start at `/`, and the API is described at `/api/openapi.json`".into(),
-            );
-            return Err(problem);
+            let path = format!("/{}", segments.join("/"));
+            let hint = "the pages start at `/`, and the API is described at `/api/openapi.json`";
+            return Err(Problem::not_found("page", &path, None).with_hint(hint));
         };
-        let (known, mut address) = (route.parameters(), Self::from(route));
-        for (name, value) in form_urlencoded::parse(query.as_bytes()) {
-            match known.iter().find(|known| **known == name) {
-                Some(name) if is_strict && address.get(name).is_some() => {
-                    return Err(Problem::invalid(format!("`{name}` is given twice"), "keep one"));
+        let is_strict = client == Client::Program;
+        let known = route.parameters();
+        let mut address = Self::from(route);
+        for (given, value) in form_urlencoded::parse(query.as_bytes()) {
+            let Some(name) = known.iter().find(|name| **name == given) else {
+                if is_strict {
+                    return Err(unknown_parameter(&given, known));
                 }
-                Some(name) => address = address.with(name, value.trim()),
-                None if is_strict => {
-                    let hint = did_you_mean(&name, known.iter().copied()).map_or_else(
-                        || format!("use one of `{}`", known.join("`, `")),
-                        |close| format!("did you mean `{close}`?"),
-                    );
-                    return Err(Problem::invalid(format!("unknown parameter `{name}`"), &hint));
-                }
-                None => {}
+                continue;
+            };
+            if is_strict && address.get(name).is_some() {
+                return Err(Problem::invalid(format!("`{name}` is given twice"), "keep one"));
             }
+            let value = if EXACT_PARAMETERS.contains(name) { &value } else { value.trim() };
+            address = address.with(name, value);
         }
         Ok(address)
     }
@@ -133,13 +144,14 @@ impl Address {
 
     /// Reads a number from 1 to `most`.
     pub(crate) fn number(&self, name: &str, most: usize) -> Result<Option<usize>, Problem> {
-        let parse = |text: &str| {
-            text.parse().ok().filter(|number| (1..=most).contains(number)).ok_or_else(|| {
+        let Some(text) = self.get(name) else { return Ok(None) };
+        match text.parse() {
+            Ok(number) if (1..=most).contains(&number) => Ok(Some(number)),
+            _ => {
                 let hint = format!("write a number from 1 to {most}");
-                Problem::invalid(format!("`{name}` cannot be `{text}`"), &hint)
-            })
-        };
-        self.get(name).map(parse).transpose()
+                Err(Problem::invalid(format!("`{name}` cannot be `{text}`"), &hint))
+            }
+        }
     }
 
     /// Reads a parameter that must be one of `words`.
@@ -172,17 +184,17 @@ impl From<Route> for Address {
 
 impl fmt::Display for Route {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let one = |name| utf8_percent_encode(name, ESCAPED);
+        let segment = |name| utf8_percent_encode(name, ESCAPED);
         match self {
             Self::Hosts => f.write_str("/hosts"),
-            Self::Host(host) => write!(f, "/hosts/{}", one(host)),
-            Self::Key(host, key) => write!(f, "/hosts/{}/keys/{}", one(host), one(key)),
+            Self::Host(host) => write!(f, "/hosts/{}", segment(host)),
+            Self::Key(host, key) => write!(f, "/hosts/{}/keys/{}", segment(host), segment(key)),
             Self::Keys => f.write_str("/keys"),
-            Self::Values(key) => write!(f, "/keys/{}", one(key)),
+            Self::Values(key) => write!(f, "/keys/{}", segment(key)),
             Self::Files => f.write_str("/files"),
             // A browser would remove these segments (RFC 3986, 5.2.4).
             Self::File(path) if path.split('/').any(|part| matches!(part, "" | "." | "..")) => {
-                write!(f, "/files/{}", one(path))
+                write!(f, "/files/{}", segment(path))
             }
             Self::File(path) => {
                 write!(f, "/files/{}", utf8_percent_encode(path, ESCAPED_BUT_SLASH))
@@ -206,7 +218,15 @@ impl fmt::Display for Address {
     }
 }
 
-/// Splits a path, and then decodes its segments.
+fn unknown_parameter(name: &str, known: &[&str]) -> Problem {
+    let hint = match did_you_mean(name, known.iter().copied()) {
+        Some(close) => format!("did you mean `{close}`?"),
+        None => format!("use one of `{}`", known.join("`, `")),
+    };
+    Problem::invalid(format!("unknown parameter `{name}`"), &hint)
+}
+
+/// Splits a path, and then decodes its segments, so that `%2F` stays inside a name.
 pub(crate) fn segments(path: &str) -> Vec<String> {
     let parts = path.split('/').filter(|part| !part.is_empty());
     parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned()).collect()

@@ -9,6 +9,7 @@ use strata_diagnostics::SourceFile;
 
 use crate::Response;
 
+/// The name, the media type and the content of each file.
 const ASSETS: [(&str, &str, &str); 3] = [
     ("icon.svg", "image/svg+xml", include_str!("../assets/icon.svg")),
     ("script.js", "text/javascript; charset=utf-8", include_str!("../assets/script.js")),
@@ -19,7 +20,9 @@ const ASSETS: [(&str, &str, &str); 3] = [
 pub(crate) fn address(name: &str) -> String {
     static DIGEST: LazyLock<u64> = LazyLock::new(|| {
         let mut hasher = DefaultHasher::new();
-        hasher.write(ASSETS.map(|(.., text)| text).concat().as_bytes());
+        for (_, _, text) in ASSETS {
+            hasher.write(text.as_bytes());
+        }
         hasher.finish()
     });
     format!("/assets/{name}?{:x}", *DIGEST)

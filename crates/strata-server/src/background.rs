@@ -1,4 +1,8 @@
 //! Results that take longer than a page may. They are computed apart from requests, and kept.
+//!
+//! Nobody waits, and there is no queue: a page asks again until it gets its result. If two pages ask
+//! for different comparisons, the first starts its work, and the second is told "not yet". One of its
+//! later requests finds the work finished, and starts its own. A page that was closed costs nothing.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -9,11 +13,12 @@ use crate::problem::Problem;
 /// The results that one cache keeps.
 const KEPT: usize = 6;
 
-type Slot<T> = Arc<OnceLock<Result<T, Problem>>>;
+/// Empty while its work runs.
+type ResultCell<T> = Arc<OnceLock<Result<T, Problem>>>;
 
 pub(crate) struct Background<Q, T> {
     /// Questions and their results, the one that was asked last at the end.
-    results: Mutex<Vec<(Q, Slot<T>)>>,
+    results: Mutex<Vec<(Q, ResultCell<T>)>>,
     /// One question is answered at a time. Snapshots share this, because work goes on after a change.
     is_running: &'static AtomicBool,
 }
@@ -29,17 +34,19 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
         question: Q,
         work: impl FnOnce() -> Result<T, Problem> + Send + 'static,
     ) -> Option<Result<T, Problem>> {
-        let mut all = lock(&self.results);
-        if let Some(at) = all.iter().position(|(known, _)| *known == question) {
-            all[at..].rotate_left(1);
-            return all.last()?.1.get().cloned();
+        let mut results = lock(&self.results);
+        if let Some(at) = results.iter().position(|(known, _)| *known == question) {
+            // It moves to the end, so that it is dropped last.
+            results[at..].rotate_left(1);
+            return results.last()?.1.get().cloned();
         }
+
         let is_running = self.is_running;
         if is_running.swap(true, Ordering::Relaxed) {
             return None;
         }
-        let slot = Slot::default();
-        let own = Arc::clone(&slot);
+        let cell = ResultCell::default();
+        let own = Arc::clone(&cell);
         let started = crate::spawn(move || {
             own.get_or_init(|| Problem::catch(work));
             is_running.store(false, Ordering::Relaxed);
@@ -48,10 +55,10 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
             is_running.store(false, Ordering::Relaxed);
             return Some(Err(Problem::busy()));
         }
-        if all.len() == KEPT {
-            all.remove(0);
+        if results.len() == KEPT {
+            results.remove(0);
         }
-        all.push((question, slot));
+        results.push((question, cell));
         None
     }
 }

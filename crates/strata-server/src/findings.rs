@@ -2,9 +2,7 @@
 
 use std::collections::HashSet;
 
-use strata_diagnostics::{
-    Code, Diagnostic, Diagnostics, Format, Label, Report, Severity, SourceMap,
-};
+use strata_diagnostics::{Diagnostic, Diagnostics, Format, Report, Severity, SourceMap};
 use strata_site::Location;
 use strata_site::lint::Rule;
 
@@ -12,11 +10,12 @@ use crate::snapshot::Snapshot;
 
 pub(crate) struct Finding {
     pub severity: Severity,
-    pub code: Code,
+    /// The name of its rule. A notice has no rule, and goes by its code.
+    pub rule: &'static str,
     pub message: String,
     pub key: Option<String>,
     /// The primary location first, each with its label.
-    pub places: Vec<(Location, String)>,
+    pub locations: Vec<(Location, String)>,
     pub notes: Vec<String>,
     pub hint: Option<String>,
     /// The record of `strata lint --format json`.
@@ -24,7 +23,9 @@ pub(crate) struct Finding {
 }
 
 /// Lints each tree with its own hosts. Errors come first.
-pub(crate) fn lint(Snapshot { checkout, .. }: &Snapshot) -> Vec<Finding> {
+pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
+    let checkout = &snapshot.checkout;
+    // These sites share the parsed files and code with the snapshot's fleet.
     let sites = match checkout.sites() {
         Ok(sites) => sites,
         Err(errors) => return Finding::of_report(&errors),
@@ -43,35 +44,42 @@ pub(crate) fn lint(Snapshot { checkout, .. }: &Snapshot) -> Vec<Finding> {
 }
 
 impl Finding {
-    pub(crate) fn of_report(report: &Report) -> Vec<Self> {
+    /// Takes the messages of a file that cannot be read. `lint` reports them under the rule `syntax`.
+    pub(crate) fn of_broken_file(report: &Report) -> Vec<Self> {
+        let mut findings = Self::of_report(report);
+        for finding in &mut findings {
+            finding.rule = Rule::Syntax.name();
+        }
+        findings
+    }
+
+    fn of_report(report: &Report) -> Vec<Self> {
         report.diagnostics().iter().map(|it| Self::new(it, report.sources())).collect()
     }
 
     pub(crate) fn new(diagnostic: &Diagnostic, sources: &SourceMap) -> Self {
-        let place = |label: &Label| {
-            Some((Location::at(label.span.start, sources)?, label.message.clone().into_owned()))
-        };
+        let mut locations = Vec::new();
+        for label in diagnostic.primary.iter().chain(&diagnostic.labels) {
+            if let Some(location) = Location::at(label.span.start, sources) {
+                locations.push((location, label.message.to_string()));
+            }
+        }
         let mut json = String::new();
         Diagnostics::from(diagnostic.clone()).render(sources, Format::Json, false, &mut json);
         Self {
             severity: diagnostic.severity,
-            code: diagnostic.code,
+            rule: Rule::named(diagnostic.code).map_or(diagnostic.code, Rule::name),
             message: diagnostic.message.clone(),
             key: diagnostic.path.clone(),
-            places: diagnostic.primary.iter().chain(&diagnostic.labels).filter_map(place).collect(),
+            locations,
             notes: diagnostic.notes.clone(),
             hint: diagnostic.hint.clone(),
             json,
         }
     }
 
-    /// A notice has no rule, and goes by its code.
-    pub(crate) fn rule(&self) -> &'static str {
-        Rule::ALL.iter().find(|rule| rule.code() == self.code).map_or(self.code, |rule| rule.name())
-    }
-
     pub(crate) fn location(&self) -> Option<&Location> {
-        self.places.first().map(|(location, _)| location)
+        self.locations.first().map(|(location, _)| location)
     }
 
     pub(crate) fn record(&self) -> strata_value::Value {

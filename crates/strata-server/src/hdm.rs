@@ -1,48 +1,98 @@
 //! The API of Hiera Data Manager (HDM), version 1, as `doc/06_OpenAPI.yaml` in its repository describes it.
 //!
-//! Foreman's plug-in asks for the keys of a node, and shows a key's value in each file.
+//! Foreman's plug-in asks for the keys of a node, and shows a key's value in each file. *Node* is
+//! HDM's word for a host.
 
 use std::collections::BTreeSet;
 
+use http::StatusCode;
+use strata_files::path::{clean, is_absolute};
+use strata_hiera::Layer;
 use strata_hiera::index::{LOOKUP_OPTIONS, Section};
-use strata_hiera::{Layer, LookupKey};
 use strata_site::records::{self, SENSITIVE, list, record};
-use strata_site::{Fleet, HostId, HostLevel};
+use strata_site::{Error, Fleet, HostId, HostLevel};
 use strata_value::{Marks, Value};
 
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
 
+/// `segments` are those after `/api/v1`.
 pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Problem> {
-    let (environment, node, key) = match segments.iter().map(String::as_str).collect::<Vec<_>>()[..]
-    {
+    let segments: Vec<_> = segments.iter().map(String::as_str).collect();
+    match segments[..] {
         ["environments"] => {
-            return Ok(list(environments(site).into_iter().map(|name| environment(site, name))));
+            let names = environments(site).into_iter();
+            Ok(list(names.map(|name| environment_record(site, name))))
         }
-        ["nodes"] => return Ok(nodes(site)),
-        ["nodes", node, "keys", ref key @ ..] => (None, node, key.join("/")),
-        ["environments", name, "nodes", node, "keys", ref key @ ..] => {
-            (Some(name), node, key.join("/"))
+        ["nodes"] => Ok(nodes(site)),
+        ["nodes", node, "keys", ref key @ ..] => {
+            keys_or_values(site, &site.fleet, site.host(node)?, &key.join("/"))
+        }
+        ["environments", environment, "nodes", node, "keys", ref key @ ..] => {
+            in_environment(site, environment, node, &key.join("/"))
         }
         _ => {
-            return Err(Problem::not_found(
-                "page",
-                &format!("/api/v1/{}", segments.join("/")),
-                None,
-            ));
+            let path = format!("/api/v1/{}", segments.join("/"));
+            Err(Problem::not_found("page", &path, None))
         }
+    }
+}
+
+fn environments(site: &Snapshot) -> BTreeSet<&str> {
+    site.environments.iter().chain(&site.checkout.environments).map(String::as_str).collect()
+}
+
+fn environment_record(site: &Snapshot, name: &str) -> Value {
+    record([
+        ("name", Value::string(name)),
+        ("in_use", Value::bool(site.environments.contains(name))),
+    ])
+}
+
+fn nodes(site: &Snapshot) -> Value {
+    let mut nodes = Vec::new();
+    // A site without facts has no nodes, although it has a host.
+    for (host, facts) in site.hosts().zip(site.checkout.hosts.iter()) {
+        nodes.push(record([
+            ("hostname", Value::string(strata_site::host_name(facts))),
+            ("environment", environment_record(site, site.environment(host))),
+        ]));
+    }
+    list(nodes)
+}
+
+/// HDM answers as if the node were in the environment that the path names.
+fn in_environment(
+    site: &Snapshot,
+    environment: &str,
+    node: &str,
+    key: &str,
+) -> Result<Value, Problem> {
+    let host = match site.find_host(&format!("{node}@{environment}")) {
+        Some(host) => host,
+        None => site.host(node)?,
     };
-    let in_environment = environment.and_then(|name| site.find_host(&format!("{node}@{name}")));
-    let host = in_environment.map_or_else(|| site.host(node), Ok)?;
-    let moved = environment.filter(|name| *name != site.environment(host));
-    let moved = moved.map(|name| in_other_environment(site, host, name)).transpose()?;
-    let (fleet, host) = moved.as_ref().map_or((&*site.fleet, host), |fleet| (fleet, 0));
+    if site.environment(host) == environment {
+        return keys_or_values(site, &site.fleet, host, key);
+    }
+    if !environments(site).contains(environment) {
+        return Err(Problem::not_found("environment", environment, None));
+    }
+    let facts = site.fleet.hosts()[host as usize].clone();
+    let fleet_of_one = site.checkout.fleet_in(environment, facts)?;
+    keys_or_values(site, &fleet_of_one, 0, key)
+}
+
+/// Lists a host's keys if `key` is empty, and otherwise that key's values. `host` is one of `fleet`.
+fn keys_or_values(
+    site: &Snapshot,
+    fleet: &Fleet,
+    host: HostId,
+    key: &str,
+) -> Result<Value, Problem> {
     // HDM fails too if a file is broken, rather than leave out its keys.
     if let Some(error) = fleet.failure(host) {
-        let (status, hint) = (http::StatusCode::INTERNAL_SERVER_ERROR, error.hint.as_deref());
-        let place = error.location.as_ref().map(|at| format!("{at}: ")).unwrap_or_default();
-        let message = place + &error.message;
-        return Err(Problem::new(status, error.code, message, hint.unwrap_or("run `strata lint`")));
+        return Err(broken_file(&error));
     }
     let mut levels = fleet.levels_of(host);
     if key.is_empty() {
@@ -52,64 +102,64 @@ pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Prob
     levels.retain(|it| {
         *it.level.layer() == Layer::Environment && it.level.section() == Section::Main
     });
-    Ok(list(levels.iter().map(|level| values(site, fleet, level, &key))))
+    Ok(list(levels.iter().map(|level| values(site, fleet, level, key))))
 }
 
-fn environments(site: &Snapshot) -> BTreeSet<&str> {
-    site.environments.iter().chain(&site.checkout.environments).map(String::as_str).collect()
-}
-
-fn environment(site: &Snapshot, name: &str) -> Value {
-    record([
-        ("name", Value::string(name)),
-        ("in_use", Value::bool(site.environments.contains(name))),
-    ])
-}
-
-fn nodes(site: &Snapshot) -> Value {
-    let node = |(host, facts)| {
-        let name = Value::string(strata_site::host_name(facts));
-        record([("hostname", name), ("environment", environment(site, site.environment(host)))])
+fn broken_file(error: &Error) -> Problem {
+    let message = match &error.location {
+        Some(location) => format!("{location}: {}", error.message),
+        None => error.message.clone(),
     };
-    list(site.hosts().zip(site.checkout.hosts.iter()).map(node))
-}
-
-/// HDM answers as if the node were in the environment that the path names.
-fn in_other_environment(site: &Snapshot, host: HostId, name: &str) -> Result<Fleet, Problem> {
-    if !environments(site).contains(name) {
-        return Err(Problem::not_found("environment", name, None));
-    }
-    Ok(site.checkout.fleet_in(name, site.fleet.hosts()[host as usize].clone())?)
+    let hint = error.hint.as_deref().unwrap_or("run `strata lint`");
+    Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error.code, message, hint)
 }
 
 /// `lookup_options` comes first, and the others follow in alphabetical order.
 fn keys(fleet: &Fleet, levels: &[HostLevel<'_>]) -> Value {
-    let paths = levels.iter().flat_map(|level| &level.paths);
-    let files: Vec<_> = paths.filter_map(|path| fleet.file(path)).collect();
-    let names: BTreeSet<_> =
-        files.iter().flat_map(strata_site::File::keys).map(|it| it.0).collect();
-    let has_options = files.iter().any(|file| file.written(LOOKUP_OPTIONS).is_some());
-    let names = has_options.then_some(LOOKUP_OPTIONS).into_iter().chain(names);
-    list(names.map(|name| record([("name", Value::string(name))])))
+    let mut sorted = BTreeSet::new();
+    let mut has_options = false;
+    for path in levels.iter().flat_map(|level| &level.paths) {
+        let Some(file) = fleet.file(path) else { continue };
+        sorted.extend(file.keys().map(|(name, _)| name));
+        has_options |= file.written(LOOKUP_OPTIONS).is_some();
+    }
+    let mut names = Vec::from_iter(sorted);
+    if has_options {
+        names.insert(0, LOOKUP_OPTIONS);
+    }
+    list(names.into_iter().map(|name| record([("name", Value::string(name))])))
 }
 
 fn values(site: &Snapshot, fleet: &Fleet, level: &HostLevel<'_>, key: &str) -> Value {
-    // The directory may have tokens, so only its depth is the same in the paths.
-    let is_step = |part: &&str| !matches!(*part, "" | ".");
-    let depth = level.level.datadir().0.split('/').filter(is_step).count();
-    let file = |path: &String| {
-        let value = fleet.file(path).and_then(|file| file.written(key)).map(|value| {
-            // A fleet of one host does not know what is secret for the others.
-            site.fleet.with_secrets_marked(&LookupKey::root_only(key), &value)
-        });
-        let relative = path.split('/').filter(is_step).skip(depth).collect::<Vec<_>>().join("/");
-        record([
-            ("path", Value::string(relative)),
+    let mut files = Vec::new();
+    for path in &level.paths {
+        let value = fleet.file(path).and_then(|file| site.fleet.written_in(&file, key));
+        files.push(record([
+            ("path", Value::string(without_datadir(level, path))),
             ("value", value.as_ref().map_or(Value::NULL, text)),
-        ])
-    };
-    let name = Value::string(level.level.name());
-    record([("hierarchy_name", name), ("files", list(level.paths.iter().map(file)))])
+        ]));
+    }
+    record([("hierarchy_name", Value::string(level.level.name())), ("files", list(files))])
+}
+
+/// HDM gives a path as the level writes it, with its tokens filled in.
+///
+/// From the directory `data/fra`, `data/fra/web.yaml` is `web.yaml`, and `data/all.yaml` is `../all.yaml`.
+fn without_datadir(level: &HostLevel<'_>, path: &str) -> String {
+    // An empty token leaves an empty name in the directory, but not in the path.
+    let datadir = clean(&level.datadir);
+    let from: Vec<_> = datadir.split_terminator('/').filter(|name| *name != ".").collect();
+    let to: Vec<_> = path.split('/').collect();
+    let shared = from.iter().zip(&to).take_while(|(a, b)| a == b).count();
+
+    // A path leaves its directory either through `..`, or because it is written as an absolute one.
+    let is_outside = shared < from.len() || from.is_empty();
+    let has_dots = level.level.paths().any(|(template, _)| template.starts_with(".."));
+    let may_have_climbed = has_dots && is_absolute(&datadir);
+    if is_absolute(path) && is_outside && !may_have_climbed {
+        return path.to_owned();
+    }
+    "../".repeat(from.len() - shared) + &to[shared..].join("/")
 }
 
 /// HDM gives a string as it is, and anything else as YAML.
@@ -119,5 +169,6 @@ fn text(value: &Value) -> Value {
         return value;
     }
     let lines = strata_codec::yaml::write_value_lines(&value);
-    Value::string(lines.into_iter().map(|(line, _)| line).collect::<Vec<_>>().join("\n"))
+    let lines: Vec<_> = lines.into_iter().map(|(line, _)| line).collect();
+    Value::string(lines.join("\n"))
 }

@@ -7,7 +7,8 @@
 //! 3. A module in `views` asks the current `Snapshot`, which is immutable and holds no plaintext of an encrypted value.
 //! 4. The view is written as HTML, or below `/api` as JSON.
 //!
-//! [`Watcher`] replaces the snapshot when a file changes. Open pages wait for that, and load themselves again.
+//! When a file changes, the program calls [`Explorer::reload`], which replaces the snapshot. Open
+//! pages wait for that, and load themselves again.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -28,27 +29,32 @@ mod access;
 mod address;
 mod assets;
 mod background;
+mod compat;
 mod connection;
 mod explorer;
 mod findings;
 mod hdm;
 mod html;
 pub mod limits;
+mod live;
 mod pool;
 mod problem;
 mod request;
 mod response;
-mod revisions;
+mod slow;
 mod snapshot;
 mod socket;
 mod views;
+mod watched;
 
 pub use access::Access;
 pub use address::{Address, Route};
+#[expect(deprecated)]
+pub use compat::Watcher;
 pub use connection::listen;
 pub use explorer::Explorer;
 pub use response::Response;
-pub use strata_workspace::{Checkout, Watcher};
+pub use strata_workspace::Checkout;
 
 /// As much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;

@@ -4,7 +4,7 @@
 //! compute it. A pool of rayon would not do: `parallel::map` does not spread work from its workers.
 
 use std::io;
-use std::sync::mpsc::{Sender, channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
@@ -22,9 +22,7 @@ impl Pool {
         let jobs = Arc::new(Mutex::new(jobs));
         for _ in 0..limits::COMPUTED {
             let jobs = Arc::clone(&jobs);
-            crate::spawn(move || {
-                std::iter::from_fn(|| lock(&jobs).recv().ok()).for_each(|job| job());
-            })?;
+            crate::spawn(move || run_jobs(&jobs))?;
         }
         Ok(Self(sender))
     }
@@ -34,14 +32,24 @@ impl Pool {
         &self,
         work: impl FnOnce() -> Result<T, Problem> + Send + 'static,
     ) -> Result<T, Problem> {
-        let ((sender, result), start) = (channel(), Instant::now());
+        let (sender, receiver) = channel();
+        let start = Instant::now();
         let job = move || {
             if start.elapsed() < limits::WAITING_TIME {
                 // The caller is waiting, so this cannot fail.
                 let _ = sender.send(Problem::catch(work));
             }
         };
-        let result = self.0.send(Box::new(job)).ok().and_then(|()| result.recv().ok());
-        result.ok_or_else(Problem::busy)?
+        self.0.send(Box::new(job)).map_err(|_| Problem::busy())?;
+        // A job that was dropped closes the channel.
+        receiver.recv().map_err(|_| Problem::busy())?
+    }
+}
+
+fn run_jobs(jobs: &Mutex<Receiver<Job>>) {
+    loop {
+        // The lock ends with this statement, so that other threads can take jobs while this one works.
+        let Ok(job) = lock(jobs).recv() else { return };
+        job();
     }
 }

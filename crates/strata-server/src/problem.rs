@@ -1,15 +1,18 @@
 //! The reasons why a request has no answer.
 
+use std::ops::Deref;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use http::StatusCode;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Report, SourceMap};
+use strata_site::records::record;
+use strata_value::Value;
 
 use crate::{Address, Route};
 
 /// An HTTP status with a message. It is boxed, because most results are not one.
 #[derive(Clone)]
-pub(crate) struct Problem(pub Box<Details>);
+pub(crate) struct Problem(Box<Details>);
 
 #[derive(Clone)]
 pub(crate) struct Details {
@@ -19,6 +22,14 @@ pub(crate) struct Details {
     pub excerpt: Option<String>,
     /// A similar name, and its page.
     pub suggestion: Option<(String, Address)>,
+}
+
+impl Deref for Problem {
+    type Target = Details;
+
+    fn deref(&self) -> &Details {
+        &self.0
+    }
 }
 
 impl Problem {
@@ -36,14 +47,15 @@ impl Problem {
         Self::new(StatusCode::BAD_REQUEST, "serve-request", message, hint)
     }
 
-    pub(crate) fn not_found(noun: &str, name: &str, close: Option<(&str, Route)>) -> Self {
-        let hint = close.as_ref().map_or_else(
-            || "search for a part of the name".to_owned(),
-            |(close, _)| format!("did you mean `{close}`?"),
-        );
+    /// `similar` is a name that may have been meant, and its page.
+    pub(crate) fn not_found(noun: &str, name: &str, similar: Option<(&str, Route)>) -> Self {
         let message = format!("cannot find the {noun} `{name}`");
-        let mut problem = Self::new(StatusCode::NOT_FOUND, "serve-not-found", message, &hint);
-        problem.0.suggestion = close.map(|(close, route)| (close.to_owned(), route.into()));
+        let hint = "search for a part of the name";
+        let mut problem = Self::new(StatusCode::NOT_FOUND, "serve-not-found", message, hint);
+        if let Some((similar, route)) = similar {
+            problem = problem.with_hint(&format!("did you mean `{similar}`?"));
+            problem.0.suggestion = Some((similar.to_owned(), route.into()));
+        }
         problem
     }
 
@@ -53,8 +65,8 @@ impl Problem {
     }
 
     pub(crate) fn busy() -> Self {
-        let (status, hint) = (StatusCode::SERVICE_UNAVAILABLE, "try again in a moment");
-        Self::new(status, "serve-busy", "the server has too many requests", hint)
+        let message = "the server has too many requests";
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, "serve-busy", message, "try again in a moment")
     }
 
     /// The message of a panic may hold a secret, so this says nothing about it.
@@ -77,15 +89,29 @@ impl Problem {
         self.0.status = status;
         self
     }
+
+    pub(crate) fn with_hint(mut self, hint: &str) -> Self {
+        self.0.error.hint = Some(hint.to_owned());
+        self
+    }
+
+    pub(crate) fn record(&self) -> Value {
+        record([
+            ("code", Value::string(self.error.code)),
+            ("message", Value::string(&self.error.message)),
+            ("help", self.error.hint.as_ref().map_or(Value::NULL, Value::string)),
+        ])
+    }
 }
 
 impl From<Report> for Problem {
     fn from(report: Report) -> Self {
+        // The first of the most severe messages stands for the report.
         let all = report.diagnostics().iter();
         let Some(error) = all.min_by_key(|error| error.severity).cloned() else {
             return Self::invalid("the request is invalid", "check its parameters");
         };
-        let excerpt = error.primary.is_some().then(|| report.render(false));
+        let excerpt = if error.primary.is_some() { Some(report.render(false)) } else { None };
         Self(Box::new(Details {
             status: StatusCode::BAD_REQUEST,
             error,

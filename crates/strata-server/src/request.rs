@@ -12,6 +12,7 @@ pub(crate) struct Request(Parts);
 
 impl Request {
     pub(crate) fn new(head: Parts) -> Result<Self, Problem> {
+        // `hyper` does not keep the bytes, so the size is that of the head written out again.
         let mut size = head.uri.to_string().len() + "GET  HTTP/1.1\r\n\r\n".len();
         for (name, value) in &head.headers {
             size += name.as_str().len() + value.len() + ": \r\n".len();
@@ -20,7 +21,8 @@ impl Request {
             return Err(too_large());
         }
         if head.method != Method::GET && head.method != Method::HEAD {
-            let (status, message) = (StatusCode::METHOD_NOT_ALLOWED, "the explorer is read-only");
+            let status = StatusCode::METHOD_NOT_ALLOWED;
+            let message = "the explorer is read-only";
             return Err(Problem::new(status, "serve-request", message, "use `GET` or `HEAD`"));
         }
         if !head.uri.path().starts_with('/') {
@@ -41,6 +43,13 @@ impl Request {
 
     pub(crate) fn query(&self) -> &str {
         self.0.uri.query().unwrap_or_default()
+    }
+
+    /// Returns the first parameter of the query that has this name.
+    pub(crate) fn parameter(&self, name: &str) -> Option<String> {
+        let mut parameters = form_urlencoded::parse(self.query().as_bytes());
+        let (_, value) = parameters.find(|(given, _)| given == name)?;
+        Some(value.into_owned())
     }
 
     /// The host and port that the request is for. A target that is a whole URL overrides the header,
@@ -106,6 +115,7 @@ impl TargetEscaper {
         let mut escaped = Vec::with_capacity(bytes.len());
         for &byte in bytes {
             match byte {
+                // A line with text is followed by headers, and an empty one by the next request.
                 b'\n' => self.is_in_headers = std::mem::take(&mut self.line_has_text),
                 b'\r' => {}
                 _ => self.line_has_text = true,
@@ -125,7 +135,8 @@ fn malformed() -> Problem {
 }
 
 fn too_large() -> Problem {
-    let (bytes, headers) = (limits::REQUEST_BYTES, limits::HEADERS);
+    let bytes = limits::REQUEST_BYTES;
+    let headers = limits::HEADERS;
     Problem::new(
         StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
         "serve-limit",

@@ -1,6 +1,6 @@
 //! A response, and the headers that every response has.
 
-use std::fmt::Write as _;
+use std::fmt::{self, Write as _};
 use std::time::Duration;
 
 use http::StatusCode;
@@ -16,8 +16,9 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
     connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'; \
     require-trusted-types-for 'script'; trusted-types 'none'";
 
+pub(crate) const HTML: &str = "text/html; charset=utf-8";
+
 /// The answer to one request.
-#[derive(Debug)]
 pub struct Response {
     status: StatusCode,
     content_type: &'static str,
@@ -26,6 +27,16 @@ pub struct Response {
     pub(crate) is_immutable: bool,
     pub(crate) is_persistent: bool,
     pub(crate) time: Duration,
+}
+
+/// Leaves out the body, because its links may have the token.
+impl fmt::Debug for Response {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Response")
+            .field("status", &self.status)
+            .field("content_type", &self.content_type)
+            .finish_non_exhaustive()
+    }
 }
 
 impl Response {
@@ -51,6 +62,21 @@ impl Response {
             let _ = write!(text, "{name}: {value}\r\n");
         }
         text + "\r\n"
+    }
+
+    /// Puts `prefix` before every absolute path that a page links to or loads.
+    ///
+    /// Views write their links without knowing it. `maud` escapes each quote in text and in values, so
+    /// only an attribute can look like one.
+    pub(crate) fn with_links_below(mut self, prefix: &str) -> Self {
+        if self.content_type == HTML && !prefix.is_empty() {
+            for attribute in ["href", "src", "action"] {
+                let old = format!(" {attribute}=\"/");
+                let new = format!(" {attribute}=\"{prefix}/");
+                self.body = self.body.replace(&old, &new);
+            }
+        }
+        self
     }
 
     pub(crate) fn into_http(self) -> http::Response<String> {
@@ -91,8 +117,14 @@ impl Response {
     }
 
     pub(crate) fn new(status: StatusCode, content_type: &'static str, body: String) -> Self {
-        let time = Duration::ZERO;
-        Self { status, content_type, body, is_immutable: false, is_persistent: false, time }
+        Self {
+            status,
+            content_type,
+            body,
+            is_immutable: false,
+            is_persistent: false,
+            time: Duration::ZERO,
+        }
     }
 
     pub(crate) fn json(status: StatusCode, value: &Value) -> Self {
@@ -100,17 +132,6 @@ impl Response {
     }
 
     pub(crate) fn error(problem: &Problem) -> Self {
-        Self::json(problem.0.status, &record([("error", problem.record())]))
-    }
-}
-
-impl Problem {
-    pub(crate) fn record(&self) -> Value {
-        let error = &self.0.error;
-        record([
-            ("code", Value::string(error.code)),
-            ("message", Value::string(&error.message)),
-            ("help", error.hint.as_ref().map_or(Value::NULL, Value::string)),
-        ])
+        Self::json(problem.status, &record([("error", problem.record())]))
     }
 }

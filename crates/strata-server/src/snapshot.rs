@@ -1,39 +1,28 @@
 //! One state of a site, indexed for the pages.
 
 use std::collections::{BTreeSet, HashMap};
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::{Report, did_you_mean};
 use strata_hiera::{Layer, LookupKey};
-use strata_site::diff::Diff;
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, Row, host_name};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId, host_name};
 use strata_sources::History;
-use strata_value::{Key, Value};
+use strata_value::Key;
 
-use crate::background::Background;
 use crate::problem::Problem;
+use crate::slow::SlowResults;
 use crate::{Checkout, Route};
 
 /// The name of the only host of a site without facts.
 const NO_FACTS: &str = "(no facts)";
-/// The most lookups that a request does for one key. They take about 20 ms.
-const QUICK_LOOKUPS: usize = 1000;
 const RECENT_COMMITS: usize = 15;
-
-static IS_COMPARING: AtomicBool = AtomicBool::new(false);
-static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
-
-/// A key, a merge and some hosts.
-type RowsQuestion = (String, Option<Value>, Vec<HostId>);
 
 pub(crate) struct Snapshot {
     pub checkout: Checkout,
     pub fleet: Arc<Fleet>,
     /// For each host, its name in addresses.
-    pub names: Vec<String>,
-    ids: HashMap<String, HostId>,
+    pub host_names: Vec<String>,
+    host_ids: HashMap<String, HostId>,
     /// The root keys, in alphabetical order.
     pub keys: Vec<String>,
     /// The paths of the data files, in alphabetical order.
@@ -42,62 +31,79 @@ pub(crate) struct Snapshot {
     pub environments: BTreeSet<String>,
     /// `None` outside a git repository.
     pub history: Option<History>,
-    /// By the old revision and the new one.
-    pub comparisons: Background<(String, Option<String>), Arc<Diff>>,
-    rows: Background<RowsQuestion, Arc<[Row]>>,
+    pub slow: SlowResults,
 }
 
 impl Snapshot {
     /// Fails if `hiera.yaml` is invalid, which leaves nothing to show.
-    pub(crate) fn new(checkout: Checkout) -> Result<Self, Report> {
+    ///
+    /// Without a `history` that is known to be current, it runs git.
+    pub(crate) fn new(checkout: Checkout, history: Option<History>) -> Result<Self, Report> {
         let fleet = checkout.fleet()?;
         for tree in fleet.trees() {
-            let report = |errors| Report::new(errors, tree.sources());
-            tree.levels(&Layer::Global).and(tree.levels(&Layer::Environment)).map_err(report)?;
+            for layer in [Layer::Global, Layer::Environment] {
+                tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
+            }
         }
-        let keys: Vec<_> = fleet.keys().into_iter().map(str::to_owned).collect();
         // This reads the Puppet code, which the first page would otherwise wait for.
         fleet.is_secret(&LookupKey::root_only(""));
-        let names = names(&checkout);
+
+        let host_names = host_names(&checkout);
+        let hosts = 0..host_names.len() as HostId;
+        let environments: BTreeSet<_> = hosts.map(|host| environment(&fleet, host)).collect();
+        // The page of revisions reports why git fails.
+        let history =
+            history.or_else(|| History::read(checkout.repository.as_ref()?, RECENT_COMMITS).ok());
         Ok(Self {
-            environments: (0..names.len() as HostId)
-                .map(|host| environment(&fleet, host).to_owned())
-                .collect(),
-            ids: names.iter().cloned().zip(0..).collect(),
-            names,
-            keys,
+            host_ids: host_names.iter().cloned().zip(0..).collect(),
+            host_names,
+            keys: fleet.keys().into_iter().map(str::to_owned).collect(),
             files: fleet.files().into_iter().map(str::to_owned).collect(),
-            // The page of revisions reports why git fails.
-            history: checkout
-                .repository
-                .as_ref()
-                .and_then(|it| History::read(it, RECENT_COMMITS).ok()),
-            comparisons: Background::new(&IS_COMPARING),
-            rows: Background::new(&IS_LOOKING_UP),
+            environments: environments.into_iter().map(str::to_owned).collect(),
+            history,
+            slow: SlowResults::new(),
             fleet,
             checkout,
         })
     }
 
+    /// Without facts, one host stands in for all, and says little about the real ones.
+    pub(crate) fn has_facts(&self) -> bool {
+        !self.checkout.all_hosts.is_empty()
+    }
+
+    /// Names the readers of a file that none of the hosts reads. Others may exist.
+    pub(crate) fn no_readers(&self) -> &'static str {
+        if !self.has_facts() {
+            "unknown hosts"
+        } else if self.checkout.hosts.len() < self.checkout.all_hosts.len() {
+            "no selected host"
+        } else {
+            "no host"
+        }
+    }
+
     pub(crate) fn name(&self, host: HostId) -> &str {
-        &self.names[host as usize]
+        &self.host_names[host as usize]
     }
 
     pub(crate) fn hosts(&self) -> impl Iterator<Item = HostId> + use<> {
-        0..self.names.len() as HostId
+        0..self.host_names.len() as HostId
     }
 
     pub(crate) fn find_host(&self, name: &str) -> Option<HostId> {
-        self.ids.get(name).copied()
+        self.host_ids.get(name).copied()
     }
 
+    /// Like [`Self::find_host`], with a suggestion for a wrong name.
     pub(crate) fn host(&self, name: &str) -> Result<HostId, Problem> {
-        self.find_host(name).ok_or_else(|| {
-            let names = || self.names.iter().map(String::as_str);
-            let in_full = names().find(|full| full.split('.').next() == Some(name));
-            let close = in_full.or_else(|| did_you_mean(name, names()));
-            Problem::not_found("host", name, close.map(|it| (it, Route::Host(it.to_owned()))))
-        })
+        if let Some(host) = self.find_host(name) {
+            return Ok(host);
+        }
+        let names = || self.host_names.iter().map(String::as_str);
+        let with_domain = names().find(|full| full.split('.').next() == Some(name));
+        let similar = with_domain.or_else(|| did_you_mean(name, names()));
+        Err(Problem::not_found("host", name, similar.map(|it| (it, Route::Host(it.to_owned())))))
     }
 
     /// Reads a root key, or a dotted key that digs into one.
@@ -107,88 +113,62 @@ impl Snapshot {
         if self.has_key(text) {
             return Some(LookupKey::root_only(text));
         }
-        let is_known = |name: &str| {
-            name.is_empty() || name.parse::<u32>().is_ok() || Key::known(name).is_some()
-        };
-        let mut parts = text.split(['\'', '"']).enumerate();
-        parts
-            .all(
-                |(at, part)| {
-                    if at % 2 == 1 { is_known(part) } else { part.split('.').all(is_known) }
-                },
-            )
-            .then(|| LookupKey::parse(text, self.fleet.tree(0).dialect()).ok())?
-    }
-
-    /// Looks up a key for some hosts, in ascending order. The result may be [pending](Problem::pending).
-    pub(crate) fn rows(
-        self: &Arc<Self>,
-        key: &LookupKey,
-        merge: Option<Value>,
-        hosts: Vec<HostId>,
-    ) -> Result<Arc<[Row]>, Problem> {
-        let mut is_wanted = vec![false; self.names.len()];
-        for host in &hosts {
-            is_wanted[*host as usize] = true;
+        if !has_only_known_names(text) {
+            return None;
         }
-        let is_quick = self.fleet.lookups_among(key, |it| is_wanted[it as usize]) <= QUICK_LOOKUPS;
-        let question = (key.as_str().to_owned(), merge.clone(), hosts);
-        let (site, key) = (Arc::clone(self), key.clone());
-        let work = move || {
-            Ok(site
-                .fleet
-                .rows_among(&key, merge.as_ref(), None, |it| is_wanted[it as usize])?
-                .into())
-        };
-        if is_quick {
-            return work();
-        }
-        let pending = || Err(Problem::pending("Strata is looking up the key for each host"));
-        self.rows.poll(question, work).unwrap_or_else(pending)
+        LookupKey::parse(text, self.fleet.tree(0).dialect()).ok()
     }
 
     pub(crate) fn has_key(&self, root: &str) -> bool {
         self.keys.binary_search_by(|key| key.as_str().cmp(root)).is_ok()
     }
 
+    /// Like [`Self::has_key`], for a key that may be dotted.
+    pub(crate) fn has_page_for(&self, key: &str) -> bool {
+        self.key(key).is_some_and(|key| self.has_key(&key.root().to_string()))
+    }
+
     /// `route` gives the address of a key with a similar name.
     pub(crate) fn no_key(&self, text: &str, route: impl Fn(String) -> Route) -> Problem {
         let root = text.split('.').next().filter(|root| self.has_key(root));
-        let close = root.or_else(|| did_you_mean(text, self.keys.iter().map(String::as_str)));
-        Problem::not_found("key", text, close.map(|it| (it, route(it.to_owned()))))
+        let similar = root.or_else(|| did_you_mean(text, self.keys.iter().map(String::as_str)));
+        let has_suggestion = similar.is_some();
+        let problem = Problem::not_found("key", text, similar.map(|it| (it, route(it.to_owned()))));
+        if self.has_facts() || has_suggestion {
+            return problem;
+        }
+        problem.with_hint("add facts; without them, only the keys that every host gets are known")
     }
 
     pub(crate) fn file(&self, path: &str) -> Result<strata_site::File<'_>, Problem> {
         self.fleet.file(path).ok_or_else(|| {
-            let close = did_you_mean(path, self.files.iter().map(String::as_str));
-            Problem::not_found("data file", path, close.map(|it| (it, Route::File(it.to_owned()))))
+            let similar = did_you_mean(path, self.files.iter().map(String::as_str));
+            Problem::not_found(
+                "data file",
+                path,
+                similar.map(|it| (it, Route::File(it.to_owned()))),
+            )
         })
     }
 
     pub(crate) fn environment(&self, host: HostId) -> &str {
         environment(&self.fleet, host)
     }
+}
 
-    /// Lists the files and directories that the trees read, and the references of git.
-    pub(crate) fn paths(&self) -> BTreeSet<PathBuf> {
-        // A link may lead out of the tree, for one file or for its directory.
-        let files = self.files.iter().flat_map(|file| Path::new(file).ancestors().take(2));
-        let mut paths: BTreeSet<_> = files.map(Path::to_owned).collect();
-        paths.extend(self.history.iter().flat_map(|history| history.references.clone()));
-        for (tree, hosts) in self.fleet.trees().zip(self.fleet.hosts_of_trees()) {
-            paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
-            paths.extend(tree.sources().names().into_iter().map(PathBuf::from));
-            for resolved in self.fleet.levels_of(hosts[0]) {
-                // Only the directories before the first token are the same for all hosts.
-                let directory = resolved.level.datadir().0;
-                let fixed = directory.split_once("%{").map_or(Some(directory), |(start, _)| {
-                    start.rsplit_once('/').map(|(fixed, _)| fixed)
-                });
-                paths.extend(fixed.filter(|it| !it.is_empty()).map(PathBuf::from));
-            }
+/// Whether each name of a dotted key, such as `users."a.b".0`, is an index or a name in some file.
+fn has_only_known_names(key: &str) -> bool {
+    let is_known =
+        |name: &str| name.is_empty() || name.parse::<u32>().is_ok() || Key::known(name).is_some();
+    for (position, piece) in key.split(['\'', '"']).enumerate() {
+        // Every second piece is in quotes, where a dot is part of the name.
+        let is_quoted = position % 2 == 1;
+        let are_known = if is_quoted { is_known(piece) } else { piece.split('.').all(is_known) };
+        if !are_known {
+            return false;
         }
-        paths
     }
+    true
 }
 
 fn environment(fleet: &Fleet, host: HostId) -> &str {
@@ -197,7 +177,7 @@ fn environment(fleet: &Fleet, host: HostId) -> &str {
 }
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.
-fn names(checkout: &Checkout) -> Vec<String> {
+fn host_names(checkout: &Checkout) -> Vec<String> {
     if checkout.hosts.is_empty() {
         return vec![NO_FACTS.to_owned()];
     }
@@ -205,11 +185,15 @@ fn names(checkout: &Checkout) -> Vec<String> {
     for host in checkout.hosts.iter() {
         *counts.entry(host_name(host)).or_default() += 1;
     }
-    let name = |host| match (host_name(host), host.environment.as_deref()) {
-        (name, Some(other)) if counts[name] > 1 && other != DEFAULT_ENVIRONMENT => {
-            format!("{name}@{other}")
+    let mut names = Vec::new();
+    for host in checkout.hosts.iter() {
+        let name = host_name(host);
+        let environment = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
+        if counts[name] > 1 && environment != DEFAULT_ENVIRONMENT {
+            names.push(format!("{name}@{environment}"));
+        } else {
+            names.push(name.to_owned());
         }
-        (name, _) => name.to_owned(),
-    };
-    checkout.hosts.iter().map(name).collect()
+    }
+    names
 }

@@ -14,13 +14,13 @@ pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Markup {
     html! {
         div.finding {
             p { span class=(severity) { (severity) } " " (prose(&finding.message)) }
-            @for (nth, (at, label)) in finding.places.iter().enumerate() {
+            @for (nth, (at, label)) in finding.locations.iter().enumerate() {
                 p.soft { (location(Some(site), at, nth == 0)) " " (prose(label)) }
             }
             @for note in &finding.notes { p.soft { (prose(note)) } }
             @if let Some(hint) = &finding.hint { p { span.soft { "help: " } (prose(hint)) } }
             p.tags {
-                a href=(Route::Findings.with("rule", finding.rule())) { (finding.rule()) }
+                a href=(Route::Findings.with("rule", finding.rule)) { (finding.rule) }
                 @if let Some(key) = key { " " a href=(Route::Values(key.clone())) { "who gets " (key) } }
             }
         }

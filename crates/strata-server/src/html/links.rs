@@ -11,6 +11,8 @@ use crate::views::LINES_PER_PAGE;
 const SHOWN: usize = 3;
 
 /// Links to a line of a data file. Other files have no page, and neither do those of a revision.
+///
+/// With `is_row`, the arrow keys stop at the link.
 pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Markup {
     let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
     let text = html! { span.directory { (directory) } span { (name) ":" (at.line) } };
@@ -38,7 +40,8 @@ pub(crate) fn locations<'l>(
 }
 
 fn line_address(Location { file, line, .. }: &Location) -> String {
-    let (route, page) = (Route::File(file.clone()), line.div_ceil(LINES_PER_PAGE));
+    let route = Route::File(file.clone());
+    let page = line.div_ceil(LINES_PER_PAGE);
     if page > 1 {
         format!("{}#L{line}", route.with("page", page))
     } else {
@@ -67,6 +70,7 @@ pub(crate) fn thousands(number: usize) -> String {
 
 /// Draws a share. The security policy forbids `style`, so the width is an attribute.
 pub(crate) fn bar(part: usize, whole: usize, is_own: bool) -> Markup {
+    // Even one host of thousands gets a bar that can be seen.
     let percent = (100 * part / whole.max(1)).max(2);
     html! { svg.bar.own[is_own] aria-hidden="true" { rect width={ (percent) "%" } height="100%" rx="2" {} } }
 }

@@ -24,10 +24,10 @@ impl Colors {
     /// Returns a class of the style sheet. They repeat, so the location is always shown too.
     pub(crate) fn of(&mut self, file: &str) -> &'static str {
         const CLASSES: [&str; 6] = ["c0", "c1", "c2", "c3", "c4", "c5"];
-        let at = self.0.iter().position(|known| known == file).unwrap_or_else(|| {
+        let at = self.0.iter().take_while(|known| *known != file).count();
+        if at == self.0.len() {
             self.0.push(file.to_owned());
-            self.0.len() - 1
-        });
+        }
         CLASSES[at % CLASSES.len()]
     }
 }
@@ -60,18 +60,36 @@ pub(crate) fn blame(
     }
 }
 
-/// A line without a location belongs to the one file of its children, or else to the string that it continues.
+/// Returns the file whose color a line gets.
+///
+/// Only leaves have a location. Any other line belongs to the one file of its children, or else to
+/// the string that it continues:
+///
+/// ```text
+/// users:                       none: its children are from two files
+///   alice:                     common.yaml, as its only child
+///     uid: 1    common.yaml
+///   motd: |     web.yaml
+///     Hello                    web.yaml, as the line above
+/// ```
 fn file_of(lines: &[(String, Option<Location>)], nth: usize) -> Option<&str> {
-    fn file((_, at): &(String, Option<Location>)) -> Option<&str> {
+    fn own_file((_, at): &(String, Option<Location>)) -> Option<&str> {
         at.as_ref().map(|at| at.file.as_str())
     }
-    let depth = |text: &str| text.len() - text.trim_start_matches([' ', '-']).len();
-    let own = depth(&lines[nth].0);
-    let mut children = lines[nth + 1..].iter().take_while(|it| depth(&it.0) > own).filter_map(file);
-    file(&lines[nth]).or_else(|| match children.next() {
-        Some(first) => children.all(|other| other == first).then_some(first),
-        None => lines[..nth].iter().rev().find_map(file),
-    })
+    fn depth((text, _): &(String, Option<Location>)) -> usize {
+        text.len() - text.trim_start_matches([' ', '-']).len()
+    }
+
+    let line = &lines[nth];
+    if let Some(file) = own_file(line) {
+        return Some(file);
+    }
+    let children = lines[nth + 1..].iter().take_while(|below| depth(below) > depth(line));
+    let mut files = children.filter_map(own_file);
+    let Some(first) = files.next() else {
+        return lines[..nth].iter().rev().find_map(own_file);
+    };
+    if files.all(|other| other == first) { Some(first) } else { None }
 }
 
 pub(crate) fn state(state: &State) -> Markup {
@@ -90,7 +108,8 @@ pub(crate) fn brief(value: &Value) -> Markup {
 
 /// Like [`brief`]. A value that does not fit unfolds to YAML.
 pub(crate) fn folded(value: &Value) -> Markup {
-    if !one_line(value).1 {
+    let (_, is_cut) = one_line(value);
+    if !is_cut {
         return brief(value);
     }
     let lines = yaml_lines(value);
@@ -107,27 +126,20 @@ pub(crate) fn folded(value: &Value) -> Markup {
 
 /// Shows how one map or list differs from another. Their first characters are often the same.
 pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
-    let (old, new) = (from.value()?, to.value()?);
-    let are_alike =
-        old.as_map().and(new.as_map()).is_some() || old.as_seq().and(new.as_seq()).is_some();
-    let edits = are_alike.then(|| Edit::between("", from, to)).filter(|edits| !edits.is_empty())?;
+    let old = from.value()?;
+    let new = to.value()?;
+    let are_maps = old.as_map().is_some() && new.as_map().is_some();
+    let are_lists = old.as_seq().is_some() && new.as_seq().is_some();
+    if !are_maps && !are_lists {
+        return None;
+    }
+    let edits = Edit::between("", from, to);
+    if edits.is_empty() {
+        return None;
+    }
     Some(html! {
         ul.edits {
-            @for edit in edits.iter().take(SHOWN_EDITS) {
-                li {
-                    @match edit.kind {
-                        Kind::Removed | Kind::MemberRemoved => span.soft { "without " },
-                        Kind::Reordered => span.soft { "in another order " },
-                        _ => span.soft { "with " },
-                    }
-                    @let path = edit.path.trim_start_matches('.');
-                    @let value = edit.new.value().or(edit.old.value()).filter(|_| edit.kind != Kind::Removed);
-                    @let is_member = matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
-                    @if !path.is_empty() && !is_member { code { (path) @if value.is_some() { ": " } } }
-                    @if let Some(value) = value { (brief(value)) }
-                    @if !path.is_empty() && is_member { span.soft { " in " } code { (path) } }
-                }
-            }
+            @for edit in edits.iter().take(SHOWN_EDITS) { li { (one_edit(edit)) } }
             @if edits.len() > SHOWN_EDITS {
                 li.soft { "and " (count(edits.len() - SHOWN_EDITS, "more difference")) }
             }
@@ -135,11 +147,31 @@ pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
     })
 }
 
+/// Writes a phrase such as "with bob.uid: 2", "without bob" or "with 443 in ports".
+fn one_edit(edit: &Edit) -> Markup {
+    let words = match edit.kind {
+        Kind::Removed | Kind::MemberRemoved => "without ",
+        Kind::Reordered => "in another order ",
+        _ => "with ",
+    };
+    let path = edit.path.trim_start_matches('.');
+    let is_member = matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved);
+    // The path alone names a removed entry of a map, but a member of a list has only its value.
+    let value =
+        if edit.kind == Kind::Removed { None } else { edit.new.value().or(edit.old.value()) };
+    html! {
+        span.soft { (words) }
+        @if !path.is_empty() && !is_member { code { (path) @if value.is_some() { ": " } } }
+        @if let Some(value) = value { (brief(value)) }
+        @if !path.is_empty() && is_member { span.soft { " in " } code { (path) } }
+    }
+}
+
 /// Returns compact JSON, and whether it was cut.
 fn one_line(value: &Value) -> (String, bool) {
     let mut text =
         if value.marks().is_empty() { records::json(value) } else { SENSITIVE.to_owned() };
-    let end = text.char_indices().nth(WIDTH).map(|(end, _)| end);
-    text.truncate(end.unwrap_or(text.len()));
-    (text, end.is_some())
+    let Some((end, _)) = text.char_indices().nth(WIDTH) else { return (text, false) };
+    text.truncate(end);
+    (text, true)
 }

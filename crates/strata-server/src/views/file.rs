@@ -19,7 +19,7 @@ use crate::problem::Problem;
 /// Links to a line depend on it.
 pub(crate) const LINES_PER_PAGE: usize = 500;
 
-pub(super) struct File<'c> {
+pub(super) struct FileView<'c> {
     context: Context<'c>,
     data: strata_site::File<'c>,
     readers: Vec<HostId>,
@@ -31,7 +31,7 @@ pub(super) struct File<'c> {
     errors: Vec<Finding>,
 }
 
-impl<'c> File<'c> {
+impl<'c> FileView<'c> {
     pub(super) fn new(context: Context<'c>, path: &str) -> Result<Self, Problem> {
         let file = context.site().file(path)?;
         let mut lines = file.listing();
@@ -39,16 +39,18 @@ impl<'c> File<'c> {
         let paging = Paging::new(context, last, LINES_PER_PAGE)?;
         let is_shown = |line: usize| paging.range().contains(&(line - 1));
         lines.retain(|line| is_shown(line.number));
+
+        // Fates cost a pass over the hosts for each key, so only those of this page are counted.
         let shown: Vec<_> = file.keys().filter(|(_, line)| is_shown(*line)).collect();
+        let fates = parallel::map(&shown, |(key, _)| file.fate(key));
         let mut keys = BTreeMap::<_, Vec<_>>::new();
-        for ((key, line), fate) in
-            shown.iter().zip(parallel::map(&shown, |(key, _)| file.fate(key)))
-        {
-            keys.entry(*line).or_default().push((*key, fate));
+        for (&(key, line), fate) in shown.iter().zip(fates) {
+            keys.entry(line).or_default().push((key, fate));
         }
+
         let messages = file.messages();
         let errors = if messages.diagnostics().has_errors() {
-            Finding::of_report(&messages)
+            Finding::of_broken_file(&messages)
         } else {
             Vec::new()
         };
@@ -59,27 +61,58 @@ impl<'c> File<'c> {
         HostSet { hosts: &self.readers, list: Route::Hosts.with("file", self.data.path()) }
     }
 
+    /// Says "wins", or "wins for 3, shadowed for 1". A line with several keys needs `is_named`.
     fn fate(&self, key: &str, fate: &Fate, is_named: bool) -> Markup {
         let site = self.context.site();
         let shadowed: usize = fate.shadowed.values().sum();
-        let parts = [
+        let counts = [
             ("wins", fate.won),
             ("merged", fate.merged),
             ("shadowed", shadowed),
             ("unknown", fate.unknown),
         ];
-        let parts: Vec<_> = parts.into_iter().filter(|(_, hosts)| *hosts > 0).collect();
+        let counts: Vec<_> = counts.into_iter().filter(|(_, hosts)| *hosts > 0).collect();
         let route = match self.readers[..] {
             [host] => Route::Key(site.name(host).into(), key.into()),
             _ => Route::Values(key.into()),
         };
+        let is_mixed = counts.len() > 1;
         html! {
-            @if !parts.is_empty() {
-                a.fate.mixed[parts.len() > 1].lost[parts.len() == 1 && shadowed > 0] data-row href=(route) {
+            @if !counts.is_empty() {
+                a.fate.mixed[is_mixed].lost[!is_mixed && shadowed > 0] data-row href=(route) {
                     @if is_named { (key) " " }
-                    @for (at, (word, hosts)) in parts.iter().enumerate() {
+                    @for (at, (word, hosts)) in counts.iter().enumerate() {
                         @if at > 0 { ", " }
-                        (word) @if parts.len() > 1 { " for " (thousands(*hosts)) }
+                        (word) @if is_mixed { " for " (thousands(*hosts)) }
+                    }
+                    @if !site.has_facts() { " without facts" }
+                }
+            }
+        }
+    }
+
+    fn summary(&self) -> Markup {
+        let site = self.context.site();
+        let fates = self.keys.values().flatten();
+        let failed = fates.map(|(_, fate)| fate.failed).max().unwrap_or(0);
+        html! {
+            (count(self.data.key_count(), "key")) " on the level " b { (self.data.level().name()) } ", read by "
+            @if self.readers.is_empty() { (site.no_readers()) } @else { (self.readers().link(site, host_page)) }
+            @if failed > 0 { "; broken files fail the lookups of " (thousands(failed)) }
+        }
+    }
+
+    fn listing(&self) -> Markup {
+        html! {
+            div.listing.mono {
+                // A value that is shown as YAML has several lines with one number.
+                @for lines in self.lines.chunk_by(|a, b| a.number == b.number) {
+                    @let number = lines[0].number;
+                    @let keys = self.keys.get(&number).map_or(&[][..], Vec::as_slice);
+                    div id={ "L" (number) } {
+                        a.line href={ "#L" (number) } tabindex="-1" { (number) }
+                        span { @for (at, line) in lines.iter().enumerate() { @if at > 0 { "\n" } (line.text) } }
+                        span.fates { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
                     }
                 }
             }
@@ -87,36 +120,26 @@ impl<'c> File<'c> {
     }
 }
 
-impl View for File<'_> {
+impl View for FileView<'_> {
     fn page(&self) -> Page {
-        let (site, path) = (self.context.site(), self.data.path());
-        let is_here = |it: &&Finding| it.location().is_some_and(|at| at.file == path);
-        let findings = self.context.findings().filter(is_here).filter(|_| self.errors.is_empty());
+        let site = self.context.site();
+        let path = self.data.path();
+        let level = self.data.level();
+        // The findings of a broken file would repeat its errors.
+        let is_shown = |finding: &&Finding| {
+            self.errors.is_empty() && finding.location().is_some_and(|at| at.file == path)
+        };
+        let findings = self.context.findings().filter(is_shown);
         let main = html! {
             h1.mono { (path) }
-            p.sub {
-                (count(self.data.key_count(), "key")) " on the level " b { (self.data.level().name()) } ", read by "
-                @if self.readers.is_empty() { "no host" } @else { (self.readers().link(site, host_page)) }
-                @let failed = self.keys.values().flatten().map(|(_, fate)| fate.failed).max();
-                @if let Some(hosts @ 1..) = failed { "; broken files fail the lookups of " (thousands(hosts)) }
-            }
+            p.sub { (self.summary()) }
             @for error in &self.errors { (html::finding(site, error)) }
-            @if self.lines.is_empty() && self.data.level().reader().is_none() {
-                p.empty { "Strata cannot run " code { (self.data.level().function().0) } ", so it cannot tell which parts of this file are secret." }
-            } @else if self.lines.is_empty() && !self.errors.is_empty() {
+            @if !self.lines.is_empty() {
+                (self.listing())
+            } @else if level.reader().is_none() {
+                p.empty { "Strata cannot run " code { (level.function().0) } ", so it cannot tell which parts of this file are secret." }
+            } @else if !self.errors.is_empty() {
                 p.empty { "The text is hidden until the error is fixed, because it may have secrets." }
-            } @else if !self.lines.is_empty() {
-                div.listing.mono {
-                    @for lines in self.lines.chunk_by(|a, b| a.number == b.number) {
-                        @let number = lines[0].number;
-                        @let keys = self.keys.get(&number).map_or(&[][..], Vec::as_slice);
-                        div id={ "L" (number) } {
-                            a.line href={ "#L" (number) } tabindex="-1" { (number) }
-                            span { @for (at, line) in lines.iter().enumerate() { @if at > 0 { "\n" } (line.text) } }
-                            span.fates { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
-                        }
-                    }
-                }
             }
             (self.paging.links(self.context.address))
             (super::findings::excerpt(site, findings, &Route::Findings.with("file", path)))
@@ -127,29 +150,36 @@ impl View for File<'_> {
     fn json(&self) -> Value {
         let line =
             |it: &Line| record([("number", number(it.number)), ("text", Value::string(&it.text))]);
-        let keys = self.keys.iter().flat_map(|(line, keys)| keys.iter().map(move |it| (line, it)));
-        let keys = keys.map(|(line, (key, fate))| {
-            let shadowed = fate.shadowed.iter().map(|(by, hosts)| {
-                record([("by", records::location(by)), ("hosts", number(*hosts))])
-            });
-            record([
-                ("key", Value::string(*key)),
-                ("line", number(*line)),
-                ("won", number(fate.won)),
-                ("merged", number(fate.merged)),
-                ("shadowed", list(shadowed)),
-                ("unknown", number(fate.unknown)),
-                ("failed", number(fate.failed)),
-            ])
-        });
-        let fields = [
+        let mut keys = Vec::new();
+        for (line, on_line) in &self.keys {
+            keys.extend(on_line.iter().map(|(key, fate)| key_record(key, *line, fate)));
+        }
+        let mut fields = vec![
             ("path", Value::string(self.data.path())),
             ("layer", Value::string(layer_name(self.data.level().layer()))),
             ("level", Value::string(self.data.level().name())),
             ("hosts", self.readers().record(self.context.site())),
             ("errors", list(self.errors.iter().map(Finding::record))),
         ];
-        let lists = [("keys", list(keys)), ("lines", list(self.lines.iter().map(line)))];
-        record(fields.into_iter().chain(self.paging.fields()).chain(lists))
+        fields.extend(self.paging.fields());
+        fields.push(("keys", list(keys)));
+        fields.push(("lines", list(self.lines.iter().map(line))));
+        record(fields)
     }
+}
+
+fn key_record(key: &str, line: usize, fate: &Fate) -> Value {
+    let shadowed = fate
+        .shadowed
+        .iter()
+        .map(|(by, hosts)| record([("by", records::location(by)), ("hosts", number(*hosts))]));
+    record([
+        ("key", Value::string(key)),
+        ("line", number(line)),
+        ("won", number(fate.won)),
+        ("merged", number(fate.merged)),
+        ("shadowed", list(shadowed)),
+        ("unknown", number(fate.unknown)),
+        ("failed", number(fate.failed)),
+    ])
 }

@@ -21,55 +21,86 @@ const ROWS: usize = 50;
 const EXCERPT: usize = 5;
 const SEVERITIES: [Severity; 3] = [Severity::Error, Severity::Warning, Severity::Note];
 
-pub(super) struct Findings<'c> {
+pub(super) struct FindingList<'c> {
     context: Context<'c>,
     found: Vec<&'c Finding>,
     paging: Paging,
 }
 
-impl<'c> Findings<'c> {
+/// One entry of the side column.
+struct RuleCount {
+    rule: &'static str,
+    /// The highest among the rule's findings.
+    severity: Severity,
+    findings: usize,
+}
+
+impl<'c> FindingList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
-        if !context.state.is_linted {
+        if !context.edition.is_linted {
             return Err(Problem::pending("Strata is checking the data"));
         }
         let mut rules: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
-        rules.extend(context.findings().map(Finding::rule).filter(|it| Rule::named(it).is_none()));
+        // A notice can be chosen by its code, as long as the site has one.
+        rules.extend(context.findings().map(|it| it.rule).filter(|it| Rule::named(it).is_none()));
         rules.dedup();
         let rule = context.address.word("rule", &rules)?;
         let severity = context.address.word("severity", &SEVERITIES.map(Severity::name))?;
-        let (words, is) =
-            (context.words(), |wanted: Option<&str>, it| wanted.is_none() || wanted == it);
-        let is_wanted = |it: &&'c Finding| {
-            let file = it.location().map(|at| at.file.as_str());
-            is(rule, Some(it.rule()))
-                && is(severity, Some(it.severity.name()))
-                && is(context.get("file"), file)
-                && is(context.get("key"), it.key.as_deref())
-                && words.matches(&[file.unwrap_or_default(), &it.message].join(" "))
-        };
-        let found: Vec<_> = context.findings().filter(is_wanted).collect();
+        let words = context.words();
+
+        let mut found = Vec::new();
+        for finding in context.findings() {
+            let file = finding.location().map(|at| at.file.as_str());
+            if passes(rule, Some(finding.rule))
+                && passes(severity, Some(finding.severity.name()))
+                && passes(context.get("file"), file)
+                && passes(context.get("key"), finding.key.as_deref())
+                && words.matches(&[file.unwrap_or_default(), &finding.message].join(" "))
+            {
+                found.push(finding);
+            }
+        }
         Ok(Self { context, paging: Paging::new(context, found.len(), ROWS)?, found })
     }
 
-    fn side(&self) -> Markup {
-        let mut rules = BTreeMap::new();
-        for finding in self.context.findings() {
-            let (severity, count) = rules.entry(finding.rule()).or_insert((finding.severity, 0));
-            (*severity, *count) = (finding.severity.min(*severity), *count + 1);
+    /// Counts all findings by rule, whatever the filters. Errors come first.
+    fn rule_counts(&self) -> Vec<RuleCount> {
+        let mut by_rule = BTreeMap::new();
+        for &Finding { rule, severity, .. } in self.context.findings() {
+            let entry = by_rule.entry(rule).or_insert(RuleCount { rule, severity, findings: 0 });
+            entry.severity = entry.severity.min(severity);
+            entry.findings += 1;
         }
-        let mut rules = Vec::from_iter(rules);
-        rules.sort_by_key(|(_, (severity, _))| *severity);
+        let mut counts: Vec<_> = by_rule.into_values().collect();
+        counts.sort_by_key(|count| count.severity);
+        counts
+    }
+
+    /// Says "2 errors, 1 note".
+    fn summary(&self) -> String {
+        let mut counts = Vec::new();
+        for severity in SEVERITIES {
+            let number = self.found.iter().filter(|it| it.severity == severity).count();
+            if number > 0 {
+                counts.push(count(number, severity.name()));
+            }
+        }
+        if counts.is_empty() { "no findings".to_owned() } else { counts.join(", ") }
+    }
+
+    fn side(&self) -> Markup {
+        let rules = self.rule_counts();
         let current = |rule| (self.context.get("rule") == rule).then_some("page");
         html! {
             nav.neighbors aria-label="Rules" {
                 a href=(Route::Findings) aria-current=[current(None)] {
                     span { "All rules" } " " span.soft { (thousands(self.context.findings().count())) }
                 }
-                @for group in rules.chunk_by(|a, b| a.1.0 == b.1.0) {
-                    h2 { (group[0].1.0.name()) "s" }
-                    @for (rule, (_, number)) in group {
+                @for group in rules.chunk_by(|a, b| a.severity == b.severity) {
+                    h2 { (group[0].severity.name()) "s" }
+                    @for RuleCount { rule, findings, .. } in group {
                         a href=(Route::Findings.with("rule", rule)) aria-current=[current(Some(rule))] {
-                            span { (rule) } " " span.soft { (thousands(*number)) }
+                            span { (rule) } " " span.soft { (thousands(*findings)) }
                         }
                     }
                 }
@@ -78,19 +109,19 @@ impl<'c> Findings<'c> {
     }
 }
 
-impl View for Findings<'_> {
+impl View for FindingList<'_> {
     fn page(&self) -> Page {
-        let (context, site) = (self.context, self.context.site());
-        let counts = SEVERITIES.map(|severity| {
-            let number = self.found.iter().filter(|it| it.severity == severity).count();
-            (number > 0).then(|| count(number, severity.name()))
-        });
-        let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let context = self.context;
+        let site = context.site();
         let main = html! {
             h1 { "Findings" }
             p.sub {
-                @if counts.is_empty() { "no findings" } @else { (counts) }
-                @if let Some(path) = context.get("file") { " in " (html::file_link(path)) }
+                (self.summary())
+                @if let Some(path) = context.get("file") {
+                    " in "
+                    // Code has findings too, but no page.
+                    @if site.fleet.file(path).is_some() { (html::file_link(path)) } @else { code { (path) } }
+                }
                 @if let Some(key) = context.get("key") { " about " code { (key) } }
                 @if let Some(rule) = context.get("rule").and_then(Rule::named) { " · " (html::prose(rule.summary())) }
             }
@@ -105,6 +136,10 @@ impl View for Findings<'_> {
         let findings = list(self.found[self.paging.range()].iter().map(|it| it.record()));
         record(self.paging.fields().into_iter().chain([("findings", findings)]))
     }
+}
+
+fn passes(filter: Option<&str>, value: Option<&str>) -> bool {
+    filter.is_none() || filter == value
 }
 
 /// Shows the first few of some findings. `all` is the page that has the rest.

@@ -3,22 +3,25 @@
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_hiera::{Layer, LookupKey};
+use strata_hiera::Layer;
 use strata_site::records::{self, list, number, record};
 use strata_site::{Error, HostId, HostLevel, Location, State};
 use strata_value::Value;
 
-use super::hosts::{fact, fact_name, host_fields};
+use super::facts::{fact, fact_name, host_fields};
+use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
 use super::{Context, View};
 use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
-pub(super) struct Host<'c> {
+pub(super) struct HostView<'c> {
     context: Context<'c>,
     id: HostId,
+    /// Before the filter.
     key_count: usize,
+    /// The keys of this page, each with its result.
     keys: Vec<(&'c str, State, Vec<Location>)>,
     paging: Paging,
     levels: Vec<HostLevel<'c>>,
@@ -26,18 +29,21 @@ pub(super) struct Host<'c> {
     failure: Option<Arc<Error>>,
 }
 
-impl<'c> Host<'c> {
+impl<'c> HostView<'c> {
     pub(super) fn new(context: Context<'c>, name: &str) -> Result<Self, Problem> {
-        let (fleet, id, words) =
-            (&context.site().fleet, context.site().host(name)?, context.words());
-        let mut keys = fleet.keys_of(id);
-        let key_count = keys.len();
-        keys.retain(|key| words.matches(key.as_str()));
-        let paging = Paging::new(context, keys.len(), ITEMS)?;
-        let row = |key: &&'c LookupKey| {
-            fleet.lookup(id, key, None).map(|(state, locations)| (key.as_str(), state, locations))
-        };
-        let keys = keys[paging.range()].iter().map(row).collect::<Result<_, _>>()?;
+        let fleet = &context.site().fleet;
+        let id = context.site().host(name)?;
+        let words = context.words();
+
+        let mut found = fleet.keys_of(id);
+        let key_count = found.len();
+        found.retain(|key| words.matches(key.as_str()));
+        let paging = Paging::new(context, found.len(), ITEMS)?;
+        let mut keys = Vec::new();
+        for &key in &found[paging.range()] {
+            let (state, locations) = fleet.lookup(id, key, None)?;
+            keys.push((key.as_str(), state, locations));
+        }
         let failure = fleet.failure(id);
         Ok(Self { context, id, key_count, keys, paging, levels: fleet.levels_of(id), failure })
     }
@@ -46,7 +52,10 @@ impl<'c> Host<'c> {
         let fleet = &self.context.site().fleet;
         let (modules, own): (Vec<_>, Vec<_>) =
             self.levels.iter().partition(|it| it.level.layer().is_module());
-        let files = modules.iter().flat_map(|it| &it.paths).filter(|it| fleet.file(it).is_some());
+        // Modules name many files that do not exist, and nobody misses those.
+        let module_paths = modules.iter().flat_map(|it| &it.paths);
+        let module_files: Vec<_> = module_paths.filter(|it| fleet.file(it).is_some()).collect();
+        // The heading has the name already.
         let own_name = Value::string(self.context.site().name(self.id));
         let mut variables = fleet.variables();
         variables.retain(|name| fleet.variable(self.id, name).as_ref() != Some(&own_name));
@@ -70,10 +79,10 @@ impl<'c> Host<'c> {
                         @for path in paths { (self.path(path)) }
                     }
                 }
-                @if files.clone().next().is_some() {
+                @if !module_files.is_empty() {
                     li { details {
-                        summary { "Modules, " (count(files.clone().count(), "file")) }
-                        @for path in files { (self.path(path)) }
+                        summary { "Modules, " (count(module_files.len(), "file")) }
+                        @for path in module_files { (self.path(path)) }
                     } }
                 }
             }
@@ -91,9 +100,10 @@ impl<'c> Host<'c> {
     }
 }
 
-impl View for Host<'_> {
+impl View for HostView<'_> {
     fn page(&self) -> Page {
-        let (site, address) = (self.context.site(), self.context.address);
+        let site = self.context.site();
+        let address = self.context.address;
         let name = site.name(self.id);
         let main = html! {
             h1 { (name) }
@@ -132,29 +142,31 @@ impl View for Host<'_> {
     fn json(&self) -> Value {
         let site = self.context.site();
         let file = |path: &String| {
-            let keys = site.fleet.file(path).map(|file| number(file.key_count()));
-            let exists = Value::bool(keys.is_some());
+            let file = site.fleet.file(path);
             record([
                 ("path", Value::string(path)),
-                ("exists", exists),
-                ("keys", keys.unwrap_or(number(0))),
+                ("exists", Value::bool(file.is_some())),
+                ("keys", number(file.map_or(0, |file| file.key_count()))),
             ])
         };
         let levels = self.levels.iter().map(|HostLevel { level, paths, .. }| {
             record([
-                ("layer", Value::string(super::levels::layer_name(level.layer()))),
+                ("layer", Value::string(layer_name(level.layer()))),
                 ("name", Value::string(level.name())),
                 ("function", Value::string(level.function().0)),
                 ("files", list(paths.iter().map(file))),
             ])
         });
         let keys = self.keys.iter().map(|(key, state, locations)| {
-            let ends = [("key", Value::string(*key)), ("locations", records::locations(locations))];
-            record(ends.into_iter().chain(records::state(state)))
+            let fields =
+                [("key", Value::string(*key)), ("locations", records::locations(locations))];
+            record(fields.into_iter().chain(records::state(state)))
         });
-        let fields = host_fields(site, self.id, &site.fleet.variables()).into_iter();
-        let error = ("error", self.failure.as_deref().map_or(Value::NULL, records::error));
-        let lists = [error, ("levels", list(levels)), ("keys", list(keys))];
-        record(fields.chain(self.paging.fields()).chain(lists))
+        let mut fields = Vec::from(host_fields(site, self.id, &site.fleet.variables()));
+        fields.extend(self.paging.fields());
+        fields.push(("error", self.failure.as_deref().map_or(Value::NULL, records::error)));
+        fields.push(("levels", list(levels)));
+        fields.push(("keys", list(keys)));
+        record(fields)
     }
 }

@@ -2,31 +2,31 @@
 
 use maud::{Markup, html};
 use strata_site::HostId;
-use strata_site::records::{self, list, record};
-use strata_value::{Key, Map, Value};
+use strata_site::records::{list, record};
+use strata_value::Value;
 
+use super::facts::{fact, fact_name, host_fields};
 use super::paging::{ITEMS, Paging};
 use super::selection::{FIELDS, by_name_and_facts};
 use super::{Context, View};
-use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
-use crate::snapshot::Snapshot;
+use crate::{Address, Route};
 
 /// The most facts that the table shows.
 const COLUMNS: usize = 5;
 
-pub(super) struct Hosts<'c> {
+pub(super) struct HostList<'c> {
     context: Context<'c>,
     shown: Vec<HostId>,
     paging: Paging,
 }
 
-impl<'c> Hosts<'c> {
+impl<'c> HostList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         let mut hosts = by_name_and_facts(context)?;
-        let readers = context.get("file").map(|path| context.site().file(path)).transpose()?;
-        let sets = [readers.map(|file| file.readers()), alike(context)?, changed(context)?];
+        // Each further filter gives a set in ascending order, and a host must be in all of them.
+        let sets = [readers(context)?, alike(context)?, changed(context)?];
         for set in sets.into_iter().flatten() {
             hosts.retain(|host| set.binary_search(host).is_ok());
         }
@@ -36,36 +36,47 @@ impl<'c> Hosts<'c> {
 
     /// Chooses the facts that most hosts have, that are short, and that say more than the name.
     fn columns(&self) -> Vec<&'c str> {
+        let mut columns = Vec::new();
+        for variable in self.context.site().fleet.variables() {
+            let useful = self.shown.iter().filter(|host| self.is_useful(**host, variable)).count();
+            if 2 * useful > self.shown.len() {
+                columns.push(variable);
+            }
+        }
+        columns.truncate(COLUMNS);
+        columns
+    }
+
+    fn is_useful(&self, host: HostId, variable: &str) -> bool {
         let site = self.context.site();
-        let mut names = site.fleet.variables();
-        names.retain(|name| {
-            let tells = |host: &&HostId| {
-                let value = site.fleet.variable(**host, name);
-                value.is_some_and(|it| {
-                    it.as_seq().is_none() && it.as_str() != Some(site.name(**host))
-                })
-            };
-            2 * self.shown.iter().filter(tells).count() > self.shown.len()
-        });
-        names.truncate(COLUMNS);
-        names
+        let Some(value) = site.fleet.variable(host, variable) else { return false };
+        value.as_seq().is_none() && value.as_str() != Some(site.name(host))
+    }
+
+    /// In a list of the hosts that share a value, a name leads to that value.
+    fn page_of(&self, host: HostId) -> Address {
+        let name = self.context.site().name(host).to_owned();
+        let route = match self.context.get("key") {
+            Some(key) => Route::Key(name, key.to_owned()),
+            None => Route::Host(name),
+        };
+        self.context.address.carry(route, &["merge"])
     }
 }
 
-impl View for Hosts<'_> {
+impl View for HostList<'_> {
     fn page(&self) -> Page {
-        let (context, site, columns) = (self.context, self.context.site(), self.columns());
+        let context = self.context;
+        let site = context.site();
+        let columns = self.columns();
         let has_environments = site.environments.len() > 1;
         let summary = html! {
-            @if self.paging.total < site.names.len() { (thousands(self.paging.total)) " of " }
-            (count(site.names.len(), "host")) (criteria(context))
+            @if self.paging.total < site.host_names.len() { (thousands(self.paging.total)) " of " }
+            (count(site.host_names.len(), "host")) (criteria(context))
         };
         let page = form(context, &summary);
         let main = html! {
             (page.main)
-            @if site.checkout.hosts.is_empty() {
-                p.sub { (html::prose("This site has no facts. To see its hosts, save `facter --json` of each as `facts/HOST.json`.")) }
-            }
             @if !self.shown.is_empty() {
                 table.hosts {
                     thead { tr {
@@ -75,12 +86,8 @@ impl View for Hosts<'_> {
                     } }
                     tbody {
                         @for host in &self.shown {
-                            @let name = site.name(*host).to_owned();
                             tr {
-                                td {
-                                    @let route = context.get("key").map_or(Route::Host(name.clone()), |key| Route::Key(name.clone(), key.into()));
-                                    a data-row href=(context.address.carry(route, &["merge"])) { (name) }
-                                }
+                                td { a data-row href=(self.page_of(*host)) { (site.name(*host)) } }
                                 @if has_environments { td { (fact("environment", Some(&Value::string(site.environment(*host))))) } }
                                 @for name in &columns { td { (fact(name, site.fleet.variable(*host, name).as_ref())) } }
                             }
@@ -108,49 +115,10 @@ pub(super) fn form(context: Context<'_>, summary: &Markup) -> Page {
     )
 }
 
-/// Returns `name`, `environment` and `facts`.
-pub(super) fn host_fields(
-    site: &Snapshot,
-    host: HostId,
-    variables: &[&str],
-) -> [records::Field; 3] {
-    let fact = |name: &&str| {
-        let value = site.fleet.variable(host, name);
-        (Key::new(name), value.as_ref().map_or(Value::NULL, records::writable))
-    };
-    [
-        ("name", Value::string(site.name(host))),
-        ("environment", Value::string(site.environment(host))),
-        ("facts", Value::map(variables.iter().map(fact).collect::<Map>())),
-    ]
-}
-
-pub(super) fn fact_name(variable: &str) -> &str {
-    let name = variable.trim_start_matches("::");
-    name.strip_prefix("facts.").unwrap_or(name)
-}
-
-/// Shows a fact. A string links to the hosts that have the same.
-pub(super) fn fact(variable: &str, value: Option<&Value>) -> Markup {
-    let Some(value) = value else { return html! { span.soft { "–" } } };
-    let name = fact_name(variable);
-    let is_identifier = |part: &str| {
-        part.starts_with(|c: char| c.is_ascii_alphabetic())
-            && part.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
-    };
-    let scope = if name == "environment" || name.starts_with("trusted.") { "" } else { "facts." };
-    let condition = format!("{scope}{} == {}", name.replace('.', "?."), records::json(value));
-    let strings =
-        value.as_seq().and_then(|all| all.iter().map(Value::as_str).collect::<Option<Vec<_>>>());
-    html! {
-        @match (value.as_str(), strings) {
-            (Some(text), _) if !text.is_empty() && name.split('.').all(is_identifier) => {
-                a href=(Route::Hosts.with("where", condition)) { (text) }
-            }
-            (_, Some(strings)) if !strings.is_empty() => (strings.join(", ")),
-            _ => (html::brief(value)),
-        }
-    }
+/// The hosts that read `file`.
+fn readers(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
+    let Some(path) = context.get("file") else { return Ok(None) };
+    Ok(Some(context.site().file(path)?.readers()))
 }
 
 /// The hosts that get the same value of `key` as the host in `like`.
@@ -163,7 +131,8 @@ fn alike(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     };
     let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
     let rows = site.rows(&key, context.merge()?, site.hosts().collect())?;
-    Ok(rows.iter().map(|row| &row.hosts).find(|hosts| hosts.binary_search(&host).is_ok()).cloned())
+    let row = rows.iter().find(|row| row.hosts.binary_search(&host).is_ok());
+    Ok(row.map(|row| row.hosts.clone()))
 }
 
 /// The hosts of a `group` in the comparison of `from` and `to`.
@@ -173,6 +142,7 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     }
     let diff = super::compare::revisions(context)?;
     let groups = match context.address.number("group", usize::MAX)? {
+        // The group may be gone after a change, which leaves the list empty.
         Some(number) => diff.groups.get(number - 1..number).unwrap_or_default(),
         None => &diff.groups,
     };

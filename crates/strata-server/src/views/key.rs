@@ -8,11 +8,13 @@ use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
-use super::levels::Reasons;
+use super::levels::{Reasons, location_or_null};
+use super::neighbors::neighbors;
 use super::paging::Paging;
 use super::{Context, STRATEGIES, View, values};
-use crate::html::{self, Colors, Page, count, thousands};
+use crate::html::{self, Colors, Page, count};
 use crate::problem::Problem;
+use crate::snapshot::Snapshot;
 use crate::{Address, Route};
 
 /// The lines of a value on one page.
@@ -20,10 +22,8 @@ const LINES: usize = 1000;
 /// The other values that the page lists.
 const OTHERS: usize = 5;
 const MAX_LOOKUPS: usize = 100;
-/// The keys on each side of this one that the side column lists.
-const NEIGHBORS: usize = 20;
 
-pub(super) struct Answer<'c> {
+pub(super) struct KeyView<'c> {
     context: Context<'c>,
     host: HostId,
     key: LookupKey,
@@ -36,49 +36,68 @@ pub(super) struct Answer<'c> {
     explanation: Explanation,
     reasons: Reasons<'c>,
     parameter: Option<Parameter>,
-    /// The keys that tokens look up. A secret does not show their values.
-    lookups: Vec<(String, Option<State>, Option<Location>)>,
+    lookups: Vec<TokenLookup>,
     /// A page does not keep the answer waiting for these.
     rows: Result<Arc<[Row]>, Problem>,
 }
 
-impl<'c> Answer<'c> {
-    pub(super) fn new(context: Context<'c>, host: &str, name: &str) -> Result<Self, Problem> {
-        let (site, merge) = (context.site(), context.merge()?);
-        let (fleet, id) = (&site.fleet, site.host(host)?);
-        let no_key = || site.no_key(name, |close| Route::Key(host.to_owned(), close));
+/// A key that a token in the value looks up.
+struct TokenLookup {
+    key: String,
+    /// `None` if the outer value is a secret.
+    state: Option<State>,
+    location: Option<Location>,
+}
+
+impl TokenLookup {
+    fn record(&self) -> Value {
+        let mut fields = vec![
+            ("key", Value::string(&self.key)),
+            ("location", location_or_null(self.location.as_ref())),
+        ];
+        fields.extend(self.state.iter().flat_map(records::state));
+        record(fields)
+    }
+}
+
+impl<'c> KeyView<'c> {
+    pub(super) fn new(context: Context<'c>, host_name: &str, name: &str) -> Result<Self, Problem> {
+        let site = context.site();
+        let fleet = &site.fleet;
+        let merge = context.merge()?;
+        let host = site.host(host_name)?;
+        let no_key = || site.no_key(name, |close| Route::Key(host_name.to_owned(), close));
         let key = site.key(name).ok_or_else(no_key)?;
-        let (root, (state, locations)) =
-            (key.root().to_string(), fleet.lookup(id, &key, merge.as_ref())?);
+        let root = key.root().to_string();
+
+        let (state, locations) = fleet.lookup(host, &key, merge.as_ref())?;
         // The key of a file that has just been broken is in no file, but its page should say why.
         if state == State::Missing && !site.has_key(&root) {
             return Err(no_key());
         }
         let rows = site.rows(&key, merge.clone(), site.hosts().collect());
-        if context.is_api {
-            rows.clone()?;
+        // A page can fill in the other hosts later, but a program gets one answer.
+        if context.is_api
+            && let Err(problem) = rows
+        {
+            return Err(problem);
         }
-        let explanation =
-            fleet.explain(id, &key, &Query { merge: merge.as_ref(), ..Query::default() });
-        let lines = state.value().map(html::yaml_lines).unwrap_or_default();
-        let paging = Paging::new(context, lines.len(), LINES)?;
-        let lines =
-            lines[paging.range()].iter().map(|(text, at)| (text.clone(), fleet.locate(id, *at)));
-        let (mut lookups, is_secret) = (Vec::<(String, _, _)>::new(), fleet.is_secret(&key));
-        for reference in &explanation.references {
-            if lookups.len() < MAX_LOOKUPS && lookups.iter().all(|known| known.0 != reference.key) {
-                let key = site.key(&reference.key).filter(|_| !is_secret);
-                let state = key.map(|key| fleet.lookup(id, &key, None)).transpose()?;
-                let location = reference.found_at.and_then(|origin| fleet.locate(id, origin));
-                lookups.push((reference.key.clone(), state.map(|(state, _)| state), location));
-            }
+        let query = Query { merge: merge.as_ref(), ..Query::default() };
+        let explanation = fleet.explain_without_uris(host, &key, &query);
+
+        let all_lines = state.value().map(html::yaml_lines).unwrap_or_default();
+        let paging = Paging::new(context, all_lines.len(), LINES)?;
+        let mut lines = Vec::new();
+        for (text, origin) in &all_lines[paging.range()] {
+            lines.push((text.clone(), fleet.locate(host, *origin)));
         }
         Ok(Self {
-            lines: lines.collect(),
-            reasons: Reasons::new(site, id, &root, &explanation),
-            parameter: fleet.parameter(id, &root),
+            lines,
+            lookups: token_lookups(site, host, &key, &explanation),
+            reasons: Reasons::new(site, host, &root, &explanation),
+            parameter: fleet.parameter(host, &root),
             rows,
-            host: id,
+            host,
             context,
             key,
             root,
@@ -86,7 +105,6 @@ impl<'c> Answer<'c> {
             locations,
             paging,
             explanation,
-            lookups,
         })
     }
 
@@ -103,12 +121,14 @@ impl<'c> Answer<'c> {
 
     /// Says in one line where the value comes from.
     fn summary(&self) -> Markup {
-        let (site, strategy) = (self.context.site(), self.explanation.strategy);
-        let mut found = self.reasons.levels.iter().filter(|level| level.location.is_some());
-        let (first, others) = (found.next(), found.count());
+        let site = self.context.site();
+        let strategy = self.explanation.strategy;
+        let mut with_key = self.reasons.levels.iter().filter(|level| level.location.is_some());
+        let first = if self.state.value().is_some() { with_key.next() } else { None };
+        let others = with_key.count();
         html! {
             "on " a href=(Route::Host(site.name(self.host).into())) { (site.name(self.host)) }
-            @if let Some(first) = first.filter(|_| self.state.value().is_some()) {
+            @if let Some(first) = first {
                 @if strategy == "first" || others == 0 {
                     ", from the level " b { (first.name()) }
                     @if others > 0 { ", which shadows " (count(others, "other value")) }
@@ -180,15 +200,23 @@ impl<'c> Answer<'c> {
     }
 
     fn lookups(&self) -> Markup {
+        let site = self.context.site();
         html! {
             @if !self.lookups.is_empty() {
                 h2 { "Looked up on the way" }
                 table.stacked.keys { tbody {
-                    @for (key, state, location) in &self.lookups {
+                    @for TokenLookup { key, state, location } in &self.lookups {
                         tr {
-                            td { a.mono data-row href=(self.route(key)) { (html::wrapping(key)) } }
+                            td {
+                                // A token can name a key that no file has.
+                                @if site.has_page_for(key) {
+                                    a.mono data-row href=(self.route(key)) { (html::wrapping(key)) }
+                                } @else {
+                                    span.mono { (html::wrapping(key)) }
+                                }
+                            }
                             td { @if let Some(state) = state { (html::state(state)) } }
-                            td { @if let Some(at) = location { (html::location(Some(self.context.site()), at, false)) } }
+                            td { @if let Some(at) = location { (html::location(Some(site), at, false)) } }
                         }
                     }
                 } }
@@ -197,45 +225,23 @@ impl<'c> Answer<'c> {
     }
 
     /// The most common results, and this host's. The errors of other hosts are only counted.
-    fn others(&self) -> impl Iterator<Item = &Row> {
-        let is_own = |row: &Row| row.hosts.binary_search(&self.host).is_ok();
-        let rows = self
-            .rows
-            .iter()
-            .flat_map(|all| all.iter())
-            .filter(move |row| row.state.error().is_none() || is_own(row));
-        rows.enumerate().filter(move |(at, row)| *at < OTHERS || is_own(row)).map(|(_, row)| row)
-    }
-
-    fn side(&self) -> Markup {
-        let site = self.context.site();
-        let mut keys: Vec<_> =
-            site.fleet.keys_of(self.host).iter().map(|it| in_class(it.as_str())).collect();
-        keys.sort_unstable();
-        let own = in_class(&self.root);
-        let (at, after) =
-            (keys.partition_point(|key| *key < own), keys.partition_point(|key| *key <= own));
-        let shown = &keys[at.saturating_sub(NEIGHBORS)..keys.len().min(after + NEIGHBORS)];
-        let links = [(keys[..at].last(), "prev"), (keys.get(after), "next")];
-        let host = Route::Host(site.name(self.host).into());
-        html! {
-            nav.neighbors aria-label="Keys of this host" {
-                a href=(host) { span { "All keys of this host" } " " span.soft { (thousands(keys.len())) } }
-                @for group in shown.chunk_by(|a, b| a.0 == b.0) {
-                    h2 { @if group[0].0.is_empty() { "without a class" } @else { (html::wrapping(group[0].0)) } }
-                    @for key @ (_, name, whole) in group {
-                        @let rel = links.iter().find(|link| link.0 == Some(key)).map(|link| link.1);
-                        a href=(self.route(whole)) rel=[rel] aria-current=[(*key == own).then_some("page")] { (name) }
-                    }
-                }
+    fn others(&self) -> Vec<&Row> {
+        let Ok(rows) = &self.rows else { return Vec::new() };
+        let mut shown = Vec::new();
+        for row in rows.iter() {
+            let is_own = row.hosts.binary_search(&self.host).is_ok();
+            if is_own || (shown.len() < OTHERS && row.state.error().is_none()) {
+                shown.push(row);
             }
         }
+        shown
     }
 }
 
-impl View for Answer<'_> {
+impl View for KeyView<'_> {
     fn page(&self) -> Page {
-        let (site, name) = (self.context.site(), self.key.as_str());
+        let site = self.context.site();
+        let name = self.key.as_str();
         // The levels come second on the page, but their order decides the colors.
         let mut colors = Colors::default();
         let reasons = self.reasons.html(&mut colors);
@@ -248,11 +254,12 @@ impl View for Answer<'_> {
             (self.details())
             (reasons)
             (self.lookups())
-            @if site.names.len() > 1 {
+            // A key that only a broken file had has no page for the other hosts.
+            @if site.host_names.len() > 1 && site.has_key(&self.root) {
                 h2 { "On other hosts" }
                 @match &self.rows {
                     Ok(rows) => {
-                        (values::table(self.context, name, self.others(), &self.state, Some(self.host), site.names.len()))
+                        (values::table(self.context, name, self.others().into_iter(), &self.state, Some(self.host), site.host_names.len()))
                         p.more { a href=(all) { "Who gets which value" } span.soft { " · " (values::summary(rows)) } }
                     }
                     Err(problem) => (html::problem(problem)),
@@ -260,25 +267,27 @@ impl View for Answer<'_> {
             }
             (super::findings::excerpt(site, findings, &Route::Findings.with("key", &self.root)))
         };
-        Page::new(format!("{name} on {}", site.name(self.host)), main).beside(self.side())
+        let title = format!("{name} on {}", site.name(self.host));
+        Page::new(title, main).beside(neighbors(site, self.host, &self.root))
     }
 
     fn json(&self) -> Value {
-        let (site, name) = (self.context.site(), self.key.as_str());
-        let located = |at: Option<Location>| at.as_ref().map_or(Value::NULL, records::location);
+        let site = self.context.site();
+        let name = self.key.as_str();
         let leaves = self.state.value().into_iter().flat_map(Value::leaves).map(|(path, leaf)| {
-            let location = located(site.fleet.locate(self.host, leaf.origin()));
+            let location = location_or_null(site.fleet.locate(self.host, leaf.origin()).as_ref());
             record([("path", Value::string(path.to_string())), ("location", location)])
         });
         let parameter = self.parameter.as_ref().map(|Parameter { ty, location, .. }| {
             let ty = ty.as_ref().map_or(Value::NULL, Value::string);
             record([("type", ty), ("location", records::location(location))])
         });
-        let lookups = self.lookups.iter().map(|(key, state, location)| {
-            let fields = [("key", Value::string(key)), ("location", located(location.clone()))];
-            record(fields.into_iter().chain(state.iter().flat_map(records::state)))
-        });
-        let strategy = Value::string(self.explanation.strategy);
+        let lookups = self.lookups.iter().map(TokenLookup::record);
+        let merge = record([
+            ("strategy", Value::string(self.explanation.strategy)),
+            ("location", location_or_null(self.strategy_location().as_ref())),
+        ]);
+
         let mut fields =
             vec![("host", Value::string(site.name(self.host))), ("key", Value::string(name))];
         fields.extend(records::state(&self.state));
@@ -286,21 +295,37 @@ impl View for Answer<'_> {
             ("locations", records::locations(&self.locations)),
             ("leaves", list(leaves)),
             ("parameter", parameter.unwrap_or(Value::NULL)),
-            (
-                "merge",
-                record([("strategy", strategy), ("location", located(self.strategy_location()))]),
-            ),
+            ("merge", merge),
         ]);
         fields.extend(self.reasons.fields());
-        let others = self.others().map(|row| values::row_record(self.context, name, row));
+        let others =
+            self.others().into_iter().map(|row| values::row_record(self.context, name, row));
         fields.extend([("lookups", list(lookups)), ("others", list(others))]);
         record(fields)
     }
 }
 
-/// Returns a key's class, the rest of it, and the whole.
-fn in_class(key: &str) -> (&str, &str, &str) {
-    let (class, name) =
-        key.rsplit_once("::").filter(|(_, name)| !name.is_empty()).unwrap_or(("", key));
-    (class, name, key)
+/// Lists each key that the tokens of `outer` look up, once.
+fn token_lookups(
+    site: &Snapshot,
+    host: HostId,
+    outer: &LookupKey,
+    explanation: &Explanation,
+) -> Vec<TokenLookup> {
+    let mut lookups: Vec<TokenLookup> = Vec::new();
+    for reference in &explanation.references {
+        if lookups.len() == MAX_LOOKUPS {
+            break;
+        }
+        if lookups.iter().any(|known| known.key == reference.key) {
+            continue;
+        }
+        let key = site.key(&reference.key);
+        lookups.push(TokenLookup {
+            key: reference.key.clone(),
+            state: key.and_then(|key| site.fleet.lookup_within(host, outer, &key)),
+            location: reference.found_at.and_then(|origin| site.fleet.locate(host, origin)),
+        });
+    }
+    lookups
 }

@@ -5,7 +5,7 @@ use strata_hiera::{Explanation, Layer, LevelReport, Outcome};
 use strata_merge::Decision;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location};
-use strata_value::{Origin, Value};
+use strata_value::{Origin, Path, Value};
 
 use crate::html::{self, Colors, count};
 use crate::snapshot::Snapshot;
@@ -15,12 +15,12 @@ const SHOWN_DECISIONS: usize = 50;
 
 pub(super) struct Reasons<'c> {
     site: &'c Snapshot,
-    pub levels: Vec<Level>,
+    pub levels: Vec<LevelFile>,
     decisions: Vec<Dropped>,
 }
 
 /// One file of a level.
-pub(super) struct Level {
+pub(super) struct LevelFile {
     report: LevelReport,
     /// The outcome, as the API names it.
     outcome: &'static str,
@@ -32,13 +32,81 @@ pub(super) struct Level {
 /// A part of a value that the merge dropped.
 struct Dropped {
     path: String,
-    /// As the API names it, and as the page says it.
-    words: (&'static str, &'static str),
+    /// The decision, as the API names it.
+    reason: &'static str,
+    /// The decision, as the page says it.
+    phrase: &'static str,
     by: Option<Location>,
     lost: Option<Location>,
 }
 
-impl Level {
+impl Dropped {
+    /// Returns `None` for a decision that loses no data.
+    fn new(site: &Snapshot, host: HostId, path: &Path, decision: &Decision) -> Option<Self> {
+        let (reason, phrase, by, lost) = match *decision {
+            Decision::Merged { .. } | Decision::Duplicate { .. } | Decision::Idle { .. } => {
+                return None;
+            }
+            Decision::Shadowed { kept, lost } => ("shadowed", "is overridden by", kept, lost),
+            Decision::Replaced { kept, lost } => {
+                ("replaced", "is replaced by another kind of value in", kept, lost)
+            }
+            Decision::Ignored { kept, lost } => {
+                ("ignored", "has no value, and yields to", kept, lost)
+            }
+            Decision::KnockedOut { by, lost } => ("knocked-out", "is knocked out by", by, lost),
+            Decision::Removed { by, lost } => ("removed", "is removed by", by, lost),
+        };
+        Some(Self {
+            path: path.to_string(),
+            reason,
+            phrase,
+            by: site.fleet.locate(host, by),
+            lost: site.fleet.locate(host, lost),
+        })
+    }
+
+    fn record(&self) -> Value {
+        record([
+            ("path", Value::string(&self.path)),
+            ("reason", Value::string(self.reason)),
+            ("by", location_or_null(self.by.as_ref())),
+            ("lost", location_or_null(self.lost.as_ref())),
+        ])
+    }
+}
+
+impl LevelFile {
+    fn new(site: &Snapshot, host: HostId, root: &str, report: &LevelReport) -> Self {
+        let (outcome, origin) = outcome(&report.outcome);
+        let mut location = site.fleet.locate(host, origin);
+        let mut written = None;
+        if let Some(location) = &mut location
+            && let Some(file) = site.fleet.file(&location.file)
+        {
+            // The origin is that of the value, which may start below its key, or at an anchor.
+            if let Some((_, line)) = file.keys().find(|(name, _)| *name == root) {
+                location.line = line;
+            }
+            written = file.written(root);
+        }
+        Self { report: report.clone(), outcome, location, written }
+    }
+
+    fn record(&self) -> Value {
+        let mut fields = vec![
+            ("layer", Value::string(layer_name(&self.report.layer))),
+            ("name", Value::string(&self.report.name)),
+            ("place", self.report.place.as_ref().map_or(Value::NULL, Value::string)),
+            ("outcome", Value::string(self.outcome)),
+            ("location", location_or_null(self.location.as_ref())),
+        ];
+        if let Some(value) = &self.written {
+            fields.push(("written", records::writable(value)));
+        }
+        record(fields)
+    }
+
     pub(super) fn name(&self) -> &str {
         &self.report.name
     }
@@ -51,41 +119,24 @@ impl<'c> Reasons<'c> {
         root: &str,
         explanation: &Explanation,
     ) -> Self {
-        let locate = |origin| site.fleet.locate(host, origin);
-        let paths: Vec<_> =
-            site.fleet.levels_of(host).into_iter().flat_map(|it| it.paths).collect();
-        let level = |report: &LevelReport| {
-            // A URI is shown as it is written, because its variables may be credentials.
-            let place = report.place.clone().filter(|place| paths.contains(place));
-            let (outcome, origin) = outcome(&report.outcome);
-            let mut location = locate(origin);
-            let file = location.as_ref().and_then(|at| site.fleet.file(&at.file));
-            let key = file.iter().flat_map(strata_site::File::keys).find(|(name, _)| *name == root);
-            if let Some((at, (_, line))) = location.as_mut().zip(key) {
-                at.line = line;
-            }
-            let written = file.and_then(|file| file.written(root));
-            Level { report: LevelReport { place, ..report.clone() }, outcome, location, written }
-        };
-        let dropped = |(path, decision): &(strata_value::Path, Decision)| {
-            let (words, by, lost) = words(decision)?;
-            Some(Dropped { path: path.to_string(), words, by: locate(by), lost: locate(lost) })
-        };
+        let levels = explanation.levels.iter().map(|it| LevelFile::new(site, host, root, it));
+        let mut decisions = Vec::new();
         // Without a merge, the levels say it all.
-        let decisions = explanation.decisions.iter().filter(|_| explanation.strategy != "first");
-        Self {
-            site,
-            levels: explanation.levels.iter().map(level).collect(),
-            decisions: decisions.filter_map(dropped).collect(),
+        if explanation.strategy != "first" {
+            for (path, decision) in explanation.decisions.iter() {
+                decisions.extend(Dropped::new(site, host, path, decision));
+            }
         }
+        Self { site, levels: levels.collect(), decisions }
     }
 
     pub(super) fn html(&self, colors: &mut Colors) -> Markup {
-        let lacks_key = |level: &Level| level.location.is_none() && level.outcome != "unknown";
+        let lacks_key = |level: &LevelFile| level.location.is_none() && level.outcome != "unknown";
         let site = Some(self.site);
         html! {
             h2 { "Levels, highest first" }
             div.levels {
+                // Adjacent files without the key fold into one line.
                 @for run in self.levels.chunk_by(|a, b| lacks_key(a) && lacks_key(b)) {
                     @if let [level] = run {
                         (self.level(level, colors))
@@ -100,11 +151,11 @@ impl<'c> Reasons<'c> {
             @if !self.decisions.is_empty() {
                 h2 { "Dropped in the merge" }
                 ul.rows {
-                    @for Dropped { path, words, by, lost } in self.decisions.iter().take(SHOWN_DECISIONS) {
+                    @for Dropped { path, phrase, by, lost, .. } in self.decisions.iter().take(SHOWN_DECISIONS) {
                         li {
                             @if !path.is_empty() { code { (path) } " " }
                             @if let Some(at) = lost { span.soft { "in " } (html::location(site, at, true)) " " }
-                            span.soft { (words.1) " " }
+                            span.soft { (phrase) " " }
                             @if let Some(at) = by { (html::location(site, at, false)) }
                         }
                     }
@@ -117,45 +168,26 @@ impl<'c> Reasons<'c> {
     }
 
     pub(super) fn fields(&self) -> [records::Field; 2] {
-        let located = |at: &Option<Location>| at.as_ref().map_or(Value::NULL, records::location);
-        let levels = self.levels.iter().map(|Level { report, outcome, location, written }| {
-            let fields = [
-                ("layer", Value::string(layer_name(&report.layer))),
-                ("name", Value::string(&report.name)),
-                ("place", report.place.as_ref().map_or(Value::NULL, Value::string)),
-                ("outcome", Value::string(*outcome)),
-                ("location", located(location)),
-            ];
-            record(
-                fields
-                    .into_iter()
-                    .chain(written.iter().map(|it| ("written", records::writable(it)))),
-            )
-        });
-        let dropped = self.decisions.iter().map(|Dropped { path, words, by, lost }| {
-            let (path, reason) = (Value::string(path), Value::string(words.0));
-            record([
-                ("path", path),
-                ("reason", reason),
-                ("by", located(by)),
-                ("lost", located(lost)),
-            ])
-        });
+        let levels = self.levels.iter().map(LevelFile::record);
+        let dropped = self.decisions.iter().map(Dropped::record);
         [("levels", list(levels)), ("dropped", list(dropped))]
     }
 
     fn level(
         &self,
-        Level { report, outcome, location, written }: &Level,
+        LevelFile { report, outcome, location, written }: &LevelFile,
         colors: &mut Colors,
     ) -> Markup {
-        let counts = matches!(report.outcome, Outcome::Won(_) | Outcome::Merged(_));
-        let color = location.as_ref().filter(|_| counts).map(|at| colors.of(&at.file));
+        let contributes = matches!(report.outcome, Outcome::Won(_) | Outcome::Merged(_));
+        let color = match location {
+            Some(at) if contributes => colors.of(&at.file),
+            _ => "",
+        };
         let place = report.place.as_ref().unwrap_or(&report.template);
         html! {
-            div.level.soft[location.is_none()].lost[location.is_some() && !counts] {
+            div.level.soft[location.is_none()].lost[location.is_some() && !contributes] {
                 span {
-                    span class={ "dot " (color.unwrap_or_default()) } {}
+                    span class={ "dot " (color) } {}
                     (report.name)
                     @if report.layer != Layer::Environment { span.soft { " · " (layer_name(&report.layer)) } }
                 }
@@ -187,6 +219,7 @@ pub(super) fn layer_name(layer: &Layer) -> String {
     }
 }
 
+/// Returns the name of an outcome in the API, and the origin of the level's value.
 fn outcome(outcome: &Outcome) -> (&'static str, Origin) {
     match *outcome {
         Outcome::Won(origin) => ("won", origin),
@@ -200,20 +233,6 @@ fn outcome(outcome: &Outcome) -> (&'static str, Origin) {
     }
 }
 
-/// Returns a decision's words, its winner and its loser. Decisions that lose no data have none.
-fn words(decision: &Decision) -> Option<((&'static str, &'static str), Origin, Origin)> {
-    Some(match *decision {
-        Decision::Merged { .. } | Decision::Duplicate { .. } | Decision::Idle { .. } => {
-            return None;
-        }
-        Decision::Shadowed { kept, lost } => (("shadowed", "is overridden by"), kept, lost),
-        Decision::Replaced { kept, lost } => {
-            (("replaced", "is replaced by another kind of value in"), kept, lost)
-        }
-        Decision::Ignored { kept, lost } => {
-            (("ignored", "has no value, and yields to"), kept, lost)
-        }
-        Decision::KnockedOut { by, lost } => (("knocked-out", "is knocked out by"), by, lost),
-        Decision::Removed { by, lost } => (("removed", "is removed by"), by, lost),
-    })
+pub(super) fn location_or_null(location: Option<&Location>) -> Value {
+    location.map_or(Value::NULL, records::location)
 }

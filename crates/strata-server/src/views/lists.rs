@@ -11,9 +11,9 @@ use crate::Route;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
-pub(super) struct Keys<'c>(Names<'c>);
+pub(super) struct KeyList<'c>(Names<'c>);
 
-pub(super) struct Files<'c>(Names<'c>);
+pub(super) struct FileList<'c>(Names<'c>);
 
 /// One page of the names that match `q`.
 struct Names<'c> {
@@ -50,7 +50,7 @@ impl<'c> Names<'c> {
     }
 }
 
-impl<'c> Keys<'c> {
+impl<'c> KeyList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         Names::new(context, &context.site().keys).map(Self)
     }
@@ -61,7 +61,7 @@ impl<'c> Keys<'c> {
     }
 }
 
-impl View for Keys<'_> {
+impl View for KeyList<'_> {
     fn page(&self) -> Page {
         let table = html! {
             thead { tr { th { "Key" } th { "Set in" } } }
@@ -88,7 +88,7 @@ impl View for Keys<'_> {
     }
 }
 
-impl<'c> Files<'c> {
+impl<'c> FileList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         Names::new(context, &context.site().files).map(Self)
     }
@@ -98,7 +98,7 @@ impl<'c> Files<'c> {
     }
 }
 
-impl View for Files<'_> {
+impl View for FileList<'_> {
     fn page(&self) -> Page {
         let table = html! {
             thead { tr { th { "File" } th.wide { "Level" } th.wide.number { "Keys" } th { "Read by" } } }
@@ -110,7 +110,7 @@ impl View for Files<'_> {
                         td.wide.number { (thousands(file.key_count())) }
                         td.number {
                             @match file.readers().len() {
-                                0 => span.soft { "no host" },
+                                0 => span.soft { (self.0.context.site().no_readers()) },
                                 hosts => a href=(Route::Hosts.with("file", file.path())) { (count(hosts, "host")) },
                             }
                         }

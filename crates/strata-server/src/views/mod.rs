@@ -1,6 +1,8 @@
 //! The views. Each gathers its data once, and writes it as a page or as JSON.
 
 mod compare;
+mod compare_form;
+mod facts;
 mod file;
 mod findings;
 mod host;
@@ -8,27 +10,31 @@ mod hosts;
 mod key;
 mod levels;
 mod lists;
+mod neighbors;
 mod paging;
 mod search;
 mod selection;
 mod values;
+mod words;
 
 use std::sync::Arc;
 
 use maud::html;
 use strata_value::Value;
 
-use crate::explorer::State;
 use crate::findings::Finding;
 use crate::html::Page;
+use crate::live::Edition;
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
 use crate::{Address, Route};
 pub(crate) use file::LINES_PER_PAGE;
+use words::Words;
 
+/// One request, with the site that it is about.
 #[derive(Clone, Copy)]
 struct Context<'c> {
-    state: &'c State,
+    edition: &'c Edition,
     address: &'c Address,
     is_api: bool,
 }
@@ -39,45 +45,45 @@ trait View {
     fn json(&self) -> Value;
 }
 
-pub(crate) fn page(state: &State, address: &Address) -> Result<Page, Problem> {
-    Ok(view(Context { state, address, is_api: false })?.page())
+pub(crate) fn page(edition: &Edition, address: &Address) -> Result<Page, Problem> {
+    Ok(view(Context { edition, address, is_api: false })?.page())
 }
 
 /// A page with a form keeps it, so that the input can be corrected.
-pub(crate) fn failed(state: &State, address: &Address, problem: &Problem) -> Page {
-    let context = Context { state, address, is_api: false };
+pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) -> Page {
+    let context = Context { edition, address, is_api: false };
     let form = match &context.address.route {
         Route::Hosts => hosts::form(context, &html! {}),
         Route::Values(key) if context.site().has_key(key) => values::form(context, key, &html! {}),
-        Route::CompareHosts | Route::CompareRevisions => compare::form(context),
+        Route::CompareHosts | Route::CompareRevisions => compare_form::form(context),
         _ => return Page::of_problem(problem),
     };
     form.with_problem(problem)
 }
 
-pub(crate) fn json(state: &State, address: &Address) -> Result<Value, Problem> {
-    Ok(view(Context { state, address, is_api: true })?.json())
+pub(crate) fn json(edition: &Edition, address: &Address) -> Result<Value, Problem> {
+    Ok(view(Context { edition, address, is_api: true })?.json())
 }
 
 fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
     Ok(match &context.address.route {
-        Route::Hosts => Box::new(hosts::Hosts::new(context)?),
-        Route::Host(host) => Box::new(host::Host::new(context, host)?),
-        Route::Key(host, key) => Box::new(key::Answer::new(context, host, key)?),
-        Route::Keys => Box::new(lists::Keys::new(context)?),
-        Route::Values(key) => Box::new(values::Values::new(context, key)?),
-        Route::Files => Box::new(lists::Files::new(context)?),
-        Route::File(path) => Box::new(file::File::new(context, path)?),
+        Route::Hosts => Box::new(hosts::HostList::new(context)?),
+        Route::Host(host) => Box::new(host::HostView::new(context, host)?),
+        Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
+        Route::Keys => Box::new(lists::KeyList::new(context)?),
+        Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
+        Route::Files => Box::new(lists::FileList::new(context)?),
+        Route::File(path) => Box::new(file::FileView::new(context, path)?),
         Route::CompareHosts => Box::new(compare::Comparison::of_hosts(context)?),
         Route::CompareRevisions => Box::new(compare::Comparison::of_revisions(context)?),
-        Route::Findings => Box::new(findings::Findings::new(context)?),
+        Route::Findings => Box::new(findings::FindingList::new(context)?),
         Route::Search => Box::new(search::Search::new(context)?),
     })
 }
 
 impl<'c> Context<'c> {
     fn site(self) -> &'c Arc<Snapshot> {
-        &self.state.site
+        &self.edition.site
     }
 
     fn get(self, name: &str) -> Option<&'c str> {
@@ -90,7 +96,7 @@ impl<'c> Context<'c> {
     }
 
     fn findings(self) -> impl Iterator<Item = &'c Finding> + Clone {
-        self.state.findings.iter().flat_map(|all| all.iter())
+        self.edition.findings.iter().flat_map(|all| all.iter())
     }
 
     /// The filter in `q`.
@@ -100,24 +106,3 @@ impl<'c> Context<'c> {
 }
 
 const STRATEGIES: [&str; 4] = ["first", "unique", "hash", "deep"];
-
-/// Matches the names that contain all of some words, in any order and letter case.
-struct Words(Vec<String>);
-
-impl Words {
-    /// People who know globs type `*`.
-    fn new(text: &str) -> Self {
-        let words = text.split(|c: char| c.is_whitespace() || c == '*');
-        let mut words: Vec<_> = words.filter(|it| !it.is_empty()).map(str::to_lowercase).collect();
-        words.sort_unstable();
-        words.dedup();
-        Self(words)
-    }
-
-    fn matches(&self, name: &str) -> bool {
-        self.0.is_empty() || {
-            let name = name.to_lowercase();
-            self.0.iter().all(|word| name.contains(word))
-        }
-    }
-}

@@ -35,7 +35,9 @@ impl Paging {
     }
 
     pub(super) fn range(&self) -> Range<usize> {
-        ((self.page - 1) * self.size).min(self.total)..(self.page * self.size).min(self.total)
+        let start = (self.page - 1) * self.size;
+        let end = start + self.size;
+        start.min(self.total)..end.min(self.total)
     }
 
     pub(super) fn fields(&self) -> [Field; 3] {
@@ -47,7 +49,8 @@ impl Paging {
     }
 
     pub(super) fn links(&self, address: &Address) -> Markup {
-        let (to, range) = (|page| address.clone().with("page", page), self.range());
+        let to = |page| address.clone().with("page", page);
+        let range = self.range();
         html! {
             @if self.pages() > 1 {
                 nav.pages aria-label="Pages" {

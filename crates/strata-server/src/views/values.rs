@@ -16,7 +16,7 @@ use crate::problem::Problem;
 
 const ROWS: usize = 50;
 
-pub(super) struct Values<'c> {
+pub(super) struct ValueList<'c> {
     context: Context<'c>,
     key: &'c str,
     root: String,
@@ -25,12 +25,15 @@ pub(super) struct Values<'c> {
     paging: Paging,
 }
 
-impl<'c> Values<'c> {
+impl<'c> ValueList<'c> {
     pub(super) fn new(context: Context<'c>, name: &'c str) -> Result<Self, Problem> {
         let site = context.site();
         let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
-        let (root, hosts) = (key.root().to_string(), by_name_and_facts(context)?);
-        let (total, rows) = (hosts.len(), site.rows(&key, context.merge()?, hosts)?);
+        let root = key.root().to_string();
+        let hosts = by_name_and_facts(context)?;
+        let total = hosts.len();
+        let rows = site.rows(&key, context.merge()?, hosts)?;
+        // If every lookup fails, the key may be in a broken file, and the page should say why.
         if !site.has_key(&root) && rows.iter().any(|row| row.state == State::Missing) {
             return Err(site.no_key(name, Route::Values));
         }
@@ -39,14 +42,16 @@ impl<'c> Values<'c> {
     }
 }
 
-impl View for Values<'_> {
+impl View for ValueList<'_> {
     fn page(&self) -> Page {
-        let (context, rows) = (self.context, &self.rows[self.paging.range()]);
+        let context = self.context;
+        let rows = &self.rows[self.paging.range()];
         let summary = html! {
             (summary(&self.rows))
             @if let Some(nodes) = context.get("node") { ", among " code { (nodes) } }
             @if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
         };
+        // The other rows show how they differ from the most common value.
         let first = rows.iter().map(|row| &row.state).find(|state| state.value().is_some());
         let findings = context.findings().filter(|it| it.key.as_ref() == Some(&self.root));
         let page = form(context, self.key, &summary);
@@ -76,19 +81,30 @@ pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
     Page::new(key, main)
 }
 
+/// Says "2 values on 9 of 10 hosts; the lookup fails on 1".
 pub(super) fn summary(rows: &[Row]) -> String {
-    let hosts = |is: fn(&State) -> bool| -> usize {
-        rows.iter().filter(|row| is(&row.state)).map(|row| row.hosts.len()).sum()
-    };
-    let values = count(rows.iter().filter(|row| row.state.value().is_some()).count(), "value");
-    let (with_value, all) = (thousands(hosts(|it| it.value().is_some())), hosts(|_| true));
-    match (
-        format!("{values} on {with_value} of {}", count(all, "host")),
-        hosts(|it| it.error().is_some()),
-    ) {
-        (text, 0) => text,
-        (text, failed) => format!("{text}; the lookup fails on {}", thousands(failed)),
+    let mut values = 0;
+    let mut all = 0;
+    let mut with_value = 0;
+    let mut failed = 0;
+    for row in rows {
+        all += row.hosts.len();
+        match row.state {
+            State::Value(_) => {
+                values += 1;
+                with_value += row.hosts.len();
+            }
+            State::Failed(_) => failed += row.hosts.len(),
+            State::Missing | State::Unknown => {}
+        }
     }
+    let text = format!(
+        "{} on {} of {}",
+        count(values, "value"),
+        thousands(with_value),
+        count(all, "host")
+    );
+    if failed == 0 { text } else { format!("{text}; the lookup fails on {}", thousands(failed)) }
 }
 
 /// Shows maps and lists by their difference from `base`. The row of the host `own` stands out.
@@ -140,6 +156,7 @@ pub(super) fn row_record(context: Context<'_>, key: &str, row: &Row) -> Value {
     record(records::state(&row.state).into_iter().chain(fields))
 }
 
+/// A value does not fit into an address, so the list names it by one of its hosts.
 fn hosts_of<'r>(context: Context<'_>, key: &str, row: &'r Row) -> HostSet<'r> {
     let list = context.address.carry(Route::Hosts, &[&FILTERS[..], &["merge"]].concat());
     HostSet {

@@ -66,6 +66,31 @@ fn a_token_is_a_bearer_token_or_a_password() {
 }
 
 #[test]
+fn a_token_in_the_path_is_in_every_link() {
+    let access = Access::loopback().with_path_token("abc");
+    let explorer =
+        Explorer::new(checkout(&[("data/common.yaml", r#"a: ' href="/x'"#)]), access).unwrap();
+    let page = get(&explorer, "/abc/files/data/common.yaml");
+    assert_eq!(page.status(), 200);
+    assert_eq!(
+        page.body().matches("=\"/").count(),
+        page.body().matches("=\"/abc/").count() + 1,
+        "all but the shortcut `/`"
+    );
+    assert!(page.body().contains(" href=&quot;/x"), "the file's text stays");
+    assert!(!format!("{page:?}").contains("abc"));
+
+    assert_eq!(get(&explorer, "/abc/api/site").status(), 200);
+    for target in ["/", "/api/site", "/abd/hosts", "/abcd/hosts", "/proof"] {
+        assert_eq!(get(&explorer, target).status(), 403, "{target}");
+    }
+
+    assert!(get(&explorer, "/proof?challenge=1").body().contains(&Access::proof("abc", "1")));
+    assert_ne!(Access::proof("abc", "1"), Access::proof("abc", "2"));
+    assert_ne!(Access::proof("abc", "1"), Access::proof("abd", "1"));
+}
+
+#[test]
 fn other_sites_may_only_link() {
     let from = |site, target| {
         format!("Host: localhost\r\nSec-Fetch-Site: {site}\r\nSec-Fetch-Dest: {target}")

@@ -81,6 +81,21 @@ fn a_file_counts_where_its_values_win() {
 }
 
 #[test]
+fn without_facts_no_page_calls_a_file_unread() {
+    let without = explorer(&FILES[3..]);
+    for target in ["/files", "/files/data/roles/web.yaml"] {
+        let page = get(&without, target);
+        assert!(page.body().contains("This site has no facts"), "{target}");
+        assert!(page.body().contains("unknown hosts") && !page.body().contains("no host"));
+    }
+    assert!(get(&without, "/files/data/common.yaml").body().contains("wins without facts"));
+    assert_eq!(api(&without, 200, "/site")["has_facts"], false);
+
+    let with = explorer(&FILES[2..]);
+    assert!(get(&with, "/files/data/roles/web.yaml").body().contains("read by no host"));
+}
+
+#[test]
 fn a_location_links_to_the_page_with_its_line() {
     let explorer = explorer(&[("data/common.yaml", &("\n".repeat(700) + "port: 80"))]);
     let page = get(&explorer, &Route::Key("(no facts)".into(), "port".into()).to_string());

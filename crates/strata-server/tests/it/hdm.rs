@@ -86,3 +86,23 @@ fn a_node_can_be_tried_in_another_environment() {
     api(&explorer, 404, "/v1/environments/..%2Fproduction/nodes/web1.example.com/keys");
     api(&explorer, 404, "/v1/nodes/web2.example.com/keys");
 }
+
+#[test]
+fn a_path_leaves_out_the_datadir_whatever_its_tokens_give() {
+    let config = "
+version: 5
+defaults: {datadir: 'data/%{facts.zone}', data_hash: yaml_data}
+hierarchy: [{name: All, paths: [roles/web.yaml, ../all.yaml, /etc/site.yaml]}]
+";
+    let explorer = crate::explorer(&[
+        ("hiera.yaml", config),
+        ("facts/none", "{}"),
+        ("facts/one", "zone: fra"),
+        ("facts/two", "zone: eu/fra"),
+    ]);
+    for host in ["none", "one", "two"] {
+        let levels = api(&explorer, 200, &format!("/v1/nodes/{host}/keys/port"));
+        let paths = [0, 1, 2].map(|at| &levels[0]["files"][at]["path"]);
+        assert_eq!(paths, ["roles/web.yaml", "../all.yaml", "/etc/site.yaml"], "{host}");
+    }
+}

@@ -8,16 +8,18 @@ use strata_server::{Explorer, Route};
 use crate::laws::{SITE, check, get};
 use crate::{api, explorer};
 
-/// Follows every link, and asks for each page's JSON too. Returns the addresses.
-fn crawl(explorer: &Explorer, starts: Vec<String>) -> BTreeSet<String> {
+/// Follows every link, which must lead to a page, and asks for each page's JSON too. Returns the addresses.
+fn crawl(explorer: &Explorer, starts: &[String]) -> BTreeSet<String> {
     api(explorer, 200, "/findings");
-    let (mut pending, mut seen) = (starts, BTreeSet::new());
+    let mut pending = starts.to_vec();
+    let mut seen = BTreeSet::new();
     while let Some(address) = pending.pop() {
         if !seen.insert(address.clone()) {
             continue;
         }
         let page = get(explorer, &address);
         check(&page, &address);
+        assert!(page.status() < 300 || starts.contains(&address), "{address} is a dead link");
         let hdm = address.replacen("/hosts/", "/v1/nodes/", 1);
         for target in BTreeSet::from([format!("/api{address}"), format!("/api{hdm}")]) {
             check(&get(explorer, &target), &target);
@@ -44,12 +46,27 @@ fn no_link_leads_to_a_secret() {
     let mut starts: Vec<_> = pairs.iter().chain(&conditions).map(ToString::to_string).collect();
     starts
         .extend(["/", "/hosts/web1/keys/vault::users.list", "/search?q=vault"].map(str::to_owned));
-    let seen = crawl(&explorer(SITE), starts);
+    let seen = crawl(&explorer(SITE), &starts);
     for address in
         ["/files/data/roles/unread.yaml", "/hosts/db1/keys/app::url", "/keys/vault::hocon"]
     {
         assert!(seen.contains(address), "the crawl missed {address}");
     }
+}
+
+#[test]
+fn missing_keys_and_broken_files_have_no_dead_links() {
+    let files = [
+        ("facts/web1", "role: web"),
+        ("facts/db1", "role: db"),
+        ("data/roles/web.yaml", "gone: \"never closed"),
+        ("data/common.yaml", "url: \"%{lookup('nowhere')}\"\n' padded ': 1"),
+    ];
+    let starts = ["/", "/hosts/web1/keys/gone", "/findings?file=site.pp"].map(str::to_owned);
+    let seen = crawl(&explorer(&files), &starts);
+    assert!(seen.contains("/findings?rule=syntax") && seen.contains("/hosts/db1/keys/url"));
+    // The same files, without facts.
+    crawl(&explorer(&files[2..]), &starts[..1]);
 }
 
 #[test]
@@ -77,7 +94,7 @@ fn secrets_stay_hidden_while_their_options_or_their_class_cannot_be_read() {
     ];
     for cause in causes {
         let rest = [("facts/web1", "role: web"), ("data/roles/web.yaml", "app::password: hunter2")];
-        let seen = crawl(&explorer(&[cause, rest].concat()), vec!["/".to_owned()]);
+        let seen = crawl(&explorer(&[cause, rest].concat()), &["/".to_owned()]);
         assert!(seen.contains("/files/data/roles/web.yaml"));
     }
 }

@@ -1,7 +1,6 @@
 //! `--open`: shows a lookup in the explorer.
 
 use std::io::{self, Write as _};
-use std::net::SocketAddr;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_server::{Address, Route};
@@ -10,7 +9,8 @@ use strata_workspace::{Select, Settings, Workspace};
 
 use super::Args;
 use crate::browser;
-use crate::commands::serve::{background, registry};
+use crate::commands::serve::background;
+use crate::commands::serve::registry::Record;
 use crate::report::{Failure, Report, Status, one_line};
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
@@ -24,19 +24,24 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     if background::is_server() {
         return background::run(options, report);
     }
-    let running = registry::find(&Workspace::with_settings(site.clone(), options)?.id()?);
-    let server = match running.map_or_else(|| background::start(report), Ok) {
-        Ok(server) => server,
-        Err(status) => return Ok(status),
+    let site_id = Workspace::with_settings(site.clone(), options)?.id()?;
+    let server = match Record::find(&site_id) {
+        Some(running) => running,
+        None => match background::start(report) {
+            Ok(started) => started,
+            Err(status) => return Ok(status),
+        },
     };
-    let address = address(args, &workspace, server);
-    if let Some((error, status)) = refusal(server, &address) {
+    let address = address(args, &workspace, &server);
+    if let Some((error, status)) = refusal(&server, &address) {
         report.show(&error.into(), &SourceMap::default());
         return Ok(status);
     }
-    let url = format!("http://{server}{address}");
+    let url = server.url(&address);
     writeln!(io::stdout(), "{url}")?;
-    if let Err(why) = browser::open(&url) {
+    let opened =
+        if server.token.is_some() { browser::open_privately(&url) } else { browser::open(&url) };
+    if let Err(why) = opened {
         let warning = Diagnostic::warning("serve-open", format!("cannot start a browser: {why}"));
         let hint = "open the address yourself, or set `BROWSER` to a program";
         report.show(&warning.hint(hint).into(), &SourceMap::default());
@@ -55,31 +60,38 @@ fn check(args: &Args, workspace: &Workspace) -> Result<(), Diagnostics> {
     Err(Diagnostic::error("usage", message).hint(hint).into())
 }
 
-fn address(args: &Args, workspace: &Workspace, server: SocketAddr) -> Address {
-    let only_host = || {
-        let list =
-            registry::get(server, "/api/hosts?limit=1").ok().filter(|it| it["total"] == 1)?;
-        list["hosts"][0]["name"].as_str().map(str::to_owned)
-    };
+/// Chooses the page that shows what the same lookup would print.
+fn address(args: &Args, workspace: &Workspace, server: &Record) -> Address {
     let selected = &workspace.options().select;
-    let is_broad = args.wants_hosts(workspace) || selected.is_broad();
-    let host = (!is_broad).then(|| selected.name().map(str::to_owned).or_else(only_host));
-    let select = |route: Route| {
+    let host = if args.wants_hosts(workspace) || selected.is_broad() {
+        None
+    } else {
+        selected.name().map(str::to_owned).or_else(|| only_host(server))
+    };
+    let with_selection = |route: Route| {
         let condition = selected.condition.as_deref().unwrap_or_default();
         route.with("node", selected.names.join(" ")).with("where", condition)
     };
-    let address = match (host.flatten(), args.keys.first().cloned()) {
+    let address = match (host, args.keys.first().cloned()) {
         (Some(host), Some(key)) => Route::Key(host, key).into(),
         (Some(host), None) => Route::Host(host).into(),
-        (None, Some(key)) => select(Route::Values(key)),
-        (None, None) => select(Route::Hosts),
+        (None, Some(key)) => with_selection(Route::Values(key)),
+        (None, None) => with_selection(Route::Hosts),
     };
     address.with("merge", args.merge.as_deref().unwrap_or_default())
 }
 
+fn only_host(server: &Record) -> Option<String> {
+    let list = server.get("/api/hosts?limit=1").ok()?;
+    if list["total"] != 1 {
+        return None;
+    }
+    list["hosts"][0]["name"].as_str().map(str::to_owned)
+}
+
 /// A typing error is better fixed in the terminal. The page shows any other error.
-fn refusal(server: SocketAddr, address: &Address) -> Option<(Diagnostic, Status)> {
-    let answer = registry::get(server, &format!("/api{address}")).ok()?;
+fn refusal(server: &Record, address: &Address) -> Option<(Diagnostic, Status)> {
+    let answer = server.get(&format!("/api{address}")).ok()?;
     let text = |name| answer["error"][name].as_str().map(one_line);
     let (code, status) = match text("code")?.as_str() {
         "serve-not-found" => ("serve-not-found", Status::NotFound),

@@ -68,18 +68,23 @@ fn token(path: &Path) -> Result<String, Diagnostics> {
         .into())
 }
 
+/// Reads `IP:PORT`, `IP`, `PORT` or `localhost:PORT`.
 fn address(text: &str) -> Result<SocketAddr, &'static str> {
-    let local = |port| SocketAddr::new(DEFAULT_ADDRESS.ip(), port);
-    let port = text.strip_prefix("localhost:").unwrap_or(text);
-    let without_port = || text.parse().map(|ip| SocketAddr::new(ip, DEFAULT_ADDRESS.port()));
-    (port.parse().map(local).or_else(|_| text.parse()).or_else(|_| without_port()))
+    if let Ok(port) = text.strip_prefix("localhost:").unwrap_or(text).parse() {
+        return Ok(SocketAddr::new(DEFAULT_ADDRESS.ip(), port));
+    }
+    if let Ok(ip) = text.parse() {
+        return Ok(SocketAddr::new(ip, DEFAULT_ADDRESS.port()));
+    }
+    text.parse()
         .map_err(|_| "write an IP address and a port, such as `127.0.0.1:7878` or `[::1]:7878`")
 }
 
 fn host_name(text: &str) -> Result<String, &'static str> {
     let is_name =
         !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
-    is_name
-        .then(|| text.trim_end_matches('.').to_owned())
-        .ok_or("write one name without a scheme or a port, such as `strata.example.com`")
+    if !is_name {
+        return Err("write one name without a scheme or a port, such as `strata.example.com`");
+    }
+    Ok(text.trim_end_matches('.').to_owned())
 }

@@ -4,9 +4,10 @@ mod access;
 pub(crate) mod background;
 pub(crate) mod registry;
 
+use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use crate::fleet::FleetOptions;
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
+use registry::Record;
 
 /// Show where every value comes from, in the browser and as an HTTP API
 ///
@@ -46,7 +48,9 @@ struct Server<'r> {
     workspace: Workspace,
     /// `None` if the system cannot watch files.
     watcher: Option<Watcher>,
-    address: SocketAddr,
+    record: Record,
+    /// The site that the record was last saved for.
+    site_id: String,
     report: &'r Report,
 }
 
@@ -55,11 +59,12 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
         Ok(access) => access,
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
-    let server = match Server::start(args.fleet.plain(), &[args.access.listen], access, report) {
-        Ok(server) => server,
-        Err(status) => return Ok(status),
-    };
-    writeln!(io::stdout(), "http://{}/", server.address)?;
+    let server =
+        match Server::start(args.fleet.plain(), &[args.access.listen], access, None, report) {
+            Ok(server) => server,
+            Err(status) => return Ok(status),
+        };
+    writeln!(io::stdout(), "http://{}/", server.record.address)?;
     let hosts = match server.explorer.hosts() {
         0 => "a site without facts".to_owned(),
         hosts => count(hosts, "host"),
@@ -71,10 +76,13 @@ pub(crate) fn run(args: &Args, report: &Report) -> Result<Status, Failure> {
 
 impl<'r> Server<'r> {
     /// Listens on the first of `addresses` that is free. It shows its errors.
+    ///
+    /// `path_token` goes into the record, for the next `lookup --open`.
     fn start(
         options: Options,
         addresses: &[SocketAddr],
         access: Access,
+        path_token: Option<String>,
         report: &'r Report,
     ) -> Result<Self, Status> {
         let show = |messages: &Diagnostics| report.show(messages, &SourceMap::default());
@@ -85,6 +93,8 @@ impl<'r> Server<'r> {
         let invalid = |errors: strata_diagnostics::Report| {
             report.errors(errors.diagnostics(), errors.sources())
         };
+
+        // A port that is in use should fail before a large site is read.
         let listener = TcpListener::bind(addresses).map_err(refused)?;
         let address = reachable(listener.local_addr().map_err(refused)?);
         let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
@@ -100,8 +110,9 @@ impl<'r> Server<'r> {
         let id = checkout.id.clone();
         let explorer = Explorer::new(checkout, access).map_err(invalid)?;
         strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;
-        registry::record(&id, address);
-        Ok(Self { explorer, workspace, watcher, address, report })
+        let record = Record { address, token: path_token };
+        record.save(&id);
+        Ok(Self { explorer, workspace, watcher, record, site_id: id, report })
     }
 
     /// Reads the site again after each change, until no request has come for `idle_time`.
@@ -112,21 +123,33 @@ impl<'r> Server<'r> {
                 std::thread::sleep(TICK);
                 continue;
             };
+            // A change can bring in files from outside the watched directories.
             if has_changed {
                 self.report.show(&watcher.add(self.explorer.paths()), &SourceMap::default());
             }
             let changed = watcher.wait(TICK);
             has_changed = !changed.is_empty();
             if has_changed {
-                let applied = self.workspace.apply(changed.into_iter().map(Change::Saved));
-                self.explorer.reload(
-                    applied.and_then(|()| read(&self.workspace, Some(watcher), self.report)),
-                );
-                // The pages show these. A log in the tree would itself be a change.
-                self.workspace.take_warnings();
+                self.reload(&changed);
             }
         }
         Status::Success
+    }
+
+    fn reload(&mut self, changed: &BTreeSet<PathBuf>) {
+        let applied = self.workspace.apply(changed.iter().cloned().map(Change::Saved));
+        let checkout =
+            applied.and_then(|()| read(&self.workspace, self.watcher.as_mut(), self.report));
+        // The id depends on where links lead, so it changes with a new release.
+        if let Ok(checkout) = &checkout
+            && checkout.id != self.site_id
+        {
+            self.site_id.clone_from(&checkout.id);
+            self.record.save(&self.site_id);
+        }
+        self.explorer.reload_after(changed, checkout);
+        // The pages show these. A log in the tree would itself be a change.
+        self.workspace.take_warnings();
     }
 }
 
@@ -144,10 +167,11 @@ fn read(
 
 /// A browser cannot connect to `0.0.0.0`.
 fn reachable(mut address: SocketAddr) -> SocketAddr {
-    match address {
-        _ if !address.ip().is_unspecified() => {}
-        SocketAddr::V4(_) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
-        SocketAddr::V6(_) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
+    if address.ip().is_unspecified() {
+        match address {
+            SocketAddr::V4(_) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
+            SocketAddr::V6(_) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
+        }
     }
     address
 }

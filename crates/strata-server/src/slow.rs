@@ -1,0 +1,86 @@
+//! The questions to a snapshot that can take longer than a page may. Their results may be
+//! [pending](Problem::pending).
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use strata_hiera::LookupKey;
+use strata_site::diff::Diff;
+use strata_site::{HostId, Row};
+use strata_value::Value;
+
+use crate::background::Background;
+use crate::problem::Problem;
+use crate::snapshot::Snapshot;
+
+/// The most lookups that a request does for one key. They take about 20 ms.
+const QUICK_LOOKUPS: usize = 1000;
+
+static IS_COMPARING: AtomicBool = AtomicBool::new(false);
+static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
+
+/// The results that a snapshot keeps.
+pub(crate) struct SlowResults {
+    comparisons: Background<Revisions, Arc<Diff>>,
+    rows: Background<RowsQuestion, Arc<[Row]>>,
+}
+
+#[derive(Clone, PartialEq)]
+struct Revisions {
+    from: String,
+    to: Option<String>,
+}
+
+#[derive(PartialEq)]
+struct RowsQuestion {
+    key: String,
+    merge: Option<Value>,
+    hosts: Vec<HostId>,
+}
+
+impl SlowResults {
+    pub(crate) const fn new() -> Self {
+        Self { comparisons: Background::new(&IS_COMPARING), rows: Background::new(&IS_LOOKING_UP) }
+    }
+}
+
+impl Snapshot {
+    /// Compares git revisions. Without `to`, the new side is the working tree.
+    pub(crate) fn compare(
+        self: &Arc<Self>,
+        from: &str,
+        to: Option<&str>,
+    ) -> Result<Arc<Diff>, Problem> {
+        let question = Revisions { from: from.to_owned(), to: to.map(str::to_owned) };
+        let Revisions { from, to } = question.clone();
+        let site = Arc::clone(self);
+        let work = move || Ok(Arc::new(site.checkout.compare(&from, to.as_deref())?));
+        let result = self.slow.comparisons.poll(question, work);
+        result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
+    }
+
+    /// Looks up a key for some hosts, which must be in ascending order.
+    pub(crate) fn rows(
+        self: &Arc<Self>,
+        key: &LookupKey,
+        merge: Option<Value>,
+        hosts: Vec<HostId>,
+    ) -> Result<Arc<[Row]>, Problem> {
+        let mut wanted = vec![false; self.host_names.len()];
+        for host in &hosts {
+            wanted[*host as usize] = true;
+        }
+        let is_wanted = move |host: HostId| wanted[host as usize];
+        if self.fleet.lookups_among(key, &is_wanted) <= QUICK_LOOKUPS {
+            return Ok(self.fleet.rows_among(key, merge.as_ref(), None, is_wanted)?.into());
+        }
+
+        let question = RowsQuestion { key: key.as_str().to_owned(), merge: merge.clone(), hosts };
+        let fleet = Arc::clone(&self.fleet);
+        let key = key.clone();
+        let work = move || Ok(fleet.rows_among(&key, merge.as_ref(), None, is_wanted)?.into());
+        let result = self.slow.rows.poll(question, work);
+        result
+            .unwrap_or_else(|| Err(Problem::pending("Strata is looking up the key for each host")))
+    }
+}

@@ -1,0 +1,59 @@
+//! The form that chooses what to compare.
+
+use maud::{Markup, html};
+use strata_sources::History;
+
+use super::Context;
+use crate::Route;
+use crate::html::{self, Page};
+
+pub(super) fn form(context: Context<'_>) -> Page {
+    let site = context.site();
+    let is_hosts = context.address.route == Route::CompareHosts;
+    let [old, new] = if is_hosts {
+        [("a", "One host"), ("b", "Another host")]
+    } else {
+        [("from", "From: HEAD"), ("to", "To: the working tree")]
+    };
+    let mut tabs = vec![("Two hosts", Route::CompareHosts)];
+    // Outside a repository, that page has only an error.
+    if site.checkout.repository.is_some() {
+        tabs.push(("Two revisions", Route::CompareRevisions));
+    }
+    let main = html! {
+        h1 { "Compare" }
+        nav.tabs aria-label="What to compare" {
+            @for (name, route) in tabs {
+                a href=(route) aria-current=[(route == context.address.route).then_some("page")] { (name) }
+            }
+        }
+        (html::filter(context.address, &[old, new, ("q", "Filter the keys")]))
+    };
+    let page = Page::new("Compare", main);
+    match &site.history {
+        Some(history) if !is_hosts => page.beside(recent_changes(context, history)),
+        _ => page,
+    }
+}
+
+/// Links to the comparison of each recent commit with its parent.
+fn recent_changes(context: Context<'_>, history: &History) -> Markup {
+    let to = context.get("to");
+    let is_uncommitted = context.get("from").is_none() && to.is_none();
+    // The oldest one may have no parent.
+    let commits = &history.commits[..history.commits.len().saturating_sub(1)];
+    html! {
+        nav.neighbors aria-label="Recent changes" {
+            a href=(Route::CompareRevisions) aria-current=[is_uncommitted.then_some("page")] { "Not committed yet" }
+            h2 { "Commits" }
+            @for commit in commits {
+                @let parent = format!("{}~", commit.id);
+                @let address = Route::CompareRevisions.with("from", parent).with("to", &commit.id);
+                @let is_shown = to == Some(commit.id.as_str());
+                a href=(address) aria-current=[is_shown.then_some("page")] {
+                    span { (commit.subject) } " " span.soft.mono { (commit.id) }
+                }
+            }
+        }
+    }
+}

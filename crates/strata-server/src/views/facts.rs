@@ -1,0 +1,68 @@
+//! The facts that choose a host's files.
+
+use maud::{Markup, html};
+use strata_site::{HostId, records};
+use strata_value::{Key, Map, Value};
+
+use crate::Route;
+use crate::html::brief;
+use crate::snapshot::Snapshot;
+
+/// Returns `name`, `environment` and `facts`.
+pub(super) fn host_fields(
+    site: &Snapshot,
+    host: HostId,
+    variables: &[&str],
+) -> [records::Field; 3] {
+    let fact = |name: &&str| {
+        let value = site.fleet.variable(host, name);
+        (Key::new(name), value.as_ref().map_or(Value::NULL, records::writable))
+    };
+    [
+        ("name", Value::string(site.name(host))),
+        ("environment", Value::string(site.environment(host))),
+        ("facts", Value::map(variables.iter().map(fact).collect::<Map>())),
+    ]
+}
+
+/// Shortens `::role` and `facts.role` to `role`.
+pub(super) fn fact_name(variable: &str) -> &str {
+    let name = variable.trim_start_matches("::");
+    name.strip_prefix("facts.").unwrap_or(name)
+}
+
+/// Shows a fact. A string links to the hosts that have the same.
+pub(super) fn fact(variable: &str, value: Option<&Value>) -> Markup {
+    let Some(value) = value else { return html! { span.soft { "–" } } };
+    if let Some(text) = value.as_str()
+        && !text.is_empty()
+        && let Some(condition) = condition(fact_name(variable), value)
+    {
+        return html! { a href=(Route::Hosts.with("where", condition)) { (text) } };
+    }
+    match strings(value) {
+        Some(strings) if !strings.is_empty() => html! { (strings.join(", ")) },
+        _ => brief(value),
+    }
+}
+
+/// Writes a `where` condition such as `facts.os?.family == "Debian"`, unless the name needs quotes.
+fn condition(name: &str, value: &Value) -> Option<String> {
+    if !name.split('.').all(is_identifier) {
+        return None;
+    }
+    let scope = if name == "environment" || name.starts_with("trusted.") { "" } else { "facts." };
+    // With a plain dot, a host without `os` would be an error.
+    let path = name.replace('.', "?.");
+    Some(format!("{scope}{path} == {}", records::json(value)))
+}
+
+fn is_identifier(name: &str) -> bool {
+    name.starts_with(|c: char| c.is_ascii_alphabetic())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+}
+
+/// Returns the elements of a list that has only strings.
+fn strings(value: &Value) -> Option<Vec<&str>> {
+    value.as_seq()?.iter().map(Value::as_str).collect()
+}

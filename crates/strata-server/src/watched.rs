@@ -1,0 +1,70 @@
+//! The paths that a snapshot depends on.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use strata_sources::History;
+
+use crate::Checkout;
+use crate::snapshot::Snapshot;
+
+impl Snapshot {
+    /// Lists the files and directories that the trees read, and the references of git.
+    pub(crate) fn paths(&self) -> BTreeSet<PathBuf> {
+        let mut paths = BTreeSet::new();
+        // A link may lead out of the tree, for one file or for its directory.
+        for file in &self.files {
+            paths.extend(Path::new(file).ancestors().take(2).map(Path::to_owned));
+        }
+        paths.extend(self.history.iter().flat_map(references));
+        for (tree, hosts) in self.fleet.trees().zip(self.fleet.hosts_of_trees()) {
+            paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
+            // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
+            paths.extend(tree.sources().names().into_iter().map(PathBuf::from));
+            for resolved in self.fleet.levels_of(hosts[0]) {
+                let (datadir, _) = resolved.level.datadir();
+                paths.extend(fixed_start(datadir).map(PathBuf::from));
+            }
+        }
+        paths
+    }
+
+    /// Returns this snapshot's history, if it is still that of the `next` checkout.
+    pub(crate) fn history_after(
+        &self,
+        changed: &BTreeSet<PathBuf>,
+        next: &Checkout,
+    ) -> Option<History> {
+        if next.repository != self.checkout.repository {
+            return None;
+        }
+        let history = self.history.as_ref()?;
+        for reference in references(history) {
+            // A watcher reports paths without links.
+            let reference = reference.canonicalize().ok()?;
+            if changed.iter().any(|it| it.starts_with(&reference) || reference.starts_with(it)) {
+                return None;
+            }
+        }
+        Some(history.clone())
+    }
+}
+
+/// Since version 2.45, git can keep its references in `reftable`, next to an unused `HEAD` and `refs`.
+fn references(history: &History) -> Vec<PathBuf> {
+    let tables = history.references.iter().map(|path| path.with_file_name("reftable"));
+    let mut references = history.references.clone();
+    references.extend(tables.filter(|table| table.exists()));
+    references
+}
+
+/// Returns the directories before the first token, which are the same for all hosts.
+///
+/// For `data/zone-%{facts.zone}`, that is `data`.
+fn fixed_start(datadir: &str) -> Option<&str> {
+    let fixed = match datadir.split_once("%{") {
+        Some((before_token, _)) => before_token.rsplit_once('/')?.0,
+        None => datadir,
+    };
+    if fixed.is_empty() { None } else { Some(fixed) }
+}
