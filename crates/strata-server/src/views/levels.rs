@@ -123,7 +123,7 @@ impl<'c> Reasons<'c> {
         let mut decisions = Vec::new();
         // Without a merge, the levels say it all.
         if explanation.strategy != "first" {
-            for (path, decision) in explanation.decisions.iter() {
+            for (path, decision) in &explanation.decisions {
                 decisions.extend(Dropped::new(site, host, path, decision));
             }
         }
