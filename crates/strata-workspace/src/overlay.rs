@@ -78,6 +78,13 @@ impl Files for Overlay {
                 names.retain(|it| *it != name);
             }
         }
+        if let Some(names) = &mut listed
+            && matches!(entries, Entries::Files)
+            && self.0.values().any(Option::is_none)
+        {
+            // A link to a removed file is no file either.
+            names.retain(|name| !matches!(self.0.get(&real(directory.join(name))), Some(None)));
+        }
         Ok(listed)
     }
 
