@@ -1,5 +1,7 @@
 //! JSON files: the parser of `strata-value` with locations, limits and diagnostics.
 
+pub mod outline;
+
 use std::ops::Range;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile};

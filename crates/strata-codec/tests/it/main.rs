@@ -10,6 +10,7 @@ mod errors;
 mod hocon;
 mod json;
 mod laws;
+mod outline;
 mod plain;
 mod plain_law;
 mod psych;
