@@ -108,6 +108,26 @@ impl Program {
         }
         found.into_iter().map(|(_, reference)| reference).collect()
     }
+
+    /// Returns the literal fields after each use of a variable: `[os, family]` for `facts.os.family`.
+    ///
+    /// The program reads nothing else of the variable, except through `$env`.
+    pub fn paths_into(&self, variable: Key) -> Vec<Vec<Key>> {
+        let mut paths: Vec<Vec<Key>> = Vec::new();
+        // The node whose value the last path leads to.
+        let mut end = None;
+        for id in 0..self.tree.nodes.len() as ExprId {
+            match (&self.tree.node(id).kind, paths.last_mut()) {
+                (ExprKind::Variable(name), _) if *name == variable => paths.push(Vec::new()),
+                (ExprKind::Field { of, name, .. }, Some(path)) if end == Some(*of) => {
+                    path.push(*name);
+                }
+                _ => continue,
+            }
+            end = Some(id);
+        }
+        paths
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! `environment` and the top scope.
 
 use std::fmt;
+use std::sync::Arc;
 
 use strata_codec::yaml::{self, Flavor};
 use strata_codec::{Document, Limits, json};
@@ -9,7 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile, SourceMap}
 use strata_value::{Key, Map, Value};
 
 use crate::error::Outcome;
-use crate::{Dialect, MapScope};
+use crate::{Dialect, FactSource, MapScope, UnknownFact};
 
 /// The file name that messages use for parsed facts.
 const SOURCE_NAME: &str = "<facts>";
@@ -30,6 +31,8 @@ const MAX_SEGMENTS: usize = 64;
 #[derive(Clone, Default)]
 pub struct Facts {
     /// The facts. Each is available as `%{facts.NAME}` and as `%{::NAME}`.
+    ///
+    /// A host with a [source](Self::with_source) has more. [`Self::all`] returns them too.
     pub values: Map,
     /// The host's name, for `trusted.certname`. Defaults to the `clientcert` fact.
     pub name: Option<String>,
@@ -37,6 +40,8 @@ pub struct Facts {
     pub trusted: Option<Map>,
     /// The host's environment, used if neither the tree nor a variable names one.
     pub environment: Option<String>,
+    certname: Option<String>,
+    source: Option<Arc<dyn FactSource>>,
     variables: Map,
     pub(crate) warnings: Diagnostics,
 }
@@ -44,9 +49,10 @@ pub struct Facts {
 impl Facts {
     /// Parses one host's facts from JSON or YAML.
     ///
-    /// Accepts a plain map (`facter --json`), `{name, values}` (`puppet facts find`) and
-    /// `{certname, facts}` (an inventory entry). The `strata-facts` crate reads the other exports of
-    /// `PuppetDB`. Warnings appear in [`Host::take_warnings`](crate::Host::take_warnings).
+    /// Accepts a plain map (`facter --json`), `{name, values}` (`puppet facts find`),
+    /// `{certname, facts}` (an inventory entry) and `{certname, values}`. The `strata-facts` crate reads
+    /// the other exports of `PuppetDB`.
+    /// Warnings appear in [`Host::take_warnings`](crate::Host::take_warnings).
     pub fn parse(text: &str) -> Result<Self, Report> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         // Origins would be mistaken for addresses in the tree's source map, so values get none.
@@ -64,6 +70,64 @@ impl Facts {
         self
     }
 
+    /// Sets `trusted.certname`, for a host that goes by another name, such as that of its file.
+    #[must_use]
+    pub fn with_certname(mut self, certname: impl Into<String>) -> Self {
+        self.certname = Some(certname.into());
+        self
+    }
+
+    /// Reads the facts that [`Self::values`] lacks from `source`, when a lookup needs them.
+    ///
+    /// The facts that identify the host move to [`Self::values`] at once.
+    pub fn with_source(mut self, source: Arc<dyn FactSource>) -> Result<Self, UnknownFact> {
+        let mut identity = Vec::new();
+        for name in ["clientcert", "trusted", "environment"].map(Key::new) {
+            if let Some(value) = source.fact(name, &[])? {
+                identity.push((name, value));
+            }
+        }
+        self.values = overlay(&Map::from_iter(identity), &self.values);
+        self.source = Some(source);
+        Ok(self)
+    }
+
+    /// Returns all facts, including those of the [source](Self::with_source).
+    pub fn all(&self) -> Result<Map, UnknownFact> {
+        all_facts(&self.values, self.source.as_deref())
+    }
+
+    /// Returns the facts that some paths lead to, such as `[os, family]`. Others may be left out.
+    pub fn along(&self, paths: &[Vec<Key>]) -> Result<Map, UnknownFact> {
+        let Some(source) = &self.source else { return Ok(self.values.clone()) };
+        let mut found = Map::default();
+        for path in paths {
+            let Some((name, rest)) = path.split_first() else { return self.all() };
+            // A shorter path brings the whole map, with its entries in their own order.
+            let is_covered = paths.iter().any(|it| it.len() < path.len() && path.starts_with(it));
+            if is_covered || self.values.get(*name).is_some() {
+                continue;
+            }
+            if let Some(fact) = source.fact(*name, rest)? {
+                found = union(&found, &Map::from_iter([(*name, fact)]));
+            }
+        }
+        Ok(overlay(&found, &self.values))
+    }
+
+    /// Whether both share their facts in memory, and are alike in all else. It compares no fact.
+    pub fn is_clone_of(&self, other: &Self) -> bool {
+        let is_shared = |a: &Map, b: &Map| a.ptr_eq(b) || a.is_empty() && b.is_empty();
+        let source = |facts: &Self| facts.source.as_ref().map(|it| Arc::as_ptr(it).cast::<()>());
+        self.name == other.name
+            && self.certname == other.certname
+            && self.environment == other.environment
+            && self.trusted == other.trusted
+            && is_shared(&self.values, &other.values)
+            && is_shared(&self.variables, &other.variables)
+            && source(self) == source(other)
+    }
+
     /// Adds top-scope variables, like `--scope`. They shadow facts of the same name.
     ///
     /// Maps named `facts` and `trusted` override individual entries of those variables.
@@ -78,7 +142,8 @@ impl Facts {
 
     /// Returns the variable `trusted`, or `None` if the host has neither a name nor a certificate.
     pub fn trusted_variable(&self) -> Option<Value> {
-        let name = self.name.as_deref().or_else(|| string_at(&self.values, "clientcert"));
+        let given_name = self.certname.as_deref().or(self.name.as_deref());
+        let name = given_name.or_else(|| string_at(&self.values, "clientcert"));
         // PuppetDB stores certificate data as a fact. The name wins over it, because one host's
         // facts may stand in for another's.
         let stored = map_at(&self.values, "trusted").map(|stored| {
@@ -94,14 +159,18 @@ impl Facts {
 
     pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
         // Every host is in an environment. A question without a host need not be.
-        let is_host = self.name.is_some() || !self.values.is_empty();
+        let is_host = self.name.is_some() || !self.values.is_empty() || self.source.is_some();
+        let default = if is_host || dialect.is_puppet() { Some("production") } else { None };
+        // Puppet ignores a fact of this name.
+        let of_fact =
+            if dialect.is_puppet() { None } else { string_at(&self.values, "environment") };
         let environment = environment
             .or_else(|| string_at(&self.variables, "environment"))
             .or(self.environment.as_deref())
-            // Puppet ignores a fact of this name.
-            .or_else(|| string_at(&self.values, "environment").filter(|_| !dialect.is_puppet()))
-            .or((is_host || dialect.is_puppet()).then_some("production"));
+            .or(of_fact)
+            .or(default);
         MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
+            .with_source(self.source.clone())
     }
 
     fn read(file: &SourceFile) -> Outcome<Self> {
@@ -126,11 +195,13 @@ impl Facts {
         let named = |name, values| {
             Some(Self::from(map_at(map, values)?.clone()).with_name(string_at(map, name)?))
         };
-        let Some(mut facts) = named("certname", "facts") else {
+        let Some(mut facts) = named("certname", "facts").or_else(|| named("certname", "values"))
+        else {
             return Some(named("name", "values").unwrap_or_else(|| map.clone().into()));
         };
         facts.trusted = map_at(map, "trusted").cloned();
-        facts.environment = string_at(map, "environment").map(str::to_owned);
+        facts.environment =
+            string_at(map, "environment").filter(|name| !name.is_empty()).map(str::to_owned);
         // A factset looks like an inventory entry, but has a list of records in place of the facts.
         let is_factset =
             ["href", "data"].iter().all(|key| facts.values.get(Key::new(key)).is_some());
@@ -197,6 +268,24 @@ fn insert(map: &Map, name: &str, value: &str, segments: usize) -> Map {
         _ => (name, Value::string(value)),
     };
     overlay(map, &Map::from_iter([(Key::new(key), value)]))
+}
+
+pub(crate) fn all_facts(values: &Map, source: Option<&dyn FactSource>) -> Result<Map, UnknownFact> {
+    match source {
+        Some(source) => Ok(overlay(&source.all()?, values)),
+        None => Ok(values.clone()),
+    }
+}
+
+/// Joins two excerpts of the same facts.
+fn union(first: &Map, second: &Map) -> Map {
+    let joined = second.map_values(|_, entry| {
+        match (first.get(entry.key).and_then(Value::as_map), entry.value.as_map()) {
+            (Some(a), Some(b)) => Value::map(union(a, b)),
+            _ => entry.value.clone(),
+        }
+    });
+    overlay(first, &joined)
 }
 
 fn overlay(base: &Map, top: &Map) -> Map {

@@ -1,15 +1,31 @@
 //! The variables available to interpolation.
 
+use std::sync::Arc;
+
 use strata_value::{Key, Map, Value};
 
 use crate::dialect::Dialect;
+use crate::facts::all_facts;
 use crate::lookup::dig::dig;
-use crate::lookup::dotted_key::{Part, has_special, split};
+use crate::lookup::dotted_key::{Part, Segment, has_special, split};
+use crate::{FactSource, UnknownFact};
 
 /// The variables that `%{…}` can read. Implement it to supply variables from your own data.
 pub trait Scope: Send + Sync {
     /// Returns a top-level variable. The name has no leading `::` and is not split at dots.
     fn variable(&self, name: &str) -> Option<Value>;
+
+    /// Like [`Self::variable`], for a caller that only follows `path` into the value.
+    ///
+    /// The maps on the way may lack their other entries, which saves reading them.
+    fn variable_along(&self, name: &str, _path: &[Segment]) -> Option<Value> {
+        self.variable(name)
+    }
+
+    /// Lists keys of the map that a reference gives, to suggest one. It need not list all.
+    fn names_in(&self, reference: &str) -> Vec<&str> {
+        keys_of(self.lookup(reference).as_ref().and_then(Value::as_map))
+    }
 
     /// Whether it is known what a reference gives, even if that is nothing.
     ///
@@ -17,6 +33,13 @@ pub trait Scope: Send + Sync {
     /// [`UNKNOWN`](crate::types::UNKNOWN). This is meant for [`index`](crate::index).
     fn knows(&self, _reference: &str) -> bool {
         true
+    }
+
+    /// Whether a reference is [unknown](Self::knows) because reading its fact has failed.
+    ///
+    /// A token that has it is an error.
+    fn cannot_read(&self, _reference: &str) -> bool {
+        false
     }
 
     /// Resolves a reference as written in `%{…}`, such as `facts.os.name` or `::role`.
@@ -28,12 +51,8 @@ pub trait Scope: Send + Sync {
         if !has_special(reference) {
             return self.variable(reference);
         }
-        let parts = split(reference).ok()?;
-        let (root, rest) = parts.split_first()?;
-        let root = match root {
-            Part::Text(text) | Part::Number(_, text) => self.variable(text)?,
-        };
-        let segments: Vec<_> = rest.iter().map(|part| part.segment()).collect();
+        let (root, segments) = root_and_segments(reference)?;
+        let root = self.variable_along(root, &segments)?;
         dig(&root, &segments, Dialect::Hiera).ok().flatten()
     }
 }
@@ -44,12 +63,14 @@ pub struct MapScope {
     variables: Map,
     /// The variables that `variables` does not override. Sharing them keeps a scope cheap to build.
     facts: Option<Map>,
+    /// Has the facts that `facts` lacks.
+    source: Option<Arc<dyn FactSource>>,
 }
 
 impl MapScope {
     /// Creates a scope with exactly these variables, which usually include `facts` and `trusted`.
     pub fn new(variables: Map) -> Self {
-        Self { variables, facts: None }
+        Self { variables, facts: None, source: None }
     }
 
     /// Builds Puppet's top scope, in which each fact is also a variable.
@@ -75,13 +96,100 @@ impl MapScope {
             let server_facts: Map = server_facts.chain([entry.clone()]).collect();
             all.extend([entry, (Key::new("server_facts"), Value::map(server_facts))]);
         }
-        Self { variables: all.into_iter().collect(), facts: Some(facts.clone()) }
+        Self { variables: all.into_iter().collect(), facts: Some(facts.clone()), source: None }
+    }
+
+    /// Returns the length and the kind of the longest part of `a.b.c` that is defined: `a.b` or `a`.
+    pub fn defined_prefix(&self, reference: &str) -> Option<(usize, &'static str)> {
+        // A prefix such as `facts` would read far more than the whole reference does.
+        let excerpt = self.source.as_ref().and_then(|_| self.excerpt(reference));
+        let scope = excerpt.as_ref().unwrap_or(self);
+        let mut dots = reference.rmatch_indices('.');
+        dots.find_map(|(at, _)| Some((at, scope.lookup(&reference[..at])?.kind_name())))
+    }
+
+    pub(crate) fn with_source(self, source: Option<Arc<dyn FactSource>>) -> Self {
+        Self { source, ..self }
+    }
+
+    /// Returns a scope that has only what one reference reads.
+    fn excerpt(&self, reference: &str) -> Option<Self> {
+        let (root, segments) = root_and_segments(reference)?;
+        let variable = self.variable_along(root, &segments).map(|value| (Key::new(root), value));
+        Some(Self::new(variable.into_iter().collect()))
+    }
+
+    fn read(&self, name: &str, path: &[Segment]) -> Result<Option<Value>, UnknownFact> {
+        if name == "facts"
+            && let (Some(values), Some(source)) = (&self.facts, &self.source)
+        {
+            let Some((Segment::Name(first), rest)) = path.split_first() else {
+                return Ok(Some(Value::map(all_facts(values, Some(&**source))?)));
+            };
+            let entry = self.fact(*first, rest)?.map(|fact| (*first, fact));
+            return Ok(Some(Value::map(entry.into_iter().collect::<Map>())));
+        }
+        let name = Key::new(name);
+        match self.variables.get(name) {
+            Some(value) => Ok(Some(value.clone())),
+            None => self.fact(name, path),
+        }
+    }
+
+    fn fact(&self, name: Key, path: &[Segment]) -> Result<Option<Value>, UnknownFact> {
+        if let Some(value) = self.facts.as_ref().and_then(|facts| facts.get(name)) {
+            return Ok(Some(value.clone()));
+        }
+        let Some(source) = &self.source else { return Ok(None) };
+        // A number may index a list, so the value that it applies to is read whole.
+        let keys = path.iter().map_while(|segment| match segment {
+            Segment::Name(key) => Some(*key),
+            Segment::Number(_) => None,
+        });
+        source.fact(name, &keys.collect::<Vec<_>>())
     }
 }
 
 impl Scope for MapScope {
     fn variable(&self, name: &str) -> Option<Value> {
-        let name = Key::new(name);
-        self.variables.get(name).or_else(|| self.facts.as_ref()?.get(name)).cloned()
+        self.variable_along(name, &[])
     }
+
+    fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.read(name, path).ok().flatten()
+    }
+
+    fn names_in(&self, reference: &str) -> Vec<&str> {
+        match &self.source {
+            Some(source) if reference.trim_start_matches("::") == "facts" => {
+                [source.names(), keys_of(self.facts.as_ref())].concat()
+            }
+            _ => keys_of(self.lookup(reference).as_ref().and_then(Value::as_map)),
+        }
+    }
+
+    fn knows(&self, reference: &str) -> bool {
+        !self.cannot_read(reference)
+    }
+
+    fn cannot_read(&self, reference: &str) -> bool {
+        self.source.is_some()
+            && root_and_segments(reference)
+                .is_some_and(|(root, path)| self.read(root, &path).is_err())
+    }
+}
+
+/// Splits `::facts.os.name` into `facts` and the steps after it. Returns `None` if it is malformed.
+fn root_and_segments(reference: &str) -> Option<(&str, Vec<Segment>)> {
+    let reference = reference.strip_prefix("::").unwrap_or(reference);
+    if !has_special(reference) {
+        return Some((reference, Vec::new()));
+    }
+    let mut parts = split(reference).ok()?.into_iter();
+    let (Part::Text(root) | Part::Number(_, root)) = parts.next()?;
+    Some((root, parts.map(Part::segment).collect()))
+}
+
+fn keys_of(map: Option<&Map>) -> Vec<&'static str> {
+    map.into_iter().flatten().filter_map(|entry| entry.key.as_str()).collect()
 }

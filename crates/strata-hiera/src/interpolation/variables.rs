@@ -46,6 +46,11 @@ impl Host<'_> {
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
         if !self.knows(reference, run) {
+            if self.scope().cannot_read(reference) {
+                let message = format!("cannot read `{reference}`: the host's facts have changed");
+                let error = self.token_error(Kind::Io, message, at, run);
+                return Err(error.hint("try again, or use a copy of the facts").into());
+            }
             return Ok(Some(if run.in_location { Value::string(GAP) } else { at.unresolved() }));
         }
         let variables = Variables {
@@ -119,9 +124,7 @@ impl Host<'_> {
     /// Suggests a similar name, or a way to define the variable.
     pub(crate) fn variable_hint(&self, reference: &str) -> String {
         let close = reference.rsplit_once('.').and_then(|(above, last)| {
-            let above = self.scope().lookup(above)?;
-            let names = above.as_map()?.iter().filter_map(|entry| entry.key.as_str());
-            did_you_mean(last, names).map(str::to_owned)
+            did_you_mean(last, self.scope().names_in(above)).map(str::to_owned)
         });
         close.map_or_else(|| hint(reference).to_owned(), |close| format!("did you mean `{close}`?"))
     }
@@ -176,14 +179,17 @@ impl Variables<'_> {
             }
             Part::Text(text) | Part::Number(_, text) => *text,
         };
-        if dialect.is_puppet() && is_built_in(root) && self.variable(root).is_none() {
-            return Ok(Found::Value(Value::NULL));
-        }
-        let Some(value) = self.variable(root) else { return Ok(Found::NoVariable) };
+        let segments: Vec<Segment> = rest.iter().map(|part| part.segment()).collect();
+        let value = match self.variable(root, &segments) {
+            Some(value) => value,
+            None if dialect.is_puppet() && is_built_in(root) => {
+                return Ok(Found::Value(Value::NULL));
+            }
+            None => return Ok(Found::NoVariable),
+        };
         if rest.is_empty() {
             return Ok(Found::Value(value));
         }
-        let segments: Vec<Segment> = rest.iter().map(|part| part.segment()).collect();
         match dig(&value, &segments, dialect) {
             Ok(Some(value)) => Ok(Found::Value(value)),
             Err(error) if dialect.is_puppet() => {
@@ -197,7 +203,7 @@ impl Variables<'_> {
         self.local.is_none() && self.overrides.is_none() && self.defaults.is_none()
     }
 
-    fn variable(&self, name: &str) -> Option<Value> {
+    fn variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
         if let Some((local, value)) = self.local
             && local == name
         {
@@ -205,7 +211,7 @@ impl Variables<'_> {
         }
         let given = |map: Option<&Map>| map.and_then(|m| m.get(Key::new(name)).cloned());
         given(self.overrides)
-            .or_else(|| self.scope.variable(name.strip_prefix("::").unwrap_or(name)))
+            .or_else(|| self.scope.variable_along(name.strip_prefix("::").unwrap_or(name), path))
             .or_else(|| given(self.defaults))
     }
 }

@@ -1,0 +1,27 @@
+//! Facts that are read on demand.
+
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use strata_value::{Key, Map, Value};
+
+/// Supplies a host's facts when they are read, so that the others need no memory.
+///
+/// See [`Facts::with_source`](crate::Facts::with_source). A source must always give the same answer.
+pub trait FactSource: Send + Sync + RefUnwindSafe + UnwindSafe {
+    /// Returns the fact `name`, or `None` if the host lacks it.
+    ///
+    /// The caller will follow `path` into the fact, so the maps on the way may lack their other entries.
+    /// For `os` and `[release]`, `{release: {major: "12", minor: "4"}}` is enough.
+    fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact>;
+
+    /// Returns all facts. This may be slow.
+    fn all(&self) -> Result<Map, UnknownFact>;
+
+    /// Lists names of facts, to suggest one for a misspelled name. It need not list all.
+    fn names(&self) -> Vec<&str>;
+}
+
+/// A [`FactSource`] cannot tell whether the host has a fact, or which value it has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct UnknownFact;
