@@ -4,7 +4,7 @@
 //! * [`Options`] selects the built-in families and the facts directories.
 //! * [`Provider`] adds a custom source.
 //! * [`fact_files`] reads `facts.json`, `facts.yaml` and `facts.d/`.
-//! * [`Hosts`] reads facts exported by Facter, Puppet or `PuppetDB`.
+//! * [`Hosts`] reads facts exported by Facter, Puppet, `PuppetDB`, Bolt or Ansible.
 //! * [`with_facter_names`] adds Facter's names, such as `os.family`, to gathered facts.
 //!
 //! Facts are one map of plain data. The built-in families are `host`, `network`, `partition`, `cpu`
@@ -26,7 +26,7 @@ mod options;
 pub use facter::with_facter_names;
 pub use files::{fact_files, read_facts};
 pub use gather::{Gathered, Provider, merged};
-pub use hosts::{Host, Hosts, choose, read_document};
+pub use hosts::{Host, Hosts, choose, may_be_wrapper_key, read_document};
 pub use manager::{Manager, NotAMap};
 pub use options::Options;
 pub use strata_diagnostics::messages::FACTS as PAGES;

@@ -6,7 +6,7 @@ use strata_codec::Document;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_value::{Entry, Key, Map, Seq, Value};
 
-use super::Host;
+use super::{Host, wrappers};
 use crate::code;
 
 const FORMS: &str =
@@ -17,13 +17,12 @@ pub(super) fn hosts(
     document: &Document,
     file: &SourceFile,
 ) -> Result<(Vec<Host>, bool), Diagnostics> {
-    let value = &document.value;
+    let mut value = &document.value;
     if let Some(map) = value.as_map() {
-        let entry = inventory_entry(map);
-        let are_named = entry.is_some();
-        let host = entry.or_else(|| found_by_puppet(map));
-        let host = host.unwrap_or_else(|| Host { facts: map.clone(), ..Host::default() });
-        return Ok((vec![host], are_named));
+        match wrappers::bolt_results(map) {
+            Some(results) => value = results,
+            None => return of_map(map, file),
+        }
     }
     let Some(list) = value.as_seq() else {
         let message = format!("expected a map of facts, found {}", value.kind_phrase());
@@ -34,11 +33,24 @@ pub(super) fn hosts(
     };
     let hosts = match list.iter().next() {
         None => return Err(invalid("the list of hosts is empty".to_owned(), file.span(0..0))),
-        Some(first) if host(first).is_some() => of_hosts(list)?,
+        Some(first) if is_about_a_host(first) => of_hosts(list)?,
         Some(_) => of_facts(list)?,
     };
     let are_named = hosts.iter().any(|host| host.name.is_some());
     Ok((hosts, are_named))
+}
+
+fn of_map(map: &Map, file: &SourceFile) -> Result<(Vec<Host>, bool), Diagnostics> {
+    if let Some(host) = wrappers::from_puppetdb(map).or_else(|| wrappers::from_bolt(map)) {
+        return Ok((vec![host], true));
+    }
+    if let Some(host) = wrappers::from_puppet(map).or_else(|| wrappers::from_ansible(map)) {
+        return Ok((vec![host], false));
+    }
+    if let Some(other) = wrappers::other_than_facts(map) {
+        return Err(invalid(format!("expected facts, found {other}"), file.span(0..0)));
+    }
+    Ok((vec![Host { facts: map.clone(), ..Host::default() }], false))
 }
 
 #[cold]
@@ -87,7 +99,7 @@ fn of_facts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
 ///
 /// Rejects extra keys, which indicate another endpoint where `name` and `value` mean something
 /// else.
-fn fact(map: &Map) -> Option<(Host, Entry)> {
+pub(super) fn fact(map: &Map) -> Option<(Host, Entry)> {
     let known = ["certname", "environment", "name", "value"].map(Key::new);
     if !map.iter().all(|entry| known.contains(&entry.key)) {
         return None;
@@ -96,41 +108,22 @@ fn fact(map: &Map) -> Option<(Host, Entry)> {
     let value = map.get(Key::new("value"))?.clone();
     let entry = Entry { key: Key::new(name.as_str()?), key_origin: name.origin(), value };
     let host = Host {
-        name: text(map, "certname"),
-        environment: text(map, "environment"),
+        name: wrappers::text(map, "certname"),
+        environment: wrappers::environment(map),
         ..Host::default()
     };
     Some((host, entry))
 }
 
+/// Whether a list with this element has one per host, even if this one has no facts.
+fn is_about_a_host(element: &Value) -> bool {
+    let Some(map) = element.as_map() else { return false };
+    fact(map).is_none() && (host(element).is_some() || wrappers::other_than_facts(map).is_some())
+}
+
 fn host(value: &Value) -> Option<Host> {
     let map = value.as_map()?;
-    inventory_entry(map).or_else(|| found_by_puppet(map))
-}
-
-/// Reads a row from `PuppetDB`'s `inventory` or `factsets` endpoint. The latter wraps the facts as
-/// `{href, data: [{name, value}]}`.
-fn inventory_entry(map: &Map) -> Option<Host> {
-    let name = text(map, "certname")?;
-    let facts = map.get(Key::new("facts"))?.as_map()?;
-    let facts = match facts.get(Key::new("data")).and_then(Value::as_seq) {
-        Some(list) if facts.get(Key::new("href")).is_some() => {
-            let facts = list.iter().map(|element| Some(fact(element.as_map()?)?.1));
-            Map::new(facts.collect::<Option<Vec<Entry>>>()?)
-        }
-        _ => facts.clone(),
-    };
-    let trusted = map.get(Key::new("trusted")).and_then(Value::as_map).cloned();
-    Some(Host { name: Some(name), facts, trusted, environment: text(map, "environment") })
-}
-
-/// Reads the output of `puppet facts find`, or a Puppet server's cached facts.
-fn found_by_puppet(map: &Map) -> Option<Host> {
-    let name = text(map, "name")?;
-    let facts = map.get(Key::new("values"))?.as_map()?.clone();
-    Some(Host { name: Some(name), facts, ..Host::default() })
-}
-
-fn text(map: &Map, name: &str) -> Option<String> {
-    map.get(Key::new(name))?.as_str().map(str::to_owned)
+    wrappers::from_puppetdb(map)
+        .or_else(|| wrappers::from_puppet(map))
+        .or_else(|| wrappers::from_bolt(map))
 }

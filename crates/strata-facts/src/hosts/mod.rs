@@ -6,18 +6,28 @@
 //! | `{name, values, …}` | `puppet facts find`, the files in `yaml/facts/` of a Puppet server |
 //! | a list of `{certname, name, value}` | `PuppetDB`, `/pdb/query/v4/facts` |
 //! | a list of `{certname, facts, trusted, environment}`, or one of them | `PuppetDB`, `/pdb/query/v4/inventory` |
+//! | the same with columns such as `facts.os.family` | `puppet query 'inventory[…] {}'` |
+//! | `{certname, values, environment}` | `puppet db export` |
+//! | `{items, target_count}`, or a list of `{target, status, value}` | Bolt's task and plan `facts` |
+//! | `{ansible_facts}` or `{__payload__}` | Ansible's `setup --tree`, and its fact cache |
+//!
+//! A list can also be written as JSON lines.
 
 mod choice;
 mod forms;
+mod lines;
+mod projection;
+mod wrappers;
 
 use std::path::Path;
 
 use strata_codec::yaml::{self, Flavor};
 use strata_codec::{Document, Limits, json};
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Map;
 
 pub use choice::choose;
+pub use wrappers::may_be_wrapper_key;
 
 /// One host from a facts file.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -56,14 +66,14 @@ impl Hosts {
     /// Detects the format like [`read_document`]. [`Flavor::Strict`] rejects an empty file. Add the
     /// file to its source map as private, so that errors never show its contents.
     pub fn read(file: &SourceFile, flavor: Flavor) -> Result<Self, Diagnostics> {
-        let mut document = read_document(file, flavor)?;
+        // YAML would take the first line of JSON lines for a document, so they come first.
+        let list = lines::as_list(file)?;
+        let mut document = read_document(list.as_ref().unwrap_or(file), flavor)?;
         let (all, are_named) = if document.value.is_null() && flavor != Flavor::Strict {
             if matches!(flavor, Flavor::Psych | Flavor::PsychObjects) {
                 let message = format!("`{}` has no facts", file.name());
                 let hint = "export the host's facts again, or write `{}` for a host that has none";
-                document
-                    .warnings
-                    .push(strata_diagnostics::Diagnostic::warning(Self::EMPTY, message).hint(hint));
+                document.warnings.push(Diagnostic::warning(Self::EMPTY, message).hint(hint));
             }
             (vec![Host::default()], false)
         } else {
@@ -102,7 +112,8 @@ pub fn read_document(file: &SourceFile, flavor: Flavor) -> Result<Document, Diag
         // goccy rejects duplicate keys.
         if flavor == Flavor::Goccy { document.without_duplicates() } else { Ok(document) }
     };
-    let extension = Path::new(file.name()).extension().and_then(|extension| extension.to_str());
+    let name = file.name().strip_suffix(".gz").unwrap_or(file.name());
+    let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
     match extension {
         Some("json") => as_json(),
         Some("yaml" | "yml") => as_yaml(),

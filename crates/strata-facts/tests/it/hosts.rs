@@ -46,6 +46,13 @@ fn every_form_gives_the_same_host() {
         r#"{"certname": "web1.example.com", "facts": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}"#,
         r#"[{"certname": "web1.example.com", "facts": {"href": "/", "data": [
             {"name": "os", "value": {"family": "Debian"}}, {"name": "uptime_seconds", "value": 25276125184}]}}]"#,
+        r#"{"certname": "web1.example.com", "values": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}"#,
+        r#"{"certname": "db1.example.com", "facts.os.family": null}
+           {"certname": "web1.example.com", "facts.os.family": "Debian", "facts.\"uptime_seconds\"": 25276125184}"#,
+        r#"{"target_count": 1, "items": [{"target": "web1.example.com", "object": "facts", "status": "success",
+            "value": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}]}"#,
+        r#"{"changed": false, "ansible_facts": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}"#,
+        r#"{"__payload__": "{\"os\": {\"family\": {\"value\": \"Debian\", \"__ansible_type\": \"\"}}, \"uptime_seconds\": 25276125184}"}"#,
     ];
     for text in forms {
         let host = one(text, Some("web1.example.com"));
@@ -78,6 +85,21 @@ fn an_inventory_knows_certificate_and_environment() {
 }
 
 #[test]
+fn a_projection_leaves_out_null_and_unquotes_names() {
+    let host = one(
+        r#"[{"certname": "a", "environment": "", "facts.os.name": "Debian", "facts.role": null,
+             "facts.os.release.major": "12", "trusted.extensions.\"1.3\"": "x"}]"#,
+        None,
+    );
+    assert_eq!(
+        host.facts,
+        one(r#"{"os": {"name": "Debian", "release": {"major": "12"}}}"#, None).facts
+    );
+    assert_eq!(host.trusted, Some(one(r#"{"extensions": {"1.3": "x"}}"#, None).facts));
+    assert_eq!(host.environment, None);
+}
+
+#[test]
 fn several_hosts_require_a_name() {
     let error = |wanted| {
         let text = r#"[{"certname": "web1", "facts": {}}, {"certname": "web2", "facts": {}}]"#;
@@ -100,6 +122,13 @@ fn unknown_forms_are_rejected_and_not_quoted() {
         r#"[{"certname": "a", "path": ["os", "family"], "name": "family", "value": "hunter2"}]"#,
         r#"[{"certname": "hunter2", "facts": {}}, {"certname": "hunter2", "facts": {}}]"#,
         r#"{"password": "hunter2" "a": 1}"#,
+        r#"{"certname": "a", "facts": {}} {"certname": "b", "facts": {"hunter2"#,
+        r#"{"a": "hunter2"} {"a": 2}"#,
+        r#"{"certname": "hunter2", "facts_timestamp": null}"#,
+        r#"{"facts": {"a": "hunter2"}}"#,
+        r#"{"unreachable": true, "msg": "hunter2"}"#,
+        r#"[{"target": "a", "status": "failure", "value": {"_error": "hunter2"}}]"#,
+        r#"{"a.example.com": {"a": "hunter2"}, "b.example.com": {}}"#,
         "password: hunter2: 1\n",
         "hunter2: 1\nhunter2: 2\n",
         "a: [hunter2\n",
