@@ -21,6 +21,7 @@ impl Builder {
     /// See [`Site::new`].
     pub fn site(&self, tree: Tree, facts: &[Facts]) -> Site {
         let code = self.code_of(&tree);
+        // `lint` always needs the code. Here its files are read in parallel, unlike within a rule.
         code.read();
         let facts = Vec::from_iter(facts);
         Site::index(tree.in_checkout(), &facts, code, Assume::OnlyProven, Reach::AllFiles)
@@ -29,6 +30,7 @@ impl Builder {
     /// See [`Fleet::new`].
     pub fn fleet(&self, tree: Tree, hosts: &Arc<[Facts]>) -> Fleet {
         let ids = (0..hosts.len() as HostId).collect();
+        // A site without hosts would get one whose variables are unknown.
         let parts = if hosts.is_empty() { Vec::new() } else { vec![(tree, ids)] };
         self.fleet_of_parts(hosts, parts, Reach::AllFiles)
     }
@@ -56,6 +58,7 @@ impl Builder {
         Ok(self.fleet_of_parts(hosts, parts, Reach::AllFiles))
     }
 
+    /// Each part is a tree, and the positions in `hosts` of those that read it.
     fn fleet_of_parts(
         &self,
         hosts: &Arc<[Facts]>,
@@ -66,12 +69,14 @@ impl Builder {
         for (tree, ids) in parts {
             let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
             let code = self.code_of(&tree);
+            // A fleet has no key, so encrypted strings are compared as they are written.
             let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
             sites.push((Site::index(tree, &facts, code, Assume::Complete, reach), ids.into()));
         }
         Fleet::of_sites(hosts, sites)
     }
 
+    /// Returns the code of an earlier tree of the same environment, if there is one.
     fn code_of(&self, tree: &Tree) -> LazyCode {
         let mut known = self.code.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(code) = known.iter().find(|code| code.is_of(tree)) {

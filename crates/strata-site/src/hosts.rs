@@ -1,4 +1,16 @@
 //! The hosts of a site, what is known about their variables, and ways to group them.
+//!
+//! Hosts that agree on the variables of a question share its answer. To find them, each variable gets a
+//! *column*, in which equal values have equal numbers:
+//!
+//! | host | `role` | column | `zone` | column | group |
+//! | --- | --- | --- | --- | --- | --- |
+//! | web1 | web | 0 | fra | 0 | 0 |
+//! | web2 | web | 0 | ams | 1 | 1 |
+//! | db1 | db | 1 | fra | 0 | 2 |
+//! | web3 | web | 0 | fra | 0 | 0 |
+//!
+//! A column is made once. After that, [`by_columns`] groups hosts by numbers, and reads no fact.
 
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -6,7 +18,7 @@ use std::ops::Index;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
-use strata_hiera::{Facts, MapScope, Scope, Tree};
+use strata_hiera::{Facts, MapScope, Scope, Segment, Tree};
 use strata_value::Value;
 
 use crate::code::LazyCode;
@@ -83,8 +95,8 @@ enum Reading {
 impl Hosts {
     pub(crate) fn new(tree: &Tree, facts: &[&Facts], code: &LazyCode, assume: Assume) -> Self {
         let code = match assume {
-            Assume::Complete => None,
             Assume::OnlyProven => Some(code),
+            Assume::Complete => None,
         };
         let host = |facts: &Facts| Host {
             name: facts.name.clone(),
@@ -192,25 +204,27 @@ impl Hosts {
         Some(format!("this affects {subject}"))
     }
 
-    /// Reads variables ahead of their use, for a few hosts at a time, while their facts are in the cache.
+    /// Makes the columns of some variables ahead of their use.
+    ///
+    /// Each thread reads all variables for a few hosts, while their facts are in the processor's cache.
     pub(crate) fn prefetch(&self, variables: &[&str]) {
         const HOSTS_AT_ONCE: usize = 64;
-        // For each variable, the number of each reading. All batches must agree on them.
+        // For each variable, the numbers of its readings, which all threads share.
         let numbers: Vec<_> = variables.iter().map(|_| Mutex::new(HashMap::new())).collect();
         let batches: Vec<_> = self.all.chunks(HOSTS_AT_ONCE).collect();
-        let numbered_batches = parallel::map(&batches, |hosts| {
-            let mut columns = Vec::new();
+        let pieces_by_batch = parallel::map(&batches, |hosts| {
+            let mut pieces = Vec::new();
             for (name, numbers) in variables.iter().zip(&numbers) {
-                // Reading is the slow part, so it happens outside the lock.
+                // Reading comes first, so that the lock is held briefly.
                 let readings: Vec<_> =
                     hosts.iter().map(|id| self[*id].reading(name, *id)).collect();
                 let mut numbers = numbers.lock().unwrap_or_else(PoisonError::into_inner);
-                columns.push(numbered_in(&mut numbers, readings));
+                pieces.push(numbered_in(&mut numbers, readings));
             }
-            columns
+            pieces
         });
         for (at, name) in variables.iter().enumerate() {
-            self.columns.get(name, || numbered_batches.iter().flat_map(|batch| &batch[at]));
+            self.columns.get(name, || pieces_by_batch.iter().flat_map(|pieces| &pieces[at]));
         }
     }
 
@@ -243,29 +257,44 @@ impl Index<HostId> for Hosts {
 }
 
 impl Host {
+    /// The name that node blocks match. It can differ from that of the host's file.
+    pub(crate) fn certname(&self) -> Option<String> {
+        self.name.as_ref()?;
+        Some(self.lookup("trusted.certname")?.as_str()?.to_owned())
+    }
+
     /// Whether the variable is undefined for sure.
     pub(crate) fn lacks(&self, variable: &str) -> bool {
-        self.knows(variable) && self.lookup(variable).is_none()
+        self.lookup(variable).is_none() && self.knows(variable)
     }
 
     /// Returns the length and the value of the longest part of `a.b.c` that is defined: `a.b` or `a`.
+    ///
+    /// This may read all facts of the host.
     pub(crate) fn defined_prefix(&self, reference: &str) -> Option<(usize, Value)> {
-        reference.rmatch_indices('.').find_map(|(at, _)| Some((at, self.lookup(&reference[..at])?)))
+        let (length, _) = self.kind_of_prefix(reference)?;
+        Some((length, self.lookup(&reference[..length])?))
     }
 
     /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
     pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
-        let value = self.lookup(reference);
-        if value != other.lookup(reference) {
-            return false;
+        match (self.lookup(reference), other.lookup(reference)) {
+            (None, None) => {
+                self.can_read(reference)
+                    && other.can_read(reference)
+                    && self.kind_of_prefix(reference) == other.kind_of_prefix(reference)
+            }
+            (own, of_other) => own == of_other,
         }
-        value.is_some() || self.dead_end(reference) == other.dead_end(reference)
     }
 
-    /// Returns the length and the kind of the defined prefix of an undefined variable.
-    fn dead_end(&self, reference: &str) -> Option<(usize, &'static str)> {
-        let (length, value) = self.defined_prefix(reference)?;
-        Some((length, value.kind_name()))
+    fn kind_of_prefix(&self, reference: &str) -> Option<(usize, &'static str)> {
+        self.scope.as_ref()?.defined_prefix(reference)
+    }
+
+    /// It is false for a fact that had to be read from a file which has changed in the meantime.
+    fn can_read(&self, reference: &str) -> bool {
+        self.scope.as_ref().is_none_or(|scope| scope.knows(reference))
     }
 
     fn reading(&self, reference: &str, id: HostId) -> Reading {
@@ -275,23 +304,19 @@ impl Host {
                 && value.as_str().is_none_or(|text| !text.contains("%{"))
                 && value.as_seq().is_none_or(|list| list.iter().all(is_plain))
         }
-        if !self.knows(reference) {
+        if !self.is_proven(reference) {
             return Reading::Unknown;
         }
         match self.lookup(reference) {
             Some(value) if is_plain(&value) => Reading::Value(value),
             Some(_) => Reading::Unshared(id),
-            None => Reading::Undefined(self.dead_end(reference)),
+            None if self.can_read(reference) => Reading::Undefined(self.kind_of_prefix(reference)),
+            None => Reading::Unknown,
         }
     }
-}
 
-impl Scope for Host {
-    fn variable(&self, name: &str) -> Option<Value> {
-        self.scope.as_ref()?.variable(name)
-    }
-
-    fn knows(&self, reference: &str) -> bool {
+    /// Whether Puppet would see the same as the facts say, whatever a server or code adds to them.
+    fn is_proven(&self, reference: &str) -> bool {
         let Some(code) = &self.code else { return true };
         if self.scope.is_none() {
             return false;
@@ -304,6 +329,7 @@ impl Scope for Host {
             ("environment", _) | ("server_facts", Some("environment")) => {
                 return self.has_environment;
             }
+            // These parts cannot be derived from the name.
             ("trusted", None | Some("extensions" | "authenticated")) => {
                 return self.has_certificate;
             }
@@ -320,6 +346,29 @@ impl Scope for Host {
     }
 }
 
+impl Scope for Host {
+    fn variable(&self, name: &str) -> Option<Value> {
+        self.scope.as_ref()?.variable(name)
+    }
+
+    fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.scope.as_ref()?.variable_along(name, path)
+    }
+
+    fn names_in(&self, reference: &str) -> Vec<&str> {
+        self.scope.as_ref().map(|scope| scope.names_in(reference)).unwrap_or_default()
+    }
+
+    fn knows(&self, reference: &str) -> bool {
+        self.is_proven(reference) && self.can_read(reference)
+    }
+
+    fn cannot_read(&self, reference: &str) -> bool {
+        // For findings, it is one more unknown variable.
+        self.code.is_none() && !self.can_read(reference)
+    }
+}
+
 /// Splits hosts into groups that agree on all columns.
 ///
 /// Each column refines the groups so far: groups `0 0 1 1` and a column `7 8 7 7` give `0 1 2 2`.
@@ -329,6 +378,7 @@ pub(crate) fn by_columns(
 ) -> Vec<Vec<HostId>> {
     let mut groups = vec![0; hosts.len()];
     for column in columns {
+        // Two hosts stay together if they were, and this column agrees too.
         let pairs = groups.iter().zip(hosts).map(|(group, host)| (*group, column[*host as usize]));
         groups = numbered(pairs);
     }
@@ -353,13 +403,13 @@ fn numbered_in<T: Hash + Eq>(
 
 /// Collects the hosts of each group, and orders the groups by their first host.
 fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
-    let mut gathered = vec![Vec::new(); groups.iter().max().map_or(0, |last| *last as usize + 1)];
-    let mut rest = hosts;
-    // Neighbors are often in the same group, so they are copied together.
+    let group_count = groups.iter().max().map_or(0, |last| *last as usize + 1);
+    let mut gathered = vec![Vec::new(); group_count];
+    // Neighbours are often in the same group, so they are copied together.
+    let mut start = 0;
     for run in groups.chunk_by(PartialEq::eq) {
-        let (members, after) = rest.split_at(run.len());
-        gathered[run[0] as usize].extend_from_slice(members);
-        rest = after;
+        gathered[run[0] as usize].extend_from_slice(&hosts[start..start + run.len()]);
+        start += run.len();
     }
     gathered.retain(|hosts| !hosts.is_empty());
     gathered.sort_unstable_by_key(|hosts| hosts[0]);

@@ -52,7 +52,7 @@ pub use code::puppetfile::{missing_modules, missing_modules_warning};
 pub use fleet::{Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State};
 pub use hosts::HostId;
 pub use secrets::marks::Ciphertext;
-pub use select::{DEFAULT_ENVIRONMENT, Selection, host_name};
+pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name};
 pub use site::{Answer, Site};
 pub use strata_hiera::index::Outcome;
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use globset::{Glob, GlobSet};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean};
 use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
-use strata_hiera::Facts;
-use strata_value::{Key, Kind, Map, Path, Step, Value};
+use strata_hiera::{Facts, UnknownFact};
+use strata_value::{Key, Kind, Map, Value};
 
 use crate::parallel;
 
@@ -31,18 +31,31 @@ pub struct Selection {
 /// An Expr program that gives a boolean.
 pub(crate) struct Condition {
     pub program: Program,
+    /// The paths into `facts` that it can read. An empty path stands for all facts.
+    pub fact_paths: Vec<Vec<Key>>,
     /// The length of the source, in bytes.
     length: usize,
 }
 
 /// Returns the name to show for a host. For facts without a name, it comes from the facts.
 pub fn host_name(host: &Facts) -> &str {
-    let fact = |steps: &[&str]| {
-        let path: Path = steps[1..].iter().map(|step| Step::from(*step)).collect();
-        path.get(host.values.get(steps[0].into())?)?.as_str()
-    };
-    let facts: [&[&str]; 3] = [&["clientcert"], &["networking", "fqdn"], &["fqdn"]];
-    host.name.as_deref().or_else(|| facts.into_iter().find_map(fact)).unwrap_or("(unnamed)")
+    let facts = &host.values;
+    host.name
+        .as_deref()
+        .or_else(|| string_at(facts, "clientcert"))
+        .or_else(|| string_at(facts.get(Key::new("networking"))?.as_map()?, "fqdn"))
+        .or_else(|| string_at(facts, "fqdn"))
+        .unwrap_or("(unnamed)")
+}
+
+fn string_at<'m>(map: &'m Map, name: &str) -> Option<&'m str> {
+    map.get(Key::new(name))?.as_str()
+}
+
+/// Returns the error for a host whose [source](strata_hiera::FactSource) no longer has a fact.
+pub fn facts_changed(host: &str) -> Diagnostic {
+    Diagnostic::error("io", format!("the facts of `{host}` changed while they were being read"))
+        .hint("try again, or use a copy of the facts")
 }
 
 impl Selection {
@@ -52,28 +65,18 @@ impl Selection {
         condition: Option<&str>,
         sources: &SourceMap,
     ) -> Result<Self, Diagnostics> {
-        // Unlike a set, a single matcher panics if its braces are nested too deeply.
-        let glob = |name: &str| GlobSet::new([Glob::new(name)?]);
-        let name = |name: &String| match Self::is_glob(name).then(|| glob(name)).transpose() {
-            Ok(glob) => Ok((name.clone(), glob)),
-            Err(error) => {
-                let message = format!("`{name}` is not a valid glob: {}", error.kind());
-                Err(Diagnostic::error(CODE, message).hint("use `*` for any characters").into())
-            }
-        };
-        let compile = |text: &str| {
+        let mut selection = Self::default();
+        for name in names {
+            let glob = if Self::is_glob(name) { Some(compile_glob(name)?) } else { None };
+            selection.names.push((name.clone(), glob));
+        }
+        if let Some(text) = condition {
             let file = sources.add("--where", text.into());
-            match Condition::new(text, &Condition::names()) {
-                Ok(condition) => Ok((condition, file)),
-                Err(error) => {
-                    Err(Diagnostics::from(error.diagnostic(file.span(error.range.clone()))))
-                }
-            }
-        };
-        Ok(Self {
-            names: names.iter().map(name).collect::<Result<_, Diagnostics>>()?,
-            condition: condition.map(compile).transpose()?,
-        })
+            let condition = Condition::new(text, &Condition::names())
+                .map_err(|error| error.diagnostic(file.span(error.range.clone())))?;
+            selection.condition = Some((condition, file));
+        }
+        Ok(selection)
     }
 
     /// Whether a name has wildcards.
@@ -105,17 +108,17 @@ impl Selection {
         let candidates = self.named(names)?;
         let Some((condition, file)) = &self.condition else { return Ok(candidates) };
         let results = parallel::map(&candidates, |at| {
-            facts(*at).map_or(Ok(true), |host| condition.holds(&variables(&host, environment)))
+            let Some(host) = facts(*at) else { return Ok(true) };
+            let variables = variables(&host, environment, &condition.fact_paths);
+            let variables = variables.map_err(|_| Box::new(facts_changed(names[*at])))?;
+            let holds = condition.holds(&variables);
+            holds.map_err(|error| Box::new(failure_for(names[*at], &error, file)))
         });
         let mut selected = Vec::new();
-        for (at, result) in candidates.iter().zip(results) {
-            let holds = result.map_err(|error| {
-                let error = error.diagnostic(file.span(error.range.clone()));
-                let error = error.note(format!("for the host `{}`", names[*at]));
-                let hint = error.hint.clone().unwrap_or_else(|| OPTIONAL_FACTS.to_owned());
-                Diagnostics::from(error.hint(hint))
-            })?;
-            selected.extend(holds.then_some(*at));
+        for (at, holds) in candidates.iter().zip(results) {
+            if holds.map_err(|error| Diagnostics::from(*error))? {
+                selected.push(*at);
+            }
         }
         if selected.is_empty() {
             return Err(Diagnostic::error(CODE, "the condition matches no host")
@@ -144,7 +147,8 @@ impl Selection {
             let mut is_used = false;
             for (name, is_selected) in names.iter().zip(&mut is_selected) {
                 if name == wanted || glob.as_ref().is_some_and(|glob| glob.is_match(name)) {
-                    (*is_selected, is_used) = (true, true);
+                    *is_selected = true;
+                    is_used = true;
                 }
             }
             if !is_used {
@@ -153,6 +157,21 @@ impl Selection {
         }
         Ok((0..names.len()).filter(|at| is_selected[*at]).collect())
     }
+}
+
+fn compile_glob(name: &str) -> Result<GlobSet, Diagnostics> {
+    // Unlike a set, a single matcher panics if its braces are nested too deeply.
+    Glob::new(name).and_then(|glob| GlobSet::new([glob])).map_err(|error| {
+        let message = format!("`{name}` is not a valid glob: {}", error.kind());
+        Diagnostic::error(CODE, message).hint("use `*` for any characters").into()
+    })
+}
+
+/// Reports that the condition in `file` cannot be evaluated for a host.
+fn failure_for(host: &str, error: &ExprError, file: &SourceFile) -> Diagnostic {
+    let error = error.diagnostic(file.span(error.range.clone()));
+    let hint = error.hint.clone().unwrap_or_else(|| OPTIONAL_FACTS.to_owned());
+    error.note(format!("for the host `{host}`")).hint(hint)
 }
 
 impl Condition {
@@ -167,10 +186,15 @@ impl Condition {
 
     pub(crate) fn new(text: &str, names: &Names) -> Result<Self, ExprError> {
         let program = strata_expr::compile(text, names)?;
-        match program.result_type() {
-            Type::Bool | Type::Any => Ok(Self { program, length: text.len() }),
-            _ => Err(not_a_condition(Stage::Type, text.len())),
+        if !matches!(program.result_type(), Type::Bool | Type::Any) {
+            return Err(not_a_condition(Stage::Type, text.len()));
         }
+        let mut fact_paths = program.paths_into(Key::new("facts"));
+        // `$env` is a map of all variables.
+        if text.contains("$env") {
+            fact_paths.push(Vec::new());
+        }
+        Ok(Self { program, fact_paths, length: text.len() })
     }
 
     /// `nil` is false, so that a boolean fact may be missing.
@@ -183,16 +207,20 @@ impl Condition {
     }
 }
 
-/// Returns the variables of a condition. `environment` is for a host that names none.
-pub(crate) fn variables(host: &Facts, environment: Option<&str>) -> Map {
+/// Returns the variables of conditions that read `fact_paths`. `environment` is for a host that names none.
+pub(crate) fn variables(
+    host: &Facts,
+    environment: Option<&str>,
+    fact_paths: &[Vec<Key>],
+) -> Result<Map, UnknownFact> {
     let environment = host.environment.as_deref().or(environment).unwrap_or(DEFAULT_ENVIRONMENT);
     let variables = [
-        ("facts", Value::map(host.values.clone())),
+        ("facts", Value::map(host.along(fact_paths)?)),
         ("trusted", host.trusted_variable().unwrap_or_else(|| Value::map(Map::default()))),
         ("name", Value::string(host_name(host))),
         ("environment", Value::string(environment)),
     ];
-    variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect()
+    Ok(variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect())
 }
 
 fn not_a_condition(stage: Stage, length: usize) -> ExprError {

@@ -47,6 +47,7 @@ impl Site {
         Builder::default().site(tree, facts)
     }
 
+    /// Resolves the levels for all hosts, and reads the files within `reach`.
     pub(crate) fn index(
         tree: Tree,
         facts: &[&Facts],
@@ -82,6 +83,30 @@ impl Site {
         Self::of_index(tree, self.code.clone(), Arc::clone(&self.hosts), hierarchy, keys)
     }
 
+    /// Returns the site for other hosts. `old_ids` has the id of each one whose facts are as before.
+    pub(crate) fn with_hosts(
+        &self,
+        facts: &[&Facts],
+        old_ids: &[Option<HostId>],
+        files: &Arc<dyn Files>,
+        store: &Arc<Store>,
+    ) -> Option<Self> {
+        let tree = self.tree.reopened(Arc::clone(files), Arc::clone(store));
+        let hosts_of = |facts: &[&Facts]| Hosts::new(&tree, facts, &self.code, self.hosts.assume);
+        let mut changed = Vec::new();
+        for (host, old_id) in facts.iter().zip(old_ids) {
+            if old_id.is_none() {
+                changed.push(*host);
+            }
+        }
+        // An empty list would give one host whose variables are unknown.
+        let changed = if changed.is_empty() { None } else { Some(hosts_of(&changed)) };
+        let hierarchy = self.hierarchy.with_hosts(&tree, old_ids, changed.as_ref())?;
+        let hosts = Arc::new(hosts_of(facts));
+        let keys = Keys::new(&hierarchy);
+        Some(Self::of_index(tree, self.code.clone(), hosts, hierarchy, keys))
+    }
+
     fn of_index(
         tree: Tree,
         code: LazyCode,
@@ -101,6 +126,7 @@ impl Site {
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),
         };
+        // Invalid `lookup_options` fail every lookup of a host. `lint` has its own rule for them.
         if site.hosts.assume == Assume::Complete {
             site.hierarchy.failures.extend(question::failures_of_options(&site));
         }
@@ -127,8 +153,11 @@ impl Site {
     /// Hosts share an answer if they reach it the same way, so two answers may have equal values.
     pub fn answers(&self, key: &LookupKey) -> Vec<Answer> {
         let question = Question::new(self, key, None);
-        let answer =
-            |hosts: Vec<HostId>| Answer { outcome: question.plain_outcome(hosts[0]), hosts };
-        question.groups().into_iter().map(answer).collect()
+        let mut answers = Vec::new();
+        for hosts in question.groups() {
+            // The first host stands for its group.
+            answers.push(Answer { outcome: question.plain_outcome(hosts[0]), hosts });
+        }
+        answers
     }
 }

@@ -5,6 +5,7 @@ mod fate;
 mod file;
 mod host;
 mod listing;
+mod new_hosts;
 mod rows;
 mod state;
 mod warnings;

@@ -98,7 +98,7 @@ impl Hierarchy {
     }
 
     /// Derives what depends on the content of the files.
-    fn finish(&mut self, tree: &Tree) {
+    pub(super) fn finish(&mut self, tree: &Tree) {
         // A host's own lookup must find the same version of a file through any link to it.
         for (path, id) in &*self.by_path {
             let file = &self.files[*id];

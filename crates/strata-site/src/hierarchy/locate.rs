@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
 use strata_hiera::index::{AnyHost, Level, Place, Section};
-use strata_hiera::{Scope, Tree, Value};
+use strata_hiera::{Scope, Segment, Tree, Value};
 
 use super::absent::{Absent, absent};
 use super::{Failure, Reach};
@@ -177,6 +177,14 @@ impl<'a> Locator<'a> {
 impl Scope for Classified<'_> {
     fn variable(&self, name: &str) -> Option<Value> {
         self.host.variable(name)
+    }
+
+    fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.host.variable_along(name, path)
+    }
+
+    fn names_in(&self, reference: &str) -> Vec<&str> {
+        self.host.names_in(reference)
     }
 
     fn knows(&self, reference: &str) -> bool {

@@ -14,6 +14,7 @@
 mod absent;
 mod build;
 mod locate;
+mod new_hosts;
 mod unnamed;
 
 use std::sync::{Arc, OnceLock};

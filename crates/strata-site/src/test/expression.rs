@@ -11,7 +11,7 @@ use strata_expr::{Environment, ExprError, Reference, Signature, Stage, Type};
 use strata_hiera::{DECRYPTED, Dialect, LookupKey};
 use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
 
-use super::{Observed, Problem};
+use super::{Check, Observed, Problem, Test};
 use crate::hosts::{Column, Columns, by_columns};
 use crate::question::FleetQuestion;
 use crate::secrets::content;
@@ -50,6 +50,7 @@ struct Variable {
 /// The hosts as conditions see them.
 pub(super) struct Subjects<'f> {
     pub fleet: &'f Fleet,
+    /// They are empty for a host whose facts cannot be read.
     variables: Vec<Map>,
     columns: Columns,
 }
@@ -148,10 +149,25 @@ impl Expression {
 }
 
 impl<'f> Subjects<'f> {
-    pub(super) fn new(fleet: &'f Fleet) -> Self {
+    pub(super) fn new(fleet: &'f Fleet, tests: &[Test]) -> Self {
+        let mut paths = Vec::new();
+        for test in tests {
+            let assertions = test.checks.iter().filter_map(|check| match check {
+                Check::Assertion(expression) => Some(expression),
+                Check::Value(..) => None,
+            });
+            for expression in test.condition.iter().chain(assertions) {
+                for path in &expression.condition.fact_paths {
+                    if !paths.contains(path) {
+                        paths.push(path.clone());
+                    }
+                }
+            }
+        }
         let hosts: Vec<_> = (0..).zip(fleet.hosts()).collect();
-        let variables =
-            parallel::map(&hosts, |(id, host)| variables(host, fleet.tree(*id).environment()));
+        let variables = parallel::map(&hosts, |(id, host)| {
+            variables(host, fleet.tree(*id).environment(), &paths).unwrap_or_default()
+        });
         Self { fleet, variables, columns: Columns::default() }
     }
 
@@ -174,6 +190,10 @@ impl Variable {
 
 impl Evaluation<'_> {
     fn run(self) -> Truth {
+        let is_unreadable = self.subjects.variables[self.host as usize].is_empty();
+        if is_unreadable && (self.expression.is_dynamic || !self.expression.variables.is_empty()) {
+            return Truth::Unknown;
+        }
         let result = self.expression.condition.holds(&self);
         if result == Ok(true) {
             return Truth::Holds;

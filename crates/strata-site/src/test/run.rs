@@ -19,7 +19,7 @@ impl Fleet {
     ///
     /// A test fails if it matches no host of the fleet. If it matches only others, it does not run.
     pub fn test(&self, tests: &[Test], selected: &[HostId]) -> Vec<Verdict> {
-        let subjects = Subjects::new(self);
+        let subjects = Subjects::new(self, tests);
         parallel::map(tests, |test| run(test, &subjects, selected))
     }
 }
@@ -75,8 +75,12 @@ fn hosts_of(
                     errors.push((hosts, truth));
                 }
             }
+            Truth::Unknown => {
+                hosts.retain(|host| selected.binary_search(host).is_ok());
+                errors.push((hosts, truth));
+            }
             // A condition that is only false leaves its hosts out.
-            _ => {}
+            Truth::Fails(_) => {}
         }
     }
     if errors.is_empty() && !matches.contains(&true) {

@@ -20,7 +20,7 @@ pub(super) fn hosts(site: &Site, nodes: &[&Node]) -> Vec<Vec<HostId>> {
     let matcher = Matcher::new(nodes);
     let mut hosts = vec![Vec::new(); nodes.len()];
     for (id, host) in (0..).zip(site.hosts.iter()) {
-        if let Some(node) = matcher.find(site, host.name.as_deref()) {
+        if let Some(node) = matcher.find(site, host.certname().as_deref()) {
             hosts[node].push(id);
         }
     }
