@@ -3,19 +3,23 @@
 //! | change | what is read again |
 //! | --- | --- |
 //! | the content of a data file | that file; the table of hosts and files stays |
-//! | facts | the hosts; the index is built again from the parsed files |
-//! | any other file, or one that comes or goes | that file and the Puppet code; likewise |
+//! | a facts file | that file; only its hosts move in the table |
+//! | any other file, or one that comes or goes | that file and the Puppet code; the index is built again from the parsed files |
 //! | a directory or a link | all files, because any path may now lead elsewhere |
 //! | the site file | everything |
+//!
+//! [`Workspace::apply`] first adds up what all changes reach, and then forgets that much. For example, a
+//! saved `data/common.yaml` alone keeps the fleet and replaces one file in it. Together with a saved
+//! `facts/web1.json`, it drops the fleet. The next question builds another, and reads only those two files.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
 
-use crate::hosts::is_stream;
+use crate::hosts::{FactsFiles, is_stream};
 use crate::repository::real;
 use crate::version::Version;
 use crate::{Settings, Workspace};
@@ -42,7 +46,10 @@ pub enum Change {
 #[expect(clippy::struct_excessive_bools, reason = "changes can reach any of them together")]
 struct Reach {
     settings: bool,
+    /// Whether the list of hosts may differ.
     hosts: bool,
+    /// Whether any facts file may differ, and not only those among the `files`.
+    all_facts: bool,
     all_files: bool,
     /// The changed files.
     files: BTreeSet<PathBuf>,
@@ -68,7 +75,7 @@ impl Workspace {
                     overlay.unset(&path);
                     paths.push(path);
                 }
-                Change::Hosts => reach.hosts = true,
+                Change::Hosts => reach.all_facts = true,
             }
         }
         self.overlay = Arc::new(overlay);
@@ -104,9 +111,11 @@ impl Workspace {
         let is_link = given.is_symlink();
         reach.settings |= path.file_name() == Some(Settings::FILE_NAME.as_ref())
             || self.settings.file().is_some_and(is_related);
+        let is_about_facts = is_related(&facts);
         // Hosts whose environment is missing are left out, so a new environment may bring some.
-        let base = self.options.tree.environments().map(real);
-        reach.hosts |= is_related(&facts) || is_link || path.parent() == base.as_deref();
+        let environments = self.options.tree.environments().map(real);
+        reach.hosts |= is_about_facts || path.parent() == environments.as_deref();
+        reach.all_facts |= is_link || is_about_facts && path.is_dir();
         if is_link || path.is_dir() {
             reach.all_files = true;
         } else if let Some(paths) = self.paths_of_data(&path) {
@@ -119,55 +128,93 @@ impl Workspace {
 
     /// Returns the paths by which the indexes read a data file, if they all know it and it still exists.
     fn paths_of_data(&self, path: &Path) -> Option<Vec<String>> {
-        let (identity, files) = (self.version.files.identity(&path.slashed()), &self.version.files);
         // A level's pattern can match these too.
-        let is_config = ["hiera.yaml", "metadata.json"].iter().any(|name| path.ends_with(name))
-            || [&self.options.tree.config, &self.options.tree.global_config]
-                .into_iter()
-                .flatten()
-                .any(|config| real(config) == path);
+        let configs = [&self.options.tree.config, &self.options.tree.global_config];
+        let is_config = path.ends_with("hiera.yaml")
+            || path.ends_with("metadata.json")
+            || configs.into_iter().flatten().any(|config| real(config) == path);
+        if is_config {
+            return None;
+        }
+        let files = &self.version.files;
+        let identity = files.identity(&path.slashed());
         let of_fleet = self.fleet.get().map(|fleet| fleet.paths_of(&identity));
         let of_site = self.site.get().map(|site| site.paths_of(&identity));
-        let known: Vec<_> = of_fleet.into_iter().chain(of_site).collect();
-        let is_data = !is_config && !known.is_empty() && known.iter().all(|it| !it.is_empty());
-        let paths = known.concat();
-        (is_data && paths.iter().all(|it| files.exists(it)))
-            .then(|| paths.into_iter().map(str::to_owned).collect())
+        let mut paths = Vec::new();
+        for of_index in of_fleet.into_iter().chain(of_site) {
+            if of_index.is_empty() || !of_index.iter().all(|path| files.exists(path)) {
+                return None;
+            }
+            paths.extend(of_index.into_iter().map(str::to_owned));
+        }
+        if paths.is_empty() { None } else { Some(paths) }
     }
 
     fn forget(&mut self, reach: &Reach) {
-        let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
-        if (reach.hosts || reach.settings) && !is_pipe {
-            self.hosts.take();
-        }
-        let (fleet, site) = (self.fleet.take(), self.site.take());
-        // The sources keep every version of a file, so that an origin can stay four bytes.
-        let bytes = self.sources().size();
-        let is_full = bytes > 2 * *self.first_size.get_or_insert(bytes) + SPARE_BYTES;
-        if reach.settings || reach.all_files || is_full {
+        let has_new_hosts = self.forget_hosts(reach);
+        let fleet = self.fleet.take();
+        let site = self.site.take();
+        let older_fleet = self.fleet_of_old_hosts.take();
+        if reach.settings || reach.all_files || self.has_too_many_old_files() {
             self.version = Version::of(self.overlay.clone());
             self.first_size = None;
             return;
         }
+        self.forget_parsed_files(reach);
+        if reach.has_other_file {
+            // It may be Puppet code, which the builder keeps.
+            self.version.builder = Arc::default();
+        } else if has_new_hosts {
+            if reach.data_paths.is_empty() {
+                self.fleet_of_old_hosts = fleet.or(older_fleet);
+            }
+        } else {
+            let Version { files, store, .. } = &self.version;
+            if let Some(fleet) = fleet {
+                let fleet = fleet.with_files_read_again(&reach.data_paths, files, store);
+                self.fleet = Arc::new(fleet).into();
+            }
+            if let Some(site) = site {
+                self.site = site.with_files_read_again(&reach.data_paths, files, store).into();
+            }
+        }
+    }
+
+    /// Returns whether the hosts may differ now.
+    fn forget_hosts(&mut self, reach: &Reach) -> bool {
+        let reaches_all = reach.all_facts || reach.settings;
+        // A pipe cannot be read again, so its hosts stay.
+        let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
+        if is_pipe || !(reaches_all || reach.hosts) {
+            return false;
+        }
+        self.hosts.take();
+        if reaches_all {
+            self.facts_files = FactsFiles::default();
+        } else {
+            self.facts_files.forget(&reach.files);
+        }
+        true
+    }
+
+    /// The sources keep every version of a file, so that an origin can stay four bytes.
+    fn has_too_many_old_files(&mut self) -> bool {
+        let bytes = self.sources().size();
+        let first_size = *self.first_size.get_or_insert(bytes);
+        bytes > 2 * first_size + SPARE_BYTES
+    }
+
+    fn forget_parsed_files(&mut self, reach: &Reach) {
         let names: BTreeSet<_> = reach.files.iter().filter_map(|path| path.file_name()).collect();
         let has_changed = |path: &str| {
+            if reach.data_paths.iter().any(|it| it == path) {
+                return true;
+            }
             // Resolving a path is slow, and only a link to a file can have another name.
-            let may_be_same = reach.has_other_file
-                || Path::new(path).file_name().is_some_and(|it| names.contains(it));
-            reach.data_paths.iter().any(|it| it == path)
-                || may_be_same && reach.files.contains(&real(path))
+            let has_same_name = Path::new(path).file_name().is_some_and(|it| names.contains(it));
+            (has_same_name || reach.has_other_file) && reach.files.contains(&real(path))
         };
-        let store = Arc::new(self.version.store.without(has_changed));
-        self.version.store = Arc::clone(&store);
-        if reach.has_other_file {
-            self.version.builder = Arc::default();
-        } else if !reach.hosts {
-            let (paths, files) = (&reach.data_paths, &self.version.files);
-            let fleet = fleet.map(|it| Arc::new(it.with_files_read_again(paths, files, &store)));
-            let site = site.map(|it| it.with_files_read_again(paths, files, &store));
-            self.fleet = fleet.map_or_else(OnceLock::new, OnceLock::from);
-            self.site = site.map_or_else(OnceLock::new, OnceLock::from);
-        }
+        self.version.store = Arc::new(self.version.store.without(has_changed));
     }
 
     fn read_settings(&mut self, sources: &SourceMap) -> Result<(), Diagnostics> {

@@ -79,7 +79,8 @@ impl Checkout {
     pub fn sites(&self) -> Result<Vec<Site>, Report> {
         let mut sites = Vec::new();
         for tree in self.fleet()?.trees() {
-            let environment = tree.environment().filter(|_| !self.environments.is_empty());
+            // If all hosts share one tree, their own environments do not matter.
+            let environment = if self.environments.is_empty() { None } else { tree.environment() };
             let mut hosts = self.all_hosts.to_vec();
             hosts.retain(|host| environment.is_none_or(|it| it == environment_of(host)));
             sites.push(self.version.builder.site(self.tree(&self.version, environment)?, &hosts));
@@ -141,14 +142,16 @@ impl Workspace {
         let parts =
             (paths, select, options.dialect(), &options.environment, &options.assume_missing);
         let digest = Sha256::digest(format!("{parts:?}"));
-        Ok(digest[..16].iter().fold(String::new(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        }))
+        let mut id = String::new();
+        for byte in &digest[..16] {
+            let _ = write!(id, "{byte:02x}");
+        }
+        Ok(id)
     }
 
     fn read_checkout(&self) -> Result<Checkout, Diagnostics> {
-        let (all_hosts, select) = (&self.hosts()?.all, &self.options.select);
+        let all_hosts = &self.hosts()?.all;
+        let select = &self.options.select;
         if all_hosts.is_empty() && select.is_broad() {
             return Err(self.no_hosts()?.into());
         }

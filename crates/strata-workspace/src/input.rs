@@ -54,14 +54,19 @@ pub fn name(path: &Path) -> String {
 
 /// Reads a file or standard input, up to `limit` bytes.
 pub fn at_most(path: &Path, limit: u64) -> Result<Vec<u8>, ReadError> {
-    static IS_TAKEN: AtomicBool = AtomicBool::new(false);
     if path != Path::new("-") {
         return opened(path, limit);
     }
+    limited(take_stdin()?, 0, limit)
+}
+
+/// Returns standard input to the first caller only.
+pub(crate) fn take_stdin() -> io::Result<io::Stdin> {
+    static IS_TAKEN: AtomicBool = AtomicBool::new(false);
     if IS_TAKEN.swap(true, Ordering::Relaxed) {
-        return Err(io::Error::other("another argument has read it; use `-` only once").into());
+        return Err(io::Error::other("another argument has read it; use `-` only once"));
     }
-    limited(io::stdin().lock(), 0, limit)
+    Ok(io::stdin())
 }
 
 /// Opens a file for reading. Windows reports a directory as a lack of permissions.

@@ -7,9 +7,9 @@ use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Tree};
 use strata_site::test::{Test, Verdict};
-use strata_site::{Fleet, HostId, Site};
+use strata_site::{Fleet, HostId, Site, host_name};
 
-use crate::hosts::{SiteHosts, is_fleet, is_one_host, only_host};
+use crate::hosts::{FactsFiles, SiteHosts, is_fleet, is_one_host, only_host};
 use crate::overlay::Overlay;
 use crate::version::Version;
 use crate::{Options, Repository, Settings, layout};
@@ -30,8 +30,11 @@ pub struct Workspace {
     pub(crate) version: Version,
     /// The size of the sources at the first change since they were new.
     pub(crate) first_size: Option<usize>,
+    pub(crate) facts_files: FactsFiles,
     pub(crate) hosts: OnceLock<SiteHosts>,
     pub(crate) fleet: OnceLock<Arc<Fleet>>,
+    /// The last fleet, if only facts have changed since. The next one can start from it.
+    pub(crate) fleet_of_old_hosts: Option<Arc<Fleet>>,
     /// The site that [`Self::findings_in`] checks.
     pub(crate) site: OnceLock<Site>,
     warnings: Mutex<Vec<Report>>,
@@ -70,8 +73,10 @@ impl Workspace {
             version: Version::of(overlay.clone()),
             overlay,
             first_size: None,
+            facts_files: FactsFiles::default(),
             hosts: OnceLock::new(),
             fleet: OnceLock::new(),
+            fleet_of_old_hosts: None,
             site: OnceLock::new(),
             warnings: Mutex::default(),
         })
@@ -79,12 +84,11 @@ impl Workspace {
 
     /// Reads the options as those of a question about one host, as far as they allow that.
     pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
-        let has_default = || Ok::<_, Diagnostics>(self.facts_path()?.is_dir());
         if self.options.select.is_broad() {
             // With no hosts to select from, `--node` names the only one.
             self.options.select.is_literal = match &self.options.facts {
                 Some(facts) => is_one_host(facts),
-                None => !has_default()?,
+                None => !self.facts_path()?.is_dir(),
             };
         } else if self.given.facts.is_none() && !self.options.select.is_given() {
             // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
@@ -134,7 +138,9 @@ impl Workspace {
     /// Opens the tree of one host. It has no key to decrypt with.
     pub fn tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
         let tree = self.quiet_tree(host)?;
-        self.warn(tree.relocation_note().map(Diagnostics::from).unwrap_or_default());
+        if let Some(note) = tree.relocation_note() {
+            self.warn(note.into());
+        }
         Ok(tree)
     }
 
@@ -194,6 +200,7 @@ impl Workspace {
     }
 
     fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {
+        self.check_environment_of(host)?;
         let mut tree = self.version.tree(&self.options.tree, host.environment.as_deref())?;
         // A host of a site must get what it gets in the fleet. Without any facts, a lookup takes
         // `datadir` as Puppet does, and warns if it is missing.
@@ -204,16 +211,36 @@ impl Workspace {
         Ok(tree)
     }
 
+    /// Fails if the host's facts choose an environment that is missing, such as a deleted branch.
+    fn check_environment_of(&self, host: &Facts) -> Result<(), Diagnostics> {
+        let Some(name) = &host.environment else { return Ok(()) };
+        if !self.options.tree.has_several_trees() {
+            return Ok(());
+        }
+        layout::check_environment(&self.options.tree, name).map_err(|errors| {
+            let note = format!("the name comes from the facts of `{}`", host_name(host));
+            let hint = "choose another environment with `--environment`";
+            let mut explained = Diagnostics::new();
+            explained.extend(errors.into_iter().map(|error| error.note(&note).hint(hint)));
+            explained
+        })
+    }
+
+    fn updated_fleet(&self, hosts: &Arc<[Facts]>) -> Option<Fleet> {
+        let Version { files, store, .. } = &self.version;
+        let has_environments = self.options.tree.has_several_trees();
+        self.fleet_of_old_hosts.as_ref()?.with_hosts(hosts, has_environments, files, store)
+    }
+
     fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
-        let fleet = self.version.fleet(&self.options.tree, hosts)?;
+        let fleet = match self.updated_fleet(hosts) {
+            Some(fleet) => fleet,
+            None => self.version.fleet(&self.options.tree, hosts)?,
+        };
         layout::check_assumed(&self.options.tree, fleet.trees())?;
-        self.warn(
-            fleet
-                .trees()
-                .find_map(Tree::relocation_note)
-                .map(Diagnostics::from)
-                .unwrap_or_default(),
-        );
+        if let Some(note) = fleet.trees().find_map(Tree::relocation_note) {
+            self.warn(note.into());
+        }
         self.add_warnings(fleet.warnings());
         Ok(fleet)
     }

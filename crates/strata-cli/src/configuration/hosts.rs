@@ -8,7 +8,7 @@ use strata_facts::with_facter_names;
 use strata_files::path::PathExt as _;
 use strata_manifest::{Failure, check_facts, limits};
 use strata_value::{Key, Value};
-use strata_workspace::hosts::{self, HostFile, Reader, hiera_facts, is_one_host};
+use strata_workspace::hosts::{self, HostFile, Reader, hiera_facts, is_fleet, is_one_host};
 use strata_workspace::{Select, Settings};
 
 use super::HostArgs;
@@ -49,8 +49,14 @@ impl HostArgs {
                     .note("`strata facts` prints the facts of the host that it runs on")
                     .hint("add `--facts FILE` or `--hosts DIR`, or set `facts` in strata.toml")
             })?;
-            let is_fleet = one.is_none() && wants_all(&facts);
-            *if is_fleet { &mut self.from.hosts } else { &mut self.from.facts } = Some(facts);
+            if one.is_none() && wants_all(&facts) {
+                self.from.hosts = Some(facts);
+            } else {
+                self.from.facts = Some(facts);
+            }
+        } else if one.is_none() {
+            let fleet = self.from.facts.take_if(|facts| is_fleet(facts) && wants_all(facts));
+            self.from.hosts = self.from.hosts.take().or(fleet);
         }
         if self.select().is_broad() {
             // With no hosts to select from, `--node` names the only one.

@@ -1,7 +1,7 @@
 //! Directories with one facts file per host.
 
 use std::fs;
-use std::io;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -17,22 +17,31 @@ pub struct HostFile {
     pub(crate) environment: Option<String>,
     /// Where the file is.
     pub path: PathBuf,
+    pub(super) is_link: bool,
 }
 
-const EXTENSIONS: [&str; 3] = ["json", "yaml", "yml"];
+/// `FacterDB` uses `facts`. Each can be followed by `.gz`.
+const EXTENSIONS: [&str; 5] = ["json", "jsonl", "yaml", "yml", "facts"];
+
+/// Since version 2.19, Ansible puts this before the names in its fact cache.
+const ANSIBLE_PREFIX: &str = "s1_";
 
 /// Returns one file per host, from a directory and its immediate subdirectories.
 ///
 /// A top-level file wins over copies such as `old/web1.json`.
 pub fn files(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let files = listed(directory)?;
-    let of_host = |files: &[HostFile]| match files {
-        [one, other, ..] if one.environment.is_some() || other.environment.is_none() => {
-            Err(two_files(one, other, "remove one of them"))
+    let mut chosen = Vec::new();
+    for of_host in files.chunk_by(|a, b| a.name == b.name) {
+        // Top-level files come first, so the first file wins only if the second is further down.
+        if let [first, second, ..] = of_host
+            && (first.environment.is_some() || second.environment.is_none())
+        {
+            return Err(two_files(first, second, "remove one of them"));
         }
-        _ => Ok(files[0].clone()),
-    };
-    files.chunk_by(|a, b| a.name == b.name).map(of_host).collect()
+        chosen.push(of_host[0].clone());
+    }
+    Ok(chosen)
 }
 
 /// Prefers the environment's subdirectory to the top level, and JSON to YAML.
@@ -63,10 +72,14 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
 
 pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     let mut files = Vec::new();
-    add(directory, None, &mut files).map_err(|error| {
+    let mut others = Vec::new();
+    add(directory, None, &mut files, &mut others).map_err(|error| {
         let message = format!("cannot read the directory `{}`: {error}", directory.slashed());
         Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
+    if files.is_empty() {
+        files = of_ansible(others);
+    }
     if files.is_empty() {
         let message = format!("no facts files in `{}`", directory.slashed());
         return Err(Diagnostic::error("manifest-hosts", message)
@@ -77,7 +90,19 @@ pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     Ok(files)
 }
 
-fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -> io::Result<()> {
+/// Whether the extension says that a file is YAML.
+pub(super) fn is_yaml(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    matches!(split_name(&name), Some((_, "yaml" | "yml")))
+}
+
+/// Adds the facts files to `files`, and those without a known extension to `others`.
+fn add(
+    directory: &Path,
+    environment: Option<&str>,
+    files: &mut Vec<HostFile>,
+    others: &mut Vec<HostFile>,
+) -> io::Result<()> {
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -87,18 +112,61 @@ fn add(directory: &Path, environment: Option<&str>, files: &mut Vec<HostFile>) -
         }
         let path = entry.path();
         let kind = entry.file_type()?;
-        if kind.is_dir() || kind.is_symlink() && path.is_dir() {
+        let is_link = kind.is_symlink();
+        if kind.is_dir() || is_link && path.is_dir() {
             if environment.is_none() {
-                add(&path, Some(&name), files)?;
+                add(&path, Some(&name), files, others)?;
             }
-        } else if let Some((host, extension)) = name.rsplit_once('.')
-            && EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
-        {
-            let environment = environment.map(str::to_owned);
-            files.push(HostFile { name: host.to_owned(), environment, path });
+            continue;
+        }
+        let environment = environment.map(str::to_owned);
+        match split_name(&name) {
+            Some((host, _)) => {
+                files.push(HostFile { name: host.to_owned(), environment, path, is_link });
+            }
+            None => others.push(HostFile { name, environment, path, is_link }),
         }
     }
     Ok(())
+}
+
+/// Splits `web1.json.gz` into `web1` and `json`, if the extension is known.
+fn split_name(name: &str) -> Option<(&str, &str)> {
+    let (host, extension) = name.strip_suffix(".gz").unwrap_or(name).rsplit_once('.')?;
+    let is_known = EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
+    is_known.then_some((host, extension))
+}
+
+/// Ansible names its files like their hosts, without an extension. Returns them all, if one is Ansible's.
+///
+/// The file of an unreachable host has no facts. It must be reported, so no file is left out.
+fn of_ansible(mut files: Vec<HostFile>) -> Vec<HostFile> {
+    files.retain(|file| file.path.is_file());
+    for file in &files {
+        let start = start_of(&file.path).unwrap_or_default();
+        if !start.starts_with('{') {
+            continue;
+        }
+        if start.contains("\"__payload__\"") {
+            for file in &mut files {
+                if let Some(name) = file.name.strip_prefix(ANSIBLE_PREFIX) {
+                    file.name = name.to_owned();
+                }
+            }
+            return files;
+        }
+        if start.contains("ansible_") {
+            return files;
+        }
+    }
+    Vec::new()
+}
+
+fn start_of(path: &Path) -> io::Result<String> {
+    const LENGTH: u64 = 256;
+    let mut bytes = Vec::new();
+    fs::File::open(path)?.take(LENGTH).read_to_end(&mut bytes)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 #[cold]

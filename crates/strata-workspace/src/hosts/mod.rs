@@ -1,9 +1,23 @@
 //! Reads hosts and their facts from a file, standard input or a directory.
+//!
+//! ```text
+//! input ─► stream ─► record ─► summary ─┐
+//!    └───► strata-facts, for all but ───┴─► on_demand ─► fleet ─► site
+//!          large JSON
+//! ```
 
 mod directory;
 mod fleet;
+mod input;
+mod on_demand;
+mod record;
 mod site;
+mod stream;
+mod summary;
+#[cfg(test)]
+mod tests;
 
+use std::io::ErrorKind;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -12,12 +26,27 @@ use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_facts::{Host, Hosts, with_facter_names};
 use strata_hiera::Facts;
+use strata_value::{Key, Map, Value};
 
 pub(crate) use directory::only_host;
 pub use directory::{HostFile, files};
+pub(crate) use fleet::FactsFiles;
+use input::FactsInput;
+use on_demand::Deferrer;
 pub(crate) use site::{SiteHosts, environment_of};
+use stream::{BLOCK, Stream, StreamError};
 
-use crate::input;
+use crate::input::{CHECK_PATH, MAX_BYTES, ReadError, name};
+
+/// For one host, a file up to this size is read whole, so that its values have locations.
+const SMALL_INVENTORY: usize = 1 << 20;
+
+/// The result of [`Reader::stream`].
+enum Content {
+    Hosts(Vec<Facts>),
+    /// The file must be read whole. The input still has its start.
+    Unread(FactsInput),
+}
 
 /// Reads facts files.
 #[derive(Clone, Copy)]
@@ -35,13 +64,7 @@ pub struct Reader<'s> {
 impl<'s> Reader<'s> {
     /// Registers the files in `sources`, as private ones.
     pub fn new(flavor: Flavor, sources: &'s SourceMap) -> Self {
-        Self {
-            flavor,
-            limit: input::MAX_BYTES,
-            io_code: "io",
-            sources: Some(sources),
-            environment: None,
-        }
+        Self { flavor, limit: MAX_BYTES, io_code: "io", sources: Some(sources), environment: None }
     }
 
     /// Sets the size limit for a file, in bytes.
@@ -77,9 +100,33 @@ impl<'s> Reader<'s> {
         if path.is_dir() {
             return self.file(&directory::file(path, wanted, self.environment)?, warnings);
         }
-        let hosts = self.all(path)?;
-        warnings.extend(hosts.warnings().clone());
-        hosts.one(wanted, &input::name(path)).map_err(|error| Diagnostics::from(*error))
+        chosen(self.all(path)?, wanted, path, warnings)
+    }
+
+    /// Like [`Self::one`], for a lookup. An inventory can have any size.
+    fn one_for_hiera(
+        self,
+        path: &Path,
+        wanted: Option<&str>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Facts, Diagnostics> {
+        if path.is_dir() {
+            let file = directory::file(path, wanted, self.environment)?;
+            return Ok(named_by_file(hiera_facts(self.as_written(&file, warnings)?), &file));
+        }
+        let input = self.open(path)?;
+        let deferrer = Deferrer::new(path, &input);
+        match self.stream(path, input, &deferrer, SMALL_INVENTORY, |hosts| hosts.len() > 1)? {
+            Content::Hosts(mut hosts) => {
+                let names: Vec<_> = hosts.iter().map(strata_site::host_name).collect();
+                let at = strata_facts::choose(&names, wanted, &name(path));
+                Ok(hosts.swap_remove(at.map_err(|error| Diagnostics::from(*error))?))
+            }
+            Content::Unread(input) => {
+                let file = self.decode(path, self.bytes(path, input)?)?;
+                Ok(hiera_facts(chosen(Hosts::read(&file, self.flavor)?, wanted, path, warnings)?))
+            }
+        }
     }
 
     /// Returns the hosts of one file.
@@ -92,15 +139,73 @@ impl<'s> Reader<'s> {
         strata_facts::read_document(&*self.text(path)?, self.flavor)
     }
 
+    /// Reads a file that is named after its host.
+    pub fn file(self, file: &HostFile, warnings: &mut Diagnostics) -> Result<Host, Diagnostics> {
+        Ok(Host { name: Some(file.name.clone()), ..self.as_written(file, warnings)? })
+    }
+
+    /// Like [`Self::file`], but the host keeps the name that the content gives it.
+    fn as_written(self, file: &HostFile, warnings: &mut Diagnostics) -> Result<Host, Diagnostics> {
+        let hosts = self.all(&file.path)?;
+        // A file with a single host may use another name for it, such as its certname.
+        let wanted = if hosts.all().len() > 1 { Some(file.name.as_str()) } else { None };
+        let host = chosen(hosts, wanted, &file.path, warnings)?;
+        Ok(Host { environment: file.environment.clone().or(host.environment), ..host })
+    }
+
+    /// Streams the hosts of a JSON file that is larger than `small_file`, if the caller can use them.
+    fn stream(
+        self,
+        path: &Path,
+        mut input: FactsInput,
+        deferrer: &Deferrer,
+        small_file: usize,
+        is_usable: impl Fn(&[Facts]) -> bool,
+    ) -> Result<Content, Diagnostics> {
+        input.fill(BLOCK).map_err(|error| self.read_error(path, error.into()))?;
+        if input.buffer.len() <= small_file || directory::is_yaml(path) {
+            return Ok(Content::Unread(input));
+        }
+        let mut stream = Stream::new(&mut input, deferrer, BLOCK);
+        let result = stream.read(usize::MAX);
+        let hosts = stream.hosts;
+        let has_start = input.discarded == 0;
+        match result {
+            Ok(()) if is_usable(&hosts) || !has_start => {
+                if let Some(sources) = self.sources {
+                    // `--verbose` lists the files that were read.
+                    sources.add_name(name(path));
+                }
+                Ok(Content::Hosts(hosts))
+            }
+            Ok(()) => Ok(Content::Unread(input)),
+            // The file may have another form. If not, the whole text gives a better message.
+            Err(_) if has_start && (input.is_at_end || hosts.is_empty()) => {
+                Ok(Content::Unread(input))
+            }
+            Err(error) => Err(error.diagnostic(&name(path), self.io_code).into()),
+        }
+    }
+
     fn text(self, path: &Path) -> Result<Arc<SourceFile>, Diagnostics> {
-        let name = input::name(path);
-        let bytes = input::at_most(path, self.limit).map_err(|error| {
-            Diagnostics::from(error.diagnostic(&name, self.io_code, input::CHECK_PATH))
-        })?;
+        self.decode(path, self.bytes(path, self.open(path)?)?)
+    }
+
+    fn open(self, path: &Path) -> Result<FactsInput, Diagnostics> {
+        FactsInput::open(path).map_err(|error| self.read_error(path, error.into()))
+    }
+
+    fn bytes(self, path: &Path, input: FactsInput) -> Result<Vec<u8>, Diagnostics> {
+        let bytes = input.into_bytes(self.limit).map_err(|error| self.read_error(path, error))?;
         if bytes.is_empty() && path == Path::new("-") {
             let error = Diagnostic::error(self.io_code, "standard input is empty");
             return Err(error.hint("check the command before `|`; write `{}` for no facts").into());
         }
+        Ok(bytes)
+    }
+
+    fn decode(self, path: &Path, bytes: Vec<u8>) -> Result<Arc<SourceFile>, Diagnostics> {
+        let name = name(path);
         let text = strata_codec::decode(&name, bytes)?;
         Ok(match self.sources {
             // Facts can be private.
@@ -109,25 +214,60 @@ impl<'s> Reader<'s> {
         })
     }
 
-    /// Reads a file that is named after its host.
-    pub fn file(self, file: &HostFile, warnings: &mut Diagnostics) -> Result<Host, Diagnostics> {
-        let hosts = self.all(&file.path)?;
-        warnings.extend(hosts.warnings().clone());
-        // A file with a single host may use another name for it, such as its certname.
-        let wanted = (hosts.all().len() > 1).then_some(file.name.as_str());
-        let host = hosts
-            .one(wanted, &input::name(&file.path))
-            .map_err(|error| Diagnostics::from(*error))?;
-        let environment = file.environment.clone().or(host.environment);
-        Ok(Host { name: Some(file.name.clone()), environment, ..host })
+    fn read_error(self, path: &Path, error: ReadError) -> Diagnostics {
+        read_error(error, &name(path), self.io_code).into()
     }
+}
+
+fn read_error(error: ReadError, name: &str, code: Code) -> Diagnostic {
+    // Gzip reports damaged data with these kinds.
+    let kinds = [ErrorKind::UnexpectedEof, ErrorKind::InvalidInput];
+    let is_damaged = matches!(&error, ReadError::Failed(error) if kinds.contains(&error.kind()));
+    error.diagnostic(name, code, if is_damaged { "export the facts again" } else { CHECK_PATH })
+}
+
+fn chosen(
+    hosts: Hosts,
+    wanted: Option<&str>,
+    path: &Path,
+    warnings: &mut Diagnostics,
+) -> Result<Host, Diagnostics> {
+    warnings.extend(hosts.warnings().clone());
+    hosts.one(wanted, &name(path)).map_err(|error| Diagnostics::from(*error))
 }
 
 /// Gives a host the variables that Hiera reads.
 pub fn hiera_facts(host: Host) -> Facts {
     let mut facts = Facts::from(with_facter_names(&host.facts));
-    (facts.name, facts.trusted, facts.environment) = (host.name, host.trusted, host.environment);
+    facts.name = host.name;
+    facts.trusted = host.trusted;
+    facts.environment = host.environment;
     facts
+}
+
+/// Names a host after its file. If the content states a certname, the host keeps that for its lookups.
+fn named_by_file(host: Facts, file: &HostFile) -> Facts {
+    match certname(&host) {
+        Some(stated) if stated != file.name => host.with_certname(stated).with_name(&file.name),
+        _ => host.with_name(&file.name),
+    }
+}
+
+/// Adds the fact `clientcert`. Puppet's agent always sends it, but `facter` does not print it.
+fn with_clientcert(mut host: Facts) -> Facts {
+    let key = Key::new("clientcert");
+    if host.values.get(key).is_none()
+        && let Some(certname) = certname(&host)
+    {
+        let facts = host.values.iter().map(|entry| (entry.key, entry.value.clone()));
+        host.values = facts.chain([(key, Value::string(certname))]).collect::<Map>();
+    }
+    host
+}
+
+fn certname(host: &Facts) -> Option<String> {
+    let trusted = host.trusted_variable()?;
+    Some(trusted.as_map()?.get(Key::new("certname"))?.as_str()?.to_owned())
 }
 
 /// Sorts `web2` before `web10`.
@@ -144,11 +284,24 @@ pub fn natural_order(name: &str) -> Vec<u8> {
 
 /// Whether `facts` is a directory of hosts, or a file that lists several.
 ///
-/// An unreadable file counts as one host, and fails when the command reads it.
+/// A pipe or an unreadable file counts as one host, and fails when the command reads it.
 pub fn is_fleet(facts: &Path) -> bool {
-    let sources = SourceMap::default();
-    let reader = Reader::new(Flavor::PsychObjects, &sources);
-    facts.is_dir() || reader.all(facts).is_ok_and(|hosts| hosts.all().len() > 1)
+    facts.is_dir() || facts.is_file() && has_several_hosts(facts).unwrap_or(false)
+}
+
+fn has_several_hosts(path: &Path) -> Option<bool> {
+    let mut input = FactsInput::open(path).ok()?;
+    let deferrer = Deferrer::new(path, &input);
+    let mut stream = Stream::new(&mut input, &deferrer, BLOCK);
+    match stream.read(2) {
+        Ok(()) => Some(stream.hosts.len() > 1),
+        Err(StreamError::Io(_)) => None,
+        Err(_) => {
+            let sources = SourceMap::default();
+            let hosts = Reader::new(Flavor::PsychObjects, &sources).all(path).ok()?;
+            Some(hosts.all().len() > 1)
+        }
+    }
 }
 
 /// Whether `facts` is a regular file with one host. A pipe does not count, because it can be read only once.

@@ -6,13 +6,12 @@ use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Span, count};
-use strata_facts::Host;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::{DEFAULT_ENVIRONMENT, host_name};
 use strata_value::{Map, Value};
 
-use super::{Reader, fleet, hiera_facts, natural_order};
+use super::{Reader, natural_order, with_clientcert};
 use crate::{Select, Workspace, layout};
 
 /// The errors of a directory that is empty or holds something other than facts.
@@ -55,11 +54,13 @@ impl Workspace {
         }
         let name = self.options.select.name();
         let host = match &self.options.facts {
-            Some(path) => self.reader().one(path, name, &mut warnings)?,
-            None => Host { name: name.map(str::to_owned), ..Host::default() },
+            Some(path) => {
+                with_clientcert(self.reader().one_for_hiera(path, name, &mut warnings)?)
+            }
+            None => name.map(|name| Facts::default().with_name(name)).unwrap_or_default(),
         };
         let variables = self.variables(&mut warnings)?;
-        Ok((self.overridden(hiera_facts(host), &variables)?, warnings))
+        Ok((self.overridden(host, &variables)?, warnings))
     }
 
     pub(crate) fn hosts(&self) -> Result<&SiteHosts, Diagnostics> {
@@ -104,7 +105,8 @@ impl Workspace {
         if is_default && !path.is_dir() {
             return Ok(Default::default());
         }
-        let (mut hosts, mut messages) = fleet::read(&path, environment, self.sources());
+        let (mut hosts, mut messages) = self.facts_files.read(&path, environment, self.sources());
+        // Nobody has said that the default directory is for facts, so it may hold something else.
         let is_unrelated =
             hosts.is_empty() && messages.iter().all(|it| NOT_HOSTS.contains(&it.code));
         if is_default && is_unrelated {
@@ -112,8 +114,10 @@ impl Workspace {
         } else if messages.has_errors() {
             return Err(messages);
         }
-        if let [Facts { name: name @ None, .. }] = &mut hosts[..] {
-            *name = self.options.select.name().map(str::to_owned);
+        if let ([host], Some(name)) = (&mut hosts[..], self.options.select.name())
+            && host.name.is_none()
+        {
+            *host = with_clientcert(host.clone().with_name(name));
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
         if self.options.has_overrides() {
@@ -140,7 +144,7 @@ impl Workspace {
 
     /// The environment whose hosts alone count. With one tree, all hosts do.
     pub(crate) fn own_environment(&self) -> Option<&str> {
-        self.environment().filter(|_| self.options.tree.has_environments())
+        if self.options.tree.has_environments() { self.environment() } else { None }
     }
 
     /// Lists the environments to open for some hosts. `None` stands for the only tree.
@@ -190,15 +194,19 @@ impl Workspace {
 
     fn overridden(&self, host: Facts, variables: &Map) -> Result<Facts, Diagnostics> {
         let mut facts = host.with_variables(variables);
-        if !self.options.overrides.is_empty() {
-            let [own, overrides] =
-                [&facts.values, &self.options.overrides].map(|it| Value::map(it.clone()));
-            let merged = strata_facts::merged(&own, &overrides).map_err(|why| {
-                let message = format!("cannot apply `--fact`: {why}");
-                Diagnostic::error("usage", message).hint("use fewer dots in the name")
-            })?;
-            facts.values = merged.as_map().cloned().unwrap_or_default();
+        let overrides = &self.options.overrides;
+        if overrides.is_empty() {
+            return Ok(facts);
         }
+        // An override is merged into the fact of its name, so that fact must be complete.
+        let names: Vec<_> = overrides.iter().map(|entry| vec![entry.key]).collect();
+        let own = facts.along(&names).map_err(|_| strata_site::facts_changed(host_name(&facts)))?;
+        let merged = strata_facts::merged(&Value::map(own), &Value::map(overrides.clone()));
+        let merged = merged.map_err(|why| {
+            let message = format!("cannot apply `--fact`: {why}");
+            Diagnostic::error("usage", message).hint("use fewer dots in the name")
+        })?;
+        facts.values = merged.as_map().cloned().unwrap_or_default();
         Ok(facts)
     }
 
