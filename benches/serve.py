@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `strata serve` on a generated site of 10,000 hosts and 5,000 keys.
+"""Measures `strata serve` on a generated site of 5,000 keys, and 10,000 hosts with 60 KB of facts each.
 
     benches/serve.py [--users 50] [--seconds 60] [--every N]
 
@@ -174,6 +174,8 @@ def main():
         size = '--hosts 10000 --keys 5000 --modules 60 --levels 12 --plant 20'.split()
         subprocess.run([sys.executable, PROJECT / 'conformance/sites/tools/gen_site.py', work, *size], check=True)
         site = Path(work) / 'site'
+        subprocess.run([sys.executable, PROJECT / 'benches/generators/real_facts.py', site / 'facts'], check=True)
+        (site / '.gitignore').write_text('/facts\n')
         for words in 'init -q', 'add -A', 'commit -qm Site':
             settings = '-c user.name=T -c user.email=t@example.com -c gc.auto=0'
             subprocess.run(['git', *settings.split(), *words.split()], cwd=site, check=True)

@@ -7,7 +7,7 @@ The same arguments always give the same bytes. Written below DIR:
 
   hiera.yaml       version 5, LEVELS levels, all yaml_data
   data/...         the data files
-  nodes.jsonl      one node a line: {"certname", "facts", "trusted", "keys"}
+  nodes.jsonl      one node a line: {"certname", "facts", "trusted", "keys"}, with 60 KB of facts
   keys.json        {"first": [...], "deep": [...]}: the keys of the warm measurements
 
 The levels, highest first: one file per node (certname), then LEVELS-2 levels each
@@ -29,6 +29,8 @@ import json
 import os
 import random
 from typing import Any
+
+from real_facts import of_real_size
 
 KINDS = ["str"] * 8 + ["int"] * 3 + ["bool"] + ["list"] * 3 + ["map"] * 3 + ["fact"] + ["ref"]
 WORDS = (
@@ -159,17 +161,9 @@ def main() -> None:
             }
             facts.update({f"dim{d + 1}": f"v{rng.randrange(c)}" for d, c in enumerate(dims)})
             keys = [key_name(i) for i in rng.sample(every, min(50, a.keys))]
-            f.write(
-                json.dumps(
-                    {
-                        "certname": name,
-                        "facts": facts,
-                        "trusted": {"authenticated": "remote", "certname": name, "extensions": {}},
-                        "keys": keys,
-                    }
-                )
-                + "\n"
-            )
+            trusted = {"authenticated": "remote", "certname": name, "extensions": {}}
+            line = json.dumps({"certname": name, "facts": "FACTS", "trusted": trusted, "keys": keys})
+            f.write(line.replace('"FACTS"', of_real_size(facts, n)) + "\n")
     with open(os.path.join(a.out, "keys.json"), "w", encoding="utf-8") as f:
         json.dump(
             {

@@ -3,6 +3,7 @@
 #
 # Usage: benches/peers/diff.sh [OPTION...]    options of gen_site.py, such as --hosts 100 --keys 300
 #
+# Each host has 60 KB of facts, except in the comparison with brute force.
 # Prints the median wall time and the peak memory, with warm files. The peer is oracle_diff.py, which runs one lookup
 # process per host and side, and keeps every value. So that comparison has only 1,000 hosts. Both must agree.
 # Needs Python, git and GNU time. Builds the optimized binary, unless STRATA_PROGRAM names one.
@@ -32,6 +33,9 @@ measure() {
 
 python3 conformance/sites/tools/gen_site.py "$work" "${size[@]}"
 cd "$work/site"
+mapfile -t roles < <(cat facts/*/* | sed -n 's/^role: //p' | sort -u)
+python3 "$project/benches/generators/real_facts.py" facts
+echo /facts >.gitignore
 git init -q
 git add -A
 git -c user.name=Bench -c user.email=bench@example.com -c commit.gpgsign=false -c gc.auto=0 commit -qm Before
@@ -51,7 +55,6 @@ measure 'lookup --hosts' 0 '^[0-9]+ hosts .*"vim"' lookup profile::base::package
 
 # Half of the tests are for one role, and half for all hosts. One assertion in each of those needs the host's name.
 mkdir tests
-roles=($(cat facts/*/* | sed -n 's/^role: //p' | sort -u))
 for number in $(seq 50); do
     cat <<YAML
 - name: role $number

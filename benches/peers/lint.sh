@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Times `strata lint` and hiera-gc on generated sites with planted errors.
+# Times `strata lint` and hiera-gc on generated sites with planted errors, and 60 KB of facts per host.
 #
 # Usage: benches/peers/lint.sh [OPTION...]    options of gen_site.py, such as --hosts 100 --keys 300
 #
@@ -9,6 +9,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 seeds=${SEEDS:-1 2 3} rounds=${ROUNDS:-3} peer_version=0.1.0 tools=$PWD/conformance/sites/tools
+generators=$PWD/benches/generators
 
 fail() { echo "lint.sh: $*" >&2; exit 1; }
 [ -x /usr/bin/time ] || fail 'GNU time is missing: install the package time'
@@ -55,6 +56,7 @@ for seed in $seeds; do
     printf '\nseed %s: ' "$seed"
     python3 "$tools/gen_site.py" "$out/environments" --seed "$seed" \
         --hosts 10000 --keys 5000 --modules 60 --levels 12 --plant 20 "$@"
+    python3 "$generators/real_facts.py" "$out/environments/site/facts"
     cd "$out/environments/site"
     for _ in $(seq "$rounds"); do
         measure strata 4 "$strata" lint --format json
@@ -68,4 +70,5 @@ for seed in $seeds; do
     row 'planted errors found' "$found" "$(wc -l <../expected.jsonl)"
     row 'wall s' "$p" "$s" "$(awk -v p="$p" -v s="$s" 'BEGIN { if (s > 0) printf "%.1f", p / s }')"
     row 'peak memory, MiB' "$(mebibytes hiera-gc)" "$(mebibytes strata)"
+    rm -r facts
 done

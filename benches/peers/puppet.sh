@@ -26,7 +26,7 @@ row() { printf '%-34s %14s %14s %8s\n' "$1" "$2" "$3" "$4"; }
 
 row "" "$(puppet --version | sed 's/^/Puppet /')" Strata ratio
 
-# Whole processes: one key, 130 KB of data on its path.
+# Whole processes: one key, 130 KB of data on its path, and 60 KB of facts.
 "$bin/fleet" --generate "$work/site" 5 1000
 mkdir -p "$work/environments" "$work/conf" "$work/var"
 ln -s "$work/site" "$work/environments/production"
@@ -46,7 +46,7 @@ p=$(get processes puppet_cpu_ms) s=$(get processes strata_cpu_ms)
 row "one key, whole process, CPU ms" "$p" "$s" "$(ratio "$p" "$s")"
 
 # One process.
-python3 "$root/benches/generators/gen_hiera_fleet.py" --out "$work/fleet" --nodes "$hosts"
+python3 -B "$root/benches/generators/gen_hiera_fleet.py" --out "$work/fleet" --nodes "$hosts"
 "$bin/fleet" "$work/fleet" "$work/strata.json" >"$work/strata"
 ruby "$here/ruby/lookups.rb" "$work/fleet" "$work/puppet.json" >"$work/puppet"
 ruby "$here/ruby/same.rb" "$work/puppet.json" "$work/strata.json"

@@ -8,6 +8,8 @@
 //! string with two facts, and 1 string with a lookup. A map has two scalars, a two-element list and
 //! a two-entry map. Patterns in `lookup_options` select a deep merge for maps and a unique merge
 //! for lists.
+//!
+//! Each host has about 60 KB of facts.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -21,6 +23,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::FleetHost;
 use crate::random::{Random, WORDS};
+use crate::real_facts::{BulkyFacts, record};
 
 /// The size of a fleet.
 #[derive(Clone, Copy, Debug)]
@@ -72,9 +75,10 @@ impl Fleet {
                 part(format!("data/dim{}/v{value}.yaml", at + 1), 5, &mut random);
             }
         }
+        let bulky = BulkyFacts::new();
         let hosts = (0..shape.hosts)
             .map(|number| {
-                let host = host(number, &dimensions, shape.keys, &mut random);
+                let host = host(number, &dimensions, shape.keys, &bulky, &mut random);
                 part(format!("data/nodes/{}.yaml", host.certname), 20, &mut random);
                 host
             })
@@ -182,39 +186,40 @@ fn data(keys: &[usize], all: usize, random: &mut Random) -> String {
     out
 }
 
-fn host(number: usize, dimensions: &[usize], keys: usize, random: &mut Random) -> FleetHost {
+fn host(
+    number: usize,
+    dimensions: &[usize],
+    keys: usize,
+    bulky: &BulkyFacts,
+    random: &mut Random,
+) -> FleetHost {
     let certname = format!("node{number:05}.example.net");
-    let map = |entries: Vec<(String, Value)>| {
-        entries.into_iter().map(|(name, value)| (Key::new(&name), value)).collect::<Map>()
-    };
-    let text = |text: &str| Value::string(text);
-    let named = |entries: Vec<(&str, Value)>| {
-        Value::map(map(entries.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()))
-    };
     let ip = format!("10.{}.{}.{}", number >> 16 & 255, number >> 8 & 255, number & 255);
     let major = random.between(7, 12).to_string();
     let family = random.pick(&["Debian", "RedHat", "Suse"]);
     let count = 2 << random.below(3);
+    let networking = record([
+        ("fqdn", Value::string(&certname)),
+        ("ip", Value::string(ip)),
+        ("interfaces", bulky.interfaces.clone()),
+    ]);
+    let release = record([("major", Value::string(major))]);
     let mut facts = vec![
-        ("networking".to_owned(), named(vec![("fqdn", text(&certname)), ("ip", text(&ip))])),
-        (
-            "os".to_owned(),
-            named(vec![
-                ("family", text(family)),
-                ("release", named(vec![("major", text(&major))])),
-            ]),
-        ),
-        ("processors".to_owned(), named(vec![("count", Value::int(count))])),
+        (Key::new("networking"), networking),
+        (Key::new("os"), record([("family", Value::string(family)), ("release", release)])),
+        (Key::new("processors"), record([("count", Value::int(count))])),
+        (Key::new("mountpoints"), bulky.mountpoints.clone()),
+        (Key::new("packages"), bulky.packages.clone()),
     ];
     for (at, values) in dimensions.iter().enumerate() {
         let value = format!("v{}", random.below(*values));
-        facts.push((format!("dim{}", at + 1), Value::string(value)));
+        facts.push((Key::new(&format!("dim{}", at + 1)), Value::string(value)));
     }
-    let trusted = named(vec![
-        ("authenticated", text("remote")),
-        ("certname", text(&certname)),
-        ("extensions", named(Vec::new())),
+    let trusted = record([
+        ("authenticated", Value::string("remote")),
+        ("certname", Value::string(&certname)),
+        ("extensions", record([])),
     ]);
     let keys = random.sample(keys, 50).into_iter().map(key_name).collect();
-    FleetHost { certname, facts: map(facts), trusted, keys }
+    FleetHost { certname, facts: Map::from_iter(facts), trusted, keys }
 }

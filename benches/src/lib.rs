@@ -13,6 +13,7 @@ mod hcl;
 mod host;
 mod manifest;
 mod random;
+mod real_facts;
 mod single_document;
 
 pub use clock::{Stopwatch, peak_memory, resident_memory};
