@@ -84,7 +84,11 @@ impl Report {
         activity: &str,
         ask: impl FnOnce() -> T,
     ) -> T {
-        let result = self.progress.during(|| activity.to_owned(), ask);
+        let status = || match workspace.facts_progress() {
+            Some((finished, all)) => format!("reading facts: {finished}/{all} files"),
+            None => activity.to_owned(),
+        };
+        let result = self.progress.during(status, ask);
         for warnings in workspace.take_warnings() {
             self.show(warnings.diagnostics(), warnings.sources());
         }

@@ -1,11 +1,12 @@
 //! Reads the files that the user names, with `-` for standard input.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use strata_diagnostics::{Diagnostic, redact_url};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, redact_url};
 use strata_files::path::PathExt as _;
 
 /// Real inputs are kilobytes. The limit keeps a wrong path from exhausting memory.
@@ -50,6 +51,41 @@ impl ReadError {
 /// Names a path in a message.
 pub fn name(path: &Path) -> String {
     if path == Path::new("-") { "<stdin>".to_owned() } else { redact_url(&path.slashed()) }
+}
+
+/// Like [`read`]. Errors have the code `io` or `limit-bytes`.
+pub fn bytes(path: &Path) -> Result<Vec<u8>, Box<Diagnostic>> {
+    read(path).map_err(|error| Box::new(error.diagnostic(&name(path), "io", CHECK_PATH)))
+}
+
+/// Reads a text, and adds it to `sources`.
+pub fn source(path: &Path, sources: &SourceMap) -> Result<Arc<SourceFile>, Diagnostics> {
+    let name = name(path);
+    let bytes = bytes(path).map_err(|failure| Diagnostics::from(*failure))?;
+    let text = strata_codec::decode(&name, bytes)?;
+    Ok(sources.add(name, text))
+}
+
+/// Reads a file or standard input, up to [`MAX_BYTES`].
+pub fn read(path: &Path) -> Result<Vec<u8>, ReadError> {
+    at_most(path, MAX_BYTES)
+}
+
+/// Lists the visible entries of a directory that have one of these extensions, sorted.
+pub fn files_in(directory: &Path, extensions: &[&str]) -> io::Result<Vec<PathBuf>> {
+    let mut paths = Vec::new();
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let path = entry.path();
+        let extension = path.extension().unwrap_or_default();
+        if !entry.file_name().as_encoded_bytes().starts_with(b".")
+            && extensions.iter().any(|it| extension.eq_ignore_ascii_case(it))
+        {
+            paths.push(path);
+        }
+    }
+    paths.sort_unstable();
+    Ok(paths)
 }
 
 /// Reads a file or standard input, up to `limit` bytes.

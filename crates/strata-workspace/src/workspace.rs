@@ -6,8 +6,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Tree};
-use strata_site::test::{Test, Verdict};
-use strata_site::{Fleet, HostId, Site, host_name};
+use strata_site::{Fleet, Site, host_name};
 
 use crate::hosts::{FactsFiles, SiteHosts, is_fleet, is_one_host, only_host};
 use crate::overlay::Overlay;
@@ -38,19 +37,6 @@ pub struct Workspace {
     /// The site that [`Self::findings_in`] checks.
     pub(crate) site: OnceLock<Site>,
     warnings: Mutex<Vec<Report>>,
-}
-
-/// The result of [`Workspace::test`].
-#[non_exhaustive]
-pub struct Tested {
-    /// It has all hosts, because the `where` of a test must match one of them.
-    pub fleet: Fleet,
-    /// The number of hosts that were tested.
-    pub selected: usize,
-    /// For each test.
-    pub verdicts: Vec<Verdict>,
-    /// The environments whose hosts were left out, because they have no tree here.
-    pub missing_environments: Vec<String>,
 }
 
 impl Workspace {
@@ -170,23 +156,9 @@ impl Workspace {
         Ok(Arc::new(self.checked_fleet(&[host].into())?))
     }
 
-    /// Runs tests for the selected hosts.
-    pub fn test(&self, tests: &[Test]) -> Result<Tested, Diagnostics> {
-        let SiteHosts { all: mut hosts, missing_environments } = self.hosts()?.clone();
-        if hosts.is_empty() {
-            if self.options.select.is_given() {
-                return Err(self.no_hosts()?.into());
-            }
-            let message = "no facts, so the tests run for one host without any";
-            self.warn(self.no_facts_note(message.to_owned())?.into());
-            hosts = [Facts::default()].into();
-        }
-        let selected =
-            self.options.select.compile(self.sources())?.of(&hosts, self.environment())?;
-        let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
-        let fleet = self.checked_fleet(&hosts)?;
-        let verdicts = fleet.test(tests, &selected);
-        Ok(Tested { fleet, selected: selected.len(), verdicts, missing_environments })
+    /// Returns how many facts files are read and how many there are, while another thread reads them.
+    pub fn facts_progress(&self) -> Option<(usize, usize)> {
+        self.facts_files.progress()
     }
 
     pub(crate) fn warn(&self, warnings: Diagnostics) {
@@ -232,7 +204,7 @@ impl Workspace {
         self.fleet_of_old_hosts.as_ref()?.with_hosts(hosts, has_environments, files, store)
     }
 
-    fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
+    pub(crate) fn checked_fleet(&self, hosts: &Arc<[Facts]>) -> Result<Fleet, Diagnostics> {
         let fleet = match self.updated_fleet(hosts) {
             Some(fleet) => fleet,
             None => self.version.fleet(&self.options.tree, hosts)?,

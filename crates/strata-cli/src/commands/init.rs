@@ -3,15 +3,12 @@
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
-use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
-use strata_site::Fleet;
 use strata_sources::publish::PublishError;
-use strata_workspace::{Options, Settings, Workspace};
+use strata_workspace::{Settings, Workspace};
 
-use super::test;
 use crate::files;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
@@ -36,12 +33,12 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         Ok(Status::Success)
     };
     let status = write(Path::new(Settings::FILE_NAME), &Settings::draft(Path::new(""))?)?;
-    let tests = Path::new(test::DIRECTORY);
-    if status != Status::Success || !test::files_in(tests).is_ok_and(|files| files.tests.is_empty())
+    if status == Status::Success
+        && let Some((path, text)) = Workspace::first_test(Path::new(""))
     {
-        return Ok(status);
+        return write(&path, &text);
     }
-    write(&tests.join("site.yaml"), &strata_site::test::first(fleet().as_deref()))
+    Ok(status)
 }
 
 fn create(path: &Path, text: &str) -> Result<(), PublishError> {
@@ -58,9 +55,4 @@ fn cannot_write(error: &PublishError) -> Diagnostic {
         _ => "check the permissions of the directory and the free space",
     };
     Diagnostic::error("site-write", error.message()).hint(hint)
-}
-
-/// Opens the new site. Its errors are left to the commands that use it, so `init` still succeeds.
-fn fleet() -> Option<Arc<Fleet>> {
-    Workspace::open(Path::new(""), Options::default()).ok()?.fleet_or_stand_in().ok()
 }

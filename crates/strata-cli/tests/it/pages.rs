@@ -83,6 +83,7 @@ const NO_EXAMPLE: &[&str] = &[
     "site-absent-data",
     "site-fix",
     "site-fixed",
+    "site-long-merge",
     "site-other-environments",
     "site-sparse",
     "site-untracked",

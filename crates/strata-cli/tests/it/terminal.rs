@@ -1,4 +1,4 @@
-//! Drives `strata console` through a pseudo-terminal.
+//! Drives `strata console`, and a slow command, through a pseudo-terminal.
 
 use std::fs;
 use std::path::PathBuf;
@@ -37,7 +37,24 @@ pub(crate) fn trials() -> Vec<Trial> {
     let trial = |(name, test): (&str, Test)| {
         Trial::test(format!("console on a terminal: {name}"), move || test(&Home::new()?))
     };
-    tests.into_iter().map(trial).collect()
+    let progress = Trial::test("slow work shows progress on a terminal", progress);
+    tests.into_iter().map(trial).chain([progress]).collect()
+}
+
+/// The facts come from a pipe, which stays empty until the progress shows.
+fn progress() -> Result<(), Failed> {
+    let site = tempfile::tempdir()?;
+    fs::write(site.path().join("hiera.yaml"), "version: 5")?;
+    let pipe = site.path().join("hosts.json");
+    assert!(Command::new("mkfifo").arg(&pipe).status()?.success());
+    let mut command = Command::new(env!("CARGO_BIN_EXE_strata"));
+    command.args(["lookup", "a", "--hosts", "--default", "done", "--facts", "hosts.json"]);
+    command.current_dir(&site).env("TERM", "xterm").env("NO_COLOR", "1");
+    let mut session = spawn_with_options(command, Options::new().timeout_ms(Some(TIMEOUT_MS)))?;
+    session.exp_regex(r"looking up \(\d+ s\)")?;
+    fs::write(pipe, r#"[{"certname": "web1", "facts": {}}]"#)?;
+    session.exp_string("\r\x1b[K1 host  \"done\"")?;
+    Ok(())
 }
 
 /// The working directory, which also holds the history.

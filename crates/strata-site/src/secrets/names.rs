@@ -76,7 +76,8 @@ fn names_secret(name: &str) -> bool {
     let Some(last) = words.last() else { return false };
     let joined = words.concat();
     // In `passwords_by_user`, the last word describes only the names inside.
-    let describes = is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
+    let describes =
+        is_listed(DESCRIPTIONS, last) && !words.iter().any(|it| it == "by" || it == "per");
     if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
         return false;
     }

@@ -272,7 +272,8 @@ impl<'n> Publication<'n> {
 impl<'t> TextSearch<'t> {
     fn new(texts: &'t HashSet<String>) -> Self {
         // A text that has ciphertext or a private key in it is already hidden for its content.
-        let is_searched = |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
+        let is_searched =
+            |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
         let searched: Vec<_> = texts.iter().map(String::as_str).filter(is_searched).collect();
         Self { texts, parts: AhoCorasick::new(&searched).ok(), searched }
     }
@@ -290,7 +291,10 @@ impl<'t> TextSearch<'t> {
             let end = text[start..].find('}').map_or(text.len(), |at| start + at + 1);
             let before = start.checked_sub(MIN_CONTAINED_BYTES).and_then(|at| text.get(at..start));
             let after = text.get(end..end + MIN_CONTAINED_BYTES);
-            before.into_iter().chain(after).any(|edge| self.searched.iter().any(|it| it.contains(edge)))
+            before
+                .into_iter()
+                .chain(after)
+                .any(|edge| self.searched.iter().any(|it| it.contains(edge)))
         })
     }
 }

@@ -154,7 +154,7 @@ impl<'f> Subjects<'f> {
         for test in tests {
             let assertions = test.checks.iter().filter_map(|check| match check {
                 Check::Assertion(expression) => Some(expression),
-                Check::Value(..) => None,
+                Check::Value { .. } => None,
             });
             for expression in test.condition.iter().chain(assertions) {
                 for path in &expression.condition.fact_paths {

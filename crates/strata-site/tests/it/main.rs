@@ -10,9 +10,9 @@ mod large;
 mod laws;
 mod levels;
 mod missing_value;
-mod shared_work;
 mod one_file;
 mod secrets_in_findings;
+mod shared_work;
 mod surprise;
 mod values;
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_codec::yaml::Flavor;
@@ -20,7 +21,12 @@ const MAX_REPORTED_FILES: usize = 10;
 
 /// The hosts of the facts files that were read without a message, by the path of the file.
 #[derive(Default)]
-pub(crate) struct FactsFiles(Mutex<HashMap<PathBuf, KnownFile>>);
+pub(crate) struct FactsFiles {
+    known: Mutex<HashMap<PathBuf, KnownFile>>,
+    /// The number of files in the latest read of a directory, and of those that it has finished.
+    wanted: AtomicUsize,
+    finished: AtomicUsize,
+}
 
 struct KnownFile {
     hosts: Vec<Facts>,
@@ -45,6 +51,12 @@ impl FactsFiles {
         };
         hosts.retain(|host| belongs(host.environment.as_deref(), environment));
         (hosts, messages)
+    }
+
+    pub(crate) fn progress(&self) -> Option<(usize, usize)> {
+        let finished = self.finished.load(Ordering::Relaxed);
+        let wanted = self.wanted.load(Ordering::Relaxed);
+        if finished < wanted { Some((finished, wanted)) } else { None }
     }
 
     /// Forgets the files that may be at one of these [real](real) paths.
@@ -78,7 +90,13 @@ impl FactsFiles {
         let mut known = self.known();
         let new: Vec<_> = files.iter().filter(|file| !known.contains_key(&file.path)).collect();
         let quiet_reader = reader.without_locations();
-        let results = parallel::map(&new, |file| read_file(quiet_reader, &file.path, Some(file)));
+        self.finished.store(0, Ordering::Relaxed);
+        self.wanted.store(new.len(), Ordering::Relaxed);
+        let results = parallel::map(&new, |file| {
+            let result = read_file(quiet_reader, &file.path, Some(file));
+            self.finished.fetch_add(1, Ordering::Relaxed);
+            result
+        });
         let mut troubled = Vec::new();
         for (file, (hosts, messages)) in new.into_iter().zip(results) {
             known.insert(file.path.clone(), KnownFile { hosts, is_link: file.is_link });
@@ -98,7 +116,7 @@ impl FactsFiles {
     }
 
     fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, KnownFile>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

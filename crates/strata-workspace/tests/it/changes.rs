@@ -1,5 +1,6 @@
 //! After any changes, a workspace answers as a fresh one does.
 
+use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
@@ -103,7 +104,7 @@ fn describe(workspace: &Workspace, root: &Path) -> String {
     let mut text = format!("{:?}\n", fleet.names());
     for key in ["m::a", "b", "c"] {
         for row in fleet.rows(&LookupKey::root_only(key), None, None).unwrap() {
-            text += &format!("{key}: {row:?}\n");
+            writeln!(text, "{key}: {row:?}").unwrap();
         }
     }
     for path in DATA_FILES {

@@ -31,7 +31,7 @@ pub(super) struct Results<'a> {
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
     pub(super) hosts: usize,
     pub(super) brief: Brief<'a>,
-    pub(super) repository: Repository,
+    pub(super) repository: &'a Repository,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -12,9 +12,9 @@ use crate::input::{self, CHECK_PATH, ReadError};
 
 #[derive(Default)]
 pub(crate) struct TestFiles {
-    pub(crate) tests: Vec<PathBuf>,
+    pub tests: Vec<PathBuf>,
     /// The YAML files in subdirectories that are maps, as fixtures are.
-    pub(super) others: Vec<PathBuf>,
+    pub others: Vec<PathBuf>,
 }
 
 /// Lists the YAML files in a directory, which need not exist, and in those below it.
@@ -33,8 +33,11 @@ pub(crate) fn files_in(directory: &Path) -> Result<TestFiles, Diagnostics> {
             }
         };
         for file in files {
-            let is_other = next != directory && is_map(&file);
-            if is_other { &mut found.others } else { &mut found.tests }.push(file);
+            if next != directory && is_map(&file) {
+                found.others.push(file);
+            } else {
+                found.tests.push(file);
+            }
         }
         pending.extend(directories.into_iter().rev());
     }

@@ -1,0 +1,144 @@
+//! Reads the tests of a site, and runs them for its hosts.
+
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_site::test::{self, Test, Verdict};
+use strata_site::{Fleet, HostId};
+
+use crate::hosts::SiteHosts;
+use crate::test_files::files_in;
+use crate::{Options, Repository, Workspace, input};
+
+/// The directory of the tests, next to the site file.
+const DIRECTORY: &str = "tests";
+
+/// The arguments of `strata test`.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct TestOptions {
+    /// Files of tests, or directories of them. Without any, the site's own directory is read.
+    pub files: Vec<PathBuf>,
+    /// Whether a directory may have no tests.
+    pub allow_empty: bool,
+}
+
+/// The result of [`Workspace::test`].
+#[non_exhaustive]
+pub struct Tested {
+    /// The tests, in the order of their files.
+    pub tests: Vec<Test>,
+    /// For each test.
+    pub verdicts: Vec<Verdict>,
+    /// It has all hosts, because the `where` of a test must match one of them.
+    pub fleet: Fleet,
+    /// The number of hosts that were tested.
+    pub selected: usize,
+    /// Notes about the files that did not run, and about what the tests could not see.
+    pub unchecked: Diagnostics,
+    /// What reports are relative to.
+    pub repository: Repository,
+}
+
+impl Workspace {
+    /// Runs tests for the selected hosts.
+    pub fn test(&self, options: &TestOptions) -> Result<Tested, Diagnostics> {
+        let home = self.home()?;
+        let (tests, mut unchecked) = self.read_tests(options, &home)?;
+
+        let SiteHosts { all: mut hosts, missing_environments } = self.hosts()?.clone();
+        if hosts.is_empty() {
+            if self.options.select.is_given() {
+                return Err(self.no_hosts()?.into());
+            }
+            let message = "no facts, so the tests run for one host without any";
+            self.warn(self.no_facts_note(message.to_owned())?.into());
+            hosts = [Facts::default()].into();
+        }
+        let selection = self.options.select.compile(self.sources())?;
+        let selected = selection.of(&hosts, self.environment())?;
+        let selected: Vec<_> = selected.into_iter().map(|at| at as HostId).collect();
+        let fleet = self.checked_fleet(&hosts)?;
+        let verdicts = fleet.test(&tests, &selected);
+
+        for name in &missing_environments {
+            unchecked.push(not_checked("the hosts of the environment", name));
+        }
+        let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
+        unchecked.extend(strata_site::missing_modules_warning(&modules));
+        for name in fleet.files_without_keys() {
+            unchecked.push(not_checked("the data in", name));
+        }
+        let repository = self.repository()?;
+        unchecked.extend(repository.sparse_notice(&[home]));
+        Ok(Tested { tests, verdicts, fleet, selected: selected.len(), unchecked, repository })
+    }
+
+    /// Returns the path and the text of a first test for the site in `directory`, unless it has tests.
+    ///
+    /// A broken site gets one too. Its errors are left to the commands that use it.
+    pub fn first_test(directory: &Path) -> Option<(PathBuf, String)> {
+        let tests = directory.join(DIRECTORY);
+        if !files_in(&tests).ok()?.tests.is_empty() {
+            return None;
+        }
+        let workspace = Self::open(directory, Options::default()).ok();
+        let fleet = workspace.and_then(|workspace| workspace.fleet_or_stand_in().ok());
+        Some((tests.join("site.yaml"), test::first(fleet.as_deref())))
+    }
+
+    /// Returns the tests, and notes about the files that are left out.
+    fn read_tests(
+        &self,
+        options: &TestOptions,
+        home: &Path,
+    ) -> Result<(Vec<Test>, Diagnostics), Diagnostics> {
+        let base = self.settings.file().and_then(Path::parent).unwrap_or(home);
+        let default = [base.join(DIRECTORY)];
+        let is_default = options.files.is_empty();
+        let mut tests = Vec::new();
+        let mut notes = Diagnostics::new();
+        let mut errors = Diagnostics::new();
+        for given in if is_default { &default[..] } else { &options.files } {
+            let mut paths = vec![given.clone()];
+            if is_default || given.is_dir() {
+                let found = files_in(given)?;
+                notes.extend(left_out(&found.others));
+                paths = found.tests;
+            }
+            if paths.is_empty() && !options.allow_empty {
+                errors.push(no_tests(given));
+            }
+            for path in paths {
+                let file = input::source(&path, self.sources());
+                match file.and_then(|file| test::read(&file, self.options.tree.dialect())) {
+                    Ok(more) => tests.extend(more),
+                    Err(more) => errors.extend(more),
+                }
+            }
+        }
+        if errors.is_empty() { Ok((tests, notes)) } else { Err(errors) }
+    }
+}
+
+fn not_checked(what: &str, name: &str) -> Diagnostic {
+    Diagnostic::info("test-not-checked", format!("not checked: {what} `{}`", one_line(name)))
+}
+
+fn left_out(files: &[PathBuf]) -> Option<Diagnostic> {
+    let (first, others) = files.split_first()?;
+    let more =
+        if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+    let message = format!("not run, because it is a map: `{}`{more}", one_line(&first.slashed()));
+    Some(
+        Diagnostic::info("test-left-out", message)
+            .hint("a file of tests is a list; start each test with `- `"),
+    )
+}
+
+fn no_tests(directory: &Path) -> Diagnostic {
+    Diagnostic::error("test-none", format!("there are no tests in `{}`", directory.slashed()))
+        .hint("add a `.yaml` file there; `strata test --help` shows an example")
+}
