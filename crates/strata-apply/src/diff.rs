@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 use std::io::{self, Read};
-use std::time::Duration;
 
 use sha2::{Digest, Sha256};
 use similar::TextDiff;
@@ -10,15 +9,12 @@ use similar::TextDiff;
 /// Larger files are described by size and digest.
 const MAX_TEXT_BYTES: usize = 1 << 20;
 
-/// The search is quadratic at worst. After this time, the diff is correct but not the shortest.
-const SEARCH_TIME: Duration = Duration::from_secs(1);
-
 /// Returns a unified diff without context for text, and sizes and digests for anything else.
 pub(crate) fn describe(mut old: impl Read, new: &[u8]) -> io::Result<String> {
     let mut start = Vec::new();
     old.by_ref().take(MAX_TEXT_BYTES as u64 + 1).read_to_end(&mut start)?;
     if let (Some(old), Some(new)) = (text(&start), text(new)) {
-        let diff = TextDiff::configure().timeout(SEARCH_TIME).diff_lines(old, new);
+        let diff = TextDiff::from_lines(old, new);
         return Ok(diff.unified_diff().context_radius(0).to_string());
     }
     let sides = [('-', sha256(start.chain(old))?), ('+', sha256(new)?)];

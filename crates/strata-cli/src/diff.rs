@@ -1,7 +1,6 @@
 //! Unified diffs for `--diff`.
 
-use imara_diff::{Algorithm, Diff, InternedInput};
-use similar::{DiffOp, DiffTag, group_diff_ops};
+use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 
 use crate::output::brief::painted;
 
@@ -34,33 +33,7 @@ pub(crate) fn steps(old: &str, new: &str) -> Vec<DiffOp> {
 /// Finds the steps between two lists of lines. As in git, the search takes nearly linear time, and so
 /// may miss the fewest steps if very many lines change.
 pub(crate) fn steps_between(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
-    let mut input = InternedInput::default();
-    input.update_before(old.iter().copied());
-    input.update_after(new.iter().copied());
-    let mut diff = Diff::compute(Algorithm::Myers, &input);
-    diff.postprocess_no_heuristic(&input);
-
-    let mut steps = Vec::new();
-    let mut old_index = 0;
-    let mut new_index = 0;
-    for hunk in diff.hunks() {
-        let len = hunk.before.start as usize - old_index;
-        if len > 0 {
-            steps.push(DiffOp::Equal { old_index, new_index, len });
-        }
-        steps.push(DiffOp::Replace {
-            old_index: old_index + len,
-            old_len: hunk.before.len(),
-            new_index: new_index + len,
-            new_len: hunk.after.len(),
-        });
-        old_index = hunk.before.end as usize;
-        new_index = hunk.after.end as usize;
-    }
-    if old_index < old.len() {
-        steps.push(DiffOp::Equal { old_index, new_index, len: old.len() - old_index });
-    }
-    steps
+    capture_diff_slices(Algorithm::Myers, old, new)
 }
 
 /// Shows the steps between the [`lines`] of an old and a new text.
