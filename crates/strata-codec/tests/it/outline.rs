@@ -24,9 +24,9 @@ fn lists_the_members_of_the_wanted_levels() {
     let outline = Outline::of(SAMPLE.as_bytes(), 2).unwrap();
     let [os, list] = <[_; 2]>::try_from(outline.members().collect::<Vec<_>>()).unwrap();
     assert_eq!((&SAMPLE[list.name], list.members.count()), ("list", 0));
-    let last = os.members.last().unwrap();
-    assert_eq!((&SAMPLE[last.name], &SAMPLE[last.value]), ("x", r#"{"y": -1.5e+3}"#));
-    assert_eq!(last.members.count(), 0);
+    let inner = os.members.last().unwrap();
+    assert_eq!((&SAMPLE[inner.name], &SAMPLE[inner.value]), ("x", r#"{"y": -1.5e+3}"#));
+    assert_eq!(inner.members.count(), 0);
 }
 
 #[test]

@@ -3,8 +3,8 @@
 //! Only text that is known to be harmless is shown. A file that was not parsed shows nothing, and
 //! one whose layout is unknown shows its values as YAML.
 //!
-//! Otherwise the listing is the file's own text with *gaps*: ranges of bytes that a placeholder
-//! replaces. The gap of a value starts after its key. Lines keep their numbers:
+//! Otherwise the listing is the file's own text with *cuts*: ranges of bytes that a placeholder
+//! replaces. The cut of a value starts after its key. Lines keep their numbers:
 //!
 //! ```text
 //! 1  # Rotated in May.            1  # …
@@ -36,7 +36,7 @@ pub struct Line {
 }
 
 /// Bytes to leave out, and the text that replaces them.
-struct Gap {
+struct Cut {
     range: Range<usize>,
     placeholder: &'static str,
 }
@@ -59,8 +59,8 @@ impl File<'_> {
                 values.push(RootValue { name, line, value });
             }
         }
-        match gaps(file, &values, |key| self.is_secret(key)) {
-            Some(gaps) => with_gaps(file, gaps),
+        match cuts(file, &values, |key| self.is_secret(key)) {
+            Some(cuts) => with_cuts(file, cuts),
             None => values.iter().flat_map(RootValue::as_yaml).collect(),
         }
     }
@@ -84,26 +84,26 @@ impl RootValue {
 }
 
 /// Returns `None` if the place of some secret is unknown.
-fn gaps(
+fn cuts(
     file: &DataFile,
     values: &[RootValue],
     is_secret_key: impl Fn(&str) -> bool,
-) -> Option<Vec<Gap>> {
+) -> Option<Vec<Cut>> {
     let document_end = file.outline().end?;
     let hidden = hidden_values(file, values, document_end)?;
 
-    let mut gaps = Vec::new();
+    let mut cuts = Vec::new();
     for range in hidden_comments(file, &hidden, is_secret_key) {
-        gaps.push(Gap { range, placeholder: HIDDEN_COMMENT });
+        cuts.push(Cut { range, placeholder: HIDDEN_COMMENT });
     }
     for range in hidden {
-        gaps.push(Gap { range, placeholder: HIDDEN_VALUE });
+        cuts.push(Cut { range, placeholder: HIDDEN_VALUE });
     }
     // No host reads a second document, so nothing says which of its values are secret.
     if let Some(start) = next_data(file, document_end) {
-        gaps.push(Gap { range: start..file.text.text().len(), placeholder: "…" });
+        cuts.push(Cut { range: start..file.text.text().len(), placeholder: "…" });
     }
-    Some(gaps)
+    Some(cuts)
 }
 
 /// Returns the ranges of the secret values, each from the end of its key. They may overlap.
@@ -190,13 +190,13 @@ fn hidden_comments(
     hidden
 }
 
-/// Copies the text line by line, and writes each gap's placeholder on the line where the gap starts.
-fn with_gaps(file: &DataFile, mut gaps: Vec<Gap>) -> Vec<Line> {
-    // A gap comes before the gaps inside it, which then need no placeholder.
-    gaps.sort_unstable_by_key(|gap| (gap.range.start, Reverse(gap.range.end)));
-    let mut gaps = gaps.into_iter().peekable();
+/// Copies the text line by line, and writes each cut's placeholder on the line where the cut starts.
+fn with_cuts(file: &DataFile, mut cuts: Vec<Cut>) -> Vec<Line> {
+    // A cut comes before the cuts inside it, which then need no placeholder.
+    cuts.sort_unstable_by_key(|cut| (cut.range.start, Reverse(cut.range.end)));
+    let mut cuts = cuts.into_iter().peekable();
     let source = file.text.text();
-    // The range is backwards if a gap goes past the end of the line.
+    // The range is backwards if a cut goes past the end of the line.
     let slice = |range: Range<usize>| source.get(range).unwrap_or_default();
 
     let mut lines = Vec::new();
@@ -207,21 +207,21 @@ fn with_gaps(file: &DataFile, mut gaps: Vec<Gap>) -> Vec<Line> {
             continue;
         };
         let end = start + line.len();
-        let starts_in_gap = done > start;
+        let starts_in_cut = done > start;
         done = done.max(start);
 
         let mut text = String::new();
-        while let Some(gap) = gaps.next_if(|gap| gap.range.start <= end) {
-            if gap.range.start >= done {
-                text.push_str(slice(done..gap.range.start));
-                text.push_str(gap.placeholder);
+        while let Some(cut) = cuts.next_if(|cut| cut.range.start <= end) {
+            if cut.range.start >= done {
+                text.push_str(slice(done..cut.range.start));
+                text.push_str(cut.placeholder);
             }
-            done = done.max(gap.range.end);
+            done = done.max(cut.range.end);
         }
         text.push_str(slice(done..end));
 
-        // Empty lines stay, unless they are inside a gap or after the last line break.
-        let keeps_empty_line = !starts_in_gap && start < source.len();
+        // Empty lines stay, unless they are inside a cut or after the last line break.
+        let keeps_empty_line = !starts_in_cut && start < source.len();
         if keeps_empty_line || !text.trim().is_empty() {
             lines.push(Line { number, text });
         }

@@ -208,7 +208,7 @@ impl<'a> Lookup<'a> {
         // Trying one host first usually saves grouping them all.
         self.cohort.depends_on_facts()
             && agree_for(Some(self.cohort.hosts[0]))
-            && self.cohort.variants().iter().all(|hosts| agree_for(Some(hosts[0])))
+            && self.cohort.groups().iter().all(|hosts| agree_for(Some(hosts[0])))
     }
 
     /// Returns the value that a chain gives, unless the lookup fails or the value is in doubt.

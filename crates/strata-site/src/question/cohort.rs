@@ -24,7 +24,7 @@ pub(crate) struct Cohort<'a> {
     pub hosts: Arc<[HostId]>,
     /// The values that the hosts read or may read, highest first.
     pub chain: Vec<Link>,
-    variants: OnceCell<Vec<Vec<HostId>>>,
+    groups: OnceCell<Vec<Vec<HostId>>>,
 }
 
 /// One host's part of the index.
@@ -46,7 +46,7 @@ impl Site {
         let readers = inputs.sources.iter().map(|id| &*self.hierarchy.source(*id).hosts);
         let cohort = |hosts: Arc<[HostId]>| {
             let chain = self.links_of(hosts[0], &key.values);
-            Cohort { site: self, key, inputs, hosts, chain, variants: OnceCell::new() }
+            Cohort { site: self, key, inputs, hosts, chain, groups: OnceCell::new() }
         };
         self.hosts.by_sets(readers.chain(apart)).into_iter().map(cohort).collect()
     }
@@ -73,8 +73,8 @@ impl Site {
 
 impl Cohort<'_> {
     /// Splits the hosts into groups that also agree on the key's variables, and so on its value.
-    pub(crate) fn variants(&self) -> &[Vec<HostId>] {
-        self.variants
+    pub(crate) fn groups(&self) -> &[Vec<HostId>] {
+        self.groups
             .get_or_init(|| self.site.hosts.by_variables(&self.hosts, &self.inputs.variables))
     }
 

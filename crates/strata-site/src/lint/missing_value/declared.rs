@@ -204,7 +204,7 @@ fn values(
         // Other files can only add to a `unique` list.
         let is_enough = matches!(merge, Some(Strategy::Unique)) || !site.hosts.have_facts();
         let assumed = if is_enough { Some(&certain[..]) } else { None };
-        for hosts in cohort.variants() {
+        for hosts in cohort.groups() {
             add(hosts[0], assumed, hosts);
         }
         for link in others.into_iter().filter(|link| tried.insert(*link)) {

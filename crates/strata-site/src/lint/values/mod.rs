@@ -136,7 +136,7 @@ impl Trial<'_> {
             add(found, &self.cohort.hosts);
             return;
         }
-        for hosts in self.cohort.variants() {
+        for hosts in self.cohort.groups() {
             let (found, _) = self.judge(Some(hosts[0]));
             add(found, hosts);
         }
