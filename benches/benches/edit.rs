@@ -1,6 +1,6 @@
 //! Measures how long a site takes to follow one edit in memory, as an editor would make it.
 //!
-//! `cargo bench --bench edit -- [OPTION...]` passes its options to `gen_site.py`, such as `--hosts 200`.
+//! `cargo bench --bench edit` generates a small and a large site, whose hosts have 60 KB of facts.
 //! Each edit changes the value of a key. The time covers the change, the key's rows for all hosts, and
 //! the findings in the file. `EDITS` sets the number of edits for the test of memory.
 #![expect(clippy::print_stdout, reason = "benchmarks print their results")]
@@ -15,7 +15,11 @@ use strata_bench::resident_memory;
 use strata_hiera::LookupKey;
 use strata_workspace::{Change, Options, Workspace};
 
-const SIZE: [&str; 8] = ["--hosts", "10000", "--keys", "5000", "--modules", "60", "--levels", "12"];
+/// Options of `gen_site.py`.
+const SIZES: [&str; 2] = [
+    "--hosts 200 --keys 1000 --modules 20 --levels 12",
+    "--hosts 10000 --keys 5000 --modules 60 --levels 12",
+];
 const ROUNDS: usize = 21;
 const DEFAULT_EDITS: usize = 10_000;
 const KEY: &str = "edited";
@@ -23,8 +27,14 @@ const KEY: &str = "edited";
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 fn main() -> Result<()> {
-    let site = generate()?;
-    let mut workspace = Workspace::open(&site, Options::default())?;
+    for size in SIZES {
+        measure(&generate(size)?)?;
+    }
+    Ok(())
+}
+
+fn measure(site: &Path) -> Result<()> {
+    let mut workspace = Workspace::open(site, Options::default())?;
     let node = first_file(&site.join("data/nodes"))?;
     let role = first_file(&site.join("data/roles"))?;
     let common = site.join("data/common.yaml");
@@ -50,21 +60,24 @@ fn main() -> Result<()> {
 }
 
 /// Generates a site, and returns its directory.
-fn generate() -> Result<PathBuf> {
-    let generator =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../conformance/sites/tools/gen_site.py");
+fn generate(size: &str) -> Result<PathBuf> {
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("edit");
     if directory.exists() {
         fs::remove_dir_all(&directory)?;
     }
-    // Cargo adds `--bench`. Of two equal options, the generator takes the later one.
-    let options = env::args().skip(1).filter(|option| option != "--bench");
-    let status =
-        Command::new("python3").arg(generator).arg(&directory).args(SIZE).args(options).status()?;
-    if !status.success() {
-        return Err("the generator failed".into());
+    let site = directory.join("site");
+    run_generator("../conformance/sites/tools/gen_site.py", &directory, size)?;
+    run_generator("generators/real_facts.py", &site.join("facts"), "")?;
+    Ok(site)
+}
+
+fn run_generator(script: &str, directory: &Path, options: &str) -> Result<()> {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(script);
+    let mut python = Command::new("python3");
+    if !python.arg(path).arg(directory).args(options.split_whitespace()).status()?.success() {
+        return Err(format!("{script} failed").into());
     }
-    Ok(directory.join("site"))
+    Ok(())
 }
 
 fn first_file(directory: &Path) -> Result<PathBuf> {
