@@ -57,7 +57,7 @@ impl Resource {
     /// A bundle does not store that mark, because it would change the digest.
     pub fn attributes_to_show(&self) -> Map {
         let resource_type = self.ty.as_str().unwrap_or_default();
-        self.attributes.map_values(|_, entry| crate::credentials::marked(resource_type, entry))
+        crate::credentials::marked(resource_type, &self.attributes)
     }
 }
 

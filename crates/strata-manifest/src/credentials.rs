@@ -2,7 +2,7 @@
 //!
 //! Plans, runs and the commands that show bundles all hide them.
 
-use strata_value::{Entry, Marks, Value};
+use strata_value::{Entry, Key, Map, Marks, Value};
 
 /// The properties that authenticate a download.
 pub const OF_REQUEST: [&str; 3] = ["username", "password", "headers"];
@@ -17,14 +17,19 @@ pub fn is_repository_option(name: &str) -> bool {
     name.contains("password")
 }
 
-/// Returns the value of a resource's attribute, with its credentials marked.
-pub(crate) fn marked(resource_type: &str, attribute: &Entry) -> Value {
+/// Returns the attributes of a resource, with its credentials marked.
+pub(crate) fn marked(resource_type: &str, attributes: &Map) -> Map {
+    let has_url = attributes.get(Key::new("url")).is_some();
+    attributes.map_values(|_, attribute| marked_attribute(resource_type, has_url, attribute))
+}
+
+fn marked_attribute(resource_type: &str, has_url: bool, attribute: &Entry) -> Value {
     let name = attribute.key.as_str().unwrap_or_default();
     let value = &attribute.value;
     let is_credential = match (resource_type, name) {
         ("user", "password") => true,
         ("file" | "archive", "url") => value.as_str().is_some_and(is_in_download_url),
-        ("file" | "archive", _) => OF_REQUEST.contains(&name),
+        ("file" | "archive", _) => has_url && OF_REQUEST.contains(&name),
         ("repository", "url") => value.as_str().is_some_and(is_in_repository_url),
         // The user's name is one of the other options.
         ("repository", "options") => {
