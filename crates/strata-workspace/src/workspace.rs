@@ -8,7 +8,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Tree};
 use strata_site::{Fleet, Site, host_name};
 
-use crate::hosts::{FactsFiles, SiteHosts, is_fleet, is_one_host, only_host};
+use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_host};
 use crate::overlay::Overlay;
 use crate::version::Version;
 use crate::{Options, Repository, Settings, layout};
@@ -81,6 +81,9 @@ impl Workspace {
             let is_ad_hoc = self.options.has_overrides();
             self.options.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
             self.options.select.names.extend(self.options.facts.as_deref().and_then(only_host));
+        } else if let (None, Some(name)) = (&self.options.facts, self.options.select.name()) {
+            // A host of the default directory gets by its name what it gets by a glob.
+            self.options.facts = self.facts_path().ok().filter(|path| has_host(path, name));
         }
         Ok(())
     }

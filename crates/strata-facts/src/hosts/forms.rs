@@ -60,22 +60,35 @@ fn invalid(message: String, at: Span) -> Diagnostics {
 
 #[cold]
 fn invalid_element(message: &str, element: &Value) -> Diagnostics {
-    invalid(message.to_owned(), element.origin().address().map_or(Span::NONE, Span::at))
+    invalid(message.to_owned(), span_of(element))
+}
+
+fn span_of(element: &Value) -> Span {
+    element.origin().address().map_or(Span::NONE, Span::at)
 }
 
 /// Reads a list with one element per host.
 fn of_hosts(list: &Seq) -> Result<Vec<Host>, Diagnostics> {
     let mut names = HashSet::new();
     let one = |element: &Value| {
-        let host =
-            host(element).ok_or_else(|| invalid_element("expected a host with facts", element))?;
+        let host = host(element).ok_or_else(|| without_facts(element))?;
         if names.insert(host.name.clone()) {
-            Ok(host)
-        } else {
-            Err(invalid_element("duplicate host", element))
+            return Ok(host);
         }
+        let error = Diagnostic::error(code::HOST, "duplicate host");
+        Err(error.at(span_of(element), "").hint("keep only its newest entry").into())
     };
     list.iter().map(one).collect()
+}
+
+fn without_facts(element: &Value) -> Diagnostics {
+    if element.as_map().and_then(wrappers::bolt_target).is_none() {
+        return invalid_element("expected a host with facts", element);
+    }
+    Diagnostic::error(code::HOST, "Bolt got no facts from this target")
+        .at(span_of(element), "")
+        .hint("run the task again, or leave that target out")
+        .into()
 }
 
 /// Reads a list with one element per fact.

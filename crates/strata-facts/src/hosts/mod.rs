@@ -21,6 +21,7 @@ mod wrappers;
 
 use std::path::Path;
 
+use strata_codec::json::outline::Outline;
 use strata_codec::yaml::{self, Flavor};
 use strata_codec::{Document, Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
@@ -104,7 +105,7 @@ pub fn read_document(file: &SourceFile, flavor: Flavor) -> Result<Document, Diag
     let mode = if flavor == Flavor::Strict { json::Mode::Exact } else { json::Mode::Strict };
     // JSON has no aliases, so the size limit already bounds the number of values.
     let of_json = Limits { nodes: u32::MAX, ..limits };
-    let as_json = || json::read(file, mode, &of_json);
+    let as_json = || json::read(file, mode, &of_json).map_err(|it| with_export_hint(it, file));
     let as_yaml = || {
         let flavor = if is_ruby_object(file.text()) { Flavor::PsychObjects } else { flavor };
         let mut document = yaml::read(file, flavor, &limits)?;
@@ -123,6 +124,26 @@ pub fn read_document(file: &SourceFile, flavor: Flavor) -> Result<Document, Diag
         }
         _ => as_yaml(),
     }
+}
+
+/// Programs write facts, so the usual advice on editing JSON seldom helps. This names what went wrong instead.
+fn with_export_hint(errors: Diagnostics, file: &SourceFile) -> Diagnostics {
+    let text = file.text().trim();
+    let hint = match Outline::of(text.as_bytes(), 0) {
+        _ if !text.starts_with(['{', '[']) => {
+            "the file must have only JSON; export it again without warnings or other output"
+        }
+        Err(offset) if offset == text.len() => "the file is cut off; export it again",
+        Ok(first) if text[first.end()..].trim_start().starts_with('[') => {
+            "join the lists into one, for example with `jq -s add`"
+        }
+        _ => return errors,
+    };
+    let mut explained = Diagnostics::new();
+    for error in errors {
+        explained.push(if error.code == "json-syntax" { error.hint(hint) } else { error });
+    }
+    explained
 }
 
 /// Detects a header such as `--- !ruby/object:Puppet::Node::Facts`.

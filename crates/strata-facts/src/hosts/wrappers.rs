@@ -5,16 +5,18 @@ use strata_value::{Key, Map, Value, json};
 use super::{Host, projection};
 
 /// Each form in this module has one of these keys, or one with a dot.
-const TELLING_KEYS: [&str; 15] = [
+const TELLING_KEYS: [&str; 17] = [
     "__payload__",
     "_error",
     "ansible_facts",
     "catalog_timestamp",
+    "error",
     "facts",
     "facts_timestamp",
     "failed",
     "items",
     "parameters",
+    "plays",
     "resources",
     "results",
     "target",
@@ -62,7 +64,19 @@ pub(super) fn from_bolt(result: &Map) -> Option<Host> {
         return None;
     }
     let facts = map(result, "value")?.clone();
-    Some(Host { name: Some(text(result, "target")?), facts, ..Host::default() })
+    Some(Host { name: bolt_target(result), facts, ..Host::default() })
+        .filter(|it| it.name.is_some())
+}
+
+/// Returns the host of a result. Without an inventory, a target is a URI such as `ssh://root@web1:22`.
+pub(super) fn bolt_target(result: &Map) -> Option<String> {
+    let target = text(result, "target")?;
+    let address = target.rsplit("://").next()?.rsplit('@').next()?;
+    let host = match address.split_once(':') {
+        Some((host, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => host,
+        _ => address,
+    };
+    Some(host.to_owned())
 }
 
 /// Returns the results in the output of `bolt task run`.
@@ -74,10 +88,17 @@ pub(super) fn bolt_results(output: &Map) -> Option<&Value> {
 pub(super) fn from_ansible(wrapper: &Map) -> Option<Host> {
     let facts = match wrapper.get(Key::new("__payload__")) {
         Some(payload) => untagged(&json::parse(payload.as_str()?).ok()?).as_map()?.clone(),
-        None if is_true(wrapper, "failed") => return None,
+        None if is_true(wrapper, "failed") || !is_from_setup(wrapper) => return None,
         None => map(wrapper, "ansible_facts")?.clone(),
     };
     Some(Host { facts, ..Host::default() })
+}
+
+/// Other modules return a few facts too, beside results of their own.
+fn is_from_setup(result: &Map) -> bool {
+    let own = ["ansible_facts", "changed", "deprecations", "failed", "invocation", "warnings"];
+    let mut names = result.iter().filter_map(|entry| entry.key.as_str());
+    names.all(|name| own.contains(&name) || name.starts_with('_'))
 }
 
 /// The cache writes a value that has tags as `{value, tags, __ansible_type}`.
@@ -100,8 +121,13 @@ pub(super) fn other_than_facts(wrapper: &Map) -> Option<&'static str> {
     let names = || wrapper.iter().map(|entry| entry.key.as_str().unwrap_or_default());
 
     let has_failed = is_true(wrapper, "failed") || is_true(wrapper, "unreachable");
-    if has(wrapper, "_error") || has_failed && has(wrapper, "msg") {
+    let is_only_error = wrapper.len() == 1 && has(wrapper, "error");
+    if has(wrapper, "_error") || has_failed && has(wrapper, "msg") || is_only_error {
         return Some("the report of a failure");
+    }
+    if has(wrapper, "ansible_facts") || has(wrapper, "plays") && has_any(&["stats", "custom_stats"])
+    {
+        return Some("output of Ansible that is not from `setup --tree`");
     }
     if has(wrapper, "target") && has(wrapper, "status") && has(wrapper, "value") {
         return Some("a result of Bolt that has none");

@@ -49,7 +49,7 @@ fn every_form_gives_the_same_host() {
         r#"{"certname": "web1.example.com", "values": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}"#,
         r#"{"certname": "db1.example.com", "facts.os.family": null}
            {"certname": "web1.example.com", "facts.os.family": "Debian", "facts.\"uptime_seconds\"": 25276125184}"#,
-        r#"{"target_count": 1, "items": [{"target": "web1.example.com", "object": "facts", "status": "success",
+        r#"{"target_count": 1, "items": [{"target": "ssh://root@web1.example.com:22", "object": "facts", "status": "success",
             "value": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}]}"#,
         r#"{"changed": false, "ansible_facts": {"os": {"family": "Debian"}, "uptime_seconds": 25276125184}}"#,
         r#"{"__payload__": "{\"os\": {\"family\": {\"value\": \"Debian\", \"__ansible_type\": \"\"}}, \"uptime_seconds\": 25276125184}"}"#,
@@ -231,4 +231,23 @@ fn gathered_facts_gain_facter_names() {
     let others = one(r#"{"os": {"family": "Debian"}}"#, None).facts;
     assert_eq!(with_facter_names(&others), others);
     assert!(others.get(Key::new("osfamily")).is_none());
+}
+
+#[test]
+fn a_failed_export_is_refused_with_its_cause() {
+    for (text, cause) in [
+        (r#"{"error": "No information is known about node a"}"#, "a failure"),
+        (r#"{"ansible_facts": {"a": 1}, "cmd": ["id"], "rc": 0}"#, "setup --tree"),
+        (r#"{"plays": [], "stats": {}}"#, "setup --tree"),
+        (r#"[{"target": "a", "status": "failure", "value": {}}]"#, "leave that target out"),
+        (r#"[{"certname": "a", "facts": {}}, {"certname": "a", "facts": {}}]"#, "newest entry"),
+        ("Warning: slow\n{}", "other output"),
+        (r#"[{"certname": "a", "fa"#, "cut off"),
+        ("[{}]\n[{}]", "jq -s add"),
+    ] {
+        let errors = read("facts.json", text, Flavor::PsychObjects).expect_err(text);
+        let error = errors.iter().next().unwrap();
+        let shown = format!("{} {:?}", error.message, error.hint);
+        assert!(shown.contains(cause), "{text}: {shown}");
+    }
 }

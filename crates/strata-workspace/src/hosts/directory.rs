@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::path::PathExt as _;
 
 /// The facts file of one host.
@@ -70,7 +70,14 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
     Some(file.name)
 }
 
-pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
+fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
+    Ok(listed_with_others(directory)?.0)
+}
+
+/// Returns the facts files, and those that are left out for their names.
+pub(super) fn listed_with_others(
+    directory: &Path,
+) -> Result<(Vec<HostFile>, Vec<HostFile>), Diagnostics> {
     let mut files = Vec::new();
     let mut others = Vec::new();
     add(directory, None, &mut files, &mut others).map_err(|error| {
@@ -78,7 +85,7 @@ pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
         Diagnostic::error("io", message).hint(crate::input::CHECK_PATH)
     })?;
     if files.is_empty() {
-        files = of_ansible(others);
+        files = of_ansible(std::mem::take(&mut others));
     }
     if files.is_empty() {
         let message = format!("no facts files in `{}`", directory.slashed());
@@ -87,7 +94,31 @@ pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
             .into());
     }
     files.sort_unstable();
-    Ok(files)
+    others.sort_unstable();
+    Ok((files, others))
+}
+
+/// Warns of the files that seem to have a host's facts, but lack an extension.
+pub(super) fn skipped(others: &[HostFile]) -> Option<Diagnostic> {
+    let is_backup = |name: &str| EXTENSIONS.iter().any(|it| name.contains(&format!(".{it}")));
+    let has_facts = |file: &&HostFile| {
+        !is_backup(&file.name)
+            && file.path.is_file()
+            && start_of(&file.path).is_ok_and(|it| it.starts_with('{') || it.starts_with("---"))
+    };
+    let mut skipped = others.iter().filter(has_facts);
+    let message = format!("`{}` is not read as a host", skipped.next()?.path.slashed());
+    let mut warning = Diagnostic::warning("facts-file", message);
+    let more = skipped.count();
+    if more > 0 {
+        warning = warning.note(format!("the same holds for {}", count(more, "other file")));
+    }
+    Some(warning.hint("add `.json` or `.yaml` to its name, or move it away"))
+}
+
+/// Whether a directory has a file for this host.
+pub(crate) fn has_host(directory: &Path, name: &str) -> bool {
+    listed(directory).is_ok_and(|files| files.iter().any(|file| file.name == name))
 }
 
 /// Whether the extension says that a file is YAML.

@@ -83,8 +83,8 @@ impl FactsFiles {
     }
 
     fn read_directory(&self, reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
-        let files = match directory::listed(path) {
-            Ok(files) => without_copies(files, reader.environment),
+        let (files, others) = match directory::listed_with_others(path) {
+            Ok((files, others)) => (without_copies(files, reader.environment), others),
             Err(errors) => return (Vec::new(), errors),
         };
         let mut known = self.known();
@@ -112,7 +112,9 @@ impl FactsFiles {
         for (file, _) in &troubled {
             known.remove(&file.path);
         }
-        (all, located(reader, troubled))
+        let mut messages = located(reader, troubled);
+        messages.extend(directory::skipped(&others));
+        (all, messages)
     }
 
     fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, KnownFile>> {

@@ -28,8 +28,8 @@ use strata_facts::{Host, Hosts, with_facter_names};
 use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
 
-pub(crate) use directory::only_host;
 pub use directory::{HostFile, files};
+pub(crate) use directory::{has_host, only_host};
 pub(crate) use fleet::FactsFiles;
 use input::FactsInput;
 use on_demand::Deferrer;
