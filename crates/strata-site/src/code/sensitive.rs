@@ -1,7 +1,9 @@
 //! Finds the keys that code treats as `Sensitive`.
 
 use hashbrown::HashSet;
-use strata_puppet::Lookup;
+use strata_diagnostics::Span;
+use strata_hiera::types::Aliases;
+use strata_puppet::{Lookup, Parameter};
 
 use super::{Code, CodeFile, Precision, Wildcard};
 
@@ -13,7 +15,9 @@ use super::{Code, CodeFile, Precision, Wildcard};
 /// Sensitive(lookup('db::password'))
 /// $token = lookup('api::token')
 /// Sensitive($token)
-/// class db (String $login) { notice(Sensitive($login)) }
+/// class db (Hash $login = lookup('vault::db')) { notice(Sensitive($login['password'])) }
+/// class api (Sensitive[String] $key = lookup('vault::api')) { }
+/// lookup('ldap::bind', Sensitive[String])
 /// ```
 #[derive(Default)]
 pub(super) struct Wrapped {
@@ -24,7 +28,7 @@ pub(super) struct Wrapped {
 impl Code {
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
-        let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files));
+        let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files, &self.aliases));
         if wrapped.keys.contains(key) || wrapped.computed.iter().any(|it| it.matches(key)) {
             return true;
         }
@@ -48,7 +52,7 @@ impl Code {
 }
 
 impl Wrapped {
-    fn new(files: &[CodeFile]) -> Self {
+    fn new(files: &[CodeFile], aliases: &Aliases) -> Self {
         let mut wrapped = Self::default();
         for file in files {
             let Some(source) = &file.source else { continue };
@@ -69,8 +73,16 @@ impl Wrapped {
                     starts.extend(value.map(|value| address_of(value.trim_start())));
                 }
             }
+            let is_secret = |parameter: &Parameter| {
+                variables.contains(parameter.name.as_str())
+                    || parameter.ty.as_ref().is_some_and(|ty| aliases.is_sensitive(&ty.text))
+            };
             for call in &file.found.lookups {
-                if starts.contains(&(call.span.start as usize)) {
+                let after_name = text.get((call.span.end - source.base()) as usize..);
+                if starts.contains(&(call.span.start as usize))
+                    || after_name.is_some_and(|rest| arguments(rest).contains("Sensitive"))
+                    || parameter_around(file, call.span).is_some_and(is_secret)
+                {
                     wrapped.add_call(call);
                 }
             }
@@ -96,26 +108,47 @@ impl Wrapped {
     }
 }
 
+/// Returns the parameter whose default contains a place.
+fn parameter_around(file: &CodeFile, place: Span) -> Option<&Parameter> {
+    let definitions = file.found.classes.iter().chain(&file.found.defined_types);
+    definitions.flat_map(|definition| &definition.parameters).find(|parameter| {
+        let default = parameter.default.as_ref();
+        default.is_some_and(|it| (it.span.start..it.span.end).contains(&place.start))
+    })
+}
+
+/// Takes the text after the name of a function. Returns that of its arguments.
+fn arguments(after: &str) -> &str {
+    if !after.starts_with('(') {
+        return "";
+    }
+    &after[..closing(after, b'(', b')').unwrap_or(0)]
+}
+
+/// Finds the bracket that closes the one at the start.
+fn closing(text: &str, open: u8, close: u8) -> Option<usize> {
+    let mut depth = 0;
+    text.bytes().position(|byte| {
+        depth += i32::from(byte == open) - i32::from(byte == close);
+        depth == 0
+    })
+}
+
 /// Takes the text after the word `Sensitive`. Returns the text from its argument on, if it is a call.
 fn argument(after: &str) -> Option<&str> {
     let mut rest = after;
     // Skip the type's parameters, as in `Sensitive[Array[String]](…)`.
     if rest.starts_with('[') {
-        let mut depth = 0;
-        let end = rest.bytes().position(|byte| {
-            depth += i32::from(byte == b'[') - i32::from(byte == b']');
-            depth == 0
-        })?;
-        rest = &rest[end + 1..];
+        rest = &rest[closing(rest, b'[', b']')? + 1..];
     }
     let argument = rest.trim_start_matches(".new").strip_prefix('(')?.trim_start();
     Some(argument.strip_prefix("\"${").unwrap_or(argument))
 }
 
-/// Returns the name of the variable that is a whole argument.
+/// Returns the name of the variable that is a whole argument, or that the argument is a part of.
 fn variable(argument: &str) -> Option<&str> {
     let name = argument.strip_prefix('$').unwrap_or(argument);
     let end = name.find(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '_' | ':'))?;
-    let is_whole = name[end..].trim_start().starts_with([')', '}']);
+    let is_whole = name[end..].trim_start().starts_with([')', '}', '[', '.']);
     (is_whole && end > 0).then(|| &name[..end])
 }

@@ -81,6 +81,16 @@ impl Fleet {
         FleetQuestion::new(self, key, None).marked(value)
     }
 
+    /// Rewords the errors and warnings of a lookup that quote a part of a secret.
+    ///
+    /// The lookup must use a tree that shares its [`Store`](strata_hiera::Store) with the fleet.
+    pub fn with_tokens_hidden(&self, mut messages: Diagnostics) -> Diagnostics {
+        for part in &self.parts {
+            messages = part.site.secrets().hide_tokens(messages);
+        }
+        messages
+    }
+
     /// Whether a key's whole value is a secret. Other keys may still have secrets inside their values.
     pub fn is_secret(&self, key: &LookupKey) -> bool {
         self.parts.iter().any(|part| part.site.secrets().of_key(key.root()))

@@ -25,7 +25,6 @@ mod values;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span};
 use strata_hiera::Layer;
-use strata_value::Entry;
 
 use crate::data_file::span;
 use crate::keys::IndexedKey;
@@ -175,17 +174,6 @@ impl Site {
         let Some((module, _)) = key.split_once("::") else { return false };
         let is_its_layer = |layer: &Layer| matches!(layer, Layer::Module(name) if name == module);
         self.lacks_module(module) || self.hierarchy.invalid_layers.iter().any(is_its_layer)
-    }
-
-    /// Whether the text of a token in an entry may be part of a secret, so that no message may repeat it.
-    fn has_token_in_secret(&self, entry: &Entry) -> bool {
-        let secrets = self.secrets();
-        if secrets.of_key(entry.key) {
-            return true;
-        }
-        entry.value.leaves().any(|(_, leaf)| {
-            leaf.as_str().is_some_and(|text| text.contains("%{")) && secrets.is_secret_leaf(leaf)
-        })
     }
 }
 

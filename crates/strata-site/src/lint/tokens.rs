@@ -33,7 +33,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
             let malformed = tokens.errors.iter().map(|error| Rule::Syntax.adopt(error.clone()));
             for mut finding in malformed.chain(undefined_in(site, tokens, &mut known)) {
                 // Such a token is probably part of a password.
-                if site.has_token_in_secret(entry) || looks_accidental(entry.key, tokens) {
+                if site.secrets().has_token(entry) || looks_accidental(entry.key, tokens) {
                     finding.hide_source = true;
                     finding.message = format!(
                         "the secret `{}` contains a `%{{…}}` that cannot be resolved",

@@ -131,7 +131,7 @@ impl<'s> Question<'s> {
 
     /// Looks up the key, and marks its secrets.
     pub(crate) fn outcome(&self, host: HostId) -> Outcome {
-        match self.plain_outcome(host) {
+        match self.unmarked_outcome(host) {
             Outcome::Value(value) => {
                 Outcome::Value(self.site.secrets().mark(self.key.root(), &value))
             }
@@ -148,8 +148,8 @@ impl<'s> Question<'s> {
         is_secret_elsewhere: impl Fn() -> bool,
     ) -> Option<[State; 2]> {
         let [(old, old_host), (new, new_host)] = sides;
-        let old_state = State::of(old.plain_outcome(old_host), old.sources());
-        let new_state = State::of(new.plain_outcome(new_host), new.sources());
+        let old_state = State::of(old.unmarked_outcome(old_host), old.sources());
+        let new_state = State::of(new.unmarked_outcome(new_host), new.sources());
         if old_state == new_state && old_state != State::Unknown {
             return None;
         }
@@ -200,6 +200,14 @@ impl<'s> Question<'s> {
     fn converted_references(&self) -> impl Iterator<Item = Key> {
         let converted = self.keys[1..].iter().filter(|key| self.site.secrets().is_converted(key));
         converted.map(|key| key.name.root())
+    }
+
+    /// Returns an outcome whose errors are safe to show, but whose value still needs its marks.
+    fn unmarked_outcome(&self, host: HostId) -> Outcome {
+        match self.plain_outcome(host) {
+            Outcome::Failed(errors) => Outcome::Failed(self.site.secrets().hide_tokens(errors)),
+            other => other,
+        }
     }
 
     /// Returns what a plain lookup gives, in which only Hiera's own secrets are marked. No output may use it.

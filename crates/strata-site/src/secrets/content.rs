@@ -1,7 +1,7 @@
 //! Strings that are secrets by their content, in any kind of file.
 
 use strata_hiera::DECRYPTED;
-use strata_value::{Marks, Value};
+use strata_value::{Entry, Marks, Value};
 
 use super::marks::replace_leaves;
 
@@ -9,7 +9,10 @@ use super::marks::replace_leaves;
 pub(crate) const ENCRYPTED: &str = "ENC[";
 
 /// Marks the strings that hold a block of eyaml, a private key, or a URL with a password.
+///
+/// A key cannot be marked, so a map that has such a key is marked as a whole.
 pub fn mark(value: &Value) -> Value {
+    let value = if has_secret_key(value) { &with_maps_marked(value) } else { value };
     replace_leaves(value, |leaf| {
         let revealed = leaf.reveal(Marks::SENSITIVE);
         let text = revealed.as_str()?;
@@ -19,6 +22,27 @@ pub fn mark(value: &Value) -> Value {
             is_secret(text).then(|| leaf.clone().marked(Marks::SENSITIVE))
         }
     })
+}
+
+fn is_secret_key(entry: &Entry) -> bool {
+    entry.key.as_str().is_some_and(is_secret)
+}
+
+fn has_secret_key(value: &Value) -> bool {
+    match value.as_map() {
+        Some(map) => map.iter().any(|entry| is_secret_key(entry) || has_secret_key(&entry.value)),
+        None => value.as_seq().is_some_and(|list| list.iter().any(has_secret_key)),
+    }
+}
+
+fn with_maps_marked(value: &Value) -> Value {
+    let rebuilt = match (value.as_map(), value.as_seq()) {
+        (Some(map), _) if map.iter().any(is_secret_key) => value.clone().marked(Marks::SENSITIVE),
+        (Some(map), _) => Value::map(map.map_values(|_, entry| with_maps_marked(&entry.value))),
+        (_, Some(list)) => Value::list(list.iter().map(with_maps_marked).collect::<Vec<_>>()),
+        _ => value.clone(),
+    };
+    rebuilt.at(value.origin())
 }
 
 pub(crate) fn is_secret(text: &str) -> bool {
@@ -35,9 +59,9 @@ pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
     starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
     starts.extend(plaintext_blocks(text));
     for (at, begin) in text.match_indices("-----BEGIN ") {
-        // RFC 7468, section 2. OpenSSH and OpenPGP use the same form.
+        // RFC 7468, section 2. OpenSSH, OpenPGP and OpenVPN use the same form.
         let label = text[at + begin.len()..].split(['-', '\n']).next().unwrap_or_default();
-        if label.contains("PRIVATE KEY") {
+        if label.contains("PRIVATE KEY") || label.starts_with("OpenVPN") {
             starts.push(at);
         }
     }
@@ -70,11 +94,23 @@ pub(super) fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
 
 /// Takes the text after `://`. See RFC 3986, section 3.2.1.
 fn password_at(rest: &str) -> Option<&str> {
-    let ends_authority = |c: char| matches!(c, '/' | '?' | '#' | '"') || c.is_whitespace();
-    let authority = rest.split(ends_authority).next()?;
-    let (user_info, _) = authority.rsplit_once('@')?;
+    let url = rest.split(|c: char| c == '"' || c.is_whitespace()).next()?;
+    let authority = url.split(['/', '?', '#']).next()?;
+    let (user_info, _) = match authority.rsplit_once('@') {
+        Some(parts) => parts,
+        // People leave a `/` in a password unescaped. What stands before it is then no port.
+        None if !may_be_host_and_port(authority) => url.split_once('@')?,
+        None => return None,
+    };
     let (_, password) = user_info.split_once(':')?;
     if password.is_empty() { None } else { Some(password) }
+}
+
+fn may_be_host_and_port(authority: &str) -> bool {
+    let Some((_, port)) = authority.split_once(':') else { return true };
+    let is_number = !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
+    // These are an IPv6 address, and a token or a variable.
+    is_number || authority.contains(['[', '{'])
 }
 
 #[cfg(test)]
@@ -89,6 +125,8 @@ mod tests {
             "-----BEGIN PGP PRIVATE KEY BLOCK-----",
             "redis://:p@ss@db:6379/0",
             "--url=https://ann:a@example.com",
+            "mysql://app:s3cr/et#Pw@db/x",
+            "-----BEGIN OpenVPN Static key V1-----",
         ] {
             assert!(is_secret(text), "{text}");
         }
@@ -97,6 +135,8 @@ mod tests {
             "-----BEGIN CERTIFICATE-----\nPRIVATE KEY",
             "ssh://git@example.com:22/a",
             "https://example.com:8443/@ann",
+            "https://%{::fqdn}:%{port}/@ann",
+            "https://example.com/a:b@c",
             "https://example.com:443 ann@example.com",
         ] {
             assert!(!is_secret(text), "{text}");

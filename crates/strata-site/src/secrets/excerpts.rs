@@ -29,7 +29,10 @@ impl Secrets<'_> {
     fn may_quote(self, file: &SourceFile, number: usize) -> bool {
         let hierarchy = &self.site.hierarchy;
         match hierarchy.by_path.get(file.name()).map(|id| &hierarchy.files[*id]) {
-            Some(data) if data.document().is_some() => !has_false_key(data, number),
+            Some(data) if data.document().is_some() => {
+                let shown = file.line(number).map(|line| file.quotable(line)).unwrap_or_default();
+                !has_false_key(data, number) && !content::is_secret(&shown)
+            }
             _ if file.hides_values() => true,
             _ => file
                 .line(number)

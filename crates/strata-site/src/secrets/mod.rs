@@ -27,6 +27,7 @@ pub(crate) mod marks;
 mod mask;
 mod names;
 mod published;
+mod tokens;
 
 use std::borrow::Cow;
 use std::sync::OnceLock;

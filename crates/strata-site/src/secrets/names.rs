@@ -11,7 +11,11 @@ const SECRET_WORDS: [&str; 7] =
     ["password", "passwd", "passphrase", "secret", "credential", "token", "authorization"];
 
 /// These count at the end of a name, as in `bindpw`.
-const SECRET_ENDINGS: [&str; 6] = ["pass", "pw", "pwd", "psk", "salt", "community"];
+const SECRET_ENDINGS: [&str; 8] =
+    ["pass", "pw", "pwd", "psk", "salt", "community", "cookie", "masterauth"];
+
+/// These are no secrets even below a secret name, such as that of a plugin called `credentials`.
+const NEVER_SECRET: [&str; 2] = ["ensure", "version"];
 
 /// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
 const HARMLESS_ENDINGS: [&str; 5] =
@@ -51,6 +55,9 @@ impl Names {
         if self.plain.iter().any(matches) {
             return Some(false);
         }
+        if NEVER_SECRET.contains(&name) {
+            return Some(self.secret.iter().any(matches));
+        }
         // The class completes a name that says little, as in `munge::key` and `root_password::hash`.
         let class = namespace.rsplit("::").next().unwrap_or_default();
         let is_vague = matches!(own_name, "key" | "hash" | "value" | "content");
@@ -61,13 +68,18 @@ impl Names {
         if is_secret { Some(true) } else { None }
     }
 
-    /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid` or `--token=tulip`.
+    /// Whether a text assigns to a secret name, as in `DB_PASSWORD=orchid`, `"token": "tulip"` or `--secret rose`.
     pub(super) fn is_assigned_in(&self, text: &str) -> bool {
         let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
-        text.match_indices('=').any(|(at, _)| {
-            let name = text[..at].trim_end().rsplit(|c| !is_in_name(c)).next().unwrap_or_default();
-            self.verdict(name, name) == Some(true)
-        })
+        let is_secret = |name: &str| self.verdict(name, name) == Some(true);
+        let ends_with_secret = |(at, _): (usize, &str)| {
+            let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
+            before.rsplit(|c| !is_in_name(c)).next().is_some_and(is_secret)
+        };
+        ["=", ": ", ":\""].iter().any(|sign| text.match_indices(sign).any(ends_with_secret))
+            || text
+                .split_whitespace()
+                .any(|word| word.starts_with("--") && !word.contains('=') && is_secret(word))
     }
 }
 
@@ -81,7 +93,9 @@ fn names_secret(name: &str) -> bool {
     if describes || HARMLESS_ENDINGS.iter().any(|it| joined.ends_with(it)) {
         return false;
     }
-    if SECRET_ENDINGS.iter().any(|ending| last.ends_with(ending)) {
+    // The hash of a password, as in `pw_hash`, is a secret too.
+    let subject = words.iter().rfind(|word| *word != "hash").unwrap_or(last);
+    if SECRET_ENDINGS.iter().any(|ending| subject.ends_with(ending)) {
         return true;
     }
     let mut previous = "";

@@ -32,6 +32,9 @@ use crate::{Error, Fleet, Site, State, parallel};
 /// A shorter secret would be found inside other strings by chance. It hides only equal strings.
 const MIN_CONTAINED_BYTES: usize = 6;
 
+/// A longer run of letters is hardly the start of another word.
+const MAX_WORD_BYTES: usize = 12;
+
 /// A smaller number equals too many counts and ports to tell anything about a secret.
 const MIN_SECRET_NUMBER: u64 = 1000;
 
@@ -249,10 +252,11 @@ impl<'n> Publication<'n> {
     /// In `{name: DB_PASSWORD, value: orchid}`, the value goes by the name beside it.
     fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
         let mut place = self.below(above, &entry.key.to_string());
-        if entry.key.as_str() == Some("value")
-            && let Some(name) = map.get(Key::new("name")).and_then(Value::as_str)
-        {
-            place.is_secret |= self.below(above, name).is_secret;
+        if entry.key.as_str() == Some("value") {
+            for beside in ["name", "key", "setting"] {
+                let name = map.get(Key::new(beside)).and_then(Value::as_str);
+                place.is_secret |= name.is_some_and(|name| self.below(above, name).is_secret);
+            }
         }
         place
     }
@@ -279,9 +283,21 @@ impl<'t> TextSearch<'t> {
     }
 
     fn finds(&self, text: &str) -> bool {
-        self.texts.contains(text.trim())
-            || self.parts.as_ref().is_none_or(|parts| parts.is_match(text))
-            || self.finds_beside_token(text)
+        self.texts.contains(text.trim()) || self.finds_inside(text) || self.finds_beside_token(text)
+    }
+
+    /// A password such as `postgres` is also the start of harmless words such as `postgresql`. Hiding
+    /// those would only give it away.
+    fn finds_inside(&self, text: &str) -> bool {
+        let Some(parts) = &self.parts else { return true };
+        parts.find_overlapping_iter(text).any(|found| {
+            let secret = &text[found.range()];
+            let is_plain_word = secret.len() <= MAX_WORD_BYTES
+                && secret.bytes().all(|byte| byte.is_ascii_lowercase());
+            let goes_on =
+                text[found.end()..].starts_with(|c: char| c.is_alphanumeric() || c == '_');
+            !(is_plain_word && goes_on)
+        })
     }
 
     /// A diff writes a host's own strings as tokens, also inside a secret. For the secret `web1-orchid`, a

@@ -44,7 +44,7 @@ impl Command<'_> {
         }
         errors.extend(keys_unknown(&unknown, left_out));
         errors.sort();
-        self.report.show(&errors, self.tree.sources());
+        self.report.show(&self.safe_to_show(errors.clone()), self.tree.sources());
         if self.args.explain.is_some() {
             self.print_explanations(&text, values)?;
         } else if self.args.blame {

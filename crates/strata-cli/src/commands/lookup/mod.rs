@@ -126,7 +126,7 @@ impl Command<'_> {
     }
 
     fn warnings(&self, host: &Host<'_>) -> Diagnostics {
-        let mut warnings = host.take_warnings().into_diagnostics();
+        let mut warnings = self.safe_to_show(host.take_warnings().into_diagnostics());
         if self.args.strict() {
             warnings.deny_warnings();
         }
@@ -247,8 +247,15 @@ impl Command<'_> {
         self.print(&one.unwrap_or_else(|| Value::list(values)))
     }
 
+    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
+        match &self.judge {
+            Some(judge) => judge.with_tokens_hidden(messages),
+            None => messages,
+        }
+    }
+
     fn failed(&self, errors: &Diagnostics) -> Status {
-        let mut errors = errors.clone();
+        let mut errors = self.safe_to_show(errors.clone());
         errors.sort();
         self.report.show(&errors, self.tree.sources());
         status_of(&errors)

@@ -68,7 +68,7 @@ impl Trial<'_> {
             // A malformed token has its own finding.
             _ if self.definitions().any(|written| !written.tokens.errors.is_empty()) => None,
             _ => {
-                if self.definitions().any(|written| self.site.has_token_in_secret(written.entry)) {
+                if self.definitions().any(|written| self.site.secrets().has_token(written.entry)) {
                     error.message = format!("the secret `{}` cannot be interpolated", self.key);
                 }
                 Some(Rule::Syntax.adopt(error).at(at, ""))
