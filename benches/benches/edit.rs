@@ -27,8 +27,8 @@ const KEY: &str = "edited";
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 fn main() -> Result<()> {
-    for size in SIZES {
-        measure(&generate(size)?)?;
+    for options in SIZES {
+        measure(&generate(options)?)?;
     }
     Ok(())
 }
@@ -60,13 +60,13 @@ fn measure(site: &Path) -> Result<()> {
 }
 
 /// Generates a site, and returns its directory.
-fn generate(size: &str) -> Result<PathBuf> {
+fn generate(options: &str) -> Result<PathBuf> {
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("edit");
     if directory.exists() {
         fs::remove_dir_all(&directory)?;
     }
     let site = directory.join("site");
-    run_generator("../conformance/sites/tools/gen_site.py", &directory, size)?;
+    run_generator("../conformance/sites/tools/gen_site.py", &directory, options)?;
     run_generator("generators/real_facts.py", &site.join("facts"), "")?;
     Ok(site)
 }
