@@ -121,8 +121,12 @@ impl<'c> Ledger<'c> {
             };
             self.add_gap(Gap::Untracked, side.name(&unseen.slashed(), self.changes));
         }
-        // An absent file may have the options that decide whether a change counts.
-        if changed.iter().any(|path| side.files.contains_key(path)) {
+        // An absent file may have the options that decide whether a change counts. A changed hierarchy
+        // may also start or stop reading it.
+        if changed
+            .iter()
+            .any(|path| side.files.contains_key(path) || side.configs.contains_key(path))
+        {
             for submodule in absent.iter().filter(|submodule| side.may_have_data(submodule)) {
                 self.add_gap(Gap::Submodule, side.name(submodule, self.changes));
             }
