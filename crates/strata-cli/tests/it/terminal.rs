@@ -85,9 +85,10 @@ impl Home {
 struct Console(PtySession);
 
 impl Console {
-    /// Waits for the prompt.
+    /// Waits for an empty prompt. The editor also prints the prompt when it redraws a line, and keys
+    /// typed at that moment are lost if a Ctrl-C is still waiting to be read.
     fn prompt(&mut self) -> Result<(), Failed> {
-        self.0.exp_regex("[\r\n]> ")?;
+        self.0.exp_regex("[\r\n]> \r")?;
         Ok(())
     }
 
@@ -245,8 +246,10 @@ fn interrupt_evaluation(home: &Home) -> Result<(), Failed> {
     console.press("x = range(1000)\r")?;
     console.prompt()?;
     console.press("length([for a in x : length([for b in x : length([for c in x : c])])])\r")?;
-    // The echo comes before the evaluation, which runs long enough for Ctrl-C to arrive.
+    // The line ends when the editor has given the terminal back, so Ctrl-C is a signal. The
+    // evaluation runs long enough for it to arrive.
     console.shows("c])])])")?;
+    console.shows("\n")?;
     console.control('c')?;
     console.answers("hcl-")?;
     console.ask("1 + 1", "2")?;
