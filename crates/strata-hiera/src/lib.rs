@@ -19,6 +19,7 @@ mod lookup;
 mod lookup_options;
 mod scope;
 mod secret;
+mod session;
 mod store;
 mod tree;
 pub mod types;
@@ -43,6 +44,7 @@ pub use lookup::dotted_key::{LookupKey, Segment};
 pub use lookup::query::{Answer, FoundIn, Query};
 pub use scope::{MapScope, Scope};
 pub use secret::{DECRYPTED, reveal_decrypted};
+pub use session::{Searched, Session};
 pub use store::Store;
 pub use tree::{Layout, Tree};
 

@@ -22,6 +22,11 @@ pub trait Scope: Send + Sync {
         self.variable(name)
     }
 
+    /// Like [`Self::variable_along`], for a name with a leading `::`, which skips the scopes of classes and nodes.
+    fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.variable_along(name, path)
+    }
+
     /// Lists keys of the map that a reference gives, to suggest one. It need not list all.
     fn names_in(&self, reference: &str) -> Vec<&str> {
         keys_of(self.lookup(reference).as_ref().and_then(Value::as_map))
@@ -176,6 +181,14 @@ impl Scope for MapScope {
         self.source.is_some()
             && root_and_segments(reference)
                 .is_some_and(|(root, path)| self.read(root, &path).is_err())
+    }
+}
+
+/// Reads a variable whose name may have a leading `::`.
+pub(crate) fn read(scope: &dyn Scope, name: &str, path: &[Segment]) -> Option<Value> {
+    match name.strip_prefix("::") {
+        Some(name) => scope.top_variable(name, path),
+        None => scope.variable_along(name, path),
     }
 }
 

@@ -1,4 +1,7 @@
-//! Reads Puppet code for its signatures and data lookups, without evaluating it.
+//! Reads and evaluates Puppet code, without Ruby.
+//!
+//! [`Environment::compile`] gives the [`Catalog`] of a host. What only Ruby or a server can compute
+//! is [`opaque`]. [`read`] finds the signatures and data lookups of one file, without evaluating it:
 //!
 //! ```
 //! use strata_diagnostics::SourceFile;
@@ -10,23 +13,37 @@
 //! assert_eq!(found.lookups[0].key.to_string(), "*::port");
 //! ```
 
+mod ast;
+pub mod catalog;
 mod collect;
+mod environment;
 mod error;
+mod eval;
+mod functions;
+mod host;
 mod lexer;
+pub mod limits;
+mod lower;
+pub mod opaque;
 mod parser;
 mod pattern;
 mod ruby;
 mod signatures;
 mod tree;
 mod validate;
+mod value;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 
+pub use catalog::Catalog;
+pub use environment::{Environment, Layout};
+pub use host::{Found, Host, Question, Variables};
 pub use pattern::{Part, Pattern};
 pub use signatures::{
     Alias, Assignment, Context, Declaration, Definition, Excerpt, Lookup, Merge, Node, NodeMatch,
     Owner, Parameter, Refusal, Signatures,
 };
+pub use value::SECRET;
 
 /// How deeply blocks, brackets and interpolations may nest.
 pub const MAX_DEPTH: u32 = 100;

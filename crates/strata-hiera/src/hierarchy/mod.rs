@@ -19,6 +19,7 @@ use crate::error::{Kind, Outcome, code, find_text, span};
 use crate::host::Host;
 use crate::lookup::dotted_key::{KeyMap, LookupKey};
 use crate::lookup::invocation::Invocation;
+use crate::scope::Scope;
 use crate::secret::reveal_decrypted;
 use crate::warnings::used_at;
 use locations::{Location, MAX_FILES, resolve, too_many_files};
@@ -88,6 +89,26 @@ pub(crate) struct Providers {
     environment: OnceCell<Outcome<Option<Rc<Provider>>>>,
     modules: RefCell<BTreeMap<String, Outcome<Option<Rc<Provider>>>>>,
     module_of_key: RefCell<KeyMap<Option<Rc<Provider>>>>,
+    /// The variables that these layers were resolved with. Only a [`Session`](crate::Session) keeps them.
+    pub variables: RefCell<Option<Vec<Reading>>>,
+}
+
+/// The name of a variable, and its value.
+type Reading = (String, Option<Value>);
+
+impl Providers {
+    /// Takes note of a reference such as `::site.name` in a path.
+    pub(crate) fn depend_on(&self, reference: &str, scope: &dyn Scope) {
+        let name = reference.split('.').next().unwrap_or(reference);
+        let mut variables = self.variables.borrow_mut();
+        let is_fixed = matches!(name.trim_start_matches("::"), "facts" | "trusted");
+        if let Some(variables) = variables.as_mut()
+            && !is_fixed
+            && variables.iter().all(|(known, _)| known != name)
+        {
+            variables.push((name.to_owned(), crate::scope::read(scope, name, &[])));
+        }
+    }
 }
 
 impl Host<'_> {

@@ -53,6 +53,9 @@ impl Host<'_> {
             }
             return Ok(Some(if run.in_location { Value::string(GAP) } else { at.unresolved() }));
         }
+        if run.in_location {
+            self.providers.depend_on(reference, self.scope());
+        }
         let variables = Variables {
             scope: self.scope(),
             local: run.local.as_ref(),
@@ -211,7 +214,7 @@ impl Variables<'_> {
         }
         let given = |map: Option<&Map>| map.and_then(|m| m.get(Key::new(name)).cloned());
         given(self.overrides)
-            .or_else(|| self.scope.variable_along(name.strip_prefix("::").unwrap_or(name), path))
+            .or_else(|| crate::scope::read(self.scope, name, path))
             .or_else(|| given(self.defaults))
     }
 }

@@ -16,11 +16,11 @@ impl Lexer<'_> {
         self.template_text(trims)
     }
 
-    /// Moves into the next tag with code. The grammar only cares whether any text is left after
-    /// trimming: there must be none before the parameters, an `else` or a case option.
+    /// Moves into the next tag with code. No text may be left after
+    /// trimming before the parameters, an `else` or a case option.
     pub(super) fn template_text(&mut self, mut trims: bool) -> Result<()> {
         let start = self.at;
-        let (mut has_blanks, mut has_more) = (false, false);
+        let mut rendered = String::new();
         loop {
             if std::mem::take(&mut trims) {
                 self.at += run(self.bytes(), |byte| matches!(byte, b' ' | b'\t'));
@@ -29,19 +29,23 @@ impl Lexer<'_> {
             }
             let text = self.rest().split_once("<%").map_or(self.rest(), |(text, _)| text);
             self.at += text.len();
-            has_more |= text.contains(|c| c != ' ' && c != '\t');
-            has_blanks |= !text.is_empty();
-            has_blanks &= !self.rest().starts_with("<%-") && !self.rest().starts_with("<%#-");
+            rendered.push_str(&text.replace("%%>", "%>"));
+            if self.rest().starts_with("<%-") || self.rest().starts_with("<%#-") {
+                rendered.truncate(rendered.trim_end_matches([' ', '\t']).len());
+            }
             match self.bytes().get(2) {
                 Some(b'#') => trims = self.template_comment()?,
-                Some(b'%') => (self.at, has_more) = (self.at + 3, true),
+                Some(b'%') => {
+                    self.at += 3;
+                    rendered.push_str("<%");
+                }
                 _ => break,
             }
         }
         // The end of the file counts as text even if trimming empties it.
         let trimmed_at_end = self.rest().is_empty() && !self.text.ends_with("%>");
-        if has_blanks || has_more || trimmed_at_end {
-            self.tokens.push(Expr::leaf(Kind::TemplateText, "", start..self.at));
+        if !rendered.is_empty() || trimmed_at_end {
+            self.tokens.push(Expr::leaf(Kind::TemplateText, rendered, start..self.at));
         }
         self.open_tag = (self.at < self.text.len()).then_some(self.at);
         match self.bytes() {

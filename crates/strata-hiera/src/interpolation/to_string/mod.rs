@@ -4,7 +4,6 @@
 //! insert a string unchanged, but they format floats, lists and maps differently.
 
 mod go;
-mod ruby;
 
 use strata_diagnostics::{Code, Diagnostic};
 use strata_value::{Kind as ValueKind, Marks, Value};
@@ -14,15 +13,10 @@ use crate::host::Host;
 use crate::secret::DECRYPTED;
 use crate::types::UNKNOWN;
 
-pub(crate) use ruby::puppet;
-pub(crate) use ruby::{ruby_float, ruby_inspect};
+pub(crate) use strata_puppet_types::ruby::{Marked, to_s as puppet};
 
 /// Deeper nesting is written as `...`.
 pub(crate) const MAX_DEPTH: usize = 200;
-
-/// The value is or contains a secret, so nothing was written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Marked;
 
 const SPLICED: Code = "hiera-spliced";
 

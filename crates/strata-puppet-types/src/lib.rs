@@ -1,0 +1,77 @@
+//! Puppet's data types, for Hiera and for the evaluator of Puppet code.
+//!
+//! [`parse()`] reads a type expression, [`assert()`] and [`Type::accepts`] check a value, and
+//! [`convert()`] implements `convert_to`. The rules follow Puppet 7.23. Types that do not describe
+//! data, such as resources and callables, parse but accept no data. [`code`] has the rest for code.
+//!
+//! [`Aliases::check`] runs the same checker on the types of class parameters. It reports all
+//! mismatches, and separates them from anything it cannot decide.
+
+mod aliases;
+mod ast;
+mod binary;
+mod boolean;
+mod branches;
+mod build;
+mod check;
+pub mod code;
+mod collection;
+mod convert;
+mod decimal;
+mod display;
+mod error;
+mod explain;
+mod float;
+mod format;
+mod hint;
+mod instance;
+mod integer;
+mod mismatch;
+mod names;
+mod numeral;
+mod parameters;
+mod parse;
+mod pattern;
+mod pattern_syntax;
+mod quote;
+mod regexp;
+pub mod ruby;
+mod semver;
+mod semver_range;
+mod sprintf;
+mod sprintf_float;
+mod string;
+mod string_container;
+mod strptime;
+mod subtype;
+mod timespan;
+mod timespan_format;
+mod timestamp;
+mod token;
+mod tree;
+mod uri;
+mod view;
+mod wording;
+mod zone;
+
+#[cfg(test)]
+mod laws;
+#[cfg(test)]
+mod tests;
+
+pub use aliases::{Aliases, Problem, UNKNOWN, Verdict};
+pub use ast::{Field, Range, Type};
+pub use convert::convert;
+pub use error::{ConvertError, TypeError};
+pub use mismatch::{Mismatch, PathStep, assert};
+pub use names::nearest;
+pub use parse::parse;
+pub use pattern::{BadPattern, Groups, Pattern};
+pub use semver::Version;
+pub use semver_range::VersionRange;
+
+/// The maximum nesting depth of types and values.
+pub const MAX_DEPTH: usize = 200;
+
+/// The maximum number of problems in a [`Verdict`].
+pub const MAX_PROBLEMS: usize = 100;

@@ -1,0 +1,215 @@
+//! Code in the form that the evaluator runs: names are interned, and literals are values.
+
+use std::sync::{Arc, OnceLock};
+
+use arcstr::ArcStr;
+use strata_diagnostics::Span;
+use strata_value::{Key, Value};
+
+use crate::NodeMatch;
+use crate::environment::types::TypeInfo;
+
+pub(crate) struct Expr {
+    pub span: Span,
+    pub kind: Form,
+}
+
+pub(crate) enum Form {
+    Literal(Value),
+    Variable(Box<Variable>),
+    /// `$1`
+    MatchGroup(usize),
+    Interpolated(Vec<Expr>),
+    Array(Vec<Expr>),
+    Hash(Vec<(Expr, Expr)>),
+    /// A type without computed parameters.
+    Type(Box<WrittenType>),
+    Access(Box<Expr>, Vec<Expr>),
+    Not(Box<Expr>),
+    Negate(Box<Expr>),
+    /// `*$list`
+    Splat(Box<Expr>),
+    And(Vec<Expr>),
+    Or(Vec<Expr>),
+    Binary(Operator, Vec<Expr>),
+    /// The target is a variable or an array of targets.
+    Assign(Box<[Expr; 2]>),
+    Call(Box<Call>),
+    Block(Vec<Expr>),
+    /// Conditions and blocks in turn, then any `else` block.
+    If(Vec<Expr>),
+    Case(Box<Choice>),
+    Selector(Box<Choice>),
+    /// The text of a template, or `<%= … %>`.
+    Render(Box<Expr>),
+    Resource(Box<Declaration>),
+    /// The type or the reference before the braces, and the attributes.
+    Defaults(Box<Expr>, Vec<Setting>),
+    Override(Box<Expr>, Vec<Setting>),
+    Collector(Box<Collector>),
+    Arrows(Arrow, Vec<Expr>),
+}
+
+pub(crate) struct Variable {
+    pub name: Key,
+    pub place: Place,
+    /// The constant keys that follow, as in `$facts['os']['family']`. Only that part of a fact is read.
+    pub path: Vec<Key>,
+    /// The name and the path, joined.
+    pub id: Key,
+}
+
+/// Where a variable is searched.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Place {
+    /// `$port`
+    Nearest,
+    /// `$::port`
+    Top,
+    /// `$web::port`
+    Class(Key),
+}
+
+pub(crate) struct WrittenType {
+    pub text: ArcStr,
+    /// A file belongs to one environment, so its types are resolved once.
+    pub resolved: OnceLock<Arc<TypeInfo>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Operator {
+    Add,
+    Subtract,
+    Multiply,
+    Divide,
+    Modulo,
+    ShiftLeft,
+    ShiftRight,
+    Equal,
+    NotEqual,
+    Less,
+    LessOrEqual,
+    Greater,
+    GreaterOrEqual,
+    Match,
+    NoMatch,
+    In,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Arrow {
+    pub notifies: bool,
+    pub points_left: bool,
+}
+
+pub(crate) struct Call {
+    pub name: Key,
+    /// A method's receiver comes first.
+    pub arguments: Vec<Expr>,
+    pub block: Option<Callable>,
+}
+
+/// The common part of lambdas, functions, templates, classes and defined types.
+pub(crate) struct Callable {
+    /// `None` for a template that declares none.
+    pub parameters: Option<Vec<Parameter>>,
+    pub body: Expr,
+    pub returns: Option<Expr>,
+}
+
+pub(crate) struct Parameter {
+    pub name: Key,
+    pub ty: Option<Expr>,
+    pub default: Option<Expr>,
+    /// Whether it takes all remaining arguments.
+    pub is_rest: bool,
+}
+
+pub(crate) struct Choice {
+    pub subject: Expr,
+    pub arms: Vec<Arm>,
+}
+
+pub(crate) struct Arm {
+    pub options: Vec<Expr>,
+    pub result: Expr,
+}
+
+pub(crate) struct Declaration {
+    pub ty: Expr,
+    pub is_virtual: bool,
+    pub is_exported: bool,
+    /// Each title with its attributes.
+    pub bodies: Vec<(Expr, Vec<Setting>)>,
+}
+
+/// `name => value`, `name +> value` or `* => hash`.
+pub(crate) struct Setting {
+    /// `None` for `*`.
+    pub name: Option<Key>,
+    pub is_append: bool,
+    pub value: Expr,
+    pub span: Span,
+}
+
+pub(crate) struct Collector {
+    pub ty: ArcStr,
+    pub is_exported: bool,
+    pub query: Option<Expr>,
+    pub settings: Vec<Setting>,
+}
+
+/// A class, a defined type, a function or a node definition.
+pub(crate) struct Definition {
+    pub kind: DefinitionKind,
+    /// In lower case, without a leading `::`.
+    pub name: Key,
+    pub module: Option<Key>,
+    pub parent: Option<Key>,
+    pub code: Callable,
+    pub span: Span,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum DefinitionKind {
+    Class,
+    Define,
+    Function,
+    Node(Vec<NodeMatch>),
+}
+
+/// One `.pp` file.
+#[derive(Default)]
+pub(crate) struct Manifest {
+    /// All but the definitions.
+    pub statements: Vec<Expr>,
+    pub definitions: Vec<Arc<Definition>>,
+    /// The name of each type alias, as written, and the text of its type.
+    pub aliases: Vec<(String, String)>,
+}
+
+impl Callable {
+    pub(crate) fn parameters(&self) -> &[Parameter] {
+        self.parameters.as_deref().unwrap_or_default()
+    }
+}
+
+impl Variable {
+    /// Takes a name such as `port`, `::port` or `web::port`.
+    pub(crate) fn named(written: &str) -> Self {
+        let bare = written.strip_prefix("::");
+        let (place, name) = match bare.unwrap_or(written).rsplit_once("::") {
+            Some((class, name)) => (Place::Class(Key::new(class)), name),
+            None if bare.is_some() => (Place::Top, &written[2..]),
+            None => (Place::Nearest, written),
+        };
+        let name = Key::new(name);
+        Self { name, place, path: Vec::new(), id: name }
+    }
+
+    pub(crate) fn follow(&mut self, key: &str) {
+        self.path.push(Key::new(key));
+        // A dot in a key must not look like the next step.
+        self.id = Key::new(&format!("{}.{}", self.id, key.replace('.', "\\.")));
+    }
+}

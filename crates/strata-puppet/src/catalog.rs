@@ -1,0 +1,109 @@
+//! The result of an evaluation.
+
+use strata_diagnostics::{Diagnostics, Span};
+use strata_value::{Key, Map, Origin, Value};
+
+pub use crate::eval::provenance::Cause;
+use crate::eval::provenance::Provenance;
+
+/// What a host gets. Values may be [opaque](crate::opaque), `Sensitive`, or marked [`SECRET`](crate::SECRET).
+#[non_exhaustive]
+pub struct Catalog {
+    /// The variables that code has set in the top scope.
+    pub variables: Map,
+    /// The name or the `/pattern/` of the node definition that matched.
+    pub node_block: Option<String>,
+    /// The classes, in the order in which they began.
+    pub classes: Vec<Class>,
+    /// The lookups in their order, without repeats.
+    pub lookups: Vec<Lookup>,
+    /// In the order of Puppet's catalog. Classes and instances of defined types count.
+    pub resources: Vec<Resource>,
+    /// What `notice` printed.
+    pub notices: Vec<Value>,
+    /// The places where Ruby or a missing module may declare resources that are not listed.
+    pub gaps: Vec<Gap>,
+    /// The errors in branches that an opaque value chooses.
+    pub possible_errors: Diagnostics,
+    /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
+    pub files: Vec<String>,
+    pub(crate) provenance: Provenance,
+}
+
+/// A class that was evaluated.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Class {
+    /// In lower case.
+    pub name: String,
+    /// Whether the host gets it whatever the opaque values are.
+    pub is_certain: bool,
+}
+
+/// A question to Hiera.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Lookup {
+    /// As the code wrote it.
+    pub key: String,
+    /// `None` leaves the merge to `lookup_options`.
+    pub merge: Option<Value>,
+    /// Whether some level has the key.
+    pub is_found: bool,
+    /// Whether a token in the data asked.
+    pub is_nested: bool,
+    /// Whether the host makes it whatever the opaque values are.
+    pub is_certain: bool,
+}
+
+/// A resource, a class, or an instance of a defined type.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Resource {
+    /// Such as `File` or `Apache::Vhost`.
+    pub ty: String,
+    /// A string.
+    pub title: Value,
+    /// Without those that are undef, and without a name that only repeats the title.
+    pub parameters: Map,
+    /// Stands for all further parameters, if an opaque value has them.
+    pub other_parameters: Option<Value>,
+    /// Whether other hosts can collect it.
+    pub is_exported: bool,
+    /// Whether this host gets it. That is false only for an exported one.
+    pub is_collected: bool,
+    /// For a class, the references of those that `contain` it, sorted.
+    pub contained_in: Vec<String>,
+    /// The opaque value that decides whether the host gets it. `None` if it does for certain.
+    pub condition: Option<Value>,
+    /// Where it is declared.
+    pub span: Span,
+    /// The position of the class or the instance that declares it.
+    pub declared_by: Option<usize>,
+}
+
+/// A place that may declare anything.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Gap {
+    /// An opaque value with the reason, and the identity of all that the place reads.
+    pub cause: Value,
+    /// The call or the declaration.
+    pub span: Span,
+    /// The position of the class or the instance that has the place.
+    pub inside: Option<usize>,
+}
+
+impl Catalog {
+    /// Lists what a value was computed from. Only [`explain`](crate::Environment::explain) keeps more than the last step.
+    pub fn causes(&self, origin: Origin) -> Vec<Cause> {
+        self.provenance.causes(origin)
+    }
+}
+
+impl Resource {
+    /// Returns a parameter by its name.
+    pub fn parameter(&self, name: &str) -> Option<&Value> {
+        self.parameters.get(Key::new(name))
+    }
+}

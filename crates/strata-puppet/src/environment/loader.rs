@@ -1,0 +1,162 @@
+//! Finds definitions, plugins and files by their names ("Module fundamentals" in Puppet's manual).
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_files::{Entries, escape_glob, path};
+use strata_value::Key;
+
+use super::{Environment, Loaded, Reads};
+use crate::ast::{Definition, DefinitionKind, Manifest};
+
+impl Environment {
+    /// Whether a qualified name belongs to a module that is not installed.
+    pub(crate) fn is_of_missing_module(&self, name: &str) -> bool {
+        self.layout.missing_modules.contains(module_of(name))
+    }
+
+    /// Finds a class or a defined type by its name in lower case.
+    ///
+    /// `web::site::tls` is in `site/tls.pp` of the module's `manifests`, or else in `site.pp` or `init.pp`.
+    pub(crate) fn definition(
+        &self,
+        name: Key,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<Definition>>> {
+        if let Some(definition) = self.main()?.definitions.get(&name) {
+            return Ok(Some(Arc::clone(definition)));
+        }
+        let mut namespace = name.as_str().unwrap_or_default();
+        let module = module_of(namespace);
+        if !namespace.split("::").all(is_segment) {
+            return Ok(None);
+        }
+        let Some(directory) = self.module(module, reads) else { return Ok(None) };
+        loop {
+            let below = namespace.split_once("::").map_or("init", |(_, rest)| rest);
+            let path = format!("{directory}/manifests/{}.pp", below.replace("::", "/"));
+            if let Some(manifest) = self.manifest(&path, Some(Key::new(module)), reads)? {
+                check_placement(&manifest, namespace)?;
+                let is_wanted =
+                    |it: &&Arc<Definition>| it.name == name && it.kind != DefinitionKind::Function;
+                if let Some(definition) = manifest.definitions.iter().find(is_wanted) {
+                    return Ok(Some(Arc::clone(definition)));
+                }
+            }
+            let Some((outer, _)) = namespace.rsplit_once("::") else { return Ok(None) };
+            namespace = outer;
+        }
+    }
+
+    /// Finds a function that is written in Puppet.
+    pub(crate) fn function(&self, name: Key, reads: &mut Reads) -> Loaded<Option<Arc<Definition>>> {
+        if let Some(function) = self.main()?.functions.get(&name) {
+            return Ok(Some(Arc::clone(function)));
+        }
+        let manifest = self.autoloaded("functions", name.as_str().unwrap_or_default(), reads)?;
+        Ok(manifest.and_then(|it| it.definitions.iter().find(|it| it.name == name).cloned()))
+    }
+
+    /// Finds a type alias. Returns its name as it is defined, and the text of its type.
+    pub(super) fn alias(&self, name: &str, reads: &mut Reads) -> Loaded<Option<(String, String)>> {
+        let is_wanted = |alias: &&(String, String)| alias.0.eq_ignore_ascii_case(name);
+        if let Some(alias) = self.main()?.files.iter().flat_map(|it| &it.aliases).find(is_wanted) {
+            return Ok(Some(alias.clone()));
+        }
+        let manifest = self.autoloaded("types", &name.to_ascii_lowercase(), reads)?;
+        Ok(manifest.and_then(|it| it.aliases.iter().find(is_wanted).cloned()))
+    }
+
+    /// Reads the file for `a::b::c` in the directory `kind` of a module, or of the environment.
+    fn autoloaded(
+        &self,
+        kind: &str,
+        name: &str,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<Manifest>>> {
+        if !name.split("::").all(is_segment) {
+            return Ok(None);
+        }
+        let own = path::join(&self.layout.directory, kind);
+        let own = format!("{own}/{}.pp", name.replace("::", "/"));
+        let (module, rest) = match name.split_once("::") {
+            Some(("environment", _)) | None => return self.manifest(&own, None, reads),
+            Some(parts) => parts,
+        };
+        let Some(directory) = self.module(module, reads) else { return Ok(None) };
+        let path = format!("{directory}/{kind}/{}.pp", rest.replace("::", "/"));
+        self.manifest(&path, Some(Key::new(module)), reads)
+    }
+
+    /// Finds a Ruby file such as `lib/puppet/type/firewall.rb` in the environment or in any module.
+    pub(crate) fn plugin(&self, below: &str, reads: &mut Reads) -> Option<String> {
+        let own = path::join(&self.layout.directory, below);
+        reads.insert(Key::new(&own));
+        for base in &self.layout.module_path {
+            reads.insert(Key::new(&format!("{}/*/{below}", escape_glob(base))));
+        }
+        self.plugins.get(Key::new(below), || {
+            let mut candidates = vec![own];
+            for base in &self.layout.module_path {
+                let modules =
+                    self.files.list(base, Entries::All).ok().flatten().unwrap_or_default();
+                candidates.extend(modules.iter().map(|module| format!("{base}/{module}/{below}")));
+            }
+            candidates.into_iter().find(|path| self.files.exists(path))
+        })
+    }
+
+    /// Returns the path of `web/site.conf` in the directory `kind` of its module, whether or not it exists.
+    pub(crate) fn module_path_of(
+        &self,
+        kind: &str,
+        name: &str,
+        reads: &mut Reads,
+    ) -> Option<String> {
+        let (module, rest) = name.split_once('/')?;
+        let directory = self.module(module, reads)?;
+        // A file must stay inside its module.
+        let path = path::clean(&format!("{directory}/{kind}/{rest}"));
+        path.starts_with(&format!("{}/", path::clean(&directory))).then_some(path)
+    }
+
+    /// Reads such a file.
+    pub(crate) fn module_file(
+        &self,
+        kind: &str,
+        name: &str,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<SourceFile>>> {
+        match self.module_path_of(kind, name, reads) {
+            Some(path) => self.text(&path, reads),
+            None => Ok(None),
+        }
+    }
+}
+
+/// Returns the first segment of a name or of a path.
+pub(crate) fn module_of(name: &str) -> &str {
+    name.split([':', '/']).next().unwrap_or(name)
+}
+
+fn is_segment(name: &str) -> bool {
+    !name.is_empty() && name.bytes().all(crate::lexer::is_word)
+}
+
+/// A file of a module may only define its own name, and those below it.
+fn check_placement(manifest: &Manifest, namespace: &str) -> Loaded<()> {
+    let error = |message: String, span| Diagnostic::error("puppet-error", message).at(span, "");
+    if let Some(statement) = manifest.statements.first() {
+        let message = "a manifest of a module may have only definitions".to_owned();
+        return Err(error(message, statement.span).hint("move this into a class").into());
+    }
+    for definition in &manifest.definitions {
+        let rest = definition.name.as_str().and_then(|name| name.strip_prefix(namespace));
+        if !rest.is_some_and(|rest| rest.is_empty() || rest.starts_with("::")) {
+            let message =
+                format!("`{}` cannot be defined in the file of `{namespace}`", definition.name);
+            return Err(error(message, definition.span).hint("rename it, or move it").into());
+        }
+    }
+    Ok(())
+}

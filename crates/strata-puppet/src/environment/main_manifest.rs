@@ -1,0 +1,93 @@
+//! The main manifest: the code that every host runs first, and the node definitions.
+
+use std::sync::Arc;
+
+use hashbrown::HashMap;
+use strata_diagnostics::Diagnostic;
+use strata_files::{escape_glob, path};
+use strata_value::Key;
+
+use super::{Environment, Loaded, Reads};
+use crate::NodeMatch;
+use crate::ast::{Definition, DefinitionKind, Manifest};
+
+#[derive(Default)]
+pub(crate) struct MainManifest {
+    /// In the order in which they run.
+    pub files: Vec<Arc<Manifest>>,
+    /// Classes and defined types share their names.
+    pub definitions: HashMap<Key, Arc<Definition>>,
+    pub functions: HashMap<Key, Arc<Definition>>,
+    /// Each name or pattern of each node definition, in source order.
+    pub nodes: Vec<(NodeMatch, Arc<Definition>)>,
+    /// The position in `nodes` by the name that Puppet files each under.
+    pub node_names: HashMap<String, usize>,
+    pub reads: Reads,
+}
+
+impl Environment {
+    pub(crate) fn main(&self) -> Loaded<&MainManifest> {
+        self.main.get_or_init(|| self.read_main()).as_ref().map_err(Clone::clone)
+    }
+
+    fn read_main(&self) -> Loaded<MainManifest> {
+        let mut main = MainManifest::default();
+        let location = &self.layout.manifest;
+        let pattern = path::join(&escape_glob(location), "**/*.pp");
+        let mut paths =
+            self.files.glob(&pattern).map_err(|it| Diagnostic::error("io", it.message))?;
+        paths.sort();
+        main.reads.insert(Key::new(&pattern));
+        if paths.is_empty() && location.ends_with(".pp") {
+            paths.push(location.clone());
+        }
+        for path in paths {
+            let Some(file) = self.manifest(&path, None, &mut main.reads)? else { continue };
+            for definition in &file.definitions {
+                main.add(definition)?;
+            }
+            main.files.push(file);
+        }
+        Ok(main)
+    }
+}
+
+impl MainManifest {
+    fn add(&mut self, definition: &Arc<Definition>) -> Loaded<()> {
+        let earlier = match &definition.kind {
+            DefinitionKind::Class | DefinitionKind::Define => {
+                self.definitions.insert(definition.name, Arc::clone(definition))
+            }
+            DefinitionKind::Function => {
+                self.functions.insert(definition.name, Arc::clone(definition))
+            }
+            DefinitionKind::Node(matches) => {
+                let mut earlier = None;
+                for pattern in matches {
+                    let position = self.node_names.insert(node_name(pattern), self.nodes.len());
+                    earlier = earlier.or(position.map(|at| Arc::clone(&self.nodes[at].1)));
+                    self.nodes.push((pattern.clone(), Arc::clone(definition)));
+                }
+                earlier
+            }
+        };
+        let Some(earlier) = earlier else { return Ok(()) };
+        let error = Diagnostic::error("puppet-error", "this is already defined")
+            .at(definition.span, "")
+            .label(earlier.span, "the first definition");
+        Err(error.into())
+    }
+}
+
+/// Puppet files a pattern under its letters, so two that differ only in punctuation collide.
+pub(crate) fn node_name(pattern: &NodeMatch) -> String {
+    match pattern {
+        NodeMatch::Name(name) => name.clone(),
+        NodeMatch::Default => "default".to_owned(),
+        NodeMatch::Regex(source) => {
+            let mut letters = source.to_lowercase();
+            letters.retain(|it| it.is_ascii_alphanumeric() || matches!(it, '-' | '_' | ':' | '.'));
+            format!("__node_regexp__{}", letters.trim_start_matches('.'))
+        }
+    }
+}

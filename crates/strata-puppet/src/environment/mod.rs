@@ -1,0 +1,152 @@
+//! The code of one environment, read on demand and shared by all hosts and threads.
+
+mod cache;
+pub(crate) mod loader;
+pub(crate) mod main_manifest;
+pub(crate) mod types;
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_files::{Files, path};
+use strata_puppet_types::code::Reader;
+use strata_value::Key;
+
+use crate::ast::{Callable, Manifest};
+use crate::eval::Evaluator;
+use crate::functions::erb::Erb;
+use crate::limits::MAX_FILE_BYTES;
+use crate::{Catalog, Host, lower};
+use cache::Cache;
+pub(crate) use main_manifest::MainManifest;
+use types::TypeInfo;
+
+/// Where the code of an environment is.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Layout {
+    /// The directory of the environment.
+    pub directory: String,
+    /// The main manifest: a file, or a directory of them.
+    pub manifest: String,
+    /// The directories to search for modules. The first match wins.
+    pub module_path: Vec<String>,
+    /// The modules that the environment needs, but that are not installed. They are opaque.
+    pub missing_modules: BTreeSet<String>,
+    /// Whether to be as strict as Puppet 8, where an unknown variable is an error.
+    pub is_strict: bool,
+}
+
+/// The code of one environment. Each file is read and parsed once.
+pub struct Environment {
+    pub(crate) layout: Layout,
+    pub(crate) files: Arc<dyn Files>,
+    pub(crate) sources: Arc<SourceMap>,
+    pub(crate) reader: Reader,
+    main: OnceLock<Loaded<MainManifest>>,
+    /// The directory of each module, by its name.
+    modules: Cache<Option<String>>,
+    /// The file that some module has at a path below its directory.
+    plugins: Cache<Option<String>>,
+    texts: Cache<Loaded<Option<Arc<SourceFile>>>>,
+    manifests: Cache<Loaded<Option<Arc<Manifest>>>>,
+    templates: Cache<Loaded<Arc<Callable>>>,
+    pub(crate) erb: Cache<Arc<Erb>>,
+    pub(crate) libraries: Cache<strata_value::Value>,
+    types: Cache<Arc<TypeInfo>>,
+}
+
+pub(crate) type Loaded<T> = Result<T, Box<Diagnostic>>;
+
+/// The paths that an evaluation has read or looked for.
+pub(crate) type Reads = hashbrown::HashSet<Key>;
+
+impl Environment {
+    /// Reads nothing yet. The files of code are added to `sources`.
+    pub fn new(layout: Layout, files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
+        Self {
+            layout,
+            files,
+            sources,
+            reader: Reader::default(),
+            main: OnceLock::new(),
+            modules: Cache::default(),
+            plugins: Cache::default(),
+            texts: Cache::default(),
+            manifests: Cache::default(),
+            templates: Cache::default(),
+            erb: Cache::default(),
+            libraries: Cache::default(),
+            types: Cache::default(),
+        }
+    }
+
+    /// Evaluates the code for one host. It fails where Puppet is certain to fail.
+    pub fn compile(&self, host: &mut dyn Host) -> Result<Catalog, Diagnostics> {
+        Evaluator::new(self, host, false).compile()
+    }
+
+    /// Like [`Self::compile`], and keeps what [`Catalog::causes`] needs.
+    pub fn explain(&self, host: &mut dyn Host) -> Result<Catalog, Diagnostics> {
+        Evaluator::new(self, host, true).compile()
+    }
+
+    /// Returns a text file, or `None` if it does not exist.
+    pub(crate) fn text(&self, path: &str, reads: &mut Reads) -> Loaded<Option<Arc<SourceFile>>> {
+        let key = Key::new(path);
+        reads.insert(key);
+        self.texts.get(key, || {
+            let contents = self.files.read(path, MAX_FILE_BYTES).map_err(|error| Diagnostic {
+                hint: error.hint,
+                ..Diagnostic::error("io", error.message)
+            })?;
+            let Some(contents) = contents else { return Ok(None) };
+            let name = self.files.display(path);
+            let text = String::from_utf8(contents.into_vec()).map_err(|_| {
+                Diagnostic::error("io", format!("`{name}` is not valid UTF-8"))
+                    .hint("save it as UTF-8")
+            })?;
+            Ok(Some(self.sources.add(name, text.into())))
+        })
+    }
+
+    fn manifest(
+        &self,
+        path: &str,
+        module: Option<Key>,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<Manifest>>> {
+        let Some(file) = self.text(path, reads)? else { return Ok(None) };
+        self.manifests.get(Key::new(path), || Ok(Some(Arc::new(lower::manifest(&file, module)?))))
+    }
+
+    /// Parses an EPP template. `name` tells it from all others.
+    pub(crate) fn template(
+        &self,
+        name: Key,
+        file: impl FnOnce() -> Arc<SourceFile>,
+    ) -> Loaded<Arc<Callable>> {
+        self.templates.get(name, || Ok(Arc::new(lower::template(&file())?)))
+    }
+
+    /// Returns the directory of a module.
+    pub(crate) fn module(&self, name: &str, reads: &mut Reads) -> Option<String> {
+        let is_valid = name.starts_with(|it: char| it.is_ascii_lowercase())
+            && name.bytes().all(crate::lexer::is_word);
+        if !is_valid {
+            return None;
+        }
+        let candidates = || self.layout.module_path.iter().map(|base| path::join(base, name));
+        // An empty directory is a git submodule that is not checked out.
+        let found = self.modules.get(Key::new(name), || {
+            let is_missing = self.layout.missing_modules.contains(name);
+            candidates().find(|directory| !is_missing && self.files.exists(directory))
+        });
+        // A new module further up the path would hide this one.
+        reads.extend(
+            candidates().take_while(|it| Some(it) != found.as_ref()).map(|it| Key::new(&it)),
+        );
+        found
+    }
+}

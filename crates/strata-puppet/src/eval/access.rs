@@ -1,0 +1,197 @@
+//! `value[key]`: elements, substrings, parameters of types, references and attributes.
+
+use std::ops::Range;
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Value};
+
+use super::Evaluator;
+use super::stop::{Outcome, Stop};
+use crate::ast::Expr;
+use crate::lower::is_data_type;
+use crate::opaque;
+use crate::value::text::{Text, quoted};
+use crate::value::{
+    self, View, flattened, key_of, key_value, marks_in, reference, secrecy, type_phrase, view,
+};
+
+impl Evaluator<'_> {
+    pub(super) fn access(&mut self, target: &Expr, keys: &[Expr], span: Span) -> Outcome<Value> {
+        let target = self.eval(target)?;
+        let keys = match self.unfolded(keys)? {
+            Ok(keys) => keys,
+            Err(keys) => return Ok(opaque::derived("[]", &[&target, &keys])),
+        };
+        let is_opaque = opaque::is(&target) || keys.iter().any(opaque::is_in);
+        let value = match view(&target) {
+            View::Type(name) if !is_data_type(name) => return self.references(name, &keys, span),
+            _ if is_opaque => return Ok(opaque::derived("[]", &[&target, &Value::list(keys)])),
+            View::Hash(map) => match &keys[..] {
+                [key] => map.get(key_of(key)).cloned().unwrap_or(Value::NULL),
+                _ => {
+                    let found = keys.iter().filter_map(|key| map.get(key_of(key)));
+                    value::array(found.filter(|it| !value::is_undef(it)).cloned())
+                }
+            },
+            View::Array(list) => match self.positions(&keys, span)?[..] {
+                [at] => index(at, list.len()).map_or(Value::NULL, |at| list[at].clone()),
+                [at, count] => Value::list(list[slice(at, count, list.len())].to_vec()),
+                _ => return Err(Stop::error(span, "an Array takes one or two indexes")),
+            },
+            View::String(text) => {
+                self.spend(text.len() / 64, span)?;
+                let length = text.chars().count();
+                let range = match self.positions(&keys, span)?[..] {
+                    [at] => index(at, length).map_or(0..0, |at| at..at + 1),
+                    [at, count] => slice(at, count, length),
+                    _ => return Err(Stop::error(span, "a String takes one or two indexes")),
+                };
+                Value::string(text.chars().skip(range.start).take(range.len()).collect::<String>())
+            }
+            View::Type(name) => self.with_parameters(name, &keys, span)?,
+            View::Reference(text) => self.attributes_of(text, &keys, span)?,
+            View::Deferred | View::Other(..) => {
+                opaque::derived("[]", &[&target, &Value::list(keys)])
+            }
+            _ => {
+                return Err(Stop::error(
+                    span,
+                    format!("cannot use `[]` on {}", type_phrase(&target)),
+                ));
+            }
+        };
+        Ok(self.provenance.part_of(value.marked(secrecy(target.marks())), &target))
+    }
+
+    fn positions(&self, keys: &[Value], span: Span) -> Outcome<Vec<i64>> {
+        let mut positions = Vec::new();
+        for key in flattened(keys) {
+            match self.number(&key, span).as_ref().map(view) {
+                Ok(View::Int(at)) => positions.push(at),
+                _ => {
+                    let message = format!("an index must be an Integer, not {}", type_phrase(&key));
+                    return Err(Stop::error(span, message));
+                }
+            }
+        }
+        Ok(positions)
+    }
+
+    /// Writes the parameters as code, so that types have one parser.
+    fn with_parameters(&mut self, name: &str, parameters: &[Value], span: Span) -> Outcome<Value> {
+        let mut text = name.to_owned();
+        let list = Value::list(parameters.to_vec());
+        self.spend(list.content_len() as usize, span)?;
+        // The text of a type is no secret.
+        if marks_in(&list).contains(crate::SECRET) || write_code(&list, &mut text).is_none() {
+            return Ok(opaque::derived("type", &[&Value::string(name), &list]));
+        }
+        Ok(self.type_named(&text, span)?.value.clone())
+    }
+
+    /// `File['/a']`, `Class['web', 'db']` and `Resource['file', '/a']`.
+    fn references(&mut self, ty: &str, keys: &[Value], span: Span) -> Outcome<Value> {
+        if let ("Resource", [first, titles @ ..]) = (ty, keys) {
+            let (View::String(name) | View::Type(name)) = view(first) else {
+                return Ok(opaque::derived("Resource", &[&Value::list(keys.to_vec())]));
+            };
+            let ty = self.type_named(&reference::capitalized(name), span)?;
+            return if titles.is_empty() {
+                Ok(ty.value.clone())
+            } else {
+                self.references(name, titles, span)
+            };
+        }
+        let mut references = Vec::new();
+        for title in flattened(keys) {
+            let text = match view(&title) {
+                View::Type(name) if ty == "Class" => {
+                    Text { text: name.to_string(), ..Text::default() }
+                }
+                View::String(_) | View::Opaque => Text::of(&title),
+                _ => {
+                    let message = format!("a title must be a String, not {}", type_phrase(&title));
+                    return Err(Stop::error(span, message));
+                }
+            };
+            let reference = reference::new(reference::text(ty, &text.text), text.marks);
+            references.push(self.provenance.computed(reference, span, [title.origin()]));
+        }
+        Ok(match keys {
+            [key] if !matches!(view(key), View::Array(_)) => references.swap_remove(0),
+            _ => Value::list(references),
+        })
+    }
+
+    /// `File['/a']['owner']`
+    fn attributes_of(&mut self, text: &str, names: &[Value], span: Span) -> Outcome<Value> {
+        let Some(id) = self.find_resource(text) else {
+            if let Some(cause) = self.may_exist(text) {
+                return Ok(opaque::derived(
+                    "[]",
+                    &[&cause, &Value::string(text), &Value::list(names.to_vec())],
+                ));
+            }
+            return Err(Stop::error(
+                span,
+                "the resource is not declared, so its attributes cannot be read",
+            ));
+        };
+        let mut values = Vec::new();
+        for name in flattened(names) {
+            values.push(self.attribute_of(id, Key::new(&Text::of(&name).text)));
+        }
+        Ok(if values.len() == 1 { values.swap_remove(0) } else { Value::list(values) })
+    }
+}
+
+fn write_code(value: &Value, out: &mut String) -> Option<()> {
+    match view(value) {
+        View::Undef => out.push_str("undef"),
+        View::String(text) => out.push_str(&quoted(text)),
+        View::Regexp(source) => out.extend(["/", &source.replace('/', "\\/"), "/"]),
+        View::Array(list) => {
+            out.push('[');
+            for element in list {
+                write_code(element, out)?;
+                out.push(',');
+            }
+            out.push(']');
+        }
+        View::Hash(map) => {
+            out.push('{');
+            for entry in map {
+                write_code(&key_value(entry), out)?;
+                out.push_str("=>");
+                write_code(&entry.value, out)?;
+                out.push(',');
+            }
+            out.push('}');
+        }
+        View::Default
+        | View::Bool(_)
+        | View::Int(_)
+        | View::Float(_)
+        | View::Type(_)
+        | View::Reference(_) => {
+            out.push_str(&Text::of(value).text);
+        }
+        _ => return None,
+    }
+    Some(())
+}
+
+/// A negative index counts from the end.
+pub(crate) fn index(at: i64, length: usize) -> Option<usize> {
+    let distance = usize::try_from(at.unsigned_abs()).ok()?;
+    if at < 0 { length.checked_sub(distance) } else { (distance < length).then_some(distance) }
+}
+
+/// A negative count names the last position instead. The part outside the value is cut off.
+fn slice(at: i64, count: i64, length: usize) -> Range<usize> {
+    let length = length as i128;
+    let start = if at < 0 { length + i128::from(at) } else { i128::from(at) };
+    let end = if count < 0 { length + i128::from(count) + 1 } else { start + i128::from(count) };
+    let clamped = |position: i128| usize::try_from(position.clamp(0, length)).unwrap_or(0);
+    clamped(start)..clamped(end.max(start))
+}

@@ -1,0 +1,75 @@
+//! Keeps an evaluation within its [limits](crate::limits).
+
+use strata_diagnostics::Span;
+use strata_value::{Kind, Value};
+
+use super::Evaluator;
+use super::stop::{Outcome, Stop};
+use crate::limits::{MAX_ELEMENTS, MAX_NESTING, MAX_STEPS, MAX_STRING_BYTES};
+use crate::value::content;
+
+impl Evaluator<'_> {
+    #[inline]
+    pub(crate) fn spend(&mut self, steps: usize, span: Span) -> Outcome<()> {
+        self.steps = self.steps.saturating_add(steps as u64);
+        if self.steps > MAX_STEPS {
+            return Err(Stop::limit(
+                span,
+                format!("the catalog takes more than {MAX_STEPS} steps"),
+            ));
+        }
+        Ok(())
+    }
+
+    /// Pays for an operation that may read all of a value.
+    pub(crate) fn spend_on(&mut self, value: &Value, span: Span) -> Outcome<()> {
+        let bytes = if let Kind::String(text) = content(value) { text.len() } else { 0 };
+        self.spend(value.content_len() as usize / 16 + bytes / 64, span)
+    }
+
+    #[inline]
+    pub(super) fn nested<T>(
+        &mut self,
+        span: Span,
+        run: impl FnOnce(&mut Self) -> Outcome<T>,
+    ) -> Outcome<T> {
+        if self.nesting == MAX_NESTING {
+            return Err(Stop::limit(
+                span,
+                format!("evaluation is nested more than {MAX_NESTING} levels deep"),
+            ));
+        }
+        self.nesting += 1;
+        let result = run(self);
+        self.nesting -= 1;
+        result
+    }
+}
+
+/// Refuses a new value that is too large.
+pub(crate) fn bounded(value: Value, span: Span) -> Outcome<Value> {
+    if let Kind::String(text) = content(&value) {
+        check_length(text.len(), span)?;
+    } else if value.depth() > Value::MAX_DEPTH {
+        return Err(Stop::limit(
+            span,
+            format!("a value is nested more than {} levels deep", Value::MAX_DEPTH),
+        ));
+    }
+    check_count(value.content_len() as usize, span)?;
+    Ok(value)
+}
+
+pub(crate) fn check_length(bytes: usize, span: Span) -> Outcome<()> {
+    if bytes > MAX_STRING_BYTES {
+        return Err(Stop::limit(span, format!("a string is longer than {MAX_STRING_BYTES} bytes")));
+    }
+    Ok(())
+}
+
+pub(crate) fn check_count(elements: usize, span: Span) -> Outcome<()> {
+    if elements > MAX_ELEMENTS as usize {
+        return Err(Stop::limit(span, format!("a value has more than {MAX_ELEMENTS} elements")));
+    }
+    Ok(())
+}

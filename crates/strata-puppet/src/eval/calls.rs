@@ -1,0 +1,217 @@
+//! Calls lambdas, and the functions and templates that are written in Puppet.
+
+use std::mem;
+
+use strata_diagnostics::Span;
+use strata_value::{Map, Value};
+
+use super::Evaluator;
+use super::scopes::{ScopeId, TOP};
+use super::stop::{Exit, Outcome, Stop};
+use crate::ast::{Call, Callable, Expr, Parameter};
+use crate::opaque;
+use crate::value::{self, View, view};
+
+impl Evaluator<'_> {
+    pub(super) fn call(&mut self, call: &Call, span: Span) -> Outcome<Value> {
+        match self.unfolded(&call.arguments)? {
+            Ok(arguments) => self.call_function(call.name, &arguments, call.block.as_ref(), span),
+            Err(arguments) => {
+                let result = opaque::derived("call", &[&arguments, &call.name.to_value()]);
+                self.add_gap(result.clone(), span);
+                Ok(result)
+            }
+        }
+    }
+
+    /// Calls a lambda in the current scope.
+    pub(crate) fn call_block(
+        &mut self,
+        block: &Callable,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<Value> {
+        self.in_frame(|this| {
+            this.bind_in_order(block, arguments, span)?;
+            let result = this.until(Exit::Next, |this| this.eval(&block.body))?;
+            this.check_result(block, result)
+        })
+    }
+
+    pub(crate) fn call_written(
+        &mut self,
+        function: &Callable,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<Value> {
+        self.in_bare_scope(TOP, |this| {
+            this.in_frame(|this| {
+                this.bind_in_order(function, arguments, span)?;
+                let result = this.until(Exit::Return, |this| this.eval(&function.body))?;
+                this.check_result(function, result)
+            })
+        })
+    }
+
+    /// Runs a template with named arguments, and returns its text.
+    pub(crate) fn call_template(
+        &mut self,
+        template: &Callable,
+        arguments: &Map,
+        span: Span,
+    ) -> Outcome<Value> {
+        let outer = mem::take(&mut self.rendered);
+        let result = self.in_frame(|this| {
+            this.bind_by_name(template, arguments, span)?;
+            this.until(Exit::Return, |this| this.eval(&template.body))
+        });
+        let (text, origins) = mem::replace(&mut self.rendered, outer);
+        result?;
+        Ok(self.provenance.computed(text.into_value(), template.body.span, origins))
+    }
+
+    /// Runs code in another scope, where it sees none of the variables of lambdas.
+    pub(crate) fn in_bare_scope<T>(
+        &mut self,
+        scope: ScopeId,
+        run: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let caller = mem::replace(&mut self.scopes.current, scope);
+        let hidden = mem::take(&mut self.scopes.all[scope].local);
+        let result = run(self);
+        self.scopes.all[scope].local = hidden;
+        self.scopes.current = caller;
+        result
+    }
+
+    fn in_frame<T>(&mut self, run: impl FnOnce(&mut Self) -> T) -> T {
+        let outer = self.scopes.current_mut().open_frame();
+        let result = run(self);
+        self.scopes.current_mut().close_frame(outer);
+        result
+    }
+
+    fn bind_in_order(
+        &mut self,
+        callable: &Callable,
+        arguments: &[Value],
+        span: Span,
+    ) -> Outcome<()> {
+        let parameters = callable.parameters();
+        if arguments.len() > parameters.len() && !parameters.last().is_some_and(|last| last.is_rest)
+        {
+            let message = format!(
+                "expected at most {} arguments, found {}",
+                parameters.len(),
+                arguments.len()
+            );
+            return Err(Stop::error(span, message));
+        }
+        for (at, parameter) in parameters.iter().enumerate() {
+            let value = match (arguments.get(at), &parameter.default) {
+                (Some(_), _) if parameter.is_rest => Value::list(arguments[at..].to_vec()),
+                (Some(argument), _) => argument.clone(),
+                (None, Some(default)) if parameter.is_rest => {
+                    value::array(value::flattened([&self.eval(default)?]))
+                }
+                (None, Some(default)) => self.eval(default)?,
+                (None, None) if parameter.is_rest => Value::list(Vec::new()),
+                (None, None) => return Err(missing(parameter, span)),
+            };
+            self.check_argument(parameter, &value, span)?;
+            self.scopes.current_mut().bind(parameter.name, value, true);
+        }
+        Ok(())
+    }
+
+    fn bind_by_name(&mut self, template: &Callable, arguments: &Map, span: Span) -> Outcome<()> {
+        for argument in arguments {
+            let is_declared = template.parameters().iter().any(|it| it.name == argument.key);
+            if template.parameters.is_some() && !is_declared {
+                return Err(Stop::error(
+                    span,
+                    format!("the template has no parameter `{}`", argument.key),
+                ));
+            }
+            self.scopes.current_mut().bind(argument.key, argument.value.clone(), true);
+        }
+        for parameter in template.parameters() {
+            let given = arguments.get(parameter.name).cloned();
+            let value =
+                self.or_default(parameter, given)?.ok_or_else(|| missing(parameter, span))?;
+            self.check_argument(parameter, &value, span)?;
+            self.scopes.current_mut().bind(parameter.name, value, true);
+        }
+        Ok(())
+    }
+
+    /// Returns the value of a parameter that is passed by name, for which undef means the default.
+    pub(super) fn or_default(
+        &mut self,
+        parameter: &Parameter,
+        given: Option<Value>,
+    ) -> Outcome<Option<Value>> {
+        let Some(default) = &parameter.default else { return Ok(given) };
+        let value = match given {
+            Some(given) if opaque::is_any(&given) => {
+                let default = self.perhaps(&given, default.span, &mut |this| this.eval(default))?;
+                opaque::derived("default", &[&given, &default])
+            }
+            Some(given) if !value::is_undef(&given) => given,
+            _ => {
+                let groups = self.scopes.current().local.groups.clone();
+                let value = self.eval(default)?;
+                self.scopes.current_mut().local.groups = groups;
+                self.provenance.of_default(value, parameter.name, default.span)
+            }
+        };
+        Ok(Some(value))
+    }
+
+    pub(super) fn check_argument(
+        &mut self,
+        parameter: &Parameter,
+        value: &Value,
+        span: Span,
+    ) -> Outcome<()> {
+        let Some(ty) = &parameter.ty else { return Ok(()) };
+        let mismatch = match view(value) {
+            // The agent checks the result.
+            View::Deferred => None,
+            // The type describes each of the arguments, unless it is an array.
+            View::Array(list) if parameter.is_rest && self.mismatch(ty, value)?.is_some() => {
+                let mut first = None;
+                for element in list {
+                    first = first.or(self.mismatch(ty, element)?);
+                }
+                first
+            }
+            _ => self.mismatch(ty, value)?,
+        };
+        let Some(mismatch) = mismatch else { return Ok(()) };
+        let error = Stop::error(
+            span,
+            format!("wrong type for the parameter `{}`: {mismatch}", parameter.name),
+        );
+        Err(error.via(ty.span, "declared with this type"))
+    }
+
+    fn check_result(&mut self, callable: &Callable, result: Value) -> Outcome<Value> {
+        let Some(ty) = &callable.returns else { return Ok(result) };
+        match self.mismatch(ty, &result)? {
+            Some(mismatch) => {
+                Err(Stop::error(ty.span, format!("wrong type for the result: {mismatch}")))
+            }
+            None => Ok(result),
+        }
+    }
+
+    fn mismatch(&mut self, ty: &Expr, value: &Value) -> Outcome<Option<String>> {
+        self.spend_on(value, ty.span)?;
+        Ok(self.type_of(ty)?.and_then(|ty| ty.mismatch(value)).map(|it| it.to_string()))
+    }
+}
+
+pub(super) fn missing(parameter: &Parameter, span: Span) -> Stop {
+    Stop::error(span, format!("the parameter `{}` needs a value", parameter.name))
+}

@@ -1,0 +1,220 @@
+//! Declares classes, and runs the bodies of classes and defined types.
+
+use std::mem;
+use std::sync::Arc;
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Value};
+
+use super::Evaluator;
+use super::conditions::ALWAYS;
+use super::declarations::Attributes;
+use super::resource_types::{ResourceType, TypeKind, missing_module};
+use super::resources::{NAMES, Resource, ResourceId};
+use super::scopes::Scope;
+use super::stop::{Exit, Outcome, Stop};
+use crate::ast::{Definition, DefinitionKind};
+use crate::opaque;
+use crate::value::text::shown;
+use crate::value::{self, View, flattened, reference, type_phrase, view};
+
+impl Evaluator<'_> {
+    /// Runs `include`. Returns each class that is not opaque.
+    pub(crate) fn include(&mut self, names: &[Value], span: Span) -> Outcome<Vec<ResourceId>> {
+        // All are declared before the first one runs.
+        let mut classes = Vec::new();
+        for name in flattened(names) {
+            if opaque::is(&name) {
+                self.add_wide_gap(name, span);
+            } else {
+                classes.push(self.add_class(class_name(&name, span)?, None, span)?);
+            }
+        }
+        for class in &classes {
+            self.run_body(*class).map_err(|stop| stop.via(span, "included here"))?;
+        }
+        Ok(classes)
+    }
+
+    /// Runs `class { 'name': … }`.
+    pub(super) fn declare_class(
+        &mut self,
+        title: &Value,
+        attributes: Attributes,
+        span: Span,
+    ) -> Outcome<Value> {
+        if opaque::is(title) {
+            let values = value::array(attributes.known.into_iter().map(|it| it.value));
+            let result = opaque::derived("class", &[title, &values]);
+            self.add_wide_gap(result.clone(), span);
+            return Ok(result);
+        }
+        let class = self.add_class(class_name(title, span)?, Some(attributes), span)?;
+        self.run_body(class).map_err(|stop| stop.via(span, "declared here"))?;
+        Ok(self.resources[class].as_value())
+    }
+
+    /// Puts a class into the catalog, after its parent. Only with `attributes` must it be new.
+    pub(super) fn add_class(
+        &mut self,
+        name: Key,
+        attributes: Option<Attributes>,
+        span: Span,
+    ) -> Outcome<ResourceId> {
+        let text = name.as_str().unwrap_or_default();
+        let title = Value::string(reference::capitalized(text));
+        if attributes.is_none()
+            && let Some(id) = self.find_resource(&reference::text("Class", text))
+        {
+            let Resource { condition, has_arguments, .. } = self.resources[id];
+            if has_arguments && !self.conditions.holds(condition) {
+                self.blur(id, span);
+            }
+            self.conditions.extend(condition);
+            return Ok(id);
+        }
+        let kind = match self.definition(name)? {
+            Some(class) if class.kind == DefinitionKind::Class => TypeKind::Written(class),
+            None if self.environment.is_of_missing_module(text) => {
+                TypeKind::Missing(missing_module(text))
+            }
+            _ => {
+                return Err(Stop::error(
+                    span,
+                    format!("cannot find the class `{}`", text.escape_debug()),
+                ));
+            }
+        };
+        if let TypeKind::Written(class) = &kind
+            && let Some(parent) = class.parent
+        {
+            self.nested(span, |this| this.add_class(parent, None, span))
+                .map_err(|it| it.via(class.span, "inherits it"))?;
+        }
+        let ty = ResourceType { name: NAMES.class, kind };
+        let attributes = attributes.unwrap_or_default();
+        self.add_resource(Resource {
+            has_arguments: !attributes.known.is_empty() || attributes.others.is_some(),
+            attributes: attributes.known,
+            others: attributes.others,
+            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span)
+        })
+    }
+
+    /// Runs the bodies that are waiting. Returns whether there were any.
+    pub(super) fn run_new_bodies(&mut self) -> Outcome<bool> {
+        let is_waiting = |resource: &Resource| {
+            !resource.has_begun
+                && !resource.is_virtual
+                && matches!(resource.ty.kind, TypeKind::Written(_) | TypeKind::Missing(_))
+        };
+        let waiting: Vec<_> =
+            (0..self.resources.all.len()).filter(|id| is_waiting(&self.resources[*id])).collect();
+        self.spend(self.resources.all.len() / 16, self.resources.last_span())?;
+        for &id in &waiting {
+            let Resource { condition, realized, span, .. } = self.resources[id];
+            let run =
+                |this: &mut Self| this.run_body(id).map_err(|stop| stop.via(span, "declared here"));
+            self.under(if realized == ALWAYS { condition } else { realized }, run)?;
+            self.resources[id].has_begun = true;
+        }
+        Ok(!waiting.is_empty())
+    }
+
+    /// Runs the body of a class, a defined type or a node definition, unless it has begun.
+    pub(super) fn run_body(&mut self, id: ResourceId) -> Outcome<()> {
+        let resource = &mut self.resources.all[id];
+        if mem::replace(&mut resource.has_begun, true) {
+            return Ok(());
+        }
+        let Resource { condition, span, .. } = *resource;
+        match resource.ty.kind.clone() {
+            TypeKind::Written(definition) => {
+                // A later `include` can then make all that the class declares certain.
+                let own = if resource.is_class() { condition } else { self.conditions.current };
+                let outer = mem::replace(&mut self.conditions.current, own);
+                let result = self.nested(span, |this| this.run_definition(id, &definition));
+                self.conditions.current = outer;
+                result
+            }
+            TypeKind::Missing(cause) if resource.is_class() => {
+                self.log.classes.push(id);
+                self.add_wide_gap(cause, span);
+                Ok(())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn run_definition(&mut self, id: ResourceId, definition: &Arc<Definition>) -> Outcome<()> {
+        let mut inherited = None;
+        if let Some(name) = definition.parent {
+            let parent = self.add_class(name, None, self.resources[id].span)?;
+            // The parent is there wherever this class is.
+            self.conditions.extend(self.resources[parent].condition);
+            self.run_body(parent)?;
+            inherited = self.scopes.of_classes.get(&name).copied();
+            if inherited.is_none() && self.resources[parent].definition().is_some() {
+                return Err(Stop::error(definition.span, "the class inherits from itself"));
+            }
+        }
+        let scope = Scope::new(id, definition.name, definition.module);
+        let scope = self.scopes.add(
+            scope,
+            inherited.unwrap_or(self.resources[id].scope),
+            inherited.is_some(),
+        );
+        let caller = mem::replace(&mut self.scopes.current, scope);
+        let result = self.bind_parameters(id, definition).and_then(|()| {
+            self.check_stage(id)?;
+            self.until(Exit::Return, |this| this.eval(&definition.code.body))
+        });
+        self.scopes.current = caller;
+        match result {
+            Err(exit @ Stop::Exit(..)) => Err(Stop::Error(exit.into_diagnostic().into())),
+            other => other.map(drop),
+        }
+    }
+
+    /// A class runs in the stage of the one that declares it, unless it names its own.
+    fn check_stage(&mut self, id: ResourceId) -> Outcome<()> {
+        let resource = &self.resources[id];
+        let declarer = &self.resources[self.scopes.all[resource.scope].resource];
+        let stage = resource.value(NAMES.stage).or_else(|| declarer.value(NAMES.stage));
+        let Some(stage) = stage.filter(|_| resource.is_class()).cloned() else { return Ok(()) };
+        let wanted = match view(&stage) {
+            View::String(name) => reference::text("Stage", name),
+            View::Reference(text) => text.to_string(),
+            _ => return Ok(()),
+        };
+        if self.find_resource(&wanted).is_none() && self.may_exist(&wanted).is_none() {
+            return Err(Stop::error(
+                resource.span,
+                format!("cannot find the stage `{}`", shown(&stage)),
+            ));
+        }
+        if wanted != "Stage[main]" && resource.value(NAMES.stage).is_none() {
+            self.resources[id].set_value(NAMES.stage, stage);
+        }
+        Ok(())
+    }
+}
+
+/// Returns the name that a string or a reference gives, in lower case.
+fn class_name(value: &Value, span: Span) -> Outcome<Key> {
+    let name = match view(value) {
+        View::String(name) => Some(name.as_str()),
+        View::Reference(text) => {
+            reference::parts(text).filter(|(ty, _)| *ty == "Class").map(|(_, title)| title)
+        }
+        _ => None,
+    };
+    match name {
+        Some("") => Err(Stop::error(span, "the name of a class cannot be empty")),
+        Some(name) => Ok(Key::new(&name.strip_prefix("::").unwrap_or(name).to_lowercase())),
+        None => Err(Stop::error(
+            span,
+            format!("expected the name of a class, found {}", type_phrase(value)),
+        )),
+    }
+}

@@ -1,0 +1,282 @@
+//! Resource statements and resource defaults.
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Map, Value};
+
+use super::Evaluator;
+use super::resource_types::{ResourceType, TypeKind};
+use super::resources::{Attribute, Resource, title_of};
+use super::scopes::ScopeId;
+use super::stop::{Outcome, Stop};
+use crate::ast::{Declaration, Expr, Setting};
+use crate::opaque;
+use crate::value::{self, View, flattened, reference, secrecy, type_phrase, view};
+
+/// The attributes that one statement sets.
+#[derive(Clone, Default)]
+pub(crate) struct Attributes {
+    pub known: Vec<Attribute>,
+    /// An opaque hash of further ones.
+    pub others: Option<Value>,
+}
+
+/// What to declare, except for the titles and the attributes.
+#[derive(Clone, Copy)]
+pub(crate) struct Statement<'s> {
+    /// A name such as `file` or `class`, or a type.
+    pub ty: &'s Value,
+    pub is_virtual: bool,
+    pub is_exported: bool,
+    pub span: Span,
+}
+
+impl Attributes {
+    /// Adds those of `defaults` that are not set.
+    pub(crate) fn fill_from(&mut self, defaults: &Self) {
+        for default in &defaults.known {
+            match (self.known.iter().any(|own| own.name == default.name), &self.others) {
+                (true, _) => {}
+                (false, None) => self.known.push(default.clone()),
+                (false, Some(others)) => {
+                    let value = opaque::derived("default", &[others, &default.value]);
+                    self.known.push(Attribute { value, ..default.clone() });
+                }
+            }
+        }
+        if let Some(more) = &defaults.others {
+            self.others = Some(opaque::derived("+", &[more, self.others.as_ref().unwrap_or(more)]));
+        }
+    }
+}
+
+impl Evaluator<'_> {
+    pub(super) fn declaration(&mut self, declaration: &Declaration, span: Span) -> Outcome<Value> {
+        let ty = self.eval(&declaration.ty)?;
+        let mut bodies = Vec::with_capacity(declaration.bodies.len());
+        let mut defaults = None;
+        for (title, settings) in &declaration.bodies {
+            let mut titles = flattened([&self.eval(title)?]);
+            let attributes = self.attributes(settings)?;
+            if let Some(at) = titles.iter().position(|title| matches!(view(title), View::Default)) {
+                titles.remove(at);
+                defaults = Some(attributes.clone());
+            }
+            // Puppet names the line of the title, unless the statement has only one.
+            bodies.push((
+                titles,
+                attributes,
+                if declaration.bodies.len() == 1 { span } else { title.span },
+            ));
+        }
+        let Declaration { is_virtual, is_exported, .. } = *declaration;
+        let mut references = Vec::new();
+        for (titles, mut attributes, at) in bodies {
+            if let Some(defaults) = &defaults {
+                attributes.fill_from(defaults);
+            }
+            let statement = Statement { ty: &ty, is_virtual, is_exported, span: at };
+            let Some((last, titles)) = titles.split_last() else { continue };
+            let mut declare = |title, attributes| {
+                self.declare(statement, title, attributes).map_err(|it| it.via(span, ""))
+            };
+            for title in titles {
+                references.push(declare(title, attributes.clone())?);
+            }
+            references.push(declare(last, attributes)?);
+        }
+        Ok(Value::list(references))
+    }
+
+    /// Declares one resource, and returns its reference.
+    pub(crate) fn declare(
+        &mut self,
+        statement: Statement<'_>,
+        title: &Value,
+        attributes: Attributes,
+    ) -> Outcome<Value> {
+        let span = statement.span;
+        let name = match view(statement.ty) {
+            View::String(name) | View::Type(name) => name,
+            View::Opaque => {
+                let values = value::array(attributes.known.into_iter().map(|it| it.value));
+                let result = opaque::derived("declaration", &[statement.ty, title, &values]);
+                self.add_wide_gap(result.clone(), span);
+                return Ok(result);
+            }
+            _ => {
+                return Err(Stop::error(
+                    span,
+                    format!("expected a resource type, found {}", type_phrase(statement.ty)),
+                ));
+            }
+        };
+        match view(title) {
+            View::String(text) if text.is_empty() => {
+                return Err(Stop::error(span, "the title is empty"));
+            }
+            View::String(_) | View::Opaque => {}
+            _ => {
+                return Err(Stop::error(
+                    span,
+                    format!("a title must be a String, not {}", type_phrase(title)),
+                ));
+            }
+        }
+        if name.eq_ignore_ascii_case("class") {
+            if statement.is_virtual {
+                return Err(Stop::error(span, "a class cannot be virtual or exported"));
+            }
+            return self.declare_class(title, attributes, span);
+        }
+        let Some(ty) = self.resource_type(name)? else {
+            return Err(Stop::error(
+                span,
+                format!("unknown resource type `{}`", name.escape_debug()),
+            ));
+        };
+        if !opaque::is_any(title) {
+            return self.declare_resource(statement, ty, title, attributes);
+        }
+        // The title may be an array of any length.
+        self.perhaps(title, span, &mut |this| {
+            this.declare_resource(statement, ty.clone(), title, attributes.clone())
+        })
+    }
+
+    fn declare_resource(
+        &mut self,
+        statement: Statement<'_>,
+        ty: ResourceType,
+        title: &Value,
+        attributes: Attributes,
+    ) -> Outcome<Value> {
+        if let TypeKind::Missing(cause) = &ty.kind {
+            self.add_wide_gap(cause.clone(), statement.span);
+        }
+        let source = self.scopes.current().source;
+        let id = self.add_resource(Resource {
+            attributes: attributes.known,
+            others: attributes.others,
+            is_virtual: statement.is_virtual,
+            is_exported: statement.is_exported,
+            ..Resource::new(ty, title_of(title), self.scopes.current, source, statement.span)
+        })?;
+        Ok(self.resources[id].as_value())
+    }
+
+    pub(super) fn attributes(&mut self, settings: &[Setting]) -> Outcome<Attributes> {
+        let source = self.scopes.current().source;
+        let mut attributes = Attributes { known: Vec::with_capacity(settings.len()), others: None };
+        for setting in settings {
+            let value = self.eval(&setting.value)?;
+            let start = attributes.known.len();
+            let Setting { is_append, span, .. } = *setting;
+            if let Some(name) = setting.name {
+                attributes.known.push(Attribute { name, value, source, span, is_append });
+            } else {
+                let unfolded = self.attributes_in(&value, span)?;
+                attributes.known.extend(unfolded.known);
+                attributes.others = unfolded.others;
+            }
+            let (earlier, new) = attributes.known.split_at(start);
+            if let Some(again) = new.iter().find(|it| earlier.iter().any(|own| own.name == it.name))
+            {
+                return Err(Stop::error(
+                    span,
+                    format!("the attribute `{}` is set twice", again.name),
+                ));
+            }
+        }
+        Ok(attributes)
+    }
+
+    /// Takes the entries of a hash as attributes.
+    pub(crate) fn attributes_in(&mut self, hash: &Value, span: Span) -> Outcome<Attributes> {
+        let map: &Map = match view(hash) {
+            View::Hash(map) => map,
+            View::Opaque => {
+                return Ok(Attributes { known: Vec::new(), others: Some(hash.clone()) });
+            }
+            _ => {
+                return Err(Stop::error(
+                    span,
+                    format!("expected a Hash of attributes, found {}", type_phrase(hash)),
+                ));
+            }
+        };
+        let source = self.scopes.current().source;
+        let mut known = Vec::with_capacity(map.len());
+        for entry in map {
+            let value =
+                self.provenance.part_of(entry.value.clone().marked(secrecy(hash.marks())), hash);
+            known.push(Attribute { name: entry.key, value, source, span, is_append: false });
+        }
+        Ok(Attributes { known, others: None })
+    }
+
+    pub(super) fn set_defaults(
+        &mut self,
+        ty: &Expr,
+        settings: &[Setting],
+        span: Span,
+    ) -> Outcome<Value> {
+        let ty = self.eval(ty)?;
+        self.add_default_settings(&ty, settings, span)?;
+        Ok(ty)
+    }
+
+    pub(super) fn add_default_settings(
+        &mut self,
+        ty: &Value,
+        settings: &[Setting],
+        span: Span,
+    ) -> Outcome<()> {
+        let View::Type(name) = view(ty) else {
+            return Err(Stop::error(span, "expected a resource type"));
+        };
+        let ty = Key::new(&reference::capitalized(name));
+        let attributes = self.attributes(settings)?;
+        if let Some(others) = attributes.others {
+            self.add_gap(others, span);
+        }
+        let own_condition = self.resources[self.scopes.current().resource].condition;
+        let is_certain = self.conditions.holds_given(self.conditions.current, own_condition);
+        let cause = self.conditions.cause(self.conditions.current).clone();
+        for mut attribute in attributes.known {
+            let mut outer = Vec::new();
+            self.add_defaults(self.scopes.current, ty, &mut outer);
+            let defaults = &mut self.scopes.current_mut().defaults;
+            let earlier =
+                defaults.iter().position(|(own, it)| *own == ty && it.name == attribute.name);
+            if earlier.is_some_and(|at| is_certain && !opaque::is(&defaults[at].1.value)) {
+                return Err(Stop::error(
+                    attribute.span,
+                    format!("`{ty}` already has a default for `{}`", attribute.name),
+                ));
+            }
+            if !is_certain {
+                let without = outer
+                    .into_iter()
+                    .find(|it| it.name == attribute.name)
+                    .map_or(Value::NULL, |it| it.value);
+                attribute.value = opaque::derived("default", &[&cause, &attribute.value, &without]);
+            }
+            match earlier {
+                Some(at) => defaults[at].1 = attribute,
+                None => defaults.push((ty, attribute)),
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the defaults that a scope sees for a type. The nearest one wins.
+    pub(super) fn add_defaults(&self, scope: ScopeId, ty: Key, attributes: &mut Vec<Attribute>) {
+        for (_, default) in
+            self.scopes.upwards(scope).flat_map(|it| &it.defaults).filter(|it| it.0 == ty)
+        {
+            if attributes.iter().all(|own| own.name != default.name) {
+                attributes.push(default.clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,283 @@
+//! Evaluates one expression.
+
+use std::sync::Arc;
+
+use strata_diagnostics::Span;
+use strata_value::{Origin, Value};
+
+use super::Evaluator;
+use super::budget::{bounded, check_length};
+use super::stop::{Outcome, Stop};
+use crate::ast::{Expr, Form, WrittenType};
+use crate::environment::types::TypeInfo;
+use crate::opaque;
+use crate::value::text::Text;
+use crate::value::{self, View, key_value, secrecy, truth, view};
+
+impl Evaluator<'_> {
+    #[inline]
+    pub(crate) fn eval(&mut self, expr: &Expr) -> Outcome<Value> {
+        self.spend(1, expr.span)?;
+        match &expr.kind {
+            Form::Literal(value) => Ok(value.clone()),
+            Form::Variable(variable) => self.variable(variable, expr.span),
+            _ => self.nested(expr.span, |this| this.compound(expr)),
+        }
+    }
+
+    fn compound(&mut self, expr: &Expr) -> Outcome<Value> {
+        let span = expr.span;
+        match &expr.kind {
+            Form::Literal(_) | Form::Variable(_) => self.eval(expr),
+            Form::MatchGroup(number) => Ok(self.match_group(*number)),
+            Form::Interpolated(parts) => self.interpolate(parts, span),
+            Form::Array(elements) => self.array(elements, span),
+            Form::Hash(pairs) => self.hash(pairs, span),
+            Form::Type(written) => self.written_type(written, span).map(|ty| ty.value.clone()),
+            Form::Access(target, keys) => self.access(target, keys, span),
+            Form::Not(operand) => self.not(operand, span),
+            Form::Negate(operand) => self.negate(operand, span),
+            Form::Splat(_) => self.array(std::slice::from_ref(expr), span),
+            Form::And(operands) => self.logical(operands, false, span),
+            Form::Or(operands) => self.logical(operands, true, span),
+            Form::Binary(operator, operands) => self.binary(*operator, operands, span),
+            Form::Assign(sides) => self.assignment(sides, span),
+            Form::Call(call) => self.call(call, span),
+            Form::Block(statements) => self.block(statements),
+            Form::If(parts) => self.keeping_groups(|this| this.conditional(parts)),
+            Form::Case(choice) => self.keeping_groups(|this| this.choose(choice, false, span)),
+            Form::Selector(choice) => self.keeping_groups(|this| this.choose(choice, true, span)),
+            Form::Render(part) => self.render(part),
+            Form::Resource(declaration) => self.declaration(declaration, span),
+            Form::Defaults(ty, settings) => self.set_defaults(ty, settings, span),
+            Form::Override(target, settings) => self.override_statement(target, settings, span),
+            Form::Collector(collector) => self.collector(collector, span),
+            Form::Arrows(arrow, operands) => self.arrows(*arrow, operands, span),
+        }
+    }
+
+    fn block(&mut self, statements: &[Expr]) -> Outcome<Value> {
+        let mut last = Value::NULL;
+        for statement in statements {
+            last = self.eval(statement)?;
+        }
+        Ok(last)
+    }
+
+    fn assignment(&mut self, [target, source]: &[Expr; 2], span: Span) -> Outcome<Value> {
+        let value = self.eval(source)?;
+        self.assign(target, &value, span)?;
+        Ok(value)
+    }
+
+    /// Evaluates arguments or elements, and unfolds each `*$list` among them.
+    pub(super) fn unfolded(&mut self, exprs: &[Expr]) -> Outcome<Result<Vec<Value>, Value>> {
+        let mut values = Vec::with_capacity(exprs.len());
+        let mut has_opaque_length = false;
+        for expr in exprs {
+            let Form::Splat(operand) = &expr.kind else {
+                values.push(self.eval(expr)?);
+                continue;
+            };
+            let value = self.eval(operand)?;
+            self.spend_on(&value, expr.span)?;
+            let marks = secrecy(value.marks());
+            match view(&value) {
+                View::Undef => {}
+                View::Array(list) => values.extend(list.iter().map(|it| it.clone().marked(marks))),
+                View::Hash(map) => values.extend(
+                    map.iter()
+                        .map(|it| value::array([key_value(it), it.value.clone()]).marked(marks)),
+                ),
+                _ => {
+                    has_opaque_length |= opaque::is_any(&value);
+                    values.push(value);
+                }
+            }
+        }
+        if has_opaque_length {
+            return Ok(Err(opaque::derived("splat", &[&Value::list(values)])));
+        }
+        Ok(Ok(values))
+    }
+
+    fn array(&mut self, elements: &[Expr], span: Span) -> Outcome<Value> {
+        match self.unfolded(elements)? {
+            Ok(elements) => bounded(Value::list(elements).at(Origin::at(span.start)), span),
+            Err(opaque) => Ok(opaque),
+        }
+    }
+
+    fn hash(&mut self, pairs: &[(Expr, Expr)], span: Span) -> Outcome<Value> {
+        let mut entries = Vec::with_capacity(pairs.len());
+        for (key, value) in pairs {
+            entries.push((self.eval(key)?, self.eval(value)?));
+        }
+        let hash = value::hash(entries);
+        let is_short = matches!(view(&hash), View::Hash(map) if map.len() < pairs.len());
+        let is_literal = || pairs.iter().all(|(key, _)| matches!(key.kind, Form::Literal(_)));
+        if is_short && self.environment.layout.is_strict && is_literal() {
+            return Err(Stop::error(span, "the hash has a key twice"));
+        }
+        bounded(hash.at(Origin::at(span.start)), span)
+    }
+
+    fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
+        let mut text = Text::default();
+        let mut origins = Vec::new();
+        for part in parts {
+            let value = self.eval(part)?;
+            self.append(&mut text, &value, span)?;
+            if self.provenance.is_kept() && !matches!(part.kind, Form::Literal(_)) {
+                origins.push(value.origin());
+            }
+        }
+        Ok(self.provenance.computed(text.into_value(), span, origins))
+    }
+
+    pub(crate) fn append(&mut self, text: &mut Text, value: &Value, span: Span) -> Outcome<()> {
+        let before = text.text.len();
+        text.push(value);
+        // An alias is shown with its definition.
+        if let View::Type(name) = view(value) {
+            let ty = self.type_named(name, span)?;
+            if ty.alias.is_some() {
+                text.text.push_str(" = ");
+                text.text.push_str(&ty.ty.to_string());
+            }
+        }
+        check_length(text.text.len(), span)?;
+        self.spend((text.text.len() - before) / 64, span)
+    }
+
+    fn render(&mut self, part: &Expr) -> Outcome<Value> {
+        let mut value = self.eval(part)?;
+        if matches!(view(&value), View::Sensitive) {
+            // The whole result of the template becomes Sensitive instead.
+            self.rendered.0.marks |= strata_value::Marks::SENSITIVE;
+            value = value.reveal(strata_value::Marks::SENSITIVE);
+        }
+        let mut text = std::mem::take(&mut self.rendered.0);
+        let result = self.append(&mut text, &value, part.span);
+        self.rendered.0 = text;
+        if self.provenance.is_kept() && !matches!(part.kind, Form::Literal(_)) {
+            self.rendered.1.push(value.origin());
+        }
+        result.map(|()| Value::NULL)
+    }
+
+    fn not(&mut self, operand: &Expr, span: Span) -> Outcome<Value> {
+        let value = self.eval(operand)?;
+        Ok(self.answer(truth(&value).map(|it| !it), "!", &[&value], span))
+    }
+
+    /// Turns the result of a test into a value.
+    pub(crate) fn answer(
+        &mut self,
+        answer: Option<bool>,
+        operation: &str,
+        inputs: &[&Value],
+        span: Span,
+    ) -> Value {
+        let value = answer.map_or_else(|| opaque::derived(operation, inputs), Value::bool);
+        self.provenance.computed(value, span, inputs.iter().map(|it| it.origin()))
+    }
+
+    /// `decisive` is the truth at which the evaluation stops: true for `or`.
+    fn logical(&mut self, operands: &[Expr], decisive: bool, span: Span) -> Outcome<Value> {
+        for (at, operand) in operands.iter().enumerate() {
+            let value = self.eval(operand)?;
+            match truth(&value) {
+                Some(truth) if truth == decisive => {
+                    return Ok(self.answer(Some(truth), "", &[&value], span));
+                }
+                Some(_) => {}
+                None => {
+                    let rest = &operands[at + 1..];
+                    return self.either(
+                        &value,
+                        span,
+                        &mut |_| Ok(Value::bool(decisive)),
+                        &mut |this| this.nested(span, |this| this.logical(rest, decisive, span)),
+                    );
+                }
+            }
+        }
+        Ok(self.answer(Some(!decisive), "", &[], span))
+    }
+
+    /// Takes conditions and blocks in turn, and then any `else` block.
+    fn conditional(&mut self, mut parts: &[Expr]) -> Outcome<Value> {
+        while let [test, block, rest @ ..] = parts {
+            let value = self.eval(test)?;
+            match truth(&value) {
+                Some(true) => return self.eval(block),
+                Some(false) => parts = rest,
+                None => {
+                    return self.either(
+                        &value,
+                        test.span,
+                        &mut |this| this.eval(block),
+                        &mut |this| this.nested(test.span, |this| this.conditional(rest)),
+                    );
+                }
+            }
+        }
+        self.block(parts)
+    }
+
+    /// The groups of a match last until the end of the statement that tests it.
+    fn keeping_groups(&mut self, run: impl FnOnce(&mut Self) -> Outcome<Value>) -> Outcome<Value> {
+        let groups = self.scopes.current().local.groups.clone();
+        let result = run(self);
+        self.scopes.current_mut().local.groups = groups;
+        result
+    }
+
+    /// Evaluates the type of a parameter or of a result. It is `None` if that is opaque.
+    pub(super) fn type_of(&mut self, expr: &Expr) -> Outcome<Option<Arc<TypeInfo>>> {
+        if let Form::Type(written) = &expr.kind {
+            return self.written_type(written, expr.span).map(Some);
+        }
+        match view(&self.eval(expr)?) {
+            View::Type(text) => self.type_named(text, expr.span).map(Some),
+            _ => Ok(None),
+        }
+    }
+
+    fn written_type(&mut self, written: &WrittenType, span: Span) -> Outcome<Arc<TypeInfo>> {
+        let ty = written.resolved.get_or_init(|| self.environment.type_info(&written.text));
+        self.check_type(ty, span)?;
+        Ok(Arc::clone(ty))
+    }
+
+    /// Resolves the text of a type that is a value.
+    pub(crate) fn type_named(&mut self, text: &str, span: Span) -> Outcome<Arc<TypeInfo>> {
+        if let Some(known) = self.known.types.get(text) {
+            return Ok(Arc::clone(known));
+        }
+        let ty = self.environment.type_info(text);
+        self.check_type(&ty, span)?;
+        self.known.types.insert(text.into(), Arc::clone(&ty));
+        Ok(ty)
+    }
+
+    /// On the first use of a type, notes its files, and makes sure that each name in it exists.
+    fn check_type(&mut self, ty: &Arc<TypeInfo>, span: Span) -> Outcome<()> {
+        let address = Arc::as_ptr(ty).addr();
+        if self.known.checked_types.contains(&address) {
+            return Ok(());
+        }
+        self.log.reads.extend(&ty.reads);
+        if let Some(error) = &ty.error {
+            return Err(error.clone().into());
+        }
+        for name in &ty.other_names {
+            if name != "Node" && self.resource_type(name)?.is_none() {
+                return Err(Stop::error(span, format!("unknown type `{name}`")));
+            }
+        }
+        self.known.checked_types.insert(address);
+        Ok(())
+    }
+}

@@ -1,0 +1,229 @@
+//! Checks the resources after all code has run, and turns them into a [`Catalog`].
+
+use hashbrown::{HashMap, HashSet};
+use strata_value::{Entry, Key, Map, Origin, Value};
+
+use super::Evaluator;
+use super::conditions::{ALWAYS, ConditionId};
+use super::resource_types::{RELATIONSHIPS, TypeKind};
+use super::resources::{FIRST_DECLARED, MAIN, NAMES, Resource, ResourceId, plain_title};
+use super::scopes::TOP;
+use super::stop::{Outcome, Stop};
+use crate::catalog::{self, Catalog, Class, Gap};
+use crate::opaque;
+use crate::value::compare::same;
+use crate::value::{self, View, flattened, is_undef, view};
+
+/// The attributes that an instance hands down to the resources in its body.
+const INHERITED: [&str; 6] = ["alias", "audit", "loglevel", "noop", "schedule", "tag"];
+
+/// The variables that the top scope starts with.
+const BUILT_IN_VARIABLES: usize = 3;
+
+impl Evaluator<'_> {
+    pub(super) fn finish(&mut self) -> Outcome<()> {
+        self.scopes.current = TOP;
+        self.apply_relationships()?;
+        self.apply_waiting_overrides()?;
+        let declared = FIRST_DECLARED..self.resources.all.len();
+        for id in declared.clone() {
+            self.under(self.resources[id].condition, |this| this.check_attributes(id))?;
+        }
+        self.hand_down_attributes();
+        for id in declared {
+            let Resource { condition, realized, is_virtual, .. } = self.resources[id];
+            if !is_virtual {
+                self.under(if realized == ALWAYS { condition } else { realized }, |this| {
+                    this.check_relationships(id)
+                })?;
+            }
+        }
+        self.check_realized()
+    }
+
+    fn check_attributes(&mut self, id: ResourceId) -> Outcome<()> {
+        let resource = &self.resources[id];
+        match &resource.ty.kind {
+            TypeKind::Core(core) => {
+                let unknown = resource
+                    .attributes
+                    .iter()
+                    .find(|it| !core.has(it.name.as_str().unwrap_or_default()));
+                let Some(unknown) = unknown else { return Ok(()) };
+                let message = format!("{} has no attribute `{}`", resource.shown(), unknown.name);
+                Err(Stop::error(resource.span, message))
+            }
+            TypeKind::Written(definition) if !resource.has_begun => {
+                self.check_unused(id, &definition.clone())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Puppet starts at the top scope, and does not pass through a class unless it is contained.
+    fn hand_down_attributes(&mut self) {
+        let inherited = INHERITED.map(Key::new);
+        let mut is_reached = vec![false; self.resources.all.len()];
+        is_reached[MAIN] = true;
+        // A resource comes after the one that declares it.
+        for id in FIRST_DECLARED..self.resources.all.len() {
+            let resource = &self.resources[id];
+            let declarer = self.scopes.all[resource.scope].resource;
+            let containers = resource.containers.iter().map(|(container, _)| *container);
+            let mut sources = containers.chain((!resource.is_class()).then_some(declarer));
+            let Some(source) = sources.find(|source| is_reached[*source]) else { continue };
+            is_reached[id] = true;
+            for name in inherited {
+                if let Some(value) = self.resources[source].value(name).cloned()
+                    && self.resources[id].value(name).is_none()
+                {
+                    self.resources[id].set_value(name, value);
+                }
+            }
+        }
+    }
+
+    pub(super) fn into_catalog(mut self) -> Catalog {
+        let listed: Vec<_> =
+            (FIRST_DECLARED..self.resources.all.len()).filter(|id| self.is_listed(*id)).collect();
+        let mut positions = vec![None; self.resources.all.len()];
+        for (position, id) in listed.iter().enumerate() {
+            positions[*id] = Some(position);
+        }
+        let resources = listed.iter().map(|id| self.listed_resource(*id, &positions)).collect();
+        let log = std::mem::take(&mut self.log);
+        let is_possible = |condition| self.conditions.is_possible(condition);
+
+        let mut classes = Vec::new();
+        for class in
+            log.classes.iter().map(|id| &self.resources[*id]).filter(|it| is_possible(it.condition))
+        {
+            classes.push(Class {
+                name: class.title_text().to_lowercase(),
+                is_certain: self.is_certain(class.condition),
+            });
+        }
+        let mut gaps = Vec::new();
+        for (cause, span, inside, _) in log.gaps.into_iter().filter(|gap| is_possible(gap.3)) {
+            gaps.push(Gap { cause, span, inside: positions[inside] });
+        }
+        let mut files: Vec<_> = log.reads.iter().map(Key::to_string).collect();
+        files.sort_unstable();
+        let variables = self.scopes.all[TOP].variables.iter().skip(BUILT_IN_VARIABLES);
+        Catalog {
+            variables: variables.map(|it| (it.name, it.value.clone())).collect(),
+            node_block: log.node_block,
+            classes,
+            lookups: self.distinct_lookups(log.lookups),
+            resources,
+            notices: log
+                .notices
+                .into_iter()
+                .filter(|it| self.is_certain(it.1))
+                .map(|it| it.0)
+                .collect(),
+            gaps,
+            possible_errors: log.possible_errors,
+            files,
+            provenance: self.provenance,
+        }
+    }
+
+    fn is_certain(&self, condition: ConditionId) -> bool {
+        self.conditions.holds_given(condition, ALWAYS)
+    }
+
+    fn is_listed(&self, id: ResourceId) -> bool {
+        let resource = &self.resources[id];
+        let is_real = !resource.is_virtual && self.conditions.is_possible(resource.realized);
+        (is_real || resource.is_exported)
+            && !resource.is_node()
+            && self.conditions.is_possible(resource.condition)
+    }
+
+    fn distinct_lookups(&self, all: Vec<(catalog::Lookup, ConditionId)>) -> Vec<catalog::Lookup> {
+        let mut distinct: Vec<catalog::Lookup> = Vec::with_capacity(all.len());
+        let mut positions = HashMap::with_capacity(all.len());
+        for (lookup, condition) in &all {
+            if self.conditions.is_possible(*condition) {
+                let at = *positions.entry(lookup).or_insert(distinct.len());
+                if at == distinct.len() {
+                    distinct.push(lookup.clone());
+                }
+                distinct[at].is_certain |= self.is_certain(*condition);
+            }
+        }
+        distinct
+    }
+
+    fn listed_resource(&self, id: ResourceId, positions: &[Option<usize>]) -> catalog::Resource {
+        let resource = &self.resources[id];
+        let doubtful =
+            [resource.condition, resource.realized].into_iter().find(|it| !self.is_certain(*it));
+        let cause = doubtful.map(|condition| self.conditions.cause(condition));
+        let mut parameters = parameters(resource);
+        if let Some(cause) = cause.filter(|_| self.conditions.is_blurred(resource.condition)) {
+            parameters = parameters
+                .map_values(|_, entry| opaque::derived("attribute", &[cause, &entry.value]));
+        }
+        let mut containers = HashSet::new();
+        for (container, condition) in &resource.containers {
+            if self.conditions.is_possible(*condition) {
+                containers.insert(if *container == MAIN {
+                    "Class[main]"
+                } else {
+                    &self.resources[*container].reference
+                });
+            }
+        }
+        let mut contained_in: Vec<_> = containers.into_iter().map(str::to_owned).collect();
+        contained_in.sort_unstable();
+        let mut declarer = self.scopes.all[resource.scope].resource;
+        while positions[declarer].is_none() && declarer != MAIN {
+            declarer = self.scopes.all[self.resources[declarer].scope].resource;
+        }
+        catalog::Resource {
+            ty: resource.ty.name.to_string(),
+            title: resource.title.clone(),
+            parameters,
+            other_parameters: resource.others.clone(),
+            is_exported: resource.is_exported,
+            is_collected: !resource.is_virtual,
+            contained_in,
+            condition: cause.cloned(),
+            span: resource.span,
+            declared_by: positions[declarer],
+        }
+    }
+}
+
+/// Returns the attributes as a catalog has them.
+fn parameters(resource: &Resource) -> Map {
+    let namevar = if let TypeKind::Core(core) = &resource.ty.kind {
+        Key::new(core.namevar)
+    } else {
+        NAMES.name
+    };
+    let mut entries = Vec::with_capacity(resource.attributes.len());
+    let path = plain_title(resource.ty.name.as_str().unwrap_or_default(), resource.title_text());
+    if path.len() < resource.title_text().len() {
+        let value = Value::string(path).marked(resource.title.marks());
+        entries.push(Entry { key: namevar, key_origin: Origin::NONE, value });
+    }
+    for attribute in resource.attributes.iter().filter(|it| !is_undef(&it.value)) {
+        let key = if attribute.name == NAMES.name { namevar } else { attribute.name };
+        let mut value = attribute.value.clone();
+        if key == namevar && same(&value, &resource.title) {
+            entries.retain(|entry| entry.key != namevar);
+            continue;
+        }
+        if matches!(view(&value), View::Array(_) | View::Reference(_) | View::String(_))
+            && RELATIONSHIPS.contains(&key.as_str().unwrap_or_default())
+        {
+            value = value::array(flattened([&value]).into_iter().filter(|it| !is_undef(it)))
+                .at(value.origin());
+        }
+        entries.push(Entry { key, key_origin: Origin::at(attribute.span.start), value });
+    }
+    Map::new(entries)
+}

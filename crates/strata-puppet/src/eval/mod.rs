@@ -1,0 +1,174 @@
+//! Evaluates the code of one host, in the order of Puppet's compiler.
+//!
+//! 1. The main manifest runs, and then the host's node definition. A class runs when it is included.
+//! 2. In rounds, collectors run, and then the bodies of the defined types that are new.
+//! 3. Arrows and waiting overrides take effect, and the catalog is checked.
+//!
+//! Where an opaque value chooses a branch, both run. `conditions` keeps track of what they declare.
+
+pub(crate) mod access;
+pub(crate) mod arithmetic;
+mod branches;
+pub(crate) mod budget;
+pub(crate) mod calls;
+mod classes;
+pub(crate) mod collectors;
+pub(crate) mod conditions;
+pub(crate) mod declarations;
+mod expressions;
+mod finish;
+pub(crate) mod matching;
+mod nodes;
+mod overrides;
+mod parameters;
+pub(crate) mod provenance;
+mod relationships;
+pub(crate) mod resource_types;
+pub(crate) mod resources;
+pub(crate) mod scopes;
+pub(crate) mod stop;
+mod tags;
+mod variables;
+
+use std::sync::Arc;
+
+use arcstr::ArcStr;
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::{Diagnostics, Span};
+use strata_puppet_types::Pattern;
+use strata_value::{Key, Origin, Value};
+
+use crate::ast::Definition;
+use crate::catalog::Lookup;
+use crate::environment::Reads;
+use crate::environment::types::TypeInfo;
+use crate::functions::Callee;
+use crate::limits::MAX_ROUNDS;
+use crate::value::text::Text;
+use crate::{Catalog, Environment, Host};
+use collectors::Collection;
+use conditions::{ConditionId, Conditions};
+use overrides::Override;
+use provenance::Provenance;
+use relationships::Relationship;
+use resource_types::ResourceType;
+use resources::{ResourceId, Resources};
+use scopes::Scopes;
+use stop::{Exit, Outcome, Stop};
+
+pub(crate) struct Evaluator<'e> {
+    pub environment: &'e Environment,
+    pub host: &'e mut dyn Host,
+    pub scopes: Scopes,
+    pub resources: Resources,
+    pub conditions: Conditions,
+    /// The exits that an opaque condition may have taken, each with its value. What follows them is uncertain.
+    exits: Vec<(Exit, Value)>,
+    /// The text of the template that is being rendered, and what went into it.
+    pub rendered: (Text, Vec<Origin>),
+    pub provenance: Provenance,
+    waiting: Waiting,
+    pub log: Log,
+    pub known: Known,
+    steps: u64,
+    nesting: u32,
+}
+
+/// What takes effect after the classes have run.
+#[derive(Default)]
+struct Waiting {
+    collections: Vec<Collection>,
+    overrides: Vec<Override>,
+    relationships: Vec<Relationship>,
+}
+
+/// What the catalog reports besides its resources.
+#[derive(Default)]
+pub(crate) struct Log {
+    node_block: Option<String>,
+    classes: Vec<ResourceId>,
+    pub lookups: Vec<(Lookup, ConditionId)>,
+    pub notices: Vec<(Value, ConditionId)>,
+    gaps: Vec<(Value, Span, ResourceId, ConditionId)>,
+    possible_errors: Diagnostics,
+    pub reads: Reads,
+}
+
+/// What this evaluation has already asked the environment and the host, so that it needs no lock.
+#[derive(Default)]
+pub(crate) struct Known {
+    definitions: HashMap<Key, Option<Arc<Definition>>>,
+    resource_types: HashMap<ArcStr, Option<ResourceType>>,
+    pub functions: HashMap<Key, Callee>,
+    #[expect(clippy::option_option, reason = "the outer one says whether it is known")]
+    pub stdlib_version: Option<Option<u32>>,
+    /// By the address of each, which the environment keeps alive.
+    checked_types: HashSet<usize>,
+    types: HashMap<ArcStr, Arc<TypeInfo>>,
+    patterns: HashMap<ArcStr, Pattern>,
+    facts: HashMap<Key, Option<Value>>,
+}
+
+impl<'e> Evaluator<'e> {
+    pub(crate) fn new(
+        environment: &'e Environment,
+        host: &'e mut dyn Host,
+        explains: bool,
+    ) -> Self {
+        Self {
+            environment,
+            host,
+            scopes: Scopes::new(),
+            resources: Resources::new(),
+            conditions: Conditions::new(),
+            exits: Vec::new(),
+            rendered: Default::default(),
+            provenance: Provenance::new(explains),
+            waiting: Waiting::default(),
+            log: Log::default(),
+            known: Known::default(),
+            steps: 0,
+            nesting: 0,
+        }
+    }
+
+    pub(crate) fn compile(mut self) -> Result<Catalog, Diagnostics> {
+        match self.run() {
+            Ok(()) => Ok(self.into_catalog()),
+            Err(stop) => Err(stop.into_diagnostic().into()),
+        }
+    }
+
+    fn run(&mut self) -> Outcome<()> {
+        let main = self.environment.main()?;
+        self.log.reads.extend(&main.reads);
+        self.until(Exit::Return, |this| {
+            for statement in main.files.iter().flat_map(|file| &file.statements) {
+                this.eval(statement)?;
+            }
+            Ok(Value::NULL)
+        })?;
+        self.run_node(main)?;
+        self.declare_classified()?;
+        for _ in 0..=MAX_ROUNDS {
+            let has_collected = self.run_collections()?;
+            if !self.run_new_bodies()? && !has_collected {
+                return self.finish();
+            }
+        }
+        let message =
+            format!("defined types declare each other more than {MAX_ROUNDS} times in a row");
+        Err(Stop::limit(self.resources.last_span(), message))
+    }
+
+    /// Notes a place that may declare resources which the catalog lacks.
+    pub(crate) fn add_gap(&mut self, cause: Value, span: Span) {
+        self.log.gaps.push((cause, span, self.scopes.current().resource, self.conditions.current));
+    }
+
+    /// Like [`Self::add_gap`], if they may have any type. Then no resource is certain to be absent.
+    pub(crate) fn add_wide_gap(&mut self, cause: Value, span: Span) {
+        self.resources.unseen.get_or_insert_with(|| cause.clone());
+        self.add_gap(cause, span);
+    }
+}

@@ -1,0 +1,224 @@
+//! Arrows, and the check that each reference in `require` and its kin leads to a resource.
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Value};
+
+use super::Evaluator;
+use super::collectors::{COLLECTOR, reference_text};
+use super::conditions::ConditionId;
+use super::resource_types::{RELATIONSHIPS, TypeKind};
+use super::resources::{Attribute, ResourceId};
+use super::stop::{Outcome, Stop};
+use crate::ast::{Arrow, Expr};
+use crate::opaque;
+use crate::value::text::shown;
+use crate::value::{self, View, flattened, is_undef, reference, type_phrase, view};
+
+/// One arrow between two references or collectors.
+pub(super) struct Relationship {
+    first: Value,
+    second: Value,
+    notifies: bool,
+    condition: ConditionId,
+    span: Span,
+}
+
+impl Evaluator<'_> {
+    pub(super) fn arrows(&mut self, arrow: Arrow, operands: &[Expr], span: Span) -> Outcome<Value> {
+        let mut left = self.operand(&operands[0])?;
+        for operand in &operands[1..] {
+            let right = self.operand(operand)?;
+            self.spend(left.len().saturating_mul(right.len()).saturating_mul(20), span)?;
+            let (firsts, seconds) =
+                if arrow.points_left { (&right, &left) } else { (&left, &right) };
+            for first in firsts {
+                self.waiting.relationships.extend(seconds.iter().map(|second| Relationship {
+                    first: first.clone(),
+                    second: second.clone(),
+                    notifies: arrow.notifies,
+                    condition: self.conditions.current,
+                    span,
+                }));
+            }
+            if let [only] = &right[..]
+                && let Some(at) = collection_of(only)
+            {
+                self.waiting.collections[at].left_of_it.clone_from(&left);
+            }
+            // A chain goes on past an empty array.
+            if !right.is_empty() {
+                left = right;
+            }
+        }
+        Ok(Value::list(left))
+    }
+
+    fn operand(&mut self, expr: &Expr) -> Outcome<Vec<Value>> {
+        let mut operands = Vec::new();
+        for value in flattened([&self.eval(expr)?]) {
+            let operand = match view(&value) {
+                View::Reference(_) | View::Opaque | View::Other(COLLECTOR, _) => {
+                    Some(value.clone())
+                }
+                View::String(text) => reference::parts(text).map(|(ty, title)| {
+                    reference::new(
+                        reference::text(ty, title.trim_matches(['\'', '"'])),
+                        value.marks(),
+                    )
+                }),
+                _ => None,
+            };
+            let refusal = || {
+                Stop::error(
+                    expr.span,
+                    format!("an arrow needs a resource, not {}", type_phrase(&value)),
+                )
+            };
+            let operand = operand.ok_or_else(refusal)?;
+            if !operands.contains(&operand) {
+                operands.push(operand);
+            }
+        }
+        Ok(operands)
+    }
+
+    pub(super) fn apply_relationships(&mut self) -> Outcome<()> {
+        for relationship in std::mem::take(&mut self.waiting.relationships) {
+            self.under(relationship.condition, |this| this.apply_relationship(&relationship))?;
+        }
+        Ok(())
+    }
+
+    fn apply_relationship(&mut self, relationship: &Relationship) -> Outcome<()> {
+        let Relationship { first, second, notifies, span, .. } = relationship;
+        let firsts = self.ends(first, true, *span)?;
+        let seconds = self.ends(second, false, *span)?;
+        let name = Key::new(if *notifies { "notify" } else { "before" });
+        for (id, first_condition) in firsts.iter().filter_map(|it| Some((it.0?, it.2))) {
+            let given = self.resources[id].condition;
+            let mut added = Vec::with_capacity(seconds.len());
+            for (_, target, condition) in &seconds {
+                let doubtful = [first_condition, *condition]
+                    .into_iter()
+                    .find(|it| !self.conditions.holds_given(*it, given));
+                added.push(match doubtful.filter(|it| !self.conditions.holds(*it)) {
+                    Some(doubtful) => {
+                        opaque::derived("arrow", &[self.conditions.cause(doubtful), target])
+                    }
+                    None => target.clone(),
+                });
+            }
+            if !added.is_empty() {
+                self.append_references(id, name, added, *span)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds references to an attribute such as `require`.
+    pub(crate) fn append_references(
+        &mut self,
+        id: ResourceId,
+        name: Key,
+        added: Vec<Value>,
+        span: Span,
+    ) -> Outcome<()> {
+        let resource = &self.resources[id];
+        let mut all = flattened(resource.value(name));
+        all.extend(added);
+        let source = resource.source;
+        self.spend(all.len() / 4, span)?;
+        self.set_attribute(
+            id,
+            Attribute { name, value: Value::list(all), source, span, is_append: false },
+        )
+    }
+
+    /// Lists what one side of an arrow stands for: the resource if it is known, the reference, and the condition.
+    fn ends(
+        &mut self,
+        operand: &Value,
+        is_first: bool,
+        span: Span,
+    ) -> Outcome<Vec<(Option<ResourceId>, Value, ConditionId)>> {
+        let Some(at) = collection_of(operand) else {
+            return Ok(vec![(
+                self.resolve_reference(operand, span)?,
+                operand.clone(),
+                self.conditions.current,
+            )]);
+        };
+        let collection = &self.waiting.collections[at];
+        let mut ends = Vec::new();
+        for &(id, matches) in &collection.members {
+            let resource = &self.resources[id];
+            if self.conditions.is_possible(resource.condition) {
+                let is_certain = self.conditions.holds(matches);
+                let condition = if is_certain && !is_first { resource.condition } else { matches };
+                ends.push((Some(id), resource.as_value(), condition));
+            }
+        }
+        if ends.is_empty() && is_first {
+            for operand in collection.left_of_it.clone() {
+                ends.extend(self.nested(span, |this| this.ends(&operand, true, span))?);
+            }
+        }
+        Ok(ends)
+    }
+
+    /// Finds the resource that a value names. It is `None` if that is opaque, and an error if there is none.
+    pub(super) fn resolve_reference(
+        &self,
+        target: &Value,
+        span: Span,
+    ) -> Outcome<Option<ResourceId>> {
+        let found = match reference::text_of(target) {
+            Some(text) => self.find_resource(text),
+            None => reference_text(target).and_then(|text| self.find_resource(&text)),
+        };
+        if found.is_some() || opaque::is(target) {
+            return Ok(found);
+        }
+        let Some(text) = reference_text(target) else {
+            return Err(Stop::error(
+                span,
+                format!("expected a reference, found {}", type_phrase(target)),
+            ));
+        };
+        if self.may_exist(&text).is_some() || self.may_be_alias(&text) {
+            return Ok(None);
+        }
+        Err(Stop::error(
+            span,
+            format!("cannot find the resource `{}`", shown(target).escape_debug()),
+        ))
+    }
+
+    /// A type in Ruby may find a resource by any attribute, or by a part of its title.
+    fn may_be_alias(&self, text: &str) -> bool {
+        let Some((ty, title)) = reference::parts(text) else { return false };
+        let ids = self.resources.by_type.get(&Key::new(ty)).into_iter().flatten();
+        let mut in_ruby =
+            ids.map(|id| &self.resources[*id]).filter(|it| matches!(it.ty.kind, TypeKind::Ruby));
+        let has_title =
+            |attribute: &Attribute| value::text_of(&attribute.value).is_some_and(|it| it == title);
+        text == "Class[Settings]"
+            || self.collects_exported(ty)
+            || in_ruby.any(|it| it.attributes.iter().any(has_title))
+    }
+
+    pub(super) fn check_relationships(&mut self, id: ResourceId) -> Outcome<()> {
+        let is_relationship =
+            |it: &&Attribute| RELATIONSHIPS.contains(&it.name.as_str().unwrap_or_default());
+        for attribute in self.resources[id].attributes.iter().filter(is_relationship) {
+            for target in flattened([&attribute.value]).iter().filter(|it| !is_undef(it)) {
+                self.resolve_reference(target, attribute.span)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn collection_of(value: &Value) -> Option<usize> {
+    if let View::Other(COLLECTOR, position) = view(value) { position.parse().ok() } else { None }
+}

@@ -1,0 +1,189 @@
+//! Finds resource types, and knows the attributes of those that come with Puppet 7.23.
+
+use std::sync::Arc;
+
+use strata_value::{Key, Value};
+
+use super::Evaluator;
+use super::stop::Outcome;
+use crate::ast::{Definition, DefinitionKind};
+use crate::environment::loader::module_of;
+use crate::opaque;
+use crate::value::reference::capitalized;
+
+#[derive(Clone)]
+pub(crate) struct ResourceType {
+    /// Such as `File` or `Apache::Vhost`.
+    pub name: Key,
+    pub kind: TypeKind,
+}
+
+#[derive(Clone)]
+pub(crate) enum TypeKind {
+    Core(&'static CoreType),
+    /// Its checks run on the agent, so its attributes are taken as written.
+    Ruby,
+    /// A class, a defined type or a node definition.
+    Written(Arc<Definition>),
+    /// Its module is not installed. The value is opaque, and says so.
+    Missing(Value),
+}
+
+pub(crate) struct CoreType {
+    name: &'static str,
+    /// The attribute that the title stands for.
+    pub namevar: &'static str,
+    /// The attributes that together must differ between two resources.
+    pub identity: &'static [&'static str],
+    attributes: &'static str,
+}
+
+/// The attributes that every resource has.
+pub(super) const METAPARAMETERS: [&str; 12] = [
+    "alias",
+    "audit",
+    "before",
+    "loglevel",
+    "name",
+    "noop",
+    "notify",
+    "require",
+    "schedule",
+    "stage",
+    "subscribe",
+    "tag",
+];
+
+pub(super) const RELATIONSHIPS: [&str; 4] = ["before", "notify", "require", "subscribe"];
+
+/// Puppet's packages have these as modules, outside the module path.
+const VENDORED: &str = "augeas cron host mount scheduled_task selboolean selmodule ssh_authorized_key \
+    sshkey yumrepo zfs zone zpool";
+
+const fn named(name: &'static str, attributes: &'static str) -> CoreType {
+    CoreType { name, namevar: "name", identity: &["name"], attributes }
+}
+
+pub(super) static STAGE: CoreType = named("stage", "");
+
+static CORE: [&CoreType; 11] = [
+    &STAGE,
+    &CoreType {
+        name: "exec",
+        namevar: "command",
+        identity: &[],
+        attributes: "command creates cwd environment group logoutput onlyif path provider refresh \
+            refreshonly returns timeout tries try_sleep umask unless user",
+    },
+    &CoreType {
+        name: "file",
+        namevar: "path",
+        identity: &["path"],
+        attributes: "backup checksum checksum_value content ctime ensure force group ignore links \
+            max_files mode mtime owner path provider purge recurse recurselimit replace \
+            selinux_ignore_defaults selrange selrole seltype seluser show_diff source source_permissions \
+            sourceselect staging_location target type validate_cmd validate_replacement",
+    },
+    &named("filebucket", "path port server"),
+    &named(
+        "group",
+        "allowdupe attribute_membership attributes auth_membership ensure forcelocal gid ia_load_module \
+            members provider system",
+    ),
+    &named("notify", "message withpath"),
+    &CoreType {
+        name: "package",
+        namevar: "name",
+        identity: &["command", "name", "provider"],
+        attributes: "adminfile allow_virtual allowcdrom category command configfiles description \
+            enable_only ensure flavor install_only install_options instance mark package_settings platform \
+            provider reinstall_on_refresh responsefile root source status uninstall_options vendor",
+    },
+    &named("resources", "purge unless_system_user unless_uid"),
+    &named("schedule", "period periodmatch range repeat weekday"),
+    &named(
+        "service",
+        "binary control enable ensure flags hasrestart hasstatus logonaccount logonpassword manifest path \
+            pattern provider restart start status stop timeout",
+    ),
+    &named(
+        "user",
+        "allowdupe attribute_membership attributes auth_membership auths comment ensure expiry forcelocal \
+            gid groups home ia_load_module iterations key_membership keys loginclass managehome membership \
+            password password_max_age password_min_age password_warn_days profile_membership profiles \
+            project provider purge_ssh_keys role_membership roles salt shell system uid",
+    ),
+];
+
+static TIDY: CoreType = CoreType {
+    name: "tidy",
+    namevar: "path",
+    identity: &[],
+    attributes: "age backup matches max_files path recurse rmdirs size type",
+};
+
+impl CoreType {
+    pub(super) fn has(&self, attribute: &str) -> bool {
+        let is_word = |(at, _): (usize, _)| {
+            let bytes = self.attributes.as_bytes();
+            (at == 0 || bytes[at - 1] == b' ')
+                && bytes.get(at + attribute.len()).is_none_or(|it| *it == b' ')
+        };
+        METAPARAMETERS.contains(&attribute) || self.attributes.match_indices(attribute).any(is_word)
+    }
+}
+
+impl Evaluator<'_> {
+    /// Finds a type by its name in any spelling. Classes are none.
+    pub(crate) fn resource_type(&mut self, name: &str) -> Outcome<Option<ResourceType>> {
+        if let Some(known) = self.known.resource_types.get(name) {
+            return Ok(known.clone());
+        }
+        let kind = self.find_type(&name.strip_prefix("::").unwrap_or(name).to_ascii_lowercase())?;
+        let found = kind.map(|kind| ResourceType { name: Key::new(&capitalized(name)), kind });
+        self.known.resource_types.insert(name.into(), found.clone());
+        Ok(found)
+    }
+
+    fn find_type(&mut self, name: &str) -> Outcome<Option<TypeKind>> {
+        if let Some(core) = CORE.into_iter().chain([&TIDY]).find(|core| core.name == name) {
+            return Ok(Some(TypeKind::Core(core)));
+        }
+        let is_plain = name.bytes().all(crate::lexer::is_word);
+        let file = format!("lib/puppet/type/{name}.rb");
+        if VENDORED.split(' ').any(|it| it == name)
+            || is_plain && self.environment.plugin(&file, &mut self.log.reads).is_some()
+        {
+            return Ok(Some(TypeKind::Ruby));
+        }
+        if let Some(definition) = self.definition(Key::new(name))?
+            && definition.kind == DefinitionKind::Define
+        {
+            return Ok(Some(TypeKind::Written(definition)));
+        }
+        if self.environment.is_of_missing_module(name) {
+            return Ok(Some(TypeKind::Missing(missing_module(name))));
+        }
+        // Any missing module may have a type in Ruby.
+        let may_be_ruby = is_plain && !self.environment.layout.missing_modules.is_empty();
+        Ok(may_be_ruby.then_some(TypeKind::Ruby))
+    }
+
+    /// Finds a class or a defined type by its name in lower case.
+    pub(crate) fn definition(&mut self, name: Key) -> Outcome<Option<Arc<Definition>>> {
+        if let Some(known) = self.known.definitions.get(&name) {
+            return Ok(known.clone());
+        }
+        let found = self.environment.definition(name, &mut self.log.reads)?;
+        self.known.definitions.insert(name, found.clone());
+        Ok(found)
+    }
+}
+
+/// Returns the opaque value for something of a module that is not installed.
+pub(crate) fn missing_module(name: &str) -> Value {
+    opaque::value(
+        &format!("the module `{}` is not installed", module_of(name)),
+        &[&Value::string(name)],
+    )
+}

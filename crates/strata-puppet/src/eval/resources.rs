@@ -1,0 +1,399 @@
+//! The resources so far, and the names by which they are found.
+
+use std::ops::{Index, IndexMut};
+use std::sync::LazyLock;
+
+use arcstr::ArcStr;
+use hashbrown::HashMap;
+use strata_diagnostics::Span;
+use strata_value::{Key, Marks, Value};
+
+use super::Evaluator;
+use super::conditions::{ALWAYS, ConditionId};
+use super::resource_types::{ResourceType, STAGE, TypeKind};
+use super::scopes::{ScopeId, TOP};
+use super::stop::{Outcome, Stop};
+use crate::ast::{Definition, DefinitionKind};
+use crate::limits::MAX_RESOURCES;
+use crate::opaque;
+use crate::value::text::{Text, shown};
+use crate::value::{self, flattened, reference, text_of};
+
+pub(crate) type ResourceId = usize;
+
+/// `Class[main]`, which stands for the top scope.
+pub(crate) const MAIN: ResourceId = 0;
+
+/// The resources up to here are Puppet's own, and no catalog lists them.
+pub(super) const FIRST_DECLARED: ResourceId = 2;
+
+/// The names that the evaluator itself uses.
+pub(crate) struct Names {
+    pub class: Key,
+    pub name: Key,
+    pub title: Key,
+    pub alias: Key,
+    pub stage: Key,
+    pub tag: Key,
+}
+
+pub(crate) static NAMES: LazyLock<Names> = LazyLock::new(|| Names {
+    class: Key::new("Class"),
+    name: Key::new("name"),
+    title: Key::new("title"),
+    alias: Key::new("alias"),
+    stage: Key::new("stage"),
+    tag: Key::new("tag"),
+});
+
+pub(crate) struct Resources {
+    pub all: Vec<Resource>,
+    /// By their references, and by those with an alias as the title.
+    by_reference: HashMap<ArcStr, ResourceId>,
+    pub by_type: HashMap<Key, Vec<ResourceId>>,
+    /// The types of which there may be more resources, each with an opaque value as the reason.
+    pub open_types: HashMap<Key, Value>,
+    /// The same for all types.
+    pub unseen: Option<Value>,
+}
+
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub(crate) struct Resource {
+    pub ty: ResourceType,
+    /// A string, which may be opaque.
+    pub title: Value,
+    pub reference: ArcStr,
+    pub attributes: Vec<Attribute>,
+    /// An opaque hash of further attributes.
+    pub others: Option<Value>,
+    /// Where it is declared.
+    pub scope: ScopeId,
+    pub source: Key,
+    pub span: Span,
+    pub is_virtual: bool,
+    pub is_exported: bool,
+    pub has_begun: bool,
+    /// Whether the declaration of a class has passed parameters.
+    pub has_arguments: bool,
+    /// Those from `tag`, in lower case.
+    pub tags: Vec<String>,
+    /// Of a class, those that `contain` it.
+    pub containers: Vec<(ResourceId, ConditionId)>,
+    pub condition: ConditionId,
+    /// The condition under which a virtual resource is realized.
+    pub realized: ConditionId,
+}
+
+#[derive(Clone)]
+pub(crate) struct Attribute {
+    pub name: Key,
+    pub value: Value,
+    /// The class or the defined type whose code has set it.
+    pub source: Key,
+    pub span: Span,
+    pub is_append: bool,
+}
+
+impl Resources {
+    pub(super) fn new() -> Self {
+        let mut resources = Self {
+            all: Vec::new(),
+            by_reference: HashMap::new(),
+            by_type: HashMap::new(),
+            open_types: HashMap::new(),
+            unseen: None,
+        };
+        for (name, kind) in [("Class", TypeKind::Ruby), ("Stage", TypeKind::Core(&STAGE))] {
+            let ty = ResourceType { name: Key::new(name), kind };
+            resources.push(Resource::new(ty, Value::string("main"), TOP, Key::new(""), Span::NONE));
+        }
+        resources
+    }
+
+    fn push(&mut self, resource: Resource) -> ResourceId {
+        let id = self.all.len();
+        self.by_reference.insert(resource.reference.clone(), id);
+        self.by_type.entry(resource.ty.name).or_default().push(id);
+        self.all.push(resource);
+        id
+    }
+
+    pub(super) fn last_span(&self) -> Span {
+        self.all.last().map_or(Span::NONE, |last| last.span)
+    }
+}
+
+impl Index<ResourceId> for Resources {
+    type Output = Resource;
+
+    fn index(&self, id: ResourceId) -> &Resource {
+        &self.all[id]
+    }
+}
+
+impl IndexMut<ResourceId> for Resources {
+    fn index_mut(&mut self, id: ResourceId) -> &mut Resource {
+        &mut self.all[id]
+    }
+}
+
+impl Resource {
+    pub(super) fn new(
+        ty: ResourceType,
+        title: Value,
+        scope: ScopeId,
+        source: Key,
+        span: Span,
+    ) -> Self {
+        let reference = match value::content(&title) {
+            strata_value::Kind::String(text) => {
+                reference::text(ty.name.as_str().unwrap_or_default(), text)
+            }
+            _ => String::new(),
+        };
+        Self {
+            ty,
+            title,
+            reference: reference.into(),
+            attributes: Vec::new(),
+            others: None,
+            scope,
+            source,
+            span,
+            is_virtual: false,
+            is_exported: false,
+            has_begun: false,
+            has_arguments: false,
+            tags: Vec::new(),
+            containers: Vec::new(),
+            condition: ALWAYS,
+            realized: ALWAYS,
+        }
+    }
+
+    pub(crate) fn as_value(&self) -> Value {
+        reference::new(self.reference.clone(), self.title.marks())
+    }
+
+    /// The reference for a message.
+    pub(super) fn shown(&self) -> String {
+        let title = if self.is_class() { self.title_text().to_owned() } else { shown(&self.title) };
+        format!("`{}[{}]`", self.ty.name, title.escape_debug())
+    }
+
+    /// As it is in the reference.
+    pub(super) fn title_text(&self) -> &str {
+        reference::parts(&self.reference).map_or("", |(_, title)| title)
+    }
+
+    pub(crate) fn is_class(&self) -> bool {
+        self.ty.name == NAMES.class
+    }
+
+    pub(super) fn is_node(&self) -> bool {
+        self.definition().is_some_and(|it| matches!(it.kind, DefinitionKind::Node(_)))
+    }
+
+    pub(super) fn definition(&self) -> Option<&Definition> {
+        if let TypeKind::Written(definition) = &self.ty.kind { Some(definition) } else { None }
+    }
+
+    pub(super) fn attribute(&self, name: Key) -> Option<&Attribute> {
+        self.attributes.iter().find(|attribute| attribute.name == name)
+    }
+
+    /// Returns an attribute that is set, and not to undef.
+    pub(crate) fn value(&self, name: Key) -> Option<&Value> {
+        self.attribute(name).map(|it| &it.value).filter(|value| !value::is_undef(value))
+    }
+
+    pub(super) fn set(&mut self, attribute: Attribute) {
+        match self.attributes.iter_mut().find(|own| own.name == attribute.name) {
+            Some(own) => *own = attribute,
+            None => self.attributes.push(attribute),
+        }
+    }
+
+    /// Sets an attribute as its own declaration would have.
+    pub(super) fn set_value(&mut self, name: Key, value: Value) {
+        self.set(Attribute { name, value, source: self.source, span: self.span, is_append: false });
+    }
+
+    /// Lists the further references that lead to this resource, and that no other may have.
+    fn aliases(&self) -> Vec<String> {
+        let ty = self.ty.name.as_str().unwrap_or_default();
+        let mut titles: Vec<_> =
+            flattened(self.value(NAMES.alias)).iter().map(|it| Text::of(it).text).collect();
+        let name = || self.value(NAMES.name).map(|name| Text::of(name).text);
+        match &self.ty.kind {
+            TypeKind::Core(core) if !core.identity.is_empty() => {
+                let own = |attribute: &&str| match self.value(Key::new(attribute)) {
+                    Some(value) => Text::of(value).text,
+                    None if *attribute != core.namevar => String::new(),
+                    None => name().unwrap_or_else(|| plain_title(ty, self.title_text()).to_owned()),
+                };
+                // A package with no other part of its identity is found by its name alone.
+                let parts: Vec<_> =
+                    core.identity.iter().map(own).filter(|part| !part.is_empty()).collect();
+                titles.push(parts.join("\n"));
+            }
+            TypeKind::Written(_) if !self.is_class() => titles.extend(name()),
+            _ => {}
+        }
+        titles.retain(|title| title != self.title_text());
+        titles.iter().map(|title| reference::text(ty, title)).collect()
+    }
+}
+
+/// A file's title may end in slashes that its path does not have.
+pub(super) fn plain_title<'t>(ty: &str, title: &'t str) -> &'t str {
+    let trimmed = title.trim_end_matches('/');
+    if ty != "File" || trimmed.is_empty() || trimmed.ends_with(':') { title } else { trimmed }
+}
+
+impl Evaluator<'_> {
+    /// Finds a resource that may be declared, by its reference or an alias.
+    pub(crate) fn find_resource(&self, reference: &str) -> Option<ResourceId> {
+        let by_reference = &self.resources.by_reference;
+        let id = by_reference.get(reference).or_else(|| {
+            let (ty, title) =
+                reference::parts(reference).filter(|(_, title)| title.ends_with('/'))?;
+            by_reference.get(reference::text(ty, plain_title(ty, title)).as_str())
+        })?;
+        self.conditions.is_possible(self.resources[*id].condition).then_some(*id)
+    }
+
+    /// Returns an opaque value as the reason, if a resource that was not found may still exist.
+    pub(crate) fn may_exist(&self, reference: &str) -> Option<Value> {
+        let (ty, _) = reference::parts(reference)?;
+        self.resources.open_types.get(&Key::new(ty)).or(self.resources.unseen.as_ref()).cloned()
+    }
+
+    /// Reads an attribute, as code sees it now.
+    pub(crate) fn attribute_of(&self, id: ResourceId, name: Key) -> Value {
+        let resource = &self.resources[id];
+        match (resource.value(name), &resource.others) {
+            (Some(value), _) => value.clone(),
+            (None, _) if name == NAMES.title => resource.title.clone(),
+            (None, Some(others)) => opaque::derived("[]", &[others, &name.to_value()]),
+            (None, None) => Value::NULL,
+        }
+    }
+
+    /// Adds a resource with the defaults of its scope. An earlier one that is uncertain is joined with it instead.
+    pub(super) fn add_resource(&mut self, mut resource: Resource) -> Outcome<ResourceId> {
+        const STEPS_OF_A_RESOURCE: usize = 50;
+        self.spend(STEPS_OF_A_RESOURCE + resource.attributes.len(), resource.span)?;
+        if self.resources.all.len() >= MAX_RESOURCES {
+            return Err(Stop::limit(
+                resource.span,
+                format!("the catalog has more than {MAX_RESOURCES} resources"),
+            ));
+        }
+        self.add_defaults(resource.scope, resource.ty.name, &mut resource.attributes);
+        if resource.value(NAMES.stage).is_some() && !resource.is_class() {
+            return Err(Stop::error(resource.span, "only a class can set `stage`"));
+        }
+        if let Some(tags) = resource.value(NAMES.tag).cloned() {
+            super::tags::add(&mut resource, &tags)?;
+        }
+        if let Some(earlier) = self.find_resource(&resource.reference) {
+            let is_same_title = self.resources[earlier].reference == resource.reference;
+            if is_same_title || self.conditions.holds(self.resources[earlier].condition) {
+                return self.declare_again(earlier, resource);
+            }
+        }
+        let aliases = resource.aliases();
+        for earlier in aliases.iter().filter_map(|alias| self.find_resource(alias)) {
+            if self.conditions.holds(self.resources[earlier].condition)
+                && !differ_in_provider(&self.resources[earlier], &resource)
+            {
+                return Err(duplicate(&self.resources[earlier], &resource));
+            }
+        }
+        let names = [Some(&resource.title), resource.value(NAMES.name), resource.others.as_ref()];
+        if let Some(opaque) = names.into_iter().flatten().find(|name| opaque::is(name)) {
+            self.resources.open_types.entry(resource.ty.name).or_insert_with(|| opaque.clone());
+        }
+        resource.condition = self.conditions.join();
+        let id = self.resources.push(resource);
+        self.resources.by_reference.extend(aliases.into_iter().map(|alias| (alias.into(), id)));
+        Ok(id)
+    }
+
+    fn declare_again(&mut self, id: ResourceId, new: Resource) -> Outcome<ResourceId> {
+        let earlier = &mut self.resources.all[id];
+        // An opaque title may be an empty array.
+        if self.conditions.holds(earlier.condition) {
+            if opaque::is(&new.title) {
+                return Ok(id);
+            }
+            if differ_in_provider(earlier, &new) {
+                return Ok(self
+                    .resources
+                    .push(Resource { condition: self.conditions.join(), ..new }));
+            }
+            return Err(duplicate(earlier, &new));
+        }
+        let cause = self.conditions.cause(earlier.condition).clone();
+        let mut names: Vec<_> = new.attributes.iter().map(|it| it.name).collect();
+        names.extend(
+            earlier.attributes.iter().map(|it| it.name).filter(|it| new.attribute(*it).is_none()),
+        );
+        let mut differs = earlier.others != new.others;
+        for name in names {
+            let [old, own] =
+                [&*earlier, &new].map(|it| it.value(name).cloned().unwrap_or(Value::NULL));
+            differs |= old != own;
+            earlier.set_value(name, opaque::either(&cause, &old, &own));
+        }
+        earlier.others = earlier.others.take().or(new.others);
+        earlier.is_virtual &= new.is_virtual;
+        let condition = earlier.condition;
+        if earlier.has_begun
+            && (differs && (earlier.has_arguments || new.has_arguments)
+                || !earlier.is_class() && differs)
+        {
+            self.blur(id, new.span);
+        }
+        self.conditions.extend(condition);
+        Ok(id)
+    }
+
+    /// Notes that a body has run with one of several sets of parameters.
+    pub(super) fn blur(&mut self, id: ResourceId, span: Span) {
+        let resource = &self.resources[id];
+        let values = value::array(resource.attributes.iter().map(|it| it.value.clone()));
+        let cause =
+            opaque::derived("declaration", &[self.conditions.cause(resource.condition), &values]);
+        self.conditions.blur(resource.condition);
+        self.add_wide_gap(cause, span);
+    }
+}
+
+/// Two packages may have one name if only one of them has it as its title, and their providers differ.
+fn differ_in_provider(earlier: &Resource, new: &Resource) -> bool {
+    let provider =
+        |resource: &Resource| resource.value(Key::new("provider")).and_then(text_of).cloned();
+    earlier.ty.name.as_str() == Some("Package")
+        && earlier.reference != new.reference
+        && provider(earlier) != provider(new)
+}
+
+fn duplicate(earlier: &Resource, new: &Resource) -> Stop {
+    let message = if earlier.reference == new.reference {
+        format!("{} is already declared", new.shown())
+    } else {
+        format!("{} has the same name as {}", new.shown(), earlier.shown())
+    };
+    Stop::error(new.span, message).via(earlier.span, "the first declaration")
+}
+
+/// Returns a title as a string with its marks.
+pub(super) fn title_of(value: &Value) -> Value {
+    if value.marks() == Marks::NONE {
+        value.clone()
+    } else {
+        Text::of(value).into_value().at(value.origin())
+    }
+}

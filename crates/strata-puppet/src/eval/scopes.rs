@@ -1,0 +1,206 @@
+//! Scopes and their variables ("Scope" in Puppet's manual).
+//!
+//! A scope has two neighbours. Variables come from its *outer* scope: that of the parent class, or
+//! else that of the node, or else the top scope. Resource defaults come from its *parent*, which is the
+//! scope that declared it.
+
+use std::mem;
+
+use hashbrown::HashMap;
+use strata_value::{Key, Value};
+
+use super::resources::{Attribute, MAIN, ResourceId};
+use crate::Variables;
+
+pub(crate) type ScopeId = usize;
+
+pub(crate) const TOP: ScopeId = 0;
+
+pub(crate) struct Scopes {
+    pub all: Vec<Scope>,
+    pub current: ScopeId,
+    /// The scope of each class that has begun.
+    pub of_classes: HashMap<Key, ScopeId>,
+    /// The scope of the node definition, or else the top scope.
+    pub of_node: ScopeId,
+}
+
+pub(crate) struct Scope {
+    pub variables: Vec<Binding>,
+    positions: HashMap<Key, usize>,
+    pub local: Local,
+    /// The parameters that have no value yet.
+    pub pending: Vec<Key>,
+    pub outer: Option<ScopeId>,
+    pub parent: Option<ScopeId>,
+    /// The nearest scope of a node, or the top scope.
+    pub global: ScopeId,
+    /// The class or the instance whose body this is.
+    pub resource: ResourceId,
+    /// The name of that class or defined type.
+    pub source: Key,
+    pub module: Option<Key>,
+    /// Each with its resource type.
+    pub defaults: Vec<(Key, Attribute)>,
+}
+
+/// The part of a scope that lambdas, functions and matches change for a while.
+#[derive(Default)]
+pub(crate) struct Local {
+    pub variables: Vec<Binding>,
+    /// Where the variables of the innermost lambda start.
+    pub frame: Option<usize>,
+    /// The groups of the last match, as an array.
+    pub groups: Option<Value>,
+}
+
+pub(crate) struct Binding {
+    pub name: Key,
+    pub value: Value,
+    /// It is false if an opaque branch may have left the variable unset.
+    pub is_certain: bool,
+}
+
+impl Scopes {
+    pub(super) fn new() -> Self {
+        let mut top = Scope::new(MAIN, Key::new(""), None);
+        for (name, value) in [("module_name", ""), ("title", "main"), ("name", "main")] {
+            top.bind(Key::new(name), Value::string(value), true);
+        }
+        Self { all: vec![top], current: TOP, of_classes: HashMap::new(), of_node: TOP }
+    }
+
+    pub(crate) fn current(&self) -> &Scope {
+        &self.all[self.current]
+    }
+
+    pub(crate) fn current_mut(&mut self) -> &mut Scope {
+        &mut self.all[self.current]
+    }
+
+    /// Adds the scope of a body. With `inherits`, the parent is the scope of the parent class.
+    pub(super) fn add(&mut self, mut scope: Scope, parent: ScopeId, inherits: bool) -> ScopeId {
+        scope.global = self.all[parent].global;
+        scope.outer = Some(if inherits { parent } else { scope.global });
+        scope.parent = Some(parent);
+        self.all.push(scope);
+        self.all.len() - 1
+    }
+
+    /// Lists a scope and its outer ones.
+    pub(crate) fn outwards(&self, start: ScopeId) -> impl Iterator<Item = &Scope> {
+        std::iter::successors(Some(&self.all[start]), |scope| Some(&self.all[scope.outer?]))
+    }
+
+    /// Lists a scope and its parents.
+    pub(super) fn upwards(&self, start: ScopeId) -> impl Iterator<Item = &Scope> {
+        std::iter::successors(Some(&self.all[start]), |scope| Some(&self.all[scope.parent?]))
+    }
+
+    pub(crate) fn nearest(&self, name: Key) -> Option<&Binding> {
+        self.outwards(self.current).find_map(|scope| scope.find(name))
+    }
+
+    /// Finds a variable of a class, or of one that it inherits from.
+    pub(super) fn in_class(&self, scope: ScopeId, name: Key) -> Option<&Binding> {
+        let global = &self.all[self.all[scope].global];
+        let classes = self.outwards(scope).take_while(|scope| !std::ptr::eq(*scope, global));
+        classes.into_iter().find_map(|scope| scope.own(name).or_else(|| scope.find(name)))
+    }
+}
+
+impl Variables for Scopes {
+    fn get(&self, name: &str, is_top: bool) -> Option<Value> {
+        let binding = match name.rsplit_once("::") {
+            Some((class, name)) => {
+                self.in_class(*self.of_classes.get(&Key::new(class))?, Key::new(name))
+            }
+            None if is_top => self.all[TOP].own(Key::new(name)),
+            None => self.nearest(Key::new(name)),
+        };
+        binding.map(|binding| binding.value.clone())
+    }
+}
+
+impl Scope {
+    pub(super) fn new(resource: ResourceId, source: Key, module: Option<Key>) -> Self {
+        Self {
+            variables: Vec::new(),
+            positions: HashMap::new(),
+            local: Local::default(),
+            pending: Vec::new(),
+            outer: None,
+            parent: None,
+            global: TOP,
+            resource,
+            source,
+            module,
+            defaults: Vec::new(),
+        }
+    }
+
+    pub(super) fn reserve(&mut self, variables: usize) {
+        self.variables.reserve(variables);
+        self.positions.reserve(variables);
+    }
+
+    /// Finds a variable outside all lambdas.
+    pub(super) fn own(&self, name: Key) -> Option<&Binding> {
+        self.positions.get(&name).map(|at| &self.variables[*at])
+    }
+
+    pub(super) fn find(&self, name: Key) -> Option<&Binding> {
+        self.local.variables.iter().rfind(|it| it.name == name).or_else(|| self.own(name))
+    }
+
+    /// Finds the variable that an assignment would collide with.
+    pub(super) fn assigned(&mut self, name: Key) -> Option<&mut Binding> {
+        match self.local.frame {
+            Some(start) => self.local.variables[start..].iter_mut().rfind(|it| it.name == name),
+            None => self.positions.get(&name).map(|at| &mut self.variables[*at]),
+        }
+    }
+
+    /// Sets a variable in the innermost lambda, or else in the scope itself.
+    pub(crate) fn bind(&mut self, name: Key, value: Value, is_certain: bool) {
+        let binding = Binding { name, value, is_certain };
+        if self.local.frame.is_some() {
+            return self.local.variables.push(binding);
+        }
+        let at = *self.positions.entry(name).or_insert(self.variables.len());
+        match self.variables.get_mut(at) {
+            Some(old) => *old = binding,
+            None => self.variables.push(binding),
+        }
+    }
+
+    /// Returns the point to which [`Self::undo`] goes back.
+    pub(super) fn mark(&self) -> usize {
+        if self.local.frame.is_some() { self.local.variables.len() } else { self.variables.len() }
+    }
+
+    /// Removes and returns the variables that were set since a mark.
+    pub(super) fn undo(&mut self, mark: usize) -> Vec<(Key, Value)> {
+        let is_local = self.local.frame.is_some();
+        let variables = if is_local { &mut self.local.variables } else { &mut self.variables };
+        let removed: Vec<_> = variables.drain(mark..).map(|it| (it.name, it.value)).collect();
+        if !is_local {
+            for (name, _) in &removed {
+                self.positions.remove(name);
+            }
+        }
+        removed
+    }
+
+    /// Starts the variables of a lambda. Returns what [`Self::close_frame`] restores.
+    pub(super) fn open_frame(&mut self) -> (Option<usize>, Option<Value>) {
+        let outer = mem::replace(&mut self.local.frame, Some(self.local.variables.len()));
+        (outer, self.local.groups.clone())
+    }
+
+    pub(super) fn close_frame(&mut self, (outer, groups): (Option<usize>, Option<Value>)) {
+        let start = mem::replace(&mut self.local.frame, outer);
+        self.local.variables.truncate(start.unwrap_or(0));
+        self.local.groups = groups;
+    }
+}

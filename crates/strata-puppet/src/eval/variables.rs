@@ -1,0 +1,181 @@
+//! Reads and assigns variables.
+
+use std::sync::LazyLock;
+
+use strata_diagnostics::Span;
+use strata_value::{Key, Value};
+
+use super::Evaluator;
+use super::scopes::TOP;
+use super::stop::{Outcome, Stop};
+use crate::ast::{Expr, Form, Place, Variable};
+use crate::opaque;
+use crate::value::{View, secrecy, type_phrase, view};
+
+/// No scope may set these.
+static RESERVED: LazyLock<[Key; 3]> =
+    LazyLock::new(|| ["facts", "trusted", "server_facts"].map(Key::new));
+
+impl Evaluator<'_> {
+    pub(super) fn variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
+        let scope = self.scopes.current();
+        if scope.pending.contains(&variable.name)
+            && variable.place == Place::Nearest
+            && scope.find(variable.name).is_none()
+        {
+            let message =
+                format!("a default cannot use `${}`, which has no value yet", variable.name);
+            return Err(Stop::error(span, message).hint("declare that parameter earlier"));
+        }
+        if let Some(value) = self.find_variable(variable) {
+            return Ok(value);
+        }
+        if self.environment.layout.is_strict && variable.name.as_str() != Some("caller_module_name")
+        {
+            return Err(Stop::error(span, format!("unknown variable `{}`", variable.name)));
+        }
+        Ok(Value::NULL)
+    }
+
+    /// Returns `None` if the variable is certain to be unset.
+    pub(crate) fn find_variable(&mut self, variable: &Variable) -> Option<Value> {
+        let binding = match variable.place {
+            Place::Nearest => self.scopes.nearest(variable.name),
+            Place::Top => self.scopes.all[TOP].own(variable.name),
+            Place::Class(class) => return self.class_variable(class, variable.name),
+        };
+        match binding {
+            Some(binding) => Some(binding.value.clone()),
+            None => self.host_variable(variable),
+        }
+    }
+
+    /// Like [`Self::find_variable`], for a plain name.
+    pub(super) fn visible(&mut self, name: Key) -> Option<Value> {
+        self.find_variable(&Variable { name, place: Place::Nearest, path: Vec::new(), id: name })
+    }
+
+    fn host_variable(&mut self, variable: &Variable) -> Option<Value> {
+        if let Some(known) = self.known.facts.get(&variable.id) {
+            return known.clone();
+        }
+        let value = self.host.variable(variable.name, &variable.path);
+        let value = value.map(|value| self.provenance.of_host(value, variable.id));
+        self.known.facts.insert(variable.id, value.clone());
+        value
+    }
+
+    fn class_variable(&self, class: Key, name: Key) -> Option<Value> {
+        let Some(&scope) = self.scopes.of_classes.get(&class) else {
+            let inputs = [class.to_value(), name.to_value()];
+            let class = class.as_str()?;
+            if class == "settings" {
+                return Some(opaque::value(
+                    "it is a setting of the Puppet server",
+                    &inputs.each_ref(),
+                ));
+            }
+            // What Strata has not seen may have included the class.
+            let unseen = self.resources.unseen.as_ref()?;
+            return Some(opaque::derived("variable", &[unseen, &inputs[0], &inputs[1]]));
+        };
+        let value = self.scopes.in_class(scope, name).map(|binding| binding.value.clone());
+        let condition = self.resources[self.scopes.all[scope].resource].condition;
+        if self.conditions.holds(condition) {
+            return value;
+        }
+        if !self.conditions.is_possible(condition) {
+            return None;
+        }
+        Some(opaque::derived(
+            "variable",
+            &[self.conditions.cause(condition), &value.unwrap_or(Value::NULL)],
+        ))
+    }
+
+    pub(super) fn match_group(&self, number: usize) -> Value {
+        let mut scopes = self.scopes.outwards(self.scopes.current);
+        let Some(groups) = scopes.find_map(|scope| scope.local.groups.as_ref()) else {
+            return Value::NULL;
+        };
+        match view(groups) {
+            View::Array(list) => {
+                list.get(number).cloned().unwrap_or(Value::NULL).marked(secrecy(groups.marks()))
+            }
+            _ => opaque::derived("group", &[groups, &crate::value::integer(number)]),
+        }
+    }
+
+    pub(super) fn assign(&mut self, target: &Expr, value: &Value, span: Span) -> Outcome<()> {
+        match &target.kind {
+            Form::Variable(variable) => self.set_variable(variable.name, value.clone(), span),
+            Form::Array(targets) => {
+                for (at, inner) in targets.iter().enumerate() {
+                    let part = self.part_for(inner, at, targets.len(), value, span)?;
+                    self.assign(inner, &part.marked(secrecy(value.marks())), span)?;
+                }
+                Ok(())
+            }
+            _ => Err(Stop::error(target.span, "cannot assign to this")),
+        }
+    }
+
+    /// Returns the value for one of the `count` targets in `[$a, $b] = …`.
+    fn part_for(
+        &self,
+        target: &Expr,
+        at: usize,
+        count: usize,
+        value: &Value,
+        span: Span,
+    ) -> Outcome<Value> {
+        let name =
+            if let Form::Variable(variable) = &target.kind { Some(variable.name) } else { None };
+        let part = match (view(value), name) {
+            (View::Opaque, _) => {
+                let name = name.map_or(Value::NULL, Key::to_value);
+                Some(opaque::derived("part", &[value, &name, &crate::value::integer(at)]))
+            }
+            (View::Hash(map), Some(name)) => map.get(name).cloned(),
+            (View::Reference(text), Some(name)) if text.starts_with("Class[") => {
+                let class = text["Class[".len()..text.len() - 1].to_ascii_lowercase();
+                self.class_variable(Key::new(&class), name)
+            }
+            (View::Array(list), _) if list.len() == count => Some(list[at].clone()),
+            (View::Array(list), _) => {
+                let message = format!("cannot assign {} values to {count} variables", list.len());
+                return Err(Stop::error(span, message));
+            }
+            _ if count == 1 => Some(value.clone()),
+            _ => {
+                let message = format!("cannot assign {} to {count} variables", type_phrase(value));
+                return Err(Stop::error(span, message));
+            }
+        };
+        part.ok_or_else(|| {
+            Stop::error(target.span, "the right side has no value for this variable")
+        })
+    }
+
+    fn set_variable(&mut self, name: Key, value: Value, span: Span) -> Outcome<()> {
+        if RESERVED.contains(&name) {
+            return Err(Stop::error(
+                span,
+                format!("cannot assign to the reserved variable `${name}`"),
+            ));
+        }
+        let is_top = self.scopes.current == TOP && self.scopes.current().local.frame.is_none();
+        let is_fact =
+            is_top && self.host.variable(name, &[]).is_some_and(|it| !opaque::is_any(&it));
+        let scope = self.scopes.current_mut();
+        match scope.assigned(name) {
+            // If the earlier assignment has happened, this one does not.
+            Some(earlier) if !earlier.is_certain => {
+                earlier.value = opaque::derived("assignment", &[&earlier.value, &value]);
+            }
+            None if !is_fact => scope.bind(name, value, true),
+            _ => return Err(Stop::error(span, format!("cannot reassign the variable `${name}`"))),
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,193 @@
+//! ERB templates, which are opaque. Their text says what they read, and that gives them an identity.
+//!
+//! ```erb
+//! Listen <%= @port %> on <%= @facts['networking']['ip'] %> as <%= scope['web::user'] %>
+//! ```
+//!
+//! This one reads `$port`, one fact and `$web::user`. While those and the text stay the same, so does the
+//! result. A template that computes a name, or lists its variables, reads the whole scope.
+
+use std::sync::Arc;
+
+use strata_diagnostics::SourceFile;
+use strata_value::{Key, Origin, Value};
+
+use super::templates::{Source, source};
+use super::{Call, Callee};
+use crate::ast::Variable;
+use crate::eval::stop::Outcome;
+use crate::lexer::{is_word, run};
+use crate::{Language, Part, Question, opaque};
+
+/// Templates that render each other in a loop would never end.
+const MAX_TEMPLATES: usize = 64;
+
+/// What the text of a template says about it.
+#[derive(Default)]
+pub(crate) struct Erb {
+    /// It has the identity of the text. `None` if the template has no code.
+    text: Option<Value>,
+    variables: Vec<Variable>,
+    functions: Vec<Key>,
+    templates: Vec<Value>,
+    keys: Vec<String>,
+    reads_everything: bool,
+}
+
+/// Returns the result of a template. `id` tells its text from all others, and `origins` gets those of its inputs.
+pub(super) fn render(
+    call: &mut Call<'_, '_>,
+    name: &str,
+    id: Key,
+    text: &str,
+    origins: &mut Vec<Origin>,
+) -> Outcome<Value> {
+    let environment = call.evaluator.environment;
+    let mut templates = vec![environment.erb.get(id, || Arc::new(Erb::read(text)))];
+    if templates[0].text.is_none() {
+        return Ok(Value::string(text));
+    }
+    let mut inputs = Vec::new();
+    let mut at = 0;
+    while let Some(erb) = templates.get(at).cloned() {
+        at += 1;
+        add_inputs(call, &erb, &mut inputs)?;
+        for name in &erb.templates {
+            let Source::File(file) = source(call, "templates", name)? else { continue };
+            let inner =
+                environment.erb.get(Key::new(file.name()), || Arc::new(Erb::read(file.text())));
+            inputs.push(Value::string(&**file.text()));
+            if templates.len() < MAX_TEMPLATES
+                && !templates.iter().any(|it| Arc::ptr_eq(it, &inner))
+            {
+                templates.push(inner);
+            }
+        }
+    }
+    if call.evaluator.provenance.is_kept() {
+        origins.extend(inputs.iter().map(Value::origin));
+    }
+    let inputs = Value::list(inputs);
+    call.spend(inputs.content_len() as usize)?;
+    Ok(opaque::string(&format!("{name} is ERB"), &[&inputs]))
+}
+
+fn add_inputs(call: &mut Call<'_, '_>, erb: &Erb, inputs: &mut Vec<Value>) -> Outcome<()> {
+    let evaluator = &mut *call.evaluator;
+    inputs.extend(erb.text.clone());
+    for variable in &erb.variables {
+        let mut value = evaluator.find_variable(variable).unwrap_or(Value::NULL);
+        for key in &variable.path {
+            let crate::value::View::Hash(map) = crate::value::view(&value) else { break };
+            value = map.get(*key).cloned().unwrap_or(Value::NULL).marked(value.marks());
+        }
+        inputs.push(value);
+    }
+    for name in &erb.functions {
+        match evaluator.function(*name)? {
+            Some(Callee::Ruby(function)) => inputs.push(function.identity(evaluator)),
+            Some(Callee::Written(function)) => {
+                inputs.push(evaluator.identity_of_block(&function.code))
+            }
+            _ => {}
+        }
+    }
+    for key in &erb.keys {
+        // The merge is not known, and this one reads every level.
+        let question = Question { key, merge: Some(&Value::string("deep")), is_legacy: false };
+        let found = evaluator.host.lookup(question, &evaluator.scopes).ok().and_then(|it| it.value);
+        inputs.push(found.unwrap_or(Value::NULL));
+    }
+    if erb.reads_everything {
+        inputs.push(evaluator.whole_scope());
+    }
+    Ok(())
+}
+
+impl Erb {
+    fn read(text: &str) -> Self {
+        let mut erb = Self::default();
+        if !text.contains("<%") {
+            return erb;
+        }
+        erb.text = Some(opaque::string("", &[&Value::string(text)]).reveal(opaque::UNKNOWN));
+        for tag in text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%'])) {
+            erb.read_code(tag.split_once("%>").map_or(tag, |(code, _)| code));
+        }
+        if ["hiera", "lookup'", "lookup\""].iter().any(|word| text.contains(word)) {
+            let found = crate::read(&SourceFile::without_place("", text.into()), Language::Erb);
+            for lookup in found.map(|it| it.lookups).unwrap_or_default() {
+                match lookup.key.parts() {
+                    [Part::Literal(key)] => erb.keys.push(key.clone()),
+                    _ => erb.reads_everything = true,
+                }
+            }
+        }
+        erb
+    }
+
+    fn read_code(&mut self, code: &str) {
+        let after = |word: &'static str| {
+            code.match_indices(word).map(move |(at, _)| &code[at + word.len()..])
+        };
+        for rest in after("@") {
+            let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
+            self.add_variable(name, rest);
+        }
+        for rest in after("scope[").chain(after("lookupvar")) {
+            match literal(rest.trim_start_matches([' ', '('])) {
+                Some((name, rest)) => self.add_variable(name, rest.get(1..).unwrap_or_default()),
+                None => self.reads_everything = true,
+            }
+        }
+        for rest in after("call_function") {
+            match literal(rest.trim_start_matches([' ', '('])) {
+                Some((name, rest)) => self.add_call(name, rest),
+                None => self.reads_everything = true,
+            }
+        }
+        for rest in after(".function_") {
+            let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
+            self.add_call(name, rest);
+        }
+        let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
+        self.reads_everything |= lists_variables.iter().any(|word| code.contains(word));
+    }
+
+    /// `rest` may start with keys, as in `['os']['family']`.
+    fn add_variable(&mut self, name: &str, mut rest: &str) {
+        if name.is_empty() {
+            return;
+        }
+        let mut variable = Variable::named(name);
+        while let Some((key, after)) = rest.strip_prefix('[').and_then(literal)
+            && let Some(after) = after.strip_prefix(']')
+        {
+            variable.follow(key);
+            rest = after;
+        }
+        if self.variables.iter().all(|it| it.id != variable.id || it.place != variable.place) {
+            self.variables.push(variable);
+        }
+    }
+
+    fn add_call(&mut self, name: &str, arguments: &str) {
+        if name != "template" && name != "epp" {
+            return self.functions.push(Key::new(name));
+        }
+        match literal(arguments.trim_start_matches([' ', '(', '[', ','])) {
+            Some((template, _)) if name == "template" => {
+                self.templates.push(Value::string(template))
+            }
+            _ => self.reads_everything = true,
+        }
+    }
+}
+
+/// Reads a quoted string without interpolation. Returns it and the text after it.
+fn literal(text: &str) -> Option<(&str, &str)> {
+    let quote = text.chars().next().filter(|it| matches!(it, '\'' | '"'))?;
+    let (content, rest) = text[1..].split_once(quote)?;
+    let is_whole = !content.contains("#{") && !rest.trim_start().starts_with('+');
+    is_whole.then_some((content, rest))
+}

@@ -1,0 +1,189 @@
+//! `lookup`, and the functions of Hiera 3.
+
+use strata_diagnostics::{Severity, Span};
+use strata_value::Value;
+
+use super::Flow::Own;
+use super::collections::option;
+use super::{Builtin, Call, builtin};
+use crate::catalog::Lookup;
+use crate::eval::Evaluator;
+use crate::eval::stop::{Outcome, Stop};
+use crate::value::text::shown;
+use crate::value::{UNDEF, View, flattened, is_undef, key_of, secrecy, text_of, view};
+use crate::{Question, opaque};
+
+pub(super) const ALL: &[Builtin] = &[
+    builtin("lookup", 1..=4, Own, lookup),
+    builtin("hiera", 1..=3, Own, |call| hiera(call, "first")),
+    builtin("hiera_array", 1..=3, Own, |call| hiera(call, "unique")),
+    builtin("hiera_hash", 1..=3, Own, |call| hiera(call, "hash")),
+    builtin("hiera_include", 1..=3, Own, hiera_include),
+];
+
+const OPTIONS: [&str; 6] =
+    ["name", "value_type", "merge", "default_value", "default_values_hash", "override"];
+
+/// The arguments of a call, however they were passed.
+struct Request<'r> {
+    names: &'r Value,
+    ty: &'r Value,
+    merge: &'r Value,
+    default: Option<&'r Value>,
+    /// Has `override` and `default_values_hash`.
+    options: &'r Value,
+    is_legacy: bool,
+}
+
+impl Evaluator<'_> {
+    /// Asks the host's data, and notes the question.
+    pub(crate) fn look_up(&mut self, question: Question<'_>, span: Span) -> Outcome<Option<Value>> {
+        const STEPS_OF_A_LOOKUP: usize = 50;
+        self.spend(STEPS_OF_A_LOOKUP, span)?;
+        let found = self.host.lookup(question, &self.scopes).map_err(|errors| {
+            let first = errors.into_iter().find(|it| it.severity == Severity::Error);
+            let stop = first
+                .map_or_else(|| Stop::error(span, "the lookup fails"), |it| Stop::Error(it.into()));
+            stop.via(span, "looked up here")
+        })?;
+        let own = (question.key.to_owned(), question.merge.cloned(), found.value.is_some(), false);
+        let nested = found.nested.into_iter().map(|(key, is_found)| (key, None, is_found, true));
+        for (key, merge, is_found, is_nested) in [own].into_iter().chain(nested) {
+            let lookup = Lookup { key, merge, is_found, is_nested, is_certain: false };
+            self.log.lookups.push((lookup, self.conditions.current));
+        }
+        Ok(found.value.map(|value| self.provenance.of_data(value, question.key)))
+    }
+}
+
+fn lookup(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let options = call.arguments.iter().take(2).find(|it| matches!(view(it), View::Hash(_)));
+    let Some(options) = options else {
+        let (names, ty, merge, default) =
+            (call.get(0), call.get(1), call.get(2), call.arguments.get(3));
+        if default.is_some() && call.block.is_some() {
+            return Err(call.error("cannot take both a default and a lambda"));
+        }
+        return answer(
+            call,
+            &Request { names, ty, merge, default, options: &UNDEF, is_legacy: false },
+        );
+    };
+    if let View::Hash(map) = view(options)
+        && let Some(unknown) =
+            map.iter().find(|it| !OPTIONS.contains(&it.key.as_str().unwrap_or_default()))
+    {
+        return Err(call.error(&format!("has no option `{}`", unknown.key)));
+    }
+    let named = |name| option(options, name).unwrap_or(&UNDEF);
+    let names = if call.arguments.len() == 1 { named("name") } else { call.get(0) };
+    let default = option(options, "default_value");
+    answer(
+        call,
+        &Request {
+            names,
+            ty: named("value_type"),
+            merge: named("merge"),
+            default,
+            options,
+            is_legacy: false,
+        },
+    )
+}
+
+fn hiera(call: &mut Call<'_, '_>, merge: &str) -> Outcome<Value> {
+    // One array may hold all the arguments.
+    let arguments = match call.arguments {
+        [only] if matches!(view(only), View::Array(_)) => &call.array(0)?[..],
+        all => all,
+    };
+    let default = arguments.get(1).filter(|_| call.block.is_none());
+    let names = arguments.first().unwrap_or(&UNDEF);
+    answer(
+        call,
+        &Request {
+            names,
+            ty: &UNDEF,
+            merge: &Value::string(merge),
+            default,
+            options: &UNDEF,
+            is_legacy: true,
+        },
+    )
+}
+
+fn hiera_include(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let classes = hiera(call, "unique")?;
+    if is_undef(&classes) {
+        return Err(call.error("finds no classes"));
+    }
+    if matches!(view(&classes), View::Array(list) if list.is_empty()) {
+        return Ok(Value::NULL);
+    }
+    call.evaluator.call_function("include".into(), &[classes], None, call.span)
+}
+
+fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
+    if [request.names, request.merge].into_iter().any(opaque::is_in) {
+        // Any key may be read, so no change of the data is certain to miss this place.
+        call.evaluator
+            .add_gap(opaque::derived("lookup", &[request.names, request.merge]), call.span);
+        return Err(Stop::Unsupported);
+    }
+    let ty = match view(request.ty) {
+        View::Type(text) => Some(call.evaluator.type_named(text, call.span)?),
+        View::Undef | View::Opaque | View::Reference(_) => None,
+        _ => {
+            return Err(call
+                .error("expects a type as its second argument")
+                .hint("the default is the fourth"));
+        }
+    };
+    let names = flattened([request.names]);
+    let value = match (search(call, request, &names)?, request.default, call.block) {
+        (Some(found), Some(default), _) if opaque::is_any(&found) => {
+            opaque::derived("default", &[&found, default])
+        }
+        (Some(found), ..) => found,
+        (None, _, Some(_)) => call.yield_to(std::slice::from_ref(request.names))?,
+        (None, Some(default), None) => default.clone(),
+        (None, None, None) => {
+            let message = format!("no level has the key `{}`", shown(request.names).escape_debug());
+            return Err(
+                Stop::error(call.span, message).hint("set it in the data, or pass a default")
+            );
+        }
+    };
+    match ty.and_then(|ty| ty.mismatch(&value)) {
+        Some(mismatch) => Err(Stop::error(
+            call.span,
+            format!("wrong type for `{}`: {mismatch}", shown(request.names)),
+        )),
+        None => Ok(value),
+    }
+}
+
+fn search(
+    call: &mut Call<'_, '_>,
+    request: &Request<'_>,
+    names: &[Value],
+) -> Outcome<Option<Value>> {
+    let given = |source, name| match option(request.options, source).map(view) {
+        Some(View::Hash(map)) => map.get(key_of(name)).cloned(),
+        _ => None,
+    };
+    let merge = Some(request.merge).filter(|merge| !is_undef(merge));
+    for name in names {
+        let key = text_of(name).ok_or_else(|| call.error("expects a String as the key"))?;
+        let found = match given("override", name) {
+            Some(value) => Some(value),
+            None => call
+                .evaluator
+                .look_up(Question { key, merge, is_legacy: request.is_legacy }, call.span)?,
+        };
+        if let Some(found) = found {
+            return Ok(Some(found.marked(secrecy(name.marks()))));
+        }
+    }
+    Ok(names.iter().find_map(|name| given("default_values_hash", name)))
+}

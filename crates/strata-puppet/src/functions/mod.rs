@@ -1,0 +1,208 @@
+//! Finds and calls functions.
+//!
+//! Each built-in function has a [`Flow`], which says how opaque and secret arguments reach its result.
+//! So the functions themselves mostly see known values, and none can forget a mark.
+
+mod call;
+mod catalog;
+mod collections;
+pub(crate) mod erb;
+mod iteration;
+mod lookup;
+mod numbers;
+mod patterns;
+mod random;
+mod ruby;
+mod sprintf;
+mod stdlib;
+mod strings;
+mod templates;
+mod types;
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use strata_diagnostics::Span;
+use strata_puppet_types::UNKNOWN;
+use strata_value::{Key, Marks, Origin, Value};
+
+use crate::ast::{Callable, Definition};
+use crate::eval::Evaluator;
+use crate::eval::budget::bounded;
+use crate::eval::resource_types::missing_module;
+use crate::eval::stop::{Outcome, Stop};
+use crate::opaque;
+use crate::value::{marks_in, secrecy};
+use call::Call;
+use ruby::RubyFunction;
+
+#[derive(Clone)]
+pub(crate) enum Callee {
+    Builtin(&'static Builtin),
+    Written(Arc<Definition>),
+    Ruby(RubyFunction),
+}
+
+pub(crate) struct Builtin {
+    name: &'static str,
+    arity: RangeInclusive<usize>,
+    flow: Flow,
+    run: Run,
+}
+
+type Run = fn(&mut Call<'_, '_>) -> Outcome<Value>;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Flow {
+    /// It reads all of its arguments. An opaque part makes the result opaque, and a secret part secret.
+    Reads,
+    /// The same, and the result is a string even then.
+    Writes,
+    /// It only moves the elements of its arguments, which keep their own marks.
+    Moves,
+    /// It deals with marks itself.
+    Own,
+}
+
+/// For an arity without an upper bound.
+const MANY: usize = usize::MAX;
+
+const fn builtin(
+    name: &'static str,
+    arity: RangeInclusive<usize>,
+    flow: Flow,
+    run: Run,
+) -> Builtin {
+    Builtin { name, arity, flow, run }
+}
+
+static CORE: [&[Builtin]; 10] = [
+    catalog::ALL,
+    collections::ALL,
+    iteration::ALL,
+    lookup::ALL,
+    numbers::ALL,
+    patterns::ALL,
+    random::CORE,
+    strings::ALL,
+    templates::ALL,
+    types::ALL,
+];
+
+/// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
+const OPAQUE_CORE: &str = "annotate binary_file convert_to digest eyaml_lookup_key generate hocon_data \
+    json_data module_directory scanf strftime tree_each yaml_data";
+
+impl Evaluator<'_> {
+    pub(crate) fn call_function(
+        &mut self,
+        name: Key,
+        arguments: &[Value],
+        block: Option<&Callable>,
+        span: Span,
+    ) -> Outcome<Value> {
+        let Some(callee) = self.function(name)? else {
+            let error = Stop::error(span, format!("unknown function `{name}`"));
+            return Err(error.hint("check its name, and that its module is installed"));
+        };
+        for argument in arguments {
+            self.spend_on(argument, span)?;
+        }
+        let result = match callee {
+            Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
+            Callee::Written(function) => {
+                return self
+                    .call_written(&function.code, arguments, span)
+                    .map_err(|it| it.via(span, "called here"));
+            }
+            Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
+        };
+        if result.origin() != Origin::NONE {
+            return Ok(result);
+        }
+        let result = bounded(result, span)?;
+        self.spend_on(&result, span)?;
+        Ok(self.provenance.computed(result, span, arguments.iter().map(Value::origin)))
+    }
+
+    fn call_builtin(
+        &mut self,
+        builtin: &Builtin,
+        arguments: &[Value],
+        block: Option<&Callable>,
+        span: Span,
+    ) -> Outcome<Value> {
+        let Builtin { name, arity, flow, run } = builtin;
+        if !arity.contains(&arguments.len()) {
+            return Err(Stop::error(
+                span,
+                format!("`{name}` cannot take {} arguments", arguments.len()),
+            ));
+        }
+        let marks = arguments.iter().fold(Marks::NONE, |all, argument| match flow {
+            Flow::Reads | Flow::Writes => all | marks_in(argument),
+            Flow::Moves => all | argument.marks(),
+            Flow::Own => all,
+        });
+        let result = if marks.contains(UNKNOWN) {
+            Err(Stop::Unsupported)
+        } else {
+            run(&mut Call { evaluator: self, name, arguments, block, span })
+        };
+        match result {
+            Ok(value) => Ok(value.marked(secrecy(marks))),
+            Err(Stop::Unsupported) => {
+                let code = block.map_or(Value::NULL, |block| self.identity_of_block(block));
+                let inputs: Vec<_> = arguments.iter().chain([&code]).collect();
+                // Many functions of strings take an array too, and then return one.
+                let is_string = *flow == Flow::Writes
+                    && (name == &"join" || !arguments.first().is_some_and(may_be_array));
+                let derive = if is_string { opaque::derived_string } else { opaque::derived };
+                Ok(derive(name, &inputs).at(Origin::NONE))
+            }
+            Err(stop) => Err(stop),
+        }
+    }
+
+    pub(crate) fn function(&mut self, name: Key) -> Outcome<Option<Callee>> {
+        if let Some(known) = self.known.functions.get(&name) {
+            return Ok(Some(known.clone()));
+        }
+        let callee = self.find_function(name)?;
+        self.known.functions.extend(callee.clone().map(|callee| (name, callee)));
+        Ok(callee)
+    }
+
+    fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
+        let name = key.as_str().unwrap_or_default();
+        if let Some(core) = CORE.iter().copied().flatten().find(|it| it.name == name) {
+            return Ok(Some(Callee::Builtin(core)));
+        }
+        if OPAQUE_CORE.split(' ').any(|it| it == name) {
+            let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
+            return Ok(Some(Callee::Ruby(RubyFunction::pure(code))));
+        }
+        if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
+            return Ok(Some(Callee::Written(written)));
+        }
+        if let Some(builtin) = self.stdlib_function(name) {
+            return Ok(Some(Callee::Builtin(builtin)));
+        }
+        if let Some(function) = self.ruby_function(name)? {
+            return Ok(Some(Callee::Ruby(function)));
+        }
+        let missing = &self.environment.layout.missing_modules;
+        let code = if name.contains("::") {
+            self.environment.is_of_missing_module(name).then(|| missing_module(name))
+        } else {
+            (!missing.is_empty()).then(|| {
+                opaque::value(&format!("`{name}` may be in a module that is not installed"), &[])
+            })
+        };
+        Ok(code.map(|code| Callee::Ruby(RubyFunction::unseen(code))))
+    }
+}
+
+fn may_be_array(value: &Value) -> bool {
+    opaque::is_any(value) || matches!(crate::value::view(value), crate::value::View::Array(_))
+}

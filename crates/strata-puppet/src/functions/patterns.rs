@@ -1,0 +1,175 @@
+//! Puppet's functions that search with a regular expression.
+
+use strata_puppet_types::{Groups, Type};
+use strata_value::{Key, Value};
+
+use super::Flow::{Reads, Writes};
+use super::{Builtin, Call, builtin};
+use crate::eval::budget::{check_count, check_length};
+use crate::eval::matching::groups_of;
+use crate::eval::stop::{Outcome, Stop};
+use crate::value::text::ruby;
+use crate::value::{View, text_of};
+
+pub(super) const ALL: &[Builtin] = &[
+    builtin("match", 2..=2, Reads, |call| for_strings(call, first_match)),
+    builtin("regsubst", 3..=5, Writes, |call| for_strings(call, regsubst)),
+    builtin("split", 2..=2, Reads, split),
+];
+
+/// Applies a function to a string, or to each in an array.
+fn for_strings(
+    call: &mut Call<'_, '_>,
+    apply: fn(&mut Call<'_, '_>, &str) -> Outcome<Value>,
+) -> Outcome<Value> {
+    let View::Array(list) = call.view(0) else { return apply(call, call.string(0)?) };
+    let mut results = Vec::with_capacity(list.len());
+    for element in list {
+        let text =
+            text_of(element).ok_or_else(|| call.error("expects only strings in its array"))?;
+        results.push(apply(call, text)?);
+    }
+    Ok(Value::list(results))
+}
+
+/// Returns the regular expression in the second argument.
+fn source(call: &mut Call<'_, '_>) -> Outcome<String> {
+    match call.view(1) {
+        View::String(source) | View::Regexp(source) => Ok(source.to_string()),
+        View::Type(text) => match &call.evaluator.type_named(text, call.span)?.ty {
+            Type::Regexp(Some(source)) => Ok(source.to_string()),
+            Type::Pattern(patterns) if patterns.len() == 1 => Ok(patterns[0].source().to_string()),
+            _ => Err(Stop::Unsupported),
+        },
+        View::Array(_) => Err(Stop::Unsupported),
+        _ => Err(call.wrong(1, "a regular expression")),
+    }
+}
+
+pub(super) fn search(
+    call: &mut Call<'_, '_>,
+    source: &str,
+    text: &str,
+    from: usize,
+) -> Outcome<Option<Groups>> {
+    call.evaluator.find_match(source, text, from, call.span)?.ok_or(Stop::Unsupported)
+}
+
+/// Lists matches from the left. As in Ruby, an empty one may follow another at once.
+fn matches(
+    call: &mut Call<'_, '_>,
+    source: &str,
+    text: &str,
+    limit: usize,
+) -> Outcome<Vec<Groups>> {
+    let mut all = Vec::new();
+    let mut from = 0;
+    while all.len() < limit
+        && from <= text.len()
+        && let Some(groups) = search(call, source, text, from)?
+    {
+        let whole = groups[0].clone().unwrap_or_default();
+        let next_char = text[whole.end..].chars().next().map_or(1, char::len_utf8);
+        from = if whole.is_empty() { whole.end + next_char } else { whole.end };
+        all.push(groups);
+        check_count(all.len(), call.span)?;
+    }
+    Ok(all)
+}
+
+fn first_match(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
+    let source = source(call)?;
+    Ok(search(call, &source, text, 0)?.map_or(Value::NULL, |groups| groups_of(&groups, text)))
+}
+
+fn regsubst(call: &mut Call<'_, '_>, text: &str) -> Outcome<Value> {
+    let flags = if call.has(3) { call.string(3)? } else { "" };
+    let mut source = source(call)?;
+    for flag in flags.chars() {
+        match flag {
+            'G' => {}
+            'E' | 'I' | 'M' if matches!(call.view(1), View::String(_)) => {
+                source.insert_str(
+                    0,
+                    if flag == 'E' {
+                        "(?x)"
+                    } else if flag == 'I' {
+                        "(?i)"
+                    } else {
+                        "(?m)"
+                    },
+                );
+            }
+            _ => return Err(call.error("cannot take these flags")),
+        }
+    }
+    let mut result = String::new();
+    let mut done = 0;
+    for groups in matches(call, &source, text, if flags.contains('G') { usize::MAX } else { 1 })? {
+        let whole = groups[0].clone().unwrap_or_default();
+        result.push_str(&text[done..whole.start]);
+        done = whole.end;
+        match call.view(2) {
+            View::Hash(map) => result.extend(map.get(Key::new(&text[whole])).map(ruby)),
+            _ => expand(call, &source, text, &groups, &mut result)?,
+        }
+        check_length(result.len(), call.span)?;
+    }
+    Ok(Value::string(result + &text[done..]))
+}
+
+/// Appends the replacement, in which `\1` and `\k<name>` stand for groups.
+fn expand(
+    call: &mut Call<'_, '_>,
+    source: &str,
+    text: &str,
+    groups: &Groups,
+    out: &mut String,
+) -> Outcome<()> {
+    let group = |at: usize| groups.get(at).cloned().flatten().map_or("", |range| &text[range]);
+    let whole = groups[0].clone().unwrap_or_default();
+    let mut rest = call.string(2)?;
+    while let Some((before, after)) = rest.split_once('\\') {
+        out.push_str(before);
+        let (meaning, length) = match after.as_bytes() {
+            [digit @ b'0'..=b'9', ..] => (group(usize::from(digit - b'0')), 1),
+            [b'&', ..] => (group(0), 1),
+            [b'`', ..] => (&text[..whole.start], 1),
+            [b'\'', ..] => (&text[whole.end..], 1),
+            [b'\\', ..] => ("\\", 1),
+            [b'k', b'<', ..] => {
+                let (name, _) = after[2..].split_once('>').ok_or(Stop::Unsupported)?;
+                let at = call.evaluator.pattern(source, call.span)?.group_named(name);
+                (group(at.ok_or(Stop::Unsupported)?), name.len() + 3)
+            }
+            _ => ("\\", 0),
+        };
+        out.push_str(meaning);
+        check_length(out.len(), call.span)?;
+        rest = &after[length..];
+    }
+    out.push_str(rest);
+    Ok(())
+}
+
+/// Groups of the pattern are kept as elements, and empty elements at the end are dropped.
+fn split(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let text = call.string(0)?;
+    let source = source(call)?;
+    let mut parts = Vec::new();
+    let mut start = 0;
+    for groups in matches(call, &source, text, usize::MAX)? {
+        let whole = groups[0].clone().unwrap_or_default();
+        if whole.is_empty() && (whole.start == start || whole.start == text.len()) {
+            continue;
+        }
+        parts.push(&text[start..whole.start]);
+        parts.extend(groups[1..].iter().flatten().map(|range| &text[range.clone()]));
+        start = whole.end;
+    }
+    parts.push(&text[start..]);
+    while parts.last() == Some(&"") {
+        parts.pop();
+    }
+    Ok(crate::value::array(parts.into_iter().map(Value::string)))
+}

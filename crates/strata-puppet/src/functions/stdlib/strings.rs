@@ -1,0 +1,235 @@
+//! The functions of stdlib for strings and paths.
+
+use std::fmt::Write as _;
+use std::net::IpAddr;
+
+use base64ct::{Base64, Base64Url, Encoding as _};
+use strata_value::Value;
+
+use crate::eval::stop::{Outcome, Stop};
+use crate::functions::Flow::{Reads, Writes};
+use crate::functions::collections::distinct;
+use crate::functions::strings::{changed, escaped, is_space};
+use crate::functions::{Builtin, Call, builtin};
+use crate::value::text::ruby;
+use crate::value::{self, View, flattened, is_undef, key_value, text_of, view};
+
+pub(super) const ALL: &[Builtin] = &[
+    builtin("basename", 1..=2, Writes, basename),
+    builtin("dirname", 1..=1, Writes, dirname),
+    builtin("extname", 1..=1, Writes, extname),
+    builtin("start_with", 2..=2, Reads, |call| {
+        has_affix(call, |text, affix| text.starts_with(affix))
+    }),
+    builtin("end_with", 2..=2, Reads, |call| has_affix(call, |text, affix| text.ends_with(affix))),
+    builtin("squeeze", 1..=2, Writes, squeeze),
+    builtin("swapcase", 1..=1, Writes, |call| changed(call, swapped)),
+    builtin("regexpescape", 1..=1, Writes, |call| changed(call, as_pattern)),
+    builtin("uriescape", 1..=1, Writes, |call| changed(call, as_uri)),
+    builtin("dos2unix", 1..=1, Writes, |call| {
+        Ok(Value::string(call.string(0)?.replace("\r\n", "\n")))
+    }),
+    builtin("unix2dos", 1..=1, Writes, unix2dos),
+    builtin("shell_escape", 1..=1, Writes, |call| Ok(Value::string(as_word(&ruby(call.get(0)))))),
+    builtin("shell_join", 1..=1, Writes, shell_join),
+    builtin("shell_split", 1..=1, Reads, shell_split),
+    builtin("base64", 2..=3, Writes, base64),
+    builtin("join_keys_to_values", 2..=2, Reads, join_keys_to_values),
+    builtin("enclose_ipv6", 1..=1, Reads, enclose_ipv6),
+];
+
+fn last_name(path: &str) -> &str {
+    match path.trim_end_matches('/') {
+        "" => &path[..path.len().min(1)],
+        trimmed => trimmed.rsplit('/').next().unwrap_or(trimmed),
+    }
+}
+
+fn basename(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let name = last_name(call.string(0)?);
+    let suffix = match if call.has(1) { call.string(1)? } else { "" } {
+        ".*" => extension(name),
+        suffix => suffix,
+    };
+    Ok(Value::string(name.strip_suffix(suffix).filter(|rest| !rest.is_empty()).unwrap_or(name)))
+}
+
+fn dirname(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let path = call.string(0)?;
+    let parent =
+        path.trim_end_matches('/').rsplit_once('/').map(|(parent, _)| parent.trim_end_matches('/'));
+    Ok(Value::string(match parent {
+        _ if path.is_empty() => return Err(call.error("needs a path that is not empty")),
+        _ if path.starts_with("//") => return Err(Stop::Unsupported),
+        Some("") => "/",
+        Some(parent) => parent,
+        None if path.starts_with('/') => "/",
+        None => ".",
+    }))
+}
+
+fn extension(name: &str) -> &str {
+    let name = name.trim_start_matches('.');
+    name.rfind('.').map_or("", |at| &name[at..])
+}
+
+fn extname(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    Ok(Value::string(extension(last_name(call.string(0)?))))
+}
+
+fn has_affix(call: &Call<'_, '_>, has: fn(&str, &str) -> bool) -> Outcome<Value> {
+    let text = call.string(0)?;
+    Ok(Value::bool(flattened([call.get(1)]).iter().any(|affix| has(text, &ruby(affix)))))
+}
+
+fn squeeze(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let only = if call.has(1) { Some(call.string(1)?) } else { None };
+    // Ruby reads these as a range, a complement and an escape.
+    if only.is_some_and(|it| it.len() > 1 && it.contains(['-', '^', '\\'])) {
+        return Err(Stop::Unsupported);
+    }
+    let mut chars: Vec<_> = call.string(0).map_err(|_| Stop::Unsupported)?.chars().collect();
+    chars.dedup_by(|a, b| a == b && only.is_none_or(|only| only.contains(*a)));
+    Ok(Value::string(chars.into_iter().collect::<String>()))
+}
+
+fn swapped(text: &str) -> String {
+    let swap = |char: char| {
+        if char.is_lowercase() {
+            char.to_uppercase().to_string()
+        } else {
+            char.to_lowercase().to_string()
+        }
+    };
+    text.chars().map(swap).collect()
+}
+
+fn as_pattern(text: &str) -> String {
+    let escaped = escaped(text, |char| ".*?+^$|\\(){}[]-# ".contains(char));
+    escaped
+        .replace('\n', "\\n")
+        .replace('\t', "\\t")
+        .replace('\r', "\\r")
+        .replace('\x0c', "\\f")
+        .replace('\x0b', "\\v")
+}
+
+fn as_uri(text: &str) -> String {
+    let mut uri = String::new();
+    for byte in text.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-_.!~*'();/?:@&=+$,[]".contains(&byte) {
+            uri.push(byte.into());
+        } else {
+            let _ = write!(uri, "%{byte:02X}");
+        }
+    }
+    uri
+}
+
+fn unix2dos(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let line = |line: &str| {
+        line.strip_suffix('\n')
+            .map_or(line.to_owned(), |it| format!("{}\r\n", it.trim_end_matches('\r')))
+    };
+    Ok(Value::string(call.string(0)?.split_inclusive('\n').map(line).collect::<String>()))
+}
+
+fn as_word(text: &str) -> String {
+    if text.is_empty() {
+        return "''".to_owned();
+    }
+    escaped(text, |char| !char.is_ascii_alphanumeric() && !"_-.,:+/@\n".contains(char))
+        .replace('\n', "'\n'")
+}
+
+fn shell_join(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    Ok(Value::string(
+        call.array(0)?.iter().map(|it| as_word(&ruby(it))).collect::<Vec<_>>().join(" "),
+    ))
+}
+
+fn shell_split(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let text = ruby(call.get(0));
+    let mut chars = text.chars();
+    let mut words = Vec::new();
+    let mut word: Option<String> = None;
+    let mut quote = None;
+    while let Some(char) = chars.next() {
+        if quote.is_none() && is_space(char) {
+            words.extend(word.take().map(Value::string));
+            continue;
+        }
+        let word = word.get_or_insert_default();
+        match (quote, char) {
+            (None, '\'' | '"') => quote = Some(char),
+            (Some(open), _) if open == char => quote = None,
+            (None | Some('"'), '\\') => {
+                let next = chars.next().ok_or(Stop::Unsupported)?;
+                if quote.is_some() && !"$`\"\\\n".contains(next) {
+                    word.push('\\');
+                }
+                word.push(next);
+            }
+            _ => word.push(char),
+        }
+    }
+    if quote.is_some() {
+        return Err(call.error("finds an unclosed quote"));
+    }
+    Ok(value::array(words.into_iter().chain(word.map(Value::string))))
+}
+
+fn base64(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    const BYTES_PER_LINE: usize = 45;
+    let text = call.string(1)?;
+    let decoded = |bytes: Result<Vec<u8>, _>| {
+        bytes.ok().and_then(|it| String::from_utf8(it).ok()).ok_or(Stop::Unsupported)
+    };
+    Ok(Value::string(
+        match (call.string(0)?, if call.has(2) { call.string(2)? } else { "default" }) {
+            ("encode", "default") => text
+                .as_bytes()
+                .chunks(BYTES_PER_LINE)
+                .map(|it| Base64::encode_string(it) + "\n")
+                .collect(),
+            ("encode", "strict") => Base64::encode_string(text.as_bytes()),
+            ("encode", "urlsafe") => Base64Url::encode_string(text.as_bytes()),
+            ("decode", "default") => decoded(Base64::decode_vec(&text.replace(is_space, "")))?,
+            ("decode", "strict") => decoded(Base64::decode_vec(text))?,
+            ("decode", "urlsafe") => decoded(Base64Url::decode_vec(text))?,
+            _ => return Err(call.error("does not know this action or this method")),
+        },
+    ))
+}
+
+fn join_keys_to_values(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let separator = call.string(1)?;
+    let mut lines = Vec::new();
+    for entry in call.hash(0)? {
+        let values = if let View::Array(list) = view(&entry.value) {
+            &list[..]
+        } else {
+            std::slice::from_ref(&entry.value)
+        };
+        for value in values {
+            let is_undef_as_text = !matches!(view(&entry.value), View::Array(_))
+                && text_of(value).is_some_and(|it| it == "undef");
+            let text = if is_undef_as_text { String::new() } else { ruby(value) };
+            lines.push(Value::string([&ruby(&key_value(entry)), separator, &text].concat()));
+        }
+    }
+    Ok(Value::list(lines))
+}
+
+fn enclose_ipv6(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let mut addresses = Vec::new();
+    for text in flattened([call.get(0)]).iter().filter(|it| !is_undef(it)).map(ruby) {
+        addresses.push(Value::string(match text.trim_matches(['[', ']']).parse() {
+            Ok(IpAddr::V6(address)) => format!("[{address}]"),
+            Ok(IpAddr::V4(_)) => text,
+            Err(_) if text == "*" => text,
+            Err(_) => return Err(Stop::Unsupported),
+        }));
+    }
+    Ok(Value::list(distinct(addresses)))
+}

@@ -1,0 +1,118 @@
+//! Puppet's functions of strings.
+
+use std::fmt::Write as _;
+
+use md5::Md5;
+use sha1::Sha1;
+use sha2::{Digest, Sha256};
+use strata_value::Value;
+
+use super::Flow::Writes;
+use super::{Builtin, Call, MANY, builtin, sprintf};
+use crate::eval::stop::{Outcome, Stop};
+use crate::value::{self, View, flattened, key_value, text_of, view};
+
+pub(super) const ALL: &[Builtin] = &[
+    builtin("downcase", 1..=1, Writes, |call| changed(call, str::to_lowercase)),
+    builtin("upcase", 1..=1, Writes, |call| changed(call, str::to_uppercase)),
+    builtin("capitalize", 1..=1, Writes, |call| changed(call, capitalized)),
+    builtin("camelcase", 1..=1, Writes, |call| {
+        changed(call, |it| it.split('_').map(capitalized).collect())
+    }),
+    builtin("strip", 1..=1, Writes, |call| {
+        changed(call, |it| it.trim_matches(is_space).to_owned())
+    }),
+    builtin("lstrip", 1..=1, Writes, |call| {
+        changed(call, |it| it.trim_start_matches(is_space).to_owned())
+    }),
+    builtin("rstrip", 1..=1, Writes, |call| {
+        changed(call, |it| it.trim_end_matches(is_space).to_owned())
+    }),
+    builtin("chomp", 1..=1, Writes, |call| changed(call, chomped)),
+    builtin("chop", 1..=1, Writes, |call| changed(call, chopped)),
+    builtin("sprintf", 1..=MANY, Writes, sprintf::sprintf),
+    builtin("shellquote", 0..=MANY, Writes, shellquote),
+    builtin("md5", 1..=1, Writes, digest::<Md5>),
+    builtin("sha1", 1..=1, Writes, digest::<Sha1>),
+    builtin("sha256", 1..=1, Writes, digest::<Sha256>),
+];
+
+/// Changes a string, or each string in a collection. Numbers stay as they are.
+pub(super) fn changed(call: &Call<'_, '_>, change: fn(&str) -> String) -> Outcome<Value> {
+    fn apply(value: &Value, change: fn(&str) -> String) -> Option<Value> {
+        Some(match view(value) {
+            View::String(text) => Value::string(change(text)),
+            View::Int(_) | View::Float(_) => value.clone(),
+            View::Array(list) => {
+                Value::list(list.iter().map(|it| apply(it, change)).collect::<Option<Vec<_>>>()?)
+            }
+            View::Hash(map) => {
+                let pairs = map
+                    .iter()
+                    .map(|it| apply(&key_value(it), change).zip(apply(&it.value, change)));
+                value::hash(pairs.collect::<Option<Vec<_>>>()?)
+            }
+            _ => return None,
+        })
+    }
+    apply(call.get(0), change).ok_or_else(|| call.wrong(0, "a String, or a collection of them"))
+}
+
+/// Ruby's whitespace.
+pub(super) fn is_space(char: char) -> bool {
+    matches!(char, '\0' | '\t'..='\r' | ' ')
+}
+
+fn capitalized(text: &str) -> String {
+    let (first, rest) = text.split_at(text.chars().next().map_or(0, char::len_utf8));
+    first.to_uppercase() + &rest.to_lowercase()
+}
+
+fn chomped(text: &str) -> String {
+    text.strip_suffix("\r\n").or_else(|| text.strip_suffix(['\n', '\r'])).unwrap_or(text).to_owned()
+}
+
+fn chopped(text: &str) -> String {
+    text.strip_suffix("\r\n").or_else(|| text.strip_suffix(|_| true)).unwrap_or(text).to_owned()
+}
+
+fn shellquote(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    const DANGEROUS: [char; 5] = ['!', '"', '`', '$', '\\'];
+    let is_safe = |char: char| char.is_ascii_alphanumeric() || "@%_+=:,./-".contains(char);
+    let mut words = Vec::new();
+    for word in flattened(call.arguments) {
+        let word = text_of(&word).ok_or(Stop::Unsupported)?;
+        words.push(if !word.is_empty() && word.chars().all(is_safe) {
+            word.to_string()
+        } else if word.contains(DANGEROUS) && !word.contains('\'') {
+            format!("'{word}'")
+        } else {
+            format!("\"{}\"", escaped(word, |char| DANGEROUS.contains(&char)))
+        });
+    }
+    Ok(Value::string(words.join(" ")))
+}
+
+/// Puts a backslash before some characters.
+pub(super) fn escaped(text: &str, is_special: impl Fn(char) -> bool) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for char in text.chars() {
+        if is_special(char) {
+            escaped.push('\\');
+        }
+        escaped.push(char);
+    }
+    escaped
+}
+
+fn digest<D: Digest>(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    Ok(Value::string(hexadecimal(&D::digest(call.string(0)?))))
+}
+
+pub(super) fn hexadecimal(bytes: &[u8]) -> String {
+    let mut text = String::new();
+    for byte in bytes {
+        let _ = write!(text, "{byte:02x}");
+    }
+    text
+}

@@ -1,0 +1,203 @@
+//! Functions that read the files and templates of modules.
+
+use std::sync::Arc;
+
+use strata_diagnostics::SourceFile;
+use strata_files::path;
+use strata_value::{Key, Map, Origin, Value};
+
+use super::Flow::{Own, Reads};
+use super::{Builtin, Call, MANY, builtin};
+use crate::ast::Callable;
+use crate::eval::resource_types::missing_module;
+use crate::eval::stop::{Outcome, Stop};
+use crate::value::text::{Text, shown};
+use crate::value::{View, flattened, secrecy, text_of, view};
+use crate::{SECRET, opaque};
+
+pub(super) const ALL: &[Builtin] = &[
+    builtin("epp", 1..=2, Own, epp),
+    builtin("inline_epp", 1..=2, Own, inline_epp),
+    builtin("template", 1..=MANY, Own, template),
+    builtin("inline_template", 1..=MANY, Own, inline_template),
+    builtin("file", 1..=MANY, Own, file),
+    builtin("find_file", 1..=MANY, Reads, |call| find(call, "files")),
+    builtin("find_template", 1..=MANY, Reads, |call| find(call, "templates")),
+];
+
+/// What a name such as `web/site.conf` leads to.
+pub(super) enum Source {
+    File(Arc<SourceFile>),
+    /// An opaque string that stands for the content.
+    Unseen(Value),
+    Missing,
+}
+
+pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> {
+    let evaluator = &mut *call.evaluator;
+    let text = match view(name) {
+        View::String(text) if !name.marks().contains(SECRET) => text,
+        View::String(_) | View::Opaque => {
+            return Ok(Source::Unseen(opaque::derived_string(kind, &[name])));
+        }
+        _ => return Err(call.error("expects the name of a file")),
+    };
+    if evaluator.environment.is_of_missing_module(text) {
+        return Ok(Source::Unseen(opaque::derived_string(kind, &[&missing_module(text)])));
+    }
+    // `find_file` returns paths in modules, and only those are Strata's to read.
+    let module_path = &evaluator.environment.layout.module_path;
+    let below =
+        module_path.iter().find_map(|base| text.strip_prefix(base.as_str())?.strip_prefix('/'));
+    let in_module = below.and_then(|it| it.split_once('/')).and_then(|(module, rest)| {
+        Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
+    });
+    if in_module.is_none() && path::is_absolute(text) {
+        return Ok(Source::Unseen(opaque::string("it is a file on the Puppet server", &[name])));
+    }
+    match evaluator.environment.module_file(
+        kind,
+        in_module.as_deref().unwrap_or(text),
+        &mut evaluator.log.reads,
+    ) {
+        Ok(file) => Ok(file.map_or(Source::Missing, Source::File)),
+        // The bytes of such a file make no string here.
+        Err(error) if kind == "files" => {
+            Ok(Source::Unseen(opaque::string(&error.message, &[name])))
+        }
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn not_found(call: &Call<'_, '_>, name: &Value) -> Stop {
+    call.error(&format!("cannot find `{}`", shown(name).escape_debug()))
+}
+
+fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    for (at, name) in call.arguments.iter().enumerate() {
+        match source(call, "files", name)? {
+            Source::File(file) => {
+                return Ok(Value::string(&**file.text()).at(Origin::at(file.base())));
+            }
+            Source::Unseen(content) if at + 1 == call.arguments.len() => return Ok(content),
+            Source::Unseen(content) => {
+                return Ok(opaque::derived_string(
+                    "file",
+                    &[&content, &Value::list(call.arguments.to_vec())],
+                ));
+            }
+            Source::Missing => {}
+        }
+    }
+    Err(not_found(call, call.get(0)))
+}
+
+fn find(call: &mut Call<'_, '_>, kind: &str) -> Outcome<Value> {
+    let evaluator = &mut *call.evaluator;
+    for name in flattened(call.arguments) {
+        let name = text_of(&name)
+            .filter(|it| !path::is_absolute(it) && !evaluator.environment.is_of_missing_module(it));
+        let path = evaluator.environment.module_path_of(
+            kind,
+            name.ok_or(Stop::Unsupported)?,
+            &mut evaluator.log.reads,
+        );
+        if let Some(path) = path {
+            evaluator.log.reads.insert(Key::new(&path));
+            if evaluator.environment.files.exists(&path) {
+                return Ok(Value::string(path));
+            }
+        }
+    }
+    Ok(Value::NULL)
+}
+
+fn epp(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let name = call.get(0);
+    let mut found = source(call, "templates", name)?;
+    if let (Source::Missing, Some(text)) = (&found, text_of(name)) {
+        found = source(call, "templates", &Value::string(format!("{text}.epp")))?;
+    }
+    let file = match found {
+        Source::File(file) => file,
+        Source::Unseen(content) => {
+            return Ok(opaque::derived_string("epp", &[&content, call.get(1)]));
+        }
+        Source::Missing => return Err(not_found(call, name)),
+    };
+    let template =
+        call.evaluator.environment.template(Key::new(file.name()), || Arc::clone(&file))?;
+    let global = call.evaluator.scopes.current().global;
+    let (arguments, span) = (arguments(call, &template)?, call.span);
+    let text =
+        call.evaluator.in_bare_scope(global, |it| it.call_template(&template, &arguments, span));
+    text.map_err(|stop| stop.via(span, "rendered here"))
+}
+
+fn inline_epp(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    // The text of a template is quoted in its errors.
+    if call.get(0).marks().contains(SECRET) {
+        return Err(Stop::Unsupported);
+    }
+    let text = call.string(0)?;
+    let environment = call.evaluator.environment;
+    let add = || environment.sources.add("(inline template)", text.into());
+    let template = environment
+        .template(Key::new(&format!("\0{text}")), add)
+        .map_err(|it| Stop::from(it).via(call.span, "rendered here"))?;
+    let arguments = arguments(call, &template)?;
+    call.evaluator
+        .call_template(&template, &arguments, call.span)
+        .map_err(|stop| stop.via(call.span, "rendered here"))
+}
+
+fn arguments(call: &mut Call<'_, '_>, template: &Callable) -> Outcome<Map> {
+    let hash = call.get(1);
+    match view(hash) {
+        View::Undef => Ok(Map::default()),
+        View::Opaque if template.parameters.is_some() => {
+            let unknown = |name: Key| (name, opaque::derived("[]", &[hash, &name.to_value()]));
+            Ok(template.parameters().iter().map(|it| unknown(it.name)).collect())
+        }
+        _ => Ok(call
+            .hash(1)?
+            .map_values(|_, entry| entry.value.clone().marked(secrecy(hash.marks())))),
+    }
+}
+
+fn template(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let mut text = Text::default();
+    let mut origins = Vec::new();
+    for name in call.arguments {
+        match source(call, "templates", name)? {
+            Source::File(file) => {
+                origins.push(Origin::at(file.base()));
+                text.push(&super::erb::render(
+                    call,
+                    &shown(name),
+                    Key::new(file.name()),
+                    file.text(),
+                    &mut origins,
+                )?);
+            }
+            Source::Unseen(content) => text.push(&content),
+            Source::Missing => return Err(not_found(call, name)),
+        }
+    }
+    Ok(call.evaluator.provenance.computed(text.into_value(), call.span, origins))
+}
+
+fn inline_template(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let mut text = Text::default();
+    let mut origins = Vec::new();
+    for argument in call.arguments {
+        // An opaque part stays in the text, and so in the identity.
+        let template = Text::of(argument);
+        let id = Key::new(&format!("\0{}", template.text));
+        text.push(
+            &super::erb::render(call, "an inline template", id, &template.text, &mut origins)?
+                .marked(template.marks),
+        );
+    }
+    Ok(call.evaluator.provenance.computed(text.into_value(), call.span, origins))
+}

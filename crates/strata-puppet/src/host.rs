@@ -1,0 +1,55 @@
+//! What the evaluator needs to know about a host and its data.
+
+use strata_diagnostics::Diagnostics;
+use strata_value::{Key, Map, Value};
+
+/// A host, with its facts and its Hiera data. Any value may be [opaque](crate::opaque), or marked [`SECRET`](crate::SECRET).
+pub trait Host {
+    /// The name that node definitions match.
+    fn name(&self) -> &str;
+
+    /// Returns a top-scope variable that no code sets, such as a fact, `facts`, `trusted` or `environment`.
+    ///
+    /// The caller only follows `path` into the value, so the maps on the way may lack their other entries.
+    fn variable(&self, name: Key, path: &[Key]) -> Option<Value>;
+
+    /// Lists the classes that a node classifier declares, with their parameters.
+    fn classes(&self) -> Vec<(String, Map)> {
+        Vec::new()
+    }
+
+    /// Looks up a key. Paths and tokens read `variables` first, and then those of [`Self::variable`].
+    fn lookup(
+        &mut self,
+        question: Question<'_>,
+        variables: &dyn Variables,
+    ) -> Result<Found, Diagnostics>;
+}
+
+/// What code asks Hiera.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Question<'q> {
+    /// It may have dots that dig into the value.
+    pub key: &'q str,
+    /// The name of a strategy, or a map of options. `None` leaves it to `lookup_options`.
+    pub merge: Option<&'q Value>,
+    /// Whether a function of Hiera 3 asks, such as `hiera_hash`.
+    pub is_legacy: bool,
+}
+
+/// The variables that code has set, as the caller of a lookup sees them.
+pub trait Variables: Sync {
+    /// Returns a variable such as `port`, `web::port` or, with `is_top`, `::port`.
+    fn get(&self, name: &str, is_top: bool) -> Option<Value>;
+}
+
+/// The result of [`Host::lookup`].
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Found {
+    /// `None` if no level has the key.
+    pub value: Option<Value>,
+    /// The keys that tokens in the data looked up, each with whether it was found.
+    pub nested: Vec<(String, bool)>,
+}

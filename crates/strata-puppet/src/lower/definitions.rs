@@ -1,0 +1,67 @@
+//! Classes, defined types, functions, nodes and type aliases.
+
+use std::sync::Arc;
+
+use strata_value::Key;
+
+use super::Lowering;
+use crate::NodeMatch;
+use crate::ast::{Callable, Definition, DefinitionKind, Parameter};
+use crate::tree::{Expr as Node, Kind};
+
+impl Lowering<'_> {
+    /// Returns whether the node is a definition.
+    pub(super) fn add_definition(&mut self, node: &Node<'_>) -> bool {
+        let third = node.children.get(2);
+        let lower_case = |node: &Node<'_>| Key::new(&node.name().to_ascii_lowercase());
+        let (kind, code) = match node.kind {
+            Kind::Class => (DefinitionKind::Class, self.callable(node, None)),
+            Kind::Define => (DefinitionKind::Define, self.callable(node, None)),
+            Kind::Function => (DefinitionKind::Function, self.callable(node, third)),
+            Kind::Node => {
+                let matches = node.children[0].children.iter().map(node_match).collect();
+                let body = self.expr(&node.children[1]);
+                (DefinitionKind::Node(matches), Callable { parameters: None, body, returns: None })
+            }
+            Kind::Alias => {
+                let name = node.children[0].name().to_owned();
+                self.manifest.aliases.push((name, self.source(&node.children[1]).to_owned()));
+                return true;
+            }
+            _ => return false,
+        };
+        let parent = if kind == DefinitionKind::Class { third.map(lower_case) } else { None };
+        let name = lower_case(node);
+        let span = self.span(node);
+        let definition = Definition { kind, name, module: self.module, parent, code, span };
+        self.manifest.definitions.push(Arc::new(definition));
+        true
+    }
+
+    /// The node has parameters and a block.
+    pub(super) fn callable(&mut self, node: &Node<'_>, returns: Option<&Node<'_>>) -> Callable {
+        let written = &node.children[0];
+        let mut parameters = Vec::new();
+        for parameter in &written.children {
+            parameters.push(Parameter {
+                name: Key::new(&parameter.text),
+                ty: self.optional(&parameter.children[0]),
+                default: self.optional(&parameter.children[1]),
+                is_rest: parameter.kind == Kind::Rest,
+            });
+        }
+        Callable {
+            parameters: if written.kind == Kind::Absent { None } else { Some(parameters) },
+            body: self.expr(&node.children[1]),
+            returns: returns.map(|ty| self.expr(ty)),
+        }
+    }
+}
+
+fn node_match(name: &Node<'_>) -> NodeMatch {
+    match name.kind {
+        Kind::Regex => NodeMatch::Regex(name.text.to_string()),
+        _ if name.text == "default" => NodeMatch::Default,
+        _ => NodeMatch::Name(name.text.to_lowercase()),
+    }
+}

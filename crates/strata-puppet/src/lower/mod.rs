@@ -1,0 +1,282 @@
+//! Turns the syntax tree into the [form that runs](crate::ast).
+
+mod definitions;
+mod refusals;
+
+use std::sync::OnceLock;
+
+use strata_diagnostics::{Diagnostic, SourceFile, Span};
+use strata_value::{Key, Origin, Value};
+
+use crate::ast::{
+    Arm, Arrow, Call, Callable, Choice, Collector, Declaration, Expr, Form, Manifest, Operator,
+    Setting, Variable, WrittenType,
+};
+use crate::tree::{Expr as Node, Kind};
+use crate::{Language, parser, validate, value};
+
+/// Reads a `.pp` file of the main manifest, or of a module.
+pub(crate) fn manifest(
+    file: &SourceFile,
+    module: Option<Key>,
+) -> Result<Manifest, Box<Diagnostic>> {
+    let root = parse(file, Language::Manifest)?;
+    let mut lowering = Lowering { file, module, manifest: Manifest::default() };
+    let statements = lowering.statements(&root.children);
+    Ok(Manifest { statements, ..lowering.manifest })
+}
+
+/// Reads an EPP template.
+pub(crate) fn template(file: &SourceFile) -> Result<Callable, Box<Diagnostic>> {
+    let root = parse(file, Language::Epp)?;
+    Ok(Lowering { file, module: None, manifest: Manifest::default() }.callable(&root, None))
+}
+
+fn parse(file: &SourceFile, language: Language) -> Result<Node<'_>, Box<Diagnostic>> {
+    let root = parser::parse(file.text(), language).map_err(|error| error.locate(file))?;
+    match validate::refusals(file, &root, language).first() {
+        Some(refusal) => Err(refusals::error(refusal).into()),
+        None => Ok(root),
+    }
+}
+
+struct Lowering<'f> {
+    file: &'f SourceFile,
+    module: Option<Key>,
+    /// The definitions so far.
+    manifest: Manifest,
+}
+
+impl Lowering<'_> {
+    fn span(&self, node: &Node<'_>) -> Span {
+        self.file.span(node.range.clone())
+    }
+
+    fn source(&self, node: &Node<'_>) -> &str {
+        &self.file.text()[node.range.clone()]
+    }
+
+    /// Definitions leave the statements, because they hold before any code runs.
+    fn statements(&mut self, nodes: &[Node<'_>]) -> Vec<Expr> {
+        let mut statements = Vec::new();
+        for node in nodes {
+            if !self.add_definition(node) {
+                statements.push(self.expr(node));
+            }
+        }
+        statements
+    }
+
+    fn all(&mut self, nodes: &[Node<'_>]) -> Vec<Expr> {
+        nodes.iter().map(|node| self.expr(node)).collect()
+    }
+
+    fn first(&mut self, node: &Node<'_>) -> Box<Expr> {
+        Box::new(self.expr(&node.children[0]))
+    }
+
+    fn optional(&mut self, node: &Node<'_>) -> Option<Expr> {
+        if node.kind == Kind::Absent { None } else { Some(self.expr(node)) }
+    }
+
+    fn expr(&mut self, node: &Node<'_>) -> Expr {
+        let span = self.span(node);
+        let literal = |value: Value| Form::Literal(value.at(Origin::at(span.start)));
+        let text = &*node.text;
+        let kind = match node.kind {
+            Kind::Name | Kind::Word | Kind::String => literal(Value::string(text)),
+            Kind::Number => literal(number(text).unwrap_or(Value::NULL)),
+            Kind::Boolean => literal(Value::bool(text == "true")),
+            Kind::Regex => literal(value::capsule("regexp", text.replace("\\/", "/"))),
+            Kind::Keyword if text == "default" => literal(value::default()),
+            Kind::Variable => match text.parse() {
+                Ok(group) => Form::MatchGroup(group),
+                Err(_) => Form::Variable(Box::new(Variable::named(text))),
+            },
+            Kind::Interpolated => {
+                let parts = node.children.iter().filter(|part| !part.is(Kind::String, ""));
+                Form::Interpolated(parts.map(|part| self.expr(part)).collect())
+            }
+            Kind::List => Form::Array(self.all(&node.children)),
+            Kind::Hash => {
+                Form::Hash(node.pairs().map(|(key, it)| (self.expr(key), self.expr(it))).collect())
+            }
+            Kind::Parentheses => return self.expr(&node.children[0]),
+            Kind::Type => written_type(node.name()),
+            Kind::Access => self.access(node),
+            Kind::Unary if text == "!" => Form::Not(self.first(node)),
+            Kind::Unary if text == "-" => Form::Negate(self.first(node)),
+            Kind::Unary => Form::Splat(self.first(node)),
+            Kind::Binary if text == "and" => Form::And(self.all(&node.children)),
+            Kind::Binary if text == "or" => Form::Or(self.all(&node.children)),
+            Kind::Binary => Form::Binary(operator(text), self.all(&node.children)),
+            Kind::Assignment => {
+                Form::Assign(Box::new([self.expr(&node.children[0]), self.expr(&node.children[1])]))
+            }
+            Kind::Call => self.call(node),
+            Kind::Block => Form::Block(self.statements(&node.children)),
+            Kind::If => self.conditional(node),
+            Kind::Case => Form::Case(self.choice(node)),
+            Kind::Selector => Form::Selector(self.choice(node)),
+            Kind::TemplateText => {
+                Form::Render(Box::new(Expr { span, kind: literal(Value::string(text)) }))
+            }
+            Kind::Render => Form::Render(self.first(node)),
+            Kind::Resource => self.declaration(node),
+            Kind::Defaults => Form::Defaults(self.first(node), self.settings(&node.children[1..])),
+            Kind::Override => Form::Override(self.first(node), self.settings(&node.children[1..])),
+            Kind::Collector => Form::Collector(Box::new(Collector {
+                ty: node.children[0].name().into(),
+                is_exported: text == "<<|",
+                query: self.optional(&node.children[1]),
+                settings: self.settings(&node.children[2..]),
+            })),
+            Kind::Relationship => {
+                let arrow =
+                    Arrow { notifies: text.contains('~'), points_left: text.starts_with('<') };
+                Form::Arrows(arrow, self.all(&node.children))
+            }
+            // Validation has refused the other kinds in this place, except for `undef`.
+            _ => literal(Value::NULL),
+        };
+        Expr { span, kind }
+    }
+
+    fn access(&mut self, node: &Node<'_>) -> Form {
+        let (target, keys) = (&node.children[0], &node.children[1..]);
+        if target.kind == Kind::Type && is_data_type(target.name()) && keys.iter().all(is_constant)
+        {
+            return written_type(self.source(node));
+        }
+        let mut target = self.expr(target);
+        if let [key] = keys
+            && let Some(key) = key.string()
+            && let Some(variable) = path_start(&mut target, 0)
+        {
+            variable.follow(key);
+        }
+        Form::Access(Box::new(target), self.all(keys))
+    }
+
+    fn call(&mut self, node: &Node<'_>) -> Form {
+        let callee = &node.children[0];
+        let lambda = node.children.last().filter(|last| last.kind == Kind::Lambda);
+        let end = node.children.len() - usize::from(lambda.is_some());
+        // `Integer('1')` is `new(Integer, '1')`.
+        let (name, start) = if callee.kind == Kind::Name { (callee.name(), 1) } else { ("new", 0) };
+        Form::Call(Box::new(Call {
+            name: Key::new(name),
+            arguments: self.all(&node.children[start..end]),
+            block: lambda.map(|lambda| self.callable(lambda, lambda.children.get(2))),
+        }))
+    }
+
+    fn conditional(&mut self, node: &Node<'_>) -> Form {
+        let mut parts = self.all(&node.children);
+        if self.source(node).starts_with("unless") {
+            let test = parts.remove(0);
+            parts.insert(0, Expr { span: test.span, kind: Form::Not(Box::new(test)) });
+        }
+        Form::If(parts)
+    }
+
+    fn choice(&mut self, node: &Node<'_>) -> Box<Choice> {
+        let mut arms = Vec::new();
+        for arm in &node.children[1..] {
+            let mut options = self.all(&arm.children);
+            arms.extend(options.pop().map(|result| Arm { options, result }));
+        }
+        Box::new(Choice { subject: self.expr(&node.children[0]), arms })
+    }
+
+    fn declaration(&mut self, node: &Node<'_>) -> Form {
+        let mut bodies = Vec::new();
+        for body in &node.children[1..] {
+            bodies.push((self.expr(&body.children[0]), self.settings(&body.children[1..])));
+        }
+        Form::Resource(Box::new(Declaration {
+            ty: self.expr(&node.children[0]),
+            is_virtual: !node.text.is_empty(),
+            is_exported: node.text == "@@",
+            bodies,
+        }))
+    }
+
+    fn settings(&mut self, nodes: &[Node<'_>]) -> Vec<Setting> {
+        let setting = |node: &Node<'_>| Setting {
+            name: if node.text == "*" { None } else { Some(Key::new(&node.text)) },
+            is_append: node.kind == Kind::Append,
+            value: self.expr(&node.children[0]),
+            span: self.span(node),
+        };
+        nodes.iter().map(setting).collect()
+    }
+}
+
+/// Returns the variable in `$a['b']['c']`, if its path has all the keys so far.
+fn path_start(expr: &mut Expr, keys: usize) -> Option<&mut Variable> {
+    match &mut expr.kind {
+        Form::Variable(variable) if variable.path.len() == keys => Some(variable),
+        Form::Access(target, _) => path_start(target, keys + 1),
+        _ => None,
+    }
+}
+
+fn written_type(text: &str) -> Form {
+    Form::Type(Box::new(WrittenType { text: text.into(), resolved: OnceLock::new() }))
+}
+
+/// Whether a name with parameters is a type rather than a reference.
+pub(crate) fn is_data_type(name: &str) -> bool {
+    const NAMES: &str = "Array Boolean Callable Collection Enum Float Hash Init Integer Iterable Iterator \
+        NotUndef Object Optional Pattern Regexp Runtime SemVer Sensitive String Struct Timespan Timestamp \
+        Tuple Type URI Variant";
+    NAMES.split(' ').any(|known| known.eq_ignore_ascii_case(name))
+}
+
+fn is_constant(node: &Node<'_>) -> bool {
+    use Kind::{
+        Access, Boolean, Hash, Keyword, List, Name, Number, Pair, Regex, String, Type, Unary, Word,
+    };
+    let is_literal =
+        matches!(node.kind, Boolean | Keyword | Name | Number | Regex | String | Type | Word);
+    let is_container = matches!(node.kind, Access | Hash | List | Pair) || node.is(Unary, "-");
+    is_literal || is_container && node.children.iter().all(is_constant)
+}
+
+/// Reads a number without a sign: decimal, octal, hexadecimal or floating-point.
+pub(crate) fn number(text: &str) -> Option<Value> {
+    let radix = |digits: &str, radix| {
+        let is_plain = digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+        i64::from_str_radix(digits, radix).ok().filter(|_| is_plain).map(Value::int)
+    };
+    match text.as_bytes() {
+        [b'0', b'x' | b'X', ..] => radix(&text[2..], 16),
+        [b'0'..=b'9', .., b'0'..=b'9'] if text.contains(['.', 'e', 'E']) => {
+            text.parse().ok().map(Value::float)
+        }
+        [b'0', ..] => radix(text, 8),
+        _ => radix(text, 10),
+    }
+}
+
+fn operator(text: &str) -> Operator {
+    match text {
+        "+" => Operator::Add,
+        "-" => Operator::Subtract,
+        "*" => Operator::Multiply,
+        "/" => Operator::Divide,
+        "%" => Operator::Modulo,
+        "<<" => Operator::ShiftLeft,
+        ">>" => Operator::ShiftRight,
+        "==" => Operator::Equal,
+        "!=" => Operator::NotEqual,
+        "<" => Operator::Less,
+        "<=" => Operator::LessOrEqual,
+        ">" => Operator::Greater,
+        ">=" => Operator::GreaterOrEqual,
+        "=~" => Operator::Match,
+        "!~" => Operator::NoMatch,
+        _ => Operator::In,
+    }
+}

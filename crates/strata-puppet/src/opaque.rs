@@ -1,0 +1,169 @@
+//! Values that only Ruby or a server can compute.
+//!
+//! An opaque value has a reason, and an identity that is made of all that it was computed from. Equal
+//! identities mean equal values. Both are in its text, which has the mark [`UNKNOWN`]:
+//!
+//! ```text
+//! template('web/site.erb')            «web/site.erb is ERB #6f1c0a52d9e4b7a3»
+//! "# Managed.\n${template(…)}"        # Managed.\n«web/site.erb is ERB #6f1c0a52d9e4b7a3»
+//! ```
+//!
+//! So interpolation needs no rule of its own, and `==` on values compares identities. A value that is
+//! certain to be a string is one. Any other is a capsule with such a text.
+
+use std::fmt::Write as _;
+
+use sha2::{Digest as _, Sha256};
+pub use strata_puppet_types::UNKNOWN;
+use strata_puppet_types::code::OPAQUE;
+use strata_value::{CapsuleData, Kind, Marks, Value};
+
+use crate::SECRET;
+use crate::value::{capsule, content, marks_in};
+
+/// Returns an opaque value of any type. If an input is a secret, so is the result.
+pub fn value(reason: &str, inputs: &[&Value]) -> Value {
+    capsule(OPAQUE, text(reason, inputs)).marked(marks(inputs))
+}
+
+/// Like [`value`], for a string.
+pub fn string(reason: &str, inputs: &[&Value]) -> Value {
+    Value::string(text(reason, inputs)).marked(marks(inputs))
+}
+
+/// Says why a value, or its first opaque part, is opaque.
+pub fn reason(value: &Value) -> Option<String> {
+    if !marks_in(value).contains(UNKNOWN) {
+        return None;
+    }
+    let text = match content(value) {
+        Kind::String(text) => text,
+        Kind::Capsule(capsule) => match &capsule.data {
+            CapsuleData::Text(text) => text,
+            CapsuleData::Bytes(_) => return None,
+        },
+        Kind::List(list) => return list.iter().find_map(reason),
+        Kind::Map(map) => return map.iter().find_map(|entry| reason(&entry.value)),
+        _ => return None,
+    };
+    let (_, rest) = text.split_once('«')?;
+    let (marker, _) = rest.split_once('»')?;
+    Some(marker.rsplit_once(" #")?.0.to_owned())
+}
+
+/// Whether nothing is known about a value's content. A known list may still have opaque elements.
+pub(crate) fn is(value: &Value) -> bool {
+    value.marks().contains(UNKNOWN)
+}
+
+/// Whether any part of a value is opaque.
+pub(crate) fn is_in(value: &Value) -> bool {
+    marks_in(value).contains(UNKNOWN)
+}
+
+/// Whether a value is opaque, and may even be undef or false.
+pub(crate) fn is_any(value: &Value) -> bool {
+    is(value) && matches!(content(value), Kind::Capsule(capsule) if capsule.type_name == OPAQUE)
+}
+
+/// Returns the result of an operation on inputs of which some are opaque. It has the reason of the first.
+pub(crate) fn derived(operation: &str, inputs: &[&Value]) -> Value {
+    with_operation(value, operation, inputs)
+}
+
+/// Like [`derived`], for a string.
+pub(crate) fn derived_string(operation: &str, inputs: &[&Value]) -> Value {
+    with_operation(string, operation, inputs)
+}
+
+/// Returns the value that is `first` or `second`, as `cause` decides.
+pub(crate) fn either(cause: &Value, first: &Value, second: &Value) -> Value {
+    if first == second {
+        return first.clone();
+    }
+    let is_string = |value: &Value| {
+        !value.marks().contains(Marks::SENSITIVE) && matches!(content(value), Kind::String(_))
+    };
+    let make = if is_string(first) && is_string(second) { string } else { value };
+    with_operation(make, "either", &[cause, first, second])
+}
+
+fn with_operation(make: fn(&str, &[&Value]) -> Value, operation: &str, inputs: &[&Value]) -> Value {
+    let first = inputs.iter().find_map(|input| Some((reason(input)?, input.origin())));
+    let (reason, origin) = first.unwrap_or_else(|| {
+        (format!("Strata cannot compute this `{operation}`"), Default::default())
+    });
+    let operation = Value::string(operation);
+    make(&reason, &[&[&operation], inputs].concat()).at(origin)
+}
+
+fn marks(inputs: &[&Value]) -> Marks {
+    let is_secret = |input: &&Value| {
+        let marks = marks_in(input);
+        marks.contains(SECRET) || marks.contains(Marks::SENSITIVE)
+    };
+    if inputs.iter().any(is_secret) { UNKNOWN | SECRET } else { UNKNOWN }
+}
+
+fn text(reason: &str, inputs: &[&Value]) -> String {
+    let mut digest = Sha256::new();
+    digest.update(reason);
+    for input in inputs {
+        feed(&mut digest, input);
+    }
+    let mut text = format!("«{} #", reason.replace(['«', '»'], "'"));
+    for byte in &digest.finalize()[..8] {
+        let _ = write!(text, "{byte:02x}");
+    }
+    text.push('»');
+    text
+}
+
+/// Each part starts with its kind and its length, so that different values give different bytes.
+fn feed(digest: &mut Sha256, value: &Value) {
+    let flags = u8::from(is(value)) + 2 * u8::from(value.marks().contains(Marks::SENSITIVE));
+    let mut start = |kind: u8, number: u64| {
+        digest.update([kind, flags]);
+        digest.update(number.to_le_bytes());
+    };
+    match content(value) {
+        Kind::Bool(bool) => start(1, bool.into()),
+        Kind::Int(number) => start(2, number.cast_unsigned()),
+        Kind::Float(number) => start(3, number.to_bits()),
+        Kind::String(text) => {
+            start(4, text.len() as u64);
+            digest.update(text.as_bytes());
+        }
+        Kind::List(list) => {
+            start(5, list.len() as u64);
+            list.iter().for_each(|element| feed(digest, element));
+        }
+        Kind::Map(map) => {
+            start(6, map.len() as u64);
+            for entry in map {
+                feed(digest, &entry.key.to_value());
+                feed(digest, &entry.value);
+            }
+        }
+        Kind::Capsule(capsule) => {
+            let bytes = match &capsule.data {
+                CapsuleData::Text(text) => text.as_bytes(),
+                CapsuleData::Bytes(bytes) => bytes,
+            };
+            start(7, bytes.len() as u64);
+            digest.update(capsule.type_name);
+            digest.update(bytes);
+        }
+        Kind::Big(_) => {
+            start(8, 0);
+            digest.update(crate::value::text::ruby(value));
+        }
+        _ => start(0, 0),
+    }
+}
+
+/// Whether an opaque string has a known part, and so is not empty.
+pub(crate) fn has_known_text(value: &Value) -> bool {
+    let Kind::String(text) = content(value) else { return false };
+    !text.starts_with('«') || !text.ends_with('»')
+}

@@ -1,0 +1,67 @@
+//! References to resources and classes. Their text is that of a catalog: `File[/etc/motd]`, `Class[Web::Site]`.
+
+use arcstr::ArcStr;
+use strata_puppet_types::code::REFERENCE;
+use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
+
+use super::text::quoted;
+use super::{capsule, content};
+
+/// `marks` are those of the title.
+pub(crate) fn new(text: impl Into<ArcStr>, marks: Marks) -> Value {
+    capsule(REFERENCE, text).marked(marks)
+}
+
+/// Joins a type in any spelling and a title.
+pub(crate) fn text(ty: &str, title: &str) -> String {
+    let mut text = capitalized(ty);
+    let is_class = text == "Class";
+    text.push('[');
+    if is_class {
+        text.push_str(&capitalized(title));
+    } else {
+        text.push_str(title);
+    }
+    text.push(']');
+    text
+}
+
+/// Returns the text of a reference, even if its title is opaque.
+pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
+    match content(value) {
+        Kind::Capsule(Capsule { type_name: REFERENCE, data: CapsuleData::Text(text) }) => {
+            Some(text)
+        }
+        _ => None,
+    }
+}
+
+/// Splits a text into the type and the title.
+pub(crate) fn parts(text: &str) -> Option<(&str, &str)> {
+    let (ty, rest) = text.split_once('[')?;
+    Some((ty, rest.strip_suffix(']')?))
+}
+
+/// Writes a reference as code does: `File['/etc/motd']`.
+pub(crate) fn as_code(text: &str) -> String {
+    match parts(text) {
+        Some(("Class", title)) => format!("Class[{}]", title.to_lowercase()),
+        Some((ty, title)) => format!("{ty}[{}]", quoted(title)),
+        None => text.to_owned(),
+    }
+}
+
+/// Turns `::web::SITE` into `Web::Site`.
+pub(crate) fn capitalized(name: &str) -> String {
+    let mut text = String::with_capacity(name.len() + 32);
+    let mut starts_segment = true;
+    for char in name.strip_prefix("::").unwrap_or(name).chars() {
+        text.push(if starts_segment {
+            char.to_ascii_uppercase()
+        } else {
+            char.to_ascii_lowercase()
+        });
+        starts_segment = char == ':';
+    }
+    text
+}
