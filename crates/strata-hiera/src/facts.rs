@@ -43,6 +43,8 @@ pub struct Facts {
     certname: Option<String>,
     source: Option<Arc<dyn FactSource>>,
     variables: Map,
+    parameters: Map,
+    classes: Map,
     pub(crate) warnings: Diagnostics,
 }
 
@@ -125,6 +127,8 @@ impl Facts {
             && self.trusted == other.trusted
             && is_shared(&self.values, &other.values)
             && is_shared(&self.variables, &other.variables)
+            && self.parameters == other.parameters
+            && self.classes == other.classes
             && source(self) == source(other)
     }
 
@@ -138,6 +142,34 @@ impl Facts {
         }
         self.variables = overlay(&self.variables, variables);
         self
+    }
+
+    /// Sets what a node classifier says. Each class has a map of parameters, or null.
+    ///
+    /// A parameter shadows the fact of its name, but not [variables](Self::with_variables) or `%{facts.…}`.
+    #[must_use]
+    pub fn with_classification(self, parameters: Map, classes: Map) -> Self {
+        Self { parameters, classes, ..self }
+    }
+
+    /// The variables from [`Self::with_variables`].
+    pub const fn variables(&self) -> &Map {
+        &self.variables
+    }
+
+    /// The variables that the node classifier sets.
+    pub const fn parameters(&self) -> &Map {
+        &self.parameters
+    }
+
+    /// The classes that the node classifier declares.
+    pub const fn classes(&self) -> &Map {
+        &self.classes
+    }
+
+    /// Whether this describes a host. A question can also be asked without one.
+    pub(crate) fn is_host(&self) -> bool {
+        self.name.is_some() || !self.values.is_empty() || self.source.is_some()
     }
 
     /// Returns the variable `trusted`, or `None` if the host has neither a name nor a certificate.
@@ -159,8 +191,7 @@ impl Facts {
 
     pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
         // Every host is in an environment. A question without a host need not be.
-        let is_host = self.name.is_some() || !self.values.is_empty() || self.source.is_some();
-        let default = if is_host || dialect.is_puppet() { Some("production") } else { None };
+        let default = if self.is_host() || dialect.is_puppet() { Some("production") } else { None };
         // Puppet ignores a fact of this name.
         let of_fact =
             if dialect.is_puppet() { None } else { string_at(&self.values, "environment") };
@@ -169,7 +200,8 @@ impl Facts {
             .or(self.environment.as_deref())
             .or(of_fact)
             .or(default);
-        MapScope::of_node(&self.values, &self.variables, self.trusted_variable(), environment)
+        let variables = overlay(&self.parameters, &self.variables);
+        MapScope::of_node(&self.values, &variables, self.trusted_variable(), environment)
             .with_source(self.source.clone())
     }
 

@@ -22,6 +22,8 @@ pub struct Host<'t> {
     pub(crate) dialect: Dialect,
     /// Stands in for the hierarchy and its files.
     pub(crate) index: Option<&'t dyn Index>,
+    /// Whether a [`Session`](crate::Session) runs the lookups.
+    pub(crate) is_in_session: bool,
     pub(crate) providers: Providers,
     pub(crate) options: RefCell<OptionsCache>,
     pub(crate) warnings: RefCell<Warnings>,
@@ -113,6 +115,7 @@ impl<'t> Host<'t> {
             scope,
             dialect,
             index: None,
+            is_in_session: false,
             providers: Providers::default(),
             options: RefCell::default(),
             warnings: RefCell::default(),
@@ -124,6 +127,11 @@ impl<'t> Host<'t> {
             HostScope::Borrowed(scope) => *scope,
             HostScope::Owned(scope) => scope,
         }
+    }
+
+    /// Whether the mark `UNKNOWN` has its meaning. Otherwise an application may use that bit for its own.
+    pub(crate) fn has_unknowns(&self) -> bool {
+        self.index.is_some() || self.is_in_session
     }
 
     fn report<T>(&self, outcome: Outcome<T>) -> Result<T, Report> {

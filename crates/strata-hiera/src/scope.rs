@@ -8,7 +8,8 @@ use crate::dialect::Dialect;
 use crate::facts::all_facts;
 use crate::lookup::dig::dig;
 use crate::lookup::dotted_key::{Part, Segment, has_special, split};
-use crate::{FactSource, UnknownFact};
+use crate::main_manifest::Assignments;
+use crate::{Assignment, FactSource, MainManifest, UnknownFact};
 
 /// The variables that `%{…}` can read. Implement it to supply variables from your own data.
 pub trait Scope: Send + Sync {
@@ -47,17 +48,28 @@ pub trait Scope: Send + Sync {
         false
     }
 
+    /// Returns what the main manifest does with the variable of a reference, if the host lacks it otherwise.
+    fn assignment(&self, _reference: &str) -> Option<Assignment> {
+        None
+    }
+
     /// Resolves a reference as written in `%{…}`, such as `facts.os.name` or `::role`.
     ///
     /// The default follows the Hiera page: it digs through maps by key and lists by index, ignores
     /// a leading `::`, and allows quoted segments. A missing or invalid step gives `None`.
     fn lookup(&self, reference: &str) -> Option<Value> {
-        let reference = reference.strip_prefix("::").unwrap_or(reference);
-        if !has_special(reference) {
+        if !has_special(reference) && !reference.starts_with("::") {
             return self.variable(reference);
         }
         let (root, segments) = root_and_segments(reference)?;
-        let root = self.variable_along(root, &segments)?;
+        let root = if reference.starts_with("::") {
+            self.top_variable(root, &segments)?
+        } else {
+            self.variable_along(root, &segments)?
+        };
+        if segments.is_empty() {
+            return Some(root);
+        }
         dig(&root, &segments, Dialect::Hiera).ok().flatten()
     }
 }
@@ -70,12 +82,14 @@ pub struct MapScope {
     facts: Option<Map>,
     /// Has the facts that `facts` lacks.
     source: Option<Arc<dyn FactSource>>,
+    /// Has the variables that all of the above lack.
+    code: Option<Arc<Assignments>>,
 }
 
 impl MapScope {
     /// Creates a scope with exactly these variables, which usually include `facts` and `trusted`.
     pub fn new(variables: Map) -> Self {
-        Self { variables, facts: None, source: None }
+        Self { variables, facts: None, source: None, code: None }
     }
 
     /// Builds Puppet's top scope, in which each fact is also a variable.
@@ -101,7 +115,7 @@ impl MapScope {
             let server_facts: Map = server_facts.chain([entry.clone()]).collect();
             all.extend([entry, (Key::new("server_facts"), Value::map(server_facts))]);
         }
-        Self { variables: all.into_iter().collect(), facts: Some(facts.clone()), source: None }
+        Self { facts: Some(facts.clone()), ..Self::new(all.into_iter().collect()) }
     }
 
     /// Returns the length and the kind of the longest part of `a.b.c` that is defined: `a.b` or `a`.
@@ -115,6 +129,23 @@ impl MapScope {
 
     pub(crate) fn with_source(self, source: Option<Arc<dyn FactSource>>) -> Self {
         Self { source, ..self }
+    }
+
+    /// Returns the scope without the variables of the main manifest.
+    #[must_use]
+    pub fn without_code(&self) -> Self {
+        Self { code: None, ..self.clone() }
+    }
+
+    pub(crate) fn with_code(self, manifest: Arc<dyn MainManifest>) -> Self {
+        Self { code: Some(Arc::new(Assignments::new(manifest))), ..self }
+    }
+
+    fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
+        match self.read(name, path).ok()? {
+            Some(value) => Some(value),
+            None => self.code.as_ref()?.get(self, Key::new(name), is_top)?.value.ok(),
+        }
     }
 
     /// Returns a scope that has only what one reference reads.
@@ -161,7 +192,20 @@ impl Scope for MapScope {
     }
 
     fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
-        self.read(name, path).ok().flatten()
+        self.get(name, path, false)
+    }
+
+    fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.get(name, path, true)
+    }
+
+    fn assignment(&self, reference: &str) -> Option<Assignment> {
+        let code = self.code.as_ref()?;
+        let (name, path) = root_and_segments(reference)?;
+        match self.read(name, &path) {
+            Ok(None) => code.get(self, Key::new(name), reference.starts_with("::")),
+            _ => None,
+        }
     }
 
     fn names_in(&self, reference: &str) -> Vec<&str> {

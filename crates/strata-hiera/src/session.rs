@@ -9,12 +9,17 @@ use crate::hierarchy::Providers;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::query::KeyArg;
 use crate::lookup_options::OptionsCache;
-use crate::{Host, Query, Reference, Scope, Tree};
+use crate::types::UNKNOWN;
+use crate::{Host, Layer, Query, Reference, Scope, Tree};
 
 /// What one host keeps from a lookup to the next.
 ///
 /// As in Puppet, the levels are resolved again once a variable in them has another value, while
 /// `lookup_options` stay as the first lookup found them. `facts` and `trusted` must not change.
+///
+/// A string inherits the marks [`UNKNOWN`] and [`SECRET`](strata_puppet_types::code::SECRET) from the variables
+/// in its tokens. Decrypted strings count as unknown. A conversion that needs the content of an unknown
+/// string fails with an error that [`Unknown::caused`](crate::index::Unknown::caused) recognizes.
 #[derive(Default)]
 pub struct Session {
     providers: Providers,
@@ -27,12 +32,12 @@ pub struct Session {
 pub struct Searched {
     /// `None` if no level has the key.
     pub value: Option<Value>,
-    /// The keys that tokens looked up, each after those in its own value.
+    /// The keys that tokens looked up, each before those in its own value.
     pub references: Vec<Reference>,
 }
 
 impl Session {
-    /// Looks up a key. `merge` is that of a [`Query`].
+    /// Looks up a key as `lookup` does. `merge` is that of a [`Query`].
     pub fn lookup(
         &mut self,
         tree: &Tree,
@@ -40,6 +45,39 @@ impl Session {
         key: &str,
         merge: Option<&Value>,
     ) -> Result<Searched, Diagnostics> {
+        self.with_host(tree, scope, |host| search(host, key, merge, Invocation::default()))
+    }
+
+    /// Looks up a key as `hiera`, `hiera_array` and `hiera_hash` do.
+    ///
+    /// Unless the environment has a `hiera.yaml`, they read only the global layer. There, version 3
+    /// can replace a `hash` merge by its `merge_behavior`.
+    pub fn legacy_lookup(
+        &mut self,
+        tree: &Tree,
+        scope: &dyn Scope,
+        key: &str,
+        merge: Option<&Value>,
+    ) -> Result<Searched, Diagnostics> {
+        self.with_host(tree, scope, |host| {
+            let mut run = Invocation::default();
+            run.global_only = host.config(&Layer::Environment)?.is_none();
+            let global = host.config(&Layer::Global)?;
+            let behavior = global.as_ref().and_then(|config| config.merge_behavior.as_ref());
+            let is_hash = merge.and_then(Value::as_str) == Some("hash");
+            search(host, key, if is_hash { behavior.or(merge) } else { merge }, run)
+        })
+    }
+
+    /// Lists the variables in the paths of the last lookup whose values are [`UNKNOWN`].
+    pub fn unknown_variables(&mut self) -> impl Iterator<Item = (&str, &Value)> {
+        self.providers.variables.get_mut().iter().flatten().filter_map(|(name, value)| {
+            let value = value.as_ref().filter(|it| it.all_marks().contains(UNKNOWN))?;
+            Some((name.as_str(), value))
+        })
+    }
+
+    fn with_host<T>(&mut self, tree: &Tree, scope: &dyn Scope, run: impl FnOnce(&Host<'_>) -> T) -> T {
         let variables = self.providers.variables.get_mut();
         let is_same = |(name, value): &(String, _)| crate::scope::read(scope, name, &[]) == *value;
         if !variables.as_ref().is_some_and(|variables| variables.iter().all(is_same)) {
@@ -47,18 +85,28 @@ impl Session {
             *self.providers.variables.get_mut() = Some(Vec::new());
         }
         let mut host = Host::new(tree, scope, tree.dialect());
+        host.is_in_session = true;
         self.swap_with(&mut host);
-        let mut run = Invocation::default();
-        run.references = Some(Vec::new());
-        let answer =
-            host.run_query(&[KeyArg::Text(key)], &Query { merge, ..Query::default() }, &mut run);
+        let result = run(&host);
         self.swap_with(&mut host);
-        let value = answer?.map(|answer| answer.value);
-        Ok(Searched { value, references: run.references.unwrap_or_default() })
+        result
     }
 
     fn swap_with(&mut self, host: &mut Host<'_>) {
         mem::swap(&mut self.providers, &mut host.providers);
         mem::swap(&mut self.options, host.options.get_mut());
     }
+}
+
+fn search<'q>(
+    host: &Host<'_>,
+    key: &str,
+    merge: Option<&'q Value>,
+    mut run: Invocation<'q>,
+) -> Result<Searched, Diagnostics> {
+    run.references = Some(Vec::new());
+    let query = Query { merge, ..Query::default() };
+    let answer = host.run_query(&[KeyArg::Text(key)], &query, &mut run)?;
+    let references = run.references.unwrap_or_default();
+    Ok(Searched { value: answer.map(|answer| answer.value), references })
 }

@@ -21,7 +21,7 @@ use crate::hierarchy::Layer;
 use crate::index::Reader;
 use crate::lookup_options::entries::{KeyOptions, Patterns};
 use crate::types::Aliases;
-use crate::{Dialect, Facts, Host, MapScope, Settings, Store, environment_name};
+use crate::{Dialect, Facts, Host, MainManifest, MapScope, Settings, Store, environment_name};
 
 /// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,12 +54,16 @@ pub struct Tree {
     pub(crate) is_checkout: bool,
     load_aliases: fn(&Self) -> Aliases,
     aliases: OnceLock<Aliases>,
+    load_main_manifest: Option<LoadMainManifest>,
+    main_manifest: OnceLock<Arc<dyn MainManifest>>,
     pub(crate) directories: RwLock<HashMap<String, bool>>,
     pub(crate) configs: RwLock<BTreeMap<String, Loaded<Config>>>,
     options: RwLock<Vec<(Map, Arc<KeyOptions>)>>,
     pub(crate) patterns: Patterns,
     modules: RwLock<HashMap<String, Option<String>>>,
 }
+
+type LoadMainManifest = fn(Tree) -> Arc<dyn MainManifest>;
 
 /// A loaded file, or `None` if it does not exist.
 pub(crate) type Loaded<T> = Outcome<Option<Arc<T>>>;
@@ -107,6 +111,8 @@ impl Tree {
             is_checkout: false,
             load_aliases: |_| Aliases::default(),
             aliases: OnceLock::new(),
+            load_main_manifest: None,
+            main_manifest: OnceLock::new(),
             directories: RwLock::default(),
             configs: RwLock::default(),
             options: RwLock::default(),
@@ -155,6 +161,7 @@ impl Tree {
             datadir: self.datadir.clone(),
             is_checkout: self.is_checkout,
             load_aliases: self.load_aliases,
+            load_main_manifest: self.load_main_manifest,
             ..Self::from_layout(self.layout.clone(), files)
         }
     }
@@ -179,6 +186,20 @@ impl Tree {
     pub fn with_aliases(mut self, load: fn(&Self) -> Aliases) -> Self {
         (self.load_aliases, self.aliases) = (load, OnceLock::new());
         self
+    }
+
+    /// Lets hosts take the variables that they lack from code. `load` runs at most once, with a [twin](Self::twin).
+    #[must_use]
+    pub fn with_main_manifest(mut self, load: fn(Self) -> Arc<dyn MainManifest>) -> Self {
+        self.load_main_manifest = Some(load);
+        self.main_manifest = OnceLock::new();
+        self
+    }
+
+    /// Returns another tree with the same settings and files, which shares the parsed ones.
+    #[must_use]
+    pub fn twin(&self) -> Self {
+        self.reopened(self.shared_files(), Arc::clone(&self.store))
     }
 
     pub(crate) fn aliases(&self) -> &Aliases {
@@ -217,7 +238,13 @@ impl Tree {
 
     /// Returns the variables of a host with these facts.
     pub fn scope(&self, facts: &Facts) -> MapScope {
-        facts.scope(self.environment(), self.dialect)
+        let scope = facts.scope(self.environment(), self.dialect);
+        match self.load_main_manifest {
+            Some(load) if facts.is_host() => {
+                scope.with_code(Arc::clone(self.main_manifest.get_or_init(|| load(self.twin()))))
+            }
+            _ => scope,
+        }
     }
 
     /// Lists the modules that lookups have needed so far, but that are not in the module path.

@@ -155,7 +155,7 @@ impl Field {
 
 impl Type {
     /// This type and all types inside it, in written order.
-    pub(crate) fn descendants(&self) -> impl Iterator<Item = &Self> {
+    pub fn descendants(&self) -> impl Iterator<Item = &Self> {
         let mut pending = vec![self];
         std::iter::from_fn(move || {
             let next = pending.pop()?;

@@ -19,6 +19,8 @@ pub const REFERENCE: &str = "reference";
 pub const OPAQUE: &str = "opaque";
 /// Marks the map `{name, arguments}` of a call that the agent makes.
 pub const DEFERRED: Marks = Marks::custom(28).expect("28 is a custom mark");
+/// Marks a value that code can read, but that no output may show.
+pub const SECRET: Marks = Marks::custom(29).expect("29 is a custom mark");
 
 /// Reads the types and regular expressions of one environment. Each expression is compiled at most once.
 #[derive(Debug, Default)]

@@ -1,5 +1,6 @@
 //! Code in the form that the evaluator runs: names are interned, and literals are values.
 
+use std::iter::once;
 use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
@@ -188,7 +189,56 @@ pub(crate) struct Manifest {
     pub aliases: Vec<(String, String)>,
 }
 
+impl Expr {
+    pub(crate) fn for_each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
+        let values = |settings: &'e [Setting]| settings.iter().map(|setting| &setting.value);
+        match &self.kind {
+            Form::Literal(_) | Form::Variable(_) | Form::MatchGroup(_) | Form::Type(_) => {}
+            Form::Interpolated(all)
+            | Form::Array(all)
+            | Form::And(all)
+            | Form::Or(all)
+            | Form::Binary(_, all)
+            | Form::Block(all)
+            | Form::If(all)
+            | Form::Arrows(_, all) => all.iter().for_each(visit),
+            Form::Hash(pairs) => pairs.iter().flat_map(|(key, it)| [key, it]).for_each(visit),
+            Form::Access(target, keys) => once(&**target).chain(keys).for_each(visit),
+            Form::Not(only) | Form::Negate(only) | Form::Splat(only) | Form::Render(only) => visit(only),
+            Form::Assign(sides) => sides.iter().for_each(visit),
+            Form::Call(call) => {
+                let parameters = call.block.iter().flat_map(Callable::parameters);
+                let defaults = parameters.filter_map(|it| it.default.as_ref());
+                let body = call.block.iter().map(|block| &block.body);
+                call.arguments.iter().chain(defaults).chain(body).for_each(visit);
+            }
+            Form::Case(choice) | Form::Selector(choice) => {
+                let arms = choice.arms.iter().flat_map(|arm| arm.options.iter().chain([&arm.result]));
+                once(&choice.subject).chain(arms).for_each(visit);
+            }
+            Form::Resource(declaration) => {
+                let bodies = declaration.bodies.iter();
+                let bodies = bodies.flat_map(|(title, settings)| once(title).chain(values(settings)));
+                once(&declaration.ty).chain(bodies).for_each(visit);
+            }
+            Form::Defaults(target, settings) | Form::Override(target, settings) => {
+                once(&**target).chain(values(settings)).for_each(visit);
+            }
+            Form::Collector(collector) => {
+                collector.query.iter().chain(values(&collector.settings)).for_each(visit);
+            }
+        }
+    }
+}
+
 impl Callable {
+    pub(crate) fn statements(&self) -> &[Expr] {
+        match &self.body.kind {
+            Form::Block(statements) => statements,
+            _ => std::slice::from_ref(&self.body),
+        }
+    }
+
     pub(crate) fn parameters(&self) -> &[Parameter] {
         self.parameters.as_deref().unwrap_or_default()
     }

@@ -42,6 +42,9 @@ pub struct Question<'q> {
 pub trait Variables: Sync {
     /// Returns a variable such as `port`, `web::port` or, with `is_top`, `::port`.
     fn get(&self, name: &str, is_top: bool) -> Option<Value>;
+
+    /// Returns the class that asks, and its module. Hiera 3 has variables for them.
+    fn caller(&self) -> (&str, &str);
 }
 
 /// The result of [`Host::lookup`].
@@ -52,4 +55,11 @@ pub struct Found {
     pub value: Option<Value>,
     /// The keys that tokens in the data looked up, each with whether it was found.
     pub nested: Vec<(String, bool)>,
+}
+
+impl Found {
+    /// Takes the fields.
+    pub const fn new(value: Option<Value>, nested: Vec<(String, bool)>) -> Self {
+        Self { value, nested }
+    }
 }

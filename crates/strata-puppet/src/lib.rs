@@ -29,6 +29,7 @@ mod parser;
 mod pattern;
 mod ruby;
 mod signatures;
+mod slice;
 mod tree;
 mod validate;
 mod value;
@@ -36,7 +37,7 @@ mod value;
 use strata_diagnostics::{Diagnostics, SourceFile};
 
 pub use catalog::Catalog;
-pub use environment::{Environment, Layout};
+pub use environment::{Body, Declared, Environment, Layout, add_source};
 pub use host::{Found, Host, Question, Variables};
 pub use pattern::{Part, Pattern};
 pub use signatures::{

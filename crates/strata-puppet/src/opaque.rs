@@ -8,7 +8,8 @@
 //! "# Managed.\n${template(…)}"        # Managed.\n«web/site.erb is ERB #6f1c0a52d9e4b7a3»
 //! ```
 //!
-//! So interpolation needs no rule of its own, and `==` on values compares identities. A value that is
+//! Two noncharacters of Unicode stand in the place of `«` and `»`, so that no real text looks opaque.
+//! Interpolation then needs no rule of its own, and `==` on values compares identities. A value that is
 //! certain to be a string is one. Any other is a capsule with such a text.
 
 use std::fmt::Write as _;
@@ -18,8 +19,11 @@ pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
 use strata_value::{CapsuleData, Kind, Marks, Value};
 
-use crate::SECRET;
 use crate::value::{capsule, content, marks_in};
+use crate::{Part, Pattern, SECRET};
+
+const OPEN: char = '\u{fdd0}';
+const CLOSE: char = '\u{fdd1}';
 
 /// Returns an opaque value of any type. If an input is a secret, so is the result.
 pub fn value(reason: &str, inputs: &[&Value]) -> Value {
@@ -46,9 +50,7 @@ pub fn reason(value: &Value) -> Option<String> {
         Kind::Map(map) => return map.iter().find_map(|entry| reason(&entry.value)),
         _ => return None,
     };
-    let (_, rest) = text.split_once('«')?;
-    let (marker, _) = rest.split_once('»')?;
-    Some(marker.rsplit_once(" #")?.0.to_owned())
+    pieces(text).find_map(|(_, reason)| reason).map(str::to_owned)
 }
 
 /// Whether nothing is known about a value's content. A known list may still have opaque elements.
@@ -62,7 +64,7 @@ pub(crate) fn is_in(value: &Value) -> bool {
 }
 
 /// Whether a value is opaque, and may even be undef or false.
-pub(crate) fn is_any(value: &Value) -> bool {
+pub fn is_any(value: &Value) -> bool {
     is(value) && matches!(content(value), Kind::Capsule(capsule) if capsule.type_name == OPAQUE)
 }
 
@@ -111,11 +113,11 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
     for input in inputs {
         feed(&mut digest, input);
     }
-    let mut text = format!("«{} #", reason.replace(['«', '»'], "'"));
+    let mut text = format!("{OPEN}{} #", reason.replace([OPEN, CLOSE], ""));
     for byte in &digest.finalize()[..8] {
         let _ = write!(text, "{byte:02x}");
     }
-    text.push('»');
+    text.push(CLOSE);
     text
 }
 
@@ -164,6 +166,38 @@ fn feed(digest: &mut Sha256, value: &Value) {
 
 /// Whether an opaque string has a known part, and so is not empty.
 pub(crate) fn has_known_text(value: &Value) -> bool {
-    let Kind::String(text) = content(value) else { return false };
-    !text.starts_with('«') || !text.ends_with('»')
+    let is_reference = crate::value::reference::text_of(value).is_some();
+    let is_literal = |part: &Part| matches!(part, Part::Literal(_));
+    is_reference || pattern(value).is_some_and(|it| it.parts().iter().any(is_literal))
+}
+
+/// Returns the known parts of a string.
+pub(crate) fn pattern(value: &Value) -> Option<Pattern> {
+    let Kind::String(text) = content(value) else { return None };
+    let mut parts = Vec::new();
+    for (known, reason) in pieces(text) {
+        parts.push(Part::Literal(known.to_owned()));
+        parts.extend(reason.map(|_| Part::Computed));
+    }
+    Some(parts.into_iter().collect())
+}
+
+/// Writes each opaque part of a text as `«reason»`. An identity could help to guess a secret, so it is left out.
+pub(crate) fn readable(text: &str) -> String {
+    let mut readable = String::with_capacity(text.len());
+    for (known, reason) in pieces(text) {
+        readable.push_str(known);
+        if let Some(reason) = reason {
+            readable.extend(["«", reason, "»"]);
+        }
+    }
+    readable
+}
+
+/// Splits a text into its known parts, each with the reason of the opaque part that follows.
+fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
+    text.split(CLOSE).map(|piece| match piece.split_once(OPEN) {
+        Some((known, marker)) => (known, Some(marker.rsplit_once(" #").map_or(marker, |it| it.0))),
+        None => (piece, None),
+    })
 }

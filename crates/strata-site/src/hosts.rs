@@ -18,7 +18,7 @@ use std::ops::Index;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
-use strata_hiera::{Facts, MapScope, Scope, Segment, Tree};
+use strata_hiera::{Assignment, Facts, MapScope, Scope, Segment, Tree};
 use strata_value::Value;
 
 use crate::code::LazyCode;
@@ -228,7 +228,7 @@ impl Hosts {
         }
     }
 
-    fn column(&self, variable: &str) -> Column {
+    pub(crate) fn column(&self, variable: &str) -> Column {
         self.columns.get(variable, || self.all.iter().map(|id| self[*id].reading(variable, *id)))
     }
 }
@@ -353,6 +353,14 @@ impl Scope for Host {
 
     fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
         self.scope.as_ref()?.variable_along(name, path)
+    }
+
+    fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.scope.as_ref()?.top_variable(name, path)
+    }
+
+    fn assignment(&self, reference: &str) -> Option<Assignment> {
+        self.scope.as_ref()?.assignment(reference)
     }
 
     fn names_in(&self, reference: &str) -> Vec<&str> {

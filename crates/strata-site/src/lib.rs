@@ -31,6 +31,7 @@
 //! ```
 
 mod builder;
+pub mod catalog;
 mod code;
 mod data_file;
 pub mod diff;

@@ -9,6 +9,7 @@ use strata_hiera::index::Outcome;
 use strata_hiera::{Facts, LookupKey, Store, Tree};
 
 use crate::Builder;
+use crate::catalog::Data;
 use crate::code::{LazyCode, Unseen};
 use crate::hierarchy::{Hierarchy, Reach};
 use crate::hosts::{Assume, HostId, Hosts};
@@ -24,6 +25,8 @@ pub struct Site {
     pub(crate) hierarchy: Hierarchy,
     pub(crate) keys: Keys,
     pub(crate) verdicts: Verdicts,
+    /// For catalogs.
+    pub(crate) data: OnceLock<Data>,
     pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
     pub(crate) unseen_in_data: OnceLock<Unseen>,
@@ -122,6 +125,7 @@ impl Site {
             hierarchy,
             keys,
             verdicts,
+            data: OnceLock::new(),
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),

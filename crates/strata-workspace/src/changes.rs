@@ -100,6 +100,7 @@ impl Workspace {
         paths.extend(self.home());
         paths.extend(self.options.tree.environments());
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
+        paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         paths
     }
 
@@ -115,6 +116,7 @@ impl Workspace {
         // Hosts whose environment is missing are left out, so a new environment may bring some.
         let environments = self.options.tree.environments().map(real);
         reach.hosts |= is_about_facts || path.parent() == environments.as_deref();
+        reach.hosts |= self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
         reach.all_facts |= is_link || is_about_facts && path.is_dir();
         if is_link || path.is_dir() {
             reach.all_files = true;
@@ -172,10 +174,15 @@ impl Workspace {
             let Version { files, store, .. } = &self.version;
             if let Some(fleet) = fleet {
                 let fleet = fleet.with_files_read_again(&reach.data_paths, files, store);
-                self.fleet = Arc::new(fleet).into();
+                if !fleet.has_variables_from_data() {
+                    self.fleet = Arc::new(fleet).into();
+                }
             }
             if let Some(site) = site {
-                self.site = site.with_files_read_again(&reach.data_paths, files, store).into();
+                let site = site.with_files_read_again(&reach.data_paths, files, store);
+                if !site.has_variables_from_data() {
+                    self.site = site.into();
+                }
             }
         }
     }

@@ -131,6 +131,7 @@ impl Workspace {
         let options = &self.options.tree;
         let mut paths = vec![self.facts_path()?, self.home()?];
         paths.extend(options.datadir.clone());
+        paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         // A directory of environments need not have the default one.
         if let Ok(tree) = self.version.tree(options, None) {
             let layout = tree.layout();

@@ -26,6 +26,7 @@ pub(crate) fn open(
     }
     let mut tree = Tree::from_layout(layout, files)
         .with_aliases(strata_site::type_aliases)
+        .with_main_manifest(strata_site::catalog::main_manifest)
         .with_dialect(options.dialect())
         .with_assumed_missing(options.assume_missing.iter().cloned());
     if let Some(name) = environment {

@@ -19,7 +19,9 @@ pub struct Options {
     pub facts: Option<PathBuf>,
     /// The hosts to answer for.
     pub select: Select,
-    /// A file of variables for each host.
+    /// A directory with the output of a node classifier, in one file per host.
+    pub classified: Option<PathBuf>,
+    /// A file of variables, or of a classifier's output, for all hosts.
     pub scope: Option<PathBuf>,
     /// Facts that replace those of each host.
     pub overrides: Map,
@@ -62,6 +64,9 @@ impl Options {
         self.tree = self.tree.in_site(settings)?;
         if self.facts.is_none() {
             self.facts = settings.existing_facts()?;
+        }
+        if self.classified.is_none() {
+            self.classified = settings.existing("classified", settings.classified.as_deref())?;
         }
         Ok(self)
     }

@@ -34,6 +34,8 @@ pub(crate) struct Config {
     pub default_hierarchy: Option<Vec<Entry>>,
     /// The levels that only Bolt plans read.
     pub plan_hierarchy: Vec<Entry>,
+    /// In version 3, the merge of `hiera_hash`.
+    pub merge_behavior: Option<Value>,
     pub warnings: Vec<Diagnostic>,
     /// See [`Tree::relocation_note`](crate::Tree::relocation_note).
     pub relocation_note: Option<Diagnostic>,
@@ -147,6 +149,7 @@ impl Config {
             hierarchy: v5::default_hierarchy(root),
             default_hierarchy: None,
             plan_hierarchy: Vec::new(),
+            merge_behavior: None,
         }
     }
 

@@ -1,7 +1,7 @@
 //! `hiera.yaml` version 3, which Puppet still accepts in the global layer.
 //!
-//! Each backend becomes one level with all the hierarchy's paths. `merge_behavior` is ignored,
-//! because it only affects the legacy `hiera_…` functions.
+//! Each backend becomes one level with all the hierarchy's paths. `merge_behavior` only affects
+//! the function `hiera_hash`.
 
 use arcstr::ArcStr;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
@@ -46,8 +46,22 @@ pub(super) fn read(path: &str, root: &str, map: &Map, version_at: Origin) -> Out
         hierarchy: entries,
         default_hierarchy: None,
         plan_hierarchy: Vec::new(),
+        merge_behavior: merge_behavior(map),
     };
     into_result(config, diagnostics)
+}
+
+/// Turns `merge_behavior` and `deep_merge_options` into a `merge` option.
+fn merge_behavior(map: &Map) -> Option<Value> {
+    let strategy = match map.get(Key::new("merge_behavior"))?.as_str()? {
+        "deep" => "reverse_deep",
+        "deeper" => "unconstrained_deep",
+        _ => return None,
+    };
+    let options = map.get(Key::new("deep_merge_options")).and_then(Value::as_map);
+    let options = options.into_iter().flatten().map(|entry| (entry.key, entry.value.clone()));
+    let strategy = (Key::new("strategy"), Value::string(strategy));
+    Some(Value::map(options.chain([strategy]).collect::<Map>()))
 }
 
 /// Reads a string or a list of strings. A missing or null value gives `absent`.

@@ -60,6 +60,7 @@ pub(super) fn read(
         hierarchy,
         default_hierarchy: None,
         plan_hierarchy: Vec::new(),
+        merge_behavior: None,
     };
     into_result(config, diagnostics)
 }

@@ -77,6 +77,7 @@ pub(super) fn read(
         );
     }
     let config = Config {
+        merge_behavior: None,
         path: Some(path.to_owned()),
         root: root.to_owned(),
         warnings: Vec::new(),

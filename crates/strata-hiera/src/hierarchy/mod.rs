@@ -20,7 +20,6 @@ use crate::host::Host;
 use crate::lookup::dotted_key::{KeyMap, LookupKey};
 use crate::lookup::invocation::Invocation;
 use crate::scope::Scope;
-use crate::secret::reveal_decrypted;
 use crate::warnings::used_at;
 use locations::{Location, MAX_FILES, resolve, too_many_files};
 
@@ -289,6 +288,6 @@ impl Host<'_> {
     ) -> Outcome<String> {
         let value = Value::string(template.text.clone()).at(template.origin);
         let text = self.interpolate(&value, run)?;
-        Ok(reveal_decrypted(&text).as_str().unwrap_or_default().to_owned())
+        Ok(text.unmark().0.as_str().unwrap_or_default().to_owned())
     }
 }

@@ -136,6 +136,11 @@ impl Tree {
 }
 
 impl Level {
+    /// The version of the level's `hiera.yaml`.
+    pub fn version(&self) -> u8 {
+        self.config.version
+    }
+
     /// The layer that the level belongs to.
     pub fn layer(&self) -> &Layer {
         &self.layer

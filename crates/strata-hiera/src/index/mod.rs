@@ -123,7 +123,8 @@ impl Tree {
 }
 
 impl Unknown {
-    pub(crate) fn caused(errors: &Diagnostics) -> bool {
+    /// Whether a lookup has failed because its result is unknown.
+    pub fn caused(errors: &Diagnostics) -> bool {
         errors.iter().any(|error| error.code == UnknownLevel::CODE)
     }
 }

@@ -118,7 +118,7 @@ impl Host<'_> {
             Some(text) if text.contains("%{") => {
                 let key = Value::string(text).at(entry.key_origin);
                 let key = self.interpolate(&key, run)?;
-                let is_unknown = self.index.is_some() && key.marks().contains(UNKNOWN);
+                let is_unknown = self.has_unknowns() && key.marks().contains(UNKNOWN);
                 if is_unknown { Err(Unknown.into()) } else { Ok(Key::of(&key)) }
             }
             _ => Ok(entry.key),

@@ -10,6 +10,7 @@ use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use super::{Occurrence, Resolved};
+use crate::Assignment;
 use crate::dialect::Dialect;
 use crate::error::{Kind, Outcome, code};
 use crate::hierarchy::locations::GAP;
@@ -126,6 +127,9 @@ impl Host<'_> {
 
     /// Suggests a similar name, or a way to define the variable.
     pub(crate) fn variable_hint(&self, reference: &str) -> String {
+        if let Some(Assignment { value: Err(reason), .. }) = self.scope().assignment(reference) {
+            return format!("the main manifest sets it, but {reason}; pass it with `--scope`");
+        }
         let close = reference.rsplit_once('.').and_then(|(above, last)| {
             did_you_mean(last, self.scope().names_in(above)).map(str::to_owned)
         });

@@ -28,6 +28,7 @@ use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold;
 use crate::lookup_options::LOOKUP_OPTIONS;
 use crate::lookup_options::convert_to::{aliases_in, convert, is_secret};
+use crate::secret::DECRYPTED;
 use crate::types::UNKNOWN;
 
 impl Host<'_> {
@@ -43,6 +44,7 @@ impl Host<'_> {
             return Ok(Some(value));
         }
         let log = run.log.take();
+        let earlier = run.references.as_ref().map_or(0, Vec::len);
         let found = self.search(key, None, asked_at, run);
         run.log = log;
         let found = found.inspect_err(|errors| {
@@ -52,7 +54,8 @@ impl Host<'_> {
         })?;
         if let Some(references) = &mut run.references {
             let found_at = found.as_ref().map(Value::origin);
-            references.push(Reference { key: key.as_str().to_owned(), asked_at, found_at });
+            let at = if self.is_in_session { earlier } else { references.len() };
+            references.insert(at, Reference { key: key.as_str().to_owned(), asked_at, found_at });
         }
         Ok(found.or_else(|| given(run.defaults)))
     }
@@ -104,8 +107,10 @@ impl Host<'_> {
         };
         match (found, options.as_ref().and_then(|o| o.convert_to.as_ref())) {
             (Some(value), Some(spec)) => {
-                let needs_content = !is_secret && value.all_marks().contains(UNKNOWN);
-                if self.index.is_some() && (needs_content || !aliases_in(spec).is_empty()) {
+                let marks = value.all_marks();
+                let is_unknown =
+                    marks.contains(UNKNOWN) || self.is_in_session && marks.contains(DECRYPTED);
+                if self.has_unknowns() && (is_unknown && !is_secret || !aliases_in(spec).is_empty()) {
                     return Err(Unknown.into());
                 }
                 convert(key, &value, spec, options.as_deref()).map(Some).map_err(guard)

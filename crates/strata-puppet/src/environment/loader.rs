@@ -10,9 +10,10 @@ use super::{Environment, Loaded, Reads};
 use crate::ast::{Definition, DefinitionKind, Manifest};
 
 impl Environment {
-    /// Whether a qualified name belongs to a module that is not installed.
-    pub(crate) fn is_of_missing_module(&self, name: &str) -> bool {
-        self.layout.missing_modules.contains(module_of(name))
+    /// Whether the environment needs a module that is not installed, or may do so.
+    pub(crate) fn is_missing(&self, module: &str, reads: &mut Reads) -> bool {
+        self.layout.missing_modules.contains(module)
+            || self.layout.may_lack_modules && is_segment(module) && self.module(module, reads).is_none()
     }
 
     /// Finds a class or a defined type by its name in lower case.

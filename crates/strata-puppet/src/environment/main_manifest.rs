@@ -9,7 +9,7 @@ use strata_value::Key;
 
 use super::{Environment, Loaded, Reads};
 use crate::NodeMatch;
-use crate::ast::{Definition, DefinitionKind, Manifest};
+use crate::ast::{Definition, DefinitionKind, Expr, Manifest};
 
 #[derive(Default)]
 pub(crate) struct MainManifest {
@@ -53,6 +53,11 @@ impl Environment {
 }
 
 impl MainManifest {
+    /// Lists the statements outside all definitions.
+    pub(crate) fn statements(&self) -> impl DoubleEndedIterator<Item = &Expr> {
+        self.files.iter().flat_map(|file| &file.statements)
+    }
+
     fn add(&mut self, definition: &Arc<Definition>) -> Loaded<()> {
         let earlier = match &definition.kind {
             DefinitionKind::Class | DefinitionKind::Define => {

@@ -1,8 +1,10 @@
 //! The code of one environment, read on demand and shared by all hosts and threads.
 
 mod cache;
+mod keys;
 pub(crate) mod loader;
 pub(crate) mod main_manifest;
+mod questions;
 pub(crate) mod types;
 
 use std::collections::BTreeSet;
@@ -20,6 +22,8 @@ use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, lower};
 use cache::Cache;
 pub(crate) use main_manifest::MainManifest;
+use questions::{Assigned, Selection};
+pub use questions::{Body, Declared};
 use types::TypeInfo;
 
 /// Where the code of an environment is.
@@ -34,8 +38,29 @@ pub struct Layout {
     pub module_path: Vec<String>,
     /// The modules that the environment needs, but that are not installed. They are opaque.
     pub missing_modules: BTreeSet<String>,
+    /// Whether it may need further modules. Then each one that is not installed is opaque.
+    pub may_lack_modules: bool,
     /// Whether to be as strict as Puppet 8, where an unknown variable is an error.
     pub is_strict: bool,
+}
+
+impl Layout {
+    pub(crate) fn lacks_modules(&self) -> bool {
+        self.may_lack_modules || !self.missing_modules.is_empty()
+    }
+}
+
+/// Adds a file of code to a source map. One with a literal secret is never quoted, since any excerpt could show it.
+pub fn add_source(sources: &SourceMap, name: &str, text: &str) -> Arc<SourceFile> {
+    let is_literal = |after: &str| {
+        let argument = after.trim_start_matches(".new").strip_prefix('(');
+        argument.is_some_and(|argument| argument.trim_start().starts_with(['\'', '"']))
+    };
+    if text.split("Sensitive").skip(1).any(is_literal) {
+        sources.add_private(name, text.into())
+    } else {
+        sources.add(name, text.into())
+    }
 }
 
 /// The code of one environment. Each file is read and parsed once.
@@ -55,6 +80,8 @@ pub struct Environment {
     pub(crate) erb: Cache<Arc<Erb>>,
     pub(crate) libraries: Cache<strata_value::Value>,
     types: Cache<Arc<TypeInfo>>,
+    assigned: OnceLock<Assigned>,
+    selections: Cache<Arc<Selection>>,
 }
 
 pub(crate) type Loaded<T> = Result<T, Box<Diagnostic>>;
@@ -79,7 +106,14 @@ impl Environment {
             erb: Cache::default(),
             libraries: Cache::default(),
             types: Cache::default(),
+            assigned: OnceLock::new(),
+            selections: Cache::default(),
         }
+    }
+
+    /// Where the code is.
+    pub const fn layout(&self) -> &Layout {
+        &self.layout
     }
 
     /// Evaluates the code for one host. It fails where Puppet is certain to fail.
@@ -107,7 +141,7 @@ impl Environment {
                 Diagnostic::error("io", format!("`{name}` is not valid UTF-8"))
                     .hint("save it as UTF-8")
             })?;
-            Ok(Some(self.sources.add(name, text.into())))
+            Ok(Some(add_source(&self.sources, &name, &text)))
         })
     }
 

@@ -9,6 +9,11 @@ use crate::limits::{MAX_ELEMENTS, MAX_NESTING, MAX_STEPS, MAX_STRING_BYTES};
 use crate::value::content;
 
 impl Evaluator<'_> {
+    /// Leaves only some of the steps that a catalog may take.
+    pub(crate) const fn limit_steps(&mut self, steps: u64) {
+        self.steps = MAX_STEPS - steps;
+    }
+
     #[inline]
     pub(crate) fn spend(&mut self, steps: usize, span: Span) -> Outcome<()> {
         self.steps = self.steps.saturating_add(steps as u64);

@@ -9,7 +9,7 @@ use strata_value::{Key, Value};
 use super::Evaluator;
 use super::conditions::ALWAYS;
 use super::declarations::Attributes;
-use super::resource_types::{ResourceType, TypeKind, missing_module};
+use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{NAMES, Resource, ResourceId};
 use super::scopes::Scope;
 use super::stop::{Exit, Outcome, Stop};
@@ -21,13 +21,20 @@ use crate::value::{self, View, flattened, reference, type_phrase, view};
 impl Evaluator<'_> {
     /// Runs `include`. Returns each class that is not opaque.
     pub(crate) fn include(&mut self, names: &[Value], span: Span) -> Outcome<Vec<ResourceId>> {
-        // All are declared before the first one runs.
         let mut classes = Vec::new();
+        if self.note_classes(names, span) {
+            return Ok(classes);
+        }
+        // All are declared before the first one runs.
         for name in flattened(names) {
             if opaque::is(&name) {
                 self.add_wide_gap(name, span);
             } else {
-                classes.push(self.add_class(class_name(&name, span)?, None, span)?);
+                let class = self.add_class(class_name(&name, span)?, None, span)?;
+                // An explanation says where the first declaration has the name from.
+                let title = &mut self.resources[class].title;
+                *title = title.clone().at(title.origin().or(name.origin()));
+                classes.push(class);
             }
         }
         for class in &classes {
@@ -50,6 +57,7 @@ impl Evaluator<'_> {
             return Ok(result);
         }
         let class = self.add_class(class_name(title, span)?, Some(attributes), span)?;
+        self.resources[class].title = self.resources[class].title.clone().at(title.origin());
         self.run_body(class).map_err(|stop| stop.via(span, "declared here"))?;
         Ok(self.resources[class].as_value())
     }
@@ -75,15 +83,13 @@ impl Evaluator<'_> {
         }
         let kind = match self.definition(name)? {
             Some(class) if class.kind == DefinitionKind::Class => TypeKind::Written(class),
-            None if self.environment.is_of_missing_module(text) => {
-                TypeKind::Missing(missing_module(text))
-            }
-            _ => {
-                return Err(Stop::error(
-                    span,
-                    format!("cannot find the class `{}`", text.escape_debug()),
-                ));
-            }
+            other => match self.missing_module(text) {
+                Some(cause) if other.is_none() => TypeKind::Missing(cause),
+                _ => {
+                    let message = format!("cannot find the class `{}`", text.escape_debug());
+                    return Err(Stop::error(span, message).hint("check its name, and `--modulepath`"));
+                }
+            },
         };
         if let TypeKind::Written(class) = &kind
             && let Some(parent) = class.parent

@@ -95,6 +95,12 @@ impl Evaluator<'_> {
         attributes: Attributes,
     ) -> Outcome<Value> {
         let span = statement.span;
+        if self.outline.is_some() {
+            if value::text_of(statement.ty).is_some_and(|name| name == "class") {
+                self.note_classes(std::slice::from_ref(title), span);
+            }
+            return Ok(opaque::derived("declaration", &[statement.ty, title]));
+        }
         let name = match view(statement.ty) {
             View::String(name) | View::Type(name) => name,
             View::Opaque => {

@@ -48,6 +48,15 @@ impl Evaluator<'_> {
             Form::Case(choice) => self.keeping_groups(|this| this.choose(choice, false, span)),
             Form::Selector(choice) => self.keeping_groups(|this| this.choose(choice, true, span)),
             Form::Render(part) => self.render(part),
+            Form::Resource(_)
+            | Form::Defaults(..)
+            | Form::Override(..)
+            | Form::Collector(_)
+            | Form::Arrows(..)
+                if self.outline.is_some() =>
+            {
+                self.outlined(expr)
+            }
             Form::Resource(declaration) => self.declaration(declaration, span),
             Form::Defaults(ty, settings) => self.set_defaults(ty, settings, span),
             Form::Override(target, settings) => self.override_statement(target, settings, span),

@@ -1,6 +1,7 @@
 //! Checks the resources after all code has run, and turns them into a [`Catalog`].
 
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashMap;
+use strata_files::escape_glob;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::Evaluator;
@@ -30,6 +31,7 @@ impl Evaluator<'_> {
             self.under(self.resources[id].condition, |this| this.check_attributes(id))?;
         }
         self.hand_down_attributes();
+        self.note_sources();
         for id in declared {
             let Resource { condition, realized, is_virtual, .. } = self.resources[id];
             if !is_virtual {
@@ -57,6 +59,21 @@ impl Evaluator<'_> {
                 self.check_unused(id, &definition.clone())
             }
             _ => Ok(()),
+        }
+    }
+
+    /// A file or a directory behind `puppet:///modules/…` is part of its resource.
+    fn note_sources(&mut self) {
+        let name = Key::new("source");
+        for source in flattened(self.resources.all.iter().filter_map(|it| it.value(name))) {
+            let url = value::text_of(&source).filter(|_| !source.contains_marks());
+            let path = url.and_then(|url| url.strip_prefix("puppet://")?.split_once('/'));
+            let Some(name) = path.and_then(|(_, path)| path.strip_prefix("modules/")) else { continue };
+            let name = if name.contains('/') { name.to_owned() } else { format!("{name}/") };
+            if let Some(path) = self.environment.module_path_of("files", &name, &mut self.log.reads) {
+                let below = format!("{}/**", escape_glob(&path));
+                self.log.reads.extend([Key::new(&path), Key::new(&below)]);
+            }
         }
     }
 
@@ -125,6 +142,7 @@ impl Evaluator<'_> {
             gaps,
             possible_errors: log.possible_errors,
             files,
+            missing_modules: log.missing_modules.into_iter().collect(),
             provenance: self.provenance,
         }
     }
@@ -166,19 +184,17 @@ impl Evaluator<'_> {
             parameters = parameters
                 .map_values(|_, entry| opaque::derived("attribute", &[cause, &entry.value]));
         }
-        let mut containers = HashSet::new();
+        let mut containers = Vec::new();
         for (container, condition) in &resource.containers {
             if self.conditions.is_possible(*condition) {
-                containers.insert(if *container == MAIN {
-                    "Class[main]"
-                } else {
-                    &self.resources[*container].reference
-                });
+                containers.push(&self.resources[*container]);
             }
         }
-        let mut contained_in: Vec<_> = containers.into_iter().map(str::to_owned).collect();
-        contained_in.sort_unstable();
+        containers.sort_unstable_by_key(|it| &it.reference);
+        containers.dedup_by_key(|it| &it.reference);
+        let contained_in = containers.into_iter().map(Resource::as_value).collect();
         let mut declarer = self.scopes.all[resource.scope].resource;
+        let is_of_node = self.resources[declarer].is_node();
         while positions[declarer].is_none() && declarer != MAIN {
             declarer = self.scopes.all[self.resources[declarer].scope].resource;
         }
@@ -192,6 +208,7 @@ impl Evaluator<'_> {
             contained_in,
             condition: cause.cloned(),
             span: resource.span,
+            is_of_node,
             declared_by: positions[declarer],
         }
     }

@@ -18,7 +18,8 @@ pub(crate) mod declarations;
 mod expressions;
 mod finish;
 pub(crate) mod matching;
-mod nodes;
+pub(crate) mod nodes;
+pub(crate) mod outline;
 mod overrides;
 mod parameters;
 pub(crate) mod provenance;
@@ -28,8 +29,9 @@ pub(crate) mod resources;
 pub(crate) mod scopes;
 pub(crate) mod stop;
 mod tags;
-mod variables;
+pub(crate) mod variables;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use arcstr::ArcStr;
@@ -41,6 +43,7 @@ use strata_value::{Key, Origin, Value};
 use crate::ast::Definition;
 use crate::catalog::Lookup;
 use crate::environment::Reads;
+use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
 use crate::functions::Callee;
 use crate::limits::MAX_ROUNDS;
@@ -48,6 +51,7 @@ use crate::value::text::Text;
 use crate::{Catalog, Environment, Host};
 use collectors::Collection;
 use conditions::{ConditionId, Conditions};
+use outline::Outline;
 use overrides::Override;
 use provenance::Provenance;
 use relationships::Relationship;
@@ -70,6 +74,8 @@ pub(crate) struct Evaluator<'e> {
     waiting: Waiting,
     pub log: Log,
     pub known: Known,
+    /// Is set if the code is to declare nothing.
+    pub outline: Option<Outline>,
     steps: u64,
     nesting: u32,
 }
@@ -92,6 +98,9 @@ pub(crate) struct Log {
     gaps: Vec<(Value, Span, ResourceId, ConditionId)>,
     possible_errors: Diagnostics,
     pub reads: Reads,
+    /// Those outside classes, defined types and lambdas.
+    pub assignments: Vec<(Key, Span)>,
+    missing_modules: BTreeSet<String>,
 }
 
 /// What this evaluation has already asked the environment and the host, so that it needs no lock.
@@ -127,6 +136,7 @@ impl<'e> Evaluator<'e> {
             waiting: Waiting::default(),
             log: Log::default(),
             known: Known::default(),
+            outline: None,
             steps: 0,
             nesting: 0,
         }
@@ -142,12 +152,7 @@ impl<'e> Evaluator<'e> {
     fn run(&mut self) -> Outcome<()> {
         let main = self.environment.main()?;
         self.log.reads.extend(&main.reads);
-        self.until(Exit::Return, |this| {
-            for statement in main.files.iter().flat_map(|file| &file.statements) {
-                this.eval(statement)?;
-            }
-            Ok(Value::NULL)
-        })?;
+        self.run_statements(main.statements())?;
         self.run_node(main)?;
         self.declare_classified()?;
         for _ in 0..=MAX_ROUNDS {
@@ -159,6 +164,17 @@ impl<'e> Evaluator<'e> {
         let message =
             format!("defined types declare each other more than {MAX_ROUNDS} times in a row");
         Err(Stop::limit(self.resources.last_span(), message))
+    }
+
+    /// Returns an opaque value with the reason, if a name or a path belongs to a module that is not installed.
+    pub(crate) fn missing_module(&mut self, name: &str) -> Option<Value> {
+        let module = module_of(name);
+        if !self.environment.is_missing(module, &mut self.log.reads) {
+            return None;
+        }
+        self.log.missing_modules.insert(module.to_owned());
+        let reason = format!("the module `{module}` is not installed");
+        Some(crate::opaque::value(&reason, &[&Value::string(name)]))
     }
 
     /// Notes a place that may declare resources which the catalog lacks.

@@ -10,25 +10,43 @@ use super::matching::groups_of;
 use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{NAMES, Resource};
 use super::scopes::{Scope, TOP};
-use super::stop::{Exit, Outcome, Stop};
+use super::stop::{Outcome, Stop};
 use crate::NodeMatch;
 use crate::environment::MainManifest;
 use crate::environment::main_manifest::node_name;
 
+pub(crate) struct ChosenNode {
+    /// In [`MainManifest::nodes`].
+    pub position: usize,
+    /// The groups, if a pattern has matched.
+    pub groups: Option<Value>,
+}
+
 impl Evaluator<'_> {
     pub(super) fn run_node(&mut self, main: &MainManifest) -> Outcome<()> {
         let Some((_, first)) = main.nodes.first() else { return Ok(()) };
-        let name = self.host.name().to_lowercase();
-        let chosen = match self.node_for(main, &name)? {
-            Some(chosen) => Some(chosen),
-            None => self.node_for(main, "default")?,
-        };
-        let Some((at, groups)) = chosen else {
-            let message = format!("no node definition matches `{}`", name.escape_debug());
+        let Some(node) = self.choose_node(main)? else {
+            let message = format!("no node definition matches `{}`", self.host.name().escape_debug());
             return Err(Stop::error(first.span, message)
                 .hint("add one for the host, or `node default { }`"));
         };
-        let (pattern, definition) = &main.nodes[at];
+        let statements = main.nodes[node.position].1.code.statements();
+        self.enter_node(main, node)?;
+        self.run_statements(statements)?;
+        self.scopes.current_mut().local.groups = None;
+        Ok(())
+    }
+
+    pub(crate) fn choose_node(&mut self, main: &MainManifest) -> Outcome<Option<ChosenNode>> {
+        match self.node_for(main, &self.host.name().to_lowercase())? {
+            Some(chosen) => Ok(Some(chosen)),
+            None => self.node_for(main, "default"),
+        }
+    }
+
+    /// Starts the scope of a node definition.
+    pub(crate) fn enter_node(&mut self, main: &MainManifest, node: ChosenNode) -> Outcome<()> {
+        let (pattern, definition) = &main.nodes[node.position];
         let title = Value::string(node_name(pattern));
         self.log.node_block = Some(match pattern {
             NodeMatch::Regex(source) => format!("/{source}/"),
@@ -47,30 +65,28 @@ impl Evaluator<'_> {
         let mut scope = Scope::new(id, source, None);
         scope.bind(NAMES.title, title.clone(), true);
         scope.bind(NAMES.name, title, true);
-        scope.local.groups = groups;
+        scope.local.groups = node.groups;
         let scope = self.scopes.add(scope, TOP, false);
         self.scopes.all[scope].global = scope;
         self.scopes.of_node = scope;
         self.scopes.current = scope;
-        self.until(Exit::Return, |this| this.eval(&definition.code.body))?;
-        self.scopes.all[scope].local.groups = None;
         Ok(())
     }
 
-    /// Returns the position of the definition, and the groups if a pattern has matched. A name wins over a pattern.
+    /// A name wins over a pattern.
     fn node_for(
         &mut self,
         main: &MainManifest,
         name: &str,
-    ) -> Outcome<Option<(usize, Option<Value>)>> {
+    ) -> Outcome<Option<ChosenNode>> {
         if let Some(at) = main.node_names.get(name) {
-            return Ok(Some((*at, None)));
+            return Ok(Some(ChosenNode { position: *at, groups: None }));
         }
         for (at, (pattern, definition)) in main.nodes.iter().enumerate() {
             if let NodeMatch::Regex(source) = pattern
                 && let Some(Some(groups)) = self.find_match(source, name, 0, definition.span)?
             {
-                return Ok(Some((at, Some(groups_of(&groups, name)))));
+                return Ok(Some(ChosenNode { position: at, groups: Some(groups_of(&groups, name)) }));
             }
         }
         Ok(None)

@@ -7,8 +7,6 @@ use strata_value::{Key, Value};
 use super::Evaluator;
 use super::stop::Outcome;
 use crate::ast::{Definition, DefinitionKind};
-use crate::environment::loader::module_of;
-use crate::opaque;
 use crate::value::reference::capitalized;
 
 #[derive(Clone)]
@@ -161,11 +159,11 @@ impl Evaluator<'_> {
         {
             return Ok(Some(TypeKind::Written(definition)));
         }
-        if self.environment.is_of_missing_module(name) {
-            return Ok(Some(TypeKind::Missing(missing_module(name))));
+        if let Some(cause) = self.missing_module(name) {
+            return Ok(Some(TypeKind::Missing(cause)));
         }
         // Any missing module may have a type in Ruby.
-        let may_be_ruby = is_plain && !self.environment.layout.missing_modules.is_empty();
+        let may_be_ruby = is_plain && self.environment.layout.lacks_modules();
         Ok(may_be_ruby.then_some(TypeKind::Ruby))
     }
 
@@ -178,12 +176,4 @@ impl Evaluator<'_> {
         self.known.definitions.insert(name, found.clone());
         Ok(found)
     }
-}
-
-/// Returns the opaque value for something of a module that is not installed.
-pub(crate) fn missing_module(name: &str) -> Value {
-    opaque::value(
-        &format!("the module `{}` is not installed", module_of(name)),
-        &[&Value::string(name)],
-    )
 }

@@ -107,6 +107,8 @@ impl Resources {
             let ty = ResourceType { name: Key::new(name), kind };
             resources.push(Resource::new(ty, Value::string("main"), TOP, Key::new(""), Span::NONE));
         }
+        // Unlike all others, this class keeps its name in lower case.
+        resources[MAIN].reference = arcstr::literal!("Class[main]");
         resources
     }
 

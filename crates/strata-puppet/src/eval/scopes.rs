@@ -120,6 +120,12 @@ impl Variables for Scopes {
         };
         binding.map(|binding| binding.value.clone())
     }
+
+    fn caller(&self) -> (&str, &str) {
+        let scope = self.current();
+        let module = scope.module.and_then(Key::as_str).unwrap_or_default();
+        (scope.source.as_str().unwrap_or_default(), module)
+    }
 }
 
 impl Scope {

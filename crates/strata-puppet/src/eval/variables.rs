@@ -13,7 +13,7 @@ use crate::opaque;
 use crate::value::{View, secrecy, type_phrase, view};
 
 /// No scope may set these.
-static RESERVED: LazyLock<[Key; 3]> =
+pub(crate) static RESERVED: LazyLock<[Key; 3]> =
     LazyLock::new(|| ["facts", "trusted", "server_facts"].map(Key::new));
 
 impl Evaluator<'_> {
@@ -164,9 +164,18 @@ impl Evaluator<'_> {
                 format!("cannot assign to the reserved variable `${name}`"),
             ));
         }
-        let is_top = self.scopes.current == TOP && self.scopes.current().local.frame.is_none();
-        let is_fact =
-            is_top && self.host.variable(name, &[]).is_some_and(|it| !opaque::is_any(&it));
+        let is_global = self.scopes.current == self.scopes.current().global
+            && self.scopes.current().local.frame.is_none();
+        let is_fact = is_global
+            && self.scopes.current == TOP
+            && self.host.variable(name, &[]).is_some_and(|it| !opaque::is_any(&it));
+        if is_fact && self.outline.is_some() {
+            // A user may pass a variable to see what another value would do.
+            return Ok(());
+        }
+        if is_global {
+            self.log.assignments.push((name, span));
+        }
         let scope = self.scopes.current_mut();
         match scope.assigned(name) {
             // If the earlier assignment has happened, this one does not.

@@ -173,8 +173,8 @@ fn is_defined(call: &mut Call<'_, '_>, at: usize) -> Outcome<Value> {
     }
     let name = reference::parts(name).map_or(name, |(_, title)| title.trim_matches(['\'', '"']));
     let lower_case = name.trim_start_matches("::").to_ascii_lowercase();
-    if call.evaluator.environment.is_of_missing_module(&lower_case) {
-        return Ok(crate::eval::resource_types::missing_module(&lower_case));
+    if let Some(cause) = call.evaluator.missing_module(&lower_case) {
+        return Ok(cause);
     }
     let exists = name == "main"
         || !name.is_empty()

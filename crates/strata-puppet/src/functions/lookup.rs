@@ -124,6 +124,10 @@ fn hiera_include(call: &mut Call<'_, '_>) -> Outcome<Value> {
 }
 
 fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
+    if let Some(keys) = call.evaluator.outline.as_mut().and_then(|it| it.keys.as_mut()) {
+        keys.push((request.names.clone(), call.span));
+        return Err(Stop::Unsupported);
+    }
     if [request.names, request.merge].into_iter().any(opaque::is_in) {
         // Any key may be read, so no change of the data is certain to miss this place.
         call.evaluator
@@ -175,12 +179,18 @@ fn search(
     let merge = Some(request.merge).filter(|merge| !is_undef(merge));
     for name in names {
         let key = text_of(name).ok_or_else(|| call.error("expects a String as the key"))?;
+        let logged = call.evaluator.log.lookups.len();
         let found = match given("override", name) {
             Some(value) => Some(value),
             None => call
                 .evaluator
                 .look_up(Question { key, merge, is_legacy: request.is_legacy }, call.span)?,
         };
+        if name.contains_marks()
+            && let Some((lookup, _)) = call.evaluator.log.lookups.get_mut(logged)
+        {
+            lookup.key = shown(name);
+        }
         if let Some(found) = found {
             return Ok(Some(found.marked(secrecy(name.marks()))));
         }

@@ -29,7 +29,6 @@ use strata_value::{Key, Marks, Origin, Value};
 use crate::ast::{Callable, Definition};
 use crate::eval::Evaluator;
 use crate::eval::budget::bounded;
-use crate::eval::resource_types::missing_module;
 use crate::eval::stop::{Outcome, Stop};
 use crate::opaque;
 use crate::value::{marks_in, secrecy};
@@ -191,11 +190,10 @@ impl Evaluator<'_> {
         if let Some(function) = self.ruby_function(name)? {
             return Ok(Some(Callee::Ruby(function)));
         }
-        let missing = &self.environment.layout.missing_modules;
         let code = if name.contains("::") {
-            self.environment.is_of_missing_module(name).then(|| missing_module(name))
+            self.missing_module(name)
         } else {
-            (!missing.is_empty()).then(|| {
+            self.environment.layout.lacks_modules().then(|| {
                 opaque::value(&format!("`{name}` may be in a module that is not installed"), &[])
             })
         };

@@ -9,8 +9,8 @@ use strata_value::{Key, Map, Origin, Value};
 use super::Flow::{Own, Reads};
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
-use crate::eval::resource_types::missing_module;
 use crate::eval::stop::{Outcome, Stop};
+use crate::limits::MAX_FILE_BYTES;
 use crate::value::text::{Text, shown};
 use crate::value::{View, flattened, secrecy, text_of, view};
 use crate::{SECRET, opaque};
@@ -42,8 +42,8 @@ pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outco
         }
         _ => return Err(call.error("expects the name of a file")),
     };
-    if evaluator.environment.is_of_missing_module(text) {
-        return Ok(Source::Unseen(opaque::derived_string(kind, &[&missing_module(text)])));
+    if let Some(cause) = evaluator.missing_module(text) {
+        return Ok(Source::Unseen(opaque::derived_string(kind, &[&cause])));
     }
     // `find_file` returns paths in modules, and only those are Strata's to read.
     let module_path = &evaluator.environment.layout.module_path;
@@ -55,18 +55,20 @@ pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outco
     if in_module.is_none() && path::is_absolute(text) {
         return Ok(Source::Unseen(opaque::string("it is a file on the Puppet server", &[name])));
     }
-    match evaluator.environment.module_file(
-        kind,
-        in_module.as_deref().unwrap_or(text),
-        &mut evaluator.log.reads,
-    ) {
-        Ok(file) => Ok(file.map_or(Source::Missing, Source::File)),
-        // The bytes of such a file make no string here.
-        Err(error) if kind == "files" => {
-            Ok(Source::Unseen(opaque::string(&error.message, &[name])))
-        }
-        Err(error) => Err(error.into()),
-    }
+    let environment = evaluator.environment;
+    let name = in_module.as_deref().unwrap_or(text);
+    let Some(path) = environment.module_path_of(kind, name, &mut evaluator.log.reads) else {
+        return Ok(Source::Missing);
+    };
+    let error = match environment.text(&path, &mut evaluator.log.reads) {
+        Ok(file) => return Ok(file.map_or(Source::Missing, Source::File)),
+        Err(error) => error,
+    };
+    // Bytes that are not UTF-8 make no string here.
+    let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else { return Err(error.into()) };
+    let content = Value::string(bytes.escape_ascii().to_string());
+    let scope = if kind == "templates" { evaluator.whole_scope() } else { Value::NULL };
+    Ok(Source::Unseen(opaque::string(&error.message, &[&content, &scope])))
 }
 
 fn not_found(call: &Call<'_, '_>, name: &Value) -> Stop {
@@ -96,7 +98,7 @@ fn find(call: &mut Call<'_, '_>, kind: &str) -> Outcome<Value> {
     let evaluator = &mut *call.evaluator;
     for name in flattened(call.arguments) {
         let name = text_of(&name)
-            .filter(|it| !path::is_absolute(it) && !evaluator.environment.is_of_missing_module(it));
+            .filter(|it| !path::is_absolute(it) && evaluator.missing_module(it).is_none());
         let path = evaluator.environment.module_path_of(
             kind,
             name.ok_or(Stop::Unsupported)?,

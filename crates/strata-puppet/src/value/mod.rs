@@ -17,11 +17,9 @@ use std::convert::Infallible;
 
 use arcstr::ArcStr;
 use strata_puppet_types::UNKNOWN;
+pub use strata_puppet_types::code::SECRET;
 use strata_puppet_types::code::{DEFERRED, REFERENCE, TYPE};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Seq, Value};
-
-/// Marks a value that code can read, but that no output may show.
-pub const SECRET: Marks = Marks::custom(29).expect("29 is a custom mark");
 
 pub(crate) static UNDEF: Value = Value::NULL;
 

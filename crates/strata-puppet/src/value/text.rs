@@ -99,7 +99,7 @@ pub(crate) fn ruby(value: &Value) -> String {
 /// Returns a value's text for a message, unless it is a secret.
 pub(crate) fn shown(value: &Value) -> String {
     let text = Text::of(value);
-    if text.marks.contains(SECRET) { "(sensitive)".to_owned() } else { text.text }
+    if text.marks.contains(SECRET) { "(sensitive)".to_owned() } else { crate::opaque::readable(&text.text) }
 }
 
 /// Quotes a string as Puppet code.

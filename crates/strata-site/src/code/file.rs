@@ -7,13 +7,12 @@ use strata_hiera::Tree;
 use strata_puppet::{Language, Signatures};
 
 use super::clues::{self, Unparsed};
-use super::constants;
 use super::layout::Place;
 use crate::data_file::{io_error, located};
 
 pub(crate) struct CodeFile {
     pub place: Place,
-    /// With constant variables filled in. Empty if the file was not parsed.
+    /// With the names that the file determines filled in. Empty if the file was not parsed.
     pub found: Signatures,
     pub errors: Vec<Diagnostic>,
     /// `None` if the file was not parsed.
@@ -64,7 +63,7 @@ impl CodeFile {
             Err(errors) => return self.fail(&source, errors),
         }
         if self.place.directory == "manifests" {
-            constants::fill_in(&mut self.found, &source, self.place.module());
+            self.found.compute_names(&source, self.place.module());
         } else if language == Language::Ruby {
             self.variables = clues::ruby_variables(source.text());
         }
@@ -92,15 +91,6 @@ pub(super) fn lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
 }
 
-/// A file with a literal secret is never quoted, since any excerpt could show it.
 fn register(tree: &Tree, path: &str, text: &str) -> Arc<SourceFile> {
-    let is_literal = |after: &str| {
-        let argument = after.trim_start_matches(".new").strip_prefix('(');
-        argument.is_some_and(|argument| argument.trim_start().starts_with(['\'', '"']))
-    };
-    if text.split("Sensitive").skip(1).any(is_literal) {
-        tree.sources().add_private(path, text.into())
-    } else {
-        tree.sources().add(path, text.into())
-    }
+    strata_puppet::add_source(tree.sources(), path, text)
 }

@@ -194,7 +194,7 @@ impl<'a> Finder<'a> {
 
     fn environment(&mut self, root: &str) {
         let text = self.text(&join(root, "environment.conf"));
-        let manifest = settings::manifest(&text).filter(|path| !path.is_empty());
+        let manifest = settings::manifest(&text);
         let path = join(root, manifest.unwrap_or("manifests"));
         let main = Place { path, directory: "manifests", ..Place::default() };
         if !self.files.exists(&main.path) {
@@ -288,6 +288,18 @@ pub(crate) fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
         }
     }
     all
+}
+
+/// Lists the modules whose directories are empty, as that of a git submodule is until it is checked out.
+pub(crate) fn empty_modules(tree: &Tree) -> impl Iterator<Item = String> {
+    let is_empty = |path: &str| tree.files().list(path, Entries::All).is_ok_and(|it| it == Some(Vec::new()));
+    module_directories(tree).into_iter().filter(move |(_, path)| is_empty(path)).map(|(name, _)| name)
+}
+
+/// Returns the file or the directory that `environment.conf` names, or else the default one.
+pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
+    let text = Finder::new(tree.files()).text(&join(root, "environment.conf"));
+    join(root, settings::manifest(&text).unwrap_or("manifests"))
 }
 
 /// Resolves `.` and `..` lexically. The working directory is empty, so that it is a prefix.

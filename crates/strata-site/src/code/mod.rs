@@ -2,7 +2,6 @@
 
 mod calls;
 mod clues;
-mod constants;
 mod file;
 mod layout;
 mod modules;
@@ -19,16 +18,15 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::types::Aliases;
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Definition, Lookup, Owner, Parameter};
+use strata_puppet::{Definition, Environment, Lookup, Owner, Parameter};
 
 use crate::parallel;
 use calls::Calls;
 pub(crate) use calls::{Precision, Wildcard};
 use clues::Unparsed;
-pub(crate) use constants::looked_up_key;
 pub(crate) use file::CodeFile;
 use layout::Layout;
-pub(crate) use layout::module_directories;
+pub(crate) use layout::{empty_modules, main_manifest_path, module_directories};
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
 use sensitive::Wrapped;
@@ -68,6 +66,7 @@ pub(crate) struct Code {
 pub(crate) struct LazyCode {
     tree: Arc<Tree>,
     code: Arc<OnceLock<Code>>,
+    environment: Arc<OnceLock<Environment>>,
 }
 
 #[derive(Clone, Copy)]
@@ -82,12 +81,17 @@ impl LazyCode {
         // The code outlives the versions of the data, and must not keep them.
         let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
         let tree = Arc::new(tree.reopened(tree.shared_files(), empty_store));
-        Self { tree, code: Arc::default() }
+        Self { tree, code: Arc::default(), environment: Arc::default() }
     }
 
     /// Whether a tree has the same code.
     pub(crate) fn is_of(&self, tree: &Tree) -> bool {
-        self.tree.layout() == tree.layout() && Arc::ptr_eq(self.tree.sources(), tree.sources())
+        self.tree.layout() == tree.layout() && self.tree.dialect() == tree.dialect() && Arc::ptr_eq(self.tree.sources(), tree.sources())
+    }
+
+    /// The same code for the evaluator, which reads only the files that it needs.
+    pub(crate) fn environment(&self) -> &Environment {
+        self.environment.get_or_init(|| crate::catalog::environment(&self.tree))
     }
 
     /// Reads the code now, on all cores. A first use in parallel work would have only one.

@@ -78,6 +78,11 @@ fn read(tree: &Tree) -> (String, Vec<Statement>) {
     (path, contents.map(|bytes| statements(&lossy(&bytes))).unwrap_or_default())
 }
 
+/// Whether the Puppetfile may list modules whose names Strata does not see.
+pub(crate) fn is_computed(tree: &Tree) -> bool {
+    read(tree).1.iter().any(Statement::is_computed)
+}
+
 /// Locates the statements that only one of two trees has, such as `Puppetfile:7 (stdlib)`.
 pub(crate) fn changed_lines(trees: [&Tree; 2]) -> Vec<String> {
     let [(_, old), (path, new)] = trees.map(read);

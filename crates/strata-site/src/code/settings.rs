@@ -7,7 +7,8 @@ use strata_hiera::index::Reader;
 pub(super) fn manifest(text: &str) -> Option<&str> {
     lines(text).find_map(|line| {
         let (name, value) = line.split_once('=')?;
-        (name.trim() == "manifest").then(|| value.trim().trim_matches(['"', '\'']))
+        let path = value.trim().trim_matches(['"', '\'']);
+        (name.trim() == "manifest" && !path.is_empty()).then_some(path)
     })
 }
 

@@ -183,6 +183,10 @@ impl Scope for Classified<'_> {
         self.host.variable_along(name, path)
     }
 
+    fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.host.top_variable(name, path)
+    }
+
     fn names_in(&self, reference: &str) -> Vec<&str> {
         self.host.names_in(reference)
     }
@@ -198,7 +202,7 @@ fn strict(parts: &[String]) -> String {
 }
 
 /// Makes a glob in which each variable can span directories.
-fn loose(parts: &[String]) -> String {
+pub(crate) fn loose(parts: &[String]) -> String {
     /// Each loose variable doubles the number of patterns.
     const MAX_LOOSE: usize = 4;
     let mut pattern = parts[0].clone();

@@ -28,6 +28,7 @@ use crate::data_file::{DataFile, FileId};
 use crate::hosts::HostId;
 pub(crate) use absent::{Absent, absent};
 use locate::Slot;
+pub(crate) use locate::loose;
 pub(crate) use unnamed::{EXTENSIONS, is_data};
 
 pub(crate) type LevelId = usize;

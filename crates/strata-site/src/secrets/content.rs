@@ -28,7 +28,7 @@ fn is_secret_key(entry: &Entry) -> bool {
     entry.key.as_str().is_some_and(is_secret)
 }
 
-fn has_secret_key(value: &Value) -> bool {
+pub(crate) fn has_secret_key(value: &Value) -> bool {
     match value.as_map() {
         Some(map) => map.iter().any(|entry| is_secret_key(entry) || has_secret_key(&entry.value)),
         None => value.as_seq().is_some_and(|list| list.iter().any(has_secret_key)),

@@ -133,7 +133,7 @@ fn located(reader: Reader<'_>, mut troubled: Vec<(&HostFile, Diagnostics)>) -> D
     messages
 }
 
-fn belongs(of_host: Option<&str>, wanted: Option<&str>) -> bool {
+pub(super) fn belongs(of_host: Option<&str>, wanted: Option<&str>) -> bool {
     of_host.zip(wanted).is_none_or(|(of_host, wanted)| of_host == wanted)
 }
 

@@ -6,6 +6,7 @@
 //!          large JSON
 //! ```
 
+mod classifier;
 mod directory;
 mod fleet;
 mod input;

@@ -11,6 +11,8 @@ use strata_hiera::{Facts, Kind, code};
 use strata_site::{DEFAULT_ENVIRONMENT, host_name};
 use strata_value::{Map, Value};
 
+use super::classifier::{Classification, classify};
+use super::fleet::belongs;
 use super::{Reader, natural_order, with_clientcert};
 use crate::{Select, Workspace, layout};
 
@@ -59,8 +61,8 @@ impl Workspace {
             }
             None => name.map(|name| Facts::default().with_name(name)).unwrap_or_default(),
         };
-        let variables = self.variables(&mut warnings)?;
-        Ok((self.overridden(host, &variables)?, warnings))
+        let host = self.completed(vec![host], &mut warnings)?.swap_remove(0);
+        Ok((host, warnings))
     }
 
     pub(crate) fn hosts(&self) -> Result<&SiteHosts, Diagnostics> {
@@ -105,7 +107,9 @@ impl Workspace {
         if is_default && !path.is_dir() {
             return Ok(Default::default());
         }
-        let (mut hosts, mut messages) = self.facts_files.read(&path, environment, self.sources());
+        // A classifier can move a host to another environment than its facts name.
+        let of_facts = environment.filter(|_| self.options.classified.is_none());
+        let (mut hosts, mut messages) = self.facts_files.read(&path, of_facts, self.sources());
         // Nobody has said that the default directory is for facts, so it may hold something else.
         let is_unrelated =
             hosts.is_empty() && messages.iter().all(|it| NOT_HOSTS.contains(&it.code));
@@ -120,11 +124,8 @@ impl Workspace {
             *host = with_clientcert(host.clone().with_name(name));
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
-        if self.options.has_overrides() {
-            let variables = self.variables(&mut messages)?;
-            let overridden = hosts.into_iter().map(|host| self.overridden(host, &variables));
-            hosts = overridden.collect::<Result<_, _>>()?;
-        }
+        let mut hosts = self.completed(hosts, &mut messages)?;
+        hosts.retain(|host| belongs(host.environment.as_deref(), environment));
         Ok((hosts, messages))
     }
 
@@ -190,6 +191,27 @@ impl Workspace {
         Reader::new(Flavor::PsychObjects, self.sources())
             .io_code(code(Kind::Io))
             .in_environment(self.environment())
+    }
+
+    /// Adds what the classifier, `--scope` and `--fact` say about the hosts.
+    fn completed(&self, mut hosts: Vec<Facts>, warnings: &mut Diagnostics) -> Result<Vec<Facts>, Diagnostics> {
+        if let Some(directory) = &self.options.classified
+            && hosts.iter().any(|host| host.name.is_some() || !host.values.is_empty())
+        {
+            hosts = classify(hosts, directory, self.reader(), warnings)?;
+        }
+        if !self.options.has_overrides() {
+            return Ok(hosts);
+        }
+        let mut variables = self.variables(warnings)?;
+        if let Some(classification) = Classification::of_scope(&variables)? {
+            hosts = hosts.into_iter().map(|host| classification.apply_to(host)).collect();
+            // Without `parameters`, the file may as well have a variable named `classes`.
+            if variables.iter().any(|entry| entry.key.to_string().ends_with("parameters")) {
+                variables = Map::default();
+            }
+        }
+        hosts.into_iter().map(|host| self.overridden(host, &variables)).collect()
     }
 
     fn overridden(&self, host: Facts, variables: &Map) -> Result<Facts, Diagnostics> {

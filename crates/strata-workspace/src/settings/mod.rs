@@ -28,6 +28,7 @@ pub struct Settings {
     pub(crate) modulepath: Option<String>,
     pub(crate) basemodulepath: Option<String>,
     pub(crate) facts: Option<PathBuf>,
+    pub(crate) classified: Option<PathBuf>,
     pub(crate) dialect: Option<Dialect>,
     pub(crate) lint: lint::Settings,
     /// Unknown rules and invalid globs, which stop only `strata lint`.

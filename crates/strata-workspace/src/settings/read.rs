@@ -21,6 +21,7 @@ const SITE_SETTINGS: &[&str] = &[
     "modulepath",
     "basemodulepath",
     "facts",
+    "classified",
     "dialect",
 ];
 
@@ -98,6 +99,7 @@ impl Reader<'_> {
                 "modulepath" => site.modulepath = Some(self.search_path(value)),
                 "basemodulepath" => site.basemodulepath = Some(self.search_path(value)),
                 "facts" => site.facts = self.path(value),
+                "classified" => site.classified = self.path(value),
                 "dialect" => site.dialect = self.dialect(value),
                 _ => self.unknown_setting(key, SITE_SETTINGS),
             }

@@ -12,6 +12,7 @@ use super::Occurrence;
 use crate::host::Host;
 use crate::secret::DECRYPTED;
 use crate::types::UNKNOWN;
+use strata_puppet_types::code::SECRET;
 
 pub(crate) use strata_puppet_types::ruby::{Marked, to_s as puppet};
 
@@ -23,8 +24,7 @@ const SPLICED: Code = "hiera-spliced";
 impl Host<'_> {
     /// Appends a value to a string and returns the marks that the string inherits.
     pub(super) fn splice(&self, value: &Value, at: Occurrence<'_>, out: &mut String) -> Marks {
-        // Without an index, an application may use the bit of `UNKNOWN` for a mark of its own.
-        let inherited = if self.index.is_some() { DECRYPTED | UNKNOWN } else { DECRYPTED };
+        let inherited = if self.has_unknowns() { DECRYPTED | UNKNOWN | SECRET } else { DECRYPTED };
         let is_inherited = inherited.contains(value.all_marks());
         let (value, marks) =
             if is_inherited { value.unmark_deep() } else { (value.clone(), Marks::NONE) };

@@ -204,7 +204,7 @@ fn has_interface_with(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn has_function(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let exists = call.evaluator.function(Key::new(call.string(0)?))?.is_some();
-    if call.evaluator.environment.layout.missing_modules.is_empty() {
+    if !call.evaluator.environment.layout.lacks_modules() {
         Ok(Value::bool(exists))
     } else {
         Err(Stop::Unsupported)

@@ -8,6 +8,7 @@ use std::cell::OnceCell;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostic;
+use strata_hiera::Scope as _;
 use strata_hiera::index::{Level, Section};
 use strata_value::Key;
 
@@ -242,6 +243,9 @@ fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
                 return Some(format!(
                     "a node definition sets `{name}`, which selects a level with it"
                 ));
+            }
+            if readers.iter().any(|id| site.hosts[**id].assignment(name).is_some()) {
+                return Some(format!("the code sets `{name}`, and may look up the key before that"));
             }
             let mut hosts = readers.iter().map(|id| &site.hosts[**id]);
             if let Some(host) = hosts.find(|host| host.lacks(name))

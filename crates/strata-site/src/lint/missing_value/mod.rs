@@ -4,8 +4,8 @@
 //! *required*, because it has no default, no declaration passes it, and some host may lack it. If a web
 //! server's role lists `db` under `classes`, that line is the *cause*, and gets the finding.
 
+mod answers;
 mod declared;
-mod nodes;
 
 use std::collections::BTreeSet;
 

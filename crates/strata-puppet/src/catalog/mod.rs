@@ -1,5 +1,7 @@
 //! The result of an evaluation.
 
+pub mod forms;
+
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Origin, Value};
 
@@ -27,6 +29,8 @@ pub struct Catalog {
     pub possible_errors: Diagnostics,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
     pub files: Vec<String>,
+    /// The modules that the code has asked for, but that are not installed. Any key of theirs may be read.
+    pub missing_modules: Vec<String>,
     pub(crate) provenance: Provenance,
 }
 
@@ -73,11 +77,13 @@ pub struct Resource {
     /// Whether this host gets it. That is false only for an exported one.
     pub is_collected: bool,
     /// For a class, the references of those that `contain` it, sorted.
-    pub contained_in: Vec<String>,
+    pub contained_in: Vec<Value>,
     /// The opaque value that decides whether the host gets it. `None` if it does for certain.
     pub condition: Option<Value>,
     /// Where it is declared.
     pub span: Span,
+    /// Whether the host's node definition declares it.
+    pub is_of_node: bool,
     /// The position of the class or the instance that declares it.
     pub declared_by: Option<usize>,
 }
@@ -99,9 +105,26 @@ impl Catalog {
     pub fn causes(&self, origin: Origin) -> Vec<Cause> {
         self.provenance.causes(origin)
     }
+
+    /// Visits the variables, notices, titles and parameters.
+    pub fn change_values(&mut self, mut change: impl FnMut(&Value) -> Value) {
+        self.variables = self.variables.map_values(|_, entry| change(&entry.value));
+        for notice in &mut self.notices {
+            *notice = change(notice);
+        }
+        for resource in &mut self.resources {
+            resource.title = change(&resource.title);
+            resource.parameters = resource.parameters.map_values(|_, entry| change(&entry.value));
+        }
+    }
 }
 
 impl Resource {
+    /// Returns a text such as `File[/etc/motd]`. A secret title is hidden.
+    pub fn reference(&self) -> String {
+        format!("{}[{}]", self.ty, forms::bare(&self.title))
+    }
+
     /// Returns a parameter by its name.
     pub fn parameter(&self, name: &str) -> Option<&Value> {
         self.parameters.get(Key::new(name))

@@ -1,0 +1,208 @@
+//! Questions that need only a part of the code: one variable, or the classes that one body declares.
+
+use std::sync::Arc;
+
+use hashbrown::HashSet;
+use strata_diagnostics::{Diagnostics, Span};
+use strata_value::{Key, Origin, Value};
+
+use super::{Environment, MainManifest};
+use crate::ast::{DefinitionKind, Expr};
+use crate::eval::Evaluator;
+use crate::eval::nodes::ChosenNode;
+use crate::eval::outline::{Outline, undeclared};
+use crate::eval::scopes::TOP;
+use crate::eval::stop::Outcome;
+use crate::eval::variables::RESERVED;
+use crate::slice::{Effects, Needs};
+use crate::value::text_of;
+use crate::{Host, opaque};
+
+/// A piece of code that can declare classes.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Body<'b> {
+    /// The main manifest, and then the node definition at this [position](Environment::node_of).
+    Main(Option<usize>),
+    /// The class with this name in lower case. Its parameters are opaque.
+    Class(&'b str),
+}
+
+/// A class that some code is certain to declare.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Declared {
+    /// In lower case.
+    pub name: String,
+    /// Where the name is written, which may be in the data.
+    pub origin: Origin,
+    /// The statement.
+    pub span: Span,
+}
+
+/// Whether each statement must run: those of the main manifest, and those of a node or a class.
+pub(super) struct Selection {
+    top: Vec<bool>,
+    body: Vec<bool>,
+    needs: Needs,
+}
+
+/// The variables that the main manifest may set.
+#[derive(Default)]
+pub(super) struct Assigned {
+    names: HashSet<Key>,
+    reads_data: bool,
+}
+
+impl Environment {
+    /// Whether the main manifest or a node definition has an assignment to a variable.
+    pub fn may_set(&self, name: Key) -> bool {
+        self.assigned().names.contains(&name)
+    }
+
+    /// Whether such an assignment may depend on a lookup.
+    pub fn may_set_from_data(&self) -> bool {
+        self.assigned().reads_data
+    }
+
+    fn assigned(&self) -> &Assigned {
+        self.assigned.get_or_init(|| {
+            let mut assigned = Assigned::default();
+            let Ok(main) = self.main() else { return assigned };
+            let of_nodes = main.nodes.iter().flat_map(|(_, node)| node.code.statements());
+            for effects in main.statements().chain(of_nodes).map(Effects::of) {
+                assigned.reads_data |= !effects.assigned.is_empty() && (effects.reads_scope || effects.reads_class);
+                assigned.names.extend(effects.assigned);
+            }
+            assigned
+        })
+    }
+
+    /// Runs as much of the main manifest as one variable needs. Returns its value and its assignment.
+    ///
+    /// Unless `is_top`, a variable of the host's node definition wins.
+    pub fn variable(
+        &self,
+        host: &mut dyn Host,
+        name: Key,
+        is_top: bool,
+    ) -> Result<Option<(Value, Span)>, Diagnostics> {
+        let find = |host: &mut dyn Host| -> Outcome<_> {
+            let main = self.main()?;
+            let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
+            let node = if is_top { None } else { evaluator.choose_node(main)? };
+            let selection = self.select(main, Some(name), node.as_ref());
+            if selection.needs.classes {
+                evaluator = Evaluator::new(self, host, false);
+            }
+            run_main(&mut evaluator, main, &selection, node)?;
+            let binding = evaluator.scopes.nearest(name);
+            let assignment = evaluator.log.assignments.iter().rfind(|it| it.0 == name);
+            Ok(binding.zip(assignment).map(|(binding, it)| (binding.value.clone(), it.1)))
+        };
+        find(host).map_err(|stop| stop.into_diagnostic().into())
+    }
+
+    /// Returns the number of names and patterns in all node definitions.
+    pub fn node_count(&self) -> usize {
+        self.main().map_or(0, |main| main.nodes.len())
+    }
+
+    /// Returns the position of the name or the pattern that a host matches.
+    ///
+    /// A host whose name is unknown matches only if `node default` is the only definition.
+    pub fn node_of(&self, name: Option<&str>) -> Option<usize> {
+        let main = self.main().ok()?;
+        let Some(name) = name else {
+            return main.node_names.get("default").copied().filter(|_| main.nodes.len() == 1);
+        };
+        let mut host = super::keys::AnyHost(name);
+        Some(Evaluator::new(self, &mut host, false).choose_node(main).ok()??.position)
+    }
+
+    /// Lists the classes that some code declares for certain, without running those classes.
+    ///
+    /// If the code fails, these are the ones before the error.
+    pub fn classes_declared_by(&self, body: Body<'_>, host: &mut dyn Host) -> Vec<Declared> {
+        let mut evaluator = Evaluator::in_outline(self, host, Outline::default());
+        let _ = match body {
+            Body::Main(node) => self.outline_main(&mut evaluator, node),
+            Body::Class(name) => self.outline_class(&mut evaluator, Key::new(name)),
+        };
+        let mut declared = Vec::new();
+        for (name, span) in evaluator.certain_classes() {
+            if let Some(text) = text_of(name).filter(|_| !name.contains_marks()) {
+                let origin = name.origin();
+                let name = text.trim_start_matches("::").to_lowercase();
+                declared.push(Declared { name, origin, span });
+            }
+        }
+        declared
+    }
+
+    fn outline_main(&self, evaluator: &mut Evaluator<'_>, node: Option<usize>) -> Outcome<()> {
+        let main = self.main()?;
+        let groups = Some(opaque::value("it depends on the host's name", &[]));
+        let node = node.filter(|at| *at < main.nodes.len()).map(|position| ChosenNode { position, groups });
+        run_main(evaluator, main, &self.select(main, None, node.as_ref()), node)
+    }
+
+    fn outline_class(&self, evaluator: &mut Evaluator<'_>, name: Key) -> Outcome<()> {
+        let class = evaluator.definition(name)?.filter(|it| it.kind == DefinitionKind::Class);
+        let Some(class) = class else { return Ok(()) };
+        let statements = class.code.statements();
+        let selection = self.selections.get(name, || {
+            let mut needs = Needs { classes: true, ..Needs::default() };
+            let body = needs.select(statements.iter(), false);
+            Arc::new(Selection { top: Vec::new(), body, needs })
+        });
+        if class.parent.is_some() {
+            // Any variable may be that of the parent.
+            let top = &mut evaluator.scopes.all[TOP];
+            for name in selection.needs.variables.iter().filter(|it| !RESERVED.contains(it)) {
+                top.bind(*name, undeclared(*name), true);
+            }
+        }
+        evaluator.enter_undeclared(&class);
+        evaluator.run_statements(selected(statements.iter(), &selection.body))
+    }
+
+    /// Selects the statements for a variable, or else for the classes.
+    fn select(
+        &self,
+        main: &MainManifest,
+        variable: Option<Key>,
+        node: Option<&ChosenNode>,
+    ) -> Arc<Selection> {
+        let node = node.map(|node| node.position);
+        let name = variable.and_then(Key::as_str).unwrap_or_default();
+        self.selections.get(Key::new(&format!("${name} {node:?}")), || {
+            let mut needs = Needs { classes: variable.is_none(), ..Needs::default() };
+            needs.variables.extend(variable);
+            let body = node.map_or(&[][..], |at| main.nodes[at].1.code.statements());
+            let body = needs.select(body.iter(), variable.is_some());
+            let top = needs.select(main.statements(), variable.is_some());
+            Arc::new(Selection { top, body, needs })
+        })
+    }
+}
+
+fn run_main(
+    evaluator: &mut Evaluator<'_>,
+    main: &MainManifest,
+    selection: &Selection,
+    node: Option<ChosenNode>,
+) -> Outcome<()> {
+    evaluator.run_statements(selected(main.statements(), &selection.top))?;
+    let Some(node) = node.filter(|_| selection.body.contains(&true)) else { return Ok(()) };
+    let statements = main.nodes[node.position].1.code.statements();
+    evaluator.enter_node(main, node)?;
+    evaluator.run_statements(selected(statements.iter(), &selection.body))
+}
+
+fn selected<'s>(
+    statements: impl Iterator<Item = &'s Expr>,
+    selection: &[bool],
+) -> impl Iterator<Item = &'s Expr> {
+    statements.zip(selection).filter(|(_, is_selected)| **is_selected).map(|(it, _)| it)
+}

@@ -1,0 +1,123 @@
+//! Chooses the statements that a question needs, so that the others need not run.
+//!
+//! The walk goes backwards. A statement stays if it sets a variable that is needed, and then the
+//! variables that it reads are needed too. For `$role`, that keeps the first two of these:
+//!
+//! ```puppet
+//! $parts = split($trusted['hostname'], '-')
+//! $role  = $parts[0]
+//! $users = lookup('users')
+//! include "role::${role}"
+//! ```
+//!
+//! For the classes, it keeps all but the third.
+
+use hashbrown::HashSet;
+use strata_value::Key;
+
+use crate::ast::{Expr, Form, Place};
+use crate::value::text_of;
+
+const DECLARING: [&str; 6] =
+    ["include", "contain", "require", "hiera_include", "create_resources", "ensure_resource"];
+
+/// These read variables that their call does not name. Lookups do so through the paths of levels.
+const READING_SCOPE: [&str; 11] = [
+    "lookup",
+    "hiera",
+    "hiera_array",
+    "hiera_hash",
+    "hiera_include",
+    "getvar",
+    "defined",
+    "epp",
+    "inline_epp",
+    "template",
+    "inline_template",
+];
+
+/// What the statements after some point depend on.
+#[derive(Default)]
+pub(crate) struct Needs {
+    pub variables: HashSet<Key>,
+    /// Whether any variable may be read.
+    pub scope: bool,
+    /// Whether it matters which classes are declared.
+    pub classes: bool,
+}
+
+/// What one statement does, with all that is nested in it.
+#[derive(Default)]
+pub(crate) struct Effects {
+    pub assigned: Vec<Key>,
+    read: Vec<Key>,
+    pub reads_scope: bool,
+    pub reads_class: bool,
+    declares_class: bool,
+}
+
+impl Needs {
+    /// Returns whether each statement must run. Afterwards, these are the needs of the code before them.
+    ///
+    /// With `runs_classes`, a class runs where it is declared, and may read any variable.
+    pub(crate) fn select<'a>(
+        &mut self,
+        statements: impl DoubleEndedIterator<Item = &'a Expr>,
+        runs_classes: bool,
+    ) -> Vec<bool> {
+        let mut selection: Vec<_> =
+            statements.rev().map(|it| self.takes(Effects::of(it), runs_classes)).collect();
+        selection.reverse();
+        selection
+    }
+
+    fn takes(&mut self, effects: Effects, runs_classes: bool) -> bool {
+        let sets_needed = effects.assigned.iter().any(|it| self.scope || self.variables.contains(it));
+        let declares_needed = self.classes && effects.declares_class;
+        if !sets_needed && !declares_needed {
+            return false;
+        }
+        self.variables.extend(effects.read);
+        self.classes |= effects.reads_class;
+        if runs_classes {
+            self.scope |= effects.reads_scope || self.classes && effects.declares_class;
+        }
+        true
+    }
+}
+
+impl Effects {
+    pub(crate) fn of(statement: &Expr) -> Self {
+        let mut effects = Self::default();
+        effects.add(statement);
+        effects
+    }
+
+    fn add(&mut self, expr: &Expr) {
+        match &expr.kind {
+            Form::Variable(variable) => match variable.place {
+                Place::Class(class) => self.reads_class |= class.as_str() != Some("settings"),
+                Place::Nearest | Place::Top => self.read.push(variable.name),
+            },
+            Form::Assign(sides) => {
+                self.assigned.extend(Self::of(&sides[0]).read);
+                return self.add(&sides[1]);
+            }
+            Form::Call(call) => {
+                let name = call.name.as_str().unwrap_or_default();
+                self.declares_class |= DECLARING.contains(&name);
+                // A module's function sees the top scope.
+                self.reads_scope |= READING_SCOPE.contains(&name) || name.contains("::");
+                self.reads_class |= name == "getvar";
+            }
+            Form::Resource(declaration) => self.declares_class |= is_class(&declaration.ty),
+            _ => {}
+        }
+        expr.for_each_child(&mut |child| self.add(child));
+    }
+}
+
+/// Whether the type of a resource statement is the word `class`.
+pub(crate) fn is_class(ty: &Expr) -> bool {
+    matches!(&ty.kind, Form::Literal(name) if text_of(name).is_some_and(|it| it == "class"))
+}

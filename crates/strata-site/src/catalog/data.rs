@@ -1,0 +1,262 @@
+//! Answers the lookups of running code. A result is opaque if it may depend on data that Strata lacks.
+//!
+//! | cause | what is opaque |
+//! | --- | --- |
+//! | `ENC[…]` | that string |
+//! | an opaque variable in a token | that part of the string |
+//! | an opaque variable in a path | each key that some file of that level has |
+//! | a level such as Vault | each key whose search reaches it |
+//! | a module that is not installed | each key of its namespace, unless the site sets a single value |
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use hashbrown::HashMap;
+use strata_diagnostics::Diagnostics;
+use strata_hiera::index::{AnyHost, Level, Place, Unknown};
+use strata_hiera::types::UNKNOWN;
+use strata_hiera::{
+    DECRYPTED, Dialect, Facts, Layer, LookupKey, MapScope, Scope, Searched, Segment, Session, Tree,
+};
+use strata_puppet::{Found, Question, SECRET, Variables, opaque};
+use strata_value::{Key, Map, Value};
+
+use super::facts::HostFacts;
+use crate::Ciphertext;
+use crate::hierarchy::loose;
+use crate::secrets::marks::replace_leaves;
+use crate::secrets::{Secrets, content};
+
+/// A tree as Puppet's compiler reads it. All hosts share it.
+pub(crate) struct Data {
+    tree: Tree,
+    /// The same tree without the levels that Strata cannot run.
+    known_levels: OnceLock<Tree>,
+    missing_modules: BTreeSet<String>,
+    has_version_3: bool,
+    /// For a variable, the content of all files that it can choose.
+    choices: Mutex<HashMap<String, Arc<[Map]>>>,
+}
+
+/// The lookups of one host.
+pub(super) struct HostData<'d> {
+    data: &'d Data,
+    secrets: Option<Secrets<'d>>,
+    session: Session,
+    /// For [`Data::known_levels`].
+    other_session: Session,
+    /// The root keys that were found.
+    pub found_keys: Vec<Key>,
+}
+
+/// The variables that tokens see: those of the code, and then those of the host.
+struct CallerScope<'s> {
+    code: &'s dyn Variables,
+    facts: &'s HostFacts,
+    has_version_3: bool,
+}
+
+impl Data {
+    pub(crate) fn new(tree: &Tree) -> Self {
+        let dialect = if tree.dialect().is_puppet() { tree.dialect() } else { Dialect::Puppet7 };
+        let tree = tree.twin().with_dialect(dialect).with_decrypt(Arc::new(Ciphertext));
+        let (global, _) = tree.levels(&Layer::Global).unwrap_or_default();
+        Self {
+            known_levels: OnceLock::new(),
+            missing_modules: crate::missing_modules(&tree),
+            has_version_3: global.iter().any(|level| level.version() == 3),
+            choices: Mutex::default(),
+            tree,
+        }
+    }
+
+    pub(super) fn scope(&self, facts: &Facts) -> MapScope {
+        self.tree.scope(facts).without_code()
+    }
+
+    fn known_levels(&self) -> &Tree {
+        self.known_levels.get_or_init(|| self.tree.twin().with_assumed_missing(self.tree.unknown_levels()))
+    }
+
+    fn choices_of(&self, variable: &str) -> Arc<[Map]> {
+        let has_variable = |level: &Level| {
+            level.tokens().variables.iter().any(|used| used.name.split('.').next() == Some(variable))
+        };
+        let find = || {
+            let layers = self.tree.layers().unwrap_or_default();
+            let levels = layers.iter().flat_map(|it| self.tree.levels(it).unwrap_or_default().0);
+            levels.filter(has_variable).flat_map(|level| self.files_of(&level)).collect()
+        };
+        let mut known = self.choices.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(known.entry_ref(variable).or_insert_with(find))
+    }
+
+    fn files_of(&self, level: &Level) -> Vec<Map> {
+        let mut paths = Vec::new();
+        for place in self.tree.places(level, &AnyHost).unwrap_or_default() {
+            if let Place::Pattern(parts) = place {
+                paths.extend(self.tree.files().glob(&loose(&parts)).unwrap_or_default());
+            }
+        }
+        let files = paths.iter().filter_map(|path| self.tree.data_file(path, level.reader()));
+        files.map(|file| file.map().clone()).collect()
+    }
+}
+
+impl<'d> HostData<'d> {
+    pub(super) fn new(data: &'d Data, secrets: Option<Secrets<'d>>) -> Self {
+        let (session, other_session) = Default::default();
+        Self { data, secrets, session, other_session, found_keys: Vec::new() }
+    }
+
+    pub(super) fn lookup(
+        &mut self,
+        asked: Question<'_>,
+        facts: &HostFacts,
+        code: &dyn Variables,
+    ) -> Result<Found, Diagnostics> {
+        let data = self.data;
+        let scope = CallerScope { code, facts, has_version_3: data.has_version_3 };
+        let Searched { value, references, .. } = match search(&mut self.session, &data.tree, &scope, asked) {
+            Ok(searched) => searched,
+            Err(errors) if Unknown::caused(&errors) => {
+                // A change of the other levels must change the identity.
+                let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
+                let known = known.ok().and_then(|it| it.value).unwrap_or(Value::NULL).marked(SECRET);
+                let reason = "it may come from a level that Strata cannot read";
+                let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
+                return Ok(Found::new(Some(value), Vec::new()));
+            }
+            Err(errors) => return Err(errors),
+        };
+        let nested: Vec<_> = references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
+        let value = value.map(|value| self.marked(root_of(asked.key), &value));
+        let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
+        let doubt = self.doubt(keys, value.as_ref());
+        Ok(Found::new(doubt.or(value), nested))
+    }
+
+    fn marked(&mut self, key: Key, value: &Value) -> Value {
+        self.found_keys.push(key);
+        let value = with_encrypted_opaque(value);
+        let Some(secrets) = self.secrets else { return value };
+        if secrets.of_key(key) || content::has_secret_key(&value) {
+            return value.marked(SECRET);
+        }
+        replace_leaves(&value, |leaf| secrets.is_secret_leaf(leaf).then(|| leaf.clone().marked(SECRET)))
+    }
+
+    /// Returns an opaque value if files that the search has not read may have one of the keys.
+    fn doubt<'k>(&mut self, keys: impl Iterator<Item = &'k str>, value: Option<&Value>) -> Option<Value> {
+        let data = self.data;
+        let is_single = value.is_some_and(|it| {
+            let plain = it.unmark().0;
+            plain.as_map().is_none() && plain.as_seq().is_none()
+        });
+        let found = value.unwrap_or(&Value::NULL);
+        for key in keys {
+            for (name, variable) in self.session.unknown_variables() {
+                let root = root_of(key);
+                let choices = data.choices_of(name);
+                let others: Vec<_> = choices.iter().filter_map(|file| file.get(root).cloned()).collect();
+                if !others.is_empty() {
+                    let others = Value::list(others).marked(SECRET);
+                    let reason = opaque::reason(variable).unwrap_or_default();
+                    return Some(opaque::value(&reason, &[variable, found, &others]));
+                }
+            }
+            if let Some((module, _)) = key.split_once("::")
+                && !is_single
+                && data.missing_modules.contains(module)
+            {
+                let reason = format!("the module `{module}` is not installed");
+                return Some(opaque::value(&reason, &[&Value::string(key), found]));
+            }
+        }
+        None
+    }
+}
+
+fn search(
+    session: &mut Session,
+    tree: &Tree,
+    scope: &dyn Scope,
+    asked: Question<'_>,
+) -> Result<Searched, Diagnostics> {
+    if asked.is_legacy {
+        session.legacy_lookup(tree, scope, asked.key, asked.merge)
+    } else {
+        session.lookup(tree, scope, asked.key, asked.merge)
+    }
+}
+
+fn root_of(key: &str) -> Key {
+    LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
+}
+
+fn with_encrypted_opaque(value: &Value) -> Value {
+    if !value.all_marks().contains(DECRYPTED) {
+        return value.clone();
+    }
+    let (plain, marks) = value.unmark();
+    let inner = if marks.contains(DECRYPTED) {
+        opaque::string("it is encrypted", &[&plain]).marked(SECRET).at(value.origin())
+    } else {
+        replace_leaves(&plain, |leaf| leaf.contains_marks().then(|| with_encrypted_opaque(leaf)))
+    };
+    inner.marked(marks.without(DECRYPTED))
+}
+
+impl CallerScope<'_> {
+    fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
+        let keys: Vec<_> = path.iter().map_while(key_of).collect();
+        let of_code = if matches!(name, "facts" | "trusted") { None } else { self.code.get(name, is_top) };
+        let value = of_code.or_else(|| self.caller(name)).or_else(|| self.facts.get(Key::new(name), &keys))?;
+        if !value.marks().contains(UNKNOWN) || path.is_empty() && !opaque::is_any(&value) {
+            return Some(value);
+        }
+        // Whatever the token digs out of an opaque value is an opaque string.
+        let steps: Vec<_> = path.iter().map(|step| Value::string(step.to_string())).collect();
+        let reason = opaque::reason(&value).unwrap_or_default();
+        let mut dug = opaque::string(&reason, &[&value, &Value::list(steps)]);
+        for step in path.iter().rev() {
+            let key = match step {
+                Segment::Name(key) => *key,
+                Segment::Number(number) => Key::of(&Value::int(*number)),
+            };
+            dug = Value::map(Map::from_iter([(key, dug)]));
+        }
+        Some(dug)
+    }
+
+    fn caller(&self, name: &str) -> Option<Value> {
+        if !self.has_version_3 {
+            return None;
+        }
+        let (class, module) = self.code.caller();
+        match name {
+            "calling_class" => Some(Value::string(class)),
+            "calling_class_path" => Some(Value::string(class.replace("::", "/"))),
+            "calling_module" => Some(Value::string(module)),
+            _ => None,
+        }
+    }
+}
+
+fn key_of(segment: &Segment) -> Option<Key> {
+    if let Segment::Name(key) = segment { Some(*key) } else { None }
+}
+
+impl Scope for CallerScope<'_> {
+    fn variable(&self, name: &str) -> Option<Value> {
+        self.get(name, &[], false)
+    }
+
+    fn variable_along(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.get(name, path, false)
+    }
+
+    fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
+        self.get(name, path, true)
+    }
+}

@@ -1,0 +1,101 @@
+//! The top scope of a host before any code runs, as a Puppet server makes it.
+
+use std::sync::{Mutex, PoisonError};
+
+use hashbrown::HashMap;
+use strata_hiera::{MapScope, Scope, Segment};
+use strata_puppet::opaque;
+use strata_value::{Key, Map, Value};
+
+/// The variables that describe the server, besides its environment.
+const OF_SERVER: [&str; 3] = ["serverversion", "servername", "serverip"];
+
+pub(super) struct HostFacts {
+    scope: MapScope,
+    /// The answers so far, by the variable and then by the path.
+    read: Mutex<HashMap<Key, Vec<(Vec<Key>, Option<Value>)>>>,
+}
+
+impl HostFacts {
+    pub(super) fn new(scope: MapScope) -> Self {
+        Self { scope, read: Mutex::default() }
+    }
+
+    pub(super) fn certname(&self) -> String {
+        let name = self.scope.lookup("trusted.certname");
+        name.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
+    }
+
+    /// The caller only follows `path`, so the maps on the way may lack their other entries.
+    pub(super) fn get(&self, name: Key, path: &[Key]) -> Option<Value> {
+        let mut read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
+        let answers = read.entry(name).or_default();
+        if let Some((_, answer)) = answers.iter().find(|(own, _)| own == path) {
+            return answer.clone();
+        }
+        let answer = self.find(name, path);
+        answers.push((path.to_vec(), answer.clone()));
+        answer
+    }
+
+    pub(super) fn into_names(self) -> Vec<String> {
+        let read = self.read.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let mut names = Vec::new();
+        for (name, answers) in read {
+            names.extend(answers.iter().map(|(path, _)| dotted(name, path)));
+        }
+        names.sort_unstable();
+        names
+    }
+
+    fn find(&self, name: Key, path: &[Key]) -> Option<Value> {
+        let text = name.as_str()?;
+        let segments: Vec<_> = path.iter().map(|key| Segment::Name(*key)).collect();
+        let given = self.scope.variable_along(text, &segments);
+        match (text, given) {
+            ("trusted", Some(given)) => Some(of_certificate(&given)),
+            ("server_facts", given) => Some(self.server_facts(given.as_ref())),
+            (_, None) if OF_SERVER.contains(&text) || text == "serverip6" => {
+                Some(opaque::string("it describes the Puppet server", &[&name.to_value()]))
+            }
+            (_, None) if self.scope.cannot_read(&dotted(name, path)) => {
+                Some(opaque::value("the facts changed while they were read", &[&name.to_value()]))
+            }
+            (_, given) => given,
+        }
+    }
+
+    fn server_facts(&self, given: Option<&Value>) -> Value {
+        let own = OF_SERVER.map(Key::new).into_iter().filter_map(|it| Some((it, self.find(it, &[])?)));
+        let given = given.and_then(Value::as_map).into_iter().flatten();
+        Value::map(own.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
+    }
+}
+
+/// A host that gets a catalog has shown its certificate. `puppet lookup` assumes no such thing.
+fn of_certificate(trusted: &Value) -> Value {
+    let Some(given) = trusted.as_map() else { return trusted.clone() };
+    let empty = || Value::map(Map::default());
+    let usual = [
+        ("authenticated", Value::string("remote")),
+        ("certname", Value::NULL),
+        ("extensions", empty()),
+        ("hostname", Value::NULL),
+        ("domain", Value::NULL),
+        ("external", empty()),
+    ];
+    let usual = usual.into_iter().map(|(name, value)| (Key::new(name), value));
+    let given = given.iter().filter(|entry| entry.value != Value::bool(false));
+    Value::map(usual.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
+}
+
+pub(crate) fn dotted(name: Key, path: &[Key]) -> String {
+    let mut text = name.to_string();
+    for step in path.iter().map(Key::to_string) {
+        // Hiera would take these for several steps, or for an index.
+        let needs_quotes = step.contains('.') || step.starts_with(|c: char| c.is_ascii_digit());
+        let quote = if needs_quotes { "'" } else { "" };
+        text.extend([".", quote, &step, quote]);
+    }
+    text
+}

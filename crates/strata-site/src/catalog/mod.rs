@@ -1,0 +1,151 @@
+//! Catalogs: what the Puppet code of a site does with the data of a host.
+//!
+//! [`strata_puppet`] evaluates the code. This module answers its questions from the facts and the tree.
+
+mod data;
+mod explain;
+mod facts;
+mod record;
+mod variables;
+
+use std::sync::Arc;
+
+use hashbrown::HashSet;
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_hiera::{Dialect, MapScope, Tree};
+use strata_puppet::{Environment, Found, Layout, Question, SECRET, Variables};
+use strata_value::{Key, Map, Marks, Value};
+
+use crate::secrets::content;
+use crate::secrets::marks::replace_leaves;
+use crate::{Fleet, HostId, code};
+pub(crate) use data::Data;
+use data::HostData;
+pub use explain::{Reason, Step};
+use facts::HostFacts;
+pub(crate) use facts::dotted;
+pub use strata_puppet::catalog::{Catalog, Resource, forms};
+pub use variables::{Source, Variable, main_manifest};
+
+/// The catalog of one host, with what is needed to show it.
+#[non_exhaustive]
+pub struct HostCatalog {
+    /// Its secrets are marked. [`forms`] hides them.
+    pub catalog: Catalog,
+    /// The variables of the host that were read or looked for, such as `facts.os.family`. They are sorted.
+    pub facts: Vec<String>,
+    /// The files that its locations refer to.
+    pub sources: Arc<SourceMap>,
+}
+
+/// One host, as the evaluator sees it.
+struct Target<'t> {
+    name: String,
+    facts: HostFacts,
+    classes: Map,
+    data: HostData<'t>,
+}
+
+impl Fleet {
+    /// Evaluates the Puppet code for a host. It fails where Puppet is certain to fail.
+    ///
+    /// This needs a stack of 8 MiB, as [`parallel::map`](crate::parallel::map) gives.
+    pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
+        self.evaluate(host, Environment::compile)
+    }
+
+    /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
+    pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
+        self.evaluate(host, Environment::explain)
+    }
+
+    /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
+    pub fn prepare_catalogs(&self) {
+        for part in &self.parts {
+            part.site.code.read();
+        }
+    }
+
+    fn evaluate(
+        &self,
+        host: HostId,
+        run: fn(&Environment, &mut dyn strata_puppet::Host) -> Result<Catalog, Diagnostics>,
+    ) -> Result<HostCatalog, Diagnostics> {
+        let site = &self.place(host).0.site;
+        let facts = &self.facts[host as usize];
+        let data = site.data.get_or_init(|| Data::new(&site.tree));
+        let mut target = Target {
+            classes: facts.classes().clone(),
+            ..Target::new(data.scope(facts), HostData::new(data, Some(site.secrets())))
+        };
+        let result = run(site.code.environment(), &mut target);
+        let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
+        mark_secrets(&mut catalog);
+        Ok(HostCatalog {
+            catalog,
+            facts: target.facts.into_names(),
+            sources: Arc::clone(site.sources()),
+        })
+    }
+}
+
+/// Finds the code of a tree.
+pub(crate) fn environment(tree: &Tree) -> Environment {
+    let mut layout = Layout::default();
+    layout.directory = tree.layout().environment_directory(tree.files());
+    layout.manifest = code::main_manifest_path(tree, &layout.directory);
+    layout.module_path.clone_from(&tree.layout().module_path);
+    layout.missing_modules = crate::missing_modules(tree);
+    layout.missing_modules.extend(code::empty_modules(tree));
+    layout.may_lack_modules = code::puppetfile::is_computed(tree);
+    layout.is_strict = tree.dialect() == Dialect::Puppet8;
+    Environment::new(layout, tree.shared_files(), Arc::clone(tree.sources()))
+}
+
+/// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive`.
+fn mark_secrets(catalog: &mut Catalog) {
+    let mut wrapped = HashSet::new();
+    for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
+        if entry.value.contains_marks() {
+            let leaves = entry.value.leaves().map(|(_, leaf)| leaf);
+            let sensitive = leaves.filter(|leaf| leaf.marks().contains(Marks::SENSITIVE));
+            wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
+        }
+    }
+    let is_secret = |text: &str| content::is_secret(text);
+    catalog.change_values(|value| {
+        let has_secret_key = content::has_secret_key(value);
+        let value = replace_leaves(value, |leaf| {
+            let plain = leaf.unmark().0;
+            let is_copy = !wrapped.is_empty() && wrapped.contains(&(leaf.origin(), plain.clone()));
+            (is_copy || plain.as_str().is_some_and(is_secret)).then(|| leaf.clone().marked(SECRET))
+        });
+        if has_secret_key { value.marked(SECRET) } else { value }
+    });
+}
+
+impl<'t> Target<'t> {
+    fn new(scope: MapScope, data: HostData<'t>) -> Self {
+        let facts = HostFacts::new(scope);
+        Self { name: facts.certname(), facts, classes: Map::default(), data }
+    }
+}
+
+impl strata_puppet::Host for Target<'_> {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
+        self.facts.get(name, path)
+    }
+
+    fn classes(&self) -> Vec<(String, Map)> {
+        let parameters = |value: &Value| value.as_map().cloned().unwrap_or_default();
+        self.classes.iter().map(|class| (class.key.to_string(), parameters(&class.value))).collect()
+    }
+
+    fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {
+        self.data.lookup(asked, &self.facts, code)
+    }
+}

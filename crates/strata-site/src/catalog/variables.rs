@@ -1,0 +1,140 @@
+//! The variables that a host gets from the main manifest, and where any variable comes from.
+
+use std::panic::AssertUnwindSafe;
+use std::sync::{Arc, OnceLock};
+
+use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tree};
+use strata_puppet::{Environment, opaque};
+use strata_value::{Key, Origin, Value};
+
+use super::data::{Data, HostData};
+use super::{Target, environment};
+use crate::secrets::marks::replace_leaves;
+use crate::secrets::suggests_secret;
+use crate::{Fleet, HostId, Location, Site};
+
+/// A variable that chooses the files of a host.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Variable {
+    /// As in the token.
+    pub name: String,
+    /// `None` if it is undefined or unknown.
+    pub value: Option<Value>,
+    /// Where it comes from.
+    pub source: Source,
+}
+
+/// Where a variable comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Source {
+    /// The facts, the certificate or the name of the environment.
+    Host,
+    /// `--scope`.
+    Given,
+    /// The node classifier.
+    Classifier,
+    /// A line of the main manifest.
+    Code(Option<Location>),
+}
+
+/// Reads nothing until a host lacks a variable.
+struct LazyManifest {
+    tree: Tree,
+    environment: OnceLock<Environment>,
+    data: OnceLock<Data>,
+}
+
+/// Evaluates the main manifest of a tree on demand. Pass it to [`Tree::with_main_manifest`].
+pub fn main_manifest(tree: Tree) -> Arc<dyn MainManifest> {
+    let manifest = LazyManifest { tree, environment: OnceLock::new(), data: OnceLock::new() };
+    Arc::new(Shared(AssertUnwindSafe(manifest)))
+}
+
+/// A panic leaves the caches inside either empty or whole.
+struct Shared(AssertUnwindSafe<LazyManifest>);
+
+impl Shared {
+    fn environment(&self) -> &Environment {
+        self.0.environment.get_or_init(|| environment(&self.0.tree))
+    }
+}
+
+impl MainManifest for Shared {
+    fn may_set(&self, name: Key) -> bool {
+        self.environment().may_set(name)
+    }
+
+    fn assignment(&self, host: &MapScope, name: Key, is_top: bool) -> Option<Assignment> {
+        let data = self.0.data.get_or_init(|| Data::new(&self.0.tree));
+        let mut target = Target::new(host.clone(), HostData::new(data, None));
+        let (value, span) = match self.environment().variable(&mut target, name, is_top) {
+            Ok(assignment) => assignment?,
+            Err(errors) => {
+                let error = errors.iter().next()?;
+                let place = error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
+                return Some(Assignment::new(Err(format!("it fails: {}", error.message)), place));
+            }
+        };
+        // The judge of secrets needs these variables itself, so a guess must do.
+        let mut names = target.data.found_keys.iter().chain([&name]).filter_map(|it| it.as_str());
+        let is_secret = value.contains_marks() || names.any(suggests_secret);
+        let value = match opaque::reason(&value) {
+            Some(reason) => Err(reason),
+            None if is_secret => {
+                let plain = value.unmark_deep().0;
+                Ok(replace_leaves(&plain, |leaf| Some(leaf.clone().marked(DECRYPTED))))
+            }
+            None => Ok(value),
+        };
+        Some(Assignment::new(value, Origin::at(span.start)))
+    }
+}
+
+impl Fleet {
+    /// Lists the [variables](Self::variables) that choose files, as one host has them.
+    pub fn variables_of(&self, host: HostId) -> Vec<Variable> {
+        let (part, local) = self.place(host);
+        let scope = &part.site.hosts[local];
+        let facts = &self.facts[host as usize];
+        let mut all = Vec::new();
+        for name in self.variables() {
+            let root = Key::new(name.trim_start_matches("::").split('.').next().unwrap_or_default());
+            let source = if facts.variables().get(root).is_some() {
+                Source::Given
+            } else if facts.parameters().get(root).is_some() && root.as_str() != Some("environment") {
+                Source::Classifier
+            } else if let Some(assignment) = scope.assignment(name) {
+                Source::Code(self.locate(host, assignment.origin))
+            } else {
+                Source::Host
+            };
+            all.push(Variable { name: name.to_owned(), value: scope.lookup(name), source });
+        }
+        all
+    }
+
+    /// See [`Site::has_variables_from_data`].
+    pub fn has_variables_from_data(&self) -> bool {
+        self.parts.iter().any(|part| part.site.has_variables_from_data())
+    }
+}
+
+impl Site {
+    /// Whether a token may read a variable that the main manifest looks up.
+    ///
+    /// An edit of the data can then change the files of a host, which [`Self::with_files_read_again`] ignores.
+    pub fn has_variables_from_data(&self) -> bool {
+        let environment = self.code.environment();
+        if !environment.may_set_from_data() {
+            return false;
+        }
+        let of_levels = self.hierarchy.levels.iter().map(|level| level.tokens());
+        let of_files = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());
+        of_levels.chain(of_files).flat_map(|tokens| &tokens.variables).any(|used| {
+            let root = used.name.trim_start_matches("::").split('.').next().unwrap_or_default();
+            environment.may_set(Key::new(root))
+        })
+    }
+}
