@@ -1,0 +1,1 @@
+profile::network: 192.0.2.0/24

@@ -1,0 +1,2 @@
+profile::base::packages: [bind-utils]
+postgresql::globals::version: "10"

@@ -1,0 +1,3 @@
+postgresql::globals::version: "14"
+profile::repositories::pins:
+  no-snapd: {packages: [snapd], version: "*", priority: -1}

@@ -1,0 +1,2 @@
+classes: [role::mysql]
+profile::accounts::teams: [dba]

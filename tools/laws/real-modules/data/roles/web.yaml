@@ -1,0 +1,2 @@
+classes: [role::web]
+profile::accounts::teams: [developers]
