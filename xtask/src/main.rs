@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use xtask::dist::{self, Target};
 #[cfg(unix)]
-use xtask::{compare, conformance};
+use xtask::{compare, conformance, conformance::catalog};
 
 /// Development tasks for Strata
 #[derive(Parser)]
@@ -46,6 +46,28 @@ enum Task {
         #[arg(long, default_value_t = 20)]
         show: usize,
     },
+    /// Compare the catalogs of a site with those of Puppet
+    #[cfg(unix)]
+    Catalogs {
+        #[command(flatten)]
+        options: catalog::site::Options,
+        /// Run Puppet first, which runs the site's Ruby
+        #[arg(long)]
+        record: bool,
+    },
+    /// Compare Strata with Puppet on random programs (requires Puppet and stdlib from Debian)
+    #[cfg(unix)]
+    Programs {
+        /// Number of programs
+        #[arg(long, default_value_t = 1000)]
+        count: u64,
+        /// The first seed
+        #[arg(long, default_value_t = 0)]
+        seed: u64,
+        /// Directory for the programs and Puppet's answers
+        #[arg(long, value_name = "DIR", default_value = "target/programs")]
+        out: PathBuf,
+    },
     /// Build the program and its packages, with checksums and a bill of materials
     Dist {
         /// Build for this target (repeatable; default: this machine, with musl on Linux)
@@ -69,6 +91,12 @@ fn main() -> ExitCode {
         }
         #[cfg(unix)]
         Task::Compare { count, seed, show } => run_compare(compare::Options { count, seed }, show),
+        #[cfg(unix)]
+        Task::Catalogs { options, record } => run_catalogs(&options, record),
+        #[cfg(unix)]
+        Task::Programs { count, seed, out } => {
+            catalog::puppet::compare_programs(seed..seed + count, &out).map(|it| print_suite(&it))
+        }
         Task::Dist { targets, out, index } => run_dist(targets, out, index),
     };
     match done {
@@ -87,6 +115,22 @@ fn run_conformance(options: &conformance::Options, failures: bool) -> Result<boo
     let report = conformance::run(options)?;
     print!("{}", report.text(failures));
     Ok(report.is_good())
+}
+
+#[cfg(unix)]
+fn run_catalogs(options: &catalog::site::Options, records: bool) -> Result<bool, String> {
+    if records {
+        catalog::puppet::record_site(options)?;
+    }
+    Ok(print_suite(&catalog::site::compare(options)?.0))
+}
+
+/// Returns whether all cases pass.
+#[cfg(unix)]
+#[expect(clippy::print_stdout, reason = "a command-line program")]
+fn print_suite(suite: &conformance::Suite) -> bool {
+    print!("{}", suite.text());
+    suite.failures.is_empty()
 }
 
 #[cfg(unix)]

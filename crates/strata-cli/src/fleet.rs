@@ -8,7 +8,7 @@ use strata_hiera::UnknownLevel;
 use strata_site::Fleet;
 use strata_workspace::{Options, Settings, Workspace};
 
-use crate::hosts::SelectOptions;
+use crate::hosts::{SelectOptions, VariableOptions};
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -20,6 +20,8 @@ pub(crate) struct FleetOptions {
     #[command(flatten)]
     pub(crate) select: SelectOptions,
     #[command(flatten)]
+    variables: VariableOptions,
+    #[command(flatten)]
     pub(crate) tree: TreeOptions,
 }
 
@@ -28,6 +30,7 @@ impl FleetOptions {
         let mut options = Options::default();
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
+        self.variables.add_to(&mut options);
         options.tree = self.tree.plain();
         options
     }

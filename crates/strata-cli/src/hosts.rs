@@ -1,9 +1,11 @@
-//! `--node`, `--where` and `--fact`.
+//! `--node`, `--where`, `--fact`, `--scope` and `--classified`.
+
+use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_facts::merged;
 use strata_value::{Key, Map, Value};
-use strata_workspace::Select;
+use strata_workspace::{Options, Select};
 
 use crate::commands::completions::candidates;
 
@@ -23,6 +25,24 @@ impl SelectOptions {
         select.names.clone_from(&self.node);
         select.condition.clone_from(&self.condition);
         select
+    }
+}
+
+#[derive(clap::Args, Clone, Debug, Default)]
+pub(crate) struct VariableOptions {
+    /// A directory with the output of a node classifier, in one file per host
+    #[arg(long, value_name = "DIR", help_heading = "Hosts")]
+    classified: Option<PathBuf>,
+    /// A JSON or YAML file of extra variables, which may include `facts` and `trusted`; or the output
+    /// of a node classifier
+    #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
+    scope: Option<PathBuf>,
+}
+
+impl VariableOptions {
+    pub(crate) fn add_to(&self, options: &mut Options) {
+        options.classified.clone_from(&self.classified);
+        options.scope.clone_from(&self.scope);
     }
 }
 

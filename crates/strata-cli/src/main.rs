@@ -70,6 +70,7 @@ struct SharedOptions {
 #[command(defer = true)]
 enum Command {
     Lookup(Box<commands::lookup::Args>),
+    Catalog(Box<commands::catalog::Args>),
     Lint(Box<commands::lint::Args>),
     Diff(Box<commands::diff::Args>),
     Test(Box<commands::test::Args>),
@@ -173,6 +174,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
         Command::Explain(args) => commands::explain::run(&args),
         Command::Lookup(args) if args.open => commands::lookup::open::run(&args, &site, report),
         Command::Lookup(args) => commands::lookup::run(&args, &site, global, report),
+        Command::Catalog(args) => commands::catalog::run(&args, &site, global, report),
         Command::Lint(args) => commands::lint::run(&args, &site, global, report),
         Command::Diff(args) => commands::diff::run(&args, &site, global, report),
         Command::Test(args) => commands::test::run(&args, &site, global, report),

@@ -77,7 +77,12 @@ impl Session {
         })
     }
 
-    fn with_host<T>(&mut self, tree: &Tree, scope: &dyn Scope, run: impl FnOnce(&Host<'_>) -> T) -> T {
+    fn with_host<T>(
+        &mut self,
+        tree: &Tree,
+        scope: &dyn Scope,
+        run: impl FnOnce(&Host<'_>) -> T,
+    ) -> T {
         let variables = self.providers.variables.get_mut();
         let is_same = |(name, value): &(String, _)| crate::scope::read(scope, name, &[]) == *value;
         if !variables.as_ref().is_some_and(|variables| variables.iter().all(is_same)) {

@@ -120,11 +120,13 @@ impl<'t> Checker<'t> {
         match (branch.ty, &seen) {
             (Type::Any, _) => Fit::YES,
             (_, View::Other(OPAQUE)) if self.aliases.is_some() => Fit::NEEDS_CONTENT,
-            (Type::Foreign(ty), View::Other(capsule)) => match foreign_accepts(ty, capsule) {
-                Some(true) => Fit::YES,
-                Some(false) => Fit::NO,
-                None => self.doubt(),
-            },
+            (Type::Foreign(ty), View::Other(capsule)) => {
+                match foreign_accepts(ty, capsule, value) {
+                    Some(true) => Fit::YES,
+                    Some(false) => Fit::NO,
+                    None => self.doubt(),
+                }
+            }
             (Type::Unknown(name), _) if !is_resource_type(name) => self.doubt(),
             (ty, seen) if is_disputed(ty, seen) || is_too_indirect(ty) => self.doubt(),
             (ty, seen) if !is_kind(ty, seen) => Fit::NO,

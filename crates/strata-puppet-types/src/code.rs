@@ -3,7 +3,7 @@
 //! Code has more kinds of values than data. Types, references and opaque values are capsules with the
 //! names below, and a `Deferred` is a map with the mark [`DEFERRED`].
 
-use strata_value::{Marks, Value};
+use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 use super::branches::Branch;
 use super::check::{Checker, Grade};
@@ -15,6 +15,8 @@ use super::{Aliases, ConvertError, Field, MAX_DEPTH, Mismatch, Pattern, Type, co
 pub const TYPE: &str = "type";
 /// The capsule of a reference such as `File[/etc/motd]`.
 pub const REFERENCE: &str = "reference";
+/// The capsule of a reference that was passed as an attribute. Puppet prints that without quotes.
+pub const PASSED_REFERENCE: &str = "resource";
 /// The capsule of a value of which not even the type is known.
 pub const OPAQUE: &str = "opaque";
 /// Marks the map `{name, arguments}` of a call that the agent makes.
@@ -104,12 +106,22 @@ fn all_resolved(types: Vec<Type>, resolve: &mut dyn FnMut(&str) -> Option<Type>)
 }
 
 /// Whether a type that describes no data takes a value with this capsule, or `None` if that is unknown.
-pub(super) fn foreign_accepts(ty: &str, capsule: &str) -> Option<bool> {
-    let is_type = capsule == TYPE || capsule == REFERENCE;
+pub(super) fn foreign_accepts(ty: &str, capsule: &str, value: &Value) -> Option<bool> {
+    let plain = value.unmark().0;
+    let text = match plain.kind() {
+        Kind::Capsule(Capsule { data: CapsuleData::Text(text), .. }) => text.as_str(),
+        _ => "",
+    };
+    let is_reference = capsule == REFERENCE || capsule == PASSED_REFERENCE;
+    let is_type = capsule == TYPE || is_reference;
+    let inner = ty.strip_prefix("Type[").and_then(|it| it.strip_suffix(']'));
+    let own = if is_reference { text.split('[').next() } else { Some(text) };
     match ty {
+        _ if is_type && inner == own => Some(true),
+        "Type[Resource]" if is_reference && own != Some("Class") => Some(true),
         "Type" => Some(is_type),
         "Deferred" => Some(capsule == "deferred"),
-        "Type[CatalogEntry]" if capsule == REFERENCE => Some(true),
+        "Type[CatalogEntry]" if is_reference => Some(true),
         _ if ty.starts_with("Type[") && !is_type => Some(false),
         _ => None,
     }

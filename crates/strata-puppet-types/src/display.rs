@@ -41,6 +41,12 @@ impl Display for Type {
             Self::Regexp(source) => nested(f, "Regexp", source.iter().map(|s| slashed(s))),
             Self::Collection(size) => nested(f, "Collection", sizes(size)),
             Self::Array(ty, size) if **ty == Self::Any && size.is_open() => f.write_str("Array"),
+            Self::Array(ty, size) if **ty == Self::Any && size.max == Some(0) => {
+                f.write_str("Array[0, 0]")
+            }
+            Self::Hash(key, _, size) if **key == Self::Any && size.max == Some(0) => {
+                f.write_str("Hash[0, 0]")
+            }
             Self::Array(ty, size) => {
                 nested(f, "Array", std::iter::once(ty.to_string()).chain(sizes(size)))
             }

@@ -204,7 +204,9 @@ impl Expr {
             | Form::Arrows(_, all) => all.iter().for_each(visit),
             Form::Hash(pairs) => pairs.iter().flat_map(|(key, it)| [key, it]).for_each(visit),
             Form::Access(target, keys) => once(&**target).chain(keys).for_each(visit),
-            Form::Not(only) | Form::Negate(only) | Form::Splat(only) | Form::Render(only) => visit(only),
+            Form::Not(only) | Form::Negate(only) | Form::Splat(only) | Form::Render(only) => {
+                visit(only)
+            }
             Form::Assign(sides) => sides.iter().for_each(visit),
             Form::Call(call) => {
                 let parameters = call.block.iter().flat_map(Callable::parameters);
@@ -213,12 +215,14 @@ impl Expr {
                 call.arguments.iter().chain(defaults).chain(body).for_each(visit);
             }
             Form::Case(choice) | Form::Selector(choice) => {
-                let arms = choice.arms.iter().flat_map(|arm| arm.options.iter().chain([&arm.result]));
+                let arms =
+                    choice.arms.iter().flat_map(|arm| arm.options.iter().chain([&arm.result]));
                 once(&choice.subject).chain(arms).for_each(visit);
             }
             Form::Resource(declaration) => {
                 let bodies = declaration.bodies.iter();
-                let bodies = bodies.flat_map(|(title, settings)| once(title).chain(values(settings)));
+                let bodies =
+                    bodies.flat_map(|(title, settings)| once(title).chain(values(settings)));
                 once(&declaration.ty).chain(bodies).for_each(visit);
             }
             Form::Defaults(target, settings) | Form::Override(target, settings) => {

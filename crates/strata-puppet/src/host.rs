@@ -18,6 +18,11 @@ pub trait Host {
         Vec::new()
     }
 
+    /// Whether the global `hiera.yaml` has version 3.
+    fn has_hiera_3(&self) -> bool {
+        false
+    }
+
     /// Looks up a key. Paths and tokens read `variables` first, and then those of [`Self::variable`].
     fn lookup(
         &mut self,

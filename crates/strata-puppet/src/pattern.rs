@@ -47,7 +47,9 @@ impl Pattern {
     /// Removes a leading `::`, and makes the literal parts lower case.
     pub(crate) fn as_class_name(&self) -> Self {
         let normal = |(at, part): (usize, &Part)| match part {
-            Part::Literal(text) if at == 0 => Part::Literal(text.trim_start_matches("::").to_lowercase()),
+            Part::Literal(text) if at == 0 => {
+                Part::Literal(text.trim_start_matches("::").to_lowercase())
+            }
             Part::Literal(text) => Part::Literal(text.to_lowercase()),
             other => other.clone(),
         };

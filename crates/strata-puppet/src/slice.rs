@@ -72,7 +72,8 @@ impl Needs {
     }
 
     fn takes(&mut self, effects: Effects, runs_classes: bool) -> bool {
-        let sets_needed = effects.assigned.iter().any(|it| self.scope || self.variables.contains(it));
+        let sets_needed =
+            effects.assigned.iter().any(|it| self.scope || self.variables.contains(it));
         let declares_needed = self.classes && effects.declares_class;
         if !sets_needed && !declares_needed {
             return false;

@@ -26,6 +26,23 @@ pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Syn
     results.into_iter().filter_map(take).collect()
 }
 
+/// Like [`map`], for work that needs a large stack. Even a single item gets a thread with one.
+pub fn map_deep<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
+    if items.len() != 1 {
+        return map(items, work);
+    }
+    thread::scope(|scope| {
+        let worker =
+            thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || work(&items[0]));
+        match worker.map(thread::ScopedJoinHandle::join) {
+            Ok(Ok(result)) => vec![result],
+            Ok(Err(panic)) => std::panic::resume_unwind(panic),
+            // The system has no thread to spare.
+            Err(_) => vec![work(&items[0])],
+        }
+    })
+}
+
 /// Like [`map`], for work so cheap that a few items are done before a thread would have started.
 pub(crate) fn map_cheap<'a, T: Sync, R: Send>(
     items: &'a [T],

@@ -116,7 +116,8 @@ impl Workspace {
         // Hosts whose environment is missing are left out, so a new environment may bring some.
         let environments = self.options.tree.environments().map(real);
         reach.hosts |= is_about_facts || path.parent() == environments.as_deref();
-        reach.hosts |= self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
+        reach.hosts |=
+            self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
         reach.all_facts |= is_link || is_about_facts && path.is_dir();
         if is_link || path.is_dir() {
             reach.all_files = true;

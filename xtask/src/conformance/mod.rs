@@ -3,6 +3,7 @@
 mod apply;
 mod baseline;
 mod cases;
+pub mod catalog;
 mod ccm;
 mod fleets;
 mod hcl;
@@ -54,6 +55,21 @@ pub struct Suite {
     pub note: Option<String>,
 }
 
+impl Suite {
+    /// Lists the figure, and each failure with its details.
+    pub fn text(&self) -> String {
+        let mut out =
+            format!("{} {}/{}\n", self.name, self.total - self.failures.len(), self.total);
+        if let Some(note) = &self.note {
+            let _ = writeln!(out, "  {note}");
+        }
+        for failure in &self.failures {
+            let _ = writeln!(out, "  failed: {}\n{}", failure.case, indented(&failure.detail));
+        }
+        out
+    }
+}
+
 /// A case that failed.
 #[derive(Clone, Debug)]
 pub struct Failure {
@@ -97,6 +113,7 @@ const SUITES: &[(&str, Runner)] = &[
     ("puppet/templates", puppet::code::run_templates),
     ("puppet/types", puppet::types::run_verdicts),
     ("puppet/types:locations", puppet::types::run_locations),
+    ("catalog", catalog::run),
     ("sites", fleets::run_cases),
     ("sites:generated", fleets::run_generated),
     ("sites:diff", fleets::run_diffs),

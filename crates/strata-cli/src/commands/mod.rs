@@ -2,6 +2,7 @@
 
 pub(crate) mod apply;
 pub(crate) mod bundle;
+pub(crate) mod catalog;
 pub(crate) mod compile;
 pub(crate) mod completions;
 pub(crate) mod console;

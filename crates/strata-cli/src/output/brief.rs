@@ -81,7 +81,7 @@ impl Brief<'_> {
         self.locations(all.into_iter().chain(state.error().and_then(|it| it.location.as_ref())))
     }
 
-    fn cut(self, text: &str) -> String {
+    pub(crate) fn cut(self, text: &str) -> String {
         match text.char_indices().nth(WIDTH).filter(|_| !self.is_verbose) {
             Some((end, _)) => format!("{}…", &text[..end]),
             None => text.to_owned(),

@@ -46,6 +46,13 @@ pub(crate) struct Style {
     pub(crate) color: bool,
 }
 
+impl Style {
+    /// Pretty if standard output is a terminal.
+    pub(crate) fn of_stdout(global: Global) -> Self {
+        Self { pretty: io::stdout().is_terminal(), color: global.colors(&io::stdout()) }
+    }
+}
+
 /// The result always ends with a newline.
 pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<String, Diagnostics> {
     let mut text = match format {
@@ -65,8 +72,7 @@ pub(crate) fn value(value: &Value, format: Format, style: Style) -> Result<Strin
 /// Pretty-prints if standard output is a terminal.
 pub(crate) fn print(value: &Value, format: Format, global: Global) -> Result<(), Failure> {
     let mut out = io::stdout().lock();
-    let style = Style { pretty: out.is_terminal(), color: global.colors(&out) };
-    let text = self::value(value, format, style)?;
+    let text = self::value(value, format, Style::of_stdout(global))?;
     out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(())

@@ -110,7 +110,8 @@ impl Host<'_> {
                 let marks = value.all_marks();
                 let is_unknown =
                     marks.contains(UNKNOWN) || self.is_in_session && marks.contains(DECRYPTED);
-                if self.has_unknowns() && (is_unknown && !is_secret || !aliases_in(spec).is_empty()) {
+                if self.has_unknowns() && (is_unknown && !is_secret || !aliases_in(spec).is_empty())
+                {
                     return Err(Unknown.into());
                 }
                 convert(key, &value, spec, options.as_deref()).map(Some).map_err(guard)

@@ -42,11 +42,14 @@ pub fn data(value: &Value, secrets: Secrets) -> Value {
         }
         View::Bool(_) | View::Int(_) | View::Float(_) | View::String(_) => value.reveal(SECRET),
         View::Array(list) => Value::list(list.iter().map(inner).collect::<Vec<_>>()),
-        View::Hash(map) if map.iter().all(|it| it.key.as_str().is_some_and(|it| !it.starts_with('$'))) => {
+        View::Hash(map)
+            if map.iter().all(|it| it.key.as_str().is_some_and(|it| !it.starts_with('$'))) =>
+        {
             Value::map(map.map_values(|_, entry| inner(&entry.value)))
         }
         View::Hash(map) => {
-            let pairs = map.iter().map(|it| Value::list(vec![inner(&key_value(it)), inner(&it.value)]));
+            let pairs =
+                map.iter().map(|it| Value::list(vec![inner(&key_value(it)), inner(&it.value)]));
             tagged([("$hash", Value::list(pairs.collect::<Vec<_>>()))])
         }
         View::Regexp(source) => tagged([("$regex", text(source))]),
@@ -56,7 +59,9 @@ pub fn data(value: &Value, secrets: Secrets) -> Value {
             let [name, arguments] = deferred_call(value);
             tagged([("$deferred", inner(&name)), ("arguments", inner(&arguments))])
         }
-        View::Other(kind, written) => tagged([("$value", text(written)), ("type", text(type_name(kind)))]),
+        View::Other(kind, written) => {
+            tagged([("$value", text(written)), ("type", text(type_name(kind)))])
+        }
     }
 }
 
@@ -65,6 +70,11 @@ pub fn line(value: &Value) -> String {
     let mut out = String::new();
     write(value, &mut out);
     json::printable(&out).into_owned()
+}
+
+/// Whether any part of a value is opaque.
+pub fn is_opaque(value: &Value) -> bool {
+    opaque::is_in(value)
 }
 
 /// Writes a title or a notice without quotes, with its secrets hidden.
@@ -81,7 +91,9 @@ fn write(value: &Value, out: &mut String) {
         }
         View::Sensitive => out.push_str(HIDDEN),
         _ if is_secret => out.push_str(HIDDEN),
-        View::Opaque if crate::value::reference::text_of(value).is_some() => out.push_str(&bare(value)),
+        View::Opaque if crate::value::reference::text_of(value).is_some() => {
+            out.push_str(&bare(value))
+        }
         View::Opaque | View::String(_) => out.push_str(&quoted(&bare(value)).unwrap_or_default()),
         View::Undef => out.push_str("undef"),
         View::Reference(reference) => out.push_str(reference),

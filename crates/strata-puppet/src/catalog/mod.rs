@@ -94,6 +94,8 @@ pub struct Resource {
 pub struct Gap {
     /// An opaque value with the reason, and the identity of all that the place reads.
     pub cause: Value,
+    /// Whether it collects what other hosts export.
+    pub is_exported: bool,
     /// The call or the declaration.
     pub span: Span,
     /// The position of the class or the instance that has the place.

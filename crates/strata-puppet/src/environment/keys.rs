@@ -102,14 +102,19 @@ impl Signatures {
 }
 
 /// Runs the statements outside all definitions, or else one definition.
-fn run(evaluator: &mut Evaluator<'_>, top: &[Expr], definition: Option<&Definition>) -> Outcome<()> {
+fn run(
+    evaluator: &mut Evaluator<'_>,
+    top: &[Expr],
+    definition: Option<&Definition>,
+) -> Outcome<()> {
     // Only a node definition is certain to see the variables of the top scope.
     if definition.is_none_or(|it| matches!(it.kind, DefinitionKind::Node(_))) {
         evaluator.run_statements(top)?;
     }
     let Some(definition) = definition else { return Ok(()) };
     evaluator.enter_undeclared(definition);
-    evaluator.scopes.current_mut().local.groups = Some(opaque::value("it depends on the host", &[]));
+    evaluator.scopes.current_mut().local.groups =
+        Some(opaque::value("it depends on the host", &[]));
     let defaults = definition.code.parameters().iter().filter_map(|it| it.default.as_ref());
     evaluator.run_statements(defaults.chain(definition.code.statements()))
 }

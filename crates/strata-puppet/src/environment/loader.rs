@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_diagnostics::Diagnostic;
 use strata_files::{Entries, escape_glob, path};
 use strata_value::Key;
 
@@ -13,7 +13,9 @@ impl Environment {
     /// Whether the environment needs a module that is not installed, or may do so.
     pub(crate) fn is_missing(&self, module: &str, reads: &mut Reads) -> bool {
         self.layout.missing_modules.contains(module)
-            || self.layout.may_lack_modules && is_segment(module) && self.module(module, reads).is_none()
+            || self.layout.may_lack_modules
+                && is_segment(module)
+                && self.module(module, reads).is_none()
     }
 
     /// Finds a class or a defined type by its name in lower case.
@@ -119,19 +121,6 @@ impl Environment {
         // A file must stay inside its module.
         let path = path::clean(&format!("{directory}/{kind}/{rest}"));
         path.starts_with(&format!("{}/", path::clean(&directory))).then_some(path)
-    }
-
-    /// Reads such a file.
-    pub(crate) fn module_file(
-        &self,
-        kind: &str,
-        name: &str,
-        reads: &mut Reads,
-    ) -> Loaded<Option<Arc<SourceFile>>> {
-        match self.module_path_of(kind, name, reads) {
-            Some(path) => self.text(&path, reads),
-            None => Ok(None),
-        }
     }
 }
 

@@ -71,7 +71,8 @@ impl Environment {
             let Ok(main) = self.main() else { return assigned };
             let of_nodes = main.nodes.iter().flat_map(|(_, node)| node.code.statements());
             for effects in main.statements().chain(of_nodes).map(Effects::of) {
-                assigned.reads_data |= !effects.assigned.is_empty() && (effects.reads_scope || effects.reads_class);
+                assigned.reads_data |=
+                    !effects.assigned.is_empty() && (effects.reads_scope || effects.reads_class);
                 assigned.names.extend(effects.assigned);
             }
             assigned
@@ -143,7 +144,9 @@ impl Environment {
     fn outline_main(&self, evaluator: &mut Evaluator<'_>, node: Option<usize>) -> Outcome<()> {
         let main = self.main()?;
         let groups = Some(opaque::value("it depends on the host's name", &[]));
-        let node = node.filter(|at| *at < main.nodes.len()).map(|position| ChosenNode { position, groups });
+        let node = node
+            .filter(|at| *at < main.nodes.len())
+            .map(|position| ChosenNode { position, groups });
         run_main(evaluator, main, &self.select(main, None, node.as_ref()), node)
     }
 

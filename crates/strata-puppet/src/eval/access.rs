@@ -18,7 +18,12 @@ use crate::value::{
 impl Evaluator<'_> {
     pub(super) fn access(&mut self, target: &Expr, keys: &[Expr], span: Span) -> Outcome<Value> {
         let target = self.eval(target)?;
-        let keys = match self.unfolded(keys)? {
+        let keys = match view(&target) {
+            // A hash takes `*$list` as one key.
+            View::Hash(_) => Ok(keys.iter().map(|key| self.eval(key)).collect::<Outcome<_>>()?),
+            _ => self.unfolded(keys)?,
+        };
+        let keys = match keys {
             Ok(keys) => keys,
             Err(keys) => return Ok(opaque::derived("[]", &[&target, &keys])),
         };

@@ -128,6 +128,10 @@ impl Evaluator<'_> {
         for argument in arguments {
             let is_declared = template.parameters().iter().any(|it| it.name == argument.key);
             if template.parameters.is_some() && !is_declared {
+                // Puppet drops an undef before it checks the names.
+                if value::is_undef(&argument.value) || opaque::is_any(&argument.value) {
+                    continue;
+                }
                 return Err(Stop::error(
                     span,
                     format!("the template has no parameter `{}`", argument.key),

@@ -87,7 +87,9 @@ impl Evaluator<'_> {
                 Some(cause) if other.is_none() => TypeKind::Missing(cause),
                 _ => {
                     let message = format!("cannot find the class `{}`", text.escape_debug());
-                    return Err(Stop::error(span, message).hint("check its name, and `--modulepath`"));
+                    return Err(
+                        Stop::error(span, message).hint("check its name, and `--modulepath`")
+                    );
                 }
             },
         };

@@ -10,6 +10,7 @@ use super::overrides::Change;
 use super::resources::{NAMES, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Collector, Expr, Form, Operator};
+use crate::catalog::Gap;
 use crate::opaque;
 use crate::value::compare::{self, equals};
 use crate::value::text::Text;
@@ -69,13 +70,11 @@ impl Evaluator<'_> {
         let query = collector.query.as_ref().map(|query| self.query(query)).transpose()?;
         if collector.is_exported {
             let inputs = [ty.name.to_value(), query.as_ref().map_or(Value::NULL, Query::to_value)];
-            self.add_gap(
-                opaque::value(
-                    &format!("other hosts may export a `{}`", ty.name),
-                    &inputs.each_ref(),
-                ),
-                span,
+            let cause = opaque::value(
+                &format!("other hosts may export a `{}`", ty.name),
+                &inputs.each_ref(),
             );
+            self.push_gap(Gap { cause, is_exported: true, span, inside: None });
         }
         self.add_collection(
             Wanted::Matching { ty: ty.name, is_exported: collector.is_exported, query },
@@ -216,10 +215,12 @@ impl Evaluator<'_> {
             }
             Query::Has(name, wanted) => {
                 let value = self.attribute_of(id, *name);
-                if matches!(view(&value), View::Array(_)) {
-                    self.includes(&value, wanted, span)?
-                } else {
-                    equals(&value, wanted)
+                match (view(&value), view(wanted)) {
+                    (View::Array(list), View::Reference(_)) => {
+                        compare::any(list.iter().map(|it| equals(it, wanted)))
+                    }
+                    (View::Array(_), _) => self.includes(&value, wanted, span)?,
+                    _ => equals(&value, wanted),
                 }
             }
             Query::Differs(name, unwanted) => {

@@ -84,6 +84,9 @@ impl Evaluator<'_> {
             }
             references.push(declare(last, attributes)?);
         }
+        if references.len() > 1 {
+            self.note_siblings(&references);
+        }
         Ok(Value::list(references))
     }
 

@@ -68,9 +68,12 @@ impl Evaluator<'_> {
         for source in flattened(self.resources.all.iter().filter_map(|it| it.value(name))) {
             let url = value::text_of(&source).filter(|_| !source.contains_marks());
             let path = url.and_then(|url| url.strip_prefix("puppet://")?.split_once('/'));
-            let Some(name) = path.and_then(|(_, path)| path.strip_prefix("modules/")) else { continue };
+            let Some(name) = path.and_then(|(_, path)| path.strip_prefix("modules/")) else {
+                continue;
+            };
             let name = if name.contains('/') { name.to_owned() } else { format!("{name}/") };
-            if let Some(path) = self.environment.module_path_of("files", &name, &mut self.log.reads) {
+            if let Some(path) = self.environment.module_path_of("files", &name, &mut self.log.reads)
+            {
                 let below = format!("{}/**", escape_glob(&path));
                 self.log.reads.extend([Key::new(&path), Key::new(&below)]);
             }
@@ -121,8 +124,8 @@ impl Evaluator<'_> {
             });
         }
         let mut gaps = Vec::new();
-        for (cause, span, inside, _) in log.gaps.into_iter().filter(|gap| is_possible(gap.3)) {
-            gaps.push(Gap { cause, span, inside: positions[inside] });
+        for (gap, inside, _) in log.gaps.into_iter().filter(|gap| is_possible(gap.2)) {
+            gaps.push(Gap { inside: positions[inside], ..gap });
         }
         let mut files: Vec<_> = log.reads.iter().map(Key::to_string).collect();
         files.sort_unstable();
@@ -202,7 +205,7 @@ impl Evaluator<'_> {
             ty: resource.ty.name.to_string(),
             title: resource.title.clone(),
             parameters,
-            other_parameters: resource.others.clone(),
+            other_parameters: resource.others.clone().or_else(|| from_title(resource)),
             is_exported: resource.is_exported,
             is_collected: !resource.is_virtual,
             contained_in,
@@ -214,12 +217,26 @@ impl Evaluator<'_> {
     }
 }
 
+/// Stands for the attributes that a type in Ruby takes from the title.
+fn from_title(resource: &Resource) -> Option<Value> {
+    let has_patterns = matches!(resource.ty.kind, TypeKind::Ruby(None));
+    has_patterns.then(|| opaque::value("Ruby takes attributes from the title", &[&resource.title]))
+}
+
+/// Data can only write a reference as a string.
+fn as_reference(value: &Value) -> Value {
+    match view(value) {
+        View::String(text) => value::reference::new(text.clone(), value.marks()).at(value.origin()),
+        _ => value.clone(),
+    }
+}
+
 /// Returns the attributes as a catalog has them.
 fn parameters(resource: &Resource) -> Map {
-    let namevar = if let TypeKind::Core(core) = &resource.ty.kind {
-        Key::new(core.namevar)
-    } else {
-        NAMES.name
+    let namevar = match &resource.ty.kind {
+        TypeKind::Core(core) => Key::new(core.namevar),
+        TypeKind::Ruby(Some(namevar)) => *namevar,
+        _ => NAMES.name,
     };
     let mut entries = Vec::with_capacity(resource.attributes.len());
     let path = plain_title(resource.ty.name.as_str().unwrap_or_default(), resource.title_text());
@@ -237,8 +254,10 @@ fn parameters(resource: &Resource) -> Map {
         if matches!(view(&value), View::Array(_) | View::Reference(_) | View::String(_))
             && RELATIONSHIPS.contains(&key.as_str().unwrap_or_default())
         {
-            value = value::array(flattened([&value]).into_iter().filter(|it| !is_undef(it)))
-                .at(value.origin());
+            value = value::array(
+                flattened([&value]).iter().filter(|it| !is_undef(it)).map(as_reference),
+            )
+            .at(value.origin());
         }
         entries.push(Entry { key, key_origin: Origin::at(attribute.span.start), value });
     }

@@ -156,6 +156,8 @@ impl Evaluator<'_> {
         for element in &elements {
             let answer = match view(needle) {
                 View::Regexp(_) | View::Type(_) => self.matches(element, needle, span)?,
+                // A reference is a type that has no instances.
+                View::Reference(_) => Some(false),
                 // A string also matches the patterns and types among the elements.
                 View::String(_) => self.matches(needle, element, span)?,
                 _ => equals(element, needle),

@@ -41,7 +41,7 @@ use strata_puppet_types::Pattern;
 use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
-use crate::catalog::Lookup;
+use crate::catalog::{Gap, Lookup};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
@@ -86,6 +86,8 @@ struct Waiting {
     collections: Vec<Collection>,
     overrides: Vec<Override>,
     relationships: Vec<Relationship>,
+    /// For an array in `before` or `notify`: where it is written, and all resources of that statement.
+    siblings: HashMap<(ResourceId, Key), (Span, Arc<[ResourceId]>)>,
 }
 
 /// What the catalog reports besides its resources.
@@ -95,7 +97,7 @@ pub(crate) struct Log {
     classes: Vec<ResourceId>,
     pub lookups: Vec<(Lookup, ConditionId)>,
     pub notices: Vec<(Value, ConditionId)>,
-    gaps: Vec<(Value, Span, ResourceId, ConditionId)>,
+    gaps: Vec<(Gap, ResourceId, ConditionId)>,
     possible_errors: Diagnostics,
     pub reads: Reads,
     /// Those outside classes, defined types and lambdas.
@@ -179,7 +181,11 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may declare resources which the catalog lacks.
     pub(crate) fn add_gap(&mut self, cause: Value, span: Span) {
-        self.log.gaps.push((cause, span, self.scopes.current().resource, self.conditions.current));
+        self.push_gap(Gap { cause, is_exported: false, span, inside: None });
+    }
+
+    fn push_gap(&mut self, gap: Gap) {
+        self.log.gaps.push((gap, self.scopes.current().resource, self.conditions.current));
     }
 
     /// Like [`Self::add_gap`], if they may have any type. Then no resource is certain to be absent.

@@ -26,7 +26,8 @@ impl Evaluator<'_> {
     pub(super) fn run_node(&mut self, main: &MainManifest) -> Outcome<()> {
         let Some((_, first)) = main.nodes.first() else { return Ok(()) };
         let Some(node) = self.choose_node(main)? else {
-            let message = format!("no node definition matches `{}`", self.host.name().escape_debug());
+            let message =
+                format!("no node definition matches `{}`", self.host.name().escape_debug());
             return Err(Stop::error(first.span, message)
                 .hint("add one for the host, or `node default { }`"));
         };
@@ -74,11 +75,7 @@ impl Evaluator<'_> {
     }
 
     /// A name wins over a pattern.
-    fn node_for(
-        &mut self,
-        main: &MainManifest,
-        name: &str,
-    ) -> Outcome<Option<ChosenNode>> {
+    fn node_for(&mut self, main: &MainManifest, name: &str) -> Outcome<Option<ChosenNode>> {
         if let Some(at) = main.node_names.get(name) {
             return Ok(Some(ChosenNode { position: *at, groups: None }));
         }
@@ -86,7 +83,10 @@ impl Evaluator<'_> {
             if let NodeMatch::Regex(source) = pattern
                 && let Some(Some(groups)) = self.find_match(source, name, 0, definition.span)?
             {
-                return Ok(Some(ChosenNode { position: at, groups: Some(groups_of(&groups, name)) }));
+                return Ok(Some(ChosenNode {
+                    position: at,
+                    groups: Some(groups_of(&groups, name)),
+                }));
             }
         }
         Ok(None)
@@ -102,8 +102,12 @@ impl Evaluator<'_> {
             } else {
                 Some(self.attributes_in(&Value::map(parameters), Span::NONE)?)
             };
-            let key = Key::new(&name.trim_start_matches("::").to_lowercase());
-            // Puppet then looks for the parameters under the name without the colons.
+            if name.starts_with("::") {
+                let message = format!("the node classifier declares `{}`", name.escape_debug());
+                return Err(Stop::error(Span::NONE, message).hint("remove the leading `::`"));
+            }
+            let key = Key::new(&name.to_lowercase());
+            // Puppet looks for the parameters under the name in lower case.
             let attributes = attributes
                 .map(|it| if key.as_str() == Some(&name) { it } else { Default::default() });
             let declared = self.add_class(key, attributes, Span::NONE);

@@ -102,7 +102,7 @@ impl Evaluator<'_> {
         for attribute in
             resource.attributes.iter().filter(|it| it.name != NAMES.name && it.name != NAMES.title)
         {
-            scope.bind(attribute.name, attribute.value.clone(), true);
+            scope.bind(attribute.name, value::reference::as_passed(&attribute.value), true);
         }
         for parameter in definition.code.parameters() {
             match &resource.others {

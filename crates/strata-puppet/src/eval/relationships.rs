@@ -1,5 +1,7 @@
 //! Arrows, and the check that each reference in `require` and its kin leads to a resource.
 
+use std::sync::Arc;
+
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
@@ -109,10 +111,36 @@ impl Evaluator<'_> {
                 });
             }
             if !added.is_empty() {
-                self.append_references(id, name, added, *span)?;
+                for sharer in self.sharers(id, name) {
+                    self.append_references(sharer, name, added.clone(), *span)?;
+                }
             }
         }
         Ok(())
+    }
+
+    /// In `file { ['/a', '/b']: before => [$x] }` Puppet gives both one array, so an arrow from either adds to both.
+    pub(super) fn note_siblings(&mut self, references: &[Value]) {
+        let ids = references.iter().filter_map(|it| self.find_resource(reference::text_of(it)?));
+        let ids: Arc<[ResourceId]> = ids.collect();
+        for name in ["before", "notify"].map(Key::new) {
+            for id in ids.iter() {
+                if let Some(attribute) = self.resources[*id].attribute(name)
+                    && matches!(view(&attribute.value), View::Array(_))
+                {
+                    self.waiting.siblings.insert((*id, name), (attribute.span, Arc::clone(&ids)));
+                }
+            }
+        }
+    }
+
+    /// Lists a resource, and the others that have the same array for an attribute.
+    fn sharers(&self, id: ResourceId, name: Key) -> Vec<ResourceId> {
+        let siblings = &self.waiting.siblings;
+        let Some((span, ids)) = siblings.get(&(id, name)) else { return vec![id] };
+        let shares =
+            |other: &ResourceId| siblings.get(&(*other, name)).is_some_and(|it| it.0 == *span);
+        ids.iter().copied().filter(shares).collect()
     }
 
     /// Adds references to an attribute such as `require`.
@@ -199,12 +227,14 @@ impl Evaluator<'_> {
         let Some((ty, title)) = reference::parts(text) else { return false };
         let ids = self.resources.by_type.get(&Key::new(ty)).into_iter().flatten();
         let mut in_ruby =
-            ids.map(|id| &self.resources[*id]).filter(|it| matches!(it.ty.kind, TypeKind::Ruby));
+            ids.map(|id| &self.resources[*id]).filter(|it| matches!(it.ty.kind, TypeKind::Ruby(_)));
         let has_title =
             |attribute: &Attribute| value::text_of(&attribute.value).is_some_and(|it| it == title);
         text == "Class[Settings]"
             || self.collects_exported(ty)
-            || in_ruby.any(|it| it.attributes.iter().any(has_title))
+            || in_ruby.any(|it| {
+                matches!(it.ty.kind, TypeKind::Ruby(None)) || it.attributes.iter().any(has_title)
+            })
     }
 
     pub(super) fn check_relationships(&mut self, id: ResourceId) -> Outcome<()> {

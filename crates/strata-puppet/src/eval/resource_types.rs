@@ -5,6 +5,7 @@ use std::sync::Arc;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
+use super::resources::NAMES;
 use super::stop::Outcome;
 use crate::ast::{Definition, DefinitionKind};
 use crate::value::reference::capitalized;
@@ -19,8 +20,9 @@ pub(crate) struct ResourceType {
 #[derive(Clone)]
 pub(crate) enum TypeKind {
     Core(&'static CoreType),
-    /// Its checks run on the agent, so its attributes are taken as written.
-    Ruby,
+    /// Its checks run on the agent, so its attributes are taken as written. The title stands for this one,
+    /// or else the type has patterns that take attributes out of it.
+    Ruby(Option<Key>),
     /// A class, a defined type or a node definition.
     Written(Arc<Definition>),
     /// Its module is not installed. The value is opaque, and says so.
@@ -131,6 +133,23 @@ impl CoreType {
     }
 }
 
+/// Finds the parameter that a type's source marks with `namevar: true` or `isnamevar`, if there is just one.
+fn namevar_in(ruby: &str) -> Option<Key> {
+    let mut found = Vec::new();
+    let mut current = "";
+    for line in ruby.lines().map(str::trim_start).filter(|line| !line.starts_with('#')) {
+        let head = line.strip_prefix("newparam").map(|it| it.trim_start_matches(['(', ' ', ':']));
+        if let Some(head) = head {
+            current = head.split(|it: char| !it.is_ascii_alphanumeric() && it != '_').next()?;
+        }
+        let is_marked = head.is_some_and(|it| current == "name" || it.contains("namevar"));
+        if (is_marked || line.starts_with("isnamevar")) && !found.contains(&current) {
+            found.push(current);
+        }
+    }
+    if let [only] = found[..] { Some(Key::new(only)) } else { None }
+}
+
 impl Evaluator<'_> {
     /// Finds a type by its name in any spelling. Classes are none.
     pub(crate) fn resource_type(&mut self, name: &str) -> Outcome<Option<ResourceType>> {
@@ -149,10 +168,16 @@ impl Evaluator<'_> {
         }
         let is_plain = name.bytes().all(crate::lexer::is_word);
         let file = format!("lib/puppet/type/{name}.rb");
-        if VENDORED.split(' ').any(|it| it == name)
-            || is_plain && self.environment.plugin(&file, &mut self.log.reads).is_some()
-        {
-            return Ok(Some(TypeKind::Ruby));
+        if is_plain && let Some(path) = self.environment.plugin(&file, &mut self.log.reads) {
+            let text = self.environment.text(&path, &mut self.log.reads).ok().flatten();
+            let text = text.as_ref().map_or("", |file| file.text());
+            let find = || {
+                (!text.contains("title_patterns")).then(|| namevar_in(text).unwrap_or(NAMES.name))
+            };
+            return Ok(Some(TypeKind::Ruby(self.environment.namevars.get(Key::new(name), find))));
+        }
+        if VENDORED.split(' ').any(|it| it == name) {
+            return Ok(Some(TypeKind::Ruby((name != "sshkey").then_some(NAMES.name))));
         }
         if let Some(definition) = self.definition(Key::new(name))?
             && definition.kind == DefinitionKind::Define
@@ -164,7 +189,7 @@ impl Evaluator<'_> {
         }
         // Any missing module may have a type in Ruby.
         let may_be_ruby = is_plain && self.environment.layout.lacks_modules();
-        Ok(may_be_ruby.then_some(TypeKind::Ruby))
+        Ok(may_be_ruby.then_some(TypeKind::Ruby(Some(NAMES.name))))
     }
 
     /// Finds a class or a defined type by its name in lower case.

@@ -103,7 +103,9 @@ impl Resources {
             open_types: HashMap::new(),
             unseen: None,
         };
-        for (name, kind) in [("Class", TypeKind::Ruby), ("Stage", TypeKind::Core(&STAGE))] {
+        for (name, kind) in
+            [("Class", TypeKind::Ruby(Some(NAMES.name))), ("Stage", TypeKind::Core(&STAGE))]
+        {
             let ty = ResourceType { name: Key::new(name), kind };
             resources.push(Resource::new(ty, Value::string("main"), TOP, Key::new(""), Span::NONE));
         }

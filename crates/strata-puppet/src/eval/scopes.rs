@@ -159,6 +159,11 @@ impl Scope {
         self.local.variables.iter().rfind(|it| it.name == name).or_else(|| self.own(name))
     }
 
+    pub(super) fn find_mut(&mut self, name: Key) -> Option<&mut Binding> {
+        let local = self.local.variables.iter_mut().rfind(|it| it.name == name);
+        local.or_else(|| self.positions.get(&name).map(|at| &mut self.variables[*at]))
+    }
+
     /// Finds the variable that an assignment would collide with.
     pub(super) fn assigned(&mut self, name: Key) -> Option<&mut Binding> {
         match self.local.frame {

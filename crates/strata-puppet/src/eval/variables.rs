@@ -51,7 +51,7 @@ impl Evaluator<'_> {
     }
 
     /// Like [`Self::find_variable`], for a plain name.
-    pub(super) fn visible(&mut self, name: Key) -> Option<Value> {
+    pub(crate) fn visible(&mut self, name: Key) -> Option<Value> {
         self.find_variable(&Variable { name, place: Place::Nearest, path: Vec::new(), id: name })
     }
 
@@ -91,6 +91,24 @@ impl Evaluator<'_> {
             "variable",
             &[self.conditions.cause(condition), &value.unwrap_or(Value::NULL)],
         ))
+    }
+
+    /// Makes a collection opaque that Ruby may have changed in place, and the parameter that it came by.
+    pub(crate) fn blur_variable(&mut self, name: Key, cause: &Value) {
+        let mut scopes =
+            std::iter::successors(Some(self.scopes.current), |it| self.scopes.all[*it].outer);
+        let Some(at) = scopes.find(|it| self.scopes.all[*it].find(name).is_some()) else { return };
+        let scope = &mut self.scopes.all[at];
+        let Some(binding) = scope.find_mut(name) else { return };
+        if !matches!(view(&binding.value), View::Array(_) | View::Hash(_)) {
+            return;
+        }
+        let value = opaque::derived("change", &[cause, &binding.value]);
+        binding.value = value.clone();
+        let resource = &mut self.resources[scope.resource];
+        if resource.value(name).is_some() {
+            resource.set_value(name, value);
+        }
     }
 
     pub(super) fn match_group(&self, number: usize) -> Value {

@@ -160,8 +160,19 @@ pub(super) fn distinct(values: impl IntoIterator<Item = Value>) -> Vec<Value> {
 }
 
 fn unique(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    if matches!(call.view(0), View::Hash(_)) {
-        return Err(Stop::Unsupported);
+    if let View::Hash(map) = call.view(0) {
+        if call.block.is_some() || map.iter().any(|entry| entry.value.contains_marks()) {
+            return Err(Stop::Unsupported);
+        }
+        call.spend(map.len().saturating_mul(map.len()) / 16)?;
+        // Each distinct value gets the list of its keys as its key.
+        let entry = |wanted: Value| {
+            let keys = map.iter().filter(|it| it.value == wanted).map(value::key_value);
+            (value::array(keys), value::array([wanted.clone()]))
+        };
+        return Ok(value::hash(
+            distinct(map.iter().map(|it| it.value.clone())).into_iter().map(entry),
+        ));
     }
     if call.block.is_none() {
         let elements = distinct(elements(call)?);

@@ -32,6 +32,8 @@ pub(crate) struct Erb {
     templates: Vec<Value>,
     keys: Vec<String>,
     reads_everything: bool,
+    /// The variables whose arrays or hashes it may change.
+    changed: Vec<Key>,
 }
 
 /// Returns the result of a template. `id` tells its text from all others, and `origins` gets those of its inputs.
@@ -69,7 +71,11 @@ pub(super) fn render(
     }
     let inputs = Value::list(inputs);
     call.spend(inputs.content_len() as usize)?;
-    Ok(opaque::string(&format!("{name} is ERB"), &[&inputs]))
+    let result = opaque::string(&format!("{name} is ERB"), &[&inputs]);
+    for name in templates.iter().flat_map(|erb| &erb.changed) {
+        call.evaluator.blur_variable(*name, &result);
+    }
+    Ok(result)
 }
 
 fn add_inputs(call: &mut Call<'_, '_>, erb: &Erb, inputs: &mut Vec<Value>) -> Outcome<()> {
@@ -111,9 +117,13 @@ impl Erb {
             return erb;
         }
         erb.text = Some(opaque::string("", &[&Value::string(text)]).reveal(opaque::UNKNOWN));
-        for tag in text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%'])) {
-            erb.read_code(tag.split_once("%>").map_or(tag, |(code, _)| code));
+        let tags = text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%']));
+        let code: Vec<_> =
+            tags.map(|tag| tag.split_once("%>").map_or(tag, |(code, _)| code)).collect();
+        for tag in &code {
+            erb.read_code(tag);
         }
+        erb.changed = changed_variables(&code.join("\n"));
         if ["hiera", "lookup'", "lookup\""].iter().any(|word| text.contains(word)) {
             let found = crate::read(&SourceFile::without_place("", text.into()), Language::Erb);
             for lookup in found.map(|it| it.lookups).unwrap_or_default() {
@@ -182,6 +192,39 @@ impl Erb {
             _ => self.reads_everything = true,
         }
     }
+}
+
+/// Finds the variables that Ruby changes in place, as in `@list << 1`, or in `own = @list` and `own.push(1)`.
+fn changed_variables(code: &str) -> Vec<Key> {
+    const CHANGES: [&str; 8] =
+        ["<<", ".push", ".concat", ".unshift", ".shift", ".pop", ".delete", ".store"];
+    let is_name = |it: char| it.is_ascii_alphanumeric() || matches!(it, '_' | '@');
+    let is_change = |rest: &str| {
+        let method = rest.strip_prefix('.').map(|it| it.trim_start_matches(is_name));
+        let element =
+            rest.strip_prefix('[').and_then(|it| it.split_once(']')).map(|it| it.1.trim_start());
+        let sets_element = element.is_some_and(|it| {
+            it.starts_with("||=") || it.starts_with('=') && !it[1..].starts_with(['=', '~', '>'])
+        });
+        CHANGES.iter().any(|it| rest.trim_start().starts_with(it))
+            || method.is_some_and(|it| it.starts_with('!') && !it.starts_with("!="))
+            || sets_element
+    };
+    let is_changed = |name: &str| {
+        code.match_indices(name)
+            .any(|(at, _)| !code[..at].ends_with(is_name) && is_change(&code[at + name.len()..]))
+    };
+    let mut changed = Vec::new();
+    for (at, _) in code.match_indices('@') {
+        let (name, rest) = code[at..].split_at(1 + run(&code.as_bytes()[at + 1..], is_word));
+        let assigned =
+            code[..at].trim_end().strip_suffix('=').filter(|_| !rest.starts_with(['.', '[']));
+        let alias = assigned.and_then(|it| it.trim_end().rsplit(|it| !is_name(it)).next());
+        if is_change(rest) || alias.is_some_and(|alias| !alias.is_empty() && is_changed(alias)) {
+            changed.push(Key::new(&name[1..]));
+        }
+    }
+    changed
 }
 
 /// Reads a quoted string without interpolation. Returns it and the text after it.

@@ -1,17 +1,18 @@
 //! `lookup`, and the functions of Hiera 3.
 
 use strata_diagnostics::{Severity, Span};
-use strata_value::Value;
+use strata_value::{Entry, Value};
 
 use super::Flow::Own;
 use super::collections::option;
 use super::{Builtin, Call, builtin};
+use crate::ast::Variable;
 use crate::catalog::Lookup;
 use crate::eval::Evaluator;
 use crate::eval::stop::{Outcome, Stop};
 use crate::value::text::shown;
 use crate::value::{UNDEF, View, flattened, is_undef, key_of, secrecy, text_of, view};
-use crate::{Question, opaque};
+use crate::{Question, Variables, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
     builtin("lookup", 1..=4, Own, lookup),
@@ -35,17 +36,47 @@ struct Request<'r> {
     is_legacy: bool,
 }
 
+struct Extended<'e> {
+    extra: &'e [Entry],
+    scopes: &'e dyn Variables,
+}
+
+impl Variables for Extended<'_> {
+    fn get(&self, name: &str, is_top: bool) -> Option<Value> {
+        let extra = self.extra.iter().find(|entry| entry.key.as_str() == Some(name));
+        extra.map(|entry| entry.value.clone()).or_else(|| self.scopes.get(name, is_top))
+    }
+
+    fn caller(&self) -> (&str, &str) {
+        self.scopes.caller()
+    }
+}
+
 impl Evaluator<'_> {
     /// Asks the host's data, and notes the question.
     pub(crate) fn look_up(&mut self, question: Question<'_>, span: Span) -> Outcome<Option<Value>> {
+        self.look_up_with(question, &[], span)
+    }
+
+    /// Like [`Self::look_up`], with variables that hide those of the scope.
+    fn look_up_with(
+        &mut self,
+        question: Question<'_>,
+        extra: &[Entry],
+        span: Span,
+    ) -> Outcome<Option<Value>> {
         const STEPS_OF_A_LOOKUP: usize = 50;
         self.spend(STEPS_OF_A_LOOKUP, span)?;
-        let found = self.host.lookup(question, &self.scopes).map_err(|errors| {
-            let first = errors.into_iter().find(|it| it.severity == Severity::Error);
-            let stop = first
-                .map_or_else(|| Stop::error(span, "the lookup fails"), |it| Stop::Error(it.into()));
-            stop.via(span, "looked up here")
-        })?;
+        let found = self.host.lookup(question, &Extended { extra, scopes: &self.scopes }).map_err(
+            |errors| {
+                let first = errors.into_iter().find(|it| it.severity == Severity::Error);
+                let stop = first.map_or_else(
+                    || Stop::error(span, "the lookup fails"),
+                    |it| Stop::Error(it.into()),
+                );
+                stop.via(span, "looked up here")
+            },
+        )?;
         let own = (question.key.to_owned(), question.merge.cloned(), found.value.is_some(), false);
         let nested = found.nested.into_iter().map(|(key, is_found)| (key, None, is_found, true));
         for (key, merge, is_found, is_nested) in [own].into_iter().chain(nested) {
@@ -97,6 +128,12 @@ fn hiera(call: &mut Call<'_, '_>, merge: &str) -> Outcome<Value> {
         [only] if matches!(view(only), View::Array(_)) => &call.array(0)?[..],
         all => all,
     };
+    if arguments.get(2).is_some_and(|level| !is_undef(level)) && call.evaluator.host.has_hiera_3() {
+        // The third argument adds a level to such a hierarchy.
+        call.evaluator
+            .add_gap(opaque::derived("hiera", &[&Value::list(arguments.to_vec())]), call.span);
+        return Err(Stop::Unsupported);
+    }
     let default = arguments.get(1).filter(|_| call.block.is_none());
     let names = arguments.first().unwrap_or(&UNDEF);
     answer(
@@ -177,14 +214,25 @@ fn search(
         _ => None,
     };
     let merge = Some(request.merge).filter(|merge| !is_undef(merge));
+    // Both hashes also give variables to the tokens in the data.
+    let entries =
+        |source| option(request.options, source).and_then(Value::as_map).into_iter().flatten();
+    let mut extra: Vec<_> = entries("override").cloned().collect();
+    for default in entries("default_values_hash") {
+        if call.evaluator.find_variable(&Variable::named(&default.key.to_string())).is_none() {
+            extra.push(default.clone());
+        }
+    }
     for name in names {
         let key = text_of(name).ok_or_else(|| call.error("expects a String as the key"))?;
         let logged = call.evaluator.log.lookups.len();
         let found = match given("override", name) {
             Some(value) => Some(value),
-            None => call
-                .evaluator
-                .look_up(Question { key, merge, is_legacy: request.is_legacy }, call.span)?,
+            None => call.evaluator.look_up_with(
+                Question { key, merge, is_legacy: request.is_legacy },
+                &extra,
+                call.span,
+            )?,
         };
         if name.contains_marks()
             && let Some((lookup, _)) = call.evaluator.log.lookups.get_mut(logged)

@@ -8,11 +8,12 @@ mod catalog;
 mod collections;
 pub(crate) mod erb;
 mod iteration;
+mod legacy;
 mod lookup;
 mod numbers;
 mod patterns;
 mod random;
-mod ruby;
+pub(crate) mod ruby;
 mod sprintf;
 mod stdlib;
 mod strings;
@@ -31,13 +32,15 @@ use crate::eval::Evaluator;
 use crate::eval::budget::bounded;
 use crate::eval::stop::{Outcome, Stop};
 use crate::opaque;
-use crate::value::{marks_in, secrecy};
+use crate::value::{View, marks_in, secrecy, view};
 use call::Call;
 use ruby::RubyFunction;
 
 #[derive(Clone)]
 pub(crate) enum Callee {
     Builtin(&'static Builtin),
+    /// See [`legacy`].
+    Legacy(&'static Builtin),
     Written(Arc<Definition>),
     Ruby(RubyFunction),
 }
@@ -89,8 +92,14 @@ static CORE: [&[Builtin]; 10] = [
 ];
 
 /// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
-const OPAQUE_CORE: &str = "annotate binary_file convert_to digest eyaml_lookup_key generate hocon_data \
+const OPAQUE_CORE: &str = "annotate digest eyaml_lookup_key generate hocon_data \
     json_data module_directory scanf strftime tree_each yaml_data";
+
+impl Callee {
+    fn of(builtin: &'static Builtin) -> Self {
+        if legacy::is_legacy(builtin.name) { Self::Legacy(builtin) } else { Self::Builtin(builtin) }
+    }
+}
 
 impl Evaluator<'_> {
     pub(crate) fn call_function(
@@ -101,6 +110,13 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Value> {
         let Some(callee) = self.function(name)? else {
+            // `$uri.host` reads an attribute of an object.
+            if let [object] = arguments
+                && (opaque::is_any(object)
+                    || matches!(view(object), View::Other(..) | View::Deferred))
+            {
+                return Ok(opaque::derived(name.as_str().unwrap_or_default(), &[object]));
+            }
             let error = Stop::error(span, format!("unknown function `{name}`"));
             return Err(error.hint("check its name, and that its module is installed"));
         };
@@ -109,6 +125,10 @@ impl Evaluator<'_> {
         }
         let result = match callee {
             Callee::Builtin(builtin) => self.call_builtin(builtin, arguments, block, span)?,
+            Callee::Legacy(builtin) => {
+                let converted: Vec<_> = arguments.iter().map(legacy::argument).collect();
+                self.call_builtin(builtin, &converted, block, span)?
+            }
             Callee::Written(function) => {
                 return self
                     .call_written(&function.code, arguments, span)
@@ -175,7 +195,7 @@ impl Evaluator<'_> {
     fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
         if let Some(core) = CORE.iter().copied().flatten().find(|it| it.name == name) {
-            return Ok(Some(Callee::Builtin(core)));
+            return Ok(Some(Callee::of(core)));
         }
         if OPAQUE_CORE.split(' ').any(|it| it == name) {
             let code = opaque::value(&format!("Strata does not run `{name}`"), &[]);
@@ -185,7 +205,7 @@ impl Evaluator<'_> {
             return Ok(Some(Callee::Written(written)));
         }
         if let Some(builtin) = self.stdlib_function(name) {
-            return Ok(Some(Callee::Builtin(builtin)));
+            return Ok(Some(Callee::of(builtin)));
         }
         if let Some(function) = self.ruby_function(name)? {
             return Ok(Some(Callee::Ruby(function)));
@@ -202,5 +222,5 @@ impl Evaluator<'_> {
 }
 
 fn may_be_array(value: &Value) -> bool {
-    opaque::is_any(value) || matches!(crate::value::view(value), crate::value::View::Array(_))
+    opaque::is_any(value) || matches!(view(value), View::Array(_))
 }

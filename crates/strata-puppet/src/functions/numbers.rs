@@ -79,7 +79,8 @@ fn loose_order(left: &Value, right: &Value) -> Option<Ordering> {
         text.parse::<f64>().ok().filter(|_| is_plain)
     };
     match (view(left), view(right), as_number(left).zip(as_number(right))) {
-        (View::Int(_), View::Int(_), _) | (View::Other(..), ..) => order(left, right),
+        (View::Int(_) | View::Float(_), View::Int(_) | View::Float(_), _)
+        | (View::Other(..), ..) => order(left, right),
         (.., Some((left, right))) => left.partial_cmp(&right),
         _ => Some(ruby(left).cmp(&ruby(right))),
     }

@@ -46,19 +46,27 @@ fn with_fqdn(
 }
 
 /// Reads the first argument, which may be a string of digits.
-fn limit(call: &Call<'_, '_>) -> Outcome<u32> {
+fn limit(call: &Call<'_, '_>) -> Outcome<usize> {
     ruby(call.get(0)).parse().ok().filter(|limit| *limit > 0).ok_or(Stop::Unsupported)
 }
 
 /// Ruby's `Random.new(seed).rand(limit)`, where the seed is the MD5 digest of a text, read as a number.
-fn below(limit: u32, seed: &str) -> usize {
+fn below(limit: usize, seed: &str) -> usize {
     let number = u128::from_be_bytes(Md5::digest(seed).into());
     let words = (u128::BITS - number.leading_zeros()).div_ceil(32);
     let mut generator = Mt::new_with_key((0..words).map(|at| (number >> (32 * at)) as u32));
-    let mask = u32::MAX.checked_shr((limit - 1).leading_zeros()).unwrap_or(0);
+    let last = limit as u64 - 1;
+    let mask = u64::MAX.checked_shr(last.leading_zeros()).unwrap_or(0);
+    // It draws the high word first, and starts again as soon as the number is too large.
     loop {
-        let candidate = generator.next_u32() & mask;
-        if candidate < limit {
+        let mut candidate = 0;
+        if mask >> 32 != 0 {
+            candidate = u64::from(generator.next_u32()) << 32 & mask;
+        }
+        if candidate <= last {
+            candidate |= u64::from(generator.next_u32()) & mask;
+        }
+        if candidate <= last {
             return candidate as usize;
         }
     }
@@ -80,8 +88,8 @@ fn fqdn_rand_string(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
     if alphabet.is_empty() {
         alphabet = ('0'..='9').chain('A'..='Z').chain('a'..='z').collect();
     }
-    let size = u32::try_from(alphabet.len()).map_err(|_| Stop::Unsupported)?;
-    let length = limit(call)? as usize;
+    let size = alphabet.len();
+    let length = limit(call)?;
     check_count(length, call.span)?;
     let mut text = String::new();
     for position in 1..=length {
@@ -99,7 +107,7 @@ fn fqdn_rotate(call: &mut Call<'_, '_>, fqdn: &str) -> Outcome<Value> {
     }
     let mut elements: Vec<_> =
         items(call)?.unwrap_or_default().into_iter().map(|(_, it)| it).collect();
-    if let Ok(count @ 2..) = u32::try_from(elements.len()) {
+    if let count @ 2.. = elements.len() {
         elements.rotate_left(below(count, &format!("{fqdn}:{}", joined(&call.arguments[1..]))));
     }
     Ok(like_subject(call, elements))

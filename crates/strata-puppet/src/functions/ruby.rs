@@ -10,6 +10,7 @@ use strata_value::{Key, Value};
 
 use crate::ast::{Callable, Variable};
 use crate::eval::Evaluator;
+use crate::eval::scopes::TOP;
 use crate::eval::stop::{Exit, Outcome};
 use crate::limits::MAX_FILE_BYTES;
 use crate::{opaque, value};
@@ -17,8 +18,19 @@ use crate::{opaque, value};
 const READS_SCOPE: [&str; 6] =
     ["lookupvar", "scope[", "self[", "closure_scope", "scope_param", "hiera"];
 
-const DECLARES: [&str; 5] =
-    ["create_resources", "ensure_resource", "ensure_packages", "add_resource", "function_include"];
+const DECLARES: [&str; 11] = [
+    "create_resources",
+    "ensure_resource",
+    "ensure_packages",
+    "add_resource",
+    "evaluate_classes",
+    "function_include",
+    "call_function('include",
+    "call_function(\"include",
+    "call_function(:include",
+    "call_function('contain",
+    "call_function('require",
+];
 
 #[derive(Clone)]
 pub(crate) struct RubyFunction {
@@ -26,16 +38,39 @@ pub(crate) struct RubyFunction {
     code: Value,
     reads_scope: bool,
     may_declare: bool,
+    /// The top-scope variables that it may set.
+    sets: Vec<Key>,
+}
+
+/// Lists the variables that a Ruby file may set, as in `scope['role'] = …` or `setvar('role', …)`.
+pub fn variables_set_by_ruby(text: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    for line in text.lines().filter(|line| line.contains("setvar") || assigns_to_scope(line)) {
+        // Every second piece is between quotes.
+        let strings = line.split(['\'', '"']).skip(1).step_by(2);
+        let words =
+            strings.flat_map(|it| it.split(|it: char| !it.is_ascii_alphanumeric() && it != '_'));
+        names.extend(words.filter(|word| !word.is_empty()).map(str::to_owned));
+    }
+    names
+}
+
+/// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
+fn assigns_to_scope(line: &str) -> bool {
+    let Some((_, rest)) = line.split_once("scope[") else { return false };
+    let Some((_, after)) = rest.split_once(']') else { return false };
+    let value = after.trim_start_matches([' ', '\t', '|']).strip_prefix('=');
+    value.is_some_and(|value| !value.starts_with(['=', '~']))
 }
 
 impl RubyFunction {
     pub(super) const fn pure(code: Value) -> Self {
-        Self { code, reads_scope: false, may_declare: false }
+        Self { code, reads_scope: false, may_declare: false, sets: Vec::new() }
     }
 
     /// A function whose text is not there.
     pub(super) const fn unseen(code: Value) -> Self {
-        Self { code, reads_scope: false, may_declare: true }
+        Self { code, reads_scope: false, may_declare: true, sets: Vec::new() }
     }
 
     /// Returns an opaque value for all that the function reads, except its arguments.
@@ -76,6 +111,7 @@ impl Evaluator<'_> {
             code: opaque::value(&format!("`{name}` is Ruby"), &[&library]),
             reads_scope: has_any(&READS_SCOPE),
             may_declare: has_any(&DECLARES),
+            sets: variables_set_by_ruby(source.text()).iter().map(|it| Key::new(it)).collect(),
         }))
     }
 
@@ -95,6 +131,14 @@ impl Evaluator<'_> {
                 this.until(Exit::Break, |it| it.call_block(block, &passed, span))
             })?;
             result = opaque::derived("call", &[&result, &returned]);
+        }
+        for name in &function.sets {
+            let value = opaque::derived("assignment", &[&result, &name.to_value()]);
+            self.in_bare_scope(TOP, |this| {
+                if this.visible(*name).is_none() {
+                    this.scopes.current_mut().bind(*name, value, false);
+                }
+            });
         }
         if function.may_declare {
             self.add_wide_gap(result.clone(), span);

@@ -15,8 +15,20 @@ pub(super) fn sprintf(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let mut text = String::new();
     while let Some((before, directive)) = rest.split_once('%') {
         text.push_str(before);
-        let end = directive.find(|it| !"-+ #0123456789.".contains(it)).ok_or(Stop::Unsupported)?;
-        let mut flags = directive[..end].to_owned();
+        let end =
+            directive.find(|it| !"-+ #0123456789.*$".contains(it)).ok_or(Stop::Unsupported)?;
+        // `%2$s` takes the second argument, and `%*d` takes its width from the next one.
+        let (position, flags) = match directive[..end].split_once('$') {
+            Some((position, flags)) => {
+                (Some(position.parse().map_err(|_| Stop::Unsupported)?), flags)
+            }
+            None => (None, &directive[..end]),
+        };
+        let mut flags = flags.to_owned();
+        while flags.contains('*') {
+            let width = arguments.next().and_then(Value::as_int).ok_or(Stop::Unsupported)?;
+            flags = flags.replacen('*', &width.to_string(), 1);
+        }
         rest = &directive[end..];
         if let Some(after) = rest.strip_prefix('%').filter(|_| flags.is_empty()) {
             text.push('%');
@@ -38,6 +50,8 @@ pub(super) fn sprintf(call: &mut Call<'_, '_>) -> Outcome<Value> {
             call.hash(1)?
                 .get(Key::new(name))
                 .ok_or_else(|| call.error("names a key that its hash lacks"))?
+        } else if let Some(position @ 1_usize..) = position {
+            call.arguments.get(position).ok_or(Stop::Unsupported)?
         } else {
             arguments.next().ok_or_else(|| call.error("has too few arguments for its format"))?
         };

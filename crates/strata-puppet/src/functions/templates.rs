@@ -21,6 +21,7 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("template", 1..=MANY, Own, template),
     builtin("inline_template", 1..=MANY, Own, inline_template),
     builtin("file", 1..=MANY, Own, file),
+    builtin("binary_file", 1..=1, Own, binary_file),
     builtin("find_file", 1..=MANY, Reads, |call| find(call, "files")),
     builtin("find_template", 1..=MANY, Reads, |call| find(call, "templates")),
 ];
@@ -65,7 +66,9 @@ pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outco
         Err(error) => error,
     };
     // Bytes that are not UTF-8 make no string here.
-    let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else { return Err(error.into()) };
+    let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else {
+        return Err(error.into());
+    };
     let content = Value::string(bytes.escape_ascii().to_string());
     let scope = if kind == "templates" { evaluator.whole_scope() } else { Value::NULL };
     Ok(Source::Unseen(opaque::string(&error.message, &[&content, &scope])))
@@ -92,6 +95,17 @@ fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {
         }
     }
     Err(not_found(call, call.get(0)))
+}
+
+fn binary_file(call: &mut Call<'_, '_>) -> Outcome<Value> {
+    let content = file(call)?;
+    let binary = call.evaluator.type_named("Binary", call.span)?.value.clone();
+    call.evaluator.call_function(
+        "new".into(),
+        &[binary, content, Value::string("%r")],
+        None,
+        call.span,
+    )
 }
 
 fn find(call: &mut Call<'_, '_>, kind: &str) -> Outcome<Value> {

@@ -13,6 +13,11 @@ use crate::{SECRET, opaque};
 
 pub(super) const ALL: &[Builtin] = &[
     builtin("new", 1..=MANY, Own, new),
+    builtin("convert_to", 2..=MANY, Own, |call| {
+        let mut arguments = call.arguments.to_vec();
+        arguments.swap(0, 1);
+        call.evaluator.call_function("new".into(), &arguments, call.block, call.span)
+    }),
     builtin("assert_type", 2..=2, Own, assert_type),
     builtin("unwrap", 1..=1, Own, unwrap),
     builtin("type", 1..=2, Reads, |call| {
@@ -34,6 +39,9 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
                 (Value::string("arguments"), arguments),
             ])
             .marked(DEFERRED)
+        }
+        (Type::Foreign(name), [written]) if name == "Type" && !written.contains_marks() => {
+            call.evaluator.type_named(call.string(1)?, call.span)?.value.clone()
         }
         // Without a value, a time is now.
         (Type::Foreign(_) | Type::Unknown(_), _) | (_, []) => return Err(Stop::Unsupported),
@@ -148,7 +156,9 @@ fn detailed(value: &Value) -> Option<String> {
         }
         View::Hash(map) => {
             let field = |it: &strata_value::Entry| {
-                Some(format!("{} => {}", quoted(it.key.as_str()?), detailed(&it.value)?))
+                let key = quoted(it.key.as_str()?);
+                let key = if value::is_undef(&it.value) { format!("NotUndef[{key}]") } else { key };
+                Some(format!("{key} => {}", detailed(&it.value)?))
             };
             format!("Struct[{{{}}}]", map.iter().map(field).collect::<Option<Vec<_>>>()?.join(", "))
         }

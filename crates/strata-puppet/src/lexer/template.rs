@@ -34,7 +34,13 @@ impl Lexer<'_> {
                 rendered.truncate(rendered.trim_end_matches([' ', '\t']).len());
             }
             match self.bytes().get(2) {
-                Some(b'#') => trims = self.template_comment()?,
+                Some(b'#') => {
+                    trims = self.template_comment()?;
+                    // Puppet loses the text before a comment that ends the file.
+                    if self.rest().is_empty() {
+                        rendered.clear();
+                    }
+                }
                 Some(b'%') => {
                     self.at += 3;
                     rendered.push_str("<%");

@@ -26,6 +26,7 @@ pub(crate) fn equals(left: &Value, right: &Value) -> Option<bool> {
         }
         (View::Array(_) | View::Hash(_), _) => false,
         (View::Undef, View::Undef) => true,
+        (View::Reference(left), View::Reference(right)) => left == right,
         (View::Sensitive, View::Sensitive) if opaque::is_in(left) || opaque::is_in(right) => {
             return None;
         }

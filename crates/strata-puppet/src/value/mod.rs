@@ -18,7 +18,7 @@ use std::convert::Infallible;
 use arcstr::ArcStr;
 use strata_puppet_types::UNKNOWN;
 pub use strata_puppet_types::code::SECRET;
-use strata_puppet_types::code::{DEFERRED, REFERENCE, TYPE};
+use strata_puppet_types::code::{DEFERRED, PASSED_REFERENCE, REFERENCE, TYPE};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Seq, Value};
 
 pub(crate) static UNDEF: Value = Value::NULL;
@@ -69,7 +69,7 @@ pub(crate) fn view(value: &Value) -> View<'_> {
             "symbol" if text == "undef" => View::Undef,
             "regexp" => View::Regexp(text),
             TYPE => View::Type(text),
-            REFERENCE => View::Reference(text),
+            REFERENCE | PASSED_REFERENCE => View::Reference(text),
             other => View::Other(other, text),
         },
         _ => View::Other(value.kind_name(), ""),

@@ -1,11 +1,11 @@
 //! References to resources and classes. Their text is that of a catalog: `File[/etc/motd]`, `Class[Web::Site]`.
 
 use arcstr::ArcStr;
-use strata_puppet_types::code::REFERENCE;
+use strata_puppet_types::code::{PASSED_REFERENCE, REFERENCE};
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 use super::text::quoted;
-use super::{capsule, content};
+use super::{View, array, capsule, content, view};
 
 /// `marks` are those of the title.
 pub(crate) fn new(text: impl Into<ArcStr>, marks: Marks) -> Value {
@@ -29,9 +29,10 @@ pub(crate) fn text(ty: &str, title: &str) -> String {
 /// Returns the text of a reference, even if its title is opaque.
 pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
     match content(value) {
-        Kind::Capsule(Capsule { type_name: REFERENCE, data: CapsuleData::Text(text) }) => {
-            Some(text)
-        }
+        Kind::Capsule(Capsule {
+            type_name: REFERENCE | PASSED_REFERENCE,
+            data: CapsuleData::Text(text),
+        }) => Some(text),
         _ => None,
     }
 }
@@ -42,9 +43,24 @@ pub(crate) fn parts(text: &str) -> Option<(&str, &str)> {
     Some((ty, rest.strip_suffix(']')?))
 }
 
+/// Returns a value as a class or a defined type gets it for a parameter.
+pub(crate) fn as_passed(value: &Value) -> Value {
+    let passed = match view(value) {
+        View::Reference(text) => capsule(PASSED_REFERENCE, text.clone()),
+        View::Array(list) if list.iter().any(|it| text_of(it).is_some()) => {
+            array(list.iter().map(as_passed))
+        }
+        _ => return value.clone(),
+    };
+    passed.marked(value.marks()).at(value.origin())
+}
+
 /// Writes a reference as code does: `File['/etc/motd']`.
-pub(crate) fn as_code(text: &str) -> String {
-    match parts(text) {
+pub(crate) fn as_code(reference: &Value) -> String {
+    let text = text_of(reference).map_or("", ArcStr::as_str);
+    let is_passed =
+        matches!(content(reference), Kind::Capsule(it) if it.type_name == PASSED_REFERENCE);
+    match parts(text).filter(|_| !is_passed) {
         Some(("Class", title)) => format!("Class[{}]", title.to_lowercase()),
         Some((ty, title)) => format!("{ty}[{}]", quoted(title)),
         None => text.to_owned(),

@@ -51,8 +51,10 @@ impl Text {
                 }
                 self.text.push('}');
             }
-            View::Regexp(source) => drop(write!(self.text, "/{source}/")),
-            View::Reference(text) => self.text.push_str(&reference::as_code(text)),
+            View::Regexp(source) => {
+                drop(write!(self.text, "/{}/", source.replace("\\/", "/").replace('/', "\\/")))
+            }
+            View::Reference(_) => self.text.push_str(&reference::as_code(value)),
             View::Sensitive => self.text.push_str(REDACTED),
             View::Opaque => self.push_opaque(value),
             View::Other(_, text) if !text.is_empty() => self.text.push_str(text),
@@ -85,7 +87,7 @@ pub(crate) fn ruby(value: &Value) -> String {
     match view(value) {
         View::String(text) => text.to_string(),
         View::Sensitive => REDACTED.to_owned(),
-        View::Reference(text) => reference::as_code(text),
+        View::Reference(_) => reference::as_code(value),
         _ if marks_in(value).contains(Marks::SENSITIVE) => REDACTED.to_owned(),
         _ => {
             let mut text = String::new();
@@ -99,7 +101,11 @@ pub(crate) fn ruby(value: &Value) -> String {
 /// Returns a value's text for a message, unless it is a secret.
 pub(crate) fn shown(value: &Value) -> String {
     let text = Text::of(value);
-    if text.marks.contains(SECRET) { "(sensitive)".to_owned() } else { crate::opaque::readable(&text.text) }
+    if text.marks.contains(SECRET) {
+        "(sensitive)".to_owned()
+    } else {
+        crate::opaque::readable(&text.text)
+    }
 }
 
 /// Quotes a string as Puppet code.

@@ -75,12 +75,17 @@ impl Data {
     }
 
     fn known_levels(&self) -> &Tree {
-        self.known_levels.get_or_init(|| self.tree.twin().with_assumed_missing(self.tree.unknown_levels()))
+        self.known_levels
+            .get_or_init(|| self.tree.twin().with_assumed_missing(self.tree.unknown_levels()))
     }
 
     fn choices_of(&self, variable: &str) -> Arc<[Map]> {
         let has_variable = |level: &Level| {
-            level.tokens().variables.iter().any(|used| used.name.split('.').next() == Some(variable))
+            level
+                .tokens()
+                .variables
+                .iter()
+                .any(|used| used.name.split('.').next() == Some(variable))
         };
         let find = || {
             let layers = self.tree.layers().unwrap_or_default();
@@ -109,6 +114,10 @@ impl<'d> HostData<'d> {
         Self { data, secrets, session, other_session, found_keys: Vec::new() }
     }
 
+    pub(super) const fn has_version_3(&self) -> bool {
+        self.data.has_version_3
+    }
+
     pub(super) fn lookup(
         &mut self,
         asked: Question<'_>,
@@ -117,19 +126,22 @@ impl<'d> HostData<'d> {
     ) -> Result<Found, Diagnostics> {
         let data = self.data;
         let scope = CallerScope { code, facts, has_version_3: data.has_version_3 };
-        let Searched { value, references, .. } = match search(&mut self.session, &data.tree, &scope, asked) {
-            Ok(searched) => searched,
-            Err(errors) if Unknown::caused(&errors) => {
-                // A change of the other levels must change the identity.
-                let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
-                let known = known.ok().and_then(|it| it.value).unwrap_or(Value::NULL).marked(SECRET);
-                let reason = "it may come from a level that Strata cannot read";
-                let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
-                return Ok(Found::new(Some(value), Vec::new()));
-            }
-            Err(errors) => return Err(errors),
-        };
-        let nested: Vec<_> = references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
+        let Searched { value, references, .. } =
+            match search(&mut self.session, &data.tree, &scope, asked) {
+                Ok(searched) => searched,
+                Err(errors) if Unknown::caused(&errors) => {
+                    // A change of the other levels must change the identity.
+                    let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
+                    let known =
+                        known.ok().and_then(|it| it.value).unwrap_or(Value::NULL).marked(SECRET);
+                    let reason = "it may come from a level that Strata cannot read";
+                    let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
+                    return Ok(Found::new(Some(value), Vec::new()));
+                }
+                Err(errors) => return Err(errors),
+            };
+        let nested: Vec<_> =
+            references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
         let value = value.map(|value| self.marked(root_of(asked.key), &value));
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let doubt = self.doubt(keys, value.as_ref());
@@ -143,22 +155,29 @@ impl<'d> HostData<'d> {
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
-        replace_leaves(&value, |leaf| secrets.is_secret_leaf(leaf).then(|| leaf.clone().marked(SECRET)))
+        replace_leaves(&value, |leaf| {
+            secrets.is_secret_leaf(leaf).then(|| leaf.clone().marked(SECRET))
+        })
     }
 
     /// Returns an opaque value if files that the search has not read may have one of the keys.
-    fn doubt<'k>(&mut self, keys: impl Iterator<Item = &'k str>, value: Option<&Value>) -> Option<Value> {
+    fn doubt<'k>(
+        &mut self,
+        keys: impl Iterator<Item = &'k str>,
+        value: Option<&Value>,
+    ) -> Option<Value> {
         let data = self.data;
         let is_single = value.is_some_and(|it| {
             let plain = it.unmark().0;
             plain.as_map().is_none() && plain.as_seq().is_none()
         });
-        let found = value.unwrap_or(&Value::NULL);
+        let found = &value.cloned().unwrap_or(Value::NULL);
         for key in keys {
             for (name, variable) in self.session.unknown_variables() {
                 let root = root_of(key);
                 let choices = data.choices_of(name);
-                let others: Vec<_> = choices.iter().filter_map(|file| file.get(root).cloned()).collect();
+                let others: Vec<_> =
+                    choices.iter().filter_map(|file| file.get(root).cloned()).collect();
                 if !others.is_empty() {
                     let others = Value::list(others).marked(SECRET);
                     let reason = opaque::reason(variable).unwrap_or_default();
@@ -210,8 +229,11 @@ fn with_encrypted_opaque(value: &Value) -> Value {
 impl CallerScope<'_> {
     fn get(&self, name: &str, path: &[Segment], is_top: bool) -> Option<Value> {
         let keys: Vec<_> = path.iter().map_while(key_of).collect();
-        let of_code = if matches!(name, "facts" | "trusted") { None } else { self.code.get(name, is_top) };
-        let value = of_code.or_else(|| self.caller(name)).or_else(|| self.facts.get(Key::new(name), &keys))?;
+        let of_code =
+            if matches!(name, "facts" | "trusted") { None } else { self.code.get(name, is_top) };
+        let value = of_code
+            .or_else(|| self.caller(name))
+            .or_else(|| self.facts.get(Key::new(name), &keys))?;
         if !value.marks().contains(UNKNOWN) || path.is_empty() && !opaque::is_any(&value) {
             return Some(value);
         }

@@ -79,7 +79,8 @@ impl HostCatalog {
             };
             // One line of each file leads the reader to the rest of a long value.
             let file = |it: &Reason| it.location().map(|location| location.file.clone());
-            let is_near = |known: &Reason| matches!(reason, Reason::Line(_)) && file(known) == file(&reason);
+            let is_near =
+                |known: &Reason| matches!(reason, Reason::Line(_)) && file(known) == file(&reason);
             if !reasons.iter().any(|known| *known == reason || is_near(known)) {
                 reasons.push(reason);
             }

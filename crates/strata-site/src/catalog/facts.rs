@@ -8,7 +8,7 @@ use strata_puppet::opaque;
 use strata_value::{Key, Map, Value};
 
 /// The variables that describe the server, besides its environment.
-const OF_SERVER: [&str; 3] = ["serverversion", "servername", "serverip"];
+const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 
 pub(super) struct HostFacts {
     scope: MapScope,
@@ -66,7 +66,8 @@ impl HostFacts {
     }
 
     fn server_facts(&self, given: Option<&Value>) -> Value {
-        let own = OF_SERVER.map(Key::new).into_iter().filter_map(|it| Some((it, self.find(it, &[])?)));
+        let own =
+            OF_SERVER.map(Key::new).into_iter().filter_map(|it| Some((it, self.find(it, &[])?)));
         let given = given.and_then(Value::as_map).into_iter().flatten();
         Value::map(own.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
     }

@@ -49,7 +49,7 @@ struct Target<'t> {
 impl Fleet {
     /// Evaluates the Puppet code for a host. It fails where Puppet is certain to fail.
     ///
-    /// This needs a stack of 8 MiB, as [`parallel::map`](crate::parallel::map) gives.
+    /// This needs a stack of 8 MiB, as [`map_deep`](crate::parallel::map_deep) gives.
     pub fn catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
         self.evaluate(host, Environment::compile)
     }
@@ -87,6 +87,11 @@ impl Fleet {
             sources: Arc::clone(site.sources()),
         })
     }
+}
+
+/// Says why a value is opaque, such as the condition of a resource or the cause of a gap.
+pub fn reason_of(value: &Value) -> String {
+    strata_puppet::opaque::reason(value).unwrap_or_default()
 }
 
 /// Finds the code of a tree.
@@ -143,6 +148,10 @@ impl strata_puppet::Host for Target<'_> {
     fn classes(&self) -> Vec<(String, Map)> {
         let parameters = |value: &Value| value.as_map().cloned().unwrap_or_default();
         self.classes.iter().map(|class| (class.key.to_string(), parameters(&class.value))).collect()
+    }
+
+    fn has_hiera_3(&self) -> bool {
+        self.data.has_version_3()
     }
 
     fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {

@@ -3,7 +3,6 @@
 use strata_diagnostics::Span;
 use strata_puppet::catalog::Lookup;
 use strata_puppet::catalog::forms::{self, Secrets, data};
-use strata_puppet::opaque;
 use strata_value::{Map, Value};
 
 use super::{HostCatalog, Reason, Resource};
@@ -26,10 +25,16 @@ impl HostCatalog {
             record(fields)
         };
         let uncertain = resources.iter().filter(|it| it.condition.is_some());
-        let gaps = catalog.gaps.iter().map(|gap| self.placed(reason(&gap.cause), gap.span));
+        let gaps = catalog.gaps.iter().map(|gap| {
+            let mut fields = self.placed(reason(&gap.cause), gap.span);
+            if gap.is_exported {
+                fields.push(("exported", Value::bool(true)));
+            }
+            record(fields)
+        });
         let errors = catalog.possible_errors.iter().map(|error| {
             let span = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
-            self.placed(Value::string(&error.message), span)
+            record(self.placed(Value::string(&error.message), span))
         });
         let read = [
             ("facts", strings(&self.facts)),
@@ -53,7 +58,7 @@ impl HostCatalog {
     /// Lists the variables and the attributes that have an opaque part: `$name` and `File[/a].content`.
     pub fn opaque_names(&self, resources: &[&Resource]) -> Vec<String> {
         let opaque_in = |map: &'_ Map| -> Vec<_> {
-            map.iter().filter(|it| opaque::reason(&it.value).is_some()).map(|it| it.key).collect()
+            map.iter().filter(|it| forms::is_opaque(&it.value)).map(|it| it.key).collect()
         };
         let variables = opaque_in(&self.catalog.variables);
         let mut names: Vec<_> = variables.iter().map(|name| format!("${name}")).collect();
@@ -64,16 +69,18 @@ impl HostCatalog {
         names
     }
 
-    fn placed(&self, reason: Value, span: Span) -> Value {
+    fn placed(&self, reason: Value, span: Span) -> Vec<Field> {
         let location = Location::at(span.start, &self.sources).filter(|_| !span.is_none());
-        record([("reason", reason), ("location", optional(location.as_ref()))])
+        vec![("reason", reason), ("location", optional(location.as_ref()))]
     }
 
     fn explanation(&self, resource: &Resource) -> [Field; 3] {
         let reasons = |reasons: &[Reason]| list(reasons.iter().map(reason_record));
         let chain = self.chain(resource).into_iter();
-        let steps = chain.map(|it| record([("name", Value::string(it.name)), ("from", reasons(&it.reasons))]));
-        let origins = resource.parameters.map_values(|_, entry| reasons(&self.reasons(&entry.value)));
+        let steps = chain
+            .map(|it| record([("name", Value::string(it.name)), ("from", reasons(&it.reasons))]));
+        let origins =
+            resource.parameters.map_values(|_, entry| reasons(&self.reasons(&entry.value)));
         [
             ("location", optional(self.location(resource).as_ref())),
             ("via", list(steps)),
@@ -137,7 +144,7 @@ fn values(map: &Map, secrets: Secrets) -> Value {
 }
 
 fn reason(cause: &Value) -> Value {
-    Value::string(opaque::reason(cause).unwrap_or_default())
+    Value::string(super::reason_of(cause))
 }
 
 fn optional(location: Option<&Location>) -> Value {

@@ -73,7 +73,8 @@ impl MainManifest for Shared {
             Ok(assignment) => assignment?,
             Err(errors) => {
                 let error = errors.iter().next()?;
-                let place = error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
+                let place =
+                    error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
                 return Some(Assignment::new(Err(format!("it fails: {}", error.message)), place));
             }
         };
@@ -100,10 +101,12 @@ impl Fleet {
         let facts = &self.facts[host as usize];
         let mut all = Vec::new();
         for name in self.variables() {
-            let root = Key::new(name.trim_start_matches("::").split('.').next().unwrap_or_default());
+            let root =
+                Key::new(name.trim_start_matches("::").split('.').next().unwrap_or_default());
             let source = if facts.variables().get(root).is_some() {
                 Source::Given
-            } else if facts.parameters().get(root).is_some() && root.as_str() != Some("environment") {
+            } else if facts.parameters().get(root).is_some() && root.as_str() != Some("environment")
+            {
                 Source::Classifier
             } else if let Some(assignment) = scope.assignment(name) {
                 Source::Code(self.locate(host, assignment.origin))

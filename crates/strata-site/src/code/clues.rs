@@ -53,25 +53,6 @@ impl Unparsed {
     }
 }
 
-/// Lists the variables that a Ruby function may set, as with `scope['role'] = name`.
-pub(super) fn ruby_variables(text: &str) -> Vec<String> {
-    let mut names = Vec::new();
-    for line in text.lines().filter(|line| line.contains("setvar") || assigns_to_scope(line)) {
-        // Every second piece is between quotes.
-        let strings = line.split(['\'', '"']).skip(1).step_by(2);
-        names.extend(strings.flat_map(words).map(str::to_owned));
-    }
-    names
-}
-
-/// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
-fn assigns_to_scope(line: &str) -> bool {
-    let Some((_, rest)) = line.split_once("scope[") else { return false };
-    let Some((_, after)) = rest.split_once(']') else { return false };
-    let value = after.trim_start_matches([' ', '\t', '|']).strip_prefix('=');
-    value.is_some_and(|value| !value.starts_with(['=', '~']))
-}
-
 /// Lists anything that could be a quoted string without spaces.
 pub(super) fn strings(text: &str) -> impl Iterator<Item = &str> {
     text.split(['\'', '"']).filter(|piece| !piece.contains(char::is_whitespace))

@@ -65,7 +65,7 @@ impl CodeFile {
         if self.place.directory == "manifests" {
             self.found.compute_names(&source, self.place.module());
         } else if language == Language::Ruby {
-            self.variables = clues::ruby_variables(source.text());
+            self.variables = strata_puppet::variables_set_by_ruby(source.text());
         }
         self.source = Some(source);
     }

@@ -292,8 +292,12 @@ pub(crate) fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
 
 /// Lists the modules whose directories are empty, as that of a git submodule is until it is checked out.
 pub(crate) fn empty_modules(tree: &Tree) -> impl Iterator<Item = String> {
-    let is_empty = |path: &str| tree.files().list(path, Entries::All).is_ok_and(|it| it == Some(Vec::new()));
-    module_directories(tree).into_iter().filter(move |(_, path)| is_empty(path)).map(|(name, _)| name)
+    let is_empty =
+        |path: &str| tree.files().list(path, Entries::All).is_ok_and(|it| it == Some(Vec::new()));
+    module_directories(tree)
+        .into_iter()
+        .filter(move |(_, path)| is_empty(path))
+        .map(|(name, _)| name)
 }
 
 /// Returns the file or the directory that `environment.conf` names, or else the default one.

@@ -69,13 +69,6 @@ pub(crate) struct LazyCode {
     environment: Arc<OnceLock<Environment>>,
 }
 
-#[derive(Clone, Copy)]
-pub(crate) struct Class<'c> {
-    pub definition: &'c Definition,
-    pub file: &'c CodeFile,
-    pub owner: Owner,
-}
-
 impl LazyCode {
     pub(crate) fn new(tree: &Tree) -> Self {
         // The code outlives the versions of the data, and must not keep them.
@@ -86,7 +79,9 @@ impl LazyCode {
 
     /// Whether a tree has the same code.
     pub(crate) fn is_of(&self, tree: &Tree) -> bool {
-        self.tree.layout() == tree.layout() && self.tree.dialect() == tree.dialect() && Arc::ptr_eq(self.tree.sources(), tree.sources())
+        self.tree.layout() == tree.layout()
+            && self.tree.dialect() == tree.dialect()
+            && Arc::ptr_eq(self.tree.sources(), tree.sources())
     }
 
     /// The same code for the evaluator, which reads only the files that it needs.
@@ -127,10 +122,8 @@ impl Code {
         Self { files, ..code }
     }
 
-    pub(crate) fn class(&self, name: &str) -> Option<Class<'_>> {
-        let &(file, at) = self.classes.get(name)?;
-        let file = &self.files[file];
-        Some(Class { definition: &file.found.classes[at], file, owner: Owner::Class(at) })
+    pub(crate) fn class(&self, name: &str) -> Option<&Definition> {
+        self.classes.get(name).map(|&(file, at)| &self.files[file].found.classes[at])
     }
 
     /// Lists the names of the classes that start with a prefix, in alphabetical order.
@@ -146,7 +139,7 @@ impl Code {
     /// The class parameter that a root key is for.
     pub(crate) fn parameter(&self, key: &str) -> Option<&Parameter> {
         let (class, name) = key.rsplit_once("::")?;
-        self.class(class)?.definition.parameters.iter().find(|parameter| parameter.name == name)
+        self.class(class)?.parameters.iter().find(|parameter| parameter.name == name)
     }
 
     /// The calls that read a root key or may do so, each with whether it names the key exactly.

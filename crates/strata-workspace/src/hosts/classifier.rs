@@ -41,7 +41,8 @@ impl Classification {
         let members = without_colons(file);
         let is_member = |key: Key| key.as_str().is_some_and(|name| MEMBERS.contains(&name));
         let has = |name| members.get(Key::new(name)).is_some_and(|it| it.as_str().is_none());
-        if members.iter().all(|entry| is_member(entry.key)) && (has("parameters") || has("classes")) {
+        if members.iter().all(|entry| is_member(entry.key)) && (has("parameters") || has("classes"))
+        {
             return Self::of(&members).map(Some);
         }
         Ok(None)
@@ -51,14 +52,18 @@ impl Classification {
         let member = |name| members.get(Key::new(name)).filter(|value| !value.is_null());
         let mut classification = Self::default();
         if let Some(parameters) = member("parameters") {
-            let map = parameters.as_map().ok_or_else(|| wrong("`parameters` must be a map", parameters))?;
+            let map = parameters
+                .as_map()
+                .ok_or_else(|| wrong("`parameters` must be a map", parameters))?;
             classification.parameters = without_colons(map);
         }
         if let Some(classes) = member("classes") {
             classification.classes = classes_in(classes)?;
         }
         if let Some(environment) = member("environment") {
-            let name = environment.as_str().ok_or_else(|| wrong("`environment` must be a string", environment))?;
+            let name = environment
+                .as_str()
+                .ok_or_else(|| wrong("`environment` must be a string", environment))?;
             classification.environment = Some(name.to_owned());
         }
         Ok(classification)
@@ -68,7 +73,9 @@ impl Classification {
         let value = reader.document(&file.path)?.value;
         let Some(members) = value.as_map() else {
             let message = format!("`{}` has no classification", file.path.slashed());
-            return Err(Diagnostic::error(CODE, message).hint("save the classifier's output again").into());
+            return Err(Diagnostic::error(CODE, message)
+                .hint("save the classifier's output again")
+                .into());
         };
         let classification = Self::of(&without_colons(members))?;
         for name in ["facts", "trusted", "server_facts"] {
@@ -97,8 +104,10 @@ pub(super) fn classify(
     warnings: &mut Diagnostics,
 ) -> Result<Vec<Facts>, Diagnostics> {
     let files = directory::files(directory).map_err(|_| {
-        let message = format!("cannot find the output of a node classifier in `{}`", directory.slashed());
-        Diagnostic::error(CODE, message).hint("save one file for each host, as `HOST.yaml` or `HOST.json`")
+        let message =
+            format!("cannot find the output of a node classifier in `{}`", directory.slashed());
+        Diagnostic::error(CODE, message)
+            .hint("save one file for each host, as `HOST.yaml` or `HOST.json`")
     })?;
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {
@@ -115,10 +124,13 @@ pub(super) fn classify(
         classified.push(result.transpose()?.unwrap_or_default().apply_to(host));
     }
     if let [first, others @ ..] = &without[..] {
-        let message = format!("`{}` has no file for `{}`", directory.slashed(), first.escape_debug());
-        let mut warning = Diagnostic::warning(CODE, message).hint("save the classifier's output again");
+        let message =
+            format!("`{}` has no file for `{}`", directory.slashed(), first.escape_debug());
+        let mut warning =
+            Diagnostic::warning(CODE, message).hint("save the classifier's output again");
         if !others.is_empty() {
-            warning = warning.note(format!("the same holds for {}", count(others.len(), "other host")));
+            warning =
+                warning.note(format!("the same holds for {}", count(others.len(), "other host")));
         }
         warnings.push(warning);
     }
@@ -131,7 +143,9 @@ fn classes_in(classes: &Value) -> Result<Map, Diagnostics> {
     match (classes.as_seq(), classes.as_map()) {
         (Some(names), _) => {
             for name in names {
-                let text = name.as_str().ok_or_else(|| wrong("the name of a class must be a string", name))?;
+                let text = name
+                    .as_str()
+                    .ok_or_else(|| wrong("the name of a class must be a string", name))?;
                 all.push((Key::new(text), Value::NULL));
             }
         }
@@ -140,7 +154,9 @@ fn classes_in(classes: &Value) -> Result<Map, Diagnostics> {
                 let parameters = match class.value.as_map() {
                     Some(parameters) => Value::map(without_colons(parameters)),
                     None if class.value.is_null() => Value::NULL,
-                    None => return Err(wrong("the parameters of a class must be a map", &class.value)),
+                    None => {
+                        return Err(wrong("the parameters of a class must be a map", &class.value));
+                    }
                 };
                 all.push((class.key, parameters));
             }

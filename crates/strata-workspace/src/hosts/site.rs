@@ -194,7 +194,11 @@ impl Workspace {
     }
 
     /// Adds what the classifier, `--scope` and `--fact` say about the hosts.
-    fn completed(&self, mut hosts: Vec<Facts>, warnings: &mut Diagnostics) -> Result<Vec<Facts>, Diagnostics> {
+    fn completed(
+        &self,
+        mut hosts: Vec<Facts>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Vec<Facts>, Diagnostics> {
         if let Some(directory) = &self.options.classified
             && hosts.iter().any(|host| host.name.is_some() || !host.values.is_empty())
         {

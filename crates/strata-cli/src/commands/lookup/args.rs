@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 use strata_workspace::{Options, Settings, Workspace};
 
 use crate::commands::completions::candidates;
-use crate::hosts::{FactOptions, SelectOptions};
+use crate::hosts::{FactOptions, SelectOptions, VariableOptions};
 use crate::output::Format;
 use crate::tree::TreeOptions;
 
@@ -41,9 +41,8 @@ pub(crate) struct Args {
     pub(crate) facts: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) fact: FactOptions,
-    /// A JSON or YAML file of extra variables, which may include `facts` and `trusted`
-    #[arg(short, long, value_name = "FILE", help_heading = "Hosts")]
-    pub(crate) scope: Option<PathBuf>,
+    #[command(flatten)]
+    variables: VariableOptions,
 
     /// The merge strategy; overrides `lookup_options`
     #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge", add = candidates::strategies())]
@@ -84,7 +83,7 @@ pub(crate) struct Args {
         help_heading = "Explanation")]
     pub(crate) blame: bool,
     /// Show the value in the browser, and start `strata serve` in the background if none runs
-    #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "scope",
+    #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "scope", "classified",
         "knockout_prefix", "sort_merged_arrays", "merge_hash_arrays", "default", "value_type", "format",
         "render_as", "reveal", "strict"])]
     pub(crate) open: bool,
@@ -148,7 +147,7 @@ impl Args {
         options.tree = self.tree.plain();
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
-        options.scope.clone_from(&self.scope);
+        self.variables.add_to(&mut options);
         options.overrides = self.fact.over(Map::default())?;
         Ok(options)
     }

@@ -11,7 +11,7 @@ use strata_site::{Fleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
-use super::Args;
+use super::{Args, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::{Failure, Report, Status, one_line};
@@ -128,7 +128,9 @@ impl<'a> Table<'a> {
             }
             if let Some(detail) = self.args.explain {
                 let (explanation, sources) = self.explain(row);
-                let text = explanation.text(detail.into(), sources).replace('\n', "\n  ");
+                let text = explanation.text(detail.into(), sources)
+                    + &variables::text(&self.fleet, row.hosts[0], false);
+                let text = text.replace('\n', "\n  ");
                 let _ =
                     writeln!(out, "  for {}: {}\n", brief.hosts(&row.hosts[..1]), text.trim_end());
             }
@@ -144,7 +146,10 @@ impl<'a> Table<'a> {
             fields.push(("hosts", records::hosts(&row.hosts, &names)));
             if self.args.explain.is_some() {
                 let (explanation, sources) = self.explain(row);
-                fields.push(("explanation", explanation.to_value(sources)));
+                fields.push((
+                    "explanation",
+                    variables::added_to(&explanation.to_value(sources), &self.fleet, row.hosts[0]),
+                ));
             }
             record(fields)
         };

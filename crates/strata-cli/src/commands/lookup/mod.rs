@@ -6,6 +6,7 @@ mod blame;
 mod hosts;
 pub(crate) mod open;
 mod options;
+mod variables;
 
 use std::io::{self, Write as _};
 use std::mem::ManuallyDrop;
@@ -227,7 +228,10 @@ impl Command<'_> {
             out.push('\n');
         }
         if self.args.wants_data() {
-            values.push(explanation.to_value(sources));
+            let value = explanation.to_value(sources);
+            values.push(
+                self.judge.as_ref().map_or(value.clone(), |it| variables::added_to(&value, it, 0)),
+            );
         } else {
             let text = if self.global.verbose {
                 explanation.full_text(detail, sources)
@@ -235,6 +239,9 @@ impl Command<'_> {
                 explanation.text(detail, sources)
             };
             out.push_str(&text);
+            if let Some(judge) = self.judge.as_ref().filter(|_| !self.args.all) {
+                out.push_str(&variables::text(judge, 0, self.global.verbose));
+            }
         }
     }
 

@@ -180,7 +180,11 @@ fn deprecation(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn fact(call: &mut Call<'_, '_>, path: &[Value]) -> Outcome<Value> {
     let facts = variable_along(call, "::facts", path);
-    dig(call, facts, path)
+    match dig(call, facts, path) {
+        // The path leads below a string or a number.
+        Err(Stop::Error(_)) => Ok(Value::NULL),
+        other => other,
+    }
 }
 
 fn has_interface_with(call: &mut Call<'_, '_>) -> Outcome<Value> {

@@ -161,8 +161,7 @@ fn member(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let list = call.array(0)?;
     let wanted = match call.view(1) {
         View::Array(wanted) if !wanted.is_empty() => &wanted[..],
-        View::String(text) if !text.is_empty() => &call.arguments[1..],
-        View::Int(_) => &call.arguments[1..],
+        View::String(_) | View::Int(_) => &call.arguments[1..],
         _ => return Err(call.error("expects a String, an Integer or an Array that is not empty")),
     };
     call.spend(list.len().saturating_mul(wanted.len()) / 16)?;

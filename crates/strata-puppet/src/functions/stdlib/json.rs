@@ -76,13 +76,12 @@ fn written(value: &Value, depth: Option<usize>) -> Outcome<String> {
         }
         _ => return Err(Stop::Unsupported),
     };
-    let line = |depth: Option<usize>| {
-        depth
-            .filter(|_| !members.is_empty())
-            .map(|it| format!("\n{}", "  ".repeat(it)))
-            .unwrap_or_default()
-    };
+    let line =
+        |depth: Option<usize>| depth.map(|it| format!("\n{}", "  ".repeat(it))).unwrap_or_default();
     let [open, close] = brackets;
+    if members.is_empty() {
+        return Ok(if open == '[' { "[]".to_owned() } else { format!("{{{}}}", line(depth)) });
+    }
     Ok(format!(
         "{open}{}{}{}{close}",
         line(inner),

@@ -44,7 +44,9 @@ impl Evaluator<'_> {
         *self.known.stdlib_version.get_or_insert_with(|| {
             let environment = self.environment;
             let Some(directory) = environment.module("stdlib", &mut self.log.reads) else {
-                return environment.is_missing("stdlib", &mut self.log.reads).then_some(USUAL_VERSION);
+                return environment
+                    .is_missing("stdlib", &mut self.log.reads)
+                    .then_some(USUAL_VERSION);
             };
             let mut declared = || {
                 let file = environment

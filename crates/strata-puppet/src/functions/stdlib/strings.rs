@@ -25,7 +25,12 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("squeeze", 1..=2, Writes, squeeze),
     builtin("swapcase", 1..=1, Writes, |call| changed(call, swapped)),
     builtin("regexpescape", 1..=1, Writes, |call| changed(call, as_pattern)),
-    builtin("uriescape", 1..=1, Writes, |call| changed(call, as_uri)),
+    builtin("uriescape", 1..=1, Writes, |call| {
+        if call.evaluator.environment.layout.is_strict {
+            return Err(call.error("does not work in Puppet 8"));
+        }
+        changed(call, as_uri)
+    }),
     builtin("dos2unix", 1..=1, Writes, |call| {
         Ok(Value::string(call.string(0)?.replace("\r\n", "\n")))
     }),

@@ -245,7 +245,9 @@ fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
                 ));
             }
             if readers.iter().any(|id| site.hosts[**id].assignment(name).is_some()) {
-                return Some(format!("the code sets `{name}`, and may look up the key before that"));
+                return Some(format!(
+                    "the code sets `{name}`, and may look up the key before that"
+                ));
             }
             let mut hosts = readers.iter().map(|id| &site.hosts[**id]);
             if let Some(host) = hosts.find(|host| host.lacks(name))

@@ -23,7 +23,7 @@ pub(super) fn check(
     }
     let (owner, name) = key.rsplit_once("::")?;
     if let Some(class) = site.code.class(owner) {
-        Some(not_in_class(site, class.definition, key, name))
+        Some(not_in_class(site, class, key, name))
     } else if let Some(definition) = site.code.defined_type(owner) {
         Some(of_defined_type(definition, key))
     } else if is_named_class(owner) {
@@ -71,7 +71,7 @@ pub(super) fn as_written(key: &str) -> String {
 fn not_in_class(site: &Site, class: &Definition, key: &str, name: &str) -> Verdict {
     let finding = finding(format!("the class `{}` has no parameter `{name}`", class.name))
         .label(class.span, "the class is defined here");
-    let parent = |child: &&Definition| Some(site.code.class(child.inherits.as_ref()?)?.definition);
+    let parent = |child: &&Definition| site.code.class(child.inherits.as_ref()?);
     let mut parents = successors(Some(class), parent).take(MAX_PARENTS);
     if let Some(parent) = parents.find(|parent| names(parent).any(|other| other == name)) {
         let finding = finding

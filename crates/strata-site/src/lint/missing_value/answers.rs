@@ -72,15 +72,26 @@ impl<'s> Answers<'s> {
     }
 
     /// `hosts` start with the witness, unless that is [`SOME_HOST`].
-    pub(super) fn run(&mut self, body: Body<'_>, witness: Witness<'_>, hosts: &[HostId]) -> (Vec<Declared>, Asked) {
+    pub(super) fn run(
+        &mut self,
+        body: Body<'_>,
+        witness: Witness<'_>,
+        hosts: &[HostId],
+    ) -> (Vec<Declared>, Asked) {
         let site = self.site;
-        let mut run =
-            Run { answers: self, witness, name: String::new(), variables: RefCell::default(), lookups: Vec::new() };
+        let mut run = Run {
+            answers: self,
+            witness,
+            name: String::new(),
+            variables: RefCell::default(),
+            lookups: Vec::new(),
+        };
         let declared = site.code.environment().classes_declared_by(body, &mut run);
         let Run { variables, lookups, .. } = run;
         let mut groups = vec![vec![witness.host]];
         if hosts.len() > 1 {
-            let mut columns: Vec<_> = variables.into_inner().iter().map(|it| site.hosts.column(it)).collect();
+            let mut columns: Vec<_> =
+                variables.into_inner().iter().map(|it| site.hosts.column(it)).collect();
             columns.extend(lookups.iter().map(|lookup| Column::clone(&self.known[lookup].column)));
             groups = by_columns(hosts, columns);
         }
@@ -125,7 +136,8 @@ fn outcomes(site: &Site, key: &str, merge: Option<&Value>) -> Option<Vec<(Outcom
             let resolved = site.tree.resolve(&key, merge.as_ref(), &site.hosts[host], &view);
             found.push((resolved.outcome, hosts.to_vec()));
         };
-        let (certain, others): (Vec<_>, Vec<_>) = cohort.chain.iter().partition(|it| site.is_certain(**it));
+        let (certain, others): (Vec<_>, Vec<_>) =
+            cohort.chain.iter().partition(|it| site.is_certain(**it));
         // Other files can only add to a `unique` list.
         let is_enough = matches!(merge, Some(Strategy::Unique)) || !site.hosts.have_facts();
         let assumed = if is_enough && !certain.is_empty() { Some(&certain[..]) } else { None };
@@ -156,7 +168,8 @@ impl strata_puppet::Host for Run<'_, '_> {
         }
         let host = &site.hosts[self.witness.host];
         // A variable that no fact has may still come from a node classifier.
-        let value = host.lookup(&reference).filter(|it| host.knows(&reference) && !it.contains_marks());
+        let value =
+            host.lookup(&reference).filter(|it| host.knows(&reference) && !it.contains_marks());
         let value = value.unwrap_or_else(|| unknown(&reference));
         self.variables.borrow_mut().insert(reference);
         Some(path.iter().rfold(value, |inner, key| Value::map(Map::from_iter([(*key, inner)]))))

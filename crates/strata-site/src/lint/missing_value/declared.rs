@@ -92,8 +92,8 @@ impl Walk<'_> {
                     continue;
                 }
                 hosts.sort_unstable();
-                if let Some(parent) = &class.definition.inherits {
-                    self.declare(parent, class.definition.span, false, &hosts);
+                if let Some(parent) = &class.inherits {
+                    self.declare(parent, class.span, false, &hosts);
                 }
                 self.body(Body::Class(&name), &hosts);
             }
@@ -130,7 +130,8 @@ impl Walk<'_> {
         let (declared, asked) = self.answers.run(body, witness, hosts);
         for class in declared {
             let file = class.origin.address().and_then(|at| self.site.sources().file_at(at));
-            let is_in_data = file.is_some_and(|it| self.site.hierarchy.by_path.contains_key(it.name()));
+            let is_in_data =
+                file.is_some_and(|it| self.site.hierarchy.by_path.contains_key(it.name()));
             let place = if is_in_data { span(class.origin) } else { class.span };
             self.declare(&class.name, place, is_in_data, &asked.alike);
         }

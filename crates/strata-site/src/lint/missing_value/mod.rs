@@ -82,7 +82,7 @@ fn required<'s>(site: &'s Site, classes: &BTreeSet<&'s str>) -> Vec<Required<'s>
             continue;
         }
         // Puppet requires a value even if the type is `Optional`.
-        for parameter in found.definition.parameters.iter().filter(|it| it.default.is_none()) {
+        for parameter in found.parameters.iter().filter(|it| it.default.is_none()) {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
             let is_set_for_all = key.values.iter().any(|link| site.is_read_by_all(*link));

@@ -1,0 +1,267 @@
+//! `strata catalog`: the classes and resources that Puppet code gives a host.
+
+mod select;
+mod text;
+
+use std::io;
+use std::mem::ManuallyDrop;
+use std::sync::Arc;
+
+use clap::ValueEnum;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::catalog::forms::Secrets;
+use strata_site::catalog::{HostCatalog, Resource};
+use strata_site::records::{self, record};
+use strata_site::{Fleet, HostId, Location, parallel};
+use strata_value::{Map, Value};
+use strata_workspace::{Settings, Workspace};
+
+use crate::fleet::FleetOptions;
+use crate::global::Global;
+use crate::hosts::FactOptions;
+use crate::output;
+use crate::report::{Failure, Report, Status, one_line};
+use select::ResourceGlob;
+
+/// Show the classes and resources that Puppet code gives a host
+///
+/// Evaluates the code without Puppet or Ruby, and applies nothing. A value that only Ruby can compute
+/// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
+/// shows no secret. With several hosts, it prints one line for each. The exit status is 2 if Puppet
+/// cannot compile a host, and 3 if no resource matches.
+#[derive(clap::Args, Debug)]
+#[command(after_help = EXAMPLES)]
+pub(crate) struct Args {
+    /// Show only these resources, for example `Service`, `'Service[nginx]'` or `'File[/etc/nginx/*]'`
+    #[arg(value_name = "RESOURCE", value_parser = ResourceGlob::parse)]
+    resources: Vec<ResourceGlob>,
+    /// Show why each resource is there, and where its attributes come from
+    #[arg(long)]
+    explain: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    format: Format,
+    #[command(flatten)]
+    fact: FactOptions,
+    #[command(flatten)]
+    fleet: FleetOptions,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Format {
+    /// For people.
+    Text,
+    /// One object for each host.
+    Json,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  strata catalog --node web1.example.com
+  strata catalog --node web1.example.com 'Service[nginx]' --explain
+  strata catalog --node '*'
+  strata catalog --node 'web*' 'Package[nginx]'";
+
+/// The hosts whose results wait in memory at once.
+const HOSTS_AT_ONCE: usize = 256;
+
+pub(crate) fn run(
+    args: &Args,
+    site: &Settings,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let mut options = args.fleet.plain();
+    options.overrides = args.fact.over(Map::default())?;
+    // Freeing a large site takes time, and the program is about to end.
+    let mut workspace = ManuallyDrop::new(Workspace::with_settings(site.clone(), options)?);
+    workspace.prefer_one_host()?;
+    let (fleet, warnings) =
+        match report.while_asking(&workspace, "reading the site", || open(&workspace)) {
+            Ok(opened) => opened,
+            Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+        };
+    let fleet = ManuallyDrop::new(fleet);
+    report.show(&warnings, workspace.sources());
+    let is_summary = workspace.options().select.is_broad();
+    let command = Command { args, global, fleet: &fleet, names: fleet.names(), is_summary };
+    fleet.prepare_catalogs();
+
+    let mut results = Results::default();
+    let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
+    for hosts in hosts.chunks(HOSTS_AT_ONCE) {
+        let shown = report.while_asking(&workspace, "evaluating", || {
+            parallel::map_deep(hosts, |host| command.show(*host))
+        });
+        output::print_result(Status::Success, |out| {
+            shown.iter().try_for_each(|it| out.write_all(it.text.as_bytes()))
+        })?;
+        shown.into_iter().for_each(|it| results.add(it));
+    }
+    let (status, messages) = results.verdict(args);
+    report.show(&messages, workspace.sources());
+    if global.verbose {
+        report.list_sorted([&**workspace.sources()]);
+    }
+    Ok(status)
+}
+
+fn open(workspace: &Workspace) -> Result<(Arc<Fleet>, Diagnostics), Diagnostics> {
+    let (fleet, warnings) = if workspace.options().select.is_broad() {
+        (workspace.fleet()?, Diagnostics::new())
+    } else {
+        let (host, mut warnings) = workspace.one_host("--node")?;
+        if host.trusted_variable().is_none() && host.values.is_empty() {
+            let error = Diagnostic::error("usage", "a catalog needs a host");
+            return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());
+        }
+        if host.values.is_empty() {
+            let warning =
+                Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
+            warnings.push(warning.hint("pass the output of `facter --json` with `--facts`"));
+        }
+        let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
+        (Arc::new(workspace.fleet_of_one(&host.with_name(name))?), warnings)
+    };
+    Ok((fleet, warnings))
+}
+
+struct Command<'a> {
+    args: &'a Args,
+    global: Global,
+    fleet: &'a Fleet,
+    names: Vec<&'a str>,
+    is_summary: bool,
+}
+
+/// The output for one host.
+struct Shown {
+    text: String,
+    errors: Diagnostics,
+    /// For each glob, whether a resource matches it.
+    matches: Vec<bool>,
+    missing_modules: Vec<String>,
+}
+
+impl Command<'_> {
+    fn show(&self, host: HostId) -> Shown {
+        let result = if self.args.explain {
+            self.fleet.explained_catalog(host)
+        } else {
+            self.fleet.catalog(host)
+        };
+        let compiled = match result {
+            Ok(compiled) => compiled,
+            Err(errors) => {
+                let text = self.failure(host, &errors);
+                return Shown { text, errors, matches: Vec::new(), missing_modules: Vec::new() };
+            }
+        };
+        let (resources, matches) = select::among(&compiled.catalog.resources, &self.args.resources);
+        let text = match self.args.format {
+            Format::Json => {
+                self.json(host, compiled.fields(&resources, Secrets::Hidden, self.args.explain))
+            }
+            Format::Text => self.text(host, &compiled, &resources),
+        };
+        Shown {
+            text,
+            errors: Diagnostics::new(),
+            matches,
+            missing_modules: compiled.catalog.missing_modules,
+        }
+    }
+
+    fn text(&self, host: HostId, compiled: &HostCatalog, resources: &[&Resource]) -> String {
+        let name = one_line(self.names[host as usize]);
+        let color = self.global.colors(&io::stdout());
+        let mut page = text::Page::new(compiled, self.args.explain, self.global.verbose, color);
+        if self.args.resources.is_empty() {
+            page.summary(&name);
+            if !self.is_summary {
+                page.whole(resources);
+            }
+        } else if !resources.is_empty() {
+            if self.is_summary {
+                page.heading(&name);
+            }
+            page.resources(resources);
+        }
+        page.text
+    }
+
+    fn failure(&self, host: HostId, errors: &Diagnostics) -> String {
+        let Some(error) = errors.iter().next() else { return String::new() };
+        let span = error.primary.as_ref().map(|label| label.span).filter(|span| !span.is_none());
+        let location =
+            span.and_then(|span| Location::at(span.start, self.fleet.tree(host).sources()));
+        if self.args.format == Format::Json {
+            let fields = [
+                ("code", Value::string(error.code)),
+                ("message", Value::string(&error.message)),
+                ("file", location.as_ref().map_or(Value::NULL, |it| Value::string(&it.file))),
+                ("line", location.map_or(Value::NULL, |it| records::number(it.line))),
+            ];
+            return self.json(host, vec![("error", record(fields))]);
+        }
+        if !self.is_summary {
+            return String::new();
+        }
+        let place = location.map(|it| format!("  {it}")).unwrap_or_default();
+        one_line(&format!("{}  fails: {}{place}", self.names[host as usize], error.message)) + "\n"
+    }
+
+    fn json(&self, host: HostId, fields: Vec<records::Field>) -> String {
+        let name = ("node", Value::string(self.names[host as usize]));
+        let value = record([name].into_iter().chain(fields));
+        let style = output::Style::of_stdout(self.global);
+        output::value(&value, output::Format::Json, style)
+            .unwrap_or_else(|_| records::json(&value) + "\n")
+    }
+}
+
+/// What all hosts together have to say on standard error.
+#[derive(Default)]
+struct Results {
+    errors: Diagnostics,
+    matches: Vec<bool>,
+    missing_modules: std::collections::BTreeSet<String>,
+}
+
+impl Results {
+    fn add(&mut self, shown: Shown) {
+        const MAX_ERRORS: usize = 5;
+        for error in shown.errors {
+            let is_new = self.errors.iter().all(|known| known.primary != error.primary);
+            if is_new && self.errors.len() < MAX_ERRORS {
+                self.errors.push(error);
+            }
+        }
+        self.matches.resize(self.matches.len().max(shown.matches.len()), false);
+        for (any, own) in self.matches.iter_mut().zip(shown.matches) {
+            *any |= own;
+        }
+        self.missing_modules.extend(shown.missing_modules);
+    }
+
+    fn verdict(self, args: &Args) -> (Status, Diagnostics) {
+        let mut status = Status::Success;
+        let mut messages = Diagnostics::new();
+        messages.extend(strata_site::missing_modules_warning(&self.missing_modules));
+        for (glob, _) in args.resources.iter().zip(self.matches).filter(|(_, matches)| !matches) {
+            status = Status::NotFound;
+            let error =
+                Diagnostic::error("catalog-no-resource", format!("no resource matches `{glob}`"));
+            messages.push(
+                error.hint(
+                    "write a type and a title, with `*` for any characters: `'File[/etc/*]'`",
+                ),
+            );
+        }
+        if !self.errors.is_empty() {
+            status = Status::of_errors(&self.errors, &["io"]);
+            messages.extend(self.errors);
+        }
+        (status, messages)
+    }
+}
