@@ -117,7 +117,7 @@ def main() -> None:
         row("Strata, whole process for the largest host", process.wall * 1000, "ms")
 
         facts = copy_facts(work / "strata", hosts, options.copies)
-        fleet = measure([strata, "catalog", "--node", "*", "--summary", "--facts", facts], rounds=3)
+        fleet = measure([strata, "catalog", "--node", "*", "--facts", facts], rounds=3)
         lines = len(fleet.output.splitlines())
         if lines != len(hosts) * options.copies:
             sys.exit(f"expected a line for each of {len(hosts) * options.copies} hosts, but got {lines}")

@@ -8,6 +8,7 @@ use std::process::{Command, ExitCode};
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use strata_testing::require;
+use xtask::conformance::catalog::{puppet, site};
 use xtask::conformance::{self, ON_REQUEST, Options, THIRD_PARTY};
 
 /// Suites that start thousands of processes. `.ci/run compare` runs them with the optimized program.
@@ -22,16 +23,59 @@ fn main() -> ExitCode {
         Trial::test(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
+    let site = root.join("tools/laws/real-modules");
     trials.push(Trial::test("examples/webstack", move || {
         let suite = conformance::run_example(&root.join("examples/webstack"))?;
         assert!(suite.total > 0 && suite.failures.is_empty(), "{:#?}", suite.failures);
         Ok(())
     }));
+    trials.push(Trial::test("real modules against Puppet", move || real_modules(&site)));
+    trials.push(Trial::test("random programs against Puppet", random_programs));
     let mut arguments = Arguments::from_args();
     // Unlike the built-in harness, this one does not read the variable.
     let threads = env::var("RUST_TEST_THREADS").ok().and_then(|count| count.parse().ok());
     arguments.test_threads = arguments.test_threads.or(threads);
     libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+fn has_puppet() -> bool {
+    let has_module = |name: &&str| Path::new("/usr/share/puppet/modules").join(name).is_dir();
+    let is_complete = ["apache", "haproxy", "ssh", "stdlib", "systemd"].iter().all(has_module);
+    require(is_complete, "the packages in tools/laws/real-modules/README.md are not installed")
+}
+
+fn real_modules(directory: &Path) -> Result<(), Failed> {
+    if !has_puppet() {
+        return Ok(());
+    }
+    let out = tempfile::tempdir()?;
+    let options = site::Options {
+        site: directory.display().to_string(),
+        facts: directory.join("facts"),
+        out: out.path().to_owned(),
+        modulepath: None,
+        hiera_config: None,
+        environment: "production".to_owned(),
+    };
+    puppet::record_site(&options)?;
+    let (suite, counts) = site::compare(&options)?;
+    let has_all = counts.certain + counts.maybe == counts.resources;
+    let is_certain = counts.certain * 100 >= counts.resources * 99;
+    assert!(
+        suite.failures.is_empty() && counts.hosts >= 10 && has_all && is_certain,
+        "{}",
+        suite.text()
+    );
+    Ok(())
+}
+
+fn random_programs() -> Result<(), Failed> {
+    if !has_puppet() {
+        return Ok(());
+    }
+    let suite = puppet::compare_programs(0..60, tempfile::tempdir()?.path())?;
+    assert!(suite.total == 60 && suite.failures.is_empty(), "{}", suite.text());
+    Ok(())
 }
 
 fn reaches_its_figure(dir: PathBuf, name: &str) -> Result<(), Failed> {

@@ -48,7 +48,8 @@ pub(crate) enum Form {
     Defaults(Box<Expr>, Vec<Setting>),
     Override(Box<Expr>, Vec<Setting>),
     Collector(Box<Collector>),
-    Arrows(Arrow, Vec<Expr>),
+    /// There is one arrow between each two operands.
+    Arrows(Box<[Arrow]>, Vec<Expr>),
 }
 
 pub(crate) struct Variable {

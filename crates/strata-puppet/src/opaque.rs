@@ -12,8 +12,6 @@
 //! Interpolation then needs no rule of its own, and `==` on values compares identities. A value that is
 //! certain to be a string is one. Any other is a capsule with such a text.
 
-use std::fmt::Write as _;
-
 use sha2::{Digest as _, Sha256};
 pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
@@ -113,12 +111,9 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
     for input in inputs {
         feed(&mut digest, input);
     }
-    let mut text = format!("{OPEN}{} #", reason.replace([OPEN, CLOSE], ""));
-    for byte in &digest.finalize()[..8] {
-        let _ = write!(text, "{byte:02x}");
-    }
-    text.push(CLOSE);
-    text
+    let identity =
+        digest.finalize()[..8].iter().fold(0_u64, |all, byte| all << 8 | u64::from(*byte));
+    format!("{OPEN}{} #{identity:016x}{CLOSE}", reason.replace([OPEN, CLOSE], ""))
 }
 
 /// Each part starts with its kind and its length, so that different values give different bytes.

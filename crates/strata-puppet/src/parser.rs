@@ -172,7 +172,10 @@ impl<'a> Parser<'a> {
 
 /// Joins two operands. A run of one operator stays flat, so that it can have any length.
 fn chain<'a>(kind: Kind, mut left: Expr<'a>, operator: Expr<'a>, right: Expr<'a>) -> Expr<'a> {
-    if left.kind != kind || left.text != operator.text {
+    if left.kind == Kind::Relationship && kind == Kind::Relationship {
+        // Its text lists all arrows.
+        left.text.to_mut().push_str(&operator.text);
+    } else if left.kind != kind || kind == Kind::Binary && left.text != operator.text {
         left = Expr { range: left.range.clone(), ..operator }.into_node(kind, vec![left]);
     }
     left.push(right);

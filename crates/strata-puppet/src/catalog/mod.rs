@@ -28,7 +28,7 @@ pub struct Catalog {
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
-    pub files: Vec<String>,
+    pub files: Vec<&'static str>,
     /// The modules that the code has asked for, but that are not installed. Any key of theirs may be read.
     pub missing_modules: Vec<String>,
     pub(crate) provenance: Provenance,
@@ -56,7 +56,7 @@ pub struct Lookup {
     pub is_found: bool,
     /// Whether a token in the data asked.
     pub is_nested: bool,
-    /// Whether the host makes it whatever the opaque values are.
+    /// Whether the host makes it, and gets this `is_found`, whatever the opaque values are.
     pub is_certain: bool,
 }
 
@@ -65,7 +65,7 @@ pub struct Lookup {
 #[non_exhaustive]
 pub struct Resource {
     /// Such as `File` or `Apache::Vhost`.
-    pub ty: String,
+    pub ty: &'static str,
     /// A string.
     pub title: Value,
     /// Without those that are undef, and without a name that only repeats the title.
@@ -108,15 +108,24 @@ impl Catalog {
         self.provenance.causes(origin)
     }
 
-    /// Visits the variables, notices, titles and parameters.
-    pub fn change_values(&mut self, mut change: impl FnMut(&Value) -> Value) {
-        self.variables = self.variables.map_values(|_, entry| change(&entry.value));
-        for notice in &mut self.notices {
-            *notice = change(notice);
-        }
+    /// Replaces each variable, notice, title and parameter for which `change` has a new value.
+    pub fn change_values(&mut self, change: impl Fn(&Value) -> Option<Value>) {
+        let change_map = |map: &mut Map| {
+            if map.iter().any(|entry| change(&entry.value).is_some()) {
+                *map =
+                    map.map_values(|_, it| change(&it.value).unwrap_or_else(|| it.value.clone()));
+            }
+        };
+        change_map(&mut self.variables);
         for resource in &mut self.resources {
-            resource.title = change(&resource.title);
-            resource.parameters = resource.parameters.map_values(|_, entry| change(&entry.value));
+            change_map(&mut resource.parameters);
+        }
+        for value in
+            self.notices.iter_mut().chain(self.resources.iter_mut().map(|it| &mut it.title))
+        {
+            if let Some(new) = change(value) {
+                *value = new;
+            }
         }
     }
 }

@@ -1,15 +1,36 @@
 //! A map that threads fill on demand.
 
-use std::sync::{PoisonError, RwLock};
+use std::sync::{Arc, PoisonError, RwLock};
 
 use hashbrown::HashMap;
 use strata_value::Key;
+
+use super::Reads;
 
 pub(crate) struct Cache<T>(RwLock<HashMap<Key, T>>);
 
 impl<T> Default for Cache<T> {
     fn default() -> Self {
         Self(RwLock::default())
+    }
+}
+
+/// A cache of searches. A result comes with the paths that its search has read.
+pub(crate) type Searches<T> = Cache<(T, Arc<[Key]>)>;
+
+impl<T: Clone> Searches<T> {
+    pub(crate) fn find(
+        &self,
+        key: Key,
+        reads: &mut Reads,
+        search: impl FnOnce(&mut Reads) -> T,
+    ) -> T {
+        let (found, paths) = self.get(key, || {
+            let mut own = Reads::new();
+            (search(&mut own), own.into_iter().collect())
+        });
+        reads.extend(paths.iter());
+        found
     }
 }
 

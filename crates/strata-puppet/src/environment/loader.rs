@@ -19,13 +19,16 @@ impl Environment {
     }
 
     /// Finds a class or a defined type by its name in lower case.
-    ///
-    /// `web::site::tls` is in `site/tls.pp` of the module's `manifests`, or else in `site.pp` or `init.pp`.
     pub(crate) fn definition(
         &self,
         name: Key,
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Definition>>> {
+        self.definitions.find(name, reads, |reads| self.search_definition(name, reads))
+    }
+
+    /// `web::site::tls` is in `site/tls.pp` of the module's `manifests`, or else in `site.pp` or `init.pp`.
+    fn search_definition(&self, name: Key, reads: &mut Reads) -> Loaded<Option<Arc<Definition>>> {
         if let Some(definition) = self.main()?.definitions.get(&name) {
             return Ok(Some(Arc::clone(definition)));
         }
@@ -56,8 +59,11 @@ impl Environment {
         if let Some(function) = self.main()?.functions.get(&name) {
             return Ok(Some(Arc::clone(function)));
         }
-        let manifest = self.autoloaded("functions", name.as_str().unwrap_or_default(), reads)?;
-        Ok(manifest.and_then(|it| it.definitions.iter().find(|it| it.name == name).cloned()))
+        self.functions.find(name, reads, |reads| {
+            let manifest =
+                self.autoloaded("functions", name.as_str().unwrap_or_default(), reads)?;
+            Ok(manifest.and_then(|it| it.definitions.iter().find(|it| it.name == name).cloned()))
+        })
     }
 
     /// Finds a type alias. Returns its name as it is defined, and the text of its type.
@@ -93,12 +99,13 @@ impl Environment {
 
     /// Finds a Ruby file such as `lib/puppet/type/firewall.rb` in the environment or in any module.
     pub(crate) fn plugin(&self, below: &str, reads: &mut Reads) -> Option<String> {
-        let own = path::join(&self.layout.directory, below);
-        reads.insert(Key::new(&own));
-        for base in &self.layout.module_path {
-            reads.insert(Key::new(&format!("{}/*/{below}", escape_glob(base))));
-        }
-        self.plugins.get(Key::new(below), || {
+        self.plugins.find(Key::new(below), reads, |reads| {
+            let own = path::join(&self.layout.directory, below);
+            reads.insert(Key::new(&own));
+            for base in &self.layout.module_path {
+                reads.insert(Key::new(&format!("{}/*/{below}", escape_glob(base))));
+            }
+
             let mut candidates = vec![own];
             for base in &self.layout.module_path {
                 let modules =
@@ -115,12 +122,14 @@ impl Environment {
         kind: &str,
         name: &str,
         reads: &mut Reads,
-    ) -> Option<String> {
-        let (module, rest) = name.split_once('/')?;
-        let directory = self.module(module, reads)?;
-        // A file must stay inside its module.
-        let path = path::clean(&format!("{directory}/{kind}/{rest}"));
-        path.starts_with(&format!("{}/", path::clean(&directory))).then_some(path)
+    ) -> Option<Arc<str>> {
+        self.module_paths.find(Key::new(&[kind, name].join(" ")), reads, |reads| {
+            let (module, rest) = name.split_once('/')?;
+            let directory = self.module(module, reads)?;
+            // A file must stay inside its module.
+            let path = path::clean(&format!("{directory}/{kind}/{rest}"));
+            path.starts_with(&format!("{}/", path::clean(&directory))).then(|| path.into())
+        })
     }
 }
 

@@ -15,12 +15,12 @@ use strata_files::{Files, path};
 use strata_puppet_types::code::Reader;
 use strata_value::Key;
 
-use crate::ast::{Callable, Manifest};
+use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
 use crate::functions::erb::Erb;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, lower};
-use cache::Cache;
+use cache::{Cache, Searches};
 pub(crate) use main_manifest::MainManifest;
 use questions::{Assigned, Selection};
 pub use questions::{Body, Declared};
@@ -71,9 +71,13 @@ pub struct Environment {
     pub(crate) reader: Reader,
     main: OnceLock<Loaded<MainManifest>>,
     /// The directory of each module, by its name.
-    modules: Cache<Option<String>>,
+    modules: Searches<Option<Arc<str>>>,
+    definitions: Searches<Loaded<Option<Arc<Definition>>>>,
+    functions: Searches<Loaded<Option<Arc<Definition>>>>,
+    /// By the directory and the name, such as `files web/a`.
+    module_paths: Searches<Option<Arc<str>>>,
     /// The file that some module has at a path below its directory.
-    plugins: Cache<Option<String>>,
+    plugins: Searches<Option<String>>,
     texts: Cache<Loaded<Option<Arc<SourceFile>>>>,
     manifests: Cache<Loaded<Option<Arc<Manifest>>>>,
     templates: Cache<Loaded<Arc<Callable>>>,
@@ -100,6 +104,9 @@ impl Environment {
             reader: Reader::default(),
             main: OnceLock::new(),
             modules: Cache::default(),
+            definitions: Cache::default(),
+            functions: Cache::default(),
+            module_paths: Cache::default(),
             plugins: Cache::default(),
             texts: Cache::default(),
             manifests: Cache::default(),
@@ -167,22 +174,22 @@ impl Environment {
     }
 
     /// Returns the directory of a module.
-    pub(crate) fn module(&self, name: &str, reads: &mut Reads) -> Option<String> {
+    pub(crate) fn module(&self, name: &str, reads: &mut Reads) -> Option<Arc<str>> {
         let is_valid = name.starts_with(|it: char| it.is_ascii_lowercase())
             && name.bytes().all(crate::lexer::is_word);
         if !is_valid {
             return None;
         }
-        let candidates = || self.layout.module_path.iter().map(|base| path::join(base, name));
-        // An empty directory is a git submodule that is not checked out.
-        let found = self.modules.get(Key::new(name), || {
+        self.modules.find(Key::new(name), reads, |reads| {
             let is_missing = self.layout.missing_modules.contains(name);
-            candidates().find(|directory| !is_missing && self.files.exists(directory))
-        });
-        // A new module further up the path would hide this one.
-        reads.extend(
-            candidates().take_while(|it| Some(it) != found.as_ref()).map(|it| Key::new(&it)),
-        );
-        found
+            for directory in self.layout.module_path.iter().map(|base| path::join(base, name)) {
+                if !is_missing && self.files.exists(&directory) {
+                    return Some(directory.into());
+                }
+                // A new module here would hide one further down the path.
+                reads.insert(Key::new(&directory));
+            }
+            None
+        })
     }
 }

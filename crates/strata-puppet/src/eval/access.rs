@@ -7,7 +7,7 @@ use strata_value::{Key, Value};
 
 use super::Evaluator;
 use super::stop::{Outcome, Stop};
-use crate::ast::Expr;
+use crate::ast::{Expr, Form};
 use crate::lower::is_data_type;
 use crate::opaque;
 use crate::value::text::{Text, quoted};
@@ -18,6 +18,10 @@ use crate::value::{
 impl Evaluator<'_> {
     pub(super) fn access(&mut self, target: &Expr, keys: &[Expr], span: Span) -> Outcome<Value> {
         let target = self.eval(target)?;
+        if let (View::Hash(map), [Expr { kind: Form::Literal(key), .. }]) = (view(&target), keys) {
+            let value = map.get(key_of(key)).cloned().unwrap_or(Value::NULL);
+            return Ok(self.provenance.part_of(value.marked(secrecy(target.marks())), &target));
+        }
         let keys = match view(&target) {
             // A hash takes `*$list` as one key.
             View::Hash(_) => Ok(keys.iter().map(|key| self.eval(key)).collect::<Outcome<_>>()?),

@@ -26,7 +26,10 @@ impl Evaluator<'_> {
             return Ok(classes);
         }
         // All are declared before the first one runs.
-        for name in flattened(names) {
+        for (name, argument) in
+            names.iter().flat_map(|it| flattened([it]).into_iter().map(move |name| (name, it)))
+        {
+            let name = self.provenance.part_of(name, argument);
             if opaque::is(&name) {
                 self.add_wide_gap(name, span);
             } else {

@@ -25,6 +25,8 @@ impl Evaluator<'_> {
         }
     }
 
+    /// This is apart from [`Self::eval`], so that a literal or a variable needs no large stack frame.
+    #[inline(never)]
     fn compound(&mut self, expr: &Expr) -> Outcome<Value> {
         let span = expr.span;
         match &expr.kind {
@@ -61,7 +63,7 @@ impl Evaluator<'_> {
             Form::Defaults(ty, settings) => self.set_defaults(ty, settings, span),
             Form::Override(target, settings) => self.override_statement(target, settings, span),
             Form::Collector(collector) => self.collector(collector, span),
-            Form::Arrows(arrow, operands) => self.arrows(*arrow, operands, span),
+            Form::Arrows(arrows, operands) => self.arrows(arrows, operands, span),
         }
     }
 
@@ -132,15 +134,20 @@ impl Evaluator<'_> {
     }
 
     fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
-        let mut text = Text::default();
+        let mut text = Text { text: String::with_capacity(128), ..Text::default() };
         let mut origins = Vec::new();
         for part in parts {
+            if let Form::Literal(literal) = &part.kind {
+                text.push(literal);
+                continue;
+            }
             let value = self.eval(part)?;
             self.append(&mut text, &value, span)?;
-            if self.provenance.is_kept() && !matches!(part.kind, Form::Literal(_)) {
+            if self.provenance.is_kept() {
                 origins.push(value.origin());
             }
         }
+        check_length(text.text.len(), span)?;
         Ok(self.provenance.computed(text.into_value(), span, origins))
     }
 

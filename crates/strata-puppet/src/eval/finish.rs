@@ -47,10 +47,7 @@ impl Evaluator<'_> {
         let resource = &self.resources[id];
         match &resource.ty.kind {
             TypeKind::Core(core) => {
-                let unknown = resource
-                    .attributes
-                    .iter()
-                    .find(|it| !core.has(it.name.as_str().unwrap_or_default()));
+                let unknown = resource.attributes.iter().find(|it| !core.has(it.name));
                 let Some(unknown) = unknown else { return Ok(()) };
                 let message = format!("{} has no attribute `{}`", resource.shown(), unknown.name);
                 Err(Stop::error(resource.span, message))
@@ -85,6 +82,8 @@ impl Evaluator<'_> {
         let inherited = INHERITED.map(Key::new);
         let mut is_reached = vec![false; self.resources.all.len()];
         is_reached[MAIN] = true;
+        // What each class or instance hands down. It can have hundreds of attributes to search.
+        let mut gifts = vec![None; self.resources.all.len()];
         // A resource comes after the one that declares it.
         for id in FIRST_DECLARED..self.resources.all.len() {
             let resource = &self.resources[id];
@@ -93,11 +92,13 @@ impl Evaluator<'_> {
             let mut sources = containers.chain((!resource.is_class()).then_some(declarer));
             let Some(source) = sources.find(|source| is_reached[*source]) else { continue };
             is_reached[id] = true;
-            for name in inherited {
-                if let Some(value) = self.resources[source].value(name).cloned()
-                    && self.resources[id].value(name).is_none()
-                {
-                    self.resources[id].set_value(name, value);
+            let given = gifts[source].get_or_insert_with(|| {
+                let own = |name: &Key| Some((*name, self.resources[source].value(*name)?.clone()));
+                inherited.iter().filter_map(own).collect::<Vec<_>>()
+            });
+            for (name, value) in given {
+                if self.resources[id].value(*name).is_none() {
+                    self.resources[id].set_value(*name, value.clone());
                 }
             }
         }
@@ -127,7 +128,7 @@ impl Evaluator<'_> {
         for (gap, inside, _) in log.gaps.into_iter().filter(|gap| is_possible(gap.2)) {
             gaps.push(Gap { inside: positions[inside], ..gap });
         }
-        let mut files: Vec<_> = log.reads.iter().map(Key::to_string).collect();
+        let mut files: Vec<_> = log.reads.iter().filter_map(|path| path.as_str()).collect();
         files.sort_unstable();
         let variables = self.scopes.all[TOP].variables.iter().skip(BUILT_IN_VARIABLES);
         Catalog {
@@ -169,9 +170,9 @@ impl Evaluator<'_> {
             if self.conditions.is_possible(*condition) {
                 let at = *positions.entry(lookup).or_insert(distinct.len());
                 if at == distinct.len() {
-                    distinct.push(lookup.clone());
+                    distinct.push(catalog::Lookup { is_certain: false, ..lookup.clone() });
                 }
-                distinct[at].is_certain |= self.is_certain(*condition);
+                distinct[at].is_certain |= lookup.is_certain && self.is_certain(*condition);
             }
         }
         distinct
@@ -202,7 +203,7 @@ impl Evaluator<'_> {
             declarer = self.scopes.all[self.resources[declarer].scope].resource;
         }
         catalog::Resource {
-            ty: resource.ty.name.to_string(),
+            ty: resource.ty.name.as_str().unwrap_or_default(),
             title: resource.title.clone(),
             parameters,
             other_parameters: resource.others.clone().or_else(|| from_title(resource)),
@@ -234,7 +235,7 @@ fn as_reference(value: &Value) -> Value {
 /// Returns the attributes as a catalog has them.
 fn parameters(resource: &Resource) -> Map {
     let namevar = match &resource.ty.kind {
-        TypeKind::Core(core) => Key::new(core.namevar),
+        TypeKind::Core(core) => core.namevar_key(),
         TypeKind::Ruby(Some(namevar)) => *namevar,
         _ => NAMES.name,
     };
@@ -251,8 +252,8 @@ fn parameters(resource: &Resource) -> Map {
             entries.retain(|entry| entry.key != namevar);
             continue;
         }
-        if matches!(view(&value), View::Array(_) | View::Reference(_) | View::String(_))
-            && RELATIONSHIPS.contains(&key.as_str().unwrap_or_default())
+        if RELATIONSHIPS.contains(&key)
+            && matches!(view(&value), View::Array(_) | View::Reference(_) | View::String(_))
         {
             value = value::array(
                 flattened([&value]).iter().filter(|it| !is_undef(it)).map(as_reference),

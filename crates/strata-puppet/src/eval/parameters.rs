@@ -34,6 +34,7 @@ impl Evaluator<'_> {
                 scope.bind(*name, module.to_value(), true);
             }
         }
+        self.resources[id].attributes.reserve(parameters.len());
         let is_class = definition.kind == DefinitionKind::Class;
         if is_class {
             self.log.classes.push(id);
@@ -49,8 +50,11 @@ impl Evaluator<'_> {
             let given = self.scopes.current().own(parameter.name).map(|it| it.value.clone());
             let is_final =
                 given.as_ref().is_some_and(|it| !value::is_undef(it) && !opaque::is_any(it));
+            let is_new = given.is_none();
             if !is_final && let Some(value) = self.or_default(parameter, given)? {
-                if !value::is_undef(&value) {
+                if is_new && !value::is_undef(&value) {
+                    self.resources[id].add_value(parameter.name, value.clone());
+                } else if !value::is_undef(&value) {
                     self.resources[id].set_value(parameter.name, value.clone());
                 }
                 self.scopes.current_mut().bind(parameter.name, value, true);
@@ -59,7 +63,7 @@ impl Evaluator<'_> {
         self.scopes.current_mut().pending.clear();
 
         self.check_names(id, definition)?;
-        for parameter in parameters {
+        for parameter in parameters.iter().filter(|it| it.ty.is_some() || it.default.is_none()) {
             let value = self.scopes.current().own(parameter.name).map(|it| it.value.clone());
             let checked = match value {
                 Some(value) => self.check_argument(parameter, &value, span),
@@ -72,7 +76,7 @@ impl Evaluator<'_> {
 
     fn look_up_parameters(&mut self, id: ResourceId, class: &Definition) -> Outcome<()> {
         let span = self.resources[id].span;
-        let mut key = format!("{}::", class.name);
+        let mut key = [class.name.as_str().unwrap_or_default(), "::"].concat();
         let prefix = key.len();
         for parameter in class.code.parameters() {
             if self.resources[id].value(parameter.name).is_some() {
@@ -155,7 +159,7 @@ impl Evaluator<'_> {
             if let Some(at) = rest.iter().position(|it| it.name == attribute.name) {
                 rest = &rest[at + 1..];
             } else if parameters.iter().all(|it| it.name != attribute.name)
-                && !METAPARAMETERS.contains(&attribute.name.as_str().unwrap_or_default())
+                && !METAPARAMETERS.contains(&attribute.name)
             {
                 let message = format!("{} has no parameter `{}`", resource.shown(), attribute.name);
                 return Err(Stop::error(resource.span, message));

@@ -9,7 +9,7 @@ use super::Evaluator;
 use super::collectors::{COLLECTOR, reference_text};
 use super::conditions::ConditionId;
 use super::resource_types::{RELATIONSHIPS, TypeKind};
-use super::resources::{Attribute, ResourceId};
+use super::resources::{Attribute, NAMES, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Arrow, Expr};
 use crate::opaque;
@@ -26,9 +26,14 @@ pub(super) struct Relationship {
 }
 
 impl Evaluator<'_> {
-    pub(super) fn arrows(&mut self, arrow: Arrow, operands: &[Expr], span: Span) -> Outcome<Value> {
+    pub(super) fn arrows(
+        &mut self,
+        arrows: &[Arrow],
+        operands: &[Expr],
+        span: Span,
+    ) -> Outcome<Value> {
         let mut left = self.operand(&operands[0])?;
-        for operand in &operands[1..] {
+        for (arrow, operand) in arrows.iter().zip(&operands[1..]) {
             let right = self.operand(operand)?;
             self.spend(left.len().saturating_mul(right.len()).saturating_mul(20), span)?;
             let (firsts, seconds) =
@@ -95,7 +100,7 @@ impl Evaluator<'_> {
         let Relationship { first, second, notifies, span, .. } = relationship;
         let firsts = self.ends(first, true, *span)?;
         let seconds = self.ends(second, false, *span)?;
-        let name = Key::new(if *notifies { "notify" } else { "before" });
+        let name = if *notifies { NAMES.notify } else { NAMES.before };
         for (id, first_condition) in firsts.iter().filter_map(|it| Some((it.0?, it.2))) {
             let given = self.resources[id].condition;
             let mut added = Vec::with_capacity(seconds.len());
@@ -123,7 +128,7 @@ impl Evaluator<'_> {
     pub(super) fn note_siblings(&mut self, references: &[Value]) {
         let ids = references.iter().filter_map(|it| self.find_resource(reference::text_of(it)?));
         let ids: Arc<[ResourceId]> = ids.collect();
-        for name in ["before", "notify"].map(Key::new) {
+        for name in [NAMES.before, NAMES.notify] {
             for id in ids.iter() {
                 if let Some(attribute) = self.resources[*id].attribute(name)
                     && matches!(view(&attribute.value), View::Array(_))
@@ -238,8 +243,7 @@ impl Evaluator<'_> {
     }
 
     pub(super) fn check_relationships(&mut self, id: ResourceId) -> Outcome<()> {
-        let is_relationship =
-            |it: &&Attribute| RELATIONSHIPS.contains(&it.name.as_str().unwrap_or_default());
+        let is_relationship = |it: &&Attribute| RELATIONSHIPS.contains(&it.name);
         for attribute in self.resources[id].attributes.iter().filter(is_relationship) {
             for target in flattened([&attribute.value]).iter().filter(|it| !is_undef(it)) {
                 self.resolve_reference(target, attribute.span)?;

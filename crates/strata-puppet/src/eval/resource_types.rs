@@ -1,6 +1,6 @@
 //! Finds resource types, and knows the attributes of those that come with Puppet 7.23.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock, OnceLock};
 
 use strata_value::{Key, Value};
 
@@ -36,46 +36,42 @@ pub(crate) struct CoreType {
     /// The attributes that together must differ between two resources.
     pub identity: &'static [&'static str],
     attributes: &'static str,
+    /// The attributes, and first the namevar.
+    keys: OnceLock<Vec<Key>>,
 }
 
 /// The attributes that every resource has.
-pub(super) const METAPARAMETERS: [&str; 12] = [
-    "alias",
-    "audit",
-    "before",
-    "loglevel",
-    "name",
-    "noop",
-    "notify",
-    "require",
-    "schedule",
-    "stage",
-    "subscribe",
-    "tag",
-];
+pub(super) static METAPARAMETERS: LazyLock<Vec<Key>> = LazyLock::new(|| {
+    keys("alias audit before loglevel name noop notify require schedule stage subscribe tag")
+});
 
-pub(super) const RELATIONSHIPS: [&str; 4] = ["before", "notify", "require", "subscribe"];
+pub(super) static RELATIONSHIPS: LazyLock<Vec<Key>> =
+    LazyLock::new(|| keys("before notify require subscribe"));
+
+fn keys(names: &str) -> Vec<Key> {
+    names.split(' ').map(Key::new).collect()
+}
 
 /// Puppet's packages have these as modules, outside the module path.
 const VENDORED: &str = "augeas cron host mount scheduled_task selboolean selmodule ssh_authorized_key \
     sshkey yumrepo zfs zone zpool";
 
 const fn named(name: &'static str, attributes: &'static str) -> CoreType {
-    CoreType { name, namevar: "name", identity: &["name"], attributes }
+    CoreType { name, namevar: "name", identity: &["name"], attributes, keys: OnceLock::new() }
 }
 
 pub(super) static STAGE: CoreType = named("stage", "");
 
-static CORE: [&CoreType; 11] = [
-    &STAGE,
-    &CoreType {
+static CORE: [CoreType; 10] = [
+    CoreType {
         name: "exec",
         namevar: "command",
         identity: &[],
         attributes: "command creates cwd environment group logoutput onlyif path provider refresh \
             refreshonly returns timeout tries try_sleep umask unless user",
+        keys: OnceLock::new(),
     },
-    &CoreType {
+    CoreType {
         name: "file",
         namevar: "path",
         identity: &["path"],
@@ -83,30 +79,32 @@ static CORE: [&CoreType; 11] = [
             max_files mode mtime owner path provider purge recurse recurselimit replace \
             selinux_ignore_defaults selrange selrole seltype seluser show_diff source source_permissions \
             sourceselect staging_location target type validate_cmd validate_replacement",
+        keys: OnceLock::new(),
     },
-    &named("filebucket", "path port server"),
-    &named(
+    named("filebucket", "path port server"),
+    named(
         "group",
         "allowdupe attribute_membership attributes auth_membership ensure forcelocal gid ia_load_module \
             members provider system",
     ),
-    &named("notify", "message withpath"),
-    &CoreType {
+    named("notify", "message withpath"),
+    CoreType {
         name: "package",
         namevar: "name",
         identity: &["command", "name", "provider"],
         attributes: "adminfile allow_virtual allowcdrom category command configfiles description \
             enable_only ensure flavor install_only install_options instance mark package_settings platform \
             provider reinstall_on_refresh responsefile root source status uninstall_options vendor",
+        keys: OnceLock::new(),
     },
-    &named("resources", "purge unless_system_user unless_uid"),
-    &named("schedule", "period periodmatch range repeat weekday"),
-    &named(
+    named("resources", "purge unless_system_user unless_uid"),
+    named("schedule", "period periodmatch range repeat weekday"),
+    named(
         "service",
         "binary control enable ensure flags hasrestart hasstatus logonaccount logonpassword manifest path \
             pattern provider restart start status stop timeout",
     ),
-    &named(
+    named(
         "user",
         "allowdupe attribute_membership attributes auth_membership auths comment ensure expiry forcelocal \
             gid groups home ia_load_module iterations key_membership keys loginclass managehome membership \
@@ -120,16 +118,20 @@ static TIDY: CoreType = CoreType {
     namevar: "path",
     identity: &[],
     attributes: "age backup matches max_files path recurse rmdirs size type",
+    keys: OnceLock::new(),
 };
 
 impl CoreType {
-    pub(super) fn has(&self, attribute: &str) -> bool {
-        let is_word = |(at, _): (usize, _)| {
-            let bytes = self.attributes.as_bytes();
-            (at == 0 || bytes[at - 1] == b' ')
-                && bytes.get(at + attribute.len()).is_none_or(|it| *it == b' ')
-        };
-        METAPARAMETERS.contains(&attribute) || self.attributes.match_indices(attribute).any(is_word)
+    pub(super) fn has(&self, attribute: Key) -> bool {
+        self.keys().contains(&attribute) || METAPARAMETERS.contains(&attribute)
+    }
+
+    pub(super) fn namevar_key(&self) -> Key {
+        self.keys()[0]
+    }
+
+    fn keys(&self) -> &[Key] {
+        self.keys.get_or_init(|| keys(&[self.namevar, self.attributes].join(" ")))
     }
 }
 
@@ -163,7 +165,7 @@ impl Evaluator<'_> {
     }
 
     fn find_type(&mut self, name: &str) -> Outcome<Option<TypeKind>> {
-        if let Some(core) = CORE.into_iter().chain([&TIDY]).find(|core| core.name == name) {
+        if let Some(core) = CORE.iter().chain([&STAGE, &TIDY]).find(|core| core.name == name) {
             return Ok(Some(TypeKind::Core(core)));
         }
         let is_plain = name.bytes().all(crate::lexer::is_word);

@@ -10,7 +10,7 @@ use strata_value::{Key, Marks, Value};
 
 use super::Evaluator;
 use super::conditions::{ALWAYS, ConditionId};
-use super::resource_types::{ResourceType, STAGE, TypeKind};
+use super::resource_types::{CoreType, ResourceType, STAGE, TypeKind};
 use super::scopes::{ScopeId, TOP};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Definition, DefinitionKind};
@@ -35,6 +35,8 @@ pub(crate) struct Names {
     pub alias: Key,
     pub stage: Key,
     pub tag: Key,
+    pub before: Key,
+    pub notify: Key,
 }
 
 pub(crate) static NAMES: LazyLock<Names> = LazyLock::new(|| Names {
@@ -44,6 +46,8 @@ pub(crate) static NAMES: LazyLock<Names> = LazyLock::new(|| Names {
     alias: Key::new("alias"),
     stage: Key::new("stage"),
     tag: Key::new("tag"),
+    before: Key::new("before"),
+    notify: Key::new("notify"),
 });
 
 pub(crate) struct Resources {
@@ -109,8 +113,8 @@ impl Resources {
             let ty = ResourceType { name: Key::new(name), kind };
             resources.push(Resource::new(ty, Value::string("main"), TOP, Key::new(""), Span::NONE));
         }
-        // Unlike all others, this class keeps its name in lower case.
-        resources[MAIN].reference = arcstr::literal!("Class[main]");
+        // Puppet writes this class in lower case, and finds it in any.
+        resources.by_reference.insert(arcstr::literal!("Class[Main]"), MAIN);
         resources
     }
 
@@ -149,12 +153,10 @@ impl Resource {
         source: Key,
         span: Span,
     ) -> Self {
-        let reference = match value::content(&title) {
-            strata_value::Kind::String(text) => {
-                reference::text(ty.name.as_str().unwrap_or_default(), text)
-            }
-            _ => String::new(),
-        };
+        let text =
+            if let strata_value::Kind::String(text) = value::content(&title) { text } else { "" };
+        // The name of the type and the title of a class are capitalized already.
+        let reference = [ty.name.as_str().unwrap_or_default(), "[", text, "]"].concat();
         Self {
             ty,
             title,
@@ -187,7 +189,8 @@ impl Resource {
 
     /// As it is in the reference.
     pub(super) fn title_text(&self) -> &str {
-        reference::parts(&self.reference).map_or("", |(_, title)| title)
+        let start = self.ty.name.as_str().map_or(0, str::len) + 1;
+        &self.reference[start..self.reference.len() - 1]
     }
 
     pub(crate) fn is_class(&self) -> bool {
@@ -223,6 +226,26 @@ impl Resource {
         self.set(Attribute { name, value, source: self.source, span: self.span, is_append: false });
     }
 
+    /// Like [`Self::set_value`], for an attribute that is not set yet.
+    pub(super) fn add_value(&mut self, name: Key, value: Value) {
+        self.attributes.push(Attribute {
+            name,
+            value,
+            source: self.source,
+            span: self.span,
+            is_append: false,
+        });
+    }
+
+    fn may_have_other_name(&self, core: &CoreType) -> bool {
+        core.identity.len() > 1
+            || self.reference.ends_with("/]")
+            || self
+                .attributes
+                .iter()
+                .any(|it| it.name == NAMES.name || it.name == core.namevar_key())
+    }
+
     /// Lists the further references that lead to this resource, and that no other may have.
     fn aliases(&self) -> Vec<String> {
         let ty = self.ty.name.as_str().unwrap_or_default();
@@ -230,6 +253,8 @@ impl Resource {
             flattened(self.value(NAMES.alias)).iter().map(|it| Text::of(it).text).collect();
         let name = || self.value(NAMES.name).map(|name| Text::of(name).text);
         match &self.ty.kind {
+            // Most resources have no name but their title.
+            TypeKind::Core(core) if !self.may_have_other_name(core) => {}
             TypeKind::Core(core) if !core.identity.is_empty() => {
                 let own = |attribute: &&str| match self.value(Key::new(attribute)) {
                     Some(value) => Text::of(value).text,

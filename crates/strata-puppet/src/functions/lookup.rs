@@ -77,10 +77,12 @@ impl Evaluator<'_> {
                 stop.via(span, "looked up here")
             },
         )?;
+        // An opaque result does not even say whether the key exists.
+        let is_certain = !found.value.as_ref().is_some_and(opaque::is_any);
         let own = (question.key.to_owned(), question.merge.cloned(), found.value.is_some(), false);
         let nested = found.nested.into_iter().map(|(key, is_found)| (key, None, is_found, true));
         for (key, merge, is_found, is_nested) in [own].into_iter().chain(nested) {
-            let lookup = Lookup { key, merge, is_found, is_nested, is_certain: false };
+            let lookup = Lookup { key, merge, is_found, is_nested, is_certain };
             self.log.lookups.push((lookup, self.conditions.current));
         }
         Ok(found.value.map(|value| self.provenance.of_data(value, question.key)))

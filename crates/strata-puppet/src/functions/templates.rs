@@ -121,7 +121,7 @@ fn find(call: &mut Call<'_, '_>, kind: &str) -> Outcome<Value> {
         if let Some(path) = path {
             evaluator.log.reads.insert(Key::new(&path));
             if evaluator.environment.files.exists(&path) {
-                return Ok(Value::string(path));
+                return Ok(Value::string(&*path));
             }
         }
     }

@@ -41,7 +41,10 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
             .marked(DEFERRED)
         }
         (Type::Foreign(name), [written]) if name == "Type" && !written.contains_marks() => {
-            call.evaluator.type_named(call.string(1)?, call.span)?.value.clone()
+            match view(written) {
+                View::String(text) => call.evaluator.type_named(text, call.span)?.value.clone(),
+                _ => written.clone(),
+            }
         }
         // Without a value, a time is now.
         (Type::Foreign(_) | Type::Unknown(_), _) | (_, []) => return Err(Stop::Unsupported),

@@ -132,9 +132,14 @@ impl Lowering<'_> {
                 settings: self.settings(&node.children[2..]),
             })),
             Kind::Relationship => {
-                let arrow =
-                    Arrow { notifies: text.contains('~'), points_left: text.starts_with('<') };
-                Form::Arrows(arrow, self.all(&node.children))
+                let arrow = |sign: &[u8]| Arrow {
+                    notifies: sign.contains(&b'~'),
+                    points_left: sign[0] == b'<',
+                };
+                Form::Arrows(
+                    text.as_bytes().chunks(2).map(arrow).collect(),
+                    self.all(&node.children),
+                )
             }
             // Validation has refused the other kinds in this place, except for `undef`.
             _ => literal(Value::NULL),

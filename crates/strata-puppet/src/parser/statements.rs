@@ -48,7 +48,6 @@ impl<'a> Parser<'a> {
         let mut left = self.resource()?;
         while matches!(self.peek().symbol(), "->" | "~>" | "<-" | "<~") {
             left = chain(Kind::Relationship, left, self.take(), self.resource()?);
-            self.check_height(&left)?;
         }
         if matches!(self.peek().symbol(), "=" | "+=" | "-=") {
             left = chain(Kind::Assignment, left, self.take(), self.nested(Self::assignment)?);

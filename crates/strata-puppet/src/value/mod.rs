@@ -45,6 +45,7 @@ pub(crate) enum View<'v> {
     Other(&'static str, &'v str),
 }
 
+#[inline]
 pub(crate) fn view(value: &Value) -> View<'_> {
     let marks = value.marks();
     if !marks.is_empty() {
@@ -77,6 +78,7 @@ pub(crate) fn view(value: &Value) -> View<'_> {
 }
 
 /// Returns what is behind all marks.
+#[inline]
 pub(crate) fn content(value: &Value) -> Kind<'_> {
     match value.kind() {
         Kind::Marked(marked) => marked.reveal(marked.marks()).unwrap_or(Kind::Null),
@@ -162,7 +164,7 @@ pub(crate) fn text_of(value: &Value) -> Option<&ArcStr> {
 }
 
 pub(crate) fn is_undef(value: &Value) -> bool {
-    matches!(view(value), View::Undef)
+    value.is_null() || value.as_str().is_none() && matches!(view(value), View::Undef)
 }
 
 /// Whether a condition takes the value as true, or `None` if that is opaque.

@@ -52,7 +52,7 @@ impl Text {
                 self.text.push('}');
             }
             View::Regexp(source) => {
-                drop(write!(self.text, "/{}/", source.replace("\\/", "/").replace('/', "\\/")))
+                self.text.extend(["/", &source.replace("\\/", "/").replace('/', "\\/"), "/"]);
             }
             View::Reference(_) => self.text.push_str(&reference::as_code(value)),
             View::Sensitive => self.text.push_str(REDACTED),

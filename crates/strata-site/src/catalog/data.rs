@@ -210,6 +210,9 @@ fn search(
 }
 
 fn root_of(key: &str) -> Key {
+    if !key.contains(['.', '\'', '"']) {
+        return Key::new(key);
+    }
     LookupKey::parse(key, Dialect::Puppet7).map_or_else(|_| Key::new(key), |key| key.root())
 }
 

@@ -7,6 +7,8 @@ use strata_hiera::{MapScope, Scope, Segment};
 use strata_puppet::opaque;
 use strata_value::{Key, Map, Value};
 
+use crate::secrets::marks::replace_leaves;
+
 /// The variables that describe the server, besides its environment.
 const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 
@@ -61,8 +63,21 @@ impl HostFacts {
             (_, None) if self.scope.cannot_read(&dotted(name, path)) => {
                 Some(opaque::value("the facts changed while they were read", &[&name.to_value()]))
             }
+            (_, Some(given))
+                if given.leaves().any(|(_, it)| it.is_null()) && self.is_fact(name, &given) =>
+            {
+                // The server turns each null in the facts into an empty string.
+                Some(replace_leaves(&given, |leaf| leaf.is_null().then(|| Value::string(""))))
+            }
             (_, given) => given,
         }
+    }
+
+    /// A variable of the same name may hide a fact.
+    fn is_fact(&self, name: Key, value: &Value) -> bool {
+        let fact = || self.scope.lookup(&dotted(Key::new("facts"), &[name]));
+        name.as_str() == Some("facts")
+            || fact().is_some_and(|fact| fact.is_null() == value.is_null())
     }
 
     fn server_facts(&self, given: Option<&Value>) -> Value {

@@ -10,7 +10,7 @@ mod variables;
 
 use std::sync::Arc;
 
-use hashbrown::HashSet;
+use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{Dialect, MapScope, Tree};
 use strata_puppet::{Environment, Found, Layout, Question, SECRET, Variables};
@@ -109,7 +109,7 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
 
 /// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive`.
 fn mark_secrets(catalog: &mut Catalog) {
-    let mut wrapped = HashSet::new();
+    let mut wrapped = HashMap::new();
     for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
         if entry.value.contains_marks() {
             let leaves = entry.value.leaves().map(|(_, leaf)| leaf);
@@ -117,16 +117,26 @@ fn mark_secrets(catalog: &mut Catalog) {
             wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
         }
     }
-    let is_secret = |text: &str| content::is_secret(text);
+    let is_secret = |leaf: &Value| {
+        let is_copy = || wrapped.get(&leaf.origin()) == Some(leaf);
+        let text = if leaf.contains_marks() { &leaf.unmark().0 } else { leaf };
+        is_copy() || text.as_str().is_some_and(content::is_secret)
+    };
     catalog.change_values(|value| {
-        let has_secret_key = content::has_secret_key(value);
-        let value = replace_leaves(value, |leaf| {
-            let plain = leaf.unmark().0;
-            let is_copy = !wrapped.is_empty() && wrapped.contains(&(leaf.origin(), plain.clone()));
-            (is_copy || plain.as_str().is_some_and(is_secret)).then(|| leaf.clone().marked(SECRET))
-        });
-        if has_secret_key { value.marked(SECRET) } else { value }
+        if content::has_secret_key(value) {
+            return Some(value.clone().marked(SECRET));
+        }
+        let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
+        has_leaf(value, &is_secret).then(|| replace_leaves(value, mark))
     });
+}
+
+fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
+    match (value.as_seq(), value.as_map()) {
+        (Some(list), _) => list.iter().any(|it| has_leaf(it, is_wanted)),
+        (_, Some(map)) => map.iter().any(|it| has_leaf(&it.value, is_wanted)),
+        _ => is_wanted(value),
+    }
 }
 
 impl<'t> Target<'t> {

@@ -91,7 +91,7 @@ impl HostCatalog {
 
 fn resource_fields(resource: &Resource, secrets: Secrets) -> Vec<Field> {
     let mut fields = vec![
-        ("type", Value::string(&resource.ty)),
+        ("type", Value::string(resource.ty)),
         ("title", data(&resource.title, secrets)),
         ("parameters", values(&resource.parameters, secrets)),
     ];
@@ -151,6 +151,6 @@ fn optional(location: Option<&Location>) -> Value {
     location.map_or(Value::NULL, records::location)
 }
 
-fn strings(texts: &[String]) -> Value {
-    list(texts.iter().map(Value::string))
+fn strings(texts: &[impl AsRef<str>]) -> Value {
+    list(texts.iter().map(|text| Value::string(text.as_ref())))
 }

@@ -6,7 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_hiera::Tree;
 use strata_puppet::{Language, Signatures};
 
-use super::clues::{self, Unparsed};
+use super::clues::Unparsed;
 use super::layout::Place;
 use crate::data_file::{io_error, located};
 

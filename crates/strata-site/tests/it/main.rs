@@ -1,6 +1,7 @@
 //! Sites as users write them, in memory.
 
 mod allow;
+mod catalog;
 mod code;
 mod dead;
 mod documents;

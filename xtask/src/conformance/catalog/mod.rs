@@ -1,5 +1,6 @@
 //! The `catalog` suite, and whole sites: catalogs that Puppet has compiled. See `conformance/catalog/README.md`.
 
+#[path = "../../../../crates/strata-site/tests/it/laws/catalogs/compare.rs"]
 mod compare;
 pub mod puppet;
 pub mod site;
@@ -17,7 +18,7 @@ use strata_value::{Key, Map, Value, json};
 
 use super::{Suite, vectors};
 pub use compare::Counts;
-use compare::{Comparison, Tolerance};
+use compare::{Comparison, Tolerance, member, shown};
 
 /// What the recorder tells Puppet about its server.
 const SERVER: &str =
@@ -104,7 +105,11 @@ fn compiled(builder: &Builder, tree: Tree, host: &Facts) -> Value {
     let errors = match strata_site::parallel::map_deep(&[0], |host| fleet.catalog(*host)).remove(0)
     {
         Ok(it) => {
-            return record(it.fields(&Vec::from_iter(&it.catalog.resources), Secrets::Shown, false));
+            return record(it.fields(
+                &Vec::from_iter(&it.catalog.resources),
+                Secrets::Shown,
+                false,
+            ));
         }
         Err(errors) => errors,
     };
@@ -115,14 +120,4 @@ fn compiled(builder: &Builder, tree: Tree, host: &Facts) -> Value {
     let places: Vec<_> = places.map(|it| Value::string(it.to_string())).collect();
     let message = Value::string(error.map(|it| it.message.as_str()).unwrap_or_default());
     record([("error", record([("message", message), ("places", Value::list(places))]))])
-}
-
-/// Returns null for a member that is missing.
-fn member<'v>(record: &'v Value, name: &str) -> &'v Value {
-    static NULL: Value = Value::NULL;
-    record.as_map().and_then(|map| map.get(Key::new(name))).unwrap_or(&NULL)
-}
-
-fn shown(value: &Value) -> String {
-    strata_site::records::json(value).chars().take(400).collect()
 }

@@ -1,5 +1,6 @@
 //! Seeded runs of the laws that the fuzz target `site` shares.
 
+pub(crate) mod catalogs;
 mod sites;
 
 use proptest::prelude::*;

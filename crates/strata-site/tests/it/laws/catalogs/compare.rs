@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use strata_value::{Map, Value};
-
-use super::{member, shown};
+use strata_value::{Key, Map, Value};
 
 /// What may be opaque, or only possible.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -17,6 +15,7 @@ pub(super) enum Tolerance {
 
 /// How much Strata knows of what Puppet has compiled.
 #[derive(Clone, Copy, Debug, Default)]
+#[allow(unreachable_pub, reason = "`xtask` exports it")]
 pub struct Counts {
     /// The hosts that Puppet compiles.
     pub hosts: usize,
@@ -181,14 +180,19 @@ impl<'c> Comparison<'c> {
         };
         let found = items(self.found, "lookups");
         let recorded: Vec<_> = items(self.recorded, "lookups").iter().map(text).collect();
-        let all: BTreeSet<_> = found.iter().map(text).collect();
+        let mut all: BTreeSet<_> = found.iter().map(text).collect();
+        // An opaque result may be that of a key which no level has.
+        let uncertain = found.iter().filter(|it| !member(it, "maybe").is_null());
+        all.extend(uncertain.map(|it| text(it).replace(" true null", " false null")));
         for own in found.iter().filter(|it| member(it, "maybe").is_null()).map(text) {
             if !recorded.contains(&own) {
                 self.differences.push(format!("Puppet does not look up {own}"));
             }
         }
         if !self.has_gaps {
-            let missing = recorded.iter().filter(|it| !all.contains(*it));
+            // Its tokens may look up further keys.
+            let is_open = |text: &str| text.ends_with(" true") && found.iter().any(|it| !member(it, "maybe").is_null());
+            let missing = recorded.iter().filter(|it| !all.contains(*it) && !is_open(it));
             self.differences.extend(missing.map(|it| format!("the lookup {it} is missing")));
         }
         if found.iter().all(|it| member(it, "maybe").is_null()) {
@@ -313,7 +317,7 @@ fn is_opaque(value: &Value) -> bool {
         || value.as_map().is_some_and(|map| map.iter().any(|entry| is_opaque(&entry.value)))
 }
 
-fn items<'v>(record: &'v Value, name: &str) -> &'v [Value] {
+pub(super) fn items<'v>(record: &'v Value, name: &str) -> &'v [Value] {
     member(record, name).as_seq().map_or(&[], |list| list)
 }
 
@@ -333,4 +337,14 @@ impl fmt::Display for Counts {
             resources - certain - maybe
         )
     }
+}
+
+/// Returns null for a member that is missing.
+pub(super) fn member<'v>(record: &'v Value, name: &str) -> &'v Value {
+    static NULL: Value = Value::NULL;
+    record.as_map().and_then(|map| map.get(Key::new(name))).unwrap_or(&NULL)
+}
+
+pub(super) fn shown(value: &Value) -> String {
+    strata_site::records::json(value).chars().take(400).collect()
 }

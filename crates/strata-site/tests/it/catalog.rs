@@ -1,0 +1,210 @@
+//! Catalogs: what `conformance/catalog` does not record.
+
+use strata_hiera::Scope as _;
+use strata_site::Builder;
+use strata_site::catalog::forms::Secrets;
+use strata_site::catalog::{HostCatalog, main_manifest};
+use strata_site::parallel::map_deep;
+use strata_site::records::{json, record};
+
+use crate::laws::catalogs::{never_panics, opaque_is_never_wrong, programs};
+use crate::{Files, hosts, tree};
+
+const HOST: &Files<'_> = &[("facts/web1.example.com", "{role: web, os: {family: Debian}}")];
+const RUBY: (&str, &str) = ("lib/puppet/functions/ruby.rb", "");
+
+fn compile(code: &str, more: &Files<'_>) -> Result<HostCatalog, String> {
+    let tree = tree(&[&[("manifests/site.pp", code), RUBY], more].concat());
+    let fleet = Builder::default().fleet_of_one(tree, hosts(HOST).remove(0));
+    map_deep(&[0], |host| fleet.explained_catalog(*host)).remove(0).map_err(|errors| {
+        let error = errors.iter().next().unwrap();
+        format!("{}: {}", error.code, error.message)
+    })
+}
+
+/// Returns the JSON of all that `strata catalog --explain` can show.
+fn shown(code: &str, more: &Files<'_>) -> String {
+    let compiled = compile(code, more).unwrap();
+    json(&record(compiled.fields(
+        &Vec::from_iter(&compiled.catalog.resources),
+        Secrets::Hidden,
+        true,
+    )))
+}
+
+fn result(code: &str, more: &Files<'_>) -> String {
+    let variables = compile(code, more).unwrap().catalog.variables;
+    strata_site::catalog::forms::line(variables.get("r".into()).unwrap())
+}
+
+#[test]
+fn an_opaque_function_never_makes_a_known_result_wrong() {
+    let count = std::env::var("PROPTEST_CASES").map_or(300, |it| it.parse().unwrap());
+    let seeds: Vec<u64> = (0..count).collect();
+    let results = map_deep(&seeds, |seed| opaque_is_never_wrong(&programs::bytes_of(*seed)));
+    let failures = seeds.iter().zip(&results).filter_map(|(seed, it)| Some((seed, it.as_ref().err()?)));
+    let failures: Vec<_> = failures.map(|(seed, difference)| format!("seed {seed}: {difference}")).collect();
+    assert!(failures.is_empty(), "`cargo xtask programs` writes the program of a seed\n{}", failures.join("\n"));
+    assert!(results.iter().filter(|it| **it == Ok(true)).count() > seeds.len() / 2);
+}
+
+#[test]
+fn a_program_that_is_cut_off_causes_no_panic() {
+    for seed in 0..20 {
+        let files = programs::generate(&programs::bytes_of(seed)).files;
+        let (_, text) = files.iter().find(|(path, _)| path == "manifests/site.pp").unwrap();
+        for (at, _) in text.char_indices().step_by(97) {
+            never_panics(&text[..at]);
+        }
+    }
+}
+
+#[test]
+fn endless_code_stops_at_a_limit() {
+    for code in [
+        "function f($x) { f($x) } f(1)",
+        "define d { d { \"${title}x\": } } d { 'a': }",
+        "define d { d { [\"${title}x\", \"${title}y\"]: } } d { 'a': }",
+        "Integer[0, 9223372036854775807].each |$i| { $i }",
+        "Integer[0, 99].reduce('x') |$s, $i| { \"${s}${s}\" }",
+        "Integer[0, 99].reduce([1]) |$s, $i| { [$s, $s] }",
+        "Integer[0, 9999].reduce([]) |$s, $i| { [$s] }",
+        "$t = '<%= inline_epp($t) %>' inline_epp($t)",
+    ] {
+        let error = compile(code, &[]).err().unwrap_or_default();
+        assert!(error.starts_with("puppet-limit"), "{code}: {error}");
+    }
+}
+
+#[test]
+fn nothing_that_is_computed_from_a_secret_is_shown() {
+    let data = [
+        (
+            "data/common.yaml",
+            "{pw: orchid, map: {a: orchid}, url: 'ftp://a:orchid@b', lookup_options: {'^(pw|map)': {convert_to: Sensitive}}}",
+        ),
+        ("modules/stdlib/metadata.json", "{}"),
+    ];
+    for value in [
+        "lookup('pw')",
+        "$s",
+        "\"a${s}b\"",
+        "$s.upcase.downcase",
+        "[$s, 1].join(',')",
+        "$s.split('') ",
+        "{ $s => 1 }",
+        "{ $s => 1 }.keys",
+        "lookup('map').unwrap['a']",
+        "lookup('map').unwrap.map |$k, $v| { $v }",
+        "inline_epp('<%= $s %>')",
+        "inline_epp('<%= lookup(\"pw\") %>')",
+        "\"${ruby()}${s}\"",
+        "if $s =~ /(.*)/ { $1 }",
+        "sprintf('%s', $s)",
+        "to_json([$s])",
+        "Notify[$s]",
+        "String($s)",
+        "lookup($s, undef, undef, 1)",
+        "Deferred('f', [$s])",
+        "lookup('url')",
+    ] {
+        let code = format!(
+            "$s = lookup('pw').unwrap $r = {value} notify {{ $s: message => $r }} notice($r)"
+        );
+        let shown = shown(&code, &data).to_lowercase();
+        assert!(!shown.contains("orchid") && !shown.contains(r#""o","r""#), "{value}: {shown}");
+    }
+    for code in [
+        "fail($s)",
+        "notify { [$s, $s]: }",
+        "Integer($s)",
+        "assert_type(Enum[a], $s)",
+        "file($s) + 1",
+        "lookup($s)",
+    ] {
+        let error =
+            compile(&format!("$s = lookup('pw').unwrap {code} fail()"), &data).err().unwrap();
+        assert!(!error.contains("orchid"), "{error}");
+    }
+    let wrapped = "$a = lookup('plain') $b = 'tulip' notify { 'a': message => [Sensitive($a), Sensitive($b)] }";
+    let shown = shown(wrapped, &[("data/common.yaml", "plain: orchid")]);
+    assert!(!shown.contains("orchid") && !shown.contains("tulip"), "{shown}");
+}
+
+#[test]
+fn data_that_strata_lacks_is_opaque() {
+    let level = |level: &str| {
+        format!("{{version: 5, hierarchy: [{level}, {{name: C, path: common.yaml}}]}}")
+    };
+    let by_variable = level("{name: T, path: 'tiers/%{tier}.yaml'}");
+    let files = [
+        ("hiera.yaml", by_variable.as_str()),
+        ("data/tiers/a.yaml", "a: 2"),
+        ("data/common.yaml", "{a: 1, b: 1, c: 'x-%{tier}'}"),
+    ];
+    let code = "$tier = ruby() $r = lookup('a') + 1";
+    assert_eq!(result(code, &files), "«`ruby` is Ruby»");
+    assert_eq!(
+        result("$tier = ruby() $r = [lookup('b'), lookup('c')]", &files),
+        "[1, \"x-«`ruby` is Ruby»\"]"
+    );
+
+    let eyaml = level("{name: E, lookup_key: eyaml_lookup_key, path: e.yaml}");
+    let files =
+        [("hiera.yaml", eyaml.as_str()), ("data/e.yaml", "{a: 'ENC[PKCS7,eA==]', b: plain}")];
+    assert_eq!(result("$r = [lookup('a'), lookup('b')]", &files), "[«it is encrypted», \"plain\"]");
+
+    let files = [("Puppetfile", "mod 'example-ntp'")];
+    assert_eq!(
+        result("include ntp $r = lookup('ntp::servers')", &files),
+        "«the module `ntp` is not installed»"
+    );
+}
+
+#[test]
+fn it_notes_what_it_reads_and_what_it_looks_for() {
+    let code = "include web notice($facts['os']['family'], $nothing)";
+    let class = "class web { file { '/a': source => 'puppet:///modules/web/a', content => epp('web/t') } defined('web::no') }";
+    let files = [("modules/web/manifests/init.pp", class), ("modules/web/templates/t.epp", "t")];
+    let compiled = compile(&code.replace("$nothing", "defined('$nothing')"), &files).unwrap();
+    for name in ["facts.os.family", "nothing"] {
+        assert!(compiled.facts.iter().any(|it| it == name), "{:?}", compiled.facts);
+    }
+    for path in
+        ["manifests/init.pp", "manifests/no.pp", "templates/t", "templates/t.epp", "files/a"]
+    {
+        let read = &compiled.catalog.files;
+        assert!(
+            read.iter().any(|it| it.ends_with(&format!("modules/web/{path}"))),
+            "{path}: {read:?}"
+        );
+    }
+}
+
+#[test]
+fn a_variable_runs_only_the_code_that_it_needs() {
+    let variable = |code: &str, reference: &str| {
+        let files = [
+            ("manifests/site.pp", code),
+            ("data/roles/web.yaml", "tier: data"),
+            ("modules/globals/manifests/init.pp", "class globals { $tier = 'class' }"),
+            RUBY,
+        ];
+        let scope = tree(&files).with_main_manifest(main_manifest).scope(&hosts(HOST)[0]);
+        scope.lookup(reference).map(|value| json(&value))
+    };
+    for (code, reference, expected) in [
+        ("$a = $trusted['hostname'] fail() $x = 1 / 0 $tier = $a", "::tier", Some("\"web1\"")),
+        ("if $role == 'web' { $tier = 1 include missing } else { $tier = 2 }", "tier", Some("1")),
+        ("$tier = lookup('tier')", "tier", Some("\"data\"")),
+        ("include globals $tier = $globals::tier", "tier", Some("\"class\"")),
+        ("$tier = 1 node /^(web)/ { $tier = $1 }", "tier", Some("\"web\"")),
+        ("$tier = 1 node /^(web)/ { $tier = $1 }", "::tier", Some("1")),
+        ("$tier = { a => 2 }", "tier.a", Some("2")),
+        ("node db1 { $tier = 1 } node default {}", "tier", None),
+        ("$tier = ruby()", "tier", None),
+        ("$role = 'code'", "role", Some("\"web\"")),
+    ] {
+        assert_eq!(variable(code, reference).as_deref(), expected, "{code}");
+    }
+}

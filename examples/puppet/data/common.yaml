@@ -1,0 +1,2 @@
+classes: [profile::base]
+profile::web::ensure: running

@@ -1,0 +1,2 @@
+classes: [role::web]
+profile::web::port: 443

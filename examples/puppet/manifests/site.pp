@@ -1,0 +1,5 @@
+$role = regsubst($trusted['hostname'], '\d+$', '')
+
+node default {
+  lookup('classes', Array[String], 'unique').include
+}
