@@ -24,12 +24,14 @@ pub struct Assignment {
     pub value: Result<Value, String>,
     /// Where the variable is set.
     pub origin: Origin,
+/// The root keys that its code has found.
+pub keys: Vec<Key>,
 }
 
 impl Assignment {
-    /// Takes the fields.
+    /// Makes one that needs no data.
     pub const fn new(value: Result<Value, String>, origin: Origin) -> Self {
-        Self { value, origin }
+        Self { value, origin, keys: Vec::new() }
     }
 }
 

@@ -14,7 +14,9 @@ pub(crate) fn tokenize(text: &str, language: Language) -> Result<Vec<Expr<'_>>> 
             .hint("save the file as UTF-8 without a BOM"));
     }
     let mut lexer = Lexer { text, is_plan: language == Language::Plan, ..Lexer::default() };
-    if language == Language::Epp {
+    // Real code has about one token in 15 bytes. Growing the list would copy it several times.
+lexer.tokens.reserve(text.len() / 8);
+if language == Language::Epp {
         lexer.template_text(false)?;
     }
     while lexer.skip_blanks()? {

@@ -20,6 +20,7 @@ use strata_value::{CapsuleData, Kind, Marks, Value};
 use crate::value::{capsule, content, marks_in};
 use crate::{Part, Pattern, SECRET};
 
+const IDENTITY_BYTES: usize = 8;
 const OPEN: char = '\u{fdd0}';
 const CLOSE: char = '\u{fdd1}';
 
@@ -35,6 +36,10 @@ pub fn string(reason: &str, inputs: &[&Value]) -> Value {
 
 /// Says why a value, or its first opaque part, is opaque.
 pub fn reason(value: &Value) -> Option<String> {
+reason_in(value).map(str::to_owned)
+}
+
+fn reason_in(value: &Value) -> Option<&str> {
     if !marks_in(value).contains(UNKNOWN) {
         return None;
     }
@@ -44,11 +49,11 @@ pub fn reason(value: &Value) -> Option<String> {
             CapsuleData::Text(text) => text,
             CapsuleData::Bytes(_) => return None,
         },
-        Kind::List(list) => return list.iter().find_map(reason),
-        Kind::Map(map) => return map.iter().find_map(|entry| reason(&entry.value)),
+        Kind::List(list) => return list.iter().find_map(reason_in),
+        Kind::Map(map) => return map.iter().find_map(|entry| reason_in(&entry.value)),
         _ => return None,
     };
-    pieces(text).find_map(|(_, reason)| reason).map(str::to_owned)
+    pieces(text).find_map(|(_, reason)| reason)
 }
 
 /// Whether nothing is known about a value's content. A known list may still have opaque elements.
@@ -89,12 +94,13 @@ pub(crate) fn either(cause: &Value, first: &Value, second: &Value) -> Value {
 }
 
 fn with_operation(make: fn(&str, &[&Value]) -> Value, operation: &str, inputs: &[&Value]) -> Value {
-    let first = inputs.iter().find_map(|input| Some((reason(input)?, input.origin())));
-    let (reason, origin) = first.unwrap_or_else(|| {
-        (format!("Strata cannot compute this `{operation}`"), Default::default())
-    });
-    let operation = Value::string(operation);
-    make(&reason, &[&[&operation], inputs].concat()).at(origin)
+    let first = inputs.iter().find_map(|input| Some((reason_in(input)?, input.origin())));
+    let name = Value::string(operation);
+    let inputs = [&[&name], inputs].concat();
+    match first {
+        Some((reason, origin)) => make(reason, &inputs).at(origin),
+        None => make(&format!("Strata cannot compute this `{operation}`"), &inputs),
+    }
 }
 
 fn marks(inputs: &[&Value]) -> Marks {
@@ -111,9 +117,19 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
     for input in inputs {
         feed(&mut digest, input);
     }
-    let identity =
-        digest.finalize()[..8].iter().fold(0_u64, |all, byte| all << 8 | u64::from(*byte));
-    format!("{OPEN}{} #{identity:016x}{CLOSE}", reason.replace([OPEN, CLOSE], ""))
+    let mut text = String::with_capacity(reason.len() + 32);
+    text.push(OPEN);
+    if reason.is_ascii() {
+        text.push_str(reason);
+    } else {
+        text.push_str(&reason.replace([OPEN, CLOSE], ""));
+    }
+    text.push_str(" #");
+    for byte in &digest.finalize()[..IDENTITY_BYTES] {
+        text.extend([byte >> 4, byte & 15].map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])));
+    }
+    text.push(CLOSE);
+    text
 }
 
 /// Each part starts with its kind and its length, so that different values give different bytes.
@@ -166,6 +182,14 @@ pub(crate) fn has_known_text(value: &Value) -> bool {
     is_reference || pattern(value).is_some_and(|it| it.parts().iter().any(is_literal))
 }
 
+/// Whether two texts with opaque parts may be equal, as far as their known starts and ends tell.
+pub(crate) fn may_be_equal(one: &str, other: &str) -> bool {
+    let [start, other_start] = [one, other].map(|it| it.split(OPEN).next().unwrap_or_default());
+    let [end, other_end] = [one, other].map(|it| it.rsplit(CLOSE).next().unwrap_or_default());
+    (start.starts_with(other_start) || other_start.starts_with(start))
+        && (end.ends_with(other_end) || other_end.ends_with(end))
+}
+
 /// Returns the known parts of a string.
 pub(crate) fn pattern(value: &Value) -> Option<Pattern> {
     let Kind::String(text) = content(value) else { return None };
@@ -192,7 +216,7 @@ pub(crate) fn readable(text: &str) -> String {
 /// Splits a text into its known parts, each with the reason of the opaque part that follows.
 fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     text.split(CLOSE).map(|piece| match piece.split_once(OPEN) {
-        Some((known, marker)) => (known, Some(marker.rsplit_once(" #").map_or(marker, |it| it.0))),
+        Some((known, marker)) => (known, Some(marker.rsplit_once('#').map_or(marker, |it| it.0.trim_end()))),
         None => (piece, None),
     })
 }

@@ -15,7 +15,8 @@
 use hashbrown::HashSet;
 use strata_value::Key;
 
-use crate::ast::{Expr, Form, Place};
+use crate::ast::{Expr, Form, Operator, Place};
+use crate::functions;
 use crate::value::text_of;
 
 const DECLARING: [&str; 6] =
@@ -44,16 +45,21 @@ pub(crate) struct Needs {
     pub scope: bool,
     /// Whether it matters which classes are declared.
     pub classes: bool,
+/// Whether `$1` and its kin are read.
+pub groups: bool,
 }
 
 /// What one statement does, with all that is nested in it.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Effects {
     pub assigned: Vec<Key>,
     read: Vec<Key>,
     pub reads_scope: bool,
     pub reads_class: bool,
     declares_class: bool,
+reads_groups: bool,
+sets_groups: bool,
 }
 
 impl Needs {
@@ -75,11 +81,13 @@ impl Needs {
         let sets_needed =
             effects.assigned.iter().any(|it| self.scope || self.variables.contains(it));
         let declares_needed = self.classes && effects.declares_class;
-        if !sets_needed && !declares_needed {
+        let matches_needed = self.groups && effects.sets_groups;
+if !sets_needed && !declares_needed && !matches_needed {
             return false;
         }
         self.variables.extend(effects.read);
         self.classes |= effects.reads_class;
+self.groups |= effects.reads_groups;
         if runs_classes {
             self.scope |= effects.reads_scope || self.classes && effects.declares_class;
         }
@@ -91,6 +99,8 @@ impl Effects {
     pub(crate) fn of(statement: &Expr) -> Self {
         let mut effects = Self::default();
         effects.add(statement);
+        // The groups of their matches end with them.
+        effects.sets_groups &= !matches!(statement.kind, Form::If(_) | Form::Case(_));
         effects
     }
 
@@ -107,10 +117,12 @@ impl Effects {
             Form::Call(call) => {
                 let name = call.name.as_str().unwrap_or_default();
                 self.declares_class |= DECLARING.contains(&name);
-                // A module's function sees the top scope.
-                self.reads_scope |= READING_SCOPE.contains(&name) || name.contains("::");
+                // A function of the site or of a module sees at least the top scope.
+                self.reads_scope |= READING_SCOPE.contains(&name) || !functions::is_builtin(name);
                 self.reads_class |= name == "getvar";
             }
+            Form::MatchGroup(_) => self.reads_groups = true,
+            Form::Binary(Operator::Match | Operator::NoMatch | Operator::In, _) => self.sets_groups = true,
             Form::Resource(declaration) => self.declares_class |= is_class(&declaration.ty),
             _ => {}
         }

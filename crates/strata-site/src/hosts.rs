@@ -64,6 +64,9 @@ pub(crate) struct Hosts {
     columns: Columns,
 }
 
+/// The hint for a variable that no host has.
+pub(crate) const SET_VARIABLE: &str = "pass a node classifier's output with `--classified`, or the variable with `--scope`";
+
 /// A cache of columns that threads share.
 #[derive(Default)]
 pub(crate) struct Columns(Mutex<HashMap<String, Arc<OnceLock<Column>>>>);

@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
+use hashbrown::HashSet;
 use strata_diagnostics::SourceMap;
 use strata_files::Files;
 use strata_hiera::index::Outcome;
 use strata_hiera::{Facts, LookupKey, Store, Tree};
+use strata_value::Key;
 
 use crate::Builder;
 use crate::catalog::Data;
@@ -27,7 +29,8 @@ pub struct Site {
     pub(crate) verdicts: Verdicts,
     /// For catalogs.
     pub(crate) data: OnceLock<Data>,
-    pub(crate) computed_options: OnceLock<ComputedOptions>,
+    pub(crate) keys_of_variables: OnceLock<HashSet<Key>>,
+pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
     pub(crate) unseen_in_data: OnceLock<Unseen>,
 }
@@ -126,6 +129,7 @@ impl Site {
             keys,
             verdicts,
             data: OnceLock::new(),
+keys_of_variables: OnceLock::new(),
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),

@@ -10,6 +10,7 @@ use std::fmt;
 use std::hash::BuildHasher;
 use std::sync::{OnceLock, PoisonError, RwLock};
 
+use arcstr::ArcStr;
 use hashbrown::{DefaultHashBuilder, HashTable};
 
 use crate::Value;
@@ -38,7 +39,12 @@ impl Key {
             0,
             table().hasher.hash_one(text),
             |name| matches!(name, KeyName::Text(t) if t == text),
-            || KeyName::Text(Box::leak(text.into())),
+            || {
+                let text = ArcStr::from(text);
+                // Its clones then need no counting.
+                text.leak();
+                Stored::Text(text)
+            },
         )
     }
 
@@ -59,7 +65,7 @@ impl Key {
             NON_STRING,
             table().hasher.hash_one(value),
             |name| matches!(name, KeyName::Other(v) if v == value),
-            || KeyName::Other(Box::leak(Box::new(value.clone()))),
+            || Stored::Other(Box::new(value.clone())),
         )
     }
 
@@ -83,9 +89,9 @@ impl Key {
 
     /// Converts the key to a value.
     pub fn to_value(self) -> Value {
-        match self.name() {
-            KeyName::Text(text) => Value::string(text),
-            KeyName::Other(value) => value.clone(),
+        match stored(self.0) {
+            Stored::Text(text) => Value::string(text.clone()),
+            Stored::Other(value) => Value::clone(value),
         }
     }
 
@@ -142,7 +148,12 @@ impl fmt::Display for Key {
 struct Table {
     hasher: DefaultHashBuilder,
     ids: RwLock<HashTable<u32>>,
-    chunks: [OnceLock<Box<[OnceLock<KeyName>]>>; 31 - FIRST_CHUNK_BITS],
+    chunks: [OnceLock<Box<[OnceLock<Stored>]>>; 31 - FIRST_CHUNK_BITS],
+}
+
+enum Stored {
+Text(ArcStr),
+Other(Box<Value>),
 }
 
 const FIRST_CHUNK_BITS: usize = 10;
@@ -174,8 +185,15 @@ fn slot_of(id: u32) -> (usize, usize) {
 }
 
 fn name_of(id: u32) -> KeyName {
+    match stored(id) {
+        Stored::Text(text) => KeyName::Text(text),
+        Stored::Other(value) => KeyName::Other(value),
+    }
+}
+
+fn stored(id: u32) -> &'static Stored {
     let (chunk, at) = slot_of(id);
-    *table().chunks[chunk]
+    table().chunks[chunk]
         .get()
         .and_then(|names| names[at].get())
         .expect("a key exists only after its name was stored")
@@ -185,7 +203,7 @@ fn intern(
     kind: u32,
     hash: u64,
     same: impl Fn(KeyName) -> bool,
-    make: impl FnOnce() -> KeyName,
+    make: impl FnOnce() -> Stored,
 ) -> Key {
     RECENT.with(|recent| {
         let slot = &recent[hash as usize % RECENT_KEYS];
@@ -200,7 +218,7 @@ fn intern_shared(
     kind: u32,
     hash: u64,
     same: impl Fn(KeyName) -> bool,
-    make: impl FnOnce() -> KeyName,
+    make: impl FnOnce() -> Stored,
 ) -> Key {
     let table = table();
     let find = |ids: &HashTable<u32>| ids.find(hash, |&id| same(name_of(id))).copied();

@@ -48,7 +48,7 @@ impl Workspace {
         let home = self.home()?;
         let (tests, mut unchecked) = self.read_tests(options, &home)?;
 
-        let SiteHosts { all: mut hosts, missing_environments } = self.hosts()?.clone();
+        let SiteHosts { all: mut hosts, missing_environments, .. } = self.hosts()?.clone();
         if hosts.is_empty() {
             if self.options.select.is_given() {
                 return Err(self.no_hosts()?.into());

@@ -128,7 +128,7 @@ impl Host<'_> {
     /// Suggests a similar name, or a way to define the variable.
     pub(crate) fn variable_hint(&self, reference: &str) -> String {
         if let Some(Assignment { value: Err(reason), .. }) = self.scope().assignment(reference) {
-            return format!("the main manifest sets it, but {reason}; pass it with `--scope`");
+            return format!("the main manifest may set it, but {reason}; pass it with `--scope`");
         }
         let close = reference.rsplit_once('.').and_then(|(above, last)| {
             did_you_mean(last, self.scope().names_in(above)).map(str::to_owned)

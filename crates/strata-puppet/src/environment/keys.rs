@@ -61,8 +61,11 @@ impl Signatures {
         let Ok(manifest) = lower::manifest(file, module.map(Key::new)) else { return };
         let layout = Layout { may_lack_modules: true, ..Layout::default() };
         let environment = Environment::new(layout, Arc::new(Memory::new()), Arc::default());
-        let has_open = |span: Span| open.iter().any(|inner| contains(span, *inner));
-        let definitions = manifest.definitions.iter().filter(|it| has_open(it.span));
+        let has_open = |definition: &&Arc<Definition>| {
+            let whole = definition.span.start..definition.code.body.span.end;
+            open.iter().any(|it| whole.contains(&it.start))
+        };
+        let definitions = manifest.definitions.iter().filter(has_open);
         for definition in definitions.map(|it| Some(&**it)).chain([None]) {
             let mut host = AnyHost("");
             let outline = Outline { keys: Some(Vec::new()), ..Outline::default() };

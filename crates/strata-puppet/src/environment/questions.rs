@@ -55,9 +55,9 @@ pub(super) struct Assigned {
 }
 
 impl Environment {
-    /// Whether the main manifest or a node definition has an assignment to a variable.
+    /// Whether the main manifest or a node definition has an assignment to a variable, or cannot be read.
     pub fn may_set(&self, name: Key) -> bool {
-        self.assigned().names.contains(&name)
+        self.assigned().names.contains(&name) || self.main().is_err()
     }
 
     /// Whether such an assignment may depend on a lookup.

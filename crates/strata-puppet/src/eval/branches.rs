@@ -37,6 +37,7 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         self.spend(STEPS_OF_A_TEST, span)?;
         let exits = self.exits.len();
+let variables = self.scopes.current().variables.len();
         let [first_id, second_id] = self.conditions.split(cause);
         let first = self.branch(first_id, first)?;
         let second = self.branch(second_id, second)?;
@@ -46,6 +47,9 @@ impl Evaluator<'_> {
             (_, Err(Stop::Error(_))) => self.only(first, second, second_id),
             _ => self.joined(cause, first, second),
         };
+        if self.exits.iter().skip(exits).any(|(kind, _)| *kind == Exit::Return) {
+            self.scopes.current_mut().note_possible_return(variables, cause);
+        }
         if self.exits.len() > exits {
             [self.conditions.current, _] = self.conditions.split(cause);
         }

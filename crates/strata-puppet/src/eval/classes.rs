@@ -31,9 +31,9 @@ impl Evaluator<'_> {
         {
             let name = self.provenance.part_of(name, argument);
             if opaque::is(&name) {
-                self.add_wide_gap(name, span);
+                self.add_unseen_class(&name, name.clone(), false, span);
             } else {
-                let class = self.add_class(class_name(&name, span)?, None, span)?;
+                let class = self.add_class(&name, None, span)?;
                 // An explanation says where the first declaration has the name from.
                 let title = &mut self.resources[class].title;
                 *title = title.clone().at(title.origin().or(name.origin()));
@@ -54,12 +54,13 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Value> {
         if opaque::is(title) {
-            let values = value::array(attributes.known.into_iter().map(|it| it.value));
+            let has_arguments = !attributes.is_empty();
+let values = value::array(attributes.into_values());
             let result = opaque::derived("class", &[title, &values]);
-            self.add_wide_gap(result.clone(), span);
+            self.add_unseen_class(title, result.clone(), has_arguments, span);
             return Ok(result);
         }
-        let class = self.add_class(class_name(title, span)?, Some(attributes), span)?;
+        let class = self.add_class(title, Some(attributes), span)?;
         self.resources[class].title = self.resources[class].title.clone().at(title.origin());
         self.run_body(class).map_err(|stop| stop.via(span, "declared here"))?;
         Ok(self.resources[class].as_value())
@@ -68,28 +69,32 @@ impl Evaluator<'_> {
     /// Puts a class into the catalog, after its parent. Only with `attributes` must it be new.
     pub(super) fn add_class(
         &mut self,
-        name: Key,
+        name: &Value,
         attributes: Option<Attributes>,
         span: Span,
     ) -> Outcome<ResourceId> {
-        let text = name.as_str().unwrap_or_default();
+        let key = class_name(name, span)?;
+        let text = key.as_str().unwrap_or_default();
         let title = Value::string(reference::capitalized(text));
         if attributes.is_none()
             && let Some(id) = self.find_resource(&reference::text("Class", text))
         {
             let Resource { condition, has_arguments, .. } = self.resources[id];
-            if has_arguments && !self.conditions.holds(condition) {
-                self.blur(id, span);
+            if !self.conditions.holds(condition) {
+                if has_arguments {
+                    self.blur(id, span);
+                }
+                self.add_possible_declarer(id, span);
             }
             self.conditions.extend(condition);
             return Ok(id);
         }
-        let kind = match self.definition(name)? {
+        let kind = match self.definition(key)? {
             Some(class) if class.kind == DefinitionKind::Class => TypeKind::Written(class),
             other => match self.missing_module(text) {
                 Some(cause) if other.is_none() => TypeKind::Missing(cause),
                 _ => {
-                    let message = format!("cannot find the class `{}`", text.escape_debug());
+                    let message = format!("cannot find the class `{}`", shown(name));
                     return Err(
                         Stop::error(span, message).hint("check its name, and `--modulepath`")
                     );
@@ -99,17 +104,21 @@ impl Evaluator<'_> {
         if let TypeKind::Written(class) = &kind
             && let Some(parent) = class.parent
         {
-            self.nested(span, |this| this.add_class(parent, None, span))
+            self.nested(span, |this| this.add_class(&parent.to_value(), None, span))
                 .map_err(|it| it.via(class.span, "inherits it"))?;
         }
         let ty = ResourceType { name: NAMES.class, kind };
+        let must_be_new = attributes.is_some();
         let attributes = attributes.unwrap_or_default();
-        self.add_resource(Resource {
-            has_arguments: !attributes.known.is_empty() || attributes.others.is_some(),
+        let mut class = Resource {
+            has_arguments: !attributes.is_empty(),
             attributes: attributes.known,
             others: attributes.others,
-            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span)
-        })
+            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span) };
+if !must_be_new {
+self.allow_for_unseen(&mut class, text);
+}
+self.add_resource(class)
     }
 
     /// Runs the bodies that are waiting. Returns whether there were any.
@@ -160,7 +169,7 @@ impl Evaluator<'_> {
     fn run_definition(&mut self, id: ResourceId, definition: &Arc<Definition>) -> Outcome<()> {
         let mut inherited = None;
         if let Some(name) = definition.parent {
-            let parent = self.add_class(name, None, self.resources[id].span)?;
+            let parent = self.add_class(&name.to_value(), None, self.resources[id].span)?;
             // The parent is there wherever this class is.
             self.conditions.extend(self.resources[parent].condition);
             self.run_body(parent)?;
@@ -175,12 +184,16 @@ impl Evaluator<'_> {
             inherited.unwrap_or(self.resources[id].scope),
             inherited.is_some(),
         );
+        if inherited.is_none() && self.resources[id].is_class() {
+self.note_inherited_defaults(id, scope);
+}
         let caller = mem::replace(&mut self.scopes.current, scope);
         let result = self.bind_parameters(id, definition).and_then(|()| {
             self.check_stage(id)?;
             self.until(Exit::Return, |this| this.eval(&definition.code.body))
         });
-        self.scopes.current = caller;
+        self.scopes.current_mut().close();
+self.scopes.current = caller;
         match result {
             Err(exit @ Stop::Exit(..)) => Err(Stop::Error(exit.into_diagnostic().into())),
             other => other.map(drop),

@@ -162,8 +162,13 @@ impl Evaluator<'_> {
         match wanted {
             Wanted::Named(references) => references.retain(|wanted| {
                 let id = reference_text(wanted).and_then(|text| self.find_resource(&text));
-                found.extend(id.map(|id| (id, None)));
-                id.is_none()
+                if let Some(id) = id {
+                    found.push((id, None));
+                    return false;
+                }
+                let new = self.candidates(wanted).into_iter().filter(|it| !seen.contains(&it.0));
+                found.extend(new.map(|(id, cause)| (id, Some(cause))));
+                true
             }),
             Wanted::Matching { ty, is_exported, query } => {
                 let candidates = self.resources.by_type.get(&*ty).cloned().unwrap_or_default();

@@ -92,6 +92,11 @@ impl Conditions {
         self.holds_given(id, self.current)
     }
 
+    /// Returns the opaque value that decides on a condition, unless it holds wherever `given` does.
+    pub(super) fn doubt(&self, id: ConditionId, given: ConditionId) -> Option<&Value> {
+        if self.holds_given(id, given) { None } else { Some(self.cause(id)) }
+    }
+
     pub(super) fn holds_given(&self, id: ConditionId, given: ConditionId) -> bool {
         if id == ALWAYS || id == given {
             return true;

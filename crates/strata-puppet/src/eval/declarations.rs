@@ -1,16 +1,17 @@
-//! Resource statements and resource defaults.
+//! Resource statements.
 
 use strata_diagnostics::Span;
-use strata_value::{Key, Map, Value};
+use strata_value::{Map, Value};
 
 use super::Evaluator;
 use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{Attribute, Resource, title_of};
-use super::scopes::ScopeId;
+
 use super::stop::{Outcome, Stop};
-use crate::ast::{Declaration, Expr, Setting};
+use crate::ast::{Declaration, Setting};
 use crate::opaque;
-use crate::value::{self, View, flattened, reference, secrecy, type_phrase, view};
+use crate::value::text::shown;
+use crate::value::{self, View, flattened, secrecy, type_phrase, view};
 
 /// The attributes that one statement sets.
 #[derive(Clone, Default)]
@@ -31,6 +32,16 @@ pub(crate) struct Statement<'s> {
 }
 
 impl Attributes {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.known.is_empty() && self.others.is_none()
+    }
+
+    /// Lists all that the identity of an opaque declaration needs.
+    pub(super) fn into_values(self) -> impl Iterator<Item = Value> {
+        self.known.into_iter().flat_map(|it| [it.name.to_value(), it.value]).chain(self.others)
+    }
+
+
     /// Adds those of `defaults` that are not set.
     pub(crate) fn fill_from(&mut self, defaults: &Self) {
         for default in &defaults.known {
@@ -107,7 +118,7 @@ impl Evaluator<'_> {
         let name = match view(statement.ty) {
             View::String(name) | View::Type(name) => name,
             View::Opaque => {
-                let values = value::array(attributes.known.into_iter().map(|it| it.value));
+                let values = value::array(attributes.into_values());
                 let result = opaque::derived("declaration", &[statement.ty, title, &values]);
                 self.add_wide_gap(result.clone(), span);
                 return Ok(result);
@@ -140,7 +151,7 @@ impl Evaluator<'_> {
         let Some(ty) = self.resource_type(name)? else {
             return Err(Stop::error(
                 span,
-                format!("unknown resource type `{}`", name.escape_debug()),
+                format!("unknown resource type `{}`", shown(statement.ty)),
             ));
         };
         if !opaque::is_any(title) {
@@ -170,7 +181,12 @@ impl Evaluator<'_> {
             is_exported: statement.is_exported,
             ..Resource::new(ty, title_of(title), self.scopes.current, source, statement.span)
         })?;
-        Ok(self.resources[id].as_value())
+        let reference = self.resources[id].as_value();
+        // The condition may be that it is not declared yet.
+        if !self.conditions.holds_given(self.conditions.current, self.resources[self.scopes.current().resource].condition) {
+            self.join_with_candidates(&reference);
+        }
+        Ok(reference)
     }
 
     pub(super) fn attributes(&mut self, settings: &[Setting]) -> Outcome<Attributes> {
@@ -192,7 +208,7 @@ impl Evaluator<'_> {
             {
                 return Err(Stop::error(
                     span,
-                    format!("the attribute `{}` is set twice", again.name),
+                    format!("the attribute `{}` is set twice", again.shown_name()),
                 ));
             }
         }
@@ -221,71 +237,5 @@ impl Evaluator<'_> {
             known.push(Attribute { name: entry.key, value, source, span, is_append: false });
         }
         Ok(Attributes { known, others: None })
-    }
-
-    pub(super) fn set_defaults(
-        &mut self,
-        ty: &Expr,
-        settings: &[Setting],
-        span: Span,
-    ) -> Outcome<Value> {
-        let ty = self.eval(ty)?;
-        self.add_default_settings(&ty, settings, span)?;
-        Ok(ty)
-    }
-
-    pub(super) fn add_default_settings(
-        &mut self,
-        ty: &Value,
-        settings: &[Setting],
-        span: Span,
-    ) -> Outcome<()> {
-        let View::Type(name) = view(ty) else {
-            return Err(Stop::error(span, "expected a resource type"));
-        };
-        let ty = Key::new(&reference::capitalized(name));
-        let attributes = self.attributes(settings)?;
-        if let Some(others) = attributes.others {
-            self.add_gap(others, span);
-        }
-        let own_condition = self.resources[self.scopes.current().resource].condition;
-        let is_certain = self.conditions.holds_given(self.conditions.current, own_condition);
-        let cause = self.conditions.cause(self.conditions.current).clone();
-        for mut attribute in attributes.known {
-            let mut outer = Vec::new();
-            self.add_defaults(self.scopes.current, ty, &mut outer);
-            let defaults = &mut self.scopes.current_mut().defaults;
-            let earlier =
-                defaults.iter().position(|(own, it)| *own == ty && it.name == attribute.name);
-            if earlier.is_some_and(|at| is_certain && !opaque::is(&defaults[at].1.value)) {
-                return Err(Stop::error(
-                    attribute.span,
-                    format!("`{ty}` already has a default for `{}`", attribute.name),
-                ));
-            }
-            if !is_certain {
-                let without = outer
-                    .into_iter()
-                    .find(|it| it.name == attribute.name)
-                    .map_or(Value::NULL, |it| it.value);
-                attribute.value = opaque::derived("default", &[&cause, &attribute.value, &without]);
-            }
-            match earlier {
-                Some(at) => defaults[at].1 = attribute,
-                None => defaults.push((ty, attribute)),
-            }
-        }
-        Ok(())
-    }
-
-    /// Adds the defaults that a scope sees for a type. The nearest one wins.
-    pub(super) fn add_defaults(&self, scope: ScopeId, ty: Key, attributes: &mut Vec<Attribute>) {
-        for (_, default) in
-            self.scopes.upwards(scope).flat_map(|it| &it.defaults).filter(|it| it.0 == ty)
-        {
-            if attributes.iter().all(|own| own.name != default.name) {
-                attributes.push(default.clone());
-            }
-        }
     }
 }

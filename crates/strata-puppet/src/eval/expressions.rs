@@ -1,5 +1,6 @@
 //! Evaluates one expression.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_diagnostics::Span;
@@ -134,7 +135,7 @@ impl Evaluator<'_> {
     }
 
     fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
-        let mut text = Text { text: String::with_capacity(128), ..Text::default() };
+        let mut text = std::mem::take(&mut self.spare_text);
         let mut origins = Vec::new();
         for part in parts {
             if let Form::Literal(literal) = &part.kind {
@@ -148,7 +149,9 @@ impl Evaluator<'_> {
             }
         }
         check_length(text.text.len(), span)?;
-        Ok(self.provenance.computed(text.into_value(), span, origins))
+        let value = text.take_value();
+self.spare_text = text;
+Ok(self.provenance.computed(value, span, origins))
     }
 
     pub(crate) fn append(&mut self, text: &mut Text, value: &Value, span: Span) -> Outcome<()> {
@@ -251,20 +254,20 @@ impl Evaluator<'_> {
     }
 
     /// Evaluates the type of a parameter or of a result. It is `None` if that is opaque.
-    pub(super) fn type_of(&mut self, expr: &Expr) -> Outcome<Option<Arc<TypeInfo>>> {
+    pub(super) fn type_of<'t>(&mut self, expr: &'t Expr) -> Outcome<Option<Cow<'t, Arc<TypeInfo>>>> {
         if let Form::Type(written) = &expr.kind {
-            return self.written_type(written, expr.span).map(Some);
+            return Ok(Some(Cow::Borrowed(self.written_type(written, expr.span)?)));
         }
         match view(&self.eval(expr)?) {
-            View::Type(text) => self.type_named(text, expr.span).map(Some),
+            View::Type(text) => Ok(Some(Cow::Owned(self.type_named(text, expr.span)?))),
             _ => Ok(None),
         }
     }
 
-    fn written_type(&mut self, written: &WrittenType, span: Span) -> Outcome<Arc<TypeInfo>> {
+    fn written_type<'t>(&mut self, written: &'t WrittenType, span: Span) -> Outcome<&'t Arc<TypeInfo>> {
         let ty = written.resolved.get_or_init(|| self.environment.type_info(&written.text));
         self.check_type(ty, span)?;
-        Ok(Arc::clone(ty))
+        Ok(ty)
     }
 
     /// Resolves the text of a type that is a value.
@@ -281,7 +284,7 @@ impl Evaluator<'_> {
     /// On the first use of a type, notes its files, and makes sure that each name in it exists.
     fn check_type(&mut self, ty: &Arc<TypeInfo>, span: Span) -> Outcome<()> {
         let address = Arc::as_ptr(ty).addr();
-        if self.known.checked_types.contains(&address) {
+        if !ty.has_names || self.known.checked_types.contains(&address) {
             return Ok(());
         }
         self.log.reads.extend(&ty.reads);

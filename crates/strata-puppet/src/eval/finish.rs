@@ -15,8 +15,6 @@ use crate::opaque;
 use crate::value::compare::same;
 use crate::value::{self, View, flattened, is_undef, view};
 
-/// The attributes that an instance hands down to the resources in its body.
-const INHERITED: [&str; 6] = ["alias", "audit", "loglevel", "noop", "schedule", "tag"];
 
 /// The variables that the top scope starts with.
 const BUILT_IN_VARIABLES: usize = 3;
@@ -49,7 +47,7 @@ impl Evaluator<'_> {
             TypeKind::Core(core) => {
                 let unknown = resource.attributes.iter().find(|it| !core.has(it.name));
                 let Some(unknown) = unknown else { return Ok(()) };
-                let message = format!("{} has no attribute `{}`", resource.shown(), unknown.name);
+                let message = format!("{} has no attribute `{}`", resource.shown(), unknown.shown_name());
                 Err(Stop::error(resource.span, message))
             }
             TypeKind::Written(definition) if !resource.has_begun => {
@@ -73,33 +71,6 @@ impl Evaluator<'_> {
             {
                 let below = format!("{}/**", escape_glob(&path));
                 self.log.reads.extend([Key::new(&path), Key::new(&below)]);
-            }
-        }
-    }
-
-    /// Puppet starts at the top scope, and does not pass through a class unless it is contained.
-    fn hand_down_attributes(&mut self) {
-        let inherited = INHERITED.map(Key::new);
-        let mut is_reached = vec![false; self.resources.all.len()];
-        is_reached[MAIN] = true;
-        // What each class or instance hands down. It can have hundreds of attributes to search.
-        let mut gifts = vec![None; self.resources.all.len()];
-        // A resource comes after the one that declares it.
-        for id in FIRST_DECLARED..self.resources.all.len() {
-            let resource = &self.resources[id];
-            let declarer = self.scopes.all[resource.scope].resource;
-            let containers = resource.containers.iter().map(|(container, _)| *container);
-            let mut sources = containers.chain((!resource.is_class()).then_some(declarer));
-            let Some(source) = sources.find(|source| is_reached[*source]) else { continue };
-            is_reached[id] = true;
-            let given = gifts[source].get_or_insert_with(|| {
-                let own = |name: &Key| Some((*name, self.resources[source].value(*name)?.clone()));
-                inherited.iter().filter_map(own).collect::<Vec<_>>()
-            });
-            for (name, value) in given {
-                if self.resources[id].value(*name).is_none() {
-                    self.resources[id].set_value(*name, value.clone());
-                }
             }
         }
     }
@@ -178,25 +149,35 @@ impl Evaluator<'_> {
         distinct
     }
 
+    /// A class that only may contain this one is opaque.
+    fn containers_of(&self, class: &Resource) -> Vec<Value> {
+        let mut containers = Vec::new();
+        for &(id, condition) in class.containers.iter().filter(|it| self.conditions.is_possible(it.1)) {
+            let container = &self.resources[id];
+            containers.push((container, self.conditions.doubt(condition, container.condition)));
+        }
+        containers.sort_unstable_by_key(|(container, doubt)| (&container.reference, doubt.is_some()));
+        containers.dedup_by_key(|(container, _)| &container.reference);
+        let reference = |(container, doubt): (&Resource, Option<&Value>)| match doubt {
+            Some(cause) => opaque::derived("contain", &[cause, &container.as_value()]),
+            None => container.as_value(),
+        };
+        containers.into_iter().map(reference).collect()
+    }
+
     fn listed_resource(&self, id: ResourceId, positions: &[Option<usize>]) -> catalog::Resource {
         let resource = &self.resources[id];
         let doubtful =
             [resource.condition, resource.realized].into_iter().find(|it| !self.is_certain(*it));
         let cause = doubtful.map(|condition| self.conditions.cause(condition));
         let mut parameters = parameters(resource);
+        let mut other_parameters = resource.others.clone().or_else(|| from_title(resource));
         if let Some(cause) = cause.filter(|_| self.conditions.is_blurred(resource.condition)) {
+            other_parameters.get_or_insert_with(|| cause.clone());
             parameters = parameters
                 .map_values(|_, entry| opaque::derived("attribute", &[cause, &entry.value]));
         }
-        let mut containers = Vec::new();
-        for (container, condition) in &resource.containers {
-            if self.conditions.is_possible(*condition) {
-                containers.push(&self.resources[*container]);
-            }
-        }
-        containers.sort_unstable_by_key(|it| &it.reference);
-        containers.dedup_by_key(|it| &it.reference);
-        let contained_in = containers.into_iter().map(Resource::as_value).collect();
+        
         let mut declarer = self.scopes.all[resource.scope].resource;
         let is_of_node = self.resources[declarer].is_node();
         while positions[declarer].is_none() && declarer != MAIN {
@@ -206,10 +187,10 @@ impl Evaluator<'_> {
             ty: resource.ty.name.as_str().unwrap_or_default(),
             title: resource.title.clone(),
             parameters,
-            other_parameters: resource.others.clone().or_else(|| from_title(resource)),
+            other_parameters,
             is_exported: resource.is_exported,
             is_collected: !resource.is_virtual,
-            contained_in,
+            contained_in: self.containers_of(resource),
             condition: cause.cloned(),
             span: resource.span,
             is_of_node,

@@ -236,6 +236,11 @@ impl Evaluator<'_> {
             let mut undecided = Vec::new();
             for option in arm.options.iter().filter(|option| !is_default(option)) {
                 let values = match &option.kind {
+                    // It runs only if no earlier option has matched.
+                    Form::Call(_) | Form::Access(..) | Form::Interpolated(_) if !undecided.is_empty() => {
+                        let cause = opaque::derived("case", &[subject, &Value::list(undecided.clone())]);
+                        vec![self.perhaps(&cause, option.span, &mut |this| this.eval(option))?]
+                    }
                     Form::Splat(_) => {
                         self.unfolded(std::slice::from_ref(option))?.unwrap_or_else(|it| vec![it])
                     }

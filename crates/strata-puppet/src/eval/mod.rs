@@ -15,8 +15,10 @@ mod classes;
 pub(crate) mod collectors;
 pub(crate) mod conditions;
 pub(crate) mod declarations;
+mod defaults;
 mod expressions;
 mod finish;
+mod inherited;
 pub(crate) mod matching;
 pub(crate) mod nodes;
 pub(crate) mod outline;
@@ -29,6 +31,7 @@ pub(crate) mod resources;
 pub(crate) mod scopes;
 pub(crate) mod stop;
 mod tags;
+mod unseen_classes;
 pub(crate) mod variables;
 
 use std::collections::BTreeSet;
@@ -59,6 +62,7 @@ use resource_types::ResourceType;
 use resources::{ResourceId, Resources};
 use scopes::Scopes;
 use stop::{Exit, Outcome, Stop};
+use unseen_classes::UnseenClass;
 
 pub(crate) struct Evaluator<'e> {
     pub environment: &'e Environment,
@@ -70,8 +74,11 @@ pub(crate) struct Evaluator<'e> {
     exits: Vec<(Exit, Value)>,
     /// The text of the template that is being rendered, and what went into it.
     pub rendered: (Text, Vec<Origin>),
-    pub provenance: Provenance,
+    /// An empty text that has memory already.
+spare_text: Text,
+pub provenance: Provenance,
     waiting: Waiting,
+unseen_classes: Vec<UnseenClass>,
     pub log: Log,
     pub known: Known,
     /// Is set if the code is to declare nothing.
@@ -134,8 +141,10 @@ impl<'e> Evaluator<'e> {
             conditions: Conditions::new(),
             exits: Vec::new(),
             rendered: Default::default(),
+spare_text: Text::default(),
             provenance: Provenance::new(explains),
             waiting: Waiting::default(),
+unseen_classes: Vec::new(),
             log: Log::default(),
             known: Known::default(),
             outline: None,

@@ -78,8 +78,21 @@ impl Evaluator<'_> {
         for Override { target, change, condition } in std::mem::take(&mut self.waiting.overrides) {
             self.under(condition, |this| match this.resolve_reference(&target, change.span)? {
                 Some(id) => this.apply_change(id, &change),
-                None => Ok(()),
+                None => this.change_candidates(&target, &change),
             })?;
+        }
+        Ok(())
+    }
+
+    fn change_candidates(&mut self, target: &Value, change: &Change) -> Outcome<()> {
+        for (id, cause) in self.candidates(target) {
+            let resource = &self.resources[id];
+            if change.source == resource.source || self.inherits(change.source, resource.source) {
+                if resource.has_begun {
+                    self.blur(id, change.span);
+                }
+                self.perhaps(&cause, change.span, &mut |this| this.apply_change(id, change).map(|()| Value::NULL))?;
+            }
         }
         Ok(())
     }
@@ -130,10 +143,9 @@ impl Evaluator<'_> {
 
     /// Sets an attribute under the current condition, which the resource may be declared without.
     pub(crate) fn set_attribute(&mut self, id: ResourceId, mut new: Attribute) -> Outcome<()> {
-        let current = self.conditions.current;
-        if !self.conditions.holds_given(current, self.resources[id].condition) {
+        if let Some(cause) = self.conditions.doubt(self.conditions.current, self.resources[id].condition) {
             let old = self.attribute_of(id, new.name);
-            new.value = opaque::either(self.conditions.cause(current), &new.value, &old);
+            new.value = opaque::either(cause, &new.value, &old);
         }
         if new.name == NAMES.tag {
             self.add_tags(id, &new.value)?;
@@ -145,7 +157,7 @@ impl Evaluator<'_> {
     /// Whether the scope of a resource has this value as a default.
     fn is_default(&self, id: ResourceId, attribute: &Attribute) -> bool {
         let resource = &self.resources[id];
-        let mut defaults = self.scopes.upwards(resource.scope).flat_map(|scope| &scope.defaults);
+        let mut defaults = self.scopes.defaults(resource.scope);
         defaults.any(|(ty, it)| {
             *ty == resource.ty.name
                 && it.name == attribute.name

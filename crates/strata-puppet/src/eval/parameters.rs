@@ -5,6 +5,7 @@
 
 use std::sync::LazyLock;
 
+use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
@@ -79,20 +80,34 @@ impl Evaluator<'_> {
         let mut key = [class.name.as_str().unwrap_or_default(), "::"].concat();
         let prefix = key.len();
         for parameter in class.code.parameters() {
-            if self.resources[id].value(parameter.name).is_some() {
-                continue;
-            }
+            let resource = &self.resources[id];
+            let doubt = match resource.value(parameter.name) {
+                // It may turn out to be undef.
+                Some(given) if opaque::is_any(given) => Some(given.clone()),
+                Some(_) => continue,
+                None => resource.others.clone(),
+            };
             key.truncate(prefix);
             key.push_str(parameter.name.as_str().unwrap_or_default());
+            let question = Question { key: &key, merge: None, is_legacy: false };
+            let found = match doubt {
+                Some(cause) => self.look_up_unless(&cause, question, span)?,
+                None => self.look_up(question, span)?,
+            };
             // A null in the data asks for the default, if there is one.
-            if let Some(value) =
-                self.look_up(Question { key: &key, merge: None, is_legacy: false }, span)?
+            if let Some(value) = found
                 && (parameter.default.is_none() || !value::is_undef(&value))
             {
                 self.resources[id].set_value(parameter.name, value);
             }
         }
         Ok(())
+    }
+
+    /// Looks up a parameter that an opaque value may have set.
+    fn look_up_unless(&mut self, cause: &Value, question: Question<'_>, span: Span) -> Outcome<Option<Value>> {
+        let found = self.perhaps(cause, span, &mut |this| Ok(this.look_up(question, span)?.unwrap_or(Value::NULL)))?;
+        Ok((!value::is_undef(&found)).then(|| opaque::derived("default", &[cause, &found])))
     }
 
     /// Sets `$title`, `$name`, and a variable for each attribute.
@@ -161,7 +176,7 @@ impl Evaluator<'_> {
             } else if parameters.iter().all(|it| it.name != attribute.name)
                 && !METAPARAMETERS.contains(&attribute.name)
             {
-                let message = format!("{} has no parameter `{}`", resource.shown(), attribute.name);
+                let message = format!("{} has no parameter `{}`", resource.shown(), attribute.shown_name());
                 return Err(Stop::error(resource.span, message));
             }
         }

@@ -25,6 +25,9 @@ pub(super) struct Relationship {
     span: Span,
 }
 
+/// The resource if it is known, its reference, and the condition under which an arrow reaches it.
+type End = (Option<ResourceId>, Value, ConditionId);
+
 impl Evaluator<'_> {
     pub(super) fn arrows(
         &mut self,
@@ -167,19 +170,19 @@ impl Evaluator<'_> {
         )
     }
 
-    /// Lists what one side of an arrow stands for: the resource if it is known, the reference, and the condition.
+    /// Lists what one side of an arrow stands for.
     fn ends(
         &mut self,
         operand: &Value,
         is_first: bool,
         span: Span,
-    ) -> Outcome<Vec<(Option<ResourceId>, Value, ConditionId)>> {
+    ) -> Outcome<Vec<End>> {
         let Some(at) = collection_of(operand) else {
-            return Ok(vec![(
-                self.resolve_reference(operand, span)?,
-                operand.clone(),
-                self.conditions.current,
-            )]);
+            let found = self.resolve_reference(operand, span)?;
+            if found.is_none() && is_first {
+                return Ok(self.possible_starts(operand, span));
+            }
+            return Ok(vec![(found, operand.clone(), self.conditions.current)]);
         };
         let collection = &self.waiting.collections[at];
         let mut ends = Vec::new();
@@ -197,6 +200,18 @@ impl Evaluator<'_> {
             }
         }
         Ok(ends)
+    }
+
+    /// Like [`Self::ends`], for the start of an arrow whose resource is opaque.
+    fn possible_starts(&mut self, operand: &Value, span: Span) -> Vec<End> {
+        if opaque::is_any(operand) {
+            self.add_gap(operand.clone(), span);
+        }
+        let mut starts = Vec::new();
+        for (id, cause) in self.candidates(operand) {
+            starts.push((Some(id), operand.clone(), self.conditions.split(&cause)[0]));
+        }
+        starts
     }
 
     /// Finds the resource that a value names. It is `None` if that is opaque, and an error if there is none.
@@ -223,7 +238,7 @@ impl Evaluator<'_> {
         }
         Err(Stop::error(
             span,
-            format!("cannot find the resource `{}`", shown(target).escape_debug()),
+            format!("cannot find the resource `{}`", shown(target)),
         ))
     }
 

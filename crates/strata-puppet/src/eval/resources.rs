@@ -9,10 +9,13 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Value};
 
 use super::Evaluator;
+use super::collectors::reference_text;
 use super::conditions::{ALWAYS, ConditionId};
 use super::resource_types::{CoreType, ResourceType, STAGE, TypeKind};
 use super::scopes::{ScopeId, TOP};
 use super::stop::{Outcome, Stop};
+use super::tags::Tag;
+use super::unseen_classes::Declarer;
 use crate::ast::{Definition, DefinitionKind};
 use crate::limits::MAX_RESOURCES;
 use crate::opaque;
@@ -79,8 +82,10 @@ pub(crate) struct Resource {
     pub has_begun: bool,
     /// Whether the declaration of a class has passed parameters.
     pub has_arguments: bool,
-    /// Those from `tag`, in lower case.
-    pub tags: Vec<String>,
+    /// Those from `tag`.
+    pub tags: Vec<Tag>,
+    /// Of a class, the further places that may have declared it first.
+pub other_declarers: Vec<Declarer>,
     /// Of a class, those that `contain` it.
     pub containers: Vec<(ResourceId, ConditionId)>,
     pub condition: ConditionId,
@@ -96,6 +101,13 @@ pub(crate) struct Attribute {
     pub source: Key,
     pub span: Span,
     pub is_append: bool,
+}
+
+impl Attribute {
+    /// The name for a message. It may be a key of a secret hash.
+    pub(super) fn shown_name(&self) -> String {
+        shown(&self.name.to_value().marked(value::secrecy(self.value.marks())))
+    }
 }
 
 impl Resources {
@@ -171,6 +183,7 @@ impl Resource {
             has_begun: false,
             has_arguments: false,
             tags: Vec::new(),
+other_declarers: Vec::new(),
             containers: Vec::new(),
             condition: ALWAYS,
             realized: ALWAYS,
@@ -184,7 +197,7 @@ impl Resource {
     /// The reference for a message.
     pub(super) fn shown(&self) -> String {
         let title = if self.is_class() { self.title_text().to_owned() } else { shown(&self.title) };
-        format!("`{}[{}]`", self.ty.name, title.escape_debug())
+        format!("`{}[{}]`", self.ty.name, title)
     }
 
     /// As it is in the reference.
@@ -235,6 +248,21 @@ impl Resource {
             span: self.span,
             is_append: false,
         });
+    }
+
+    /// Makes each attribute the opaque choice between its own value and another. Returns whether any differs.
+    fn join(&mut self, cause: &Value, attributes: &[Attribute], others: Option<Value>) -> bool {
+        let other = |name: Key| attributes.iter().find(|it| it.name == name).map(|it| &it.value);
+        let only_own = self.attributes.iter().filter(|it| other(it.name).is_none());
+        let names: Vec<_> = attributes.iter().chain(only_own).map(|it| it.name).collect();
+        let mut differs = self.others != others;
+        for name in names {
+            let [own, other] = [self.value(name), other(name)].map(|it| it.cloned().unwrap_or(Value::NULL));
+            differs |= own != other;
+            self.set_value(name, opaque::either(cause, &own, &other));
+        }
+        self.others = self.others.take().or(others);
+        differs
     }
 
     fn may_have_other_name(&self, core: &CoreType) -> bool {
@@ -298,6 +326,35 @@ impl Evaluator<'_> {
         self.resources.open_types.get(&Key::new(ty)).or(self.resources.unseen.as_ref()).cloned()
     }
 
+    /// Lists the resources that a reference may name although the texts differ, because a title is opaque.
+    ///
+    /// Each has the opaque value that decides.
+    pub(super) fn candidates(&self, wanted: &Value) -> Vec<(ResourceId, Value)> {
+        let Some(text) = reference_text(wanted) else { return Vec::new() };
+        let ty = reference::parts(&text).map(|(ty, _)| Key::new(ty));
+        let mut found = Vec::new();
+        for &id in ty.and_then(|ty| self.resources.by_type.get(&ty)).into_iter().flatten() {
+            let Resource { title, reference, .. } = &self.resources[id];
+            if (opaque::is(wanted) || opaque::is(title)) && opaque::may_be_equal(&text, reference) {
+                found.push((id, opaque::derived("reference", &[wanted, title])));
+            }
+        }
+        found
+    }
+
+    /// For a resource that may be declared only if it is new: an opaque title may have declared it already.
+    pub(crate) fn join_with_candidates(&mut self, reference: &Value) {
+        let Some(id) = reference::text_of(reference).and_then(|it| self.find_resource(it)) else { return };
+        if opaque::is(reference) || !self.resources.open_types.contains_key(&self.resources[id].ty.name) {
+            return;
+        }
+        for (other, cause) in self.candidates(reference) {
+            let Resource { attributes, others, .. } = &self.resources[other];
+            let (attributes, others) = (attributes.clone(), others.clone());
+            self.resources[id].join(&cause, &attributes, others);
+        }
+    }
+
     /// Reads an attribute, as code sees it now.
     pub(crate) fn attribute_of(&self, id: ResourceId, name: Key) -> Value {
         let resource = &self.resources[id];
@@ -324,7 +381,7 @@ impl Evaluator<'_> {
             return Err(Stop::error(resource.span, "only a class can set `stage`"));
         }
         if let Some(tags) = resource.value(NAMES.tag).cloned() {
-            super::tags::add(&mut resource, &tags)?;
+            super::tags::add(&mut resource, &tags, true)?;
         }
         if let Some(earlier) = self.find_resource(&resource.reference) {
             let is_same_title = self.resources[earlier].reference == resource.reference;
@@ -365,18 +422,7 @@ impl Evaluator<'_> {
             return Err(duplicate(earlier, &new));
         }
         let cause = self.conditions.cause(earlier.condition).clone();
-        let mut names: Vec<_> = new.attributes.iter().map(|it| it.name).collect();
-        names.extend(
-            earlier.attributes.iter().map(|it| it.name).filter(|it| new.attribute(*it).is_none()),
-        );
-        let mut differs = earlier.others != new.others;
-        for name in names {
-            let [old, own] =
-                [&*earlier, &new].map(|it| it.value(name).cloned().unwrap_or(Value::NULL));
-            differs |= old != own;
-            earlier.set_value(name, opaque::either(&cause, &old, &own));
-        }
-        earlier.others = earlier.others.take().or(new.others);
+        let differs = earlier.join(&cause, &new.attributes, new.others);
         earlier.is_virtual &= new.is_virtual;
         let condition = earlier.condition;
         if earlier.has_begun

@@ -10,9 +10,12 @@ use hashbrown::HashMap;
 use strata_value::{Key, Value};
 
 use super::resources::{Attribute, MAIN, ResourceId};
-use crate::Variables;
+use crate::{Variables, opaque};
 
 pub(crate) type ScopeId = usize;
+
+/// Resource defaults, each with its type.
+pub(crate) type Defaults = Vec<(Key, Attribute)>;
 
 pub(crate) const TOP: ScopeId = 0;
 
@@ -40,8 +43,11 @@ pub(crate) struct Scope {
     /// The name of that class or defined type.
     pub source: Key,
     pub module: Option<Key>,
-    /// Each with its resource type.
-    pub defaults: Vec<(Key, Attribute)>,
+    pub defaults: Defaults,
+/// The position of the first variable that a `return` may skip, and the opaque value that decides.
+possible_return: Option<(usize, Value)>,
+/// If it runs under an opaque condition, the defaults that it has inherited at its start.
+pub inherited: Defaults,
 }
 
 /// The part of a scope that lambdas, functions and matches change for a while.
@@ -97,6 +103,16 @@ impl Scopes {
         std::iter::successors(Some(&self.all[start]), |scope| Some(&self.all[scope.parent?]))
     }
 
+    /// Lists the defaults that a scope sees, each with its type. The nearest ones come first.
+    pub(super) fn defaults(&self, start: ScopeId) -> impl Iterator<Item = &(Key, Attribute)> {
+        self.upwards(start).flat_map(|scope| &scope.defaults)
+    }
+
+    /// Whether a scope is another one, or is declared by it, directly or not.
+    pub(super) fn is_inside(&self, inner: ScopeId, outer: ScopeId) -> bool {
+        std::iter::successors(Some(inner), |it| self.all[*it].parent).any(|it| it == outer)
+    }
+
     pub(crate) fn nearest(&self, name: Key) -> Option<&Binding> {
         self.outwards(self.current).find_map(|scope| scope.find(name))
     }
@@ -142,6 +158,8 @@ impl Scope {
             source,
             module,
             defaults: Vec::new(),
+possible_return: None,
+inherited: Vec::new(),
         }
     }
 
@@ -182,6 +200,22 @@ impl Scope {
         match self.variables.get_mut(at) {
             Some(old) => *old = binding,
             None => self.variables.push(binding),
+        }
+    }
+
+    /// `variables` is the number of those that were set before the test.
+    pub(super) fn note_possible_return(&mut self, variables: usize, cause: &Value) {
+        self.possible_return = Some(match self.possible_return.take() {
+            Some((earlier, first)) => (earlier.min(variables), opaque::derived("return", &[&first, cause])),
+            None => (variables, cause.clone()),
+        });
+    }
+
+    /// Ends the body. For other code, a variable after a possible `return` may be unset.
+    pub(super) fn close(&mut self) {
+        let Some((first, cause)) = self.possible_return.take() else { return };
+        for binding in self.variables.iter_mut().skip(first) {
+            binding.value = opaque::derived("return", &[&cause, &binding.value]);
         }
     }
 

@@ -3,25 +3,38 @@
 //! A resource has its own, and those of its type and its title. It also has all those of the class or
 //! the instance that declares it. A qualified tag such as `web::site` brings `web` and `site` with it.
 
+use hashbrown::HashSet;
 use strata_value::Value;
 
 use super::Evaluator;
-use super::resources::{MAIN, NAMES, Resource, ResourceId};
+use super::resources::{MAIN, Resource, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::opaque;
 use crate::value::text::{Text, shown};
-use crate::value::{flattened, is_undef};
+use crate::value::{compare, flattened, is_undef};
 
-pub(super) fn add(resource: &mut Resource, tags: &Value) -> Outcome<()> {
+/// The text is in lower case.
+pub(crate) enum Tag {
+    Certain(String),
+    /// It was added under an opaque condition.
+    Possible(String),
+    Opaque,
+}
+
+pub(super) fn add(resource: &mut Resource, tags: &Value, is_certain: bool) -> Outcome<()> {
     for tag in flattened([tags]).iter().filter(|tag| !is_undef(tag)) {
+        if opaque::is(tag) {
+            resource.tags.push(Tag::Opaque);
+            continue;
+        }
         let text = Text::of(tag).text.to_lowercase();
-        if !opaque::is(tag) && !is_valid(&text) {
+        if !is_valid(&text) {
             return Err(Stop::error(
                 resource.span,
-                format!("`{}` is not a valid tag", shown(tag).escape_debug()),
+                format!("`{}` is not a valid tag", shown(tag)),
             ));
         }
-        resource.tags.push(text);
+        resource.tags.push(if is_certain { Tag::Certain(text) } else { Tag::Possible(text) });
     }
     Ok(())
 }
@@ -39,34 +52,60 @@ fn has_own(resource: &Resource, wanted: &str) -> Option<bool> {
         is_or_has && is_valid(tag)
     };
     let own = [resource.ty.name.as_str().unwrap_or_default(), resource.title_text()];
-    if own.into_iter().chain(resource.tags.iter().map(String::as_str)).any(is_wanted) {
+    // An opaque title is taken not to be the tag, or each such resource would be in every collection.
+    if own.into_iter().any(is_wanted) {
         return Some(true);
     }
-    // An opaque title is taken not to be the tag, or each such resource would be in every collection.
-    let has_opaque_tag =
-        resource.value(NAMES.tag).is_some_and(opaque::is_in) || resource.others.is_some();
-    if has_opaque_tag { None } else { Some(false) }
+    let added = resource.tags.iter().map(|tag| match tag {
+        Tag::Certain(text) => Some(is_wanted(text)),
+        Tag::Possible(text) if !is_wanted(text) => Some(false),
+        Tag::Possible(_) | Tag::Opaque => None,
+    });
+    compare::any(added.chain(resource.others.as_ref().map(|_| None)))
 }
 
 impl Evaluator<'_> {
     pub(crate) fn add_tags(&mut self, id: ResourceId, tags: &Value) -> Outcome<()> {
-        add(&mut self.resources[id], tags)
+        let is_certain = self.conditions.holds_given(self.conditions.current, self.resources[id].condition);
+        add(&mut self.resources[id], tags, is_certain)
     }
 
     /// It is `None` if an opaque value decides.
     pub(crate) fn is_tagged(&self, id: ResourceId, tag: &str) -> Option<bool> {
-        let declarer = |id: &ResourceId| {
-            (*id != MAIN).then(|| self.scopes.all[self.resources[*id].scope].resource)
-        };
-        crate::value::compare::any(
-            std::iter::successors(Some(id), declarer).map(|id| has_own(&self.resources[id], tag)),
-        )
+        let mut answer = Some(false);
+        let mut next = id;
+        loop {
+            let resource = &self.resources[next];
+            answer = compare::any([answer, has_own(resource, tag)]);
+            if answer == Some(true) || next == MAIN {
+                return answer;
+            }
+            if resource.other_declarers.iter().any(|it| it.scope != resource.scope) {
+                return answer.filter(|_| !self.may_inherit_tag(next, tag));
+            }
+            next = self.scopes.all[resource.scope].resource;
+        }
+    }
+
+    /// Whether any of the classes that may have declared one, directly or not, may have a tag.
+    fn may_inherit_tag(&self, class: ResourceId, tag: &str) -> bool {
+        let mut seen = HashSet::new();
+        let mut pending = vec![class];
+        while let Some(id) = pending.pop() {
+            let resource = &self.resources[id];
+            if has_own(resource, tag) != Some(false) {
+                return true;
+            }
+            let scopes = resource.other_declarers.iter().map(|it| it.scope).chain([resource.scope]);
+pending.extend(scopes.map(|it| self.scopes.all[it].resource).filter(|it| seen.insert(*it)));
+        }
+        false
     }
 
     /// Whether any class so far has a tag. Puppet's `tagged` asks that too.
     pub(crate) fn is_any_class_tagged(&self, tag: &str) -> Option<bool> {
         let classes = self.resources.all.iter().filter(|it| it.is_class() || it.is_node());
-        crate::value::compare::any(classes.map(|class| match has_own(class, tag) {
+        compare::any(classes.map(|class| match has_own(class, tag) {
             Some(true) if !self.conditions.holds(class.condition) => None,
             answer => answer,
         }))

@@ -86,7 +86,8 @@ fn require(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn create_resources(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let (ty, marks) = match call.view(0) {
         View::String(ty) => {
-            (Value::string(ty.trim_start_matches('@')), ty.len() - ty.trim_start_matches('@').len())
+            let name = ty.trim_start_matches('@');
+            (Value::string(name).marked(call.get(0).marks()), ty.len() - name.len())
         }
         View::Opaque => (call.get(0).clone(), 0),
         _ => return Err(call.wrong(0, "the name of a type")),
@@ -154,6 +155,10 @@ fn is_defined(call: &mut Call<'_, '_>, at: usize) -> Outcome<Value> {
     let argument = call.get(at);
     if let Some(text) = reference::text_of(argument) {
         return Ok(is_declared(call, text, argument));
+    }
+    if argument.marks().contains(SECRET) {
+        // The catalog would list it among the files and facts that were looked for.
+        return Err(Stop::Unsupported);
     }
     let name = match call.view(at) {
         View::String(name) => name.as_str(),

@@ -1,7 +1,9 @@
 //! The arguments of functions that are written for Puppet 3, which had fewer kinds of value.
 
 use std::convert::Infallible;
+use std::sync::LazyLock;
 
+use hashbrown::HashSet;
 use strata_value::Value;
 
 use crate::value::text::Text;
@@ -15,7 +17,8 @@ const NAMES: &str = "any2array any2bool base64 basename bool2num bool2str clamp 
     str2bool suffix swapcase to_bytes union unix2dos uriescape values_at zip";
 
 pub(super) fn is_legacy(name: &str) -> bool {
-    NAMES.split(' ').any(|it| it == name)
+    static SET: LazyLock<HashSet<&str>> = LazyLock::new(|| NAMES.split(' ').collect());
+SET.contains(name)
 }
 
 /// Undef becomes an empty string, unless it is inside a collection. A regular expression becomes its text.

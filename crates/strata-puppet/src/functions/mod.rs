@@ -21,8 +21,9 @@ mod templates;
 mod types;
 
 use std::ops::RangeInclusive;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
+use hashbrown::HashMap;
 use strata_diagnostics::Span;
 use strata_puppet_types::UNKNOWN;
 use strata_value::{Key, Marks, Origin, Value};
@@ -31,7 +32,7 @@ use crate::ast::{Callable, Definition};
 use crate::eval::Evaluator;
 use crate::eval::budget::bounded;
 use crate::eval::stop::{Outcome, Stop};
-use crate::opaque;
+use crate::{SECRET, opaque};
 use crate::value::{View, marks_in, secrecy, view};
 use call::Call;
 use ruby::RubyFunction;
@@ -60,6 +61,8 @@ enum Flow {
     Reads,
     /// The same, and the result is a string even then.
     Writes,
+    /// Like `Reads`, for names of files or facts. A catalog lists those, so a secret makes the result opaque.
+    Names,
     /// It only moves the elements of its arguments, which keep their own marks.
     Moves,
     /// It deals with marks itself.
@@ -94,6 +97,22 @@ static CORE: [&[Builtin]; 10] = [
 /// Puppet's own functions that run a program, read the clock, or that Strata does not implement.
 const OPAQUE_CORE: &str = "annotate digest eyaml_lookup_key generate hocon_data \
     json_data module_directory scanf strftime tree_each yaml_data";
+
+/// Whether Strata has a function by this name itself.
+pub(crate) fn is_builtin(name: &str) -> bool {
+    core_function(name).is_some() || stdlib::kept_function(name).is_some()
+}
+
+fn core_function(name: &str) -> Option<&'static Builtin> {
+    static BY_NAME: LazyLock<Builtins> = LazyLock::new(|| by_name(&CORE));
+    BY_NAME.get(name).copied()
+}
+
+type Builtins = HashMap<&'static str, &'static Builtin>;
+
+fn by_name(lists: &[&'static [Builtin]]) -> Builtins {
+    lists.iter().copied().flatten().map(|builtin| (builtin.name, builtin)).collect()
+}
 
 impl Callee {
     fn of(builtin: &'static Builtin) -> Self {
@@ -159,11 +178,11 @@ impl Evaluator<'_> {
             ));
         }
         let marks = arguments.iter().fold(Marks::NONE, |all, argument| match flow {
-            Flow::Reads | Flow::Writes => all | marks_in(argument),
+            Flow::Reads | Flow::Writes | Flow::Names => all | marks_in(argument),
             Flow::Moves => all | argument.marks(),
             Flow::Own => all,
         });
-        let result = if marks.contains(UNKNOWN) {
+        let result = if marks.contains(UNKNOWN) || *flow == Flow::Names && marks.contains(SECRET) {
             Err(Stop::Unsupported)
         } else {
             run(&mut Call { evaluator: self, name, arguments, block, span })
@@ -173,9 +192,7 @@ impl Evaluator<'_> {
             Err(Stop::Unsupported) => {
                 let code = block.map_or(Value::NULL, |block| self.identity_of_block(block));
                 let inputs: Vec<_> = arguments.iter().chain([&code]).collect();
-                // Many functions of strings take an array too, and then return one.
-                let is_string = *flow == Flow::Writes
-                    && (name == &"join" || !arguments.first().is_some_and(may_be_array));
+                let is_string = *flow == Flow::Writes && !arguments.first().is_some_and(|it| may_return_collection(name, it));
                 let derive = if is_string { opaque::derived_string } else { opaque::derived };
                 Ok(derive(name, &inputs).at(Origin::NONE))
             }
@@ -194,7 +211,7 @@ impl Evaluator<'_> {
 
     fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
-        if let Some(core) = CORE.iter().copied().flatten().find(|it| it.name == name) {
+        if let Some(core) = core_function(name) {
             return Ok(Some(Callee::of(core)));
         }
         if OPAQUE_CORE.split(' ').any(|it| it == name) {
@@ -221,6 +238,12 @@ impl Evaluator<'_> {
     }
 }
 
-fn may_be_array(value: &Value) -> bool {
-    opaque::is_any(value) || matches!(view(value), View::Array(_))
+/// Many functions of strings take a collection too, and then return one.
+fn may_return_collection(function: &str, argument: &Value) -> bool {
+    match view(argument) {
+        _ if function == "join" => false,
+        View::Array(_) => true,
+        View::Hash(_) => matches!(function, "upcase" | "downcase"),
+        _ => opaque::is_any(argument),
+    }
 }

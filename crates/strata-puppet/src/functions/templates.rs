@@ -6,7 +6,7 @@ use strata_diagnostics::SourceFile;
 use strata_files::path;
 use strata_value::{Key, Map, Origin, Value};
 
-use super::Flow::{Own, Reads};
+use super::Flow::{Names, Own};
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
 use crate::eval::stop::{Outcome, Stop};
@@ -22,8 +22,8 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("inline_template", 1..=MANY, Own, inline_template),
     builtin("file", 1..=MANY, Own, file),
     builtin("binary_file", 1..=1, Own, binary_file),
-    builtin("find_file", 1..=MANY, Reads, |call| find(call, "files")),
-    builtin("find_template", 1..=MANY, Reads, |call| find(call, "templates")),
+    builtin("find_file", 1..=MANY, Names, |call| find(call, "files")),
+    builtin("find_template", 1..=MANY, Names, |call| find(call, "templates")),
 ];
 
 /// What a name such as `web/site.conf` leads to.
@@ -75,7 +75,7 @@ pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outco
 }
 
 fn not_found(call: &Call<'_, '_>, name: &Value) -> Stop {
-    call.error(&format!("cannot find `{}`", shown(name).escape_debug()))
+    call.error(&format!("cannot find `{}`", shown(name)))
 }
 
 fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {

@@ -233,10 +233,13 @@ fn written_type(text: &str) -> Form {
 
 /// Whether a name with parameters is a type rather than a reference.
 pub(crate) fn is_data_type(name: &str) -> bool {
-    const NAMES: &str = "Array Boolean Callable Collection Enum Float Hash Init Integer Iterable Iterator \
-        NotUndef Object Optional Pattern Regexp Runtime SemVer Sensitive String Struct Timespan Timestamp \
-        Tuple Type URI Variant";
-    NAMES.split(' ').any(|known| known.eq_ignore_ascii_case(name))
+    #[rustfmt::skip]
+    const NAMES: [&str; 27] = [
+        "Array", "Boolean", "Callable", "Collection", "Enum", "Float", "Hash", "Init", "Integer",
+        "Iterable", "Iterator", "NotUndef", "Object", "Optional", "Pattern", "Regexp", "Runtime", "SemVer",
+        "Sensitive", "String", "Struct", "Timespan", "Timestamp", "Tuple", "Type", "URI", "Variant",
+    ];
+    NAMES.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
 fn is_constant(node: &Node<'_>) -> bool {

@@ -77,6 +77,13 @@ impl Text {
         }
     }
 
+    /// Like [`Self::into_value`], and keeps the memory for the next string.
+    pub(crate) fn take_value(&mut self) -> Value {
+        let value = Value::string(self.text.as_str()).marked(std::mem::take(&mut self.marks));
+        self.text.clear();
+        value
+    }
+
     pub(crate) fn into_value(self) -> Value {
         Value::string(self.text).marked(self.marks)
     }

@@ -133,7 +133,7 @@ impl<'d> HostData<'d> {
                     // A change of the other levels must change the identity.
                     let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
                     let known =
-                        known.ok().and_then(|it| it.value).unwrap_or(Value::NULL).marked(SECRET);
+                        known.ok().and_then(|it| it.value).unwrap_or(Value::NULL);
                     let reason = "it may come from a level that Strata cannot read";
                     let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
                     return Ok(Found::new(Some(value), Vec::new()));
@@ -179,7 +179,7 @@ impl<'d> HostData<'d> {
                 let others: Vec<_> =
                     choices.iter().filter_map(|file| file.get(root).cloned()).collect();
                 if !others.is_empty() {
-                    let others = Value::list(others).marked(SECRET);
+                    let others = Value::list(others);
                     let reason = opaque::reason(variable).unwrap_or_default();
                     return Some(opaque::value(&reason, &[variable, found, &others]));
                 }

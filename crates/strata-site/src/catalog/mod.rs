@@ -62,7 +62,7 @@ impl Fleet {
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
     pub fn prepare_catalogs(&self) {
         for part in &self.parts {
-            part.site.code.read();
+            part.site.code.for_secrets();
         }
     }
 

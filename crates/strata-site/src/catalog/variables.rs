@@ -3,6 +3,7 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, OnceLock};
 
+use hashbrown::HashSet;
 use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tree};
 use strata_puppet::{Environment, opaque};
 use strata_value::{Key, Origin, Value};
@@ -79,17 +80,18 @@ impl MainManifest for Shared {
             }
         };
         // The judge of secrets needs these variables itself, so a guess must do.
-        let mut names = target.data.found_keys.iter().chain([&name]).filter_map(|it| it.as_str());
-        let is_secret = value.contains_marks() || names.any(suggests_secret);
+        let keys = target.data.found_keys;
+let is_secret = keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
         let value = match opaque::reason(&value) {
             Some(reason) => Err(reason),
-            None if is_secret => {
-                let plain = value.unmark_deep().0;
-                Ok(replace_leaves(&plain, |leaf| Some(leaf.clone().marked(DECRYPTED))))
-            }
+            // The paths of levels are shown.
+            None if value.contains_marks() => Err("it is a secret".to_owned()),
+            None if is_secret => Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED)))),
             None => Ok(value),
         };
-        Some(Assignment::new(value, Origin::at(span.start)))
+        let mut assignment = Assignment::new(value, Origin::at(span.start));
+        assignment.keys = keys;
+        Some(assignment)
     }
 }
 
@@ -125,6 +127,22 @@ impl Fleet {
 }
 
 impl Site {
+    /// Whether the main manifest looks up a key for a variable that chooses levels. It does so without those levels.
+    pub(crate) fn chooses_levels(&self, key: Key) -> bool {
+        let find = || {
+            let mut keys = HashSet::new();
+            if self.has_variables_from_data() {
+                for used in self.hierarchy.levels.iter().flat_map(|it| &it.tokens().variables) {
+                    let assignments = self.hosts.iter().filter_map(|it| it.assignment(&used.name));
+                    keys.extend(assignments.flat_map(|it| it.keys));
+                }
+            }
+            keys
+        };
+        self.keys_of_variables.get_or_init(find).contains(&key)
+    }
+
+
     /// Whether a token may read a variable that the main manifest looks up.
     ///
     /// An edit of the data can then change the files of a host, which [`Self::with_files_read_again`] ignores.

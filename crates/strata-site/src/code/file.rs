@@ -23,15 +23,19 @@ pub(crate) struct CodeFile {
 }
 
 impl CodeFile {
-    pub(super) fn read(tree: &Tree, place: &Place) -> Self {
-        let mut file = Self {
+    /// Stands for a file whose content does not matter.
+    pub(super) fn empty(place: &Place) -> Self {
+        Self {
             place: place.clone(),
             found: Signatures::default(),
             errors: Vec::new(),
             source: None,
             unparsed: None,
-            variables: Vec::new(),
-        };
+            variables: Vec::new(), }
+    }
+
+    pub(super) fn read(tree: &Tree, place: &Place) -> Self {
+        let mut file = Self::empty(place);
         match tree.files().read(&place.path, u64::MAX) {
             Ok(bytes) => file.parse(tree, bytes.as_deref().unwrap_or_default()),
             Err(failure) => file.fail(&register(tree, &place.path, ""), io_error(failure)),

@@ -66,6 +66,8 @@ pub(crate) struct Code {
 pub(crate) struct LazyCode {
     tree: Arc<Tree>,
     code: Arc<OnceLock<Code>>,
+/// Serves [`Self::for_secrets`] until all of the code is needed.
+sensitive_part: Arc<OnceLock<Code>>,
     environment: Arc<OnceLock<Environment>>,
 }
 
@@ -74,7 +76,7 @@ impl LazyCode {
         // The code outlives the versions of the data, and must not keep them.
         let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
         let tree = Arc::new(tree.reopened(tree.shared_files(), empty_store));
-        Self { tree, code: Arc::default(), environment: Arc::default() }
+        Self { tree, code: Arc::default(), sensitive_part: Arc::default(), environment: Arc::default() }
     }
 
     /// Whether a tree has the same code.
@@ -93,6 +95,11 @@ impl LazyCode {
     pub(crate) fn read(&self) -> &Code {
         self.code.get_or_init(|| Code::read(&self.tree))
     }
+
+    /// Returns at least the code that [`Code::is_sensitive`] needs.
+    pub(crate) fn for_secrets(&self) -> &Code {
+        self.code.get().unwrap_or_else(|| self.sensitive_part.get_or_init(|| Code::read_sensitive_part(&self.tree)))
+    }
 }
 
 impl Deref for LazyCode {
@@ -105,8 +112,12 @@ impl Deref for LazyCode {
 
 impl Code {
     pub(crate) fn read(tree: &Tree) -> Self {
-        let Layout { places, mut modules, errors } = Layout::find(tree);
-        let files = parallel::map_cheap(&places, |place| CodeFile::read(tree, place));
+        let layout = Layout::find(tree);
+        let files = parallel::map_cheap(&layout.places, |place| CodeFile::read(tree, place));
+        Self::of_files(layout, files)
+    }
+
+    fn of_files(Layout { mut modules, errors, .. }: Layout, files: Vec<CodeFile>) -> Self {
         modules.add_code(&files);
         let mut code = Self {
             calls: Calls::new(&files),

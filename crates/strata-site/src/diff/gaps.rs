@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::Diagnostic;
 
+use crate::hosts::SET_VARIABLE;
+
 /// The most items that a note names.
 const MAX_NAMED: usize = 5;
 
@@ -35,7 +37,7 @@ pub enum Gap {
     Level,
     /// Changed files or keys that depend on a variable that no host has, or that a node definition sets.
     Variable,
-    /// Changed files of facts.
+    /// Changed files of facts, of a node classifier's output, or of `--scope`.
     Facts,
     /// Changed environments that hosts use, but that the working tree lacks.
     Environment,
@@ -100,10 +102,10 @@ impl Gap {
             ),
             Self::Variable => (
                 "changes that depend on a variable that the facts do not decide",
-                "if Puppet code or a node classifier sets it, add it to the facts",
+                SET_VARIABLE,
             ),
             Self::Facts => (
-                "changed facts",
+                "changed facts or classifications",
                 "both sides have those of the working tree; `--between` compares two hosts",
             ),
             Self::Environment => (

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
-use strata_hiera::{Kind, code};
+use strata_hiera::{Kind, Scope as _, code};
 
 use super::{Fleet, Part};
 use crate::hierarchy::absent;
+use crate::hosts::SET_VARIABLE;
 
 impl Fleet {
     /// Warns of files without keys, and of levels that are empty because a variable or the `datadir` is missing.
@@ -25,9 +26,12 @@ impl Part {
             for used in &level.tokens().variables {
                 if self.site.hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
                     let message = format!("no host defines `{}`", used.name);
-                    let hint = "if Puppet code or a node classifier sets it, add it to the facts";
-                    let warning = Diagnostic::warning(code(Kind::UndefinedVariable), message);
-                    warnings.push(warning.at(used.span, "expands to nothing").hint(hint));
+                    let mut warning = Diagnostic::warning(code(Kind::UndefinedVariable), message);
+                    let mut assignments = self.site.hosts.iter().filter_map(|it| it.assignment(&used.name));
+                    if let Some(reason) = assignments.find_map(|it| it.value.err()) {
+                        warning = warning.note(format!("the main manifest may set it, but {reason}"));
+                    }
+                    warnings.push(warning.at(used.span, "expands to nothing").hint(SET_VARIABLE));
                 }
             }
             for absent in absent(&self.site.tree, level) {

@@ -73,7 +73,7 @@ pub(super) fn check(
     cohorts: &[Cohort<'_>],
     report: &mut Report,
 ) {
-    if key.values.len() < 2 {
+    if key.values.len() < 2 || site.chooses_levels(key.name.root()) {
         return;
     }
     // A verdict depends on those above it, but not on those below.

@@ -53,11 +53,25 @@ pub(crate) fn is_secret(text: &str) -> bool {
 pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
     let mut starts = Vec::new();
     // Each kind has one of these, and most strings have none.
-    if !text.bytes().any(|byte| matches!(byte, b'[' | b'@' | b' ')) {
+    if memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_none() {
         return starts;
     }
-    starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
-    starts.extend(plaintext_blocks(text));
+    if text.contains('[') {
+        starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
+        starts.extend(plaintext_blocks(text));
+    }
+    if text.contains("-----") {
+        starts.extend(private_keys(text));
+    }
+    if text.contains('@') {
+        let urls = text.match_indices("://");
+        starts.extend(urls.filter(|(at, it)| password_at(&text[at + it.len()..]).is_some()).map(|it| it.0));
+    }
+    starts
+}
+
+fn private_keys(text: &str) -> Vec<usize> {
+    let mut starts = Vec::new();
     for (at, begin) in text.match_indices("-----BEGIN ") {
         // RFC 7468, section 2. OpenSSH, OpenPGP and OpenVPN use the same form.
         let label = text[at + begin.len()..].split(['-', '\n']).next().unwrap_or_default();
@@ -65,11 +79,7 @@ pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
             starts.push(at);
         }
     }
-    for (at, separator) in text.match_indices("://") {
-        if password_at(&text[at + separator.len()..]).is_some() {
-            starts.push(at);
-        }
-    }
+    
     starts
 }
 

@@ -134,7 +134,7 @@ impl<'s> Secrets<'s> {
 
     /// Whether something that Hiera does not see makes the key a secret.
     fn is_declared_outside(self, key: &IndexedKey) -> bool {
-        self.site.code.is_sensitive(key.name.as_str())
+        self.site.code.for_secrets().is_sensitive(key.name.as_str())
             || self.site.definitions(key).any(|written| written.file.is_secret)
     }
 

@@ -107,6 +107,11 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
         "lookup($s, undef, undef, 1)",
         "Deferred('f', [$s])",
         "lookup('url')",
+        "getvar($s)",
+        "fact($s)",
+        "defined($s)",
+        "defined(\"\\$${s}\")",
+        "find_file(\"stdlib/${s}\")",
     ] {
         let code = format!(
             "$s = lookup('pw').unwrap $r = {value} notify {{ $s: message => $r }} notice($r)"
@@ -121,6 +126,9 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
         "assert_type(Enum[a], $s)",
         "file($s) + 1",
         "lookup($s)",
+        "include $s",
+        "create_resources($s, {a => {}})",
+        "notify { 'a': * => { $s => 1 } } return()",
     ] {
         let error =
             compile(&format!("$s = lookup('pw').unwrap {code} fail()"), &data).err().unwrap();
@@ -129,6 +137,39 @@ fn nothing_that_is_computed_from_a_secret_is_shown() {
     let wrapped = "$a = lookup('plain') $b = 'tulip' notify { 'a': message => [Sensitive($a), Sensitive($b)] }";
     let shown = shown(wrapped, &[("data/common.yaml", "plain: orchid")]);
     assert!(!shown.contains("orchid") && !shown.contains("tulip"), "{shown}");
+}
+
+#[test]
+fn what_an_opaque_value_may_change_is_opaque() {
+    for code in [
+        "class c { notify { 'a': } } class d { Notify { message => 1 } include c } if ruby() { include c } include d",
+        "class c { notify { 'a': } } class d { Notify { message => 1 } include ruby() } include d include c",
+        "class c { notify { 'a': } } if ruby() { include c } Notify { message => 1 } include c",
+        "class c ($m = 1) { notify { 'a': message => $m } } class { ruby(): m => 2 } include c",
+        "class c { notify { 'a': } } class d { include c } if ruby() { include c } include d Notify <| tag == d |> { message => 1 }",
+        "class c { if ruby() { tag 't' } notify { 'a': } } include c Notify <| tag == t |> { message => 1 }",
+        "class c { tag ruby() notify { 'a': } } include c Notify <| tag == t |> { message => 1 }",
+        "notify { 'a': } Notify[\"${ruby()}\"] { message => 1 }",
+        "notify { ['a', 'b']: } Notify[\"${ruby()}\"] -> Notify['b']",
+    ] {
+        let compiled = compile(code, &[]).unwrap();
+        let resources = Vec::from_iter(&compiled.catalog.resources);
+        let names = compiled.opaque_names(&resources);
+        assert!(names.iter().any(|it| it.starts_with("Notify[a].")), "{code}: {names:?}");
+    }
+    let unrelated = compile("notify { ['a', 'b']: } Notify[\"b${ruby()}\"] -> Notify['a']", &[]).unwrap();
+    assert_eq!(unrelated.opaque_names(&Vec::from_iter(&unrelated.catalog.resources)), ["Notify[b].before"]);
+}
+
+#[test]
+fn a_parameter_is_a_secret_through_a_chain_of_aliases() {
+    let files = [
+        ("data/common.yaml", "db::login: orchid"),
+        ("modules/db/manifests/init.pp", "class db (Variant[String, DB::Login] $login) { }"),
+        ("modules/db/types/login.pp", "type Db::Login = Optional[Db::Hidden]"),
+        ("modules/db/types/hidden.pp", "type Db::Hidden = Sensitive[String]"),
+    ];
+    assert!(!shown("include db", &files).contains("orchid"));
 }
 
 #[test]
@@ -203,6 +244,9 @@ fn a_variable_runs_only_the_code_that_it_needs() {
         ("$tier = { a => 2 }", "tier.a", Some("2")),
         ("node db1 { $tier = 1 } node default {}", "tier", None),
         ("$tier = ruby()", "tier", None),
+        ("$found = $role =~ /^(w)/ $tier = $1", "tier", Some("\"w\"")),
+        ("function f() { $::a } $a = 1 $tier = f()", "tier", Some("1")),
+        ("$tier = Sensitive('a').unwrap", "tier", None),
         ("$role = 'code'", "role", Some("\"web\"")),
     ] {
         assert_eq!(variable(code, reference).as_deref(), expected, "{code}");

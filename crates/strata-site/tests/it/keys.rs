@@ -63,7 +63,7 @@ fn a_call_keeps_what_it_may_mean() {
         ("stale", r#"$k = "ssh_${x}" lookup($k)"#, "unused-key+"),
         ("stale", "if $x { $k = 'stale' } else { $k = 'b' } lookup($k)", ""),
         ("stale", "$k = 'b' lookup($::k)", ""),
-        ("web::mode", r#"lookup("${::name}::mode")"#, ""),
+        ("web::mode", r#"lookup("${::x}::mode")"#, ""),
         ("web::mode", r#"$x.each |$name| { lookup("${name}::mode") }"#, ""),
         ("stale", "$k = 'b' $x.each |$y| { $k = $y lookup($k) }", ""),
         ("stale", "lookup($inherited) $inherited = 'b'", ""),

@@ -41,8 +41,9 @@ impl Classification {
         let members = without_colons(file);
         let is_member = |key: Key| key.as_str().is_some_and(|name| MEMBERS.contains(&name));
         let has = |name| members.get(Key::new(name)).is_some_and(|it| it.as_str().is_none());
-        if members.iter().all(|entry| is_member(entry.key)) && (has("parameters") || has("classes"))
-        {
+        let has_only_environment = members.len() == 1 && members.get(Key::new("environment")).is_some_and(|it| it.as_str().is_some());
+        let has_content = has("parameters") || has("classes") || has_only_environment;
+        if has_content && members.iter().all(|entry| is_member(entry.key)) {
             return Self::of(&members).map(Some);
         }
         Ok(None)
@@ -103,11 +104,14 @@ pub(super) fn classify(
     reader: Reader<'_>,
     warnings: &mut Diagnostics,
 ) -> Result<Vec<Facts>, Diagnostics> {
-    let files = directory::files(directory).map_err(|_| {
+    let files = directory::files(directory).map_err(|errors| {
+        if directory::listed(directory).is_ok() {
+            return errors;
+        }
         let message =
             format!("cannot find the output of a node classifier in `{}`", directory.slashed());
         Diagnostic::error(CODE, message)
-            .hint("save one file for each host, as `HOST.yaml` or `HOST.json`")
+            .hint("save one file for each host, as `HOST.yaml` or `HOST.json`").into()
     })?;
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {

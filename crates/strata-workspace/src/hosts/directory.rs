@@ -70,7 +70,7 @@ pub(crate) fn only_host(path: &Path) -> Option<String> {
     Some(file.name)
 }
 
-fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
+pub(super) fn listed(directory: &Path) -> Result<Vec<HostFile>, Diagnostics> {
     Ok(listed_with_others(directory)?.0)
 }
 

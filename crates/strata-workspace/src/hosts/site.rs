@@ -28,6 +28,8 @@ pub(crate) struct SiteHosts {
     pub all: Arc<[Facts]>,
     /// The environments that only the other hosts have.
     pub missing_environments: Vec<String>,
+/// Those other hosts.
+left_out: Arc<[Facts]>,
 }
 
 impl Workspace {
@@ -63,6 +65,13 @@ impl Workspace {
         };
         let host = self.completed(vec![host], &mut warnings)?.swap_remove(0);
         Ok((host, warnings))
+    }
+
+    /// Whether [`Self::fleet`] lacks a selected host, because its environment is missing.
+    pub fn leaves_out_hosts(&self) -> bool {
+        let Ok(SiteHosts { left_out, .. }) = self.hosts() else { return false };
+        let selects = |host: &Facts| self.selected(&[host.clone()].into()).is_ok_and(|it| !it.is_empty());
+        left_out.iter().any(selects)
     }
 
     pub(crate) fn hosts(&self) -> Result<&SiteHosts, Diagnostics> {
@@ -161,11 +170,12 @@ impl Workspace {
     fn with_trees(&self, mut hosts: Vec<Facts>) -> Result<SiteHosts, Diagnostics> {
         let mut missing = Diagnostics::new();
         let mut missing_environments = Vec::new();
+let mut left_out = Vec::new();
         for name in self.environments_of(&hosts).into_iter().flatten() {
             if let Err(errors) = layout::check_environment(&self.options.tree, &name) {
-                let before = hosts.len();
-                hosts.retain(|host| environment_of(host) != name);
-                let note = format!("{} left out", count(before - hosts.len(), "host"));
+                let before = left_out.len();
+                left_out.extend(hosts.extract_if(.., |host| environment_of(host) == name));
+                let note = format!("{} left out", count(left_out.len() - before, "host"));
                 missing.extend(errors.into_iter().map(|error| error.note(&note)));
                 missing_environments.push(name);
             }
@@ -177,7 +187,7 @@ impl Workspace {
             let warning = Diagnostic::warning(error.code, error.message);
             self.warn(Diagnostic { notes: error.notes, ..warning }.into());
         }
-        Ok(SiteHosts { all: hosts.into(), missing_environments })
+        Ok(SiteHosts { all: hosts.into(), missing_environments, left_out: left_out.into() })
     }
 
     fn facts_hint(&self) -> Result<String, Diagnostics> {

@@ -3,6 +3,7 @@
 mod select;
 mod text;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
@@ -10,7 +11,7 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::catalog::forms::Secrets;
-use strata_site::catalog::{HostCatalog, Resource};
+use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
 use strata_site::{Fleet, HostId, Location, parallel};
 use strata_value::{Map, Value};
@@ -98,7 +99,10 @@ pub(crate) fn run(
         })?;
         shown.into_iter().for_each(|it| results.add(it));
     }
-    let (status, messages) = results.verdict(args);
+    let (mut status, messages) = results.verdict(args);
+    if status == Status::Success && is_summary && workspace.leaves_out_hosts() {
+        status = Status::Operational;
+    }
     report.show(&messages, workspace.sources());
     if global.verbose {
         report.list_sorted([&**workspace.sources()]);
@@ -118,7 +122,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<Fleet>, Diagnostics), Diagnostics>
         if host.values.is_empty() {
             let warning =
                 Diagnostic::warning("site-no-facts", "the host has no facts, so each is undef");
-            warnings.push(warning.hint("pass the output of `facter --json` with `--facts`"));
+            warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));
         }
         let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
         (Arc::new(workspace.fleet_of_one(&host.with_name(name))?), warnings)
@@ -135,12 +139,15 @@ struct Command<'a> {
 }
 
 /// The output for one host.
+#[derive(Default)]
 struct Shown {
     text: String,
     errors: Diagnostics,
     /// For each glob, whether a resource matches it.
     matches: Vec<bool>,
     missing_modules: Vec<String>,
+/// What the text does not say by itself.
+warning: Option<Diagnostic>,
 }
 
 impl Command<'_> {
@@ -154,7 +161,7 @@ impl Command<'_> {
             Ok(compiled) => compiled,
             Err(errors) => {
                 let text = self.failure(host, &errors);
-                return Shown { text, errors, matches: Vec::new(), missing_modules: Vec::new() };
+                return Shown { text, errors, ..Shown::default() };
             }
         };
         let (resources, matches) = select::among(&compiled.catalog.resources, &self.args.resources);
@@ -167,9 +174,21 @@ impl Command<'_> {
         Shown {
             text,
             errors: Diagnostics::new(),
-            matches,
-            missing_modules: compiled.catalog.missing_modules,
+            matches, warning: self.warning(host, &compiled.catalog), missing_modules: compiled.catalog.missing_modules, } }
+
+    fn warning(&self, host: HostId, catalog: &Catalog) -> Option<Diagnostic> {
+        let name = self.names[host as usize];
+        let Some(gap) = catalog.gaps.iter().min_by_key(|gap| gap.is_exported) else {
+            let warning = Diagnostic::warning("catalog-empty", format!("no code declares anything for `{name}`"));
+            let hint = "check `manifests` or the `manifest` of `environment.conf`, or pass a node classifier's output with `--classified`";
+            return catalog.resources.is_empty().then(|| warning.hint(hint));
+        };
+        // A whole catalog lists its gaps.
+        if self.args.resources.is_empty() || self.args.format == Format::Json {
+            return None;
         }
+        let note = Diagnostic::info("catalog-incomplete", format!("`{name}` may have more resources than Strata sees"));
+        Some(note.at(gap.span, reason_of(&gap.cause)).hint("name no resource to list all such places"))
     }
 
     fn text(&self, host: HostId, compiled: &HostCatalog, resources: &[&Resource]) -> String {
@@ -224,8 +243,8 @@ impl Command<'_> {
 #[derive(Default)]
 struct Results {
     errors: Diagnostics,
-    matches: Vec<bool>,
-    missing_modules: std::collections::BTreeSet<String>,
+/// The first of each kind.
+warnings: Diagnostics, matches: Vec<bool>, missing_modules: BTreeSet<String>,
 }
 
 impl Results {
@@ -237,6 +256,9 @@ impl Results {
                 self.errors.push(error);
             }
         }
+        if let Some(warning) = shown.warning && self.warnings.iter().all(|known| known.code != warning.code) {
+            self.warnings.push(warning);
+        }
         self.matches.resize(self.matches.len().max(shown.matches.len()), false);
         for (any, own) in self.matches.iter_mut().zip(shown.matches) {
             *any |= own;
@@ -246,7 +268,7 @@ impl Results {
 
     fn verdict(self, args: &Args) -> (Status, Diagnostics) {
         let mut status = Status::Success;
-        let mut messages = Diagnostics::new();
+        let mut messages = self.warnings;
         messages.extend(strata_site::missing_modules_warning(&self.missing_modules));
         for (glob, _) in args.resources.iter().zip(self.matches).filter(|(_, matches)| !matches) {
             status = Status::NotFound;

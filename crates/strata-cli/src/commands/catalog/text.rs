@@ -82,7 +82,7 @@ impl<'c> Page<'c> {
         self.resources(resources);
 
         let gaps = catalog.gaps.iter().map(|gap| (gap.span, reason_of(&gap.cause)));
-        self.places("These places may declare more:", gaps);
+        self.places("These places may declare more, or override attributes:", gaps);
         let errors = catalog.possible_errors.iter().map(|error| {
             (error.primary.as_ref().map_or(Span::NONE, |label| label.span), error.message.clone())
         });

@@ -5,7 +5,7 @@ use strata_value::{Key, Value};
 use crate::eval::collectors::reference_text;
 use crate::eval::declarations::{Attributes, Statement};
 use crate::eval::stop::{Outcome, Stop};
-use crate::functions::Flow::{Own, Reads};
+use crate::functions::Flow::{Names, Own, Reads};
 use crate::functions::catalog::{instances, nothing};
 use crate::functions::collections::{dig, dotted, variable_along};
 use crate::functions::{Builtin, Call, MANY, builtin};
@@ -22,10 +22,10 @@ pub(super) const ALL: &[Builtin] = &[
     builtin("getparam", 2..=2, Reads, getparam),
     builtin("assert_private", 0..=1, Own, assert_private),
     builtin("deprecation", 2..=MANY, Own, deprecation),
-    builtin("fact", 1..=1, Reads, |call| fact(call, &dotted(call, call.string(0)?)?)),
+    builtin("fact", 1..=1, Names, |call| fact(call, &dotted(call, call.string(0)?)?)),
     builtin("has_interface_with", 1..=2, Reads, has_interface_with),
-    builtin("has_function", 1..=1, Reads, has_function),
-    builtin("load_module_metadata", 1..=2, Reads, load_module_metadata),
+    builtin("has_function", 1..=1, Names, has_function),
+    builtin("load_module_metadata", 1..=2, Names, load_module_metadata),
 ];
 
 fn optional_attributes(call: &mut Call<'_, '_>, hash: &Value) -> Outcome<Attributes> {
@@ -70,7 +70,8 @@ fn ensure(
             continue;
         }
         let statement = Statement { ty, is_virtual: false, is_exported: false, span: call.span };
-        call.evaluator.declare(statement, &title, attributes.clone())?;
+        let reference = call.evaluator.declare(statement, &title, attributes.clone())?;
+call.evaluator.join_with_candidates(&reference);
     }
     Ok(())
 }

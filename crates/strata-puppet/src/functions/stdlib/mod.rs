@@ -10,10 +10,12 @@ mod strings;
 mod validation;
 mod yaml;
 
+use std::sync::LazyLock;
+
 use strata_codec::{Limits, json as codec};
 use strata_value::Key;
 
-use super::Builtin;
+use super::{Builtin, Builtins, by_name};
 use crate::eval::Evaluator;
 
 static KEPT: [&[Builtin]; 6] = [
@@ -28,14 +30,22 @@ static KEPT: [&[Builtin]; 6] = [
 /// The version to assume for a module that is not installed. It has both the old and the new functions.
 const USUAL_VERSION: u32 = 8;
 
+/// Finds a function that all versions have.
+pub(super) fn kept_function(name: &str) -> Option<&'static Builtin> {
+    static BY_NAME: LazyLock<Builtins> = LazyLock::new(|| by_name(&KEPT));
+    BY_NAME.get(unqualified(name)).copied()
+}
+
+fn unqualified(name: &str) -> &str {
+    name.strip_prefix("stdlib::").unwrap_or(name)
+}
+
 impl Evaluator<'_> {
     pub(super) fn stdlib_function(&mut self, name: &str) -> Option<&'static Builtin> {
-        let name = name.strip_prefix("stdlib::").unwrap_or(name);
-        let is_wanted = |builtin: &&Builtin| builtin.name == name;
-        if let Some(builtin) = KEPT.iter().copied().flatten().find(is_wanted) {
+        if let Some(builtin) = kept_function(name) {
             return self.stdlib_version().map(|_| builtin);
         }
-        let removed = validation::REMOVED_IN_9.iter().find(is_wanted)?;
+        let removed = validation::REMOVED_IN_9.iter().find(|it| it.name == unqualified(name))?;
         self.stdlib_version().filter(|version| *version < 9).map(|_| removed)
     }
 

@@ -7,10 +7,15 @@ use strata_value::{Key, Map, Value};
 
 /// What may be opaque, or only possible.
 #[derive(Clone, Copy, PartialEq, Eq)]
+#[allow(dead_code, reason = "`xtask` and the law each use only some")]
 pub(super) enum Tolerance {
     /// What the vector lists in `opaque` and `maybe`.
-    Listed,
+    
+Listed,
     Any,
+/// Like `Any`, and what first happens under an opaque condition may come in another order.
+
+AnyOrder,
 }
 
 /// How much Strata knows of what Puppet has compiled.
@@ -83,7 +88,7 @@ impl<'c> Comparison<'c> {
             let has_doubt = ["possible_errors", "opaque", "gaps"]
                 .iter()
                 .any(|it| !items(self.found, it).is_empty());
-            if has_doubt && self.tolerance == Tolerance::Any {
+            if has_doubt && self.tolerance != Tolerance::Listed {
                 self.counts.unseen_errors += 1;
                 return Ok(());
             }
@@ -115,7 +120,7 @@ impl<'c> Comparison<'c> {
         let found = items(self.found, "resources");
         let recorded = items(self.recorded, "resources");
         let by_reference: BTreeMap<_, _> = found.iter().map(|it| (reference(it), it)).collect();
-        let is_tolerant = self.tolerance == Tolerance::Any;
+        let is_tolerant = self.tolerance != Tolerance::Listed;
         self.counts.resources += recorded.len();
         for wanted in recorded {
             let name = reference(wanted);
@@ -157,7 +162,7 @@ impl<'c> Comparison<'c> {
                 [&own, &of_puppet].map(|it| only(it, |name| !matches!(name, "before" | "notify")));
         }
         self.named_values(&format!("{name}."), &own, &of_puppet);
-        let flags = if self.is_all_certain() {
+        let flags = if self.is_all_certain() && !is_opaque(member(found, "contained_in")) {
             &["exported", "collected", "contained_in"][..]
         } else {
             &["exported"]
@@ -195,7 +200,7 @@ impl<'c> Comparison<'c> {
             let missing = recorded.iter().filter(|it| !all.contains(*it) && !is_open(it));
             self.differences.extend(missing.map(|it| format!("the lookup {it} is missing")));
         }
-        if found.iter().all(|it| member(it, "maybe").is_null()) {
+        if  found.iter().all(|it| member(it, "maybe").is_null()) {
             self.order("lookups", found.iter().map(text).collect(), &recorded);
         }
     }
@@ -204,13 +209,14 @@ impl<'c> Comparison<'c> {
         let [found, recorded] = [self.found, self.recorded].map(|it| member(it, "notices"));
         let is_subset = items(self.found, "notices").len() < items(self.recorded, "notices").len();
         // A notice under an opaque condition is not listed.
-        if !(is_subset && self.tolerance == Tolerance::Any) {
+        if !(is_subset && self.tolerance != Tolerance::Listed) {
             self.values("notices", found, recorded);
         }
     }
 
     fn order(&mut self, what: &str, found: Vec<String>, recorded: &[String]) {
-        if self.is_all_certain() && self.differences.is_empty() && found != recorded {
+        let counts = self.tolerance != Tolerance::AnyOrder && self.is_all_certain();
+if counts && self.differences.is_empty() && found != recorded {
             let at = found.iter().zip(recorded).take_while(|(a, b)| a == b).count();
             let message =
                 format!("{what}[{at}]: {:?}, recorded {:?}", found.get(at), recorded.get(at));
@@ -253,7 +259,7 @@ impl<'c> Comparison<'c> {
     }
 
     fn may_leave_open(&self, list: &str, name: &str) -> bool {
-        self.tolerance == Tolerance::Any
+        self.tolerance != Tolerance::Listed
             || items(self.recorded, list).iter().any(|it| it.as_str() == Some(name))
     }
 }
