@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Measures how fast Puppet and `strata catalog` compile the site in tools/laws/real-modules.
 
-    benches/catalog.py [--copies 100] [--puppet-copies 5] [--rounds 21] [--puppet-rounds 3]
+    benches/catalog.py [--copies 100] [--puppet-copies 5] [--rounds 21] [--puppet-rounds 3] [--fleet-rounds 9]
 
 It prints the median wall time of a whole process for the largest host, and the CPU time per resource for all hosts.
-Puppet runs in conformance/catalog/record.rb, so its times include tracing lookups and writing JSON. Its time per
-resource leaves out the start and the first compilation of each host. Strata's time per resource includes both.
+That is the least of several runs for both, because other users of the machine only add to it. Puppet runs in
+conformance/catalog/record.rb, so its times include tracing lookups and writing JSON. Its time per resource
+leaves out the start and the first compilation of each host. Strata's time per resource includes both.
 A host that does not compile fails the run. Needs Unix and the packages in the site's README.md.
 Builds the optimized binary, unless STRATA_PROGRAM names one.
 """
@@ -29,7 +30,7 @@ RECORDER = PROJECT / "conformance/catalog/record.rb"
 
 @dataclass
 class Timing:
-    """The median seconds of a command, and its last output."""
+    """The median wall time of a command, its least CPU time, and its last output."""
 
     wall: float
     cpu: float
@@ -52,7 +53,7 @@ def measure(command: list[str | Path], rounds: int) -> Timing:
         cpus.append(cpu_of_children() - cpu_before)
         if result.returncode != 0:
             sys.exit(f"{' '.join(map(str, command))}: status {result.returncode}\n{result.stderr}")
-    return Timing(statistics.median(walls), statistics.median(cpus), result.stdout)
+    return Timing(statistics.median(walls), min(cpus), result.stdout)
 
 
 def copy_facts(directory: Path, hosts: list[str], copies: int) -> Path:
@@ -91,6 +92,7 @@ def main() -> None:
     parser.add_argument("--puppet-copies", type=int, default=5, help="copies of each host for warm Puppet")
     parser.add_argument("--rounds", type=int, default=21, help="runs of Strata for the largest host")
     parser.add_argument("--puppet-rounds", type=int, default=3, help="runs of each Puppet command")
+    parser.add_argument("--fleet-rounds", type=int, default=9, help="runs of Strata for all hosts")
     options = parser.parse_args()
     strata = program()
 
@@ -117,12 +119,13 @@ def main() -> None:
         row("Strata, whole process for the largest host", process.wall * 1000, "ms")
 
         facts = copy_facts(work / "strata", hosts, options.copies)
-        fleet = measure([strata, "catalog", "--node", "*", "--facts", facts], rounds=3)
+        fleet = measure([strata, "catalog", "--node", "*", "--facts", facts], options.fleet_rounds)
         lines = len(fleet.output.splitlines())
         if lines != len(hosts) * options.copies:
             sys.exit(f"expected a line for each of {len(hosts) * options.copies} hosts, but got {lines}")
         strata_per_resource = fleet.cpu / (total * options.copies)
         row(f"Strata, {lines} hosts, CPU per resource", strata_per_resource * 1e6, "µs")
+        row("the same, wall time on all cores", fleet.wall / (total * options.copies) * 1e6, "µs")
         row("warm Puppet / Strata, per resource", puppet_per_resource / strata_per_resource, "")
 
 

@@ -23,13 +23,13 @@ fn main() -> ExitCode {
         Trial::test(name, move || reaches_its_figure(dir, name)).with_ignored_flag(is_apart)
     };
     let mut trials: Vec<Trial> = conformance::names().map(trial).collect();
-    let site = root.join("tools/laws/real-modules");
+    let real_site = root.join("tools/laws/real-modules");
     trials.push(Trial::test("examples/webstack", move || {
         let suite = conformance::run_example(&root.join("examples/webstack"))?;
         assert!(suite.total > 0 && suite.failures.is_empty(), "{:#?}", suite.failures);
         Ok(())
     }));
-    trials.push(Trial::test("real modules against Puppet", move || real_modules(&site)));
+    trials.push(Trial::test("real modules against Puppet", move || real_modules(&real_site)));
     trials.push(Trial::test("random programs against Puppet", random_programs));
     let mut arguments = Arguments::from_args();
     // Unlike the built-in harness, this one does not read the variable.

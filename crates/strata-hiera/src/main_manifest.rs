@@ -24,8 +24,8 @@ pub struct Assignment {
     pub value: Result<Value, String>,
     /// Where the variable is set.
     pub origin: Origin,
-/// The root keys that its code has found.
-pub keys: Vec<Key>,
+    /// The root keys that its code has found.
+    pub keys: Vec<Key>,
 }
 
 impl Assignment {
@@ -38,8 +38,11 @@ impl Assignment {
 /// The assignments of one host so far.
 pub(crate) struct Assignments {
     manifest: Arc<dyn MainManifest>,
-    known: Mutex<Vec<((Key, bool), Option<Assignment>)>>,
+    known: Mutex<Vec<(Question, Option<Assignment>)>>,
 }
+
+/// A variable, and whether only the top scope counts.
+type Question = (Key, bool);
 
 impl Assignments {
     pub(crate) fn new(manifest: Arc<dyn MainManifest>) -> Self {

@@ -114,6 +114,8 @@ fn slashes_escaped(source: &str) -> String {
 }
 
 /// Appends a float like Ruby: always with a fraction, and with an exponent outside `1e-4..1e15`.
+///
+/// A larger number that has digits after the point keeps them instead.
 pub fn ruby_float(n: f64, out: &mut String) {
     if n.is_nan() {
         return out.push_str("NaN");
@@ -124,7 +126,8 @@ pub fn ruby_float(n: f64, out: &mut String) {
     let text = format!("{n:e}");
     let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
     let exponent: i32 = exponent.parse().unwrap_or(0);
-    let point = if (-4..15).contains(&exponent) {
+    let is_plain = (-4..15).contains(&exponent) || exponent > 0 && n.fract() != 0.0;
+    let point = if is_plain {
         let text = format!("{n}");
         out.push_str(&text);
         !text.contains('.')
@@ -135,7 +138,7 @@ pub fn ruby_float(n: f64, out: &mut String) {
     if point {
         out.push_str(".0");
     }
-    if !(-4..15).contains(&exponent) {
+    if !is_plain {
         let sign = if exponent < 0 { '-' } else { '+' };
         let _ = write!(out, "e{sign}{:02}", exponent.abs());
     }
@@ -251,6 +254,7 @@ mod tests {
             (1e14, "100000000000000.0"),
             (1e15, "1.0e+15"),
             (1e16, "1.0e+16"),
+            (1_234_567_890_123_456.5, "1234567890123456.5"),
             (1e20, "1.0e+20"),
             (123_456_789_012_345_680.0, "1.2345678901234568e+17"),
             (9_007_199_254_740_993.0, "9.007199254740992e+15"),

@@ -7,12 +7,11 @@ impl Type {
     pub fn includes(&self, other: &Self) -> Option<bool> {
         match (self, other) {
             _ if self == other => Some(true),
-            (Self::Any, _) => Some(true),
+            (Self::Any, _) | (Self::Optional(_), Self::Undef) => Some(true),
             (_, Self::Variant(types)) if !types.is_empty() => {
                 all(types.iter().map(|ty| self.includes(ty)))
             }
             (_, Self::Optional(Some(ty))) => all([self.includes(&Self::Undef), self.includes(ty)]),
-            (Self::Optional(_), Self::Undef) => Some(true),
             (Self::Optional(Some(ty)), _) => ty.includes(other),
             // Several alternatives may cover a type together.
             (Self::Variant(types), _) => {

@@ -125,6 +125,8 @@ pub(crate) struct Parameter {
     pub default: Option<Expr>,
     /// Whether it takes all remaining arguments.
     pub is_rest: bool,
+    /// Is set once a literal default is known to have a literal type.
+    pub default_fits: OnceLock<()>,
 }
 
 pub(crate) struct Choice {
@@ -206,7 +208,7 @@ impl Expr {
             Form::Hash(pairs) => pairs.iter().flat_map(|(key, it)| [key, it]).for_each(visit),
             Form::Access(target, keys) => once(&**target).chain(keys).for_each(visit),
             Form::Not(only) | Form::Negate(only) | Form::Splat(only) | Form::Render(only) => {
-                visit(only)
+                visit(only);
             }
             Form::Assign(sides) => sides.iter().for_each(visit),
             Form::Call(call) => {

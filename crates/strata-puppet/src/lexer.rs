@@ -15,8 +15,8 @@ pub(crate) fn tokenize(text: &str, language: Language) -> Result<Vec<Expr<'_>>> 
     }
     let mut lexer = Lexer { text, is_plan: language == Language::Plan, ..Lexer::default() };
     // Real code has about one token in 15 bytes. Growing the list would copy it several times.
-lexer.tokens.reserve(text.len() / 8);
-if language == Language::Epp {
+    lexer.tokens.reserve(text.len() / 8);
+    if language == Language::Epp {
         lexer.template_text(false)?;
     }
     while lexer.skip_blanks()? {

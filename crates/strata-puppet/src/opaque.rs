@@ -36,7 +36,7 @@ pub fn string(reason: &str, inputs: &[&Value]) -> Value {
 
 /// Says why a value, or its first opaque part, is opaque.
 pub fn reason(value: &Value) -> Option<String> {
-reason_in(value).map(str::to_owned)
+    reason_in(value).map(str::to_owned)
 }
 
 fn reason_in(value: &Value) -> Option<&str> {
@@ -126,7 +126,9 @@ fn text(reason: &str, inputs: &[&Value]) -> String {
     }
     text.push_str(" #");
     for byte in &digest.finalize()[..IDENTITY_BYTES] {
-        text.extend([byte >> 4, byte & 15].map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])));
+        text.extend(
+            [byte >> 4, byte & 15].map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])),
+        );
     }
     text.push(CLOSE);
     text
@@ -216,7 +218,9 @@ pub(crate) fn readable(text: &str) -> String {
 /// Splits a text into its known parts, each with the reason of the opaque part that follows.
 fn pieces(text: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     text.split(CLOSE).map(|piece| match piece.split_once(OPEN) {
-        Some((known, marker)) => (known, Some(marker.rsplit_once('#').map_or(marker, |it| it.0.trim_end()))),
+        Some((known, marker)) => {
+            (known, Some(marker.rsplit_once('#').map_or(marker, |it| it.0.trim_end())))
+        }
         None => (piece, None),
     })
 }

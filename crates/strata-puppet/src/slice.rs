@@ -45,8 +45,8 @@ pub(crate) struct Needs {
     pub scope: bool,
     /// Whether it matters which classes are declared.
     pub classes: bool,
-/// Whether `$1` and its kin are read.
-pub groups: bool,
+    /// Whether `$1` and its kin are read.
+    pub groups: bool,
 }
 
 /// What one statement does, with all that is nested in it.
@@ -58,8 +58,8 @@ pub(crate) struct Effects {
     pub reads_scope: bool,
     pub reads_class: bool,
     declares_class: bool,
-reads_groups: bool,
-sets_groups: bool,
+    reads_groups: bool,
+    sets_groups: bool,
 }
 
 impl Needs {
@@ -82,12 +82,12 @@ impl Needs {
             effects.assigned.iter().any(|it| self.scope || self.variables.contains(it));
         let declares_needed = self.classes && effects.declares_class;
         let matches_needed = self.groups && effects.sets_groups;
-if !sets_needed && !declares_needed && !matches_needed {
+        if !sets_needed && !declares_needed && !matches_needed {
             return false;
         }
         self.variables.extend(effects.read);
         self.classes |= effects.reads_class;
-self.groups |= effects.reads_groups;
+        self.groups |= effects.reads_groups;
         if runs_classes {
             self.scope |= effects.reads_scope || self.classes && effects.declares_class;
         }
@@ -122,7 +122,9 @@ impl Effects {
                 self.reads_class |= name == "getvar";
             }
             Form::MatchGroup(_) => self.reads_groups = true,
-            Form::Binary(Operator::Match | Operator::NoMatch | Operator::In, _) => self.sets_groups = true,
+            Form::Binary(Operator::Match | Operator::NoMatch | Operator::In, _) => {
+                self.sets_groups = true;
+            }
             Form::Resource(declaration) => self.declares_class |= is_class(&declaration.ty),
             _ => {}
         }

@@ -68,8 +68,8 @@ impl Builder {
         let mut sites = Vec::new();
         for (tree, ids) in parts {
             let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
-            let code = self.code_of(&tree);
-            // A fleet has no key, so encrypted strings are compared as they are written.
+            let mut code = self.code_of(&tree);
+            code.expects_all = reach == Reach::AllFiles; // A fleet has no key, so encrypted strings are compared as they are written.
             let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
             sites.push((Site::index(tree, &facts, code, Assume::Complete, reach), ids.into()));
         }

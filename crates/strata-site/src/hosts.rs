@@ -65,7 +65,8 @@ pub(crate) struct Hosts {
 }
 
 /// The hint for a variable that no host has.
-pub(crate) const SET_VARIABLE: &str = "pass a node classifier's output with `--classified`, or the variable with `--scope`";
+pub(crate) const SET_VARIABLE: &str =
+    "pass a node classifier's output with `--classified`, or the variable with `--scope`";
 
 /// A cache of columns that threads share.
 #[derive(Default)]

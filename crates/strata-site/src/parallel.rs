@@ -1,4 +1,10 @@
-//! Spreads independent work over all cores.
+//! Spreads independent work over all cores. Where the system has no threads, the caller's does it all.
+
+#![expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "the only threads of this crate"
+)]
 
 use std::sync::{Mutex, PoisonError};
 use std::thread;
@@ -14,7 +20,7 @@ const STACK_BYTES: usize = 8 << 20;
 /// A call from within `work` stays on its thread. A worker that waits for others runs further items
 /// meanwhile, so it could block on a `OnceLock` that it is itself filling.
 pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
-    if items.len() < 2 || rayon::current_thread_index().is_some() {
+    if items.len() < 2 || is_worker() {
         return items.iter().map(work).collect();
     }
     let results: Vec<Mutex<Option<R>>> = items.iter().map(|_| Mutex::new(None)).collect();
@@ -32,8 +38,7 @@ pub fn map_deep<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R 
         return map(items, work);
     }
     thread::scope(|scope| {
-        let worker =
-            thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || work(&items[0]));
+        let worker = deep_thread().spawn_scoped(scope, || work(&items[0]));
         match worker.map(thread::ScopedJoinHandle::join) {
             Ok(Ok(result)) => vec![result],
             Ok(Err(panic)) => std::panic::resume_unwind(panic),
@@ -41,6 +46,23 @@ pub fn map_deep<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R 
             Err(_) => vec![work(&items[0])],
         }
     })
+}
+
+/// Whether the caller is one of the workers that fill all cores.
+pub(crate) fn is_worker() -> bool {
+    rayon::current_thread_index().is_some()
+}
+
+/// Runs `work`, and beside it `help` if the system has a thread to spare. `help` must end when `work` has.
+pub(crate) fn with_help<R>(help: impl FnOnce() + Send, work: impl FnOnce() -> R) -> R {
+    thread::scope(|scope| {
+        let _helper = deep_thread().spawn_scoped(scope, help);
+        work()
+    })
+}
+
+fn deep_thread() -> thread::Builder {
+    thread::Builder::new().stack_size(STACK_BYTES)
 }
 
 /// Like [`map`], for work so cheap that a few items are done before a thread would have started.

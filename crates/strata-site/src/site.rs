@@ -30,7 +30,7 @@ pub struct Site {
     /// For catalogs.
     pub(crate) data: OnceLock<Data>,
     pub(crate) keys_of_variables: OnceLock<HashSet<Key>>,
-pub(crate) computed_options: OnceLock<ComputedOptions>,
+    pub(crate) computed_options: OnceLock<ComputedOptions>,
     pub(crate) missing_modules: OnceLock<BTreeSet<String>>,
     pub(crate) unseen_in_data: OnceLock<Unseen>,
 }
@@ -129,7 +129,7 @@ impl Site {
             keys,
             verdicts,
             data: OnceLock::new(),
-keys_of_variables: OnceLock::new(),
+            keys_of_variables: OnceLock::new(),
             computed_options: OnceLock::new(),
             missing_modules: OnceLock::new(),
             unseen_in_data: OnceLock::new(),

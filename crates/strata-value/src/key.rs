@@ -152,8 +152,8 @@ struct Table {
 }
 
 enum Stored {
-Text(ArcStr),
-Other(Box<Value>),
+    Text(ArcStr),
+    Other(Box<Value>),
 }
 
 const FIRST_CHUNK_BITS: usize = 10;
@@ -161,7 +161,7 @@ const FIRST_CHUNK_BITS: usize = 10;
 /// Set in the id of a non-string key.
 const NON_STRING: u32 = 1 << 31;
 
-const RECENT_KEYS: usize = 1024;
+const RECENT_KEYS: usize = 4096;
 
 thread_local! {
     /// Keys by hash. Even a read lock makes threads wait for each other's cache line.

@@ -115,15 +115,19 @@ impl Workspace {
     /// Names the changed files of facts and variables, and the missing environments that changed.
     fn gaps_of_hosts(&self, changes: &Changes) -> Result<Gaps, Diagnostics> {
         let facts = real(self.facts_path()?);
-        let variables: Vec<_> = [&self.options.classified, &self.options.scope].into_iter().flatten().map(real).collect();
-let environments = self.options.tree.environments().map(real).unwrap_or_default();
+        let variables: Vec<_> = [&self.options.classified, &self.options.scope]
+            .into_iter()
+            .flatten()
+            .map(real)
+            .collect();
+        let environments = self.options.tree.environments().map(real).unwrap_or_default();
         let missing = &self.hosts()?.missing_environments;
         let mut gaps = Gaps::new();
         for path in changes.changed.iter().map(Path::new) {
             let is_in = |name: &&String| path.starts_with(environments.join(name));
             // A fresh export in the working tree is not part of the change.
             let is_facts = path.starts_with(&facts) && !changes.has_working_tree;
-if is_facts || variables.iter().any(|it| path.starts_with(it)) {
+            if is_facts || variables.iter().any(|it| path.starts_with(it)) {
                 let name = path.strip_prefix(&changes.root).unwrap_or(path);
                 gaps.entry(Gap::Facts).or_default().insert(name.slashed().into_owned());
             } else if let Some(name) = missing.iter().find(is_in) {

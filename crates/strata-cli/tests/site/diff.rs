@@ -227,7 +227,11 @@ fn whatever_is_not_compared_is_named_in_every_format() {
 fn committed_facts_and_removed_environments_are_named() {
     let Some(site) = Scratch::with(GIT) else { return };
     site.run("commit; echo 'role: web' >facts/db01.example.com.yaml; commit");
-    site.says(1, "strata diff HEAD^ HEAD", "changed facts: `facts/db01.example.com.yaml`");
+    site.says(
+        1,
+        "strata diff HEAD^ HEAD",
+        "changed facts or classifications: `facts/db01.example.com.yaml`",
+    );
     site.run(
         r#"mkdir -p environments/production; mv data hiera.yaml environments/production
         cp -R environments/production environments/dev; rm -f strata.toml
@@ -237,6 +241,16 @@ fn committed_facts_and_removed_environments_are_named() {
     site.says(2, "strata lint environments/dev/data", "pass `--environment dev`");
     site.says(0, "strata lint --select syntax", "not checked: 1 other environment");
     site.says(1, "rm -r environments/dev; strata diff --format json", r#""items":["dev"]"#);
+    site.says(1, "rm -r manifests; strata catalog --node '*'", "1 host left out");
+}
+
+#[test]
+fn a_changed_classification_is_named() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run("mkdir enc; echo 'parameters: {role: db}' >enc/db01.example.com.yaml; commit");
+    site.run("echo 'parameters: {role: web}' >enc/db01.example.com.yaml");
+    site.says(1, "strata diff --classified enc", "`enc/db01.example.com.yaml`");
+    site.says(1, "strata diff --scope enc/db01.example.com.yaml", "`enc/db01.example.com.yaml`");
 }
 
 #[test]

@@ -92,7 +92,7 @@ fn write(value: &Value, out: &mut String) {
         View::Sensitive => out.push_str(HIDDEN),
         _ if is_secret => out.push_str(HIDDEN),
         View::Opaque if crate::value::reference::text_of(value).is_some() => {
-            out.push_str(&bare(value))
+            out.push_str(&bare(value));
         }
         View::Opaque | View::String(_) => out.push_str(&quoted(&bare(value)).unwrap_or_default()),
         View::Undef => out.push_str("undef"),

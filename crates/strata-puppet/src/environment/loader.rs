@@ -46,6 +46,7 @@ impl Environment {
                 let is_wanted =
                     |it: &&Arc<Definition>| it.name == name && it.kind != DefinitionKind::Function;
                 if let Some(definition) = manifest.definitions.iter().find(is_wanted) {
+                    self.ahead.offer(definition);
                     return Ok(Some(Arc::clone(definition)));
                 }
             }
@@ -106,13 +107,19 @@ impl Environment {
                 reads.insert(Key::new(&format!("{}/*/{below}", escape_glob(base))));
             }
 
-            let mut candidates = vec![own];
+            let of_modules = self.module_directories().iter().map(|it| format!("{it}/{below}"));
+            [own].into_iter().chain(of_modules).find(|path| self.files.exists(path))
+        })
+    }
+
+    fn module_directories(&self) -> &[String] {
+        self.module_directories.get_or_init(|| {
+            let mut all = Vec::new();
             for base in &self.layout.module_path {
-                let modules =
-                    self.files.list(base, Entries::All).ok().flatten().unwrap_or_default();
-                candidates.extend(modules.iter().map(|module| format!("{base}/{module}/{below}")));
+                let names = self.files.list(base, Entries::All).ok().flatten().unwrap_or_default();
+                all.extend(names.iter().map(|name| format!("{base}/{name}")));
             }
-            candidates.into_iter().find(|path| self.files.exists(path))
+            all
         })
     }
 

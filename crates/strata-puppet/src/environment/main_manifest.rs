@@ -38,7 +38,7 @@ impl Environment {
             self.files.glob(&pattern).map_err(|it| Diagnostic::error("io", it.message))?;
         paths.sort();
         main.reads.insert(Key::new(&pattern));
-        if paths.is_empty() && location.ends_with(".pp") {
+        if paths.is_empty() && location.rsplit_once('.').is_some_and(|(_, it)| it == "pp") {
             paths.push(location.clone());
         }
         for path in paths {

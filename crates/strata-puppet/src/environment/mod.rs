@@ -1,5 +1,6 @@
 //! The code of one environment, read on demand and shared by all hosts and threads.
 
+mod ahead;
 mod cache;
 mod keys;
 pub(crate) mod loader;
@@ -20,6 +21,7 @@ use crate::eval::Evaluator;
 use crate::functions::erb::Erb;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, lower};
+use ahead::Ahead;
 use cache::{Cache, Searches};
 pub(crate) use main_manifest::MainManifest;
 use questions::{Assigned, Selection};
@@ -70,6 +72,8 @@ pub struct Environment {
     pub(crate) sources: Arc<SourceMap>,
     pub(crate) reader: Reader,
     main: OnceLock<Loaded<MainManifest>>,
+    /// The directories of all modules, also of those that an earlier one hides.
+    module_directories: OnceLock<Vec<String>>,
     /// The directory of each module, by its name.
     modules: Searches<Option<Arc<str>>>,
     definitions: Searches<Loaded<Option<Arc<Definition>>>>,
@@ -87,6 +91,7 @@ pub struct Environment {
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
     selections: Cache<Arc<Selection>>,
+    ahead: Ahead,
 }
 
 pub(crate) type Loaded<T> = Result<T, Box<Diagnostic>>;
@@ -103,6 +108,7 @@ impl Environment {
             sources,
             reader: Reader::default(),
             main: OnceLock::new(),
+            module_directories: OnceLock::new(),
             modules: Cache::default(),
             definitions: Cache::default(),
             functions: Cache::default(),
@@ -117,6 +123,7 @@ impl Environment {
             types: Cache::default(),
             assigned: OnceLock::new(),
             selections: Cache::default(),
+            ahead: Ahead::default(),
         }
     }
 

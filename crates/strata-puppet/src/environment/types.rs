@@ -25,8 +25,8 @@ pub(crate) struct TypeInfo {
     pub alias: Option<String>,
     aliases: Aliases,
     is_decidable: bool,
-/// Whether it has any name besides Puppet's own types.
-pub has_names: bool,
+    /// Whether it has any name besides Puppet's own types.
+    pub has_names: bool,
     /// The names in the type that are no aliases. They must be resource types.
     pub other_names: Vec<ArcStr>,
     /// The error in the file of an alias.
@@ -56,7 +56,7 @@ impl Environment {
                 alias: None,
                 aliases: Aliases::default(),
                 is_decidable: false,
-has_names: false,
+                has_names: false,
                 other_names: Vec::new(),
                 error: None,
                 reads: Reads::new(),
@@ -79,7 +79,7 @@ has_names: false,
 impl Resolver<'_> {
     fn resolve(&mut self, name: &str) -> Option<Type> {
         self.info.has_names = true;
-let name = name.trim_start_matches("::");
+        let name = name.trim_start_matches("::");
         // This is a type with parameters that only evaluation could tell.
         if name.contains(|it: char| !it.is_ascii_alphanumeric() && !matches!(it, '_' | ':')) {
             return None;

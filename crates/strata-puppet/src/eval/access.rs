@@ -35,13 +35,13 @@ impl Evaluator<'_> {
         let value = match view(&target) {
             View::Type(name) if !is_data_type(name) => return self.references(name, &keys, span),
             _ if is_opaque => return Ok(opaque::derived("[]", &[&target, &Value::list(keys)])),
-            View::Hash(map) => match &keys[..] {
-                [key] => map.get(key_of(key)).cloned().unwrap_or(Value::NULL),
-                _ => {
-                    let found = keys.iter().filter_map(|key| map.get(key_of(key)));
-                    value::array(found.filter(|it| !value::is_undef(it)).cloned())
-                }
-            },
+            View::Hash(map) if keys.len() == 1 => {
+                map.get(key_of(&keys[0])).cloned().unwrap_or(Value::NULL)
+            }
+            View::Hash(map) => {
+                let found = keys.iter().filter_map(|key| map.get(key_of(key)));
+                value::array(found.filter(|it| !value::is_undef(it)).cloned())
+            }
             View::Array(list) => match self.positions(&keys, span)?[..] {
                 [at] => index(at, list.len()).map_or(Value::NULL, |at| list[at].clone()),
                 [at, count] => Value::list(list[slice(at, count, list.len())].to_vec()),
@@ -75,13 +75,12 @@ impl Evaluator<'_> {
     fn positions(&self, keys: &[Value], span: Span) -> Outcome<Vec<i64>> {
         let mut positions = Vec::new();
         for key in flattened(keys) {
-            match self.number(&key, span).as_ref().map(view) {
-                Ok(View::Int(at)) => positions.push(at),
-                _ => {
-                    let message = format!("an index must be an Integer, not {}", type_phrase(&key));
-                    return Err(Stop::error(span, message));
-                }
-            }
+            let number = self.number(&key, span);
+            let Ok(View::Int(at)) = number.as_ref().map(view) else {
+                let message = format!("an index must be an Integer, not {}", type_phrase(&key));
+                return Err(Stop::error(span, message));
+            };
+            positions.push(at);
         }
         Ok(positions)
     }
@@ -111,7 +110,7 @@ impl Evaluator<'_> {
                 self.references(name, titles, span)
             };
         }
-        let mut references = Vec::new();
+        let mut references = Vec::with_capacity(keys.len());
         for title in flattened(keys) {
             let text = match view(&title) {
                 View::Type(name) if ty == "Class" => {

@@ -37,7 +37,7 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         self.spend(STEPS_OF_A_TEST, span)?;
         let exits = self.exits.len();
-let variables = self.scopes.current().variables.len();
+        let variables = self.scopes.current().variables.len();
         let [first_id, second_id] = self.conditions.split(cause);
         let first = self.branch(first_id, first)?;
         let second = self.branch(second_id, second)?;

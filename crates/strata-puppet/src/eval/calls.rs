@@ -8,7 +8,7 @@ use strata_value::{Map, Value};
 use super::Evaluator;
 use super::scopes::{ScopeId, TOP};
 use super::stop::{Exit, Outcome, Stop};
-use crate::ast::{Call, Callable, Expr, Parameter};
+use crate::ast::{Call, Callable, Expr, Form, Parameter};
 use crate::opaque;
 use crate::value::{self, View, view};
 
@@ -162,6 +162,9 @@ impl Evaluator<'_> {
                 opaque::derived("default", &[&given, &default])
             }
             Some(given) if !value::is_undef(&given) => given,
+            _ if !self.provenance.is_kept() && matches!(default.kind, Form::Literal(_)) => {
+                self.eval(default)?
+            }
             _ => {
                 let groups = self.scopes.current().local.groups.clone();
                 let value = self.eval(default)?;
@@ -179,6 +182,11 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<()> {
         let Some(ty) = &parameter.ty else { return Ok(()) };
+        let is_constant = matches!(ty.kind, Form::Type(_)) && is_literal_default(parameter, value);
+        if is_constant && parameter.default_fits.get().is_some() {
+            // This notes the files of its aliases.
+            return self.type_of(ty).map(drop);
+        }
         let mismatch = match view(value) {
             // The agent checks the result.
             View::Deferred => None,
@@ -192,7 +200,12 @@ impl Evaluator<'_> {
             }
             _ => self.mismatch(ty, value)?,
         };
-        let Some(mismatch) = mismatch else { return Ok(()) };
+        let Some(mismatch) = mismatch else {
+            if is_constant {
+                parameter.default_fits.get_or_init(|| ());
+            }
+            return Ok(());
+        };
         let error = Stop::error(
             span,
             format!("wrong type for the parameter `{}`: {mismatch}", parameter.name),
@@ -214,6 +227,11 @@ impl Evaluator<'_> {
         self.spend_on(value, ty.span)?;
         Ok(self.type_of(ty)?.and_then(|ty| ty.mismatch(value)).map(|it| it.to_string()))
     }
+}
+
+fn is_literal_default(parameter: &Parameter, value: &Value) -> bool {
+    let Some(Expr { kind: Form::Literal(default), .. }) = &parameter.default else { return false };
+    default.origin() == value.origin() && default == value
 }
 
 pub(super) fn missing(parameter: &Parameter, span: Span) -> Stop {

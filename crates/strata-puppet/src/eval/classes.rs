@@ -55,7 +55,7 @@ impl Evaluator<'_> {
     ) -> Outcome<Value> {
         if opaque::is(title) {
             let has_arguments = !attributes.is_empty();
-let values = value::array(attributes.into_values());
+            let values = value::array(attributes.into_values());
             let result = opaque::derived("class", &[title, &values]);
             self.add_unseen_class(title, result.clone(), has_arguments, span);
             return Ok(result);
@@ -114,11 +114,12 @@ let values = value::array(attributes.into_values());
             has_arguments: !attributes.is_empty(),
             attributes: attributes.known,
             others: attributes.others,
-            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span) };
-if !must_be_new {
-self.allow_for_unseen(&mut class, text);
-}
-self.add_resource(class)
+            ..Resource::new(ty, title, self.scopes.current, self.scopes.current().source, span)
+        };
+        if !must_be_new {
+            self.allow_for_unseen(&mut class, text);
+        }
+        self.add_resource(class)
     }
 
     /// Runs the bodies that are waiting. Returns whether there were any.
@@ -185,15 +186,15 @@ self.add_resource(class)
             inherited.is_some(),
         );
         if inherited.is_none() && self.resources[id].is_class() {
-self.note_inherited_defaults(id, scope);
-}
+            self.note_inherited_defaults(id, scope);
+        }
         let caller = mem::replace(&mut self.scopes.current, scope);
         let result = self.bind_parameters(id, definition).and_then(|()| {
             self.check_stage(id)?;
             self.until(Exit::Return, |this| this.eval(&definition.code.body))
         });
         self.scopes.current_mut().close();
-self.scopes.current = caller;
+        self.scopes.current = caller;
         match result {
             Err(exit @ Stop::Exit(..)) => Err(Stop::Error(exit.into_diagnostic().into())),
             other => other.map(drop),

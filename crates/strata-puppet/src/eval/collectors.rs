@@ -8,6 +8,7 @@ use super::Evaluator;
 use super::conditions::{ALWAYS, ConditionId};
 use super::overrides::Change;
 use super::resources::{NAMES, ResourceId};
+use super::scopes::ScopeId;
 use super::stop::{Outcome, Stop};
 use crate::ast::{Collector, Expr, Form, Operator};
 use crate::catalog::Gap;
@@ -22,6 +23,7 @@ pub(super) const COLLECTOR: &str = "collector";
 pub(super) struct Collection {
     wanted: Wanted,
     change: Option<Change>,
+    scope: ScopeId,
     condition: ConditionId,
     span: Span,
     /// Each with the condition under which it matches.
@@ -58,10 +60,8 @@ impl Evaluator<'_> {
         };
         let mut change = None;
         if !collector.settings.is_empty() {
-            let mut attributes = self.attributes(&collector.settings)?;
-            self.add_defaults(self.scopes.current, ty.name, &mut attributes.known);
             change = Some(Change {
-                attributes,
+                attributes: self.attributes(&collector.settings)?,
                 source: self.scopes.current().source,
                 is_of_collector: true,
                 span,
@@ -92,6 +92,7 @@ impl Evaluator<'_> {
         self.waiting.collections.push(Collection {
             wanted,
             change,
+            scope: self.scopes.current,
             condition: self.conditions.current,
             span,
             members: Vec::new(),
@@ -136,6 +137,12 @@ impl Evaluator<'_> {
 
     fn collect(&mut self, collection: &mut Collection) -> Outcome<()> {
         let found = self.search_new(&mut collection.wanted, &collection.seen, collection.span)?;
+        if let (Some(change), Wanted::Matching { ty, .. }) =
+            (&mut collection.change, &collection.wanted)
+        {
+            // Also those defaults count that stand after the collector.
+            self.add_defaults(collection.scope, *ty, &mut change.attributes.known);
+        }
         for (id, doubt) in found {
             let condition = match doubt {
                 Some(cause) => self.conditions.split(&cause)[0],

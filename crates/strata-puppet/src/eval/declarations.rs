@@ -41,7 +41,6 @@ impl Attributes {
         self.known.into_iter().flat_map(|it| [it.name.to_value(), it.value]).chain(self.others)
     }
 
-
     /// Adds those of `defaults` that are not set.
     pub(crate) fn fill_from(&mut self, defaults: &Self) {
         for default in &defaults.known {
@@ -80,7 +79,7 @@ impl Evaluator<'_> {
             ));
         }
         let Declaration { is_virtual, is_exported, .. } = *declaration;
-        let mut references = Vec::new();
+        let mut references = Vec::with_capacity(bodies.len());
         for (titles, mut attributes, at) in bodies {
             if let Some(defaults) = &defaults {
                 attributes.fill_from(defaults);
@@ -183,7 +182,10 @@ impl Evaluator<'_> {
         })?;
         let reference = self.resources[id].as_value();
         // The condition may be that it is not declared yet.
-        if !self.conditions.holds_given(self.conditions.current, self.resources[self.scopes.current().resource].condition) {
+        if !self.conditions.holds_given(
+            self.conditions.current,
+            self.resources[self.scopes.current().resource].condition,
+        ) {
             self.join_with_candidates(&reference);
         }
         Ok(reference)

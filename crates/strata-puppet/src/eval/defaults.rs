@@ -55,7 +55,6 @@ impl Evaluator<'_> {
                 ));
             }
             if !is_certain {
-                
                 attribute.value = opaque::derived("default", &[&cause, &attribute.value, &without]);
             }
             match earlier {
@@ -68,9 +67,7 @@ impl Evaluator<'_> {
 
     /// Adds the defaults that a scope sees for a type. The nearest one wins.
     pub(super) fn add_defaults(&self, scope: ScopeId, ty: Key, attributes: &mut Vec<Attribute>) {
-        for (_, default) in
-            self.scopes.defaults(scope).filter(|it| it.0 == ty)
-        {
+        for (_, default) in self.scopes.defaults(scope).filter(|it| it.0 == ty) {
             if attributes.iter().all(|own| own.name != default.name) {
                 attributes.push(default.clone());
             }
@@ -78,7 +75,13 @@ impl Evaluator<'_> {
     }
 
     /// Lets a class inherit `other` instead of `first` if `cause` says so, also for what it has already declared.
-    pub(super) fn inherit_defaults_perhaps(&mut self, class: ScopeId, [first, other]: [&Defaults; 2], cause: &Value, span: Span) {
+    pub(super) fn inherit_defaults_perhaps(
+        &mut self,
+        class: ScopeId,
+        [first, other]: [&Defaults; 2],
+        cause: &Value,
+        span: Span,
+    ) {
         for (ty, default) in first.iter().chain(other) {
             let [old, second] = [first, other].map(|it| nearest(it, *ty, default.name));
             let [one, two] = [old, second].map(|it| it.map_or(Value::NULL, |it| it.value.clone()));
@@ -88,7 +91,8 @@ impl Evaluator<'_> {
             let new = Attribute { value: opaque::either(cause, &one, &two), ..default.clone() };
             for id in self.resources.by_type.get(ty).cloned().unwrap_or_default() {
                 let resource = &self.resources[id];
-                let has_old = resource.attribute(new.name).map(|it| it.span) == old.map(|it| it.span);
+                let has_old =
+                    resource.attribute(new.name).map(|it| it.span) == old.map(|it| it.span);
                 if has_old && self.scopes.is_inside(resource.scope, class) {
                     self.resources[id].set(new.clone());
                     if self.resources[id].has_begun {
@@ -104,6 +108,10 @@ impl Evaluator<'_> {
     }
 }
 
-fn nearest<'d>(defaults: impl IntoIterator<Item = &'d (Key, Attribute)>, ty: Key, name: Key) -> Option<&'d Attribute> {
+fn nearest<'d>(
+    defaults: impl IntoIterator<Item = &'d (Key, Attribute)>,
+    ty: Key,
+    name: Key,
+) -> Option<&'d Attribute> {
     defaults.into_iter().find(|(own, it)| *own == ty && it.name == name).map(|(_, it)| it)
 }

@@ -150,8 +150,8 @@ impl Evaluator<'_> {
         }
         check_length(text.text.len(), span)?;
         let value = text.take_value();
-self.spare_text = text;
-Ok(self.provenance.computed(value, span, origins))
+        self.spare_text = text;
+        Ok(self.provenance.computed(value, span, origins))
     }
 
     pub(crate) fn append(&mut self, text: &mut Text, value: &Value, span: Span) -> Outcome<()> {
@@ -254,7 +254,10 @@ Ok(self.provenance.computed(value, span, origins))
     }
 
     /// Evaluates the type of a parameter or of a result. It is `None` if that is opaque.
-    pub(super) fn type_of<'t>(&mut self, expr: &'t Expr) -> Outcome<Option<Cow<'t, Arc<TypeInfo>>>> {
+    pub(super) fn type_of<'t>(
+        &mut self,
+        expr: &'t Expr,
+    ) -> Outcome<Option<Cow<'t, Arc<TypeInfo>>>> {
         if let Form::Type(written) = &expr.kind {
             return Ok(Some(Cow::Borrowed(self.written_type(written, expr.span)?)));
         }
@@ -264,7 +267,11 @@ Ok(self.provenance.computed(value, span, origins))
         }
     }
 
-    fn written_type<'t>(&mut self, written: &'t WrittenType, span: Span) -> Outcome<&'t Arc<TypeInfo>> {
+    fn written_type<'t>(
+        &mut self,
+        written: &'t WrittenType,
+        span: Span,
+    ) -> Outcome<&'t Arc<TypeInfo>> {
         let ty = written.resolved.get_or_init(|| self.environment.type_info(&written.text));
         self.check_type(ty, span)?;
         Ok(ty)

@@ -15,7 +15,6 @@ use crate::opaque;
 use crate::value::compare::same;
 use crate::value::{self, View, flattened, is_undef, view};
 
-
 /// The variables that the top scope starts with.
 const BUILT_IN_VARIABLES: usize = 3;
 
@@ -47,7 +46,8 @@ impl Evaluator<'_> {
             TypeKind::Core(core) => {
                 let unknown = resource.attributes.iter().find(|it| !core.has(it.name));
                 let Some(unknown) = unknown else { return Ok(()) };
-                let message = format!("{} has no attribute `{}`", resource.shown(), unknown.shown_name());
+                let message =
+                    format!("{} has no attribute `{}`", resource.shown(), unknown.shown_name());
                 Err(Stop::error(resource.span, message))
             }
             TypeKind::Written(definition) if !resource.has_begun => {
@@ -135,28 +135,33 @@ impl Evaluator<'_> {
     }
 
     fn distinct_lookups(&self, all: Vec<(catalog::Lookup, ConditionId)>) -> Vec<catalog::Lookup> {
-        let mut distinct: Vec<catalog::Lookup> = Vec::with_capacity(all.len());
-        let mut positions = HashMap::with_capacity(all.len());
-        for (lookup, condition) in &all {
+        // For the first lookup of each kind, whether any of that kind is certain.
+        let mut certain = vec![None; all.len()];
+        let mut firsts = HashMap::with_capacity(all.len());
+        for (at, (lookup, condition)) in all.iter().enumerate() {
             if self.conditions.is_possible(*condition) {
-                let at = *positions.entry(lookup).or_insert(distinct.len());
-                if at == distinct.len() {
-                    distinct.push(catalog::Lookup { is_certain: false, ..lookup.clone() });
-                }
-                distinct[at].is_certain |= lookup.is_certain && self.is_certain(*condition);
+                let first = *firsts.entry(lookup).or_insert(at);
+                *certain[first].get_or_insert(false) |=
+                    lookup.is_certain && self.is_certain(*condition);
             }
         }
-        distinct
+        drop(firsts);
+        let firsts =
+            all.into_iter().zip(certain).filter_map(|((lookup, _), it)| Some((lookup, it?)));
+        firsts.map(|(lookup, is_certain)| catalog::Lookup { is_certain, ..lookup }).collect()
     }
 
     /// A class that only may contain this one is opaque.
     fn containers_of(&self, class: &Resource) -> Vec<Value> {
         let mut containers = Vec::new();
-        for &(id, condition) in class.containers.iter().filter(|it| self.conditions.is_possible(it.1)) {
+        for &(id, condition) in
+            class.containers.iter().filter(|it| self.conditions.is_possible(it.1))
+        {
             let container = &self.resources[id];
             containers.push((container, self.conditions.doubt(condition, container.condition)));
         }
-        containers.sort_unstable_by_key(|(container, doubt)| (&container.reference, doubt.is_some()));
+        containers
+            .sort_unstable_by_key(|(container, doubt)| (&container.reference, doubt.is_some()));
         containers.dedup_by_key(|(container, _)| &container.reference);
         let reference = |(container, doubt): (&Resource, Option<&Value>)| match doubt {
             Some(cause) => opaque::derived("contain", &[cause, &container.as_value()]),
@@ -177,7 +182,7 @@ impl Evaluator<'_> {
             parameters = parameters
                 .map_values(|_, entry| opaque::derived("attribute", &[cause, &entry.value]));
         }
-        
+
         let mut declarer = self.scopes.all[resource.scope].resource;
         let is_of_node = self.resources[declarer].is_node();
         while positions[declarer].is_none() && declarer != MAIN {

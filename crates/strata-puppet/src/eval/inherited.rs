@@ -34,7 +34,8 @@ impl Evaluator<'_> {
                 let target = &mut self.resources[id];
                 for (name, gift) in &gifts {
                     if target.value(*name).is_none() {
-                        let perhaps = doubt.as_ref().map(|it| opaque::either(it, gift, &Value::NULL));
+                        let perhaps =
+                            doubt.as_ref().map(|it| opaque::either(it, gift, &Value::NULL));
                         target.set_value(*name, perhaps.unwrap_or_else(|| gift.clone()));
                     }
                 }

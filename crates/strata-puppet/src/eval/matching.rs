@@ -144,12 +144,14 @@ impl Evaluator<'_> {
             (View::String(_) | View::Opaque, View::Regexp(source)) => {
                 return self.search(haystack, source, span);
             }
-            (View::Opaque, _) | (View::String(_), View::Opaque) => return Ok(None),
+
             (View::String(text), View::String(part)) => {
                 return Ok(Some(text.to_lowercase().contains(&part.to_lowercase())));
             }
             (View::Other("semverrange", _), _) => return self.matches(needle, haystack, span),
-            (View::Other(..), _) => return Ok(None),
+            (View::Opaque | View::Other(..), _) | (View::String(_), View::Opaque) => {
+                return Ok(None);
+            }
             _ => return Ok(Some(false)),
         };
         let mut result = Some(false);
@@ -188,6 +190,7 @@ impl Evaluator<'_> {
     }
 
     /// The outer `None` means that the search took too long to tell.
+    #[expect(clippy::option_option, reason = "as for any answer here, `None` is the unknown one")]
     pub(crate) fn find_match(
         &mut self,
         source: &str,
@@ -237,8 +240,11 @@ impl Evaluator<'_> {
             for option in arm.options.iter().filter(|option| !is_default(option)) {
                 let values = match &option.kind {
                     // It runs only if no earlier option has matched.
-                    Form::Call(_) | Form::Access(..) | Form::Interpolated(_) if !undecided.is_empty() => {
-                        let cause = opaque::derived("case", &[subject, &Value::list(undecided.clone())]);
+                    Form::Call(_) | Form::Access(..) | Form::Interpolated(_) | Form::Splat(_)
+                        if !undecided.is_empty() =>
+                    {
+                        let cause =
+                            opaque::derived("case", &[subject, &Value::list(undecided.clone())]);
                         vec![self.perhaps(&cause, option.span, &mut |this| this.eval(option))?]
                     }
                     Form::Splat(_) => {

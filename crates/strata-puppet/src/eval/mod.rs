@@ -75,10 +75,10 @@ pub(crate) struct Evaluator<'e> {
     /// The text of the template that is being rendered, and what went into it.
     pub rendered: (Text, Vec<Origin>),
     /// An empty text that has memory already.
-spare_text: Text,
-pub provenance: Provenance,
+    spare_text: Text,
+    pub provenance: Provenance,
     waiting: Waiting,
-unseen_classes: Vec<UnseenClass>,
+    unseen_classes: Vec<UnseenClass>,
     pub log: Log,
     pub known: Known,
     /// Is set if the code is to declare nothing.
@@ -93,9 +93,12 @@ struct Waiting {
     collections: Vec<Collection>,
     overrides: Vec<Override>,
     relationships: Vec<Relationship>,
-    /// For an array in `before` or `notify`: where it is written, and all resources of that statement.
-    siblings: HashMap<(ResourceId, Key), (Span, Arc<[ResourceId]>)>,
+    /// For each array in `before` or `notify`.
+    siblings: HashMap<(ResourceId, Key), Siblings>,
 }
+
+/// Where an attribute is written, and all resources of that statement.
+type Siblings = (Span, Arc<[ResourceId]>);
 
 /// What the catalog reports besides its resources.
 #[derive(Default)]
@@ -141,10 +144,10 @@ impl<'e> Evaluator<'e> {
             conditions: Conditions::new(),
             exits: Vec::new(),
             rendered: Default::default(),
-spare_text: Text::default(),
+            spare_text: Text::default(),
             provenance: Provenance::new(explains),
             waiting: Waiting::default(),
-unseen_classes: Vec::new(),
+            unseen_classes: Vec::new(),
             log: Log::default(),
             known: Known::default(),
             outline: None,
@@ -162,6 +165,7 @@ unseen_classes: Vec::new(),
 
     fn run(&mut self) -> Outcome<()> {
         let main = self.environment.main()?;
+        self.resources.reserve();
         self.log.reads.extend(&main.reads);
         self.run_statements(main.statements())?;
         self.run_node(main)?;

@@ -6,6 +6,7 @@ use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
+use super::declarations::Attributes;
 use super::matching::groups_of;
 use super::resource_types::{ResourceType, TypeKind};
 use super::resources::{NAMES, Resource};
@@ -26,8 +27,7 @@ impl Evaluator<'_> {
     pub(super) fn run_node(&mut self, main: &MainManifest) -> Outcome<()> {
         let Some((_, first)) = main.nodes.first() else { return Ok(()) };
         let Some(node) = self.choose_node(main)? else {
-            let message =
-                format!("no node definition matches `{}`", self.host.name());
+            let message = format!("no node definition matches `{}`", self.host.name());
             return Err(Stop::error(first.span, message)
                 .hint("add one for the host, or `node default { }`"));
         };
@@ -103,13 +103,13 @@ impl Evaluator<'_> {
                 Some(self.attributes_in(&Value::map(parameters), Span::NONE)?)
             };
             if name.starts_with("::") {
-                let message = format!("the node classifier declares `{}`", name);
+                let message = format!("the node classifier declares `{name}`");
                 return Err(Stop::error(Span::NONE, message).hint("remove the leading `::`"));
             }
             let key = Key::new(&name.to_lowercase());
             // Puppet looks for the parameters under the name in lower case.
             let attributes = attributes
-                .map(|it| if key.as_str() == Some(&name) { it } else { Default::default() });
+                .map(|it| if key.as_str() == Some(&name) { it } else { Attributes::default() });
             let declared = self.add_class(&key.to_value(), attributes, Span::NONE);
             declared
                 .map_err(|stop| stop.with(|error| error.note("the node classifier declares it")))?;

@@ -91,7 +91,9 @@ impl Evaluator<'_> {
                 if resource.has_begun {
                     self.blur(id, change.span);
                 }
-                self.perhaps(&cause, change.span, &mut |this| this.apply_change(id, change).map(|()| Value::NULL))?;
+                self.perhaps(&cause, change.span, &mut |this| {
+                    this.apply_change(id, change).map(|()| Value::NULL)
+                })?;
             }
         }
         Ok(())
@@ -133,7 +135,7 @@ impl Evaluator<'_> {
                     return Err(Stop::error(new.span, message).via(old.span, "set here"));
                 }
                 if new.is_append {
-                    new.value = value::array(flattened([&old.value, &new.value]));
+                    new.value = appended(&old.value, &new.value);
                 }
             }
             self.set_attribute(id, new)?;
@@ -143,7 +145,9 @@ impl Evaluator<'_> {
 
     /// Sets an attribute under the current condition, which the resource may be declared without.
     pub(crate) fn set_attribute(&mut self, id: ResourceId, mut new: Attribute) -> Outcome<()> {
-        if let Some(cause) = self.conditions.doubt(self.conditions.current, self.resources[id].condition) {
+        if let Some(cause) =
+            self.conditions.doubt(self.conditions.current, self.resources[id].condition)
+        {
             let old = self.attribute_of(id, new.name);
             new.value = opaque::either(cause, &new.value, &old);
         }
@@ -171,4 +175,14 @@ impl Evaluator<'_> {
             .take(self.known.definitions.len())
             .any(|it| it == ancestor)
     }
+}
+
+/// Implements `+>`. Only among references may an opaque element stand for several.
+fn appended(old: &Value, new: &Value) -> Value {
+    let all = flattened([old, new]);
+    let is_plain = |it: &Value| !opaque::is_any(it) && reference::text_of(it).is_none();
+    if all.iter().any(opaque::is_any) && all.iter().any(is_plain) {
+        return opaque::derived("+>", &[old, new]);
+    }
+    value::array(all)
 }

@@ -42,6 +42,7 @@ impl Evaluator<'_> {
             self.look_up_parameters(id, definition)?;
         }
         self.bind_given(id, definition);
+        let given = self.resources[id].attributes.len();
         if is_class {
             self.scopes.of_classes.insert(definition.name, self.scopes.current);
         }
@@ -63,7 +64,7 @@ impl Evaluator<'_> {
         }
         self.scopes.current_mut().pending.clear();
 
-        self.check_names(id, definition)?;
+        self.check_names(id, definition, given)?;
         for parameter in parameters.iter().filter(|it| it.ty.is_some() || it.default.is_none()) {
             let value = self.scopes.current().own(parameter.name).map(|it| it.value.clone());
             let checked = match value {
@@ -105,8 +106,15 @@ impl Evaluator<'_> {
     }
 
     /// Looks up a parameter that an opaque value may have set.
-    fn look_up_unless(&mut self, cause: &Value, question: Question<'_>, span: Span) -> Outcome<Option<Value>> {
-        let found = self.perhaps(cause, span, &mut |this| Ok(this.look_up(question, span)?.unwrap_or(Value::NULL)))?;
+    fn look_up_unless(
+        &mut self,
+        cause: &Value,
+        question: Question<'_>,
+        span: Span,
+    ) -> Outcome<Option<Value>> {
+        let found = self.perhaps(cause, span, &mut |this| {
+            Ok(this.look_up(question, span)?.unwrap_or(Value::NULL))
+        })?;
         Ok((!value::is_undef(&found)).then(|| opaque::derived("default", &[cause, &found])))
     }
 
@@ -147,7 +155,7 @@ impl Evaluator<'_> {
 
     /// Checks an instance whose body never runs.
     pub(super) fn check_unused(&mut self, id: ResourceId, definition: &Definition) -> Outcome<()> {
-        self.check_names(id, definition)?;
+        self.check_names(id, definition, self.resources[id].attributes.len())?;
         let span = self.resources[id].span;
         for parameter in definition.code.parameters() {
             let resource = &self.resources[id];
@@ -164,19 +172,21 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    pub(super) fn check_names(&self, id: ResourceId, definition: &Definition) -> Outcome<()> {
+    /// Checks the first `count` attributes. The others are defaults.
+    fn check_names(&self, id: ResourceId, definition: &Definition, count: usize) -> Outcome<()> {
         let resource = &self.resources[id];
         let scope = self.scopes.current();
         let parameters = definition.code.parameters();
         // Usually each attribute is a parameter, and then they come in the same order.
         let mut rest = if scope.resource == id { parameters } else { &[] };
-        for attribute in &resource.attributes {
+        for attribute in &resource.attributes[..count] {
             if let Some(at) = rest.iter().position(|it| it.name == attribute.name) {
                 rest = &rest[at + 1..];
             } else if parameters.iter().all(|it| it.name != attribute.name)
                 && !METAPARAMETERS.contains(&attribute.name)
             {
-                let message = format!("{} has no parameter `{}`", resource.shown(), attribute.shown_name());
+                let message =
+                    format!("{} has no parameter `{}`", resource.shown(), attribute.shown_name());
                 return Err(Stop::error(resource.span, message));
             }
         }

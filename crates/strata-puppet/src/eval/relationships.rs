@@ -171,12 +171,7 @@ impl Evaluator<'_> {
     }
 
     /// Lists what one side of an arrow stands for.
-    fn ends(
-        &mut self,
-        operand: &Value,
-        is_first: bool,
-        span: Span,
-    ) -> Outcome<Vec<End>> {
+    fn ends(&mut self, operand: &Value, is_first: bool, span: Span) -> Outcome<Vec<End>> {
         let Some(at) = collection_of(operand) else {
             let found = self.resolve_reference(operand, span)?;
             if found.is_none() && is_first {
@@ -236,10 +231,7 @@ impl Evaluator<'_> {
         if self.may_exist(&text).is_some() || self.may_be_alias(&text) {
             return Ok(None);
         }
-        Err(Stop::error(
-            span,
-            format!("cannot find the resource `{}`", shown(target)),
-        ))
+        Err(Stop::error(span, format!("cannot find the resource `{}`", shown(target))))
     }
 
     /// A type in Ruby may find a resource by any attribute, or by a part of its title.

@@ -84,8 +84,10 @@ pub(crate) struct Resource {
     pub has_arguments: bool,
     /// Those from `tag`.
     pub tags: Vec<Tag>,
+    /// How many of them stand in the declaration.
+    pub declared_tags: usize,
     /// Of a class, the further places that may have declared it first.
-pub other_declarers: Vec<Declarer>,
+    pub other_declarers: Vec<Declarer>,
     /// Of a class, those that `contain` it.
     pub containers: Vec<(ResourceId, ConditionId)>,
     pub condition: ConditionId,
@@ -128,6 +130,13 @@ impl Resources {
         // Puppet writes this class in lower case, and finds it in any.
         resources.by_reference.insert(arcstr::literal!("Class[Main]"), MAIN);
         resources
+    }
+
+    /// Makes room for a catalog of a usual size.
+    pub(super) fn reserve(&mut self) {
+        const USUAL: usize = 512;
+        self.all.reserve(USUAL);
+        self.by_reference.reserve(USUAL);
     }
 
     fn push(&mut self, resource: Resource) -> ResourceId {
@@ -183,7 +192,8 @@ impl Resource {
             has_begun: false,
             has_arguments: false,
             tags: Vec::new(),
-other_declarers: Vec::new(),
+            declared_tags: 0,
+            other_declarers: Vec::new(),
             containers: Vec::new(),
             condition: ALWAYS,
             realized: ALWAYS,
@@ -257,7 +267,8 @@ other_declarers: Vec::new(),
         let names: Vec<_> = attributes.iter().chain(only_own).map(|it| it.name).collect();
         let mut differs = self.others != others;
         for name in names {
-            let [own, other] = [self.value(name), other(name)].map(|it| it.cloned().unwrap_or(Value::NULL));
+            let [own, other] =
+                [self.value(name), other(name)].map(|it| it.cloned().unwrap_or(Value::NULL));
             differs |= own != other;
             self.set_value(name, opaque::either(cause, &own, &other));
         }
@@ -313,8 +324,7 @@ impl Evaluator<'_> {
     pub(crate) fn find_resource(&self, reference: &str) -> Option<ResourceId> {
         let by_reference = &self.resources.by_reference;
         let id = by_reference.get(reference).or_else(|| {
-            let (ty, title) =
-                reference::parts(reference).filter(|(_, title)| title.ends_with('/'))?;
+            let (ty, title) = reference.ends_with("/]").then(|| reference::parts(reference))??;
             by_reference.get(reference::text(ty, plain_title(ty, title)).as_str())
         })?;
         self.conditions.is_possible(self.resources[*id].condition).then_some(*id)
@@ -344,8 +354,12 @@ impl Evaluator<'_> {
 
     /// For a resource that may be declared only if it is new: an opaque title may have declared it already.
     pub(crate) fn join_with_candidates(&mut self, reference: &Value) {
-        let Some(id) = reference::text_of(reference).and_then(|it| self.find_resource(it)) else { return };
-        if opaque::is(reference) || !self.resources.open_types.contains_key(&self.resources[id].ty.name) {
+        let Some(id) = reference::text_of(reference).and_then(|it| self.find_resource(it)) else {
+            return;
+        };
+        if opaque::is(reference)
+            || !self.resources.open_types.contains_key(&self.resources[id].ty.name)
+        {
             return;
         }
         for (other, cause) in self.candidates(reference) {
@@ -382,6 +396,7 @@ impl Evaluator<'_> {
         }
         if let Some(tags) = resource.value(NAMES.tag).cloned() {
             super::tags::add(&mut resource, &tags, true)?;
+            resource.declared_tags = resource.tags.len();
         }
         if let Some(earlier) = self.find_resource(&resource.reference) {
             let is_same_title = self.resources[earlier].reference == resource.reference;
@@ -425,10 +440,8 @@ impl Evaluator<'_> {
         let differs = earlier.join(&cause, &new.attributes, new.others);
         earlier.is_virtual &= new.is_virtual;
         let condition = earlier.condition;
-        if earlier.has_begun
-            && (differs && (earlier.has_arguments || new.has_arguments)
-                || !earlier.is_class() && differs)
-        {
+        let has_arguments = earlier.has_arguments || new.has_arguments || !earlier.is_class();
+        if earlier.has_begun && differs && has_arguments {
             self.blur(id, new.span);
         }
         self.conditions.extend(condition);

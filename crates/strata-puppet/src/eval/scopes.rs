@@ -44,10 +44,10 @@ pub(crate) struct Scope {
     pub source: Key,
     pub module: Option<Key>,
     pub defaults: Defaults,
-/// The position of the first variable that a `return` may skip, and the opaque value that decides.
-possible_return: Option<(usize, Value)>,
-/// If it runs under an opaque condition, the defaults that it has inherited at its start.
-pub inherited: Defaults,
+    /// The position of the first variable that a `return` may skip, and the opaque value that decides.
+    possible_return: Option<(usize, Value)>,
+    /// If it runs under an opaque condition, the defaults that it has inherited at its start.
+    pub inherited: Defaults,
 }
 
 /// The part of a scope that lambdas, functions and matches change for a while.
@@ -127,7 +127,8 @@ impl Scopes {
 
 impl Variables for Scopes {
     fn get(&self, name: &str, is_top: bool) -> Option<Value> {
-        let binding = match name.rsplit_once("::") {
+        let is_qualified = name.as_bytes().contains(&b':');
+        let binding = match is_qualified.then(|| name.rsplit_once("::")).flatten() {
             Some((class, name)) => {
                 self.in_class(*self.of_classes.get(&Key::new(class))?, Key::new(name))
             }
@@ -158,14 +159,15 @@ impl Scope {
             source,
             module,
             defaults: Vec::new(),
-possible_return: None,
-inherited: Vec::new(),
+            possible_return: None,
+            inherited: Vec::new(),
         }
     }
 
     pub(super) fn reserve(&mut self, variables: usize) {
         self.variables.reserve(variables);
         self.positions.reserve(variables);
+        self.pending.reserve(variables);
     }
 
     /// Finds a variable outside all lambdas.
@@ -206,7 +208,9 @@ inherited: Vec::new(),
     /// `variables` is the number of those that were set before the test.
     pub(super) fn note_possible_return(&mut self, variables: usize, cause: &Value) {
         self.possible_return = Some(match self.possible_return.take() {
-            Some((earlier, first)) => (earlier.min(variables), opaque::derived("return", &[&first, cause])),
+            Some((earlier, first)) => {
+                (earlier.min(variables), opaque::derived("return", &[&first, cause]))
+            }
             None => (variables, cause.clone()),
         });
     }
@@ -239,7 +243,7 @@ inherited: Vec::new(),
 
     /// Starts the variables of a lambda. Returns what [`Self::close_frame`] restores.
     pub(super) fn open_frame(&mut self) -> (Option<usize>, Option<Value>) {
-        let outer = mem::replace(&mut self.local.frame, Some(self.local.variables.len()));
+        let outer = self.local.frame.replace(self.local.variables.len());
         (outer, self.local.groups.clone())
     }
 

@@ -29,10 +29,7 @@ pub(super) fn add(resource: &mut Resource, tags: &Value, is_certain: bool) -> Ou
         }
         let text = Text::of(tag).text.to_lowercase();
         if !is_valid(&text) {
-            return Err(Stop::error(
-                resource.span,
-                format!("`{}` is not a valid tag", shown(tag)),
-            ));
+            return Err(Stop::error(resource.span, format!("`{}` is not a valid tag", shown(tag))));
         }
         resource.tags.push(if is_certain { Tag::Certain(text) } else { Tag::Possible(text) });
     }
@@ -46,6 +43,11 @@ fn is_valid(tag: &str) -> bool {
 }
 
 fn has_own(resource: &Resource, wanted: &str) -> Option<bool> {
+    has_among(resource, &resource.tags, wanted)
+}
+
+/// Whether a tag is one of `added`, or comes from the type or the title.
+fn has_among(resource: &Resource, added: &[Tag], wanted: &str) -> Option<bool> {
     let is_wanted = |tag: &str| {
         let is_or_has = tag.eq_ignore_ascii_case(wanted)
             || tag.split("::").any(|it| it.eq_ignore_ascii_case(wanted));
@@ -56,7 +58,7 @@ fn has_own(resource: &Resource, wanted: &str) -> Option<bool> {
     if own.into_iter().any(is_wanted) {
         return Some(true);
     }
-    let added = resource.tags.iter().map(|tag| match tag {
+    let added = added.iter().map(|tag| match tag {
         Tag::Certain(text) => Some(is_wanted(text)),
         Tag::Possible(text) if !is_wanted(text) => Some(false),
         Tag::Possible(_) | Tag::Opaque => None,
@@ -66,7 +68,8 @@ fn has_own(resource: &Resource, wanted: &str) -> Option<bool> {
 
 impl Evaluator<'_> {
     pub(crate) fn add_tags(&mut self, id: ResourceId, tags: &Value) -> Outcome<()> {
-        let is_certain = self.conditions.holds_given(self.conditions.current, self.resources[id].condition);
+        let is_certain =
+            self.conditions.holds_given(self.conditions.current, self.resources[id].condition);
         add(&mut self.resources[id], tags, is_certain)
     }
 
@@ -97,17 +100,21 @@ impl Evaluator<'_> {
                 return true;
             }
             let scopes = resource.other_declarers.iter().map(|it| it.scope).chain([resource.scope]);
-pending.extend(scopes.map(|it| self.scopes.all[it].resource).filter(|it| seen.insert(*it)));
+            pending.extend(
+                scopes.map(|it| self.scopes.all[it].resource).filter(|it| seen.insert(*it)),
+            );
         }
         false
     }
 
-    /// Whether any class so far has a tag. Puppet's `tagged` asks that too.
+    /// Whether any class so far was declared with a tag. Puppet's `tagged` asks that too.
     pub(crate) fn is_any_class_tagged(&self, tag: &str) -> Option<bool> {
         let classes = self.resources.all.iter().filter(|it| it.is_class() || it.is_node());
-        compare::any(classes.map(|class| match has_own(class, tag) {
-            Some(true) if !self.conditions.holds(class.condition) => None,
-            answer => answer,
+        compare::any(classes.map(|class| {
+            match has_among(class, &class.tags[..class.declared_tags], tag) {
+                Some(true) if !self.conditions.holds(class.condition) => None,
+                answer => answer,
+            }
         }))
     }
 }

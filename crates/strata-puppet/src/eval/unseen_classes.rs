@@ -39,10 +39,20 @@ pub(crate) struct Declarer {
 }
 
 impl Evaluator<'_> {
-    pub(super) fn add_unseen_class(&mut self, name: &Value, cause: Value, has_arguments: bool, span: Span) {
+    pub(super) fn add_unseen_class(
+        &mut self,
+        name: &Value,
+        cause: Value,
+        has_arguments: bool,
+        span: Span,
+    ) {
         let name = Text::of(name).text.trim_start_matches("::").to_lowercase();
         self.add_wide_gap(cause.clone(), span);
-        self.unseen_classes.push(UnseenClass { name, declarer: self.declarer(cause), has_arguments });
+        self.unseen_classes.push(UnseenClass {
+            name,
+            declarer: self.declarer(cause),
+            has_arguments,
+        });
     }
 
     /// Gives a new class what it gets if an opaque name has already meant it.
@@ -57,10 +67,11 @@ impl Evaluator<'_> {
 
     /// Notes that the running code includes a class that only an opaque branch has declared so far.
     pub(super) fn add_possible_declarer(&mut self, mut class: ResourceId, span: Span) {
-        
-        while let Some(cause) = self.conditions.doubt(self.resources[class].condition, self.conditions.current).cloned() {
+        while let Some(cause) =
+            self.conditions.doubt(self.resources[class].condition, self.conditions.current).cloned()
+        {
             let here = self.declarer(cause);
-self.resources[class].other_declarers.push(here.clone());
+            self.resources[class].other_declarers.push(here.clone());
             // Defaults reach a class through the one that it inherits from.
             if let Some(parent) = self.parent_of(class) {
                 class = parent;
@@ -69,7 +80,7 @@ self.resources[class].other_declarers.push(here.clone());
             let definition = self.resources[class].definition();
             if let Some(&scope) = definition.and_then(|it| self.scopes.of_classes.get(&it.name)) {
                 let first = self.scopes.all[scope].inherited.clone();
-self.inherit_defaults_perhaps(scope, [&first, &here.defaults], &here.cause, span);
+                self.inherit_defaults_perhaps(scope, [&first, &here.defaults], &here.cause, span);
             }
             break;
         }

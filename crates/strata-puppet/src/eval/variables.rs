@@ -19,10 +19,12 @@ pub(crate) static RESERVED: LazyLock<[Key; 3]> =
 impl Evaluator<'_> {
     pub(super) fn variable(&mut self, variable: &Variable, span: Span) -> Outcome<Value> {
         let scope = self.scopes.current();
-        if scope.pending.contains(&variable.name)
-            && variable.place == Place::Nearest
-            && scope.find(variable.name).is_none()
+        if variable.place == Place::Nearest
+            && let Some(binding) = scope.find(variable.name)
         {
+            return Ok(binding.value.clone());
+        }
+        if variable.place == Place::Nearest && scope.pending.contains(&variable.name) {
             let message =
                 format!("a default cannot use `${}`, which has no value yet", variable.name);
             return Err(Stop::error(span, message).hint("declare that parameter earlier"));
@@ -134,6 +136,7 @@ impl Evaluator<'_> {
                 }
                 Ok(())
             }
+            Form::Literal(empty) if empty.as_seq().is_some_and(|it| it.is_empty()) => Ok(()),
             _ => Err(Stop::error(target.span, "cannot assign to this")),
         }
     }

@@ -5,7 +5,7 @@ use strata_value::{Key, Value};
 use super::Flow::Own;
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Variable;
-use crate::eval::declarations::Statement;
+use crate::eval::declarations::{Attributes, Statement};
 use crate::eval::stop::{Exit, Outcome, Stop};
 use crate::value::compare;
 use crate::value::text::{Text, shown};
@@ -97,7 +97,7 @@ fn create_resources(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let defaults = if call.arguments.len() > 2 {
         call.evaluator.attributes_in(call.get(2), span)?
     } else {
-        Default::default()
+        Attributes::default()
     };
     let mut references = Vec::new();
     for (titles, attributes) in instances(call, 1)? {

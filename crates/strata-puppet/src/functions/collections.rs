@@ -241,7 +241,8 @@ fn getvar(call: &mut Call<'_, '_>) -> Outcome<Value> {
         // The catalog would list it among the facts that were looked for.
         return Err(Stop::Unsupported);
     }
-    let text = call.string(0)?; let (name, path) = text.split_once('.').unwrap_or((text, ""));
+    let text = call.string(0)?;
+    let (name, path) = text.split_once('.').unwrap_or((text, ""));
     let path = dotted(call, path)?;
     let value = variable_along(call, name, &path);
     dig_or(call, value, &path, call.get(1))

@@ -93,7 +93,7 @@ fn add_inputs(call: &mut Call<'_, '_>, erb: &Erb, inputs: &mut Vec<Value>) -> Ou
         match evaluator.function(*name)? {
             Some(Callee::Ruby(function)) => inputs.push(function.identity(evaluator)),
             Some(Callee::Written(function)) => {
-                inputs.push(evaluator.identity_of_block(&function.code))
+                inputs.push(evaluator.identity_of_block(&function.code));
             }
             _ => {}
         }
@@ -187,7 +187,7 @@ impl Erb {
         }
         match literal(arguments.trim_start_matches([' ', '(', '[', ','])) {
             Some((template, _)) if name == "template" => {
-                self.templates.push(Value::string(template))
+                self.templates.push(Value::string(template));
             }
             _ => self.reads_everything = true,
         }

@@ -18,7 +18,7 @@ const NAMES: &str = "any2array any2bool base64 basename bool2num bool2str clamp 
 
 pub(super) fn is_legacy(name: &str) -> bool {
     static SET: LazyLock<HashSet<&str>> = LazyLock::new(|| NAMES.split(' ').collect());
-SET.contains(name)
+    SET.contains(name)
 }
 
 /// Undef becomes an empty string, unless it is inside a collection. A regular expression becomes its text.

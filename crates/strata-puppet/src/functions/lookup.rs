@@ -108,15 +108,15 @@ fn lookup(call: &mut Call<'_, '_>) -> Outcome<Value> {
     {
         return Err(call.error(&format!("has no option `{}`", unknown.key)));
     }
-    let named = |name| option(options, name).unwrap_or(&UNDEF);
-    let names = if call.arguments.len() == 1 { named("name") } else { call.get(0) };
+    let given = |name| option(options, name).unwrap_or(&UNDEF);
+    let names = if call.arguments.len() == 1 { given("name") } else { call.get(0) };
     let default = option(options, "default_value");
     answer(
         call,
         &Request {
             names,
-            ty: named("value_type"),
-            merge: named("merge"),
+            ty: given("value_type"),
+            merge: given("merge"),
             default,
             options,
             is_legacy: false,

@@ -32,8 +32,8 @@ use crate::ast::{Callable, Definition};
 use crate::eval::Evaluator;
 use crate::eval::budget::bounded;
 use crate::eval::stop::{Outcome, Stop};
-use crate::{SECRET, opaque};
 use crate::value::{View, marks_in, secrecy, view};
+use crate::{SECRET, opaque};
 use call::Call;
 use ruby::RubyFunction;
 
@@ -192,7 +192,8 @@ impl Evaluator<'_> {
             Err(Stop::Unsupported) => {
                 let code = block.map_or(Value::NULL, |block| self.identity_of_block(block));
                 let inputs: Vec<_> = arguments.iter().chain([&code]).collect();
-                let is_string = *flow == Flow::Writes && !arguments.first().is_some_and(|it| may_return_collection(name, it));
+                let is_string = *flow == Flow::Writes
+                    && !arguments.first().is_some_and(|it| may_return_collection(name, it));
                 let derive = if is_string { opaque::derived_string } else { opaque::derived };
                 Ok(derive(name, &inputs).at(Origin::NONE))
             }

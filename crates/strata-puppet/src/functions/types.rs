@@ -170,13 +170,17 @@ fn detailed(value: &Value) -> Option<String> {
 }
 
 /// Only collections whose elements are all of one kind have a type here.
+///
+/// Puppet gives different strings the range of their lengths, so they count as different kinds.
 fn generalized(value: &Value) -> Option<Type> {
-    let common = |values: &mut dyn Iterator<Item = Value>| {
-        let first = generalized(&values.next()?)?;
-        values
-            .map(|it| generalized(&it))
-            .all(|it| it.as_ref() == Some(&first))
-            .then(|| Box::new(first))
+    let common = |values: &[Value]| {
+        let (first, rest) = values.split_first()?;
+        let ty = generalized(first)?;
+        let has_strings = ty.to_string().contains("String");
+        let is_alike = |it: &Value| {
+            if has_strings { it == first } else { generalized(it).as_ref() == Some(&ty) }
+        };
+        rest.iter().all(is_alike).then(|| Box::new(ty))
     };
     Some(match view(value) {
         View::Undef => Type::Undef,
@@ -184,10 +188,11 @@ fn generalized(value: &Value) -> Option<Type> {
         View::Int(_) => Type::Integer(Range::ALL),
         View::Float(_) => Type::Float(Range::ALL),
         View::String(_) => Type::String(Range::ALL),
-        View::Array(list) => Type::Array(common(&mut list.iter().cloned())?, Range::ALL),
+        View::Array(list) => Type::Array(common(list)?, Range::ALL),
         View::Hash(map) => {
-            let keys = common(&mut map.iter().map(value::key_value))?;
-            Type::Hash(keys, common(&mut map.iter().map(|it| it.value.clone()))?, Range::ALL)
+            let (keys, values): (Vec<_>, Vec<_>) =
+                map.iter().map(|it| (value::key_value(it), it.value.clone())).unzip();
+            Type::Hash(common(&keys)?, common(&values)?, Range::ALL)
         }
         _ => return None,
     })

@@ -1,6 +1,6 @@
 //! Classes, defined types, functions, nodes and type aliases.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_value::Key;
 
@@ -48,6 +48,7 @@ impl Lowering<'_> {
                 ty: self.optional(&parameter.children[0]),
                 default: self.optional(&parameter.children[1]),
                 is_rest: parameter.kind == Kind::Rest,
+                default_fits: OnceLock::new(),
             });
         }
         Callable {

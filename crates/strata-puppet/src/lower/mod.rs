@@ -1,5 +1,6 @@
 //! Turns the syntax tree into the [form that runs](crate::ast).
 
+mod constants;
 mod definitions;
 mod refusals;
 
@@ -14,6 +15,7 @@ use crate::ast::{
 };
 use crate::tree::{Expr as Node, Kind};
 use crate::{Language, parser, validate, value};
+use constants::string;
 
 /// Reads a `.pp` file of the main manifest, or of a module.
 pub(crate) fn manifest(
@@ -71,8 +73,8 @@ impl Lowering<'_> {
         nodes.iter().map(|node| self.expr(node)).collect()
     }
 
-    fn first(&mut self, node: &Node<'_>) -> Box<Expr> {
-        Box::new(self.expr(&node.children[0]))
+    fn first(&mut self, node: &Node<'_>) -> Expr {
+        self.expr(&node.children[0])
     }
 
     fn optional(&mut self, node: &Node<'_>) -> Option<Expr> {
@@ -84,7 +86,7 @@ impl Lowering<'_> {
         let literal = |value: Value| Form::Literal(value.at(Origin::at(span.start)));
         let text = &*node.text;
         let kind = match node.kind {
-            Kind::Name | Kind::Word | Kind::String => literal(Value::string(text)),
+            Kind::Name | Kind::Word | Kind::String => literal(string(text)),
             Kind::Number => literal(number(text).unwrap_or(Value::NULL)),
             Kind::Boolean => literal(Value::bool(text == "true")),
             Kind::Regex => literal(value::capsule("regexp", text.replace("\\/", "/"))),
@@ -97,16 +99,17 @@ impl Lowering<'_> {
                 let parts = node.children.iter().filter(|part| !part.is(Kind::String, ""));
                 Form::Interpolated(parts.map(|part| self.expr(part)).collect())
             }
-            Kind::List => Form::Array(self.all(&node.children)),
+            Kind::List => constants::array(self.all(&node.children), span),
             Kind::Hash => {
-                Form::Hash(node.pairs().map(|(key, it)| (self.expr(key), self.expr(it))).collect())
+                let pairs = node.pairs().map(|(key, it)| (self.expr(key), self.expr(it)));
+                constants::hash(pairs.collect(), span)
             }
             Kind::Parentheses => return self.expr(&node.children[0]),
             Kind::Type => written_type(node.name()),
             Kind::Access => self.access(node),
-            Kind::Unary if text == "!" => Form::Not(self.first(node)),
-            Kind::Unary if text == "-" => Form::Negate(self.first(node)),
-            Kind::Unary => Form::Splat(self.first(node)),
+            Kind::Unary if text == "!" => Form::Not(self.first(node).into()),
+            Kind::Unary if text == "-" => Form::Negate(self.first(node).into()),
+            Kind::Unary => Form::Splat(self.first(node).into()),
             Kind::Binary if text == "and" => Form::And(self.all(&node.children)),
             Kind::Binary if text == "or" => Form::Or(self.all(&node.children)),
             Kind::Binary => Form::Binary(operator(text), self.all(&node.children)),
@@ -116,15 +119,19 @@ impl Lowering<'_> {
             Kind::Call => self.call(node),
             Kind::Block => Form::Block(self.statements(&node.children)),
             Kind::If => self.conditional(node),
-            Kind::Case => Form::Case(self.choice(node)),
-            Kind::Selector => Form::Selector(self.choice(node)),
+            Kind::Case => Form::Case(self.choice(node).into()),
+            Kind::Selector => Form::Selector(self.choice(node).into()),
             Kind::TemplateText => {
                 Form::Render(Box::new(Expr { span, kind: literal(Value::string(text)) }))
             }
-            Kind::Render => Form::Render(self.first(node)),
+            Kind::Render => Form::Render(self.first(node).into()),
             Kind::Resource => self.declaration(node),
-            Kind::Defaults => Form::Defaults(self.first(node), self.settings(&node.children[1..])),
-            Kind::Override => Form::Override(self.first(node), self.settings(&node.children[1..])),
+            Kind::Defaults => {
+                Form::Defaults(self.first(node).into(), self.settings(&node.children[1..]))
+            }
+            Kind::Override => {
+                Form::Override(self.first(node).into(), self.settings(&node.children[1..]))
+            }
             Kind::Collector => Form::Collector(Box::new(Collector {
                 ty: node.children[0].name().into(),
                 is_exported: text == "<<|",
@@ -185,13 +192,13 @@ impl Lowering<'_> {
         Form::If(parts)
     }
 
-    fn choice(&mut self, node: &Node<'_>) -> Box<Choice> {
+    fn choice(&mut self, node: &Node<'_>) -> Choice {
         let mut arms = Vec::new();
         for arm in &node.children[1..] {
             let mut options = self.all(&arm.children);
             arms.extend(options.pop().map(|result| Arm { options, result }));
         }
-        Box::new(Choice { subject: self.expr(&node.children[0]), arms })
+        Choice { subject: self.first(node), arms }
     }
 
     fn declaration(&mut self, node: &Node<'_>) -> Form {

@@ -180,6 +180,7 @@ pub(crate) fn truth(value: &Value) -> Option<bool> {
 pub(crate) fn flatten_into(value: &Value, flat: &mut Vec<Value>) {
     let View::Array(list) = view(value) else { return flat.push(value.clone()) };
     let start = flat.len();
+    flat.reserve(list.len());
     for element in list {
         flatten_into(element, flat);
     }
@@ -191,7 +192,8 @@ pub(crate) fn flatten_into(value: &Value, flat: &mut Vec<Value>) {
 }
 
 pub(crate) fn flattened<'v>(values: impl IntoIterator<Item = &'v Value>) -> Vec<Value> {
-    let mut flat = Vec::new();
+    let values = values.into_iter();
+    let mut flat = Vec::with_capacity(values.size_hint().0);
     for value in values {
         flatten_into(value, &mut flat);
     }

@@ -14,11 +14,12 @@ pub(crate) fn new(text: impl Into<ArcStr>, marks: Marks) -> Value {
 
 /// Joins a type in any spelling and a title.
 pub(crate) fn text(ty: &str, title: &str) -> String {
-    let mut text = capitalized(ty);
+    let mut text = String::with_capacity(ty.len() + title.len() + 2);
+    push_capitalized(ty, &mut text);
     let is_class = text == "Class";
     text.push('[');
     if is_class {
-        text.push_str(&capitalized(title));
+        push_capitalized(title, &mut text);
     } else {
         text.push_str(title);
     }
@@ -69,15 +70,20 @@ pub(crate) fn as_code(reference: &Value) -> String {
 
 /// Turns `::web::SITE` into `Web::Site`.
 pub(crate) fn capitalized(name: &str) -> String {
-    let mut text = String::with_capacity(name.len() + 32);
-    let mut starts_segment = true;
-    for char in name.strip_prefix("::").unwrap_or(name).chars() {
-        text.push(if starts_segment {
-            char.to_ascii_uppercase()
-        } else {
-            char.to_ascii_lowercase()
-        });
-        starts_segment = char == ':';
-    }
+    let mut text = String::with_capacity(name.len());
+    push_capitalized(name, &mut text);
     text
+}
+
+fn push_capitalized(name: &str, text: &mut String) {
+    let name = name.strip_prefix("::").unwrap_or(name);
+    let mut start = text.len();
+    text.push_str(name);
+    text[start..].make_ascii_lowercase();
+    for segment in name.as_bytes().split(|byte| *byte == b':') {
+        if let Some(first) = text.get_mut(start..=start) {
+            first.make_ascii_uppercase();
+        }
+        start += segment.len() + 1;
+    }
 }

@@ -132,8 +132,7 @@ impl<'d> HostData<'d> {
                 Err(errors) if Unknown::caused(&errors) => {
                     // A change of the other levels must change the identity.
                     let known = search(&mut self.other_session, data.known_levels(), &scope, asked);
-                    let known =
-                        known.ok().and_then(|it| it.value).unwrap_or(Value::NULL);
+                    let known = known.ok().and_then(|it| it.value).unwrap_or(Value::NULL);
                     let reason = "it may come from a level that Strata cannot read";
                     let value = opaque::value(reason, &[&Value::string(asked.key), &known]);
                     return Ok(Found::new(Some(value), Vec::new()));
@@ -184,8 +183,9 @@ impl<'d> HostData<'d> {
                     return Some(opaque::value(&reason, &[variable, found, &others]));
                 }
             }
-            if let Some((module, _)) = key.split_once("::")
-                && !is_single
+            if !is_single
+                && !data.missing_modules.is_empty()
+                && let Some((module, _)) = key.split_once("::")
                 && data.missing_modules.contains(module)
             {
                 let reason = format!("the module `{module}` is not installed");

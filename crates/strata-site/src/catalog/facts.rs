@@ -15,8 +15,11 @@ const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
 pub(super) struct HostFacts {
     scope: MapScope,
     /// The answers so far, by the variable and then by the path.
-    read: Mutex<HashMap<Key, Vec<(Vec<Key>, Option<Value>)>>>,
+    read: Mutex<HashMap<Key, Vec<Answer>>>,
 }
+
+/// A path into a variable, and its value.
+type Answer = (Vec<Key>, Option<Value>);
 
 impl HostFacts {
     pub(super) fn new(scope: MapScope) -> Self {

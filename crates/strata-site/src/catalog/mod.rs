@@ -18,7 +18,7 @@ use strata_value::{Key, Map, Marks, Value};
 
 use crate::secrets::content;
 use crate::secrets::marks::replace_leaves;
-use crate::{Fleet, HostId, code};
+use crate::{Fleet, HostId, code, parallel};
 pub(crate) use data::Data;
 use data::HostData;
 pub use explain::{Reason, Step};
@@ -62,7 +62,7 @@ impl Fleet {
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
     pub fn prepare_catalogs(&self) {
         for part in &self.parts {
-            part.site.code.for_secrets();
+            part.site.code.sensitive_part();
         }
     }
 
@@ -78,7 +78,16 @@ impl Fleet {
             classes: facts.classes().clone(),
             ..Target::new(data.scope(facts), HostData::new(data, Some(site.secrets())))
         };
-        let result = run(site.code.environment(), &mut target);
+        let environment = site.code.environment();
+        let result = if parallel::is_worker() {
+            run(environment, &mut target)
+        } else {
+            let (reader, guard) = environment.reader_ahead();
+            parallel::with_help(reader, || {
+                let _guard = guard;
+                run(environment, &mut target)
+            })
+        };
         let mut catalog = result.map_err(|errors| self.with_tokens_hidden(errors))?;
         mark_secrets(&mut catalog);
         Ok(HostCatalog {
@@ -118,11 +127,14 @@ fn mark_secrets(catalog: &mut Catalog) {
         }
     }
     let is_secret = |leaf: &Value| {
-        let is_copy = || wrapped.get(&leaf.origin()) == Some(leaf);
+        let is_copy = || !wrapped.is_empty() && wrapped.get(&leaf.origin()) == Some(leaf);
         let text = if leaf.contains_marks() { &leaf.unmark().0 } else { leaf };
         is_copy() || text.as_str().is_some_and(content::is_secret)
     };
     catalog.change_values(|value| {
+        if value.as_bool().is_some() && wrapped.is_empty() {
+            return None;
+        }
         if content::has_secret_key(value) {
             return Some(value.clone().marked(SECRET));
         }

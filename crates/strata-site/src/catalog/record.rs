@@ -105,8 +105,10 @@ fn resource_fields(resource: &Resource, secrets: Secrets) -> Vec<Field> {
         }
     }
     if !resource.contained_in.is_empty() {
-        let plain = |it| if forms::is_opaque(it) { data(it, secrets) } else { Value::string(forms::line(it)) };
-let containers = resource.contained_in.iter().map(plain);
+        let plain = |it| {
+            if forms::is_opaque(it) { data(it, secrets) } else { Value::string(forms::line(it)) }
+        };
+        let containers = resource.contained_in.iter().map(plain);
         fields.push(("contained_in", list(containers)));
     }
     if let Some(condition) = &resource.condition {

@@ -4,6 +4,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashSet;
+use strata_hiera::index::Level;
 use strata_hiera::{Assignment, DECRYPTED, MainManifest, MapScope, Scope as _, Tree};
 use strata_puppet::{Environment, opaque};
 use strata_value::{Key, Origin, Value};
@@ -81,12 +82,15 @@ impl MainManifest for Shared {
         };
         // The judge of secrets needs these variables itself, so a guess must do.
         let keys = target.data.found_keys;
-let is_secret = keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
+        let is_secret =
+            keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
         let value = match opaque::reason(&value) {
             Some(reason) => Err(reason),
             // The paths of levels are shown.
             None if value.contains_marks() => Err("it is a secret".to_owned()),
-            None if is_secret => Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED)))),
+            None if is_secret => {
+                Ok(replace_leaves(&value, |leaf| Some(leaf.clone().marked(DECRYPTED))))
+            }
             None => Ok(value),
         };
         let mut assignment = Assignment::new(value, Origin::at(span.start));
@@ -142,7 +146,6 @@ impl Site {
         self.keys_of_variables.get_or_init(find).contains(&key)
     }
 
-
     /// Whether a token may read a variable that the main manifest looks up.
     ///
     /// An edit of the data can then change the files of a host, which [`Self::with_files_read_again`] ignores.
@@ -151,7 +154,7 @@ impl Site {
         if !environment.may_set_from_data() {
             return false;
         }
-        let of_levels = self.hierarchy.levels.iter().map(|level| level.tokens());
+        let of_levels = self.hierarchy.levels.iter().map(Level::tokens);
         let of_files = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());
         of_levels.chain(of_files).flat_map(|tokens| &tokens.variables).any(|used| {
             let root = used.name.trim_start_matches("::").split('.').next().unwrap_or_default();

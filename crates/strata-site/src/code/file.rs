@@ -31,7 +31,8 @@ impl CodeFile {
             errors: Vec::new(),
             source: None,
             unparsed: None,
-            variables: Vec::new(), }
+            variables: Vec::new(),
+        }
     }
 
     pub(super) fn read(tree: &Tree, place: &Place) -> Self {

@@ -66,9 +66,11 @@ pub(crate) struct Code {
 pub(crate) struct LazyCode {
     tree: Arc<Tree>,
     code: Arc<OnceLock<Code>>,
-/// Serves [`Self::for_secrets`] until all of the code is needed.
-sensitive_part: Arc<OnceLock<Code>>,
+    /// Serves [`Self::for_secrets`] until all of the code is needed.
+    sensitive_part: Arc<OnceLock<Code>>,
     environment: Arc<OnceLock<Environment>>,
+    /// Whether all of the code will probably be needed. Then the part would only be read twice.
+    pub expects_all: bool,
 }
 
 impl LazyCode {
@@ -76,7 +78,13 @@ impl LazyCode {
         // The code outlives the versions of the data, and must not keep them.
         let empty_store = Arc::new(Store::new(Arc::clone(tree.sources())));
         let tree = Arc::new(tree.reopened(tree.shared_files(), empty_store));
-        Self { tree, code: Arc::default(), sensitive_part: Arc::default(), environment: Arc::default() }
+        Self {
+            tree,
+            code: Arc::default(),
+            sensitive_part: Arc::default(),
+            environment: Arc::default(),
+            expects_all: true,
+        }
     }
 
     /// Whether a tree has the same code.
@@ -98,7 +106,13 @@ impl LazyCode {
 
     /// Returns at least the code that [`Code::is_sensitive`] needs.
     pub(crate) fn for_secrets(&self) -> &Code {
-        self.code.get().unwrap_or_else(|| self.sensitive_part.get_or_init(|| Code::read_sensitive_part(&self.tree)))
+        let known = self.code.get().or_else(|| self.sensitive_part.get());
+        known.unwrap_or_else(|| if self.expects_all { self.read() } else { self.sensitive_part() })
+    }
+
+    pub(crate) fn sensitive_part(&self) -> &Code {
+        let read = || Code::read_sensitive_part(&self.tree);
+        self.code.get().unwrap_or_else(|| self.sensitive_part.get_or_init(read))
     }
 }
 

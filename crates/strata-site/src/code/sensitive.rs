@@ -38,24 +38,34 @@ impl Code {
             let bytes = tree.files().read(&place.path, u64::MAX).ok().flatten();
             let bytes = bytes.as_deref().unwrap_or_default();
             // In UTF-16, a zero is next to each letter.
-            if bytes.contains(&0) { lossy(bytes).to_ascii_lowercase().into_bytes() } else { bytes.to_ascii_lowercase() }
+            if bytes.contains(&0) {
+                lossy(bytes).to_ascii_lowercase().into_bytes()
+            } else {
+                bytes.to_ascii_lowercase()
+            }
         };
         let mut texts = parallel::map_cheap(&layout.places, lower_case);
         let mut files: Vec<_> = layout.places.iter().map(CodeFile::empty).collect();
         let mut words = vec!["sensitive".to_owned()];
         while let Some(word) = words.pop() {
             let finder = Finder::new(&word);
-            let wanted: Vec<_> = (0..texts.len()).filter(|at| finder.find(&texts[*at]).is_some()).collect();
-            let parsed = parallel::map_cheap(&wanted, |at| CodeFile::read(tree, &layout.places[*at]));
+            let wanted: Vec<_> =
+                (0..texts.len()).filter(|at| finder.find(&texts[*at]).is_some()).collect();
+            let parsed =
+                parallel::map_cheap(&wanted, |at| CodeFile::read(tree, &layout.places[*at]));
             for (at, file) in wanted.into_iter().zip(parsed) {
-                words.extend(file.found.aliases.iter().map(|it| it.name.trim_start_matches("::").to_lowercase()));
+                words.extend(
+                    file.found
+                        .aliases
+                        .iter()
+                        .map(|it| it.name.trim_start_matches("::").to_lowercase()),
+                );
                 texts[at].clear();
                 files[at] = file;
             }
         }
         Self::of_files(layout, files)
     }
-
 
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {

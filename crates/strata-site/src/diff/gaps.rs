@@ -100,10 +100,9 @@ impl Gap {
                 "changes to levels whose function Strata cannot run",
                 "review them yourself, or pass `--assume-missing LEVEL`",
             ),
-            Self::Variable => (
-                "changes that depend on a variable that the facts do not decide",
-                SET_VARIABLE,
-            ),
+            Self::Variable => {
+                ("changes that depend on a variable that the facts do not decide", SET_VARIABLE)
+            }
             Self::Facts => (
                 "changed facts or classifications",
                 "both sides have those of the working tree; `--between` compares two hosts",

@@ -27,9 +27,11 @@ impl Part {
                 if self.site.hosts.all_lack(&used.name) && seen.insert(used.name.clone()) {
                     let message = format!("no host defines `{}`", used.name);
                     let mut warning = Diagnostic::warning(code(Kind::UndefinedVariable), message);
-                    let mut assignments = self.site.hosts.iter().filter_map(|it| it.assignment(&used.name));
+                    let mut assignments =
+                        self.site.hosts.iter().filter_map(|it| it.assignment(&used.name));
                     if let Some(reason) = assignments.find_map(|it| it.value.err()) {
-                        warning = warning.note(format!("the main manifest may set it, but {reason}"));
+                        warning =
+                            warning.note(format!("the main manifest may set it, but {reason}"));
                     }
                     warnings.push(warning.at(used.span, "expands to nothing").hint(SET_VARIABLE));
                 }

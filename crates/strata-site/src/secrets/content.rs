@@ -53,19 +53,22 @@ pub(crate) fn is_secret(text: &str) -> bool {
 pub(crate) fn secrets_in(text: &str) -> Vec<usize> {
     let mut starts = Vec::new();
     // Each kind has one of these, and most strings have none.
-    if memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_none() {
+    if text.len() < ENCRYPTED.len() || memchr::memchr3(b'[', b'@', b'-', text.as_bytes()).is_none()
+    {
         return starts;
     }
     if text.contains('[') {
         starts.extend(text.match_indices(ENCRYPTED).map(|(at, _)| at));
         starts.extend(plaintext_blocks(text));
     }
-    if text.contains("-----") {
+    if text.bytes().filter(|byte| *byte == b'-').count() >= "-----".len() {
         starts.extend(private_keys(text));
     }
     if text.contains('@') {
         let urls = text.match_indices("://");
-        starts.extend(urls.filter(|(at, it)| password_at(&text[at + it.len()..]).is_some()).map(|it| it.0));
+        starts.extend(
+            urls.filter(|(at, it)| password_at(&text[at + it.len()..]).is_some()).map(|it| it.0),
+        );
     }
     starts
 }
@@ -79,7 +82,7 @@ fn private_keys(text: &str) -> Vec<usize> {
             starts.push(at);
         }
     }
-    
+
     starts
 }
 

@@ -1,9 +1,10 @@
 //! Catalogs: what `conformance/catalog` does not record.
 
+use proptest::prelude::ProptestConfig;
 use strata_hiera::Scope as _;
 use strata_site::Builder;
+use strata_site::catalog::HostCatalog;
 use strata_site::catalog::forms::Secrets;
-use strata_site::catalog::{HostCatalog, main_manifest};
 use strata_site::parallel::map_deep;
 use strata_site::records::{json, record};
 
@@ -39,12 +40,17 @@ fn result(code: &str, more: &Files<'_>) -> String {
 
 #[test]
 fn an_opaque_function_never_makes_a_known_result_wrong() {
-    let count = std::env::var("PROPTEST_CASES").map_or(300, |it| it.parse().unwrap());
-    let seeds: Vec<u64> = (0..count).collect();
+    let seeds: Vec<u64> = (0..ProptestConfig::default().cases.into()).collect();
     let results = map_deep(&seeds, |seed| opaque_is_never_wrong(&programs::bytes_of(*seed)));
-    let failures = seeds.iter().zip(&results).filter_map(|(seed, it)| Some((seed, it.as_ref().err()?)));
-    let failures: Vec<_> = failures.map(|(seed, difference)| format!("seed {seed}: {difference}")).collect();
-    assert!(failures.is_empty(), "`cargo xtask programs` writes the program of a seed\n{}", failures.join("\n"));
+    let failures =
+        seeds.iter().zip(&results).filter_map(|(seed, it)| Some((seed, it.as_ref().err()?)));
+    let failures: Vec<_> =
+        failures.map(|(seed, difference)| format!("seed {seed}: {difference}")).collect();
+    assert!(
+        failures.is_empty(),
+        "`cargo xtask programs` writes the program of a seed\n{}",
+        failures.join("\n")
+    );
     assert!(results.iter().filter(|it| **it == Ok(true)).count() > seeds.len() / 2);
 }
 
@@ -157,8 +163,12 @@ fn what_an_opaque_value_may_change_is_opaque() {
         let names = compiled.opaque_names(&resources);
         assert!(names.iter().any(|it| it.starts_with("Notify[a].")), "{code}: {names:?}");
     }
-    let unrelated = compile("notify { ['a', 'b']: } Notify[\"b${ruby()}\"] -> Notify['a']", &[]).unwrap();
-    assert_eq!(unrelated.opaque_names(&Vec::from_iter(&unrelated.catalog.resources)), ["Notify[b].before"]);
+    let unrelated =
+        compile("notify { ['a', 'b']: } Notify[\"b${ruby()}\"] -> Notify['a']", &[]).unwrap();
+    assert_eq!(
+        unrelated.opaque_names(&Vec::from_iter(&unrelated.catalog.resources)),
+        ["Notify[b].before"]
+    );
 }
 
 #[test]
@@ -231,7 +241,7 @@ fn a_variable_runs_only_the_code_that_it_needs() {
             ("modules/globals/manifests/init.pp", "class globals { $tier = 'class' }"),
             RUBY,
         ];
-        let scope = tree(&files).with_main_manifest(main_manifest).scope(&hosts(HOST)[0]);
+        let scope = tree(&files).scope(&hosts(HOST)[0]);
         scope.lookup(reference).map(|value| json(&value))
     };
     for (code, reference, expected) in [

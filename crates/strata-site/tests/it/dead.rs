@@ -56,6 +56,21 @@ fn a_fixed_level_replaces_values_for_every_host() {
 }
 
 #[test]
+fn a_value_that_chooses_a_level_is_read_before_that_level() {
+    let files = [
+        (
+            "hiera.yaml",
+            "{version: 5, hierarchy: [{name: A, paths: ['roles/%{role}.yaml', common.yaml]}]}",
+        ),
+        ("facts/a", "zone: a"),
+        ("manifests/site.pp", "$role = lookup('role')"),
+        ("data/common.yaml", "role: web"),
+        ("data/roles/web.yaml", "role: db"),
+    ];
+    assert_eq!(lint(&files), [""; 0]);
+}
+
+#[test]
 fn a_merged_map_can_lose_every_part() {
     let files = [
         ("facts/a", "role: web"),

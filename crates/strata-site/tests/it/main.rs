@@ -22,6 +22,7 @@ use std::sync::Arc;
 use strata_files::Memory;
 use strata_hiera::{Dialect, Facts, Tree};
 use strata_site::Site;
+use strata_site::catalog::main_manifest;
 use strata_site::lint::Settings;
 
 const HIERA: &str = "
@@ -37,7 +38,8 @@ type Files<'a> = [(&'a str, &'a str)];
 /// Opens a tree that has [`HIERA`] unless `files` has its own.
 fn tree(files: &Files<'_>) -> Tree {
     let files: Memory = [("hiera.yaml", HIERA)].iter().chain(files).copied().collect();
-    Tree::open_in("hiera.yaml", Arc::new(files)).unwrap().with_dialect(Dialect::Puppet8)
+    let tree = Tree::open_in("hiera.yaml", Arc::new(files)).unwrap();
+    tree.with_dialect(Dialect::Puppet8).with_main_manifest(main_manifest)
 }
 
 /// Reads the files named `facts/HOST`.

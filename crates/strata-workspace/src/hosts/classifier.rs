@@ -41,9 +41,11 @@ impl Classification {
         let members = without_colons(file);
         let is_member = |key: Key| key.as_str().is_some_and(|name| MEMBERS.contains(&name));
         let has = |name| members.get(Key::new(name)).is_some_and(|it| it.as_str().is_none());
-        let has_only_environment = members.len() == 1 && members.get(Key::new("environment")).is_some_and(|it| it.as_str().is_some());
+        let has_only_environment = members.len() == 1
+            && members.get(Key::new("environment")).is_some_and(|it| it.as_str().is_some());
         let has_content = has("parameters") || has("classes") || has_only_environment;
-        if has_content && members.iter().all(|entry| is_member(entry.key)) {
+        let has_both = has("parameters") && has("classes");
+        if has_both || has_content && members.iter().all(|entry| is_member(entry.key)) {
             return Self::of(&members).map(Some);
         }
         Ok(None)
@@ -111,7 +113,8 @@ pub(super) fn classify(
         let message =
             format!("cannot find the output of a node classifier in `{}`", directory.slashed());
         Diagnostic::error(CODE, message)
-            .hint("save one file for each host, as `HOST.yaml` or `HOST.json`").into()
+            .hint("save one file for each host, as `HOST.yaml` or `HOST.json`")
+            .into()
     })?;
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {

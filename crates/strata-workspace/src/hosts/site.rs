@@ -28,8 +28,8 @@ pub(crate) struct SiteHosts {
     pub all: Arc<[Facts]>,
     /// The environments that only the other hosts have.
     pub missing_environments: Vec<String>,
-/// Those other hosts.
-left_out: Arc<[Facts]>,
+    /// Those other hosts.
+    left_out: Arc<[Facts]>,
 }
 
 impl Workspace {
@@ -70,7 +70,8 @@ impl Workspace {
     /// Whether [`Self::fleet`] lacks a selected host, because its environment is missing.
     pub fn leaves_out_hosts(&self) -> bool {
         let Ok(SiteHosts { left_out, .. }) = self.hosts() else { return false };
-        let selects = |host: &Facts| self.selected(&[host.clone()].into()).is_ok_and(|it| !it.is_empty());
+        let selects =
+            |host: &Facts| self.selected(&[host.clone()].into()).is_ok_and(|it| !it.is_empty());
         left_out.iter().any(selects)
     }
 
@@ -170,7 +171,7 @@ impl Workspace {
     fn with_trees(&self, mut hosts: Vec<Facts>) -> Result<SiteHosts, Diagnostics> {
         let mut missing = Diagnostics::new();
         let mut missing_environments = Vec::new();
-let mut left_out = Vec::new();
+        let mut left_out = Vec::new();
         for name in self.environments_of(&hosts).into_iter().flatten() {
             if let Err(errors) = layout::check_environment(&self.options.tree, &name) {
                 let before = left_out.len();

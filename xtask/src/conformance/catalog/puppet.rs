@@ -35,7 +35,7 @@ pub fn compare_programs(seeds: Range<u64>, directory: &Path) -> Result<Suite, St
             "stdlib": STDLIB.1,
             "tolerant": true,
         });
-        lines += &format!("{vector}\n");
+        lines.extend([&vector.to_string(), "\n"]);
     }
     let directory = directory.join("catalog");
     let path = directory.join("programs.jsonl");

@@ -97,7 +97,9 @@ pub(crate) fn run(
         output::print_result(Status::Success, |out| {
             shown.iter().try_for_each(|it| out.write_all(it.text.as_bytes()))
         })?;
-        shown.into_iter().for_each(|it| results.add(it));
+        for of_host in shown {
+            results.add(of_host);
+        }
     }
     let (mut status, messages) = results.verdict(args);
     if status == Status::Success && is_summary && workspace.leaves_out_hosts() {
@@ -146,8 +148,8 @@ struct Shown {
     /// For each glob, whether a resource matches it.
     matches: Vec<bool>,
     missing_modules: Vec<String>,
-/// What the text does not say by itself.
-warning: Option<Diagnostic>,
+    /// What the text does not say by itself.
+    warning: Option<Diagnostic>,
 }
 
 impl Command<'_> {
@@ -174,12 +176,19 @@ impl Command<'_> {
         Shown {
             text,
             errors: Diagnostics::new(),
-            matches, warning: self.warning(host, &compiled.catalog), missing_modules: compiled.catalog.missing_modules, } }
+            matches,
+            warning: self.warning(host, &compiled.catalog),
+            missing_modules: compiled.catalog.missing_modules,
+        }
+    }
 
     fn warning(&self, host: HostId, catalog: &Catalog) -> Option<Diagnostic> {
         let name = self.names[host as usize];
         let Some(gap) = catalog.gaps.iter().min_by_key(|gap| gap.is_exported) else {
-            let warning = Diagnostic::warning("catalog-empty", format!("no code declares anything for `{name}`"));
+            let warning = Diagnostic::warning(
+                "catalog-empty",
+                format!("no code declares anything for `{name}`"),
+            );
             let hint = "check `manifests` or the `manifest` of `environment.conf`, or pass a node classifier's output with `--classified`";
             return catalog.resources.is_empty().then(|| warning.hint(hint));
         };
@@ -187,8 +196,14 @@ impl Command<'_> {
         if self.args.resources.is_empty() || self.args.format == Format::Json {
             return None;
         }
-        let note = Diagnostic::info("catalog-incomplete", format!("`{name}` may have more resources than Strata sees"));
-        Some(note.at(gap.span, reason_of(&gap.cause)).hint("name no resource to list all such places"))
+        let note = Diagnostic::info(
+            "catalog-incomplete",
+            format!("`{name}` may have more resources than Strata sees"),
+        );
+        Some(
+            note.at(gap.span, reason_of(&gap.cause))
+                .hint("name no resource to list all such places"),
+        )
     }
 
     fn text(&self, host: HostId, compiled: &HostCatalog, resources: &[&Resource]) -> String {
@@ -243,8 +258,10 @@ impl Command<'_> {
 #[derive(Default)]
 struct Results {
     errors: Diagnostics,
-/// The first of each kind.
-warnings: Diagnostics, matches: Vec<bool>, missing_modules: BTreeSet<String>,
+    /// The first of each kind.
+    warnings: Diagnostics,
+    matches: Vec<bool>,
+    missing_modules: BTreeSet<String>,
 }
 
 impl Results {
@@ -256,7 +273,9 @@ impl Results {
                 self.errors.push(error);
             }
         }
-        if let Some(warning) = shown.warning && self.warnings.iter().all(|known| known.code != warning.code) {
+        if let Some(warning) = shown.warning
+            && self.warnings.iter().all(|known| known.code != warning.code)
+        {
             self.warnings.push(warning);
         }
         self.matches.resize(self.matches.len().max(shown.matches.len()), false);

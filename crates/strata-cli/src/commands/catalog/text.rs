@@ -99,13 +99,13 @@ impl<'c> Page<'c> {
         let reference = one_line(&resource.reference());
         let mut line = painted(&reference, "1", self.color);
         if let Some(location) = self.compiled.location(resource) {
-            line += &format!("  {}", self.faint(&location.to_string()));
+            line.extend(["  ", &self.faint(&location.to_string())]);
         }
         if resource.is_exported {
             line += if resource.is_collected { "  exported and collected" } else { "  exported" };
         }
         if let Some(condition) = &resource.condition {
-            line += &format!("  maybe: {}", one_line(&reason_of(condition)));
+            line.extend(["  maybe: ", &one_line(&reason_of(condition))]);
         }
         let _ = writeln!(self.text, "{line}");
         if self.explains {

@@ -39,8 +39,10 @@ pub(super) fn text(fleet: &Fleet, host: HostId, is_verbose: bool) -> String {
 pub(super) fn added_to(explanation: &Value, fleet: &Fleet, host: HostId) -> Value {
     let fields = |variable: Variable| {
         let mut fields = vec![("name", Value::string(variable.name))];
-        fields.extend(variable.value.map(|value| ("value", records::writable(&value))));
-        fields.push(("from", Value::string(name(&variable.source))));
+        if variable.value.is_some() || variable.source != Source::Host {
+            fields.extend(variable.value.map(|value| ("value", records::writable(&value))));
+            fields.push(("from", Value::string(name(&variable.source))));
+        }
         if let Source::Code(Some(location)) = &variable.source {
             fields.push(("location", records::location(location)));
         }

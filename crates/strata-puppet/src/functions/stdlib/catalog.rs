@@ -1,5 +1,6 @@
 //! The functions of stdlib that declare resources, or read the catalog or the scope.
 
+use arcstr::ArcStr;
 use strata_value::{Key, Value};
 
 use crate::eval::collectors::reference_text;
@@ -71,7 +72,7 @@ fn ensure(
         }
         let statement = Statement { ty, is_virtual: false, is_exported: false, span: call.span };
         let reference = call.evaluator.declare(statement, &title, attributes.clone())?;
-call.evaluator.join_with_candidates(&reference);
+        call.evaluator.join_with_candidates(&reference);
     }
     Ok(())
 }
@@ -130,7 +131,7 @@ fn ensure_packages(call: &mut Call<'_, '_>) -> Outcome<Value> {
 fn defined_with_params(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let text =
         reference_text(call.get(0)).filter(|it| !it.ends_with("[]")).ok_or(Stop::Unsupported)?;
-    let is_empty = text_of(call.get(1)).is_some_and(|it| it.is_empty());
+    let is_empty = text_of(call.get(1)).is_some_and(ArcStr::is_empty);
     let wanted =
         if is_empty { Attributes::default() } else { optional_attributes(call, call.get(1))? };
     let evaluator = &*call.evaluator;
@@ -209,11 +210,10 @@ fn has_interface_with(call: &mut Call<'_, '_>) -> Outcome<Value> {
 
 fn has_function(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let exists = call.evaluator.function(Key::new(call.string(0)?))?.is_some();
-    if !call.evaluator.environment.layout.lacks_modules() {
-        Ok(Value::bool(exists))
-    } else {
-        Err(Stop::Unsupported)
+    if call.evaluator.environment.layout.lacks_modules() {
+        return Err(Stop::Unsupported);
     }
+    Ok(Value::bool(exists))
 }
 
 fn load_module_metadata(call: &mut Call<'_, '_>) -> Outcome<Value> {

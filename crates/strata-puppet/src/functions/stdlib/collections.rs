@@ -1,5 +1,6 @@
 //! The functions of stdlib for arrays and hashes.
 
+use arcstr::ArcStr;
 use strata_value::{Entry, Map, Value};
 
 use crate::eval::access::index;
@@ -51,7 +52,7 @@ pub(super) const ALL: &[Builtin] = &[
 
 /// Returns the first argument that is neither undef nor empty.
 fn pick(call: &Call<'_, '_>, has_default: bool) -> Outcome<Value> {
-    let is_blank = |it: &&Value| is_undef(it) || text_of(it).is_some_and(|text| text.is_empty());
+    let is_blank = |it: &&Value| is_undef(it) || text_of(it).is_some_and(ArcStr::is_empty);
     let mut candidates = call.arguments.iter().filter(|it| !is_blank(it));
     match (candidates.next(), candidates.next()) {
         // An opaque value may be blank. If nothing comes after it, a host that compiles has it.
@@ -134,7 +135,7 @@ fn concat(call: &mut Call<'_, '_>) -> Outcome<Value> {
     for argument in call.arguments {
         match view(argument) {
             View::Array(list) => {
-                all.extend(list.iter().map(|it| it.clone().marked(secrecy(argument.marks()))))
+                all.extend(list.iter().map(|it| it.clone().marked(secrecy(argument.marks()))));
             }
             _ if opaque::is_any(argument) => return Err(Stop::Unsupported),
             _ => all.push(argument.clone()),
@@ -316,10 +317,10 @@ fn values_at(call: &mut Call<'_, '_>) -> Outcome<Value> {
     let list = call.array(0)?;
     let mut values = Vec::new();
     for position in flattened(&call.arguments[1..]).iter().map(ruby) {
-        let (first, last) = position.split_once('-').unwrap_or((&position, &position));
-        let bounds = first.parse().ok().zip(last.parse().ok());
+        let (from, to) = position.split_once('-').unwrap_or((&position, &position));
+        let bounds = from.parse().ok().zip(to.parse().ok());
         let found = bounds
-            .and_then(|(first, last): (usize, usize)| list.get(first..=last))
+            .and_then(|(from, to): (usize, usize)| list.get(from..=to))
             .ok_or(Stop::Unsupported)?;
         call.spend(found.len())?;
         values.extend(found.iter().filter(|it| !is_undef(it)).cloned());

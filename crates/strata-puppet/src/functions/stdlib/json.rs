@@ -57,7 +57,7 @@ fn to_json_pretty(call: &mut Call<'_, '_>) -> Outcome<Value> {
     Ok(Value::string(written(&data, Some(0))? + "\n"))
 }
 
-/// Writes JSON as Ruby does. With a `depth`, it is indented.
+/// Writes JSON as Ruby 3.1 does. With a `depth`, it is indented.
 fn written(value: &Value, depth: Option<usize>) -> Outcome<String> {
     let inner = depth.map(|depth| depth + 1);
     let (brackets, members) = match view(value) {
@@ -79,8 +79,11 @@ fn written(value: &Value, depth: Option<usize>) -> Outcome<String> {
     let line =
         |depth: Option<usize>| depth.map(|it| format!("\n{}", "  ".repeat(it))).unwrap_or_default();
     let [open, close] = brackets;
-    if members.is_empty() {
-        return Ok(if open == '[' { "[]".to_owned() } else { format!("{{{}}}", line(depth)) });
+    if members.is_empty() && open == '{' {
+        return Ok(format!("{{{}}}", line(depth)));
+    }
+    if members.is_empty() && depth.is_some() {
+        return Ok(format!("[\n{}]", line(depth)));
     }
     Ok(format!(
         "{open}{}{}{}{close}",

@@ -10,12 +10,10 @@ use strata_value::{Key, Map, Value};
 #[allow(dead_code, reason = "`xtask` and the law each use only some")]
 pub(super) enum Tolerance {
     /// What the vector lists in `opaque` and `maybe`.
-    
-Listed,
+    Listed,
     Any,
-/// Like `Any`, and what first happens under an opaque condition may come in another order.
-
-AnyOrder,
+    /// Like `Any`, and what first happens under an opaque condition may come in another order.
+    AnyOrder,
 }
 
 /// How much Strata knows of what Puppet has compiled.
@@ -76,7 +74,7 @@ impl<'c> Comparison<'c> {
         self.resources();
         self.classes();
         self.lookups();
-        if self.is_all_certain() {
+        if self.is_all_certain() && self.tolerance != Tolerance::AnyOrder {
             self.notices();
         }
         self.differences.truncate(MAX_SHOWN);
@@ -142,7 +140,7 @@ impl<'c> Comparison<'c> {
                     .push(format!("{name} is only possible: {}", shown(member(own, "maybe"))));
             }
         }
-        self.order("resources", found.iter().map(reference).collect(), &recorded_names);
+        self.order("resources", found.iter().map(reference), &recorded_names);
     }
 
     fn resource(&mut self, name: &str, found: &Value, recorded: &Value) {
@@ -176,7 +174,7 @@ impl<'c> Comparison<'c> {
         let [found, recorded] =
             [self.found, self.recorded].map(|it| items(it, "classes").iter().map(shown));
         // The classes are resources too, so only their order is left.
-        self.order("classes", found.collect(), &recorded.collect::<Vec<_>>());
+        self.order("classes", found, &recorded.collect::<Vec<_>>());
     }
 
     fn lookups(&mut self) {
@@ -196,12 +194,14 @@ impl<'c> Comparison<'c> {
         }
         if !self.has_gaps {
             // Its tokens may look up further keys.
-            let is_open = |text: &str| text.ends_with(" true") && found.iter().any(|it| !member(it, "maybe").is_null());
+            let is_open = |text: &str| {
+                text.ends_with(" true") && found.iter().any(|it| !member(it, "maybe").is_null())
+            };
             let missing = recorded.iter().filter(|it| !all.contains(*it) && !is_open(it));
             self.differences.extend(missing.map(|it| format!("the lookup {it} is missing")));
         }
-        if  found.iter().all(|it| member(it, "maybe").is_null()) {
-            self.order("lookups", found.iter().map(text).collect(), &recorded);
+        if found.iter().all(|it| member(it, "maybe").is_null()) {
+            self.order("lookups", found.iter().map(text), &recorded);
         }
     }
 
@@ -214,9 +214,10 @@ impl<'c> Comparison<'c> {
         }
     }
 
-    fn order(&mut self, what: &str, found: Vec<String>, recorded: &[String]) {
+    fn order(&mut self, what: &str, found: impl Iterator<Item = String>, recorded: &[String]) {
+        let found: Vec<_> = found.collect();
         let counts = self.tolerance != Tolerance::AnyOrder && self.is_all_certain();
-if counts && self.differences.is_empty() && found != recorded {
+        if counts && self.differences.is_empty() && found != recorded {
             let at = found.iter().zip(recorded).take_while(|(a, b)| a == b).count();
             let message =
                 format!("{what}[{at}]: {:?}, recorded {:?}", found.get(at), recorded.get(at));

@@ -29,7 +29,8 @@ pub(crate) fn never_panics(text: &str) {
 pub(crate) fn opaque_is_never_wrong(bytes: &[u8]) -> Result<bool, String> {
     let mut files = programs::generate(bytes).files;
     let Ok(exact) = compiled(&files) else { return Ok(false) };
-    let has_doubts = ["maybe", "gaps", "possible_errors"].iter().any(|it| !items(&exact, it).is_empty());
+    let has_doubts =
+        ["maybe", "gaps", "possible_errors"].iter().any(|it| !items(&exact, it).is_empty());
     if has_doubts || json(&exact).contains("$opaque") {
         return Ok(false);
     }
@@ -37,14 +38,17 @@ pub(crate) fn opaque_is_never_wrong(bytes: &[u8]) -> Result<bool, String> {
         // The code of a class with an opaque name may override anything. Strata only lists it as a gap.
         if text.contains("] { ") || text.contains("|> { ") {
             for digit in 1..=9 {
-*text = text.replace(&format!("pass('c{digit}"), &format!("String('c{digit}"));
-}
+                *text = text.replace(&format!("pass('c{digit}"), &format!("String('c{digit}"));
+            }
         }
     }
     files.retain(|(path, _)| path != programs::PASS);
     files.push(("lib/puppet/functions/pass.rb".to_owned(), String::new()));
-    let found = compiled(&files).map_err(|error| format!("it fails only with an opaque function: {error}"))?;
-    Comparison::new(&found, &exact, Tolerance::AnyOrder, &mut Counts::default()).run().map(|()| true)
+    let found = compiled(&files)
+        .map_err(|error| format!("it fails only with an opaque function: {error}"))?;
+    Comparison::new(&found, &exact, Tolerance::AnyOrder, &mut Counts::default())
+        .run()
+        .map(|()| true)
 }
 
 fn compiled(files: &[(String, String)]) -> Result<Value, String> {
@@ -54,7 +58,8 @@ fn compiled(files: &[(String, String)]) -> Result<Value, String> {
     let host = Facts::parse(programs::FACTS).expect("the facts are JSON").with_name(programs::NODE);
     let fleet = Builder::default().fleet_of_one(tree, host);
     let compiled = map_deep(&[0], |host| fleet.catalog(*host)).remove(0);
-let compiled = compiled.map_err(|errors| errors.into_iter().map(|it| it.message).collect::<String>())?;
+    let compiled =
+        compiled.map_err(|errors| errors.into_iter().map(|it| it.message).collect::<String>())?;
     let resources = Vec::from_iter(&compiled.catalog.resources);
     Ok(record(compiled.fields(&resources, Secrets::Shown, false)))
 }
