@@ -95,6 +95,10 @@ pub struct Lookup {
     pub span: Span,
     /// The merge that the call asks for.
     pub merge: Merge,
+    /// The type that `lookup` requires of the value, if the call spells it out.
+    pub ty: Option<Excerpt>,
+    /// Whether the call is certain to fail without the key: it has no default, and no other key.
+    pub must_find: bool,
     /// Whether the call is in the text of `inline_epp` or `inline_template`.
     pub inline: bool,
     /// Where the code declares the result as classes, if it does.

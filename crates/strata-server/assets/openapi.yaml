@@ -48,6 +48,13 @@ paths:
       responses:
         "200": {description: "The whole answer, whatever the page.", content: {application/json: {schema: {$ref: "#/components/schemas/Answer"}}}}
         default: *error
+  /api/hosts/{host}/catalog:
+    get:
+      summary: Show a host's classes and resources
+      parameters: [*host, *q, *page, *limit]
+      responses:
+        "200": {description: "All classes, and one page of resources.", content: {application/json: {schema: {$ref: "#/components/schemas/Catalog"}}}}
+        default: *error
   /api/keys:
     get:
       summary: List the root keys
@@ -185,7 +192,7 @@ components:
     q: {name: q, in: query, schema: *string, description: "Words that a name must contain, in any order and letter case."}
     node: {name: node, in: query, schema: *string, description: "Host names or globs, separated by spaces."}
     where: {name: where, in: query, schema: *string, description: "An Expr condition over `facts`, `trusted`, `name` and `environment`."}
-    merge: {name: merge, in: query, schema: {type: string, enum: [first, unique, hash, deep]}, description: "Overrides `lookup_options`."}
+    merge: {name: merge, in: query, schema: {type: string, enum: [first, unique, hash, deep]}, description: "Overrides the merge of the code, and `lookup_options`."}
     from: {name: from, in: query, schema: *string, description: "The old git revision; by default `HEAD`."}
     to: {name: to, in: query, schema: *string, description: The new git revision; by default the working tree.}
     page: {name: page, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 1}}
@@ -278,9 +285,22 @@ components:
                 type: array
                 items: {type: object, required: [path, exists, keys], properties: {path: *string, exists: {type: boolean}, keys: *integer}}
         keys: {type: array, items: {$ref: "#/components/schemas/Result"}}
+    Catalog:
+      type: object
+      description: The lists are as in `strata catalog --explain --format json`. They are empty if there is an `error`.
+      required: [host, total, page, pages, error, classes, resources, gaps]
+      properties:
+        host: *string
+        <<: *paging
+        error: *optional_error
+        classes: *strings
+        resources:
+          type: array
+          items: {type: object, required: [type, title, parameters], additionalProperties: true, properties: {type: *string}}
+        gaps: {type: array, items: {type: object, required: [reason], additionalProperties: true, properties: {reason: *string}}}
     Answer:
       type: object
-      required: [host, key, locations, leaves, parameter, merge, levels, dropped, lookups, others]
+      required: [host, key, locations, leaves, parameter, calls, merge, levels, dropped, lookups, others]
       properties:
         host: *string
         key: *string
@@ -292,8 +312,15 @@ components:
         parameter:
           type: object
           nullable: true
-          required: [type, location]
-          properties: {type: *optional_string, location: {$ref: "#/components/schemas/Location"}}
+          required: [type, default, location]
+          properties: {type: *optional_string, default: *optional_string, location: {$ref: "#/components/schemas/Location"}}
+        calls:
+          type: array
+          description: The calls in Puppet code that read the key. One that is not `exact` computes a key, which may be this one.
+          items:
+            type: object
+            required: [function, merge, exact, location]
+            properties: {function: *string, merge: *optional_string, exact: {type: boolean}, location: {$ref: "#/components/schemas/Location"}}
         merge: {type: object, required: [strategy, location], properties: {strategy: *string, location: *optional_location}}
         levels:
           type: array
@@ -392,6 +419,9 @@ components:
         new_locations: *locations
         sensitive: {type: boolean}
         per_host: {type: boolean}
+        cause: {type: string, description: The changed key that makes a resource change.}
+        reason: {type: string, description: Why the change of a resource is not certain.}
+        excerpt: {type: boolean, description: "`old` and `new` have only the lines that differ."}
     HostComparison:
       type: object
       required: [total, page, pages, unknown, changes]
@@ -409,7 +439,12 @@ components:
         unread: *strings
         hosts: *integer
         changed: {type: integer, description: "The hosts that change, whatever `q` is."}
-        groups: {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}
+        may_change: {type: integer, description: "The further hosts that may change. Only a comparison of catalogs has this, `resources` and `no_effect`."}
+        groups: &groups {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}
+        resources:
+          type: array
+          items: {type: object, required: [hosts, certain, changes], properties: {hosts: *host_set, certain: {type: boolean}, changes: *changes}}
+        no_effect: *groups
     Finding:
       type: object
       description: A record of `strata lint --format json`, which has more fields.

@@ -22,6 +22,8 @@ pub enum Route {
     Host(String),
     /// A host, and one of its keys.
     Key(String, String),
+    /// The classes and resources of a host.
+    Catalog(String),
     /// The list of keys.
     Keys,
     /// A key over all hosts.
@@ -68,6 +70,7 @@ impl Route {
             [] | ["hosts"] => Self::Hosts,
             ["hosts", host] | ["hosts", host, "keys"] => Self::Host(host.into()),
             ["hosts", host, "keys", ref key @ ..] => Self::Key(host.into(), key.join("/")),
+            ["hosts", host, "catalog"] => Self::Catalog(host.into()),
             ["keys"] => Self::Keys,
             ["keys", ref key @ ..] => Self::Values(key.join("/")),
             ["files"] => Self::Files,
@@ -87,7 +90,7 @@ impl Route {
                 "q", "node", "where", "file", "key", "merge", "like", "from", "to", "group",
                 "page", "limit",
             ],
-            Self::Host(_) | Self::Keys | Self::Files => &["q", "page", "limit"],
+            Self::Host(_) | Self::Catalog(_) | Self::Keys | Self::Files => &["q", "page", "limit"],
             Self::Key(..) => &["merge", "page"],
             Self::Values(_) => &["q", "node", "where", "merge", "page", "limit"],
             Self::File(_) => &["page", "limit"],
@@ -189,6 +192,7 @@ impl fmt::Display for Route {
             Self::Hosts => f.write_str("/hosts"),
             Self::Host(host) => write!(f, "/hosts/{}", segment(host)),
             Self::Key(host, key) => write!(f, "/hosts/{}/keys/{}", segment(host), segment(key)),
+            Self::Catalog(host) => write!(f, "/hosts/{}/catalog", segment(host)),
             Self::Keys => f.write_str("/keys"),
             Self::Values(key) => write!(f, "/keys/{}", segment(key)),
             Self::Files => f.write_str("/files"),

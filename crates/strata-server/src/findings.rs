@@ -32,7 +32,8 @@ pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
     };
     let mut all = Vec::new();
     for site in sites {
-        let report = site.lint(&checkout.lint);
+        let mut report = site.lint(&checkout.lint);
+        strata_site::lint::join_variables(&mut report.findings);
         let found = report.findings.iter().chain(report.notices.iter());
         all.extend(found.map(|it| Finding::new(it, site.sources())));
     }

@@ -110,7 +110,7 @@ impl Snapshot {
     ///
     /// It refuses names that no file ever had, because parsing would keep them in memory permanently.
     pub(crate) fn key(&self, text: &str) -> Option<LookupKey> {
-        if self.has_key(text) {
+        if self.has_key(text) || self.fleet.parameter(0, text).is_some() {
             return Some(LookupKey::root_only(text));
         }
         if !has_only_known_names(text) {

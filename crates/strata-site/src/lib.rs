@@ -50,7 +50,9 @@ pub mod test;
 
 pub use builder::Builder;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
-pub use fleet::{Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State};
+pub use fleet::{
+    Call, Error, Fate, File, Fleet, HostLevel, Line, Location, Parameter, Row, State, merging_call,
+};
 pub use hosts::HostId;
 pub use secrets::marks::Ciphertext;
 pub use select::{DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name};

@@ -90,6 +90,12 @@ pub fn change(change: &Change) -> Vec<Field> {
     if edit.old.has_secret() || edit.new.has_secret() {
         fields.push(("sensitive", Value::bool(true)));
     }
+    for (name, text) in [("cause", &edit.cause), ("reason", &edit.doubt)] {
+        fields.extend(text.as_ref().map(|text| (name, Value::string(text))));
+    }
+    if edit.is_excerpt {
+        fields.push(("excerpt", Value::bool(true)));
+    }
     if change.is_per_host {
         fields.push(("per_host", Value::bool(true)));
     }

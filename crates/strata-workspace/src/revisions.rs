@@ -30,10 +30,18 @@ pub struct Comparison {
     pub pair: Option<[String; 2]>,
 }
 
+/// What to compare.
+#[derive(Clone, Copy)]
+pub(crate) enum Depth<'w> {
+    /// The root keys that are wanted.
+    Keys(&'w dyn Fn(&str) -> bool),
+    Catalogs,
+}
+
 impl Comparison {
     /// Applies the stricter rule for secrets, for output that many people read.
     pub fn hide_for_publishing(&mut self, settings: &Settings) {
-        if self.diff.groups.is_empty() {
+        if self.diff.is_empty() {
             return;
         }
         let mut publication = Publication::new(settings.secret_names());
@@ -54,6 +62,24 @@ impl Workspace {
         is_staged: bool,
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Result<Comparison, Diagnostics> {
+        self.revisions(arguments, is_staged, Depth::Keys(is_wanted))
+    }
+
+    /// Like [`Self::compare_revisions`], for all keys and for the [catalogs](Fleet::diff_catalogs).
+    pub fn compare_catalogs_of_revisions(
+        &self,
+        arguments: &[String],
+        is_staged: bool,
+    ) -> Result<Comparison, Diagnostics> {
+        self.revisions(arguments, is_staged, Depth::Catalogs)
+    }
+
+    fn revisions(
+        &self,
+        arguments: &[String],
+        is_staged: bool,
+        depth: Depth<'_>,
+    ) -> Result<Comparison, Diagnostics> {
         let root = self.repository()?.root;
         let versions = versions(revision_names(arguments, &root)?, is_staged)?;
         let hosts = self.selected_hosts()?;
@@ -64,7 +90,7 @@ impl Workspace {
         }
         let open = |version: &Version| version.fleet(&self.options.tree, &hosts).map_err(unlocated);
         let Compared { mut diff, fleets, changes } =
-            compare(&root, &versions, &module_path, &open, is_wanted)
+            compare(&root, &versions, &module_path, &open, depth)
                 .map_err(Report::into_diagnostics)?;
         diff.gaps.extend(self.gaps_of_hosts(&changes)?);
         if self.options.select.is_given() {
@@ -80,6 +106,15 @@ impl Workspace {
         names: [&str; 2],
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Result<Comparison, Diagnostics> {
+        self.between(names, Depth::Keys(is_wanted))
+    }
+
+    /// Like [`Self::compare_between`], for all keys and for the [catalogs](Fleet::diff_catalogs).
+    pub fn compare_catalogs_between(&self, names: [&str; 2]) -> Result<Comparison, Diagnostics> {
+        self.between(names, Depth::Catalogs)
+    }
+
+    fn between(&self, names: [&str; 2], depth: Depth<'_>) -> Result<Comparison, Diagnostics> {
         let hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
         if hosts.is_empty() {
             return Err(self.no_hosts()?.into());
@@ -89,7 +124,10 @@ impl Workspace {
             let [a, b] = names.map(|name| self.in_environment(name, &hosts, &selected));
             if a.is_ok() || b.is_ok() {
                 let fleets = [a?, b?].map(Arc::new);
-                let diff = fleets[0].diff(&fleets[1], is_wanted);
+                let diff = match depth {
+                    Depth::Keys(is_wanted) => fleets[0].diff(&fleets[1], is_wanted),
+                    Depth::Catalogs => fleets[0].diff_catalogs(&fleets[1], None),
+                };
                 return self.checked(Comparison { diff, fleets, pair: None });
             }
         }
@@ -100,7 +138,10 @@ impl Workspace {
             return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
         }
         let fleet = Arc::new(self.version.fleet(&self.options.tree, &pair)?);
-        let diff = fleet.diff_hosts([0, 1], is_wanted);
+        let diff = match depth {
+            Depth::Keys(is_wanted) => fleet.diff_hosts([0, 1], is_wanted),
+            Depth::Catalogs => fleet.diff_catalogs_of_hosts([0, 1]),
+        };
         let fleets = [Arc::clone(&fleet), fleet];
         self.checked(Comparison { diff, fleets, pair: Some(names.map(str::to_owned)) })
     }
@@ -182,14 +223,17 @@ pub(crate) fn compare(
     versions: &[GitVersion; 2],
     module_path: &[String],
     open: &dyn Fn(&Version) -> Result<Fleet, Report>,
-    is_wanted: &dyn Fn(&str) -> bool,
+    depth: Depth<'_>,
 ) -> Result<Compared, Report> {
     let (revisions, changes) = Revision::compare(root, versions, module_path)
         .map_err(|error| unlocated(revision_error(&error)))?;
     let revisions = revisions.map(Arc::new);
     let [old, new] = revisions.clone().map(|revision| Version::of(revision));
     let fleets = [open(&old)?, open(&new)?];
-    let diff = fleets[0].diff_revisions(&fleets[1], &changes, is_wanted);
+    let diff = match depth {
+        Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),
+        Depth::Catalogs => fleets[0].diff_catalogs(&fleets[1], Some(&changes)),
+    };
     // If git failed, files only seemed missing or broken.
     if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {
         return Err(unlocated(revision_error(failure)));

@@ -114,6 +114,7 @@ const SUITES: &[(&str, Runner)] = &[
     ("puppet/types", puppet::types::run_verdicts),
     ("puppet/types:locations", puppet::types::run_locations),
     ("catalog", catalog::run),
+    ("catalog:changes", catalog::changes::run),
     ("sites", fleets::run_cases),
     ("sites:generated", fleets::run_generated),
     ("sites:diff", fleets::run_diffs),

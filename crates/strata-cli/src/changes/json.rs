@@ -2,36 +2,66 @@
 
 use std::io::{self, Write};
 
-use strata_site::diff::Diff;
+use strata_site::diff::{Diff, Group, Kind};
 use strata_site::records::{self, json, list, number, record};
 use strata_value::Value;
 
 use super::Changes;
 
 pub(super) fn write(changes: &Changes<'_>, is_stat: bool, out: &mut dyn Write) -> io::Result<()> {
-    let Diff { hosts, changed, groups, unknown, .. } = changes.diff;
+    let diff @ Diff { hosts, changed, unknown, .. } = changes.diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
     write!(out, r#"{{"hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
     for (name, value) in records::omissions(changes.diff) {
         write!(out, r#""{name}":{},"#, json(&value))?;
     }
+    if diff.has_catalogs {
+        write!(out, r#""may_change":{},"#, diff.may_change)?;
+    }
     if is_stat {
-        let keys = changes.diff.by_key().into_iter().map(|(key, kind, hosts)| {
-            record([
-                ("key", Value::string(key)),
-                ("change", records::kind(kind)),
-                ("hosts", number(hosts)),
-            ])
-        });
-        return writeln!(out, r#""keys":{}}}"#, json(&list(keys)));
+        if diff.has_catalogs {
+            write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
+        }
+        return writeln!(out, r#""keys":{}}}"#, counts(diff.by_key()));
     }
     let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
-    write!(out, r#""groups":["#)?;
+    write_groups("groups", &diff.groups, &names, out)?;
+    if diff.has_catalogs {
+        for (name, groups) in [("resources", &diff.resources), ("no_effect", &diff.no_effect)] {
+            write!(out, ",")?;
+            write_groups(name, groups, &names, out)?;
+        }
+    }
+    writeln!(out, "}}")
+}
+
+fn counts(rows: Vec<(&str, Kind, usize)>) -> String {
+    let row = |(key, kind, hosts)| {
+        record([
+            ("key", Value::string(key)),
+            ("change", records::kind(kind)),
+            ("hosts", number(hosts)),
+        ])
+    };
+    json(&list(rows.into_iter().map(row)))
+}
+
+/// `names` are those of all hosts, as JSON.
+fn write_groups(
+    name: &str,
+    groups: &[Group],
+    names: &[String],
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    write!(out, r#""{name}":["#)?;
     for (at, group) in groups.iter().enumerate() {
         let hosts: Vec<_> = group.hosts.iter().map(|host| names[*host as usize].as_str()).collect();
+        write!(out, r#"{}{{"hosts":[{}],"#, if at == 0 { "" } else { "," }, hosts.join(","))?;
+        if group.changes.iter().any(|it| it.edit.is_of_resource()) {
+            write!(out, r#""certain":{},"#, group.is_certain())?;
+        }
         let changes = json(&list(group.changes.iter().map(records::change).map(record)));
-        let comma = if at == 0 { "" } else { "," };
-        write!(out, r#"{comma}{{"hosts":[{}],"changes":{changes}}}"#, hosts.join(","))?;
+        write!(out, r#""changes":{changes}}}"#)?;
     }
-    writeln!(out, "]}}")
+    write!(out, "]")
 }

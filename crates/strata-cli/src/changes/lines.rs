@@ -1,6 +1,6 @@
 //! The lines that show changes to people.
 
-use similar::ChangeTag;
+use similar::{ChangeTag, DiffOp};
 use strata_site::diff::{Change, Diff, Edit, Kind, WHOLE_HOST};
 use strata_site::records::SENSITIVE;
 use strata_value::Value;
@@ -13,26 +13,45 @@ const MAX_LINES: usize = 10;
 
 pub(super) struct Line {
     sign: char,
+    /// Whether it stands under its cause.
+    is_indented: bool,
     body: String,
     locations: String,
 }
 
 impl Line {
+    /// A key whose change stands in another section.
+    pub(super) fn of_cause(key: &str) -> Self {
+        Self::new('~', one_line(key), String::new())
+    }
+
+    const fn new(sign: char, body: String, locations: String) -> Self {
+        Self { sign, is_indented: false, body, locations }
+    }
+
+    /// For Markdown, where only a sign in the first column gets a colour.
+    pub(super) fn with_sign_first(&self) -> String {
+        let indent = if self.is_indented { "    " } else { "" };
+        format!("{} {indent}{}  {}", self.sign, self.body, self.locations).trim_end().to_owned()
+    }
+
     pub(super) fn text(&self, color: bool) -> String {
         let style = match self.sign {
             '+' => "32",
             '-' => "31",
-            '~' => "33",
+            '~' | '?' => "33",
             '!' => "1;31",
             _ => "",
         };
         let start = painted(&self.sign.to_string(), style, color);
-        let line = format!("{start} {}  {}", self.body, painted(&self.locations, "2", color));
+        let indent = if self.is_indented { "    " } else { "" };
+        let line =
+            format!("{indent}{start} {}  {}", self.body, painted(&self.locations, "2", color));
         line.trim_end().to_owned()
     }
 
-    fn detail(body: &str) -> Self {
-        Self { sign: ' ', body: format!("  {body}"), locations: String::new() }
+    pub(super) fn detail(body: &str) -> Self {
+        Self::new(' ', format!("  {body}"), String::new())
     }
 }
 
@@ -49,21 +68,73 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
         [subject(&run[0].edit), values.join(", "), locations(&run[0], brief)]
     };
     let lines = |(run, [subject, values, locations]): (&&[Change], [String; 3])| {
-        let line =
-            Line { sign: sign(run[0].edit.kind), body: format!("{subject}  {values}"), locations };
+        let line = Line::new(sign(run[0].edit.kind), format!("{subject}  {values}"), locations);
         [line].into_iter().chain(details(&run[0].edit, brief)).collect()
     };
     runs.iter().zip(aligned(runs.iter().map(row).collect())).map(lines).collect()
 }
 
-/// Returns a line for each root key, for `--stat`.
+/// Returns the lines of each change of a resource.
+pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Line>> {
+    let mut all = Vec::new();
+    for change in changes {
+        let edit = &change.edit;
+        let has_attribute = edit.path != edit.key;
+        let sign = match edit.kind {
+            _ if edit.doubt.is_some() => '?',
+            _ if has_attribute => '~',
+            kind => sign(kind),
+        };
+        let mut parts = Vec::new();
+        if edit.key != WHOLE_HOST {
+            parts.push(brief.cut(&one_line(&edit.key)));
+        }
+        parts.extend(description(change, brief));
+        parts.extend(edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt))));
+        let line = Line::new(sign, parts.join("  "), locations(change, brief));
+        all.push([line].into_iter().chain(details(edit, brief)).collect());
+    }
+    all
+}
+
+pub(super) fn indented(lines: Vec<Line>) -> Vec<Line> {
+    lines.into_iter().map(|line| Line { is_indented: true, ..line }).collect()
+}
+
+/// Says what happens to a resource, if its sign does not.
+fn description(Change { edit, is_per_host, .. }: &Change, brief: Brief<'_>) -> Option<String> {
+    let Some(attribute) = edit.path[edit.key.len()..].strip_prefix('.').map(one_line) else {
+        return match edit.kind {
+            Kind::Fails => {
+                Some(format!("starts failing: {}", one_line(&edit.new.error()?.message)))
+            }
+            Kind::Recovers => Some("stops failing".to_owned()),
+            Kind::Added if edit.doubt.is_some() => Some("new".to_owned()),
+            Kind::Removed if edit.doubt.is_some() => Some("gone".to_owned()),
+            _ => None,
+        };
+    };
+    let values = values(edit, brief);
+    Some(match edit.kind {
+        _ if values.is_empty() && *is_per_host => format!("{attribute}: differs by host"),
+        _ if values.is_empty() && edit.doubt.is_some() => format!("{attribute}:"),
+        _ if values.is_empty() => format!("{attribute}: changed"),
+        Kind::Added => format!("{attribute}: unset → {values}"),
+        Kind::Removed => format!("{attribute}: {values} → unset"),
+        Kind::MemberAdded => format!("{attribute}: gains {values}"),
+        Kind::MemberRemoved => format!("{attribute}: loses {values}"),
+        _ => format!("{attribute}: {values}"),
+    })
+}
+
+/// Returns a line for each root key and each resource, for `--stat`.
 pub(super) fn of_keys(diff: &Diff, has_hosts: bool) -> Vec<Vec<Line>> {
-    let keys = diff.by_key();
+    let keys = [diff.by_key(), diff.by_resource()].concat();
     let row = |(key, kind, hosts): &(&str, Kind, usize)| {
         [name(key, *kind), if has_hosts { count(*hosts, "host") } else { String::new() }]
     };
     let line = |((_, kind, _), row): (&(_, Kind, _), [String; 2])| {
-        vec![Line { sign: sign(*kind), body: row.join("  "), locations: String::new() }]
+        vec![Line::new(sign(*kind), row.join("  "), String::new())]
     };
     keys.iter().zip(aligned(keys.iter().map(row).collect())).map(line).collect()
 }
@@ -125,7 +196,11 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
         return vec![Line::detail(&format!("help: {}", one_line(hint)))];
     }
     let Some([old, new]) = texts(edit) else { return Vec::new() };
-    let steps = crate::diff::steps_between(&old, &new);
+    let steps = if edit.is_excerpt {
+        vec![DiffOp::Replace { old_index: 0, old_len: old.len(), new_index: 0, new_len: new.len() }]
+    } else {
+        crate::diff::steps_between(&old, &new)
+    };
     let all = steps.iter().flat_map(|step| step.iter_changes(&old, &new));
     let mut changes = all.filter(|change| change.tag() != ChangeTag::Equal);
     let mut shown = Vec::new();
@@ -144,6 +219,6 @@ fn details(edit: &Edit, brief: Brief<'_>) -> Vec<Line> {
 fn texts(edit: &Edit) -> Option<[Vec<&str>; 2]> {
     let texts = [edit.old.value()?.as_str()?, edit.new.value()?.as_str()?];
     let lines = texts.map(crate::diff::lines);
-    let has_several = lines.iter().any(|lines| lines.len() > 1);
+    let has_several = edit.is_excerpt || lines.iter().any(|lines| lines.len() > 1);
     has_several.then_some(lines)
 }

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Changes, Section};
+use super::{Changes, Heading, Section};
 use crate::output::brief::count;
 use crate::output::junit::escape;
 use crate::report::one_line;
@@ -27,7 +27,7 @@ pub(super) fn comment(
     for Section { heading, changes } in sections {
         let summary = heading.map_or_else(
             || count(changes.len(), "change"),
-            |(hosts, names)| {
+            |Heading { hosts, names }| {
                 format!(
                     "{hosts}, {}: <code>{}</code>",
                     count(changes.len(), "change"),
@@ -38,7 +38,7 @@ pub(super) fn comment(
         let start = format!("\n<details><summary>{summary}</summary>\n\n```diff\n");
         let mut block = String::new();
         for lines in &changes {
-            let text: String = lines.iter().map(|line| line.text(false) + "\n").collect();
+            let text: String = lines.iter().map(|line| line.with_sign_first() + "\n").collect();
             let needed = if block.is_empty() { &format!("{start}{text}{END}") } else { &text };
             if left_out == 0 && fits(needed) {
                 block += &text;
@@ -62,6 +62,9 @@ fn rest(changes: usize) -> String {
 
 fn notes(changes: &Changes<'_>) -> String {
     let mut text = String::new();
+    for line in super::catalogs::no_effect(changes.diff) {
+        let _ = writeln!(text, "{line}");
+    }
     for note in &changes.notes {
         let _ = writeln!(text, "note: {}", one_line(&note.message));
     }

@@ -1,13 +1,16 @@
 //! Prints the result of `strata diff` and `strata bundle diff`.
 
+mod catalogs;
 mod json;
 mod lines;
 mod markdown;
+mod screen;
 
 use std::io::{self, Write};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_site::HostId;
 use strata_site::diff::{Diff, Kind};
 
 use crate::global::Global;
@@ -54,10 +57,21 @@ pub(crate) struct Changes<'a> {
 
 /// A heading and its lines.
 struct Section {
-    /// The number of hosts and their names.
-    heading: Option<(String, String)>,
+    heading: Option<Heading>,
     /// The lines of each change.
     changes: Vec<Vec<Line>>,
+}
+
+struct Heading {
+    /// Their number, and any remark.
+    hosts: String,
+    names: String,
+}
+
+impl Heading {
+    fn new(hosts: &[HostId], remark: &str, brief: Brief<'_>) -> Self {
+        Self { hosts: count(hosts.len(), "host") + remark, names: brief.hosts(hosts) }
+    }
 }
 
 impl FormatOptions {
@@ -84,7 +98,7 @@ impl Changes<'_> {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let status = match (self.diff.groups.is_empty(), self.diff.is_complete()) {
+        let status = match (self.diff.is_empty(), self.diff.is_complete()) {
             (false, _) => Status::Found,
             (true, false) => Status::Operational,
             (true, true) => Status::Success,
@@ -92,7 +106,7 @@ impl Changes<'_> {
         let sections =
             || self.sections(options.stat, Brief { names: self.names, is_verbose: global.verbose });
         let status = print_result(status, |out| match options.format {
-            Format::Text => self.text(sections(), global.colors(&io::stdout()), out),
+            Format::Text => self.text(sections(), options.stat, global, out),
             Format::Markdown => {
                 let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
                 out.write_all(markdown::comment(self, sections(), limit).as_bytes())
@@ -106,7 +120,7 @@ impl Changes<'_> {
     }
 
     fn headline(&self) -> String {
-        let Diff { hosts, changed, groups, gaps, .. } = self.diff;
+        let Diff { hosts, changed, may_change, groups, resources, gaps, .. } = self.diff;
         let mut unknown = match self.diff.unknown.len() {
             0 => String::new(),
             keys => format!("; {} may differ", count(keys, "unknown value")),
@@ -116,17 +130,22 @@ impl Changes<'_> {
             unknown = format!("{unknown}; {} not compared", count(items, "item"));
         }
         let Some([old, new]) = self.pair.map(|names| names.map(one_line)) else {
+            let compared = if self.diff.has_catalogs { "catalogs" } else { "data" };
+            let may = if *may_change > 0 { format!(", {may_change} may") } else { String::new() };
             return match changed {
+                0 if *may_change > 0 => {
+                    format!("{may_change} of {} may change{unknown}", count(*hosts, "host"))
+                }
                 0 if !self.diff.is_complete() => format!(
-                    "hosts may change: no difference in the data of {}{unknown}",
+                    "hosts may change: no difference in the {compared} of {}{unknown}",
                     count(*hosts, "host")
                 ),
                 0 => format!("no host changes ({hosts} compared){unknown}"),
-                1 => format!("1 of {} changes{unknown}", count(*hosts, "host")),
-                _ => format!("{changed} of {hosts} hosts change{unknown}"),
+                1 => format!("1 of {} changes{may}{unknown}", count(*hosts, "host")),
+                _ => format!("{changed} of {hosts} hosts change{may}{unknown}"),
             };
         };
-        let changes = groups.iter().flat_map(|group| &group.changes);
+        let changes = groups.iter().chain(resources).flat_map(|group| &group.changes);
         match changes.filter(|change| change.edit.kind != Kind::StillFails).count() {
             0 => format!("no differences between {old} and {new}{unknown}"),
             changes => format!("{} between {old} and {new}{unknown}", count(changes, "difference")),
@@ -138,37 +157,58 @@ impl Changes<'_> {
         is_stat: bool,
         brief: Brief<'s>,
     ) -> Box<dyn Iterator<Item = Section> + 's> {
-        if is_stat && !self.diff.groups.is_empty() {
+        if is_stat && !(self.diff.groups.is_empty() && self.diff.resources.is_empty()) {
             let changes = lines::of_keys(self.diff, self.pair.is_none());
             return Box::new([Section { heading: None, changes }].into_iter());
         }
-        Box::new(self.diff.groups.iter().map(move |group| {
-            Section {
-                heading: self
-                    .pair
-                    .is_none()
-                    .then(|| (count(group.hosts.len(), "host"), brief.hosts(&group.hosts))),
-                changes: lines::of_changes(&group.changes, brief),
-            }
+        if self.diff.has_catalogs {
+            let sections = catalogs::sections(self.diff, brief).into_iter();
+            let is_pair = self.pair.is_some();
+            return Box::new(
+                sections.map(move |it| if is_pair { Section { heading: None, ..it } } else { it }),
+            );
+        }
+        Box::new(self.diff.groups.iter().map(move |group| Section {
+            heading: self.pair.is_none().then(|| Heading::new(&group.hosts, "", brief)),
+            changes: lines::of_changes(&group.changes, brief),
         }))
     }
 
     fn text(
         &self,
         sections: impl Iterator<Item = Section>,
-        color: bool,
+        is_stat: bool,
+        global: Global,
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        let gap = if self.diff.groups.is_empty() { "" } else { "\n" };
-        writeln!(out, "{}{gap}", painted(&self.headline(), "1", color))?;
-        for Section { heading, changes } in sections {
-            if let Some((count, names)) = heading {
-                writeln!(out, "{}  {names}", painted(&count, "1", color))?;
-            }
-            for line in changes.iter().flatten() {
-                writeln!(out, "  {}", line.text(color))?;
-            }
+        let color = global.colors(&io::stdout());
+        writeln!(out, "{}", painted(&self.headline(), "1", color))?;
+        if !self.diff.has_catalogs || global.verbose {
+            return write_sections(sections, color, out);
         }
-        Ok(())
+        let mut sections: Vec<_> = sections.collect();
+        let rest = if is_stat { None } else { screen::shorten(&mut sections) };
+        write_sections(sections.into_iter(), color, out)?;
+        let last_lines: Vec<_> = rest.into_iter().chain(catalogs::no_effect(self.diff)).collect();
+        if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }
     }
+}
+
+fn write_sections(
+    sections: impl Iterator<Item = Section>,
+    color: bool,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    for (at, Section { heading, changes }) in sections.enumerate() {
+        if at == 0 {
+            writeln!(out)?;
+        }
+        if let Some(Heading { hosts, names }) = heading {
+            writeln!(out, "{}  {names}", painted(&hosts, "1", color))?;
+        }
+        for line in changes.iter().flatten() {
+            writeln!(out, "  {}", line.text(color))?;
+        }
+    }
+    Ok(())
 }

@@ -15,10 +15,10 @@ use crate::report::{Failure, Report, Status, one_line};
 
 /// Show what a change does, and to which hosts
 ///
-/// Compares every key of every host, each merged by its own options. By default, the last commit is
-/// compared with the working tree. The facts are always those of the working tree. It needs no
-/// private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
-/// something could not be compared, such as Puppet code.
+/// Compares the keys of every host, and the resources that the Puppet code makes of them. By default, the
+/// last commit is compared with the working tree. The facts are always those of the working tree. It needs
+/// no private key, and shows no secret. The exit status is 4 if there are differences, and otherwise 1 if
+/// something could not be compared.
 #[derive(clap::Args, Debug)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -32,7 +32,10 @@ pub(crate) struct Args {
     /// Compare with the staged files instead of the working tree
     #[arg(long, visible_alias = "cached", conflicts_with = "between")]
     staged: bool,
-    /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable
+    /// Compare only the keys, each merged by its own options, and evaluate no Puppet code
+    #[arg(long)]
+    data_only: bool,
+    /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
     #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
     #[command(flatten)]
@@ -59,9 +62,14 @@ pub(crate) fn run(
     let workspace = args.fleet.open(site)?;
     let is_wanted = |key: &str| args.key.is_empty() || args.key.iter().any(|it| it.is_match(key));
     let compare = || {
+        let is_data_only = args.data_only || !args.key.is_empty();
         let mut comparison = match &args.between[..] {
-            [a, b] => workspace.compare_between([a, b], &is_wanted),
-            _ => workspace.compare_revisions(&args.revisions, args.staged, &is_wanted),
+            [a, b] if is_data_only => workspace.compare_between([a, b], &is_wanted),
+            [a, b] => workspace.compare_catalogs_between([a, b]),
+            _ if is_data_only => {
+                workspace.compare_revisions(&args.revisions, args.staged, &is_wanted)
+            }
+            _ => workspace.compare_catalogs_of_revisions(&args.revisions, args.staged),
         }?;
         if args.format.publishes_values() {
             comparison.hide_for_publishing(site);

@@ -72,6 +72,29 @@ pub fn line(value: &Value) -> String {
     json::printable(&out).into_owned()
 }
 
+/// Turns a value without secrets into data for people. Each kind that JSON lacks becomes a string.
+pub fn plain(value: &Value) -> Value {
+    match view(value) {
+        View::Undef => Value::NULL,
+        View::Float(number) if !number.is_finite() => text(&line(value)),
+        View::Bool(_) | View::Int(_) | View::Float(_) | View::String(_) => value.clone(),
+        View::Array(list) => Value::list(list.iter().map(plain).collect::<Vec<_>>()),
+        View::Hash(map) => Value::map(
+            map.iter()
+                .map(|it| (Key::new(&bare(&key_value(it))), plain(&it.value)))
+                .collect::<Map>(),
+        ),
+        View::Opaque if opaque::has_known_text(value) => text(&bare(value)),
+        _ => text(&line(value)),
+    }
+}
+
+/// Whether any part of a value is a secret.
+pub fn has_secret(value: &Value) -> bool {
+    let marks = crate::value::marks_in(value);
+    marks.contains(SECRET) || marks.contains(Marks::SENSITIVE)
+}
+
 /// Whether any part of a value is opaque.
 pub fn is_opaque(value: &Value) -> bool {
     opaque::is_in(value)

@@ -1,5 +1,6 @@
 //! The result of an evaluation.
 
+mod compare;
 pub mod forms;
 
 use strata_diagnostics::{Diagnostics, Span};
@@ -7,6 +8,10 @@ use strata_value::{Key, Map, Origin, Value};
 
 pub use crate::eval::provenance::Cause;
 use crate::eval::provenance::Provenance;
+use crate::opaque;
+use crate::value::reference;
+use crate::value::text::Text;
+pub use compare::differs;
 
 /// What a host gets. Values may be [opaque](crate::opaque), `Sensitive`, or marked [`SECRET`](crate::SECRET).
 #[non_exhaustive]
@@ -25,6 +30,8 @@ pub struct Catalog {
     pub notices: Vec<Value>,
     /// The places where Ruby or a missing module may declare resources that are not listed.
     pub gaps: Vec<Gap>,
+    /// The places that may read keys or run code which no other member lists.
+    pub blind_spots: Vec<BlindSpot>,
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
@@ -96,16 +103,48 @@ pub struct Gap {
     pub cause: Value,
     /// Whether it collects what other hosts export.
     pub is_exported: bool,
+    /// The type that it collects then.
+    pub collects: Option<&'static str>,
     /// The call or the declaration.
     pub span: Span,
     /// The position of the class or the instance that has the place.
     pub inside: Option<usize>,
 }
 
+/// A place that may read any key, such as a lookup of an opaque name.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct BlindSpot {
+    /// An opaque value with the reason.
+    pub cause: Value,
+    /// Whether it may also run any class or template.
+    pub runs_code: bool,
+    /// The call or the declaration.
+    pub span: Span,
+}
+
+/// Returns `web/a.conf` for the URL `puppet:///modules/web/a.conf`, which may name a server.
+pub fn served_name(url: &str) -> Option<&str> {
+    url.strip_prefix("puppet://")?.split_once('/')?.1.strip_prefix("modules/")
+}
+
 impl Catalog {
     /// Lists what a value was computed from. Only [`explain`](crate::Environment::explain) keeps more than the last step.
     pub fn causes(&self, origin: Origin) -> Vec<Cause> {
         self.provenance.causes(origin)
+    }
+
+    /// Whether a resource that is not listed may be there all the same, behind a gap or an opaque title.
+    pub fn may_have(&self, reference: &str) -> bool {
+        let Some((ty, title)) = reference::parts(reference) else { return false };
+        let is_type = |other: &str| other.eq_ignore_ascii_case(ty);
+        let may_be_named = |it: &Resource| {
+            opaque::is_in(&it.title)
+                && is_type(it.ty)
+                && opaque::may_be_equal(&Text::of(&it.title).text, title)
+        };
+        self.gaps.iter().any(|gap| gap.collects.is_none_or(is_type))
+            || self.resources.iter().any(may_be_named)
     }
 
     /// Replaces each variable, notice, title and parameter for which `change` has a new value.
@@ -134,6 +173,14 @@ impl Resource {
     /// Returns a text such as `File[/etc/motd]`. A secret title is hidden.
     pub fn reference(&self) -> String {
         format!("{}[{}]", self.ty, forms::bare(&self.title))
+    }
+
+    /// Whether a text such as `File[/a]` names it. The case of the type, and of the name of a class, does not count.
+    pub fn is_named(&self, reference: &str) -> bool {
+        let Some((ty, title)) = reference::parts(reference) else { return false };
+        let own = Text::of(&self.title).text;
+        self.ty.eq_ignore_ascii_case(ty)
+            && (own == title || self.ty == "Class" && own.eq_ignore_ascii_case(title))
     }
 
     /// Returns a parameter by its name.

@@ -54,6 +54,8 @@ impl<'a> Collector<'a> {
                 key: Part::Computed.into(),
                 span: file.span(0..0),
                 merge: Merge::Computed,
+                ty: None,
+                must_find: false,
                 inline: true,
                 included: None,
             }],

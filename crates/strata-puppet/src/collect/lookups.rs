@@ -19,11 +19,21 @@ impl Collector<'_> {
             (_, []) => return,
         };
         let (span, first) = (self.span(&call.children[0]), self.found.lookups.len());
+        let has_block = call.children.last().is_some_and(|it| it.kind == Kind::Lambda);
+        // A `Deferred` call runs on the host, which has other data.
+        let is_direct = call.children[0].name() == function;
+        let must_find =
+            is_direct && !has_block && keys.len() == 1 && lacks_default(function, arguments);
+        let ty = required_type(function, arguments)
+            .filter(|_| is_direct)
+            .and_then(|it| self.excerpt(it));
         self.found.lookups.extend(keys.into_iter().map(|key| Lookup {
             function: function.to_owned(),
             key,
             span,
             merge: merge.clone(),
+            ty: ty.clone(),
+            must_find,
             inline: false,
             included: None,
         }));
@@ -65,6 +75,35 @@ impl Collector<'_> {
             keys.insert(0, [ty, text("["), parts(title), text("]::"), parts(name)].concat());
         }
         keys.into_iter().map(Pattern::from_iter).collect()
+    }
+}
+
+fn required_type<'a>(function: &str, arguments: &'a [Expr<'a>]) -> Option<&'a Expr<'a>> {
+    let ty = match (function, arguments) {
+        ("lookup", [options] | [_, options]) if options.kind == Kind::Hash => {
+            options.get("value_type")?
+        }
+        ("lookup", [_, ty, ..]) => ty,
+        _ => return None,
+    };
+    ty.type_name().map(|_| ty)
+}
+
+fn lacks_default(function: &str, arguments: &[Expr<'_>]) -> bool {
+    let has_no_default = |options: &Expr<'_>| {
+        options
+            .pairs()
+            .all(|(key, _)| matches!(key.string(), Some("name" | "value_type" | "merge")))
+    };
+    match (function, arguments) {
+        _ if arguments.iter().any(|it| it.is(Kind::Unary, "*")) => false,
+        ("lookup", [options] | [_, options]) if options.kind == Kind::Hash => {
+            has_no_default(options)
+        }
+        ("lookup", [_, ty]) => ty.type_name().is_some(),
+        ("lookup", [_] | [_, _, _]) => true,
+        ("hiera" | "hiera_array" | "hiera_hash" | "hiera_include", [key]) => key.kind != Kind::List,
+        _ => false,
     }
 }
 

@@ -26,6 +26,11 @@ pub(crate) struct MainManifest {
 }
 
 impl Environment {
+    /// Whether the main manifest has any file, even one with an error.
+    pub fn has_main_manifest(&self) -> bool {
+        self.main().map_or(true, |main| !main.files.is_empty())
+    }
+
     pub(crate) fn main(&self) -> Loaded<&MainManifest> {
         self.main.get_or_init(|| self.read_main()).as_ref().map_err(Clone::clone)
     }

@@ -19,6 +19,7 @@ impl Evaluator<'_> {
             Err(arguments) => {
                 let result = opaque::derived("call", &[&arguments, &call.name.to_value()]);
                 self.add_gap(result.clone(), span);
+                self.add_unseen_code(result.clone(), span);
                 Ok(result)
             }
         }

@@ -74,7 +74,13 @@ impl Evaluator<'_> {
                 &format!("other hosts may export a `{}`", ty.name),
                 &inputs.each_ref(),
             );
-            self.push_gap(Gap { cause, is_exported: true, span, inside: None });
+            self.push_gap(Gap {
+                cause,
+                is_exported: true,
+                collects: ty.name.as_str(),
+                span,
+                inside: None,
+            });
         }
         self.add_collection(
             Wanted::Matching { ty: ty.name, is_exported: collector.is_exported, query },

@@ -120,6 +120,7 @@ impl Evaluator<'_> {
                 let values = value::array(attributes.into_values());
                 let result = opaque::derived("declaration", &[statement.ty, title, &values]);
                 self.add_wide_gap(result.clone(), span);
+                self.add_unseen_code(result.clone(), span);
                 return Ok(result);
             }
             _ => {

@@ -62,10 +62,7 @@ impl Evaluator<'_> {
         let name = Key::new("source");
         for source in flattened(self.resources.all.iter().filter_map(|it| it.value(name))) {
             let url = value::text_of(&source).filter(|_| !source.contains_marks());
-            let path = url.and_then(|url| url.strip_prefix("puppet://")?.split_once('/'));
-            let Some(name) = path.and_then(|(_, path)| path.strip_prefix("modules/")) else {
-                continue;
-            };
+            let Some(name) = url.and_then(|url| catalog::served_name(url)) else { continue };
             let name = if name.contains('/') { name.to_owned() } else { format!("{name}/") };
             if let Some(path) = self.environment.module_path_of("files", &name, &mut self.log.reads)
             {
@@ -115,6 +112,7 @@ impl Evaluator<'_> {
                 .map(|it| it.0)
                 .collect(),
             gaps,
+            blind_spots: log.blind_spots,
             possible_errors: log.possible_errors,
             files,
             missing_modules: log.missing_modules.into_iter().collect(),

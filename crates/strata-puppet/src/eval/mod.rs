@@ -44,7 +44,7 @@ use strata_puppet_types::Pattern;
 use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
-use crate::catalog::{Gap, Lookup};
+use crate::catalog::{BlindSpot, Gap, Lookup};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
@@ -108,6 +108,7 @@ pub(crate) struct Log {
     pub lookups: Vec<(Lookup, ConditionId)>,
     pub notices: Vec<(Value, ConditionId)>,
     gaps: Vec<(Gap, ResourceId, ConditionId)>,
+    blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
     pub reads: Reads,
     /// Those outside classes, defined types and lambdas.
@@ -194,7 +195,17 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may declare resources which the catalog lacks.
     pub(crate) fn add_gap(&mut self, cause: Value, span: Span) {
-        self.push_gap(Gap { cause, is_exported: false, span, inside: None });
+        self.push_gap(Gap { cause, is_exported: false, collects: None, span, inside: None });
+    }
+
+    /// Notes a place that may read any key.
+    pub(crate) fn add_unseen_lookup(&mut self, cause: Value, span: Span) {
+        self.log.blind_spots.push(BlindSpot { cause, runs_code: false, span });
+    }
+
+    /// Notes a place that may run any code of the site.
+    pub(crate) fn add_unseen_code(&mut self, cause: Value, span: Span) {
+        self.log.blind_spots.push(BlindSpot { cause, runs_code: true, span });
     }
 
     fn push_gap(&mut self, gap: Gap) {

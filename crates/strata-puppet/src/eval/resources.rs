@@ -455,7 +455,8 @@ impl Evaluator<'_> {
         let cause =
             opaque::derived("declaration", &[self.conditions.cause(resource.condition), &values]);
         self.conditions.blur(resource.condition);
-        self.add_wide_gap(cause, span);
+        self.add_wide_gap(cause.clone(), span);
+        self.add_unseen_code(cause, span);
     }
 }
 

@@ -48,6 +48,7 @@ impl Evaluator<'_> {
     ) {
         let name = Text::of(name).text.trim_start_matches("::").to_lowercase();
         self.add_wide_gap(cause.clone(), span);
+        self.add_unseen_code(cause.clone(), span);
         self.unseen_classes.push(UnseenClass {
             name,
             declarer: self.declarer(cause),

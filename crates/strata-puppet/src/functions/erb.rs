@@ -9,15 +9,15 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::SourceFile;
 use strata_value::{Key, Origin, Value};
 
+use super::ruby::keys_in;
 use super::templates::{Source, source};
 use super::{Call, Callee};
 use crate::ast::Variable;
 use crate::eval::stop::Outcome;
 use crate::lexer::{is_word, run};
-use crate::{Language, Part, Question, opaque};
+use crate::{Language, opaque};
 
 /// Templates that render each other in a loop would never end.
 const MAX_TEMPLATES: usize = 64;
@@ -32,6 +32,8 @@ pub(crate) struct Erb {
     templates: Vec<Value>,
     keys: Vec<String>,
     reads_everything: bool,
+    /// Whether it computes the name of a key, a function or a template.
+    has_computed_call: bool,
     /// The variables whose arrays or hashes it may change.
     changed: Vec<Key>,
 }
@@ -72,6 +74,9 @@ pub(super) fn render(
     let inputs = Value::list(inputs);
     call.spend(inputs.content_len() as usize)?;
     let result = opaque::string(&format!("{name} is ERB"), &[&inputs]);
+    if templates.iter().any(|erb| erb.has_computed_call) {
+        call.evaluator.add_unseen_code(result.clone(), call.span);
+    }
     for name in templates.iter().flat_map(|erb| &erb.changed) {
         call.evaluator.blur_variable(*name, &result);
     }
@@ -98,13 +103,8 @@ fn add_inputs(call: &mut Call<'_, '_>, erb: &Erb, inputs: &mut Vec<Value>) -> Ou
             _ => {}
         }
     }
-    for key in &erb.keys {
-        // The merge is not known, and this one reads every level.
-        let question = Question { key, merge: Some(&Value::string("deep")), is_legacy: false };
-        let found = evaluator.host.lookup(question, &evaluator.scopes).ok().and_then(|it| it.value);
-        inputs.push(found.unwrap_or(Value::NULL));
-    }
-    if erb.reads_everything {
+    inputs.extend(erb.keys.iter().map(|key| evaluator.read_by_ruby(key)));
+    if erb.reads_everything || erb.has_computed_call {
         inputs.push(evaluator.whole_scope());
     }
     Ok(())
@@ -124,15 +124,9 @@ impl Erb {
             erb.read_code(tag);
         }
         erb.changed = changed_variables(&code.join("\n"));
-        if ["hiera", "lookup'", "lookup\""].iter().any(|word| text.contains(word)) {
-            let found = crate::read(&SourceFile::without_place("", text.into()), Language::Erb);
-            for lookup in found.map(|it| it.lookups).unwrap_or_default() {
-                match lookup.key.parts() {
-                    [Part::Literal(key)] => erb.keys.push(key.clone()),
-                    _ => erb.reads_everything = true,
-                }
-            }
-        }
+        let keys = keys_in(text, Language::Erb);
+        erb.has_computed_call |= keys.is_none();
+        erb.keys = keys.unwrap_or_default();
         erb
     }
 
@@ -153,7 +147,7 @@ impl Erb {
         for rest in after("call_function") {
             match literal(rest.trim_start_matches([' ', '('])) {
                 Some((name, rest)) => self.add_call(name, rest),
-                None => self.reads_everything = true,
+                None => self.has_computed_call = true,
             }
         }
         for rest in after(".function_") {
@@ -189,7 +183,7 @@ impl Erb {
             Some((template, _)) if name == "template" => {
                 self.templates.push(Value::string(template));
             }
-            _ => self.reads_everything = true,
+            _ => self.has_computed_call = true,
         }
     }
 }

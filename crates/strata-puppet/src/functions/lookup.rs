@@ -132,9 +132,7 @@ fn hiera(call: &mut Call<'_, '_>, merge: &str) -> Outcome<Value> {
     };
     if arguments.get(2).is_some_and(|level| !is_undef(level)) && call.evaluator.host.has_hiera_3() {
         // The third argument adds a level to such a hierarchy.
-        call.evaluator
-            .add_gap(opaque::derived("hiera", &[&Value::list(arguments.to_vec())]), call.span);
-        return Err(Stop::Unsupported);
+        return unseen(call, opaque::derived("hiera", &[&Value::list(arguments.to_vec())]));
     }
     let default = arguments.get(1).filter(|_| call.block.is_none());
     let names = arguments.first().unwrap_or(&UNDEF);
@@ -162,16 +160,20 @@ fn hiera_include(call: &mut Call<'_, '_>) -> Outcome<Value> {
     call.evaluator.call_function("include".into(), &[classes], None, call.span)
 }
 
+/// Any key may be read, so no change of the data is certain to miss this place.
+fn unseen(call: &mut Call<'_, '_>, cause: Value) -> Outcome<Value> {
+    call.evaluator.add_gap(cause.clone(), call.span);
+    call.evaluator.add_unseen_lookup(cause, call.span);
+    Err(Stop::Unsupported)
+}
+
 fn answer(call: &mut Call<'_, '_>, request: &Request<'_>) -> Outcome<Value> {
     if let Some(keys) = call.evaluator.outline.as_mut().and_then(|it| it.keys.as_mut()) {
         keys.push((request.names.clone(), call.span));
         return Err(Stop::Unsupported);
     }
     if [request.names, request.merge].into_iter().any(opaque::is_in) {
-        // Any key may be read, so no change of the data is certain to miss this place.
-        call.evaluator
-            .add_gap(opaque::derived("lookup", &[request.names, request.merge]), call.span);
-        return Err(Stop::Unsupported);
+        return unseen(call, opaque::derived("lookup", &[request.names, request.merge]));
     }
     let ty = match view(request.ty) {
         View::Type(text) => Some(call.evaluator.type_named(text, call.span)?),

@@ -4,7 +4,9 @@
 //! functions call each other. The function's own text says whether it also reads the scope, or may
 //! declare resources.
 
-use strata_diagnostics::Span;
+use std::sync::Arc;
+
+use strata_diagnostics::{SourceFile, Span};
 use strata_files::escape_glob;
 use strata_value::{Key, Value};
 
@@ -13,16 +15,14 @@ use crate::eval::Evaluator;
 use crate::eval::scopes::TOP;
 use crate::eval::stop::{Exit, Outcome};
 use crate::limits::MAX_FILE_BYTES;
-use crate::{opaque, value};
+use crate::{Language, Part, Question, opaque, value};
 
 const READS_SCOPE: [&str; 6] =
     ["lookupvar", "scope[", "self[", "closure_scope", "scope_param", "hiera"];
 
-const DECLARES: [&str; 11] = [
+const DECLARES: [&str; 9] = [
     "create_resources",
     "ensure_resource",
-    "ensure_packages",
-    "add_resource",
     "evaluate_classes",
     "function_include",
     "call_function('include",
@@ -32,12 +32,19 @@ const DECLARES: [&str; 11] = [
     "call_function('require",
 ];
 
+/// These declare only resources that have no code.
+const DECLARES_PLAINLY: [&str; 2] = ["ensure_packages", "add_resource"];
+
 #[derive(Clone)]
 pub(crate) struct RubyFunction {
     /// An opaque value with the reason, and the identity of the code.
     code: Value,
     reads_scope: bool,
     may_declare: bool,
+    /// Whether the function is there, and may then run any class.
+    runs_code: bool,
+    /// The keys that it looks up. `None` if it computes one.
+    keys: Option<Arc<[String]>>,
     /// The top-scope variables that it may set.
     sets: Vec<Key>,
 }
@@ -55,6 +62,20 @@ pub fn variables_set_by_ruby(text: &str) -> Vec<String> {
     names
 }
 
+/// Lists the keys that Ruby or ERB looks up. Returns `None` if it computes one.
+pub(super) fn keys_in(text: &str, language: Language) -> Option<Vec<String>> {
+    if !["hiera", "lookup'", "lookup\"", ":lookup", "function_lookup"]
+        .iter()
+        .any(|word| text.contains(word))
+    {
+        return Some(Vec::new());
+    }
+    let found = crate::read(&SourceFile::without_place("", text.into()), language).ok()?;
+    let literal =
+        |parts: &[Part]| if let [Part::Literal(key)] = parts { Some(key.clone()) } else { None };
+    found.lookups.iter().map(|lookup| literal(lookup.key.parts())).collect()
+}
+
 /// Matches `scope[…] =` and `scope[…] ||=`, but not `==` or `=~`.
 fn assigns_to_scope(line: &str) -> bool {
     let Some((_, rest)) = line.split_once("scope[") else { return false };
@@ -64,21 +85,44 @@ fn assigns_to_scope(line: &str) -> bool {
 }
 
 impl RubyFunction {
-    pub(super) const fn pure(code: Value) -> Self {
-        Self { code, reads_scope: false, may_declare: false, sets: Vec::new() }
+    pub(super) fn pure(code: Value) -> Self {
+        Self {
+            code,
+            reads_scope: false,
+            may_declare: false,
+            runs_code: false,
+            keys: Some(Arc::default()),
+            sets: Vec::new(),
+        }
     }
 
     /// A function whose text is not there.
-    pub(super) const fn unseen(code: Value) -> Self {
-        Self { code, reads_scope: false, may_declare: true, sets: Vec::new() }
+    pub(super) fn unseen(code: Value) -> Self {
+        Self {
+            code,
+            reads_scope: false,
+            may_declare: true,
+            runs_code: false,
+            keys: Some(Arc::default()),
+            sets: Vec::new(),
+        }
     }
 
     /// Returns an opaque value for all that the function reads, except its arguments.
     pub(super) fn identity(&self, evaluator: &mut Evaluator<'_>) -> Value {
+        let mut inputs: Vec<_> = self
+            .keys
+            .iter()
+            .flat_map(|it| it.iter())
+            .map(|key| evaluator.read_by_ruby(key))
+            .collect();
         if self.reads_scope {
-            opaque::derived("scope", &[&self.code, &evaluator.whole_scope()])
-        } else {
+            inputs.push(evaluator.whole_scope());
+        }
+        if inputs.is_empty() {
             self.code.clone()
+        } else {
+            opaque::derived("scope", &[&self.code, &Value::list(inputs)])
         }
     }
 }
@@ -110,7 +154,11 @@ impl Evaluator<'_> {
         Ok(Some(RubyFunction {
             code: opaque::value(&format!("`{name}` is Ruby"), &[&library]),
             reads_scope: has_any(&READS_SCOPE),
-            may_declare: has_any(&DECLARES),
+            may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
+            runs_code: has_any(&DECLARES),
+            keys: environment
+                .keys_in_ruby
+                .get(Key::new(&path), || keys_in(source.text(), Language::Ruby).map(Arc::from)),
             sets: variables_set_by_ruby(source.text()).iter().map(|it| Key::new(it)).collect(),
         }))
     }
@@ -143,7 +191,20 @@ impl Evaluator<'_> {
         if function.may_declare {
             self.add_wide_gap(result.clone(), span);
         }
+        if function.runs_code {
+            self.add_unseen_code(result.clone(), span);
+        } else if function.keys.is_none() {
+            self.add_unseen_lookup(result.clone(), span);
+        }
         Ok(result)
+    }
+
+    /// Returns a value that changes whenever the result of a lookup in Ruby may.
+    pub(super) fn read_by_ruby(&mut self, key: &str) -> Value {
+        // The merge is not known, and this one reads every level.
+        let question = Question { key, merge: Some(&Value::string("deep")), is_legacy: false };
+        let found = self.host.lookup(question, &self.scopes).ok().and_then(|it| it.value);
+        found.map_or(Value::NULL, |value| self.provenance.of_data(value, key))
     }
 
     /// Returns all variables that the running code can see, with all facts.

@@ -74,7 +74,7 @@ fn header(edition: &Edition, route: Option<&Route>) -> Markup {
     ];
     // On the pages of a host, the search looks among its keys first.
     let host = match route {
-        Some(Route::Host(host) | Route::Key(host, _)) => Some(host),
+        Some(Route::Host(host) | Route::Catalog(host) | Route::Key(host, _)) => Some(host),
         _ => None,
     };
     let history = edition.site.history.as_ref();
@@ -106,7 +106,7 @@ fn header(edition: &Edition, route: Option<&Route>) -> Markup {
 /// Returns the first page of the section that a page is in.
 fn section_of(route: &Route) -> Option<Route> {
     match route {
-        Route::Hosts | Route::Host(_) | Route::Key(..) => Some(Route::Hosts),
+        Route::Hosts | Route::Host(_) | Route::Catalog(_) | Route::Key(..) => Some(Route::Hosts),
         Route::Keys | Route::Values(_) => Some(Route::Keys),
         Route::Files | Route::File(_) => Some(Route::Files),
         Route::CompareHosts | Route::CompareRevisions => Some(Route::CompareHosts),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_site::diff::{Change, Diff, Kind, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, Group, Kind, WHOLE_HOST};
 use strata_site::records::{self, list, number, record};
 use strata_site::{HostId, Location, State};
 use strata_value::Value;
@@ -32,6 +32,14 @@ pub(super) struct Comparison<'c> {
     /// The changes of this page.
     shown: Vec<Position>,
     paging: Paging,
+}
+
+/// The list of a diff that a group is in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Part {
+    Keys,
+    Resources,
+    NoEffect,
 }
 
 /// Where a change is in a diff.
@@ -66,7 +74,7 @@ impl<'c> Comparison<'c> {
             }
             _ => return Self::new(context, None, None),
         };
-        let diff = site.fleet.diff_hosts(hosts, |key| words.matches(key));
+        let diff = site.fleet.diff_hosts_as_code_merges(hosts, |key| words.matches(key));
         Self::new(context, Some(hosts), Some(Arc::new(diff)))
     }
 
@@ -80,9 +88,9 @@ impl<'c> Comparison<'c> {
         diff: Option<Arc<Diff>>,
     ) -> Result<Self, Problem> {
         let words = context.words();
-        let groups = diff.as_ref().map_or(&[][..], |diff| &diff.groups);
+        let groups = diff.as_deref().map(all_groups).unwrap_or_default();
         let mut found = Vec::new();
-        for (group, members) in groups.iter().enumerate() {
+        for (group, (_, members)) in groups.iter().enumerate() {
             for (change, Change { edit, .. }) in members.changes.iter().enumerate() {
                 // A change of the whole host concerns every key, so no filter hides it.
                 if edit.key == WHOLE_HOST || words.matches(&edit.key) {
@@ -95,16 +103,17 @@ impl<'c> Comparison<'c> {
     }
 
     /// Lists the groups of this page, each with its changes.
-    fn groups(&self) -> Vec<(HostSet<'_>, Vec<&Change>)> {
+    fn groups(&self) -> Vec<(Part, HostSet<'_>, Vec<&Change>)> {
         let Some(diff) = &self.diff else { return Vec::new() };
         let all_hosts = self.context.address.carry(Route::Hosts, &["from", "to"]);
+        let all = all_groups(diff);
         let mut groups = Vec::new();
         for run in self.shown.chunk_by(|a, b| a.group == b.group) {
-            let group = &diff.groups[run[0].group];
+            let (part, group) = all[run[0].group];
             // Addresses count from 1.
             let list = all_hosts.clone().with("group", run[0].group + 1);
             let changes = run.iter().map(|position| &group.changes[position.change]).collect();
-            groups.push((HostSet { hosts: &group.hosts, list }, changes));
+            groups.push((part, HostSet { hosts: &group.hosts, list }, changes));
         }
         groups
     }
@@ -127,10 +136,12 @@ impl<'c> Comparison<'c> {
                     (Some(_), _) if self.paging.total == 0 => "no differences",
                     (Some(_), _) => (count(self.paging.total, "difference")),
                     (None, 0) if !self.context.site().has_facts() => "hosts may change: no difference for a host without facts",
-                    (None, 0) if !diff.is_complete() => "hosts may change: no difference in their data",
+                    (None, 0) if diff.may_change > 0 => { (thousands(diff.may_change)) " of " (count(diff.hosts, "host")) " may change" }
+                    (None, 0) if !diff.is_complete() => { "hosts may change: no difference in their " (if diff.has_catalogs { "catalogs" } else { "data" }) }
                     (None, 0) => { "no host changes " span.soft { "(" (thousands(diff.hosts)) " compared)" } }
                     (None, hosts) => { (thousands(hosts)) " of " (count(diff.hosts, "host")) @if hosts == 1 { " changes" } @else { " change" } }
                 }
+                @if diff.changed > 0 && diff.may_change > 0 { ", " (thousands(diff.may_change)) " may" }
                 @if !diff.unknown.is_empty() { span.soft { " · cannot compare " (count(diff.unknown.len(), "key")) " whose value is unknown" } }
             }
             @for note in diff.notes() { p.soft { (note.message) } }
@@ -168,7 +179,7 @@ impl<'c> Comparison<'c> {
             lines: lines_of(&edit.old),
             locations: &change.old_locations,
             is_current: self.hosts.is_some(),
-            placeholder: "–",
+            placeholder: if edit.kind == Kind::Removed { "there" } else { "–" },
         };
         let new = Side {
             name: new_name,
@@ -176,7 +187,13 @@ impl<'c> Comparison<'c> {
             lines: lines_of(&edit.new),
             locations: &change.new_locations,
             is_current: self.context.get("to").is_none(),
-            placeholder: if edit.kind == Kind::Reordered { "in another order" } else { "–" },
+            placeholder: match edit.kind {
+                Kind::Reordered => "in another order",
+                Kind::Added => "new",
+                Kind::Changed if edit.doubt.is_none() => "changed",
+                Kind::Recovers => "no longer fails",
+                _ => "–",
+            },
         };
         // A long value starts one line before the first difference.
         let same = old.lines.iter().zip(&new.lines).take_while(|(a, b)| a == b).count();
@@ -193,11 +210,13 @@ impl<'c> Comparison<'c> {
                     @if site.has_key(&edit.key) {
                         a.mono data-row href=(Route::Key(site.name(host).into(), edit.key.clone())) { (html::wrapping(&edit.path)) }
                     } @else if edit.key == WHOLE_HOST {
-                        "all keys"
+                        (if edit.is_of_resource() { "the host" } else { "all keys" })
                     } @else {
                         code { (html::wrapping(&edit.path)) }
                     }
                     @if matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved) { code.soft { "[]" } }
+                    @if let Some(key) = &edit.cause { div.soft { "because of " code { (html::wrapping(key)) } } }
+                    @if let Some(doubt) = &edit.doubt { div.soft { "may change: " (html::prose(doubt)) } }
                 }
                 (old.cell(site, skipped))
                 (new.cell(site, skipped))
@@ -240,10 +259,15 @@ impl View for Comparison<'_> {
         let main = html! {
             (page.main)
             (self.summary(diff))
-            @for (set, changes) in self.groups() {
-                @if self.hosts.is_none() { h2.group { (set.link(site, host_page)) " " (set.examples(site, host_page)) } }
+            @for (part, set, changes) in self.groups() {
+                @if self.hosts.is_none() {
+                    h2.group {
+                        (set.link(site, host_page)) " " (set.examples(site, host_page))
+                        @if part == Part::NoEffect { span.soft { " · no effect" } }
+                    }
+                }
                 table.stacked.changes {
-                    thead { tr { th { "Key" } @for name in self.names() { th { (name) } } } }
+                    thead { tr { th { (if part == Part::Resources { "Resource" } else { "Key" }) } @for name in self.names() { th { (name) } } } }
                     @if let Some(hosts) = self.hosts {
                         @if self.context.get("q").is_none() { tbody { (self.facts(hosts)) } }
                     }
@@ -263,24 +287,49 @@ impl View for Comparison<'_> {
         let mut fields = Vec::from(self.paging.fields());
         fields.push(("unknown", list(unknown)));
         if self.hosts.is_some() {
-            let changes = self.groups().into_iter().flat_map(|(_, changes)| changes);
+            let changes = self.groups().into_iter().flat_map(|(.., changes)| changes);
             fields.push(("changes", change_records(changes.collect())));
         } else if let Some(diff) = diff {
-            let groups = self.groups().into_iter().map(|(set, changes)| {
-                record([
-                    ("hosts", set.record(self.context.site())),
-                    ("changes", change_records(changes)),
-                ])
-            });
+            let of_part = |wanted: Part| {
+                let groups = self.groups().into_iter().filter(|(part, ..)| *part == wanted);
+                list(groups.map(|(_, set, changes)| {
+                    let mut fields = vec![("hosts", set.record(self.context.site()))];
+                    if wanted == Part::Resources {
+                        fields.push(("certain", Value::bool(changes[0].edit.doubt.is_none())));
+                    }
+                    fields.push(("changes", change_records(changes)));
+                    record(fields)
+                }))
+            };
             fields.extend([
                 ("hosts", number(diff.hosts)),
                 ("changed", number(diff.changed)),
-                ("groups", list(groups)),
+                ("groups", of_part(Part::Keys)),
             ]);
+            if diff.has_catalogs {
+                fields.extend([
+                    ("may_change", number(diff.may_change)),
+                    ("resources", of_part(Part::Resources)),
+                    ("no_effect", of_part(Part::NoEffect)),
+                ]);
+            }
             fields.extend(records::omissions(diff));
         }
         record(fields)
     }
+}
+
+/// Lists the groups in the order of the page, by which an address names one.
+pub(super) fn all_groups(diff: &Diff) -> Vec<(Part, &Group)> {
+    let parts = [
+        (Part::Keys, &diff.groups),
+        (Part::Resources, &diff.resources),
+        (Part::NoEffect, &diff.no_effect),
+    ];
+    parts
+        .into_iter()
+        .flat_map(|(part, groups)| groups.iter().map(move |group| (part, group)))
+        .collect()
 }
 
 /// By default, the last commit is compared with the working tree.

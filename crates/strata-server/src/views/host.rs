@@ -41,7 +41,7 @@ impl<'c> HostView<'c> {
         let paging = Paging::new(context, found.len(), ITEMS)?;
         let mut keys = Vec::new();
         for &key in &found[paging.range()] {
-            let (state, locations) = fleet.lookup(id, key, None)?;
+            let (state, locations) = fleet.lookup(id, key, context.merge(key)?.as_ref())?;
             keys.push((key.as_str(), state, locations));
         }
         let failure = fleet.failure(id);
@@ -110,6 +110,7 @@ impl View for HostView<'_> {
             p.sub {
                 @if self.paging.total < self.key_count { (thousands(self.paging.total)) " of " }
                 (count(self.key_count, "key")) " in " (site.environment(self.id)) " · "
+                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { "classes and resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another host" }
             }
             @if let Some(error) = &self.failure { (html::error(site, error)) }

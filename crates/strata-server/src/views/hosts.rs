@@ -5,6 +5,7 @@ use strata_site::HostId;
 use strata_site::records::{list, record};
 use strata_value::Value;
 
+use super::compare::Part;
 use super::facts::{fact, fact_name, host_fields};
 use super::paging::{ITEMS, Paging};
 use super::selection::{FIELDS, by_name_and_facts};
@@ -130,7 +131,7 @@ fn alike(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
         _ => return Err(Problem::invalid("`key` and `like` need each other", "give both")),
     };
     let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
-    let rows = site.rows(&key, context.merge()?, site.hosts().collect())?;
+    let rows = site.rows(&key, context.merge(&key)?, site.hosts().collect())?;
     let row = rows.iter().find(|row| row.hosts.binary_search(&host).is_ok());
     Ok(row.map(|row| row.hosts.clone()))
 }
@@ -141,12 +142,13 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
         return Ok(None);
     }
     let diff = super::compare::revisions(context)?;
-    let groups = match context.address.number("group", usize::MAX)? {
+    let mut groups = super::compare::all_groups(&diff);
+    match context.address.number("group", usize::MAX)? {
         // The group may be gone after a change, which leaves the list empty.
-        Some(number) => diff.groups.get(number - 1..number).unwrap_or_default(),
-        None => &diff.groups,
-    };
-    let mut hosts: Vec<_> = groups.iter().flat_map(|group| &group.hosts).copied().collect();
+        Some(number) => groups = groups.get(number - 1..number).unwrap_or_default().to_vec(),
+        None => groups.retain(|(part, _)| *part != Part::NoEffect),
+    }
+    let mut hosts: Vec<_> = groups.iter().flat_map(|(_, group)| &group.hosts).copied().collect();
     hosts.sort_unstable();
     Ok(Some(hosts))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use maud::{Markup, html};
 use strata_hiera::{Explanation, LookupKey, Query, StrategySource};
 use strata_site::records::{self, list, record};
-use strata_site::{HostId, Location, Parameter, Row, State};
+use strata_site::{Call, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
 use super::levels::{Reasons, location_or_null};
@@ -22,6 +22,7 @@ const LINES: usize = 1000;
 /// The other values that the page lists.
 const OTHERS: usize = 5;
 const MAX_LOOKUPS: usize = 100;
+const MAX_CALLS: usize = 10;
 
 pub(super) struct KeyView<'c> {
     context: Context<'c>,
@@ -36,6 +37,9 @@ pub(super) struct KeyView<'c> {
     explanation: Explanation,
     reasons: Reasons<'c>,
     parameter: Option<Parameter>,
+    calls: Vec<Call>,
+    /// The call whose merge the page shows.
+    merging_call: Option<Call>,
     lookups: Vec<TokenLookup>,
     /// A page does not keep the answer waiting for these.
     rows: Result<Arc<[Row]>, Problem>,
@@ -64,15 +68,16 @@ impl<'c> KeyView<'c> {
     pub(super) fn new(context: Context<'c>, host_name: &str, name: &str) -> Result<Self, Problem> {
         let site = context.site();
         let fleet = &site.fleet;
-        let merge = context.merge()?;
         let host = site.host(host_name)?;
         let no_key = || site.no_key(name, |close| Route::Key(host_name.to_owned(), close));
         let key = site.key(name).ok_or_else(no_key)?;
         let root = key.root().to_string();
+        let merge = context.merge(&key)?;
+        let parameter = fleet.parameter(host, &root);
 
         let (state, locations) = fleet.lookup(host, &key, merge.as_ref())?;
         // The key of a file that has just been broken is in no file, but its page should say why.
-        if state == State::Missing && !site.has_key(&root) {
+        if state == State::Missing && !site.has_key(&root) && parameter.is_none() {
             return Err(no_key());
         }
         let rows = site.rows(&key, merge.clone(), site.hosts().collect());
@@ -95,7 +100,9 @@ impl<'c> KeyView<'c> {
             lines,
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &root, &explanation),
-            parameter: fleet.parameter(host, &root),
+            parameter,
+            calls: fleet.calls(host, &key),
+            merging_call: fleet.merging_call(&key).filter(|_| context.get("merge").is_none()),
             rows,
             host,
             context,
@@ -113,6 +120,9 @@ impl<'c> KeyView<'c> {
     }
 
     fn strategy_location(&self) -> Option<Location> {
+        if let Some(call) = &self.merging_call {
+            return Some(call.location.clone());
+        }
         let StrategySource::LookupOptions { origin, .. } = self.explanation.strategy_source else {
             return None;
         };
@@ -145,7 +155,12 @@ impl<'c> KeyView<'c> {
             @match &self.state {
                 State::Value(_) => { (html::blame(site, &self.lines, colors)) (self.paging.links(self.context.address)) }
                 State::Failed(error) => (html::error(site, error)),
-                State::Missing => p.empty { "No level of this host has the key." },
+                State::Missing => p.empty {
+                    "No level of this host has the key."
+                    @if let Some(default) = self.parameter.as_ref().and_then(|it| it.default.as_ref()) {
+                        " The class takes its default: " code { (default) }
+                    }
+                },
                 State::Unknown => div.empty {
                     @let flags = Vec::from_iter(site.fleet.unknown_level_flags()).join(" ");
                     @if flags.is_empty() {
@@ -171,6 +186,16 @@ impl<'c> KeyView<'c> {
                 @if let Some(Parameter { ty, location, .. }) = &self.parameter {
                     dt { "Parameter" }
                     dd { code { (ty.as_deref().unwrap_or("Any")) } span.soft { " in " } (html::location(site, location, false)) }
+                }
+                @if !self.calls.is_empty() {
+                    dt { "Read by" }
+                    dd { @for call in self.calls.iter().take(MAX_CALLS) { div {
+                        code { (call.function) } span.soft { (if call.is_exact { " in " } else { ", perhaps, in " }) }
+                        (html::location(site, &call.location, false))
+                        @if let Some(strategy) = call.strategy() { span.soft { ", merged " } (strategy) }
+                    } }
+                        @if self.calls.len() > MAX_CALLS { span.soft { "and " (count(self.calls.len() - MAX_CALLS, "more call")) } }
+                    }
                 }
                 dt { "Merge" }
                 dd {
@@ -278,9 +303,23 @@ impl View for KeyView<'_> {
             let location = location_or_null(site.fleet.locate(self.host, leaf.origin()).as_ref());
             record([("path", Value::string(path.to_string())), ("location", location)])
         });
-        let parameter = self.parameter.as_ref().map(|Parameter { ty, location, .. }| {
-            let ty = ty.as_ref().map_or(Value::NULL, Value::string);
-            record([("type", ty), ("location", records::location(location))])
+        let parameter =
+            self.parameter.as_ref().map(|Parameter { ty, default, location, .. }| {
+                let [ty, default] =
+                    [ty, default].map(|it| it.as_ref().map_or(Value::NULL, Value::string));
+                record([
+                    ("type", ty),
+                    ("default", default),
+                    ("location", records::location(location)),
+                ])
+            });
+        let calls = self.calls.iter().map(|call| {
+            record([
+                ("function", Value::string(&call.function)),
+                ("merge", call.strategy().map_or(Value::NULL, Value::string)),
+                ("exact", Value::bool(call.is_exact)),
+                ("location", records::location(&call.location)),
+            ])
         });
         let lookups = self.lookups.iter().map(TokenLookup::record);
         let merge = record([
@@ -295,6 +334,7 @@ impl View for KeyView<'_> {
             ("locations", records::locations(&self.locations)),
             ("leaves", list(leaves)),
             ("parameter", parameter.unwrap_or(Value::NULL)),
+            ("calls", list(calls)),
             ("merge", merge),
         ]);
         fields.extend(self.reasons.fields());

@@ -1,5 +1,6 @@
 //! The views. Each gathers its data once, and writes it as a page or as JSON.
 
+mod catalog;
 mod compare;
 mod compare_form;
 mod facts;
@@ -20,6 +21,7 @@ mod words;
 use std::sync::Arc;
 
 use maud::html;
+use strata_hiera::LookupKey;
 use strata_value::Value;
 
 use crate::findings::Finding;
@@ -70,6 +72,7 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Hosts => Box::new(hosts::HostList::new(context)?),
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
+        Route::Catalog(host) => Box::new(catalog::CatalogView::new(context, host)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
         Route::Files => Box::new(lists::FileList::new(context)?),
@@ -90,9 +93,10 @@ impl<'c> Context<'c> {
         self.address.get(name)
     }
 
-    /// The strategy that overrides `lookup_options`, as in a call of `lookup()`.
-    fn merge(self) -> Result<Option<Value>, Problem> {
-        Ok(self.address.word("merge", &STRATEGIES)?.map(Value::string))
+    /// The strategy that overrides `lookup_options`: that of the address, or else that of the code.
+    fn merge(self, key: &LookupKey) -> Result<Option<Value>, Problem> {
+        let given = self.address.word("merge", &STRATEGIES)?.map(Value::string);
+        Ok(given.or_else(|| self.site().fleet.merging_call(key)?.merge))
     }
 
     fn findings(self) -> impl Iterator<Item = &'c Finding> + Clone {

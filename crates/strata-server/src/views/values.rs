@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_site::records::{self, list, number, record};
-use strata_site::{HostId, Row, State};
+use strata_site::{Call, HostId, Row, State};
 use strata_value::Value;
 
 use super::paging::Paging;
@@ -21,6 +21,7 @@ pub(super) struct ValueList<'c> {
     key: &'c str,
     root: String,
     hosts: usize,
+    merging_call: Option<Call>,
     rows: Arc<[Row]>,
     paging: Paging,
 }
@@ -32,13 +33,21 @@ impl<'c> ValueList<'c> {
         let root = key.root().to_string();
         let hosts = by_name_and_facts(context)?;
         let total = hosts.len();
-        let rows = site.rows(&key, context.merge()?, hosts)?;
+        let rows = site.rows(&key, context.merge(&key)?, hosts)?;
         // If every lookup fails, the key may be in a broken file, and the page should say why.
         if !site.has_key(&root) && rows.iter().any(|row| row.state == State::Missing) {
             return Err(site.no_key(name, Route::Values));
         }
         let paging = Paging::new(context, rows.len(), ROWS)?;
-        Ok(Self { context, key: name, root, hosts: total, rows, paging })
+        Ok(Self {
+            context,
+            key: name,
+            root,
+            hosts: total,
+            merging_call: site.fleet.merging_call(&key),
+            rows,
+            paging,
+        })
     }
 }
 
@@ -50,6 +59,9 @@ impl View for ValueList<'_> {
             (summary(&self.rows))
             @if let Some(nodes) = context.get("node") { ", among " code { (nodes) } }
             @if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
+            @else if let Some(call) = &self.merging_call {
+                ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(Some(context.site()), &call.location, false))
+            }
         };
         // The other rows show how they differ from the most common value.
         let first = rows.iter().map(|row| &row.state).find(|state| state.value().is_some());

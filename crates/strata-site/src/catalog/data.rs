@@ -209,7 +209,7 @@ fn search(
     }
 }
 
-fn root_of(key: &str) -> Key {
+pub(super) fn root_of(key: &str) -> Key {
     if !key.contains(['.', '\'', '"']) {
         return Key::new(key);
     }

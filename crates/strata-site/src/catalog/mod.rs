@@ -18,7 +18,7 @@ use strata_value::{Key, Map, Marks, Value};
 
 use crate::secrets::content;
 use crate::secrets::marks::replace_leaves;
-use crate::{Fleet, HostId, code, parallel};
+use crate::{Fleet, HostId, State, code, parallel};
 pub(crate) use data::Data;
 use data::HostData;
 pub use explain::{Reason, Step};
@@ -36,6 +36,16 @@ pub struct HostCatalog {
     pub facts: Vec<String>,
     /// The files that its locations refer to.
     pub sources: Arc<SourceMap>,
+    /// The root keys that lookups have found, also those in Ruby.
+    found_keys: Vec<Key>,
+}
+
+impl HostCatalog {
+    /// Lists the root keys that the code has asked for. A key may come more than once.
+    pub(crate) fn root_keys(&self) -> impl Iterator<Item = &'static str> {
+        let asked = self.catalog.lookups.iter().map(|it| data::root_of(&it.key));
+        asked.chain(self.found_keys.iter().copied()).filter_map(Key::as_str)
+    }
 }
 
 /// One host, as the evaluator sees it.
@@ -57,6 +67,12 @@ impl Fleet {
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
     pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
         self.evaluate(host, Environment::explain)
+    }
+
+    /// Like [`Self::explained_catalog`], with the first error as a [`State::Failed`].
+    pub fn catalog_or_failure(&self, host: HostId) -> Result<HostCatalog, State> {
+        self.explained_catalog(host)
+            .map_err(|errors| State::failed(&errors, self.tree(host).sources()))
     }
 
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
@@ -94,6 +110,7 @@ impl Fleet {
             catalog,
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
+            found_keys: target.data.found_keys,
         })
     }
 }

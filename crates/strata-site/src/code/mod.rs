@@ -5,6 +5,7 @@ mod clues;
 mod file;
 mod layout;
 mod modules;
+mod part;
 pub(crate) mod puppetfile;
 mod sensitive;
 mod settings;
@@ -18,7 +19,8 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::types::Aliases;
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Definition, Environment, Lookup, Owner, Parameter};
+use strata_puppet::{Definition, Environment, Lookup, Merge, Owner, Parameter};
+use strata_value::{Key, Value};
 
 use crate::parallel;
 use calls::Calls;
@@ -111,7 +113,7 @@ impl LazyCode {
     }
 
     pub(crate) fn sensitive_part(&self) -> &Code {
-        let read = || Code::read_sensitive_part(&self.tree);
+        let read = || Code::read_part(&self.tree, "Sensitive", true);
         self.code.get().unwrap_or_else(|| self.sensitive_part.get_or_init(read))
     }
 }
@@ -171,6 +173,23 @@ impl Code {
     pub(crate) fn lookups(&self, key: &str) -> Vec<(&Lookup, bool)> {
         let calls = self.calls.of(key);
         calls.map(|(call, precision)| (call, precision == Precision::Exact)).collect()
+    }
+
+    /// Finds the first call that names a merge for a root key, and that merge.
+    ///
+    /// A call that computes a part of the key counts only if none spells it out. `first` counts only if no call merges.
+    pub(crate) fn merge_of(&self, key: Key) -> Option<(&Lookup, &Value)> {
+        let calls: Vec<_> = self.calls.of(key.as_str()?).collect();
+        let best = calls
+            .iter()
+            .map(|(_, precision)| *precision)
+            .min()
+            .filter(|it| *it != Precision::Nothing)?;
+        let merges = calls.into_iter().filter_map(|(call, precision)| match &call.merge {
+            Merge::Literal(merge) if precision == best => Some((call, merge)),
+            _ => None,
+        });
+        merges.min_by_key(|(_, merge)| merge.as_str() == Some("first"))
     }
 
     /// Whether code that could not be read may look up a root key.

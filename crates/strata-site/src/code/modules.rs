@@ -66,6 +66,11 @@ impl Code {
         self.declared().classes.contains(class)
     }
 
+    /// The keys whose values code declares as classes.
+    pub(crate) fn keys_of_classes(&self) -> impl Iterator<Item = &String> {
+        self.declared().keys.iter()
+    }
+
     fn declared(&self) -> &Declared {
         self.declared.get_or_init(|| Declared::new(&self.files))
     }

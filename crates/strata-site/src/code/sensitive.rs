@@ -1,16 +1,11 @@
 //! Finds the keys that code treats as `Sensitive`.
 
 use hashbrown::HashSet;
-use memchr::memmem::Finder;
 use strata_diagnostics::Span;
-use strata_hiera::Tree;
 use strata_hiera::types::Aliases;
 use strata_puppet::{Lookup, Parameter};
 
-use super::file::lossy;
-use super::layout::{Layout, Place};
 use super::{Code, CodeFile, Precision, Wildcard};
-use crate::parallel;
 
 /// The keys whose values code wraps in `Sensitive(…)`.
 ///
@@ -31,42 +26,6 @@ pub(super) struct Wrapped {
 }
 
 impl Code {
-    /// Parses only the files that name `Sensitive`, or an alias whose file does so, and so on. They are few.
-    pub(super) fn read_sensitive_part(tree: &Tree) -> Self {
-        let layout = Layout::find(tree);
-        let lower_case = |place: &Place| {
-            let bytes = tree.files().read(&place.path, u64::MAX).ok().flatten();
-            let bytes = bytes.as_deref().unwrap_or_default();
-            // In UTF-16, a zero is next to each letter.
-            if bytes.contains(&0) {
-                lossy(bytes).to_ascii_lowercase().into_bytes()
-            } else {
-                bytes.to_ascii_lowercase()
-            }
-        };
-        let mut texts = parallel::map_cheap(&layout.places, lower_case);
-        let mut files: Vec<_> = layout.places.iter().map(CodeFile::empty).collect();
-        let mut words = vec!["sensitive".to_owned()];
-        while let Some(word) = words.pop() {
-            let finder = Finder::new(&word);
-            let wanted: Vec<_> =
-                (0..texts.len()).filter(|at| finder.find(&texts[*at]).is_some()).collect();
-            let parsed =
-                parallel::map_cheap(&wanted, |at| CodeFile::read(tree, &layout.places[*at]));
-            for (at, file) in wanted.into_iter().zip(parsed) {
-                words.extend(
-                    file.found
-                        .aliases
-                        .iter()
-                        .map(|it| it.name.trim_start_matches("::").to_lowercase()),
-                );
-                texts[at].clear();
-                files[at] = file;
-            }
-        }
-        Self::of_files(layout, files)
-    }
-
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that has a syntax error.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
         let wrapped = self.wrapped.get_or_init(|| Wrapped::new(&self.files, &self.aliases));

@@ -115,8 +115,11 @@ impl Edits<'_> {
     fn push(&mut self, path: &str, kind: Kind, sides: [Option<&Value>; 2], repeat: usize) {
         let [old, new] =
             sides.map(|value| value.map(redacted).map_or(State::Missing, State::Value));
-        let key = self.key.to_owned();
-        self.all.push(Edit { key, path: path.to_owned(), kind, old, new, repeat });
+        self.all.push(Edit {
+            path: path.to_owned(),
+            repeat,
+            ..Edit::whole(self.key, kind, old, new)
+        });
     }
 }
 

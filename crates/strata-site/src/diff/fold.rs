@@ -9,12 +9,12 @@
 
 use std::cmp::Reverse;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_value::{Entry, Key, Map, Value};
 
 use super::Edit;
 use super::tally::{Tallied, Tally};
-use crate::HostId;
+use crate::{HostId, State};
 
 /// Values that differ by a fact, such as the role, are worth reading while they fit on a screen.
 const MAX_VARIANTS: usize = 20;
@@ -38,6 +38,35 @@ pub(super) fn by_variables<'n>(
     })
 }
 
+/// Joins the edits of one attribute, and drops their values, if there are too many to read.
+pub(super) fn without_values(tally: Tally) -> Tally {
+    const MAX_VALUES: usize = 5;
+    let all = tally.into_sorted();
+    let bare = |it: &Tallied| {
+        let edit = &it.change.edit;
+        let has_value = edit.old.value().is_some() || edit.new.value().is_some();
+        has_value.then(|| Edit {
+            old: State::Missing,
+            new: State::Missing,
+            is_excerpt: false,
+            ..edit.clone()
+        })
+    };
+    let templates: Vec<_> = all.iter().map(bare).collect();
+    // One host may get many members of a list, but only different hosts make variants.
+    let mut variants: HashMap<&Edit, HashSet<&[HostId]>> = HashMap::new();
+    for (tallied, template) in all.iter().zip(&templates) {
+        if let Some(template) = template {
+            variants.entry(template).or_default().insert(&tallied.hosts);
+        }
+    }
+    let is_common =
+        |it: &Option<Edit>| it.as_ref().is_some_and(|it| variants[it].len() > MAX_VALUES);
+    let is_common: Vec<_> = templates.iter().map(is_common).collect();
+    drop(variants);
+    replaced(all, templates, &is_common)
+}
+
 fn own_names(name: &str) -> Vec<Variable<'static>> {
     let short = name.split('.').next().unwrap_or(name);
     vec![("trusted.certname", name.to_owned()), ("trusted.hostname", short.to_owned())]
@@ -55,7 +84,10 @@ fn fold<'n>(
     let all = tally.into_sorted();
     let templates: Vec<_> = all.iter().map(|tallied| template(tallied, &variables)).collect();
     let is_common = are_common(&templates, at_least);
+    replaced(all, templates, &is_common)
+}
 
+fn replaced(all: Vec<Tallied>, templates: Vec<Option<Edit>>, is_common: &[bool]) -> Tally {
     let mut folded = Tally::default();
     for (at, (mut tallied, template)) in all.into_iter().zip(templates).enumerate() {
         if let Some(template) = template
@@ -102,7 +134,7 @@ fn mentions(edit: &Edit, text: &str) -> bool {
     if text.is_empty() {
         return false;
     }
-    let steps = &edit.path[edit.key.len()..];
+    let steps = if edit.is_of_resource { &edit.path } else { &edit.path[edit.key.len()..] };
     let mut values = edit.old.value().into_iter().chain(edit.new.value());
     steps.contains(text) || values.any(|value| contains(value, text))
 }
@@ -118,12 +150,14 @@ fn contains(value: &Value, text: &str) -> bool {
     }
 }
 
-/// The variables must be sorted by length, longest first. The root key is never a template.
+/// The variables must be sorted by length, longest first. A root key is never a template, but the title of a resource is.
 fn with_tokens(edit: &Edit, variables: &[Variable<'_>]) -> Edit {
     let old = edit.old.map(|value| tokens_in_value(value, variables));
     let new = edit.new.map(|value| tokens_in_value(value, variables));
     let steps = tokens_in_text(&edit.path[edit.key.len()..], variables);
-    Edit { key: edit.key.clone(), path: format!("{}{steps}", edit.key), old, new, ..*edit }
+    let key =
+        if edit.is_of_resource { tokens_in_text(&edit.key, variables) } else { edit.key.clone() };
+    Edit { path: format!("{key}{steps}"), key, old, new, ..edit.clone() }
 }
 
 /// A collection without tokens is returned as it is, so that hosts keep sharing its memory.

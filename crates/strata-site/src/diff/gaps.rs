@@ -41,6 +41,8 @@ pub enum Gap {
     Facts,
     /// Changed environments that hosts use, but that the working tree lacks.
     Environment,
+    /// Hosts whose catalogs compile on neither side.
+    Failing,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -64,12 +66,13 @@ impl Gap {
             Self::Variable => "unknown-variable",
             Self::Facts => "facts",
             Self::Environment => "missing-environment",
+            Self::Failing => "failing-host",
         }
     }
 
     /// Says what was not compared, and how to go on.
     pub(super) fn note(self, items: &BTreeSet<String>) -> Diagnostic {
-        const BY_HAND: &str = "review these changes yourself; Strata compares only data";
+        const BY_HAND: &str = "review these changes yourself";
         let (subject, hint) = match self {
             Self::Code => ("changed Puppet code", BY_HAND),
             Self::Template => ("changed templates", BY_HAND),
@@ -110,6 +113,10 @@ impl Gap {
             Self::Environment => (
                 "the hosts of environments that are not in the working tree",
                 "if an environment is removed, move its hosts to another one first",
+            ),
+            Self::Failing => (
+                "the catalogs of hosts that fail on both sides",
+                "`strata catalog --node HOST` shows why, and `--data-only` compares their keys",
             ),
         };
         let message = format!("not compared: {subject}: {}", listed(items));

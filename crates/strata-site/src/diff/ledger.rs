@@ -12,14 +12,19 @@ use strata_files::path::PathExt as _;
 
 use super::gaps::{Gap, Gaps};
 use super::side::Side;
+use super::{Diff, is_same_order};
 use crate::code::puppetfile;
 use crate::fleet::Part;
 use crate::hierarchy::is_data;
+use crate::{Fleet, HostId};
+use strata_value::Value;
 
 /// The changed files, as far as the trees so far account for them.
 pub(super) struct Ledger<'c> {
     changes: &'c Changes,
-    pub gaps: Gaps,
+    gaps: Gaps,
+    /// The hosts that read a data file whose content has changed. `None` if a hierarchy has.
+    readers: Option<BTreeSet<HostId>>,
     /// The changed data files, by identity.
     data: BTreeMap<&'c str, ChangedData>,
 }
@@ -32,17 +37,39 @@ struct ChangedData {
 }
 
 impl<'c> Ledger<'c> {
-    pub(super) fn new(changes: &'c Changes) -> Self {
-        Self { changes, gaps: Gaps::new(), data: BTreeMap::new() }
+    pub(super) fn of([old, new]: [&Fleet; 2], changes: &'c Changes) -> Self {
+        let mut ledger = Self {
+            changes,
+            gaps: Gaps::new(),
+            readers: Some(BTreeSet::new()),
+            data: BTreeMap::new(),
+        };
+        for (old, new) in old.parts.iter().zip(&new.parts) {
+            ledger.add([old, new]);
+        }
+        ledger
+    }
+
+    pub(super) fn add_to(&self, diff: &mut Diff) {
+        diff.unread = self.unread();
+        diff.add_gaps(self.gaps.clone());
+    }
+
+    pub(super) fn readers(&self) -> Option<BTreeSet<HostId>> {
+        self.readers.clone()
     }
 
     /// Adds the old and the new state of one tree.
-    pub(super) fn add(&mut self, parts: [&Part; 2]) {
-        for side in parts.map(Side::new) {
+    fn add(&mut self, parts: [&Part; 2]) {
+        let sides = parts.map(Side::new);
+        for side in &sides {
             for path in &self.changes.changed {
-                self.add_changed(&side, path);
+                self.add_changed(side, path);
             }
-            self.add_unseen(&side);
+            self.add_unseen(side);
+        }
+        for path in &self.changes.changed {
+            self.add_readers(parts, &sides, path);
         }
         for line in puppetfile::changed_lines(parts.map(|part| &part.site.tree)) {
             self.add_gap(Gap::Puppetfile, line);
@@ -50,7 +77,7 @@ impl<'c> Ledger<'c> {
     }
 
     /// Lists the changed data files that no host reads.
-    pub(super) fn unread(&self) -> BTreeSet<String> {
+    fn unread(&self) -> BTreeSet<String> {
         let mut unread = BTreeSet::new();
         for file in self.data.values() {
             // A file in a gap may have readers that Strata does not know.
@@ -60,6 +87,28 @@ impl<'c> Ledger<'c> {
             }
         }
         unread
+    }
+
+    fn add_readers(&mut self, parts: [&Part; 2], sides: &[Side<'_>; 2], path: &str) {
+        if sides.iter().any(|side| side.configs.contains_key(path)) {
+            self.readers = None;
+        }
+        let Some(readers) = &mut self.readers else { return };
+        let ids = sides.each_ref().map(|side| side.files.get(path).copied());
+        let content = |at: usize| {
+            let file = &sides[at].site.hierarchy.files[ids[at]?];
+            file.diagnostics.is_empty().then(|| Value::map(file.map.clone()))
+        };
+        if let (Some(old), Some(new)) = (content(0), content(1))
+            && old == new
+            && is_same_order(&old, &new)
+        {
+            return;
+        }
+        for (part, id) in parts.into_iter().zip(ids).filter(|(_, id)| id.is_some()) {
+            let sources = part.site.hierarchy.sources.iter().filter(|it| it.file == id);
+            readers.extend(sources.flat_map(|source| part.in_fleet(&source.hosts)));
+        }
     }
 
     fn add_changed(&mut self, side: &Side<'_>, path: &'c str) {

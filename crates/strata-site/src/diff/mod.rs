@@ -12,7 +12,9 @@
 //! 5. Edits that reach the same hosts form a [`Group`].
 //!
 //! For two revisions, `ledger` then checks that each changed file was compared, or else names a [`Gap`].
+//! `catalogs` goes on to the resources.
 
+mod catalogs;
 mod compare;
 mod fold;
 mod gaps;
@@ -48,10 +50,20 @@ pub(crate) use unchanged::is_same_order;
 pub struct Diff {
     /// The number of hosts that were compared.
     pub hosts: usize,
-    /// The number of hosts with a change other than [`Kind::StillFails`].
+    /// The number of hosts with a change other than [`Kind::StillFails`]. With catalogs, it is one of a resource.
     pub changed: usize,
-    /// The changes by the hosts they reach, most hosts first. A host may be in several groups.
+    /// The number of further hosts whose resources may change.
+    pub may_change: usize,
+    /// The changes of keys by the hosts they reach, most hosts first. A host may be in several groups.
+    ///
+    /// With catalogs, these are only the changes that take effect, or may.
     pub groups: Vec<Group>,
+    /// Whether catalogs were compared. Otherwise the next two are empty.
+    pub has_catalogs: bool,
+    /// The changes of resources. In each group, they are either all certain or all in doubt.
+    pub resources: Vec<Group>,
+    /// The changes of keys that change no resource of their hosts.
+    pub no_effect: Vec<Group>,
     /// The keys that may have changed, but whose value is [unknown](State::Unknown) for some host.
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
@@ -71,7 +83,7 @@ pub struct Group {
 }
 
 /// One difference, and where both values are written.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Change {
     /// The difference.
@@ -89,6 +101,8 @@ pub struct Change {
 #[non_exhaustive]
 pub struct Edit {
     /// The root key. It is `MODULE::*` for all keys of a module, and `*` for the whole host.
+    ///
+    /// In [`Diff::resources`], it is a reference such as `File[/etc/motd]`, and the path goes on to an attribute.
     pub key: String,
     /// The root key and the steps into its value, such as `users.alice.shell`.
     pub path: String,
@@ -100,6 +114,13 @@ pub struct Edit {
     pub new: State,
     /// Tells apart equal members that a list gains or loses.
     repeat: usize,
+    /// For a resource, the changed root key that makes it change.
+    pub cause: Option<String>,
+    /// For a resource, why the change is not certain.
+    pub doubt: Option<String>,
+    /// Whether the values are only those lines of two texts that differ.
+    pub is_excerpt: bool,
+    is_of_resource: bool,
 }
 
 /// The kinds of [`Edit`].
@@ -151,6 +172,11 @@ impl Diff {
         Ok(groups.finish(names.len()))
     }
 
+    /// Whether no key and no resource differs.
+    pub fn is_empty(&self) -> bool {
+        self.groups.is_empty() && self.resources.is_empty() && self.no_effect.is_empty()
+    }
+
     /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
     pub fn is_complete(&self) -> bool {
         self.unknown.is_empty() && self.gaps.is_empty()
@@ -173,7 +199,8 @@ impl Diff {
 
     /// Hides the changes of more root keys, such as those that became secret after both revisions.
     pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
-        for group in &mut self.groups {
+        let mut has_hidden = false;
+        for group in self.groups.iter_mut().chain(&mut self.no_effect) {
             let mut hidden_keys = BTreeSet::new();
             group.changes.retain_mut(|change| {
                 let edit = &mut change.edit;
@@ -181,18 +208,39 @@ impl Diff {
                     return true;
                 }
                 *edit = edit.as_secret();
+                has_hidden = true;
                 // The number of edits would show the shape of the secret, so only the first one stays.
                 hidden_keys.insert(edit.key.clone())
             });
         }
+        // Any attribute may be computed from such a key.
+        for change in self.resources.iter_mut().flat_map(|group| &mut group.changes) {
+            if has_hidden && change.edit.shows_data() {
+                change.edit.hide_values();
+            }
+        }
+    }
+
+    pub(crate) fn edits_mut(&mut self) -> impl Iterator<Item = &mut Edit> {
+        let groups = self.groups.iter_mut().chain(&mut self.resources).chain(&mut self.no_effect);
+        groups.flat_map(|group| &mut group.changes).map(|change| &mut change.edit)
     }
 
     /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
     /// count as [`Kind::Changed`].
     pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
+        self.counted(&self.groups)
+    }
+
+    /// Like [`Self::by_key`], for the resources that change or may.
+    pub fn by_resource(&self) -> Vec<(&str, Kind, usize)> {
+        self.counted(&self.resources)
+    }
+
+    fn counted<'d>(&self, groups: &'d [Group]) -> Vec<(&'d str, Kind, usize)> {
         // For each key and kind, the positions of the groups that have such a change.
         let mut positions: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
-        for (at, group) in self.groups.iter().enumerate() {
+        for (at, group) in groups.iter().enumerate() {
             for Change { edit, .. } in &group.changes {
                 let kind = match edit.kind {
                     Kind::Added | Kind::Removed if edit.path != edit.key => Kind::Changed,
@@ -204,7 +252,7 @@ impl Diff {
         }
         let mut rows = Vec::new();
         for ((key, kind), positions) in positions {
-            let groups = positions.into_iter().map(|at| &self.groups[at]);
+            let groups = positions.into_iter().map(|at| &groups[at]);
             rows.push((key, kind, count_hosts(self.hosts, groups)));
         }
         rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
@@ -218,6 +266,22 @@ impl Diff {
     }
 }
 
+impl Group {
+    /// Whether its changes happen whatever the opaque values are.
+    pub fn is_certain(&self) -> bool {
+        self.changes.iter().all(|it| it.edit.doubt.is_none())
+    }
+
+    /// Whether its hosts start or stop failing.
+    pub fn has_failure(&self) -> bool {
+        self.changes.iter().any(|it| matches!(it.edit.kind, Kind::Fails | Kind::Recovers))
+    }
+
+    fn has_change(&self) -> bool {
+        self.changes.iter().any(|it| it.edit.kind != Kind::StillFails)
+    }
+}
+
 impl Edit {
     /// Returns the edits between two results of a key. Their secrets must be marked.
     pub fn between(key: &str, old: &State, new: &State) -> Vec<Self> {
@@ -228,12 +292,34 @@ impl Edit {
     }
 
     fn whole(key: &str, kind: Kind, old: State, new: State) -> Self {
-        Self { key: key.to_owned(), path: key.to_owned(), kind, old, new, repeat: 0 }
+        Self {
+            key: key.to_owned(),
+            path: key.to_owned(),
+            kind,
+            old,
+            new,
+            repeat: 0,
+            cause: None,
+            doubt: None,
+            is_excerpt: false,
+            is_of_resource: false,
+        }
     }
 
     /// Whether the edit has a value, or a path into one.
     fn shows_data(&self) -> bool {
         self.old.value().is_some() || self.new.value().is_some() || self.path != self.key
+    }
+
+    /// Whether the key is a resource rather than a root key.
+    pub const fn is_of_resource(&self) -> bool {
+        self.is_of_resource
+    }
+
+    fn hide_values(&mut self) {
+        let secret = redacted(&hidden_if(true, &Value::NULL));
+        self.old = self.old.map(|_| secret.clone());
+        self.new = self.new.map(|_| secret.clone());
     }
 
     /// Returns the edit as it would be if its whole key were a secret.
@@ -264,7 +350,18 @@ impl Groups {
         }
     }
 
-    fn finish(self, hosts: usize) -> Diff {
+    fn add_change(&self, hosts: Vec<HostId>, change: Change) {
+        if !hosts.is_empty() {
+            self.0
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .entry(hosts)
+                .or_default()
+                .push(change);
+        }
+    }
+
+    fn into_sorted(self) -> Vec<Group> {
         let groups = self.0.into_inner().unwrap_or_else(PoisonError::into_inner).into_iter();
         let mut groups: Vec<_> = groups.map(|(hosts, changes)| Group { hosts, changes }).collect();
         // Most hosts first. The hosts break a tie, so that the order of the hash map does not show.
@@ -272,13 +369,20 @@ impl Groups {
         for group in &mut groups {
             group.changes.sort_by(|a, b| a.edit.key.cmp(&b.edit.key));
         }
-        let has_change =
-            |group: &&Group| group.changes.iter().any(|it| it.edit.kind != Kind::StillFails);
-        let changed = count_hosts(hosts, groups.iter().filter(has_change));
+        groups
+    }
+
+    fn finish(self, hosts: usize) -> Diff {
+        let groups = self.into_sorted();
+        let changed = count_hosts(hosts, groups.iter().filter(|it| it.has_change()));
         Diff {
             hosts,
             changed,
+            may_change: 0,
             groups,
+            has_catalogs: false,
+            resources: Vec::new(),
+            no_effect: Vec::new(),
             unknown: BTreeSet::new(),
             gaps: Gaps::new(),
             unread: BTreeSet::new(),

@@ -23,6 +23,24 @@ struct PartPair<'f> {
     old: &'f Part,
     new: &'f Part,
     sites: SitePair<'f>,
+    merges: Merges,
+}
+
+/// Who decides how a key is merged.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Merges {
+    OfOptions,
+    /// The calls that read the key, and else the options.
+    OfCode,
+}
+
+impl Merges {
+    fn ask<'s>(self, site: &'s Site, key: &LookupKey) -> Question<'s> {
+        match self {
+            Self::OfOptions => Question::new(site, key, None),
+            Self::OfCode => Question::as_code_asks(site, key),
+        }
+    }
 }
 
 /// What the comparison of one key left out.
@@ -42,15 +60,33 @@ impl Fleet {
     ///
     /// If the fleets differ in their number of hosts, or in which hosts share a tree.
     pub fn diff(&self, new: &Self, is_wanted: impl Fn(&str) -> bool) -> Diff {
+        self.diff_keys(new, &is_wanted, Merges::OfOptions)
+    }
+
+    pub(super) fn diff_keys(
+        &self,
+        new: &Self,
+        is_wanted: &dyn Fn(&str) -> bool,
+        merges: Merges,
+    ) -> Diff {
         assert!(self.parts.iter().map(|it| &it.ids).eq(new.parts.iter().map(|it| &it.ids)));
         let mut pairs = Vec::new();
         for (old, new) in self.parts.iter().zip(&new.parts) {
-            pairs.push(PartPair { old, new, sites: SitePair::new([&old.site, &new.site]) });
+            pairs.push(PartPair { old, new, sites: SitePair::new([&old.site, &new.site]), merges });
         }
         let all_keys = &self.keys() | &new.keys();
         let wanted = all_keys.into_iter().filter(|key| is_wanted(key));
         let keys: Vec<_> = wanted.map(LookupKey::root_only).collect();
         let groups = Groups::default();
+        // Read the code on all cores, before the workers wait for it.
+        let read_code = || {
+            self.parts.iter().chain(&new.parts).for_each(|part| {
+                part.site.code.read();
+            })
+        };
+        if merges == Merges::OfCode {
+            read_code();
+        }
 
         let mut broken = Tally::default();
         for pair in &pairs {
@@ -64,10 +100,8 @@ impl Fleet {
         });
         let touched: Vec<_> = touched.into_iter().flatten().collect();
         if !touched.is_empty() {
-            // The code says which keys are secrets. Read it on all cores, before the workers wait for it.
-            for part in self.parts.iter().chain(&new.parts) {
-                part.site.code.read();
-            }
+            // The code says which keys are secrets.
+            read_code();
         }
 
         let names = new.names();
@@ -91,17 +125,30 @@ impl Fleet {
         is_wanted: impl Fn(&str) -> bool,
     ) -> Diff {
         let mut diff = self.diff(new, is_wanted);
-        let mut ledger = Ledger::new(changes);
-        for (old, new) in self.parts.iter().zip(&new.parts) {
-            ledger.add([old, new]);
-        }
-        diff.unread = ledger.unread();
-        diff.add_gaps(ledger.gaps);
+        Ledger::of([self, new], changes).add_to(&mut diff);
         diff
     }
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
+        self.diff_keys_of_hosts(hosts, &is_wanted, Merges::OfOptions)
+    }
+
+    /// Like [`Self::diff_hosts`], with each key merged as the code that reads it does.
+    pub fn diff_hosts_as_code_merges(
+        &self,
+        hosts: [HostId; 2],
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Diff {
+        self.diff_keys_of_hosts(hosts, &is_wanted, Merges::OfCode)
+    }
+
+    pub(super) fn diff_keys_of_hosts(
+        &self,
+        hosts: [HostId; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+        merges: Merges,
+    ) -> Diff {
         let mut keys: Vec<_> = hosts.iter().flat_map(|host| self.keys_of(*host)).collect();
         keys.retain(|key| is_wanted(key.as_str()));
         keys.sort_by_key(|key| key.as_str());
@@ -117,8 +164,8 @@ impl Fleet {
         let mut all_omissions = Vec::new();
         for key in keys {
             let [(old_part, old_host), (new_part, new_host)] = places;
-            let old = Question::new(&old_part.site, key, None);
-            let new = Question::new(&new_part.site, key, None);
+            let old = merges.ask(&old_part.site, key);
+            let new = merges.ask(&new_part.site, key);
             // The edits of the broken layers stand for their keys.
             if old.failure(old_host).is_some() || new.failure(new_host).is_some() {
                 continue;
@@ -205,8 +252,8 @@ fn compare_key(
 impl<'f> PartPair<'f> {
     /// Asks both sides for a key. Returns `None` if its inputs are the same, so that no host can differ.
     fn differing_questions(&self, key: &LookupKey) -> Option<[Question<'f>; 2]> {
-        let old = Question::new(&self.old.site, key, None);
-        let new = Question::new(&self.new.site, key, None);
+        let old = self.merges.ask(&self.old.site, key);
+        let new = self.merges.ask(&self.new.site, key);
         if self.sites.is_unchanged(&old, &new) { None } else { Some([old, new]) }
     }
 

@@ -21,6 +21,13 @@ pub(super) struct Tallied {
     rank: (HostId, usize),
 }
 
+impl Tallied {
+    /// `at` is the position among the edits of its hosts.
+    pub(super) fn new(hosts: Vec<HostId>, change: Change, at: usize) -> Self {
+        Self { rank: (hosts[0], at), hosts, change }
+    }
+}
+
 impl Tally {
     /// Adds the edits that some hosts share. `sources` locate the old and the new values.
     pub(super) fn add(
@@ -42,7 +49,7 @@ impl Tally {
                 edit.new = State::Missing;
             }
             let change = Change { edit, old_locations, new_locations, is_per_host: false };
-            self.merge(Tallied { hosts: hosts.to_vec(), change, rank: (hosts[0], at) });
+            self.merge(Tallied::new(hosts.to_vec(), change, at));
         }
     }
 

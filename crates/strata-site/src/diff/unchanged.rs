@@ -44,7 +44,7 @@ impl<'s> SitePair<'s> {
 
     /// Whether every host gets the same result on both sides, unless the key's own layers are broken.
     pub(super) fn is_unchanged(&self, old: &Question<'_>, new: &Question<'_>) -> bool {
-        if old.inputs.references != new.inputs.references {
+        if old.inputs.references != new.inputs.references || old.merge() != new.merge() {
             return false;
         }
         if refers_to_broken_layer(old) || refers_to_broken_layer(new) {

@@ -17,7 +17,7 @@
 
 use std::collections::BTreeMap;
 
-use strata_hiera::index::{Index as _, OptionsEntry};
+use strata_hiera::index::{Index as _, OptionsEntry, merge_strategy};
 use strata_merge::Strategy;
 use strata_value::Key;
 
@@ -82,7 +82,8 @@ impl Fate {
 
         let view = site.view(cohort.hosts[0]);
         let options = view.options(key, section).ok();
-        let strategy = options.and_then(|entry| OptionsEntry::strategy(entry).ok());
+        let of_code = site.code.merge_of(key).and_then(|(_, merge)| merge_strategy(merge).ok());
+        let strategy = of_code.or_else(|| OptionsEntry::strategy(options?).ok());
         let takes_first = matches!(strategy, Some(Strategy::First));
         let merges = strategy.is_some() && !takes_first;
 

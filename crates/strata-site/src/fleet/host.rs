@@ -11,6 +11,8 @@ use strata_value::{Origin, Value};
 use super::{Error, Fleet, Location, State};
 use crate::HostId;
 use crate::question::{FleetQuestion, Merge};
+use crate::records::SENSITIVE;
+use crate::secrets::{content, suggests_secret};
 
 /// A level, resolved for one host.
 #[non_exhaustive]
@@ -29,6 +31,8 @@ pub struct HostLevel<'f> {
 pub struct Parameter {
     /// The declared type, as written.
     pub ty: Option<String>,
+    /// The default, as written. It is [`SENSITIVE`] if the key, its name or the text suggests a secret.
+    pub default: Option<String>,
     /// Where the parameter is declared.
     pub location: Location,
 }
@@ -175,7 +179,19 @@ impl Fleet {
     pub fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
         let part = self.place(host).0;
         let parameter = part.site.code.parameter(key)?;
+        let is_secret = |text: &str| {
+            self.is_secret(&LookupKey::root_only(key))
+                || suggests_secret(key)
+                || suggests_secret(text)
+                || content::is_secret(text)
+                || text.contains("Sensitive")
+        };
+        let default = parameter
+            .default
+            .as_ref()
+            .map(|it| if is_secret(&it.text) { SENSITIVE } else { &it.text });
         Some(Parameter {
+            default: default.map(str::to_owned),
             ty: parameter.ty.as_ref().map(|ty| ty.text.clone()),
             location: Location::at(parameter.span.start, part.site.sources())?,
         })

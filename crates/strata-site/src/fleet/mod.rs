@@ -1,5 +1,6 @@
 //! [`Fleet`]: what hosts get, as far as their facts and the files say.
 
+mod calls;
 mod compat;
 mod fate;
 mod file;
@@ -20,6 +21,7 @@ use strata_hiera::{Facts, LookupKey, Store, Tree};
 use crate::question::Question;
 use crate::select::host_name;
 use crate::{Builder, HostId, Site};
+pub use calls::{Call, merging_call};
 pub use fate::Fate;
 pub use file::File;
 pub use host::{HostLevel, Parameter};

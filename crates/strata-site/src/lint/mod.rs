@@ -7,6 +7,8 @@
 //! those that the user accepts, `fix::doubt` withholds unsafe fixes, and the judge of secrets hides excerpts.
 
 mod allow;
+mod catalogs;
+mod classes;
 mod dead;
 mod documents;
 mod fix;
@@ -18,6 +20,7 @@ mod options;
 mod overlap;
 mod plaintext;
 mod rule;
+mod strings;
 mod surprise;
 mod tokens;
 mod unreachable;
@@ -28,10 +31,11 @@ use strata_hiera::Layer;
 
 use crate::data_file::span;
 use crate::keys::IndexedKey;
-use crate::{Site, parallel};
+use crate::{Fleet, Site, parallel};
 pub use fix::doubt::withhold;
 pub use fix::{Change, changes};
 use focus::Focus;
+pub use overlap::join_variables;
 pub use rule::Rule;
 
 /// Selects the findings to report.
@@ -61,6 +65,14 @@ pub struct Report {
     pub notices: Diagnostics,
     /// The number of data files that were checked.
     pub files: usize,
+    /// The number of root keys in the site's own data files. A key counts in each file that has it.
+    pub values: usize,
+    /// The number of those that were checked against the type of a parameter or a call.
+    pub typed_values: usize,
+    /// Whether the site needs modules that are not installed.
+    pub lacks_modules: bool,
+    /// The number of hosts whose catalogs were evaluated, if that was asked for.
+    pub catalogs: Option<usize>,
 }
 
 impl Report {
@@ -76,7 +88,12 @@ type Pass<'a> = &'a (dyn Fn(&Site, Focus<'_>, &mut Report) + Sync);
 impl Site {
     /// Checks the data against the hierarchy, the Puppet code and the hosts.
     pub fn lint(&self, settings: &Settings) -> Report {
-        self.lint_in(Focus::Site, settings)
+        self.lint_in(Focus::Site, settings, None)
+    }
+
+    /// Like [`Self::lint`], and evaluates each host. `fleet` must have the same hosts, and share the site's [`Store`](strata_hiera::Store).
+    pub fn lint_with_catalogs(&self, fleet: &Fleet, settings: &Settings) -> Report {
+        self.lint_in(Focus::Site, settings, Some(fleet))
     }
 
     /// Returns those findings of [`Self::lint`] that are in one file.
@@ -86,18 +103,21 @@ impl Site {
     pub fn lint_file(&self, path: &str, settings: &Settings) -> Vec<Diagnostic> {
         if let Some(&file) = self.hierarchy.by_path.get(path) {
             let name = self.hierarchy.files[file].text.name();
-            return self.lint_in(Focus::File(name), settings).findings;
+            return self.lint_in(Focus::File(name), settings, None).findings;
         }
         let mut findings = self.lint(settings).findings;
         findings.retain(|finding| Focus::File(path).has_finding(self, finding));
         findings
     }
 
-    fn lint_in(&self, focus: Focus<'_>, settings: &Settings) -> Report {
+    fn lint_in(&self, focus: Focus<'_>, settings: &Settings, fleet: Option<&Fleet>) -> Report {
         let mut report = Report::default();
         levels::check(self, focus, &mut report);
         if self.has_valid_hierarchy() {
             self.check_data(focus, settings, &mut report);
+            if let Some(fleet) = fleet {
+                catalogs::check(self, fleet, &mut report);
+            }
         }
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
@@ -112,11 +132,13 @@ impl Site {
     }
 
     fn check_data(&self, focus: Focus<'_>, settings: &Settings, report: &mut Report) {
-        let passes: [Pass<'_>; 7] = [
+        let passes: [Pass<'_>; 9] = [
             &missing_value::check,
             &|site, focus, report| keys::check(site, focus, settings, report),
             &documents::check,
             &plaintext::check,
+            &strings::check,
+            &classes::check,
             &tokens::check,
             &options::check,
             &unreachable::check,
@@ -131,6 +153,13 @@ impl Site {
             report.append(part);
         }
         report.files = focus.files_in_use(self).count();
+        report.lacks_modules = focus == Focus::Site && !self.missing_modules().is_empty();
+        for file in focus.files_in_use(self).filter(|file| !self.is_third_party(file.text.name())) {
+            for (_, key, _) in file.entries() {
+                report.values += 1;
+                report.typed_values += usize::from(values::has_type(self, key));
+            }
+        }
     }
 
     /// Runs the rules that look up a key.

@@ -57,13 +57,54 @@ pub(super) fn join(site: &Site, mut findings: Vec<Diagnostic>) -> Vec<Joined> {
     all
 }
 
+/// Makes one finding of all those about one undefined variable. It stays at the first place, and lists the others.
+///
+/// Call it last, so that each filter and each `allow` comment has seen its own place.
+pub fn join_variables(findings: &mut Vec<Diagnostic>) {
+    let mut firsts: HashMap<(String, Option<String>), usize> = HashMap::new();
+    let mut counts: Vec<usize> = Vec::new();
+    for finding in std::mem::take(findings) {
+        let is_joined = finding.code == Rule::UndefinedFact.code() && !finding.hide_source;
+        let identity = (finding.message.clone(), finding.hint.clone());
+        let at = if is_joined {
+            *firsts.entry(identity).or_insert(findings.len())
+        } else {
+            findings.len()
+        };
+        let Some(first) = findings.get_mut(at) else {
+            findings.push(finding);
+            counts.push(1);
+            continue;
+        };
+        counts[at] += 1;
+        if counts[at] <= MAX_SHOWN {
+            *first = first.clone().label(location(&finding), "also here");
+        }
+        // Keep what the finding has taken over from other rules.
+        let new_notes: Vec<_> =
+            finding.notes.into_iter().filter(|it| !first.notes.contains(it)).collect();
+        first.notes.extend(new_notes);
+        first.severity = first.severity.min(finding.severity);
+    }
+    for (finding, count) in findings.iter_mut().zip(counts).filter(|(_, count)| *count > 1) {
+        finding.notes.push(format!("{count} tokens use it"));
+    }
+}
+
 /// Returns what two findings must have in common to be joined. That is usually their key.
 fn subject(finding: &Diagnostic) -> String {
     // The first two are not about the entry at which they are shown. An exposed secret must not be a
     // mere note of another finding.
     let stands_alone = matches!(
         Rule::named(finding.code),
-        Some(Rule::UnknownModule | Rule::MissingValue | Rule::PlaintextSecret)
+        Some(
+            Rule::UnknownModule
+                | Rule::MissingValue
+                | Rule::PlaintextSecret
+                | Rule::DamagedSecret
+                | Rule::UnknownClass
+                | Rule::FailingHost
+        )
     );
     match &finding.path {
         Some(key) if !stands_alone => key.clone(),

@@ -23,6 +23,12 @@ impl<'f> FleetQuestion<'f> {
         Self { fleet, parts: parts.collect() }
     }
 
+    /// See [`Question::as_code_asks`].
+    pub(crate) fn as_code_asks(fleet: &'f Fleet, key: &LookupKey) -> Self {
+        let parts = fleet.parts.iter().map(|part| Question::as_code_asks(&part.site, key));
+        Self { fleet, parts: parts.collect() }
+    }
+
     /// Divides all hosts into groups that get the same state for the same reasons.
     pub(crate) fn groups(&self) -> Vec<Vec<HostId>> {
         let mut groups = Vec::new();

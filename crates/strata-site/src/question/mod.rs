@@ -46,6 +46,7 @@ use options::ExpandedIndex;
 pub(crate) use options::{ComputedOptions, failures_of_options};
 
 /// A merge that overrides `lookup_options`, as written and as parsed.
+#[derive(Clone)]
 pub(crate) struct Merge<'a> {
     written: &'a Value,
     strategy: Strategy,
@@ -55,7 +56,7 @@ pub(crate) struct Merge<'a> {
 pub(crate) struct Question<'s> {
     pub site: &'s Site,
     key: LookupKey,
-    merge: Option<&'s Merge<'s>>,
+    merge: Option<Merge<'s>>,
     /// The root key, and then every key that it may refer to.
     pub keys: Vec<Cow<'s, IndexedKey>>,
     pub inputs: Inputs<'s>,
@@ -84,7 +85,20 @@ impl<'s> Question<'s> {
             }
         }
         let may_have_too_many_tokens = OnceLock::new();
+        let merge = merge.cloned();
         Self { site, key: key.clone(), merge, keys, inputs, failures, may_have_too_many_tokens }
+    }
+
+    /// Asks with the [merge of the code](crate::code::Code::merge_of) that reads the key, if there is one.
+    pub(crate) fn as_code_asks(site: &'s Site, key: &LookupKey) -> Self {
+        let written = site.code.merge_of(key.root()).map(|(_, merge)| merge);
+        let merge = written.and_then(|it| Merge::new(it).ok());
+        Self { merge, ..Self::new(site, key, None) }
+    }
+
+    /// The merge that overrides `lookup_options`, as it is written.
+    pub(crate) fn merge(&self) -> Option<&Value> {
+        self.merge.as_ref().map(|merge| merge.written)
     }
 
     pub(crate) fn sources(&self) -> &SourceMap {
@@ -180,7 +194,7 @@ impl<'s> Question<'s> {
             MergeInCode::Unspecified => false,
             MergeInCode::Literal(merge) => {
                 let is_default = merge.as_str() == Some("first") && key.options.is_empty();
-                !is_default && !self.is_in_options(merge)
+                !is_default && self.merge() != Some(merge) && !self.is_in_options(merge)
             }
             _ => true,
         })
@@ -251,7 +265,7 @@ impl<'s> Question<'s> {
 
     fn resolve_in_index(&self, host: HostId) -> Resolution {
         let site = self.site;
-        let strategy = self.merge.map(|merge| &merge.strategy);
+        let strategy = self.merge.as_ref().map(|merge| &merge.strategy);
         let scope = &site.hosts[host];
         let view = site.view(host);
         if site.hosts.assume == Assume::Complete {
@@ -297,7 +311,7 @@ impl<'s> Question<'s> {
         // The last two may succeed with the plaintext of a secret, or with a type alias.
         let undecided = [UnknownLevel::CODE, code(Kind::Convert), "merge-order"];
         let site = self.site;
-        let query = Query { merge: self.merge.map(|merge| merge.written), ..Query::default() };
+        let query = Query { merge: self.merge(), ..Query::default() };
         let host = Host::new(&site.tree, &site.hosts[host], site.tree.dialect());
         match host.query_key(&self.key, &query).map_err(Report::into_diagnostics) {
             Ok(found) => found.map_or(Outcome::Missing, |answer| Outcome::Value(answer.value)),

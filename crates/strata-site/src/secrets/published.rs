@@ -99,8 +99,7 @@ impl<'n> Publication<'n> {
     pub fn hide(mut self, diff: &mut Diff) {
         // An edit may have tokens for each host's own strings, and then equals no text of either side.
         let mut texts = Vec::new();
-        for change in diff.groups.iter().flat_map(|group| &group.changes) {
-            let edit = &change.edit;
+        for edit in diff.edits_mut() {
             for value in edit.old.value().into_iter().chain(edit.new.value()) {
                 self.collect(&self.place_of(edit), value, &mut texts);
             }
@@ -108,8 +107,8 @@ impl<'n> Publication<'n> {
         self.hidden_texts.extend(texts);
 
         let search = TextSearch::new(&self.hidden_texts);
-        for change in diff.groups.iter_mut().flat_map(|group| &mut group.changes) {
-            self.hide_edit(&mut change.edit, &search);
+        for edit in diff.edits_mut() {
+            self.hide_edit(edit, &search);
         }
     }
 
@@ -182,11 +181,20 @@ impl<'n> Publication<'n> {
             edit.new = edit.new.map(placeholder);
         }
 
-        let mut path = edit.key.clone();
+        // A title or a reason may have been computed from a secret.
+        let mut key = edit.key.clone();
+        if edit.is_of_resource() && search.finds(&key) {
+            key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
+        }
+        if edit.doubt.as_deref().is_some_and(|it| search.finds(it)) {
+            edit.doubt = Some(SENSITIVE.to_owned());
+        }
+        let mut path = key.clone();
         for step in steps_of(edit) {
             path.push('.');
             path.push_str(if search.finds(unquoted(step)) { SENSITIVE } else { step });
         }
+        edit.key = key;
         edit.path = path;
     }
 

@@ -125,7 +125,7 @@ impl Expression {
         subjects: &Subjects<'_>,
         hosts: &[HostId],
     ) -> Vec<(Vec<HostId>, Truth)> {
-        let question = |key| FleetQuestion::new(subjects.fleet, key, None);
+        let question = |key| FleetQuestion::as_code_asks(subjects.fleet, key);
         let questions: Vec<_> = self.keys.iter().map(question).collect();
         let groups = if self.is_dynamic {
             hosts.iter().map(|host| vec![*host]).collect()
@@ -154,7 +154,7 @@ impl<'f> Subjects<'f> {
         for test in tests {
             let assertions = test.checks.iter().filter_map(|check| match check {
                 Check::Assertion(expression) => Some(expression),
-                Check::Value { .. } => None,
+                Check::Value { .. } | Check::Catalog(..) => None,
             });
             for expression in test.condition.iter().chain(assertions) {
                 for path in &expression.condition.fact_paths {
@@ -232,7 +232,7 @@ impl Evaluation<'_> {
             &self.questions[at]
         } else {
             let key = LookupKey::parse(text, self.expression.dialect).map_err(|it| it.message)?;
-            &FleetQuestion::new(self.subjects.fleet, &key, None)
+            &FleetQuestion::as_code_asks(self.subjects.fleet, &key)
         };
         let state = question.state(self.host);
         let mut lookups = self.lookups.borrow_mut();

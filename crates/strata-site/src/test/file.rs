@@ -4,15 +4,17 @@ use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
 use strata_hiera::{Dialect, LookupKey};
-use strata_value::{Entry, Origin, Value};
+use strata_value::{Entry, Map, Origin, Value};
 
+use super::catalog::Expectation;
 use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::Location;
 use crate::data_file::{located, span};
 
 const CODE: Code = "test-file";
-const SETTINGS: [&str; 5] = ["name", "where", "expect", "absent", "assert"];
+const SETTINGS: [&str; 8] =
+    ["name", "where", "expect", "absent", "assert", "classes", "resources", "compiles"];
 
 /// Reads the tests in a file, or returns all its errors. Values have the types that they have in data.
 ///
@@ -71,12 +73,21 @@ impl Reader<'_> {
                         checks.extend(self.expression(item, Clause::Assert).map(Check::Assertion));
                     }
                 }
+                Some("classes") => checks.extend(self.classes(value)),
+                Some("resources") => checks.extend(self.resources(value)),
+                Some("compiles") if value.as_bool() == Some(true) => checks
+                    .push(Check::Catalog(Expectation::Compiles, self.location(setting.key_origin))),
+                Some("compiles") => self.error(
+                    value.origin(),
+                    "`compiles` can only be `true`",
+                    "write `compiles: true`",
+                ),
                 _ => self.unknown_setting(setting),
             }
         }
         // After another error, the checks may only seem to be missing.
         if checks.is_empty() && self.errors.len() == errors_before {
-            let hint = "add `expect`, `absent` or `assert`";
+            let hint = "add `expect`, `absent`, `assert`, `classes`, `resources` or `compiles`";
             self.error(written.origin(), "the test checks nothing", hint);
         }
         let name = name.map_or_else(|| location.to_string(), str::to_owned);
@@ -99,6 +110,76 @@ impl Reader<'_> {
             let Some(key) = self.key(&entry.key.to_string(), entry.key_origin) else { continue };
             let location = self.location(entry.key_origin);
             checks.push(Check::Value { key, expected: Some(entry.value.clone()), location });
+        }
+        checks
+    }
+
+    /// Takes a list of names, or a map that says for each name whether the host has the class.
+    fn classes(&mut self, value: &Value) -> Vec<Check> {
+        let mut wanted = Vec::new();
+        if let Some(map) = value.as_map() {
+            for entry in map {
+                match entry.value.as_bool() {
+                    Some(is_there) => {
+                        wanted.push((entry.key.to_string(), is_there, entry.key_origin))
+                    }
+                    None => self.wrong_type(
+                        &entry.value,
+                        "`true` or `false`",
+                        "check parameters under `resources`, as `Class[name]`",
+                    ),
+                }
+            }
+        } else {
+            for item in items(value) {
+                wanted.extend(self.string(item).map(|name| (name.to_owned(), true, item.origin())));
+            }
+        }
+        let check = |(name, is_there, origin): (String, bool, Origin)| {
+            let reference = format!("Class[{}]", name.trim_start_matches("::"));
+            Check::Catalog(
+                Expectation::Resource { reference, attributes: is_there.then(Map::default) },
+                self.location(origin),
+            )
+        };
+        wanted.into_iter().map(check).collect()
+    }
+
+    fn resources(&mut self, value: &Value) -> Vec<Check> {
+        let mut checks = Vec::new();
+        let Some(entries) = value.as_map() else {
+            self.wrong_type(
+                value,
+                "a map",
+                "write one `Type[title]: {attribute: value}` per line, without a dash",
+            );
+            return checks;
+        };
+        for entry in entries {
+            let Some(reference) = reference(&entry.key.to_string()) else {
+                self.error(
+                    entry.key_origin,
+                    "expected a reference to a resource",
+                    "write it as `Service[nginx]`",
+                );
+                continue;
+            };
+            let attributes = match (entry.value.as_map(), entry.value.as_bool()) {
+                (Some(attributes), _) => Some(attributes.clone()),
+                (_, Some(is_there)) => is_there.then(Map::default),
+                _ => {
+                    self.wrong_type(
+                        &entry.value,
+                        "a map, `true` or `false`",
+                        "write its attributes, or whether the host has it",
+                    );
+                    continue;
+                }
+            };
+            checks.push(Check::Catalog(
+                Expectation::Resource { reference, attributes },
+                self.location(entry.key_origin),
+            ));
         }
         checks
     }
@@ -181,6 +262,14 @@ impl Reader<'_> {
         let (line, _) = self.file.line_column(self.offset(origin) as u32);
         Location { file: self.file.name().to_owned(), line }
     }
+}
+
+/// Reads `File[/a]`, or `File['/a']` as code has it.
+fn reference(text: &str) -> Option<String> {
+    let (ty, title) = text.strip_suffix(']')?.split_once('[')?;
+    let unquoted = |quote| title.strip_prefix(quote)?.strip_suffix(quote);
+    let title = unquoted('\'').or_else(|| unquoted('"')).unwrap_or(title);
+    (!ty.is_empty() && !title.is_empty()).then(|| format!("{ty}[{title}]"))
 }
 
 /// One item needs no list.

@@ -6,8 +6,10 @@
 //!   expect: {profile::web::port: 443}
 //!   absent: [profile::web::legacy]
 //!   assert: ['len(lookup("ntp::servers")) >= 2']
+//!   resources: {"Service[nginx]": {ensure: running}}
 //! ```
 
+mod catalog;
 mod expression;
 mod file;
 mod first;
@@ -39,6 +41,8 @@ enum Check {
         location: Location,
     },
     Assertion(Expression),
+    /// `compiles`, or an entry of `classes` or `resources`.
+    Catalog(catalog::Expectation, Location),
 }
 
 /// The result of one test. It contains no secret: each is replaced with a marked null.
@@ -104,6 +108,7 @@ impl Test {
         self.checks.iter().flat_map(|check| match check {
             Check::Value { key, .. } => std::slice::from_ref(key),
             Check::Assertion(expression) => &expression.keys,
+            Check::Catalog(..) => &[],
         })
     }
 

@@ -1,13 +1,14 @@
 //! Runs tests for all hosts.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use hashbrown::HashMap;
 use strata_hiera::LookupKey;
 use strata_value::{Key, Map, Step, Value};
 
 use super::expression::{Subjects, Truth};
-use super::{Check, Failure, Observed, Problem, Test, Verdict};
+use super::{Check, Failure, Observed, Problem, Test, Verdict, catalog};
 use crate::hosts::by_columns;
 use crate::question::FleetQuestion;
 use crate::secrets::content;
@@ -20,21 +21,62 @@ impl Fleet {
     /// A test fails if it matches no host of the fleet. If it matches only others, it does not run.
     pub fn test(&self, tests: &[Test], selected: &[HostId]) -> Vec<Verdict> {
         let subjects = Subjects::new(self, tests);
-        parallel::map(tests, |test| run(test, &subjects, selected))
+        let (mut verdicts, hosts): (Vec<_>, Vec<_>) =
+            parallel::map(tests, |test| run(test, &subjects, selected)).into_iter().unzip();
+        self.check_catalogs(tests, &hosts, &mut verdicts);
+        verdicts
+    }
+
+    /// `hosts` and `verdicts` have an item for each test.
+    fn check_catalogs(&self, tests: &[Test], hosts: &[Vec<HostId>], verdicts: &mut [Verdict]) {
+        let mut checks = Vec::new();
+        // For each host, the positions of its checks.
+        let mut of_hosts: BTreeMap<HostId, Vec<usize>> = BTreeMap::new();
+        for (at, test) in tests.iter().enumerate() {
+            for check in &test.checks {
+                let Check::Catalog(expectation, location) = check else { continue };
+                for host in &hosts[at] {
+                    of_hosts.entry(*host).or_default().push(checks.len());
+                }
+                checks.push((at, expectation, location));
+            }
+        }
+        if of_hosts.is_empty() {
+            return;
+        }
+        self.prepare_catalogs();
+        let of_hosts = Vec::from_iter(of_hosts);
+        let truths = parallel::map_deep(&of_hosts, |(host, positions)| {
+            let expectations: Vec<_> = positions.iter().map(|at| checks[*at].1).collect();
+            catalog::check(self, *host, &expectations)
+        });
+        let mut results: Vec<Vec<_>> = checks.iter().map(|_| Vec::new()).collect();
+        for ((host, positions), truths) in of_hosts.iter().zip(truths) {
+            for (at, truth) in positions.iter().zip(truths) {
+                results[*at].push((vec![*host], truth));
+            }
+        }
+        for ((at, _, location), results) in checks.into_iter().zip(results) {
+            verdicts[at].add(location, results);
+        }
+        for verdict in verdicts {
+            verdict.failures.sort_by_key(|failure| failure.location.line);
+        }
     }
 }
 
-fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> Verdict {
+/// Runs the checks of keys. Also returns the hosts of the test.
+fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, Vec<HostId>) {
     let mut verdict = Verdict::default();
     let hosts = hosts_of(test, subjects, selected, &mut verdict);
     verdict.hosts = hosts.len();
     if hosts.is_empty() {
-        return verdict;
+        return (verdict, hosts);
     }
     for check in &test.checks {
         match check {
             Check::Value { key, expected, location } => {
-                let question = FleetQuestion::new(subjects.fleet, key, None);
+                let question = FleetQuestion::as_code_asks(subjects.fleet, key);
                 let mut results = Vec::new();
                 for group in by_columns(&hosts, [question.column()]) {
                     let truth = check_value(&question, key, expected.as_ref(), group[0]);
@@ -45,9 +87,10 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> Verdict {
             Check::Assertion(assertion) => {
                 verdict.add(&assertion.location, assertion.evaluate(subjects, &hosts));
             }
+            Check::Catalog(..) => {}
         }
     }
-    verdict
+    (verdict, hosts)
 }
 
 /// Returns the selected hosts that match a test's `where`, and adds its problems to the verdict.

@@ -33,6 +33,7 @@ pub struct LintOptions {
     pub ignore: Vec<Rule>,
     pub since: Option<String>,
     pub staged: bool,
+    pub catalogs: bool,
     /// Makes fixes in memory, for the caller to write.
     pub fix: bool,
     /// Makes fixes in memory, only to show them.
@@ -134,7 +135,7 @@ impl<'a> Linter<'a> {
         if options.fix && !options.diff {
             repository.check_site_file(&home, &workspace.settings)?;
         }
-        let hosts = hosts(workspace, &tree)?;
+        let hosts = hosts(workspace, &tree, options.catalogs)?;
         let selected = workspace.options.select.is_given().then(|| workspace.selected(&hosts));
 
         let layout = tree.layout();
@@ -171,10 +172,10 @@ impl<'a> Linter<'a> {
 
     fn unfiltered(&self, version: &Version) -> Result<Checked, Diagnostics> {
         let trees = &self.workspace.options.tree;
-        let mut whole = self.lint(self.open(trees, &self.hosts, version)?);
+        let mut whole = self.lint_hosts(trees, &self.hosts, version)?;
         self.confirm_in_others(&mut whole, version)?;
         let Some(selected) = &self.selected else { return Ok(whole) };
-        let mut checked = self.lint(self.open(trees, selected, version)?);
+        let mut checked = self.lint_hosts(trees, selected, version)?;
         checked.confirm(&whole);
         Ok(checked)
     }
@@ -191,6 +192,20 @@ impl<'a> Linter<'a> {
             tree = tree.with_decrypt(Arc::new(HieraEyaml::new()));
         }
         Ok(version.builder.site(tree, hosts))
+    }
+
+    fn lint_hosts(
+        &self,
+        trees: &TreeOptions,
+        hosts: &Arc<[Facts]>,
+        version: &Version,
+    ) -> Result<Checked, Diagnostics> {
+        let site = self.open(trees, hosts, version)?;
+        if !self.options.catalogs {
+            return Ok(self.lint(site));
+        }
+        let fleet = version.builder.fleet(version.tree(trees, None)?, hosts);
+        Ok(Checked { report: site.lint_with_catalogs(&fleet, &self.settings), site, older: 0 })
     }
 
     fn lint(&self, site: Site) -> Checked {
@@ -255,6 +270,7 @@ impl<'a> Linter<'a> {
             older += usize::from(is_old && is_wanted && !is_fatal);
             is_fatal || !is_old && is_wanted
         });
+        lint::join_variables(&mut report.findings);
         report.notices.extend(self.notices.iter().cloned());
         report.notices.extend(self.baseline.iter().filter_map(Baseline::notice));
         Ok(Checked { site, report, older })
@@ -293,10 +309,14 @@ impl Checked {
     }
 }
 
-fn hosts(workspace: &Workspace, tree: &Tree) -> Result<Arc<[Facts]>, Diagnostics> {
+fn hosts(
+    workspace: &Workspace,
+    tree: &Tree,
+    needs_hosts: bool,
+) -> Result<Arc<[Facts]>, Diagnostics> {
     let environment = tree.environment().filter(|_| workspace.options.tree.has_environments());
     let hosts = workspace.read_hosts(environment)?;
-    if hosts.is_empty() && workspace.options.select.is_given() {
+    if hosts.is_empty() && (needs_hosts || workspace.options.select.is_given()) {
         return Err(workspace.no_hosts()?.into());
     } else if hosts.is_empty() {
         let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();

@@ -1,5 +1,6 @@
 //! The `catalog` suite, and whole sites: catalogs that Puppet has compiled. See `conformance/catalog/README.md`.
 
+pub(super) mod changes;
 #[path = "../../../../crates/strata-site/tests/it/laws/catalogs/compare.rs"]
 mod compare;
 pub mod puppet;

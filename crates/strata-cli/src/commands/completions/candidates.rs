@@ -47,7 +47,7 @@ pub(crate) fn environments() -> ArgValueCandidates {
 
 pub(crate) fn strategies() -> ArgValueCandidates {
     ArgValueCandidates::new(|| {
-        ["first", "unique", "hash", "deep"].map(CompletionCandidate::new).into()
+        ["first", "unique", "hash", "deep", "code"].map(CompletionCandidate::new).into()
     })
 }
 

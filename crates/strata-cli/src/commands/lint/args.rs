@@ -37,6 +37,9 @@ pub(crate) struct Args {
     /// Check the staged files instead of the working tree, as a Git hook should
     #[arg(long, visible_alias = "cached", conflicts_with_all = ["fix", "diff"])]
     pub(super) staged: bool,
+    /// Also evaluate every host, to find those that fail and the keys that none reads
+    #[arg(long, conflicts_with_all = ["fix", "diff"])]
+    catalogs: bool,
     /// Remove unused, redundant and duplicate keys, and rename misspelled parameters
     #[arg(long)]
     pub(super) fix: bool,
@@ -61,6 +64,7 @@ impl Args {
         options.ignore.clone_from(&self.ignore);
         options.since.clone_from(&self.since);
         (options.staged, options.fix, options.diff) = (self.staged, self.fix, self.diff);
+        options.catalogs = self.catalogs;
         options
     }
 

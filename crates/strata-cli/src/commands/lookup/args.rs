@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
+use strata_hiera::{Dialect, LookupKey};
+use strata_site::Fleet;
 use strata_value::{Key, Map, Value};
 use strata_workspace::{Options, Settings, Workspace};
 
@@ -44,8 +46,8 @@ pub(crate) struct Args {
     #[command(flatten)]
     variables: VariableOptions,
 
-    /// The merge strategy; overrides `lookup_options`
-    #[arg(short, long, value_name = "first|unique|hash|deep", help_heading = "Merge", add = candidates::strategies())]
+    /// The merge strategy; overrides `lookup_options`. `code` takes that of the call which reads the key
+    #[arg(short, long, value_name = "first|unique|hash|deep|code", help_heading = "Merge", add = candidates::strategies())]
     pub(crate) merge: Option<String>,
     /// With `--merge deep`: the prefix that removes a value from lower levels
     #[arg(long, aliases = ["knock-out-prefix", "knock_out_prefix", "knockout_prefix"],
@@ -195,7 +197,12 @@ impl Args {
         self.format.is_some() || self.render_as.is_some_and(|name| name != RenderAs::S)
     }
 
-    pub(crate) fn merge_option(&self) -> Result<Option<Value>, Diagnostics> {
+    pub(super) fn follows_code(&self) -> bool {
+        self.merge.as_deref() == Some(super::merge_in_code::STRATEGY)
+    }
+
+    /// `fleet` is needed for `--merge code`.
+    pub(crate) fn merge_option(&self, fleet: Option<&Fleet>) -> Result<Option<Value>, Diagnostics> {
         let deep_only = [
             ("--knockout-prefix", self.knockout_prefix.is_some()),
             ("--sort-merged-arrays", self.sort_merged_arrays),
@@ -208,6 +215,11 @@ impl Args {
                 .into());
         }
         let Some(merge) = &self.merge else { return Ok(None) };
+        if self.follows_code() {
+            let keys =
+                self.keys.iter().filter_map(|key| LookupKey::parse(key, Dialect::Puppet7).ok());
+            return Ok(keys.into_iter().find_map(|key| fleet?.merging_call(&key)?.merge));
+        }
         let mut options = vec![("strategy", Value::string(merge.as_str()))];
         if let Some(prefix) = &self.knockout_prefix {
             options.push(("knockout_prefix", Value::string(prefix.as_str())));

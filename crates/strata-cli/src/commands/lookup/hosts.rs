@@ -11,7 +11,7 @@ use strata_site::{Fleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
-use super::{Args, variables};
+use super::{Args, merge_in_code, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, painted};
 use crate::report::{Failure, Report, Status, one_line};
@@ -45,6 +45,9 @@ pub(super) fn run(
     let (status, mut messages) = table.verdict();
     messages
         .extend(strata_site::missing_modules_warning(&table.fleet.missing_modules([&table.key])));
+    if args.merge.is_none() {
+        messages.extend(merge_in_code::note_for_hosts(&table.fleet, &table.key, &table.rows));
+    }
     if args.wants_data() {
         output::print(&table.record(), args.format(), global)?;
     } else {
@@ -61,8 +64,8 @@ impl<'a> Table<'a> {
     fn new(args: &'a Args, workspace: &Workspace) -> Result<Self, Diagnostics> {
         let key = LookupKey::parse(&args.keys[0], workspace.options().tree.dialect())
             .map_err(|error| *error)?;
-        let merge = args.merge_option()?;
         let fleet = workspace.fleet()?;
+        let merge = args.merge_option(Some(&fleet))?;
         let default = args.default.as_deref().map(Value::string);
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
         for row in rows.iter_mut().filter(|_| args.reveal) {

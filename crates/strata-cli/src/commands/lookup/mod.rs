@@ -4,6 +4,7 @@ mod all;
 mod args;
 mod blame;
 mod hosts;
+mod merge_in_code;
 pub(crate) mod open;
 mod options;
 mod variables;
@@ -57,7 +58,14 @@ pub(crate) fn run(
     }
     match report.while_asking(&workspace, "reading the site", || open(args, &workspace, &facts)) {
         Ok((tree, judge)) => {
-            Command { args, global, report, tree: &tree, judge }.run(&tree.host(facts))
+            let code = if args.follows_code() && judge.is_none() {
+                Some(workspace.fleet_of_one(&facts)?)
+            } else {
+                None
+            };
+            let merge = args.merge_option(judge.as_ref().or(code.as_ref()))?;
+            Command { args, global, report, tree: &tree, judge }
+                .run(&tree.host(facts), merge.as_ref())
         }
         Err(errors) => failed(errors),
     }
@@ -87,11 +95,10 @@ struct Command<'a> {
 }
 
 impl Command<'_> {
-    fn run(&self, host: &Host<'_>) -> Result<Status, Failure> {
-        let merge = self.args.merge_option()?;
+    fn run(&self, host: &Host<'_>, merge: Option<&Value>) -> Result<Status, Failure> {
         let default = self.args.default.as_deref().map(Value::string);
         let query = Query {
-            merge: merge.as_ref(),
+            merge,
             value_type: self.args.value_type.as_deref(),
             default: default.as_ref(),
             ..Query::default()
@@ -106,6 +113,11 @@ impl Command<'_> {
         let warnings = self.warnings(host);
         self.report.show(&warnings, self.tree.sources());
         self.report.show(&self.missing_modules(), self.tree.sources());
+        if let ([key], None, Status::Success) = (&self.args.keys[..], &self.args.merge, outcome)
+            && let Some(note) = merge_in_code::note(self.tree, host, key)
+        {
+            self.report.show(&note.into(), self.tree.sources());
+        }
         let is_verbose = self.global.verbose || self.args.debug;
         self.report.list_files(is_verbose, self.tree.sources());
         Ok(if warnings.has_errors() && outcome == Status::Success {

@@ -78,7 +78,9 @@ fn address(args: &Args, workspace: &Workspace, server: &Record) -> Address {
         (None, Some(key)) => with_selection(Route::Values(key)),
         (None, None) => with_selection(Route::Hosts),
     };
-    address.with("merge", args.merge.as_deref().unwrap_or_default())
+    // The explorer follows the code by itself.
+    address
+        .with("merge", args.merge.as_deref().filter(|_| !args.follows_code()).unwrap_or_default())
 }
 
 fn only_host(server: &Record) -> Option<String> {

@@ -25,6 +25,7 @@ use crate::Site;
 use crate::code::{CLASSES, Precision, is_module_name};
 use crate::data_file::DataFile;
 use uses::References;
+pub(super) use uses::aliased;
 
 const REMOVE: &str =
     "remove it; if something outside the site reads it, add `# strata: allow(unused-key)`";
@@ -90,7 +91,7 @@ fn without_parameter<'s>(
         if site.is_third_party(file.text.name()) || site.code.loads(file.text.name()) {
             continue;
         }
-        let aliased = uses::aliased(file);
+        let aliased = aliased(file);
         for (_, key, entry) in file.entries().filter(|(_, key, _)| !aliased.contains(key)) {
             if let Layer::Module(module) = &file.layer
                 && namespace(key) != Some(module)

@@ -75,7 +75,7 @@ impl<'s> References<'s> {
 /// Lists the keys that hold a YAML anchor for another key. Similar text in a string counts too.
 ///
 /// In `base: &b 1` and `port: *b`, `base` is in use although nothing looks it up.
-pub(super) fn aliased(file: &DataFile) -> HashSet<&str> {
+pub(in crate::lint) fn aliased(file: &DataFile) -> HashSet<&str> {
     let anchors = names_after(file, '&');
     if anchors.is_empty() {
         return HashSet::new();

@@ -5,6 +5,7 @@
 //! server's role lists `db` under `classes`, that line is the *cause*, and gets the finding.
 
 mod answers;
+mod calls;
 mod declared;
 
 use std::collections::BTreeSet;
@@ -37,7 +38,13 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
         Focus::Site => site.code.classes("").collect(),
         Focus::File(_) => classes_named_in(site, focus),
     };
-    let required = required(site, &classes);
+    // A value that only test data has stands in for one that the server keeps private.
+    let elsewhere: HashSet<_> =
+        site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
+    if focus == Focus::Site {
+        calls::check(site, &elsewhere, report);
+    }
+    let required = required(site, &classes, &elsewhere);
     if required.is_empty() {
         return;
     }
@@ -70,11 +77,12 @@ fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
     classes
 }
 
-fn required<'s>(site: &'s Site, classes: &BTreeSet<&'s str>) -> Vec<Required<'s>> {
+fn required<'s>(
+    site: &'s Site,
+    classes: &BTreeSet<&'s str>,
+    elsewhere: &HashSet<&str>,
+) -> Vec<Required<'s>> {
     let passing = passing(&site.code);
-    // A value that only test data has stands in for one that the server keeps private.
-    let elsewhere: HashSet<_> =
-        site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
     let mut all = Vec::new();
     for &class in classes {
         let Some(found) = site.code.class(class) else { continue };

@@ -15,7 +15,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Code, Diagnostic, Span};
 use strata_hiera::index::{Outcome, Resolution, merge_strategy};
 use strata_merge::Strategy;
-use strata_puppet::{Merge, Parameter};
+use strata_puppet::{Excerpt, Lookup, Merge};
 use strata_value::{Entry, Origin, Value};
 
 use super::{Rule, location, span};
@@ -33,9 +33,17 @@ struct Trial<'a> {
     /// Not empty, and without unknown entries.
     chain: &'a [Link],
     strategy: &'a Strategy,
-    parameter: Option<&'a Parameter>,
+    required: Option<RequiredType<'a>>,
     /// Whether no other file can contribute.
     is_complete: bool,
+}
+
+/// The type of a class parameter, or that in a call.
+#[derive(Clone, Copy)]
+struct RequiredType<'a> {
+    ty: &'a Excerpt,
+    /// Whether a null selects a default.
+    takes_null: bool,
 }
 
 /// Findings, each with the hosts that it is known to affect.
@@ -47,8 +55,8 @@ struct Findings {
 
 pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Vec<Diagnostic> {
     let key = key.name.as_str();
-    let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key));
-    let merges = merges_by_name(site, key);
+    let required = type_of_parameter(site, key);
+    let calls = calls_by_name(site, key);
     let mut findings = Findings::default();
     // The values whose type was checked, and those that lose to another in some chain.
     let mut checked = HashSet::new();
@@ -56,12 +64,16 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
     for cohort in cohorts {
         for (chain, is_complete) in chains(site, &cohort.chain) {
             let Some(strategy) = &cohort.strategy(Some(&chain)) else { continue };
-            let trial =
-                Trial { site, key, cohort, chain: &chain, strategy, parameter, is_complete };
+            let trial = Trial { site, key, cohort, chain: &chain, strategy, required, is_complete };
             trial.run(&mut findings);
             // The result of a call does not go to the parameter.
-            for strategy in &merges {
-                Trial { strategy, parameter: None, ..trial }.run(&mut findings);
+            for (merge, required) in &calls {
+                Trial {
+                    strategy: merge.as_ref().unwrap_or(strategy),
+                    required: *required,
+                    ..trial
+                }
+                .run(&mut findings);
             }
             if matches!(strategy, Strategy::First) {
                 checked.insert(chain[0].entry);
@@ -78,7 +90,7 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
                 cohort,
                 chain: &[link],
                 strategy: &Strategy::First,
-                parameter,
+                required,
                 is_complete: false,
             };
             let (mut found, _) = trial.judge(None);
@@ -89,19 +101,46 @@ pub(super) fn check(site: &Site, key: &IndexedKey, cohorts: &[Cohort<'_>]) -> Ve
     findings.finish(site)
 }
 
-/// The strategies of the calls that name the key.
-fn merges_by_name(site: &Site, key: &str) -> Vec<Strategy> {
+/// Whether the values of a key are checked against any type.
+pub(super) fn has_type(site: &Site, key: &str) -> bool {
+    type_of_parameter(site, key).is_some()
+        || site
+            .code
+            .lookups(key)
+            .into_iter()
+            .any(|(call, _)| type_of_call(site, call, key).is_some())
+}
+
+fn type_of_parameter<'s>(site: &'s Site, key: &str) -> Option<RequiredType<'s>> {
+    let parameter = site.code.parameter(key).filter(|_| !site.lacks_module_of(key))?;
+    Some(RequiredType { ty: parameter.ty.as_ref()?, takes_null: parameter.default.is_some() })
+}
+
+/// With a dotted key, the type is that of a part. With a computed merge, the value is unknown.
+fn type_of_call<'s>(site: &Site, call: &'s Lookup, key: &str) -> Option<RequiredType<'s>> {
+    let is_checked = call.key.as_literal() == Some(key)
+        && !matches!(call.merge, Merge::Computed)
+        && !site.lacks_module_of(key);
+    Some(RequiredType { ty: call.ty.as_ref().filter(|_| is_checked)?, takes_null: false })
+}
+
+/// Lists the distinct merges and types of the calls that name the key.
+fn calls_by_name<'s>(
+    site: &'s Site,
+    key: &str,
+) -> Vec<(Option<Strategy>, Option<RequiredType<'s>>)> {
     let mut seen = HashSet::new();
-    let mut strategies = Vec::new();
-    for (call, is_exact) in site.code.lookups(key) {
-        if is_exact
-            && let Merge::Literal(merge) = &call.merge
-            && seen.insert(merge)
-        {
-            strategies.extend(merge_strategy(merge));
+    let mut all = Vec::new();
+    for (call, _) in site.code.lookups(key).into_iter().filter(|(_, is_exact)| *is_exact) {
+        let merge = if let Merge::Literal(merge) = &call.merge { Some(merge) } else { None };
+        let required = type_of_call(site, call, key);
+        let is_new = (merge.is_some() || required.is_some())
+            && seen.insert((merge, required.map(|it| &it.ty.text)));
+        if is_new && let Ok(strategy) = merge.map(merge_strategy).transpose() {
+            all.push((strategy, required));
         }
     }
-    strategies
+    all
 }
 
 /// Lists the chains to try, each with whether it is complete.

@@ -12,10 +12,11 @@ impl Trial<'_> {
     /// Returns the findings, and whether the content of unknown strings could add none.
     /// With `has_gaps`, some token found no key.
     pub(super) fn mismatches(&self, value: &Value, has_gaps: bool) -> (Vec<Diagnostic>, bool) {
-        let Some(parameter) = self.parameter else { return (Vec::new(), true) };
-        let Some(ty) = &parameter.ty else { return (Vec::new(), true) };
+        let Some(super::RequiredType { ty, takes_null }) = self.required else {
+            return (Vec::new(), true);
+        };
         // Null selects the parameter's default. It also marks keys that other files must set.
-        if value.is_null() && (parameter.default.is_some() || !self.is_complete) {
+        if value.is_null() && (takes_null || !self.is_complete) {
             return (Vec::new(), true);
         }
         let verdict = self.site.code.aliases.check(&ty.text, value);
@@ -106,7 +107,7 @@ impl Trial<'_> {
             finding = finding.label(key, "this uses the value through a YAML alias");
         }
         finding.hint =
-            hint.or_else(|| Some("change the value, or the type of the parameter".to_owned()));
+            hint.or_else(|| Some("change the value, or its type in the code".to_owned()));
         let text = written.and_then(|(_, part)| part.as_str());
         if !is_secret && text.is_some_and(|text| text.contains("%{")) {
             finding = finding.hint("a `%{…}` token always gives a string; check what it expands to, or use `alias` or `convert_to` for another type");

@@ -48,7 +48,7 @@ pub(super) fn render(args: &Args, checked: &Linted, global: Global) -> String {
     match args.format {
         Format::Text => {
             let mut parts = findings.each(Terminal, global.colors(&io::stdout()));
-            parts.extend((!global.quiet).then(|| findings.summary(checked)));
+            parts.extend((!global.quiet).then(|| findings.summary(checked) + &coverage(checked)));
             parts.join("\n")
         }
         Format::Concise => findings.each(Concise, false).concat(),
@@ -61,6 +61,38 @@ pub(super) fn render(args: &Args, checked: &Linted, global: Global) -> String {
         Format::Gitlab => gitlab::render(&findings),
         Format::Junit => findings.test_report(),
     }
+}
+
+/// Says how much of the data has a type, and how to check more.
+fn coverage(result: &Linted) -> String {
+    let report = &result.report;
+    if report.values == 0 {
+        return String::new();
+    }
+    let percent = 100 * report.typed_values / report.values;
+    let mut line = format!(
+        "checked the types of {} of {} ({percent} %)",
+        report.typed_values,
+        count(report.values, "value")
+    );
+    if let Some(hosts) = report.catalogs {
+        line.extend([", and ", &count(hosts, "catalog")]);
+    }
+    let mut ways = Vec::new();
+    if report.lacks_modules {
+        ways.push("install the missing modules");
+    } else if report.typed_values < report.values {
+        ways.push("give parameters and lookups a type");
+    }
+    if result.hosts == 0 {
+        ways.push("add facts");
+    } else if report.catalogs.is_none() {
+        ways.push("pass `--catalogs`");
+    }
+    if !ways.is_empty() {
+        line.extend(["; to check more, ", &ways.join(", or ")]);
+    }
+    line + "\n"
 }
 
 /// Keeps each part on one line, and drops the key, which the message or the excerpt already names.

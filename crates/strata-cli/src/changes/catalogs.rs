@@ -1,0 +1,130 @@
+//! Puts each resource under the change of a key that causes it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_site::HostId;
+use strata_site::diff::{Change, Diff, Edit};
+
+use super::lines::{self, Line};
+use super::{Heading, Section};
+use crate::output::brief::{Brief, count};
+use crate::report::one_line;
+
+/// All changes that reach exactly the same hosts.
+#[derive(Default)]
+struct Reached<'d> {
+    keys: &'d [Change],
+    resources: Vec<&'d Change>,
+    has_failure: bool,
+}
+
+/// Hosts that start or stop failing come first, and those that only may change last.
+pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
+    let mut by_hosts: BTreeMap<&[HostId], Reached<'_>> = BTreeMap::new();
+    for group in &diff.groups {
+        by_hosts.entry(&group.hosts).or_default().keys = &group.changes;
+    }
+    for group in &diff.resources {
+        let reached = by_hosts.entry(&group.hosts).or_default();
+        reached.resources.extend(&group.changes);
+        reached.has_failure |= group.has_failure();
+    }
+    let mut all = Vec::from_iter(by_hosts);
+    all.sort_by_key(|(hosts, it)| {
+        (!it.has_failure, it.is_doubtful(), std::cmp::Reverse(hosts.len()))
+    });
+
+    let mut sections = Vec::new();
+    for (hosts, reached) in all {
+        let heading =
+            Heading::new(hosts, if reached.is_doubtful() { " may change" } else { "" }, brief);
+        sections.push(Section { heading: Some(heading), changes: reached.lines(brief) });
+    }
+    // The keys of a section may stand in another one, for more hosts.
+    sections.retain(|section| !section.changes.is_empty());
+    if brief.is_verbose {
+        for group in &diff.no_effect {
+            let heading = Heading::new(&group.hosts, " without effect", brief);
+            sections.push(Section {
+                heading: Some(heading),
+                changes: lines::of_changes(&group.changes, brief),
+            });
+        }
+    }
+    sections
+}
+
+/// Returns a line for each of the first keys that change without effect.
+pub(super) fn no_effect(diff: &Diff) -> Vec<String> {
+    const MAX_KEYS: usize = 3;
+    let mut hosts: BTreeMap<&str, BTreeSet<HostId>> = BTreeMap::new();
+    for group in &diff.no_effect {
+        for of_key in group.changes.chunk_by(|a, b| a.edit.key == b.edit.key) {
+            hosts.entry(&of_key[0].edit.key).or_default().extend(&group.hosts);
+        }
+    }
+    let mut lines = Vec::new();
+    for (key, hosts) in hosts.iter().take(MAX_KEYS) {
+        let (key, hosts) = (one_line(key), count(hosts.len(), "host"));
+        lines
+            .push(format!("no effect: `{key}` changes for {hosts}, but changes no resource there"));
+    }
+    if hosts.len() > MAX_KEYS {
+        lines.push(format!(
+            "no effect: {}; `--verbose` shows them",
+            count(hosts.len() - MAX_KEYS, "more key")
+        ));
+    }
+    lines
+}
+
+impl Reached<'_> {
+    fn is_doubtful(&self) -> bool {
+        !self.resources.is_empty() && self.resources.iter().all(|it| it.edit.doubt.is_some())
+    }
+
+    fn lines(&self, brief: Brief<'_>) -> Vec<Vec<Line>> {
+        let mut by_cause: BTreeMap<Option<&str>, Vec<&Change>> = BTreeMap::new();
+        for change in &self.resources {
+            by_cause.entry(change.edit.cause.as_deref()).or_default().push(change);
+        }
+        let of_resources = |changes: Vec<&Change>| {
+            let shown =
+                changes.into_iter().filter(|it| brief.is_verbose || !repeats_its_cause(&it.edit));
+            lines::of_resources(&shown.collect::<Vec<_>>(), brief)
+        };
+        let without_cause = of_resources(by_cause.remove(&None).unwrap_or_default());
+        let (failures, others) = if self.has_failure {
+            (without_cause, Vec::new())
+        } else {
+            (Vec::new(), without_cause)
+        };
+
+        let mut all = failures;
+        for of_key in self.keys.chunk_by(|a, b| a.edit.key == b.edit.key) {
+            all.extend(lines::of_changes(of_key, brief));
+            let caused = by_cause.remove(&Some(of_key[0].edit.key.as_str())).unwrap_or_default();
+            all.extend(of_resources(caused).into_iter().map(lines::indented));
+        }
+        for (cause, changes) in by_cause {
+            let caused = of_resources(changes);
+            if !caused.is_empty() {
+                all.push(vec![Line::of_cause(cause.unwrap_or_default())]);
+                all.extend(caused.into_iter().map(lines::indented));
+            }
+        }
+        all.extend(others);
+        all
+    }
+}
+
+/// Whether the edit is that of the class parameter which the changed key sets.
+fn repeats_its_cause(edit: &Edit) -> bool {
+    let Some(class) = edit.key.strip_prefix("Class[").and_then(|it| it.strip_suffix(']')) else {
+        return false;
+    };
+    let parameter = edit.path[edit.key.len()..].split('.').nth(1).unwrap_or_default();
+    edit.cause
+        .as_deref()
+        .is_some_and(|key| key.eq_ignore_ascii_case(&format!("{class}::{parameter}")))
+}

@@ -1,0 +1,73 @@
+//! Turns two values of an attribute into edits that hosts can share, and that show no secret.
+
+use similar::{Algorithm, DiffTag, capture_diff_slices};
+use strata_puppet::catalog::forms;
+use strata_value::{Key, Map, Step, Value};
+
+use crate::State;
+use crate::diff::compare::compare;
+use crate::diff::{Edit, Kind};
+use crate::secrets::content;
+use crate::secrets::marks::{hidden_if, redacted};
+
+/// Returns the edits between two values that differ, or may. An attribute that is not set is `None`.
+pub(super) fn edits(resource: &str, name: Key, values: [Option<&Value>; 2]) -> Vec<Edit> {
+    let kind = match values {
+        [None, _] => Kind::Added,
+        [_, None] => Kind::Removed,
+        _ => Kind::Changed,
+    };
+    let path = format!("{resource}.{}", Step::Key(name));
+    let whole = |[old, new]: [Option<Value>; 2]| {
+        let [old, new] = [old, new].map(|it| it.map_or(State::Missing, State::Value));
+        vec![Edit { path: path.clone(), ..Edit::whole(resource, kind, old, new) }]
+    };
+    // A value that becomes a secret, or stops being one, may be the same secret.
+    if values.into_iter().flatten().any(forms::has_secret) {
+        return whole(values.map(|it| it.map(|_| redacted(&hidden_if(true, &Value::NULL)))));
+    }
+    let plain = values.map(|it| it.map(forms::plain));
+    let [Some(old), Some(new)] = &plain else { return whole(plain) };
+    if old == new {
+        // Only opaque parts differ.
+        return whole([None, None]);
+    }
+    if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
+        && [old, new].iter().any(|text| text.trim_end().contains('\n'))
+    {
+        return vec![Edit { path, ..of_lines(resource, [old, new]) }];
+    }
+    let states =
+        [old, new].map(|it| State::Value(Value::map(Map::from_iter([(name, it.clone())]))));
+    compare(resource, states.each_ref())
+}
+
+/// Returns the edit of a file that a resource gets through `source`.
+pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2]) -> Edit {
+    let texts =
+        contents.each_ref().map(|it| std::str::from_utf8(it.as_deref().unwrap_or_default()).ok());
+    let edit = match texts {
+        [Some(old), Some(new)] if [old, new].into_iter().any(content::is_secret) => {
+            let secret = State::Value(redacted(&hidden_if(true, &Value::NULL)));
+            Edit::whole(resource, Kind::Changed, secret.clone(), secret)
+        }
+        [Some(old), Some(new)] if old != new => of_lines(resource, [old, new]),
+        _ => Edit::whole(resource, Kind::Changed, State::Missing, State::Missing),
+    };
+    Edit { path: format!("{resource}.source"), ..edit }
+}
+
+/// Keeps only the lines that differ, so that hosts with different texts share the edit.
+fn of_lines(resource: &str, texts: [&str; 2]) -> Edit {
+    let [old, new] = texts.map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
+    let mut lost = String::new();
+    let mut gained = String::new();
+    for step in capture_diff_slices(Algorithm::Myers, &old, &new) {
+        if step.tag() != DiffTag::Equal {
+            lost.extend(old[step.old_range()].iter().copied());
+            gained.extend(new[step.new_range()].iter().copied());
+        }
+    }
+    let [old, new] = [lost, gained].map(|lines| State::Value(Value::string(lines)));
+    Edit { is_excerpt: true, ..Edit::whole(resource, Kind::Changed, old, new) }
+}

@@ -1,0 +1,376 @@
+//! Compares the two catalogs of one host.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::{Diagnostics, Span};
+use strata_puppet::catalog::{differs, forms};
+use strata_value::{Key, Value};
+
+use super::causes::Causes;
+use super::{Sides, attributes};
+use crate::catalog::{HostCatalog, Resource, reason_of};
+use crate::diff::compare::keys_of_both;
+use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
+use crate::{HostId, Location, State};
+
+const OLD: usize = 0;
+const NEW: usize = 1;
+
+/// What the catalogs of a host say about its changed keys.
+pub(super) enum Verdict {
+    Compared(Compared),
+    /// No code declares anything for the host, so a node classifier that Strata does not know may do so.
+    NoCatalog,
+    /// It compiles on neither side.
+    StillFails,
+}
+
+#[derive(Default)]
+pub(super) struct Compared {
+    /// The changed root keys that take effect, or may.
+    pub keys: HashSet<String>,
+    /// The types of its exported resources that change.
+    pub changed_exports: HashSet<&'static str>,
+    pub collectors: Vec<Collector>,
+}
+
+/// A place that collects the exported resources of a type.
+#[derive(Clone)]
+pub(super) struct Collector {
+    pub ty: &'static str,
+    location: Option<Location>,
+}
+
+pub(super) struct HostPair<'p> {
+    sides: &'p Sides<'p>,
+    hosts: [HostId; 2],
+    catalogs: [&'p HostCatalog; 2],
+    causes: Causes<'p>,
+    changes: Vec<Change>,
+    changed_exports: HashSet<&'static str>,
+}
+
+impl Verdict {
+    pub(super) const fn compared(&self) -> Option<&Compared> {
+        if let Self::Compared(compared) = self { Some(compared) } else { None }
+    }
+}
+
+impl<'p> HostPair<'p> {
+    /// `changed_keys` are the root keys whose values differ for the host.
+    pub(super) fn compare(
+        sides: &Sides<'_>,
+        hosts: [HostId; 2],
+        changed_keys: &HashSet<&str>,
+    ) -> (Verdict, Vec<Change>) {
+        let mut catalogs = match [OLD, NEW].map(|side| sides.fleets[side].catalog(hosts[side])) {
+            [Ok(old), Ok(new)] => [old, new],
+            [Err(_), Err(_)] => return (Verdict::StillFails, Vec::new()),
+            results => return of_failure(sides, hosts, results.map(Result::err), changed_keys),
+        };
+        if catalogs.iter().all(|it| it.catalog.resources.is_empty() && it.catalog.gaps.is_empty()) {
+            return (Verdict::NoCatalog, Vec::new());
+        }
+        let read = catalogs.iter().flat_map(HostCatalog::root_keys);
+        let read_keys: HashSet<_> = read.filter_map(|key| changed_keys.get(key).copied()).collect();
+        let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
+        let causes = || Causes::new(&read_keys, is_all);
+        if causes().need_explanation() {
+            for side in [OLD, NEW] {
+                if let Ok(explained) = sides.fleets[side].explained_catalog(hosts[side]) {
+                    catalogs[side] = explained;
+                }
+            }
+        }
+
+        let mut pair = HostPair {
+            sides,
+            hosts,
+            catalogs: catalogs.each_ref(),
+            causes: causes(),
+            changes: Vec::new(),
+            changed_exports: HashSet::new(),
+        };
+        pair.add_resources();
+        pair.add_gaps();
+        pair.add_possible_errors();
+        let mut keys = HashSet::new();
+        if !pair.changes.is_empty() {
+            keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
+        }
+        keys.extend(pair.add_blind_spots(changed_keys));
+        let HostPair { changes, changed_exports, .. } = pair;
+        let collectors = collectors(&catalogs[NEW]);
+        (Verdict::Compared(Compared { keys, changed_exports, collectors }), changes)
+    }
+
+    fn add_resources(&mut self) {
+        let [old, new] = self.catalogs.map(|it| &it.catalog.resources);
+        let name = |resource: &Resource| (resource.ty, resource.title.unmark().0);
+        // Packages of different providers may share a name.
+        let mut unmatched: HashMap<_, VecDeque<&Resource>> = HashMap::new();
+        let same_start = old.iter().zip(new).take_while(|(a, b)| name(a) == name(b)).count();
+        for resource in &old[same_start..] {
+            unmatched.entry(name(resource)).or_default().push_back(resource);
+        }
+        let declarers: HashSet<_> = new.iter().filter_map(|it| it.declared_by).collect();
+        let has_files = self.sides.served.may_differ();
+        for (at, resource) in new.iter().enumerate() {
+            let earlier = if at < same_start {
+                Some(&old[at])
+            } else {
+                unmatched.get_mut(&name(resource)).and_then(VecDeque::pop_front)
+            };
+            let Some(earlier) = earlier else {
+                self.add_one_sided(NEW, resource);
+                continue;
+            };
+            self.add_attributes([earlier, resource]);
+            // A class or a defined type only passes its `source` on.
+            if has_files && resource.ty != "Class" && !declarers.contains(&at) {
+                self.add_files([earlier, resource]);
+            }
+        }
+        for resource in &old[same_start..] {
+            if unmatched[&name(resource)].iter().any(|it| std::ptr::eq(*it, resource)) {
+                self.add_one_sided(OLD, resource);
+            }
+        }
+    }
+
+    fn add_one_sided(&mut self, side: usize, resource: &Resource) {
+        let mut kind = if side == NEW { Kind::Added } else { Kind::Removed };
+        let mut doubt = resource.condition.as_ref().map(reason_of);
+        if forms::is_opaque(&resource.title) {
+            // The other side has it too, if only the inputs of its title have changed.
+            kind = Kind::Changed;
+            doubt = Some(reason_of(&resource.title));
+        }
+        let cause = self.causes.of_resource(self.catalogs[side], resource);
+        let edit = Edit::whole(&resource.reference(), kind, State::Missing, State::Missing);
+        self.push(resource, Edit { doubt, ..edit }, cause, self.place(side, resource.span));
+    }
+
+    fn add_attributes(&mut self, resources: [&Resource; 2]) {
+        let [old, new] = resources;
+        if old.parameters != new.parameters {
+            for name in keys_of_both(&old.parameters, &new.parameters) {
+                let entries = resources.map(|it| it.parameters.entry(name));
+                let side = usize::from(entries[NEW].is_some());
+                let address = entries[side].and_then(|it| it.key_origin.address());
+                let location =
+                    address.and_then(|it| Location::at(it, &self.catalogs[side].sources));
+                self.add_attribute(
+                    resources,
+                    name,
+                    entries.map(|it| Some(&it?.value)),
+                    (side, location),
+                );
+            }
+        }
+        let facets: [(&str, fn(&Resource) -> Option<Value>); 3] = [
+            ("exported", |it| it.is_exported.then_some(Value::bool(true))),
+            ("collected", |it| (it.is_exported && it.is_collected).then_some(Value::bool(true))),
+            ("contained_in", |it| {
+                (!it.contained_in.is_empty()).then(|| Value::list(it.contained_in.clone()))
+            }),
+        ];
+        for (name, facet) in facets {
+            let values = resources.map(facet);
+            if values[OLD] != values[NEW] {
+                let place = self.place(NEW, new.span);
+                self.add_attribute(
+                    resources,
+                    Key::new(name),
+                    values.each_ref().map(Option::as_ref),
+                    place,
+                );
+            }
+        }
+        // Opaque values may decide whether the host gets it, and what else it has.
+        for values in
+            [[&old.condition, &new.condition], [&old.other_parameters, &new.other_parameters]]
+        {
+            let values = values.map(Option::as_ref);
+            if is_different(values) != Some(false) {
+                let cause = self.cause_of(resources, values);
+                let doubt = values.into_iter().flatten().last().map(reason_of);
+                let edit =
+                    Edit::whole(&new.reference(), Kind::Changed, State::Missing, State::Missing);
+                self.push(new, Edit { doubt, ..edit }, cause, self.place(NEW, new.span));
+            }
+        }
+    }
+
+    fn add_attribute(
+        &mut self,
+        resources: [&Resource; 2],
+        name: Key,
+        values: [Option<&Value>; 2],
+        place: Place,
+    ) {
+        let answer = is_different(values);
+        if answer == Some(false) {
+            return;
+        }
+        let opaque =
+            values.into_iter().flatten().filter(|it| answer.is_none() && forms::is_opaque(it));
+        let conditions = resources.into_iter().filter_map(|it| it.condition.as_ref());
+        let doubt = conditions.chain(opaque).last().map(reason_of);
+        let cause = self.cause_of(resources, values);
+        for edit in attributes::edits(&resources[NEW].reference(), name, values) {
+            self.push(resources[NEW], Edit { doubt: doubt.clone(), ..edit }, cause, place.clone());
+        }
+    }
+
+    fn add_files(&mut self, resources: [&Resource; 2]) {
+        let new = resources[NEW];
+        let Some(source) = new.parameter("source") else { return };
+        let mut doubt = new.condition.as_ref().map(reason_of);
+        if forms::is_opaque(source) && self.sides.has_other_code {
+            doubt = Some(format!("its source may be a changed file: {}", reason_of(source)));
+            let edit = Edit::whole(&new.reference(), Kind::Changed, State::Missing, State::Missing);
+            return self.push(new, Edit { doubt, ..edit }, None, self.place(NEW, new.span));
+        }
+        for file in self.sides.served.compare(self.hosts, resources).iter() {
+            let edit = attributes::of_file(&new.reference(), &file.contents);
+            let location = Location { file: file.path.clone(), line: 1 };
+            let side = usize::from(file.contents[NEW].is_some());
+            self.push(new, Edit { doubt: doubt.clone(), ..edit }, None, (side, Some(location)));
+        }
+    }
+
+    /// Adds the places that may declare more, if they now get other inputs.
+    fn add_gaps(&mut self) {
+        for side in [NEW, OLD] {
+            let others = &self.catalogs[1 - side].catalog.gaps;
+            for gap in &self.catalogs[side].catalog.gaps {
+                if others.iter().all(|other| differs(&other.cause, &gap.cause) != Some(false)) {
+                    let cause = self.causes.of_value(self.catalogs[side], &gap.cause);
+                    self.push_doubt(reason_of(&gap.cause), cause, self.place(side, gap.span));
+                }
+            }
+        }
+    }
+
+    fn add_possible_errors(&mut self) {
+        for (side, verb) in [(NEW, "start"), (OLD, "stop")] {
+            let others = &self.catalogs[1 - side].catalog.possible_errors;
+            for error in self.catalogs[side].catalog.possible_errors.iter() {
+                if others.iter().all(|other| other.message != error.message) {
+                    let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+                    let doubt = format!("it may {verb} failing: {}", error.message);
+                    self.push_doubt(doubt, self.causes.only_key(), self.place(side, span));
+                }
+            }
+        }
+    }
+
+    /// Adds the places that may read changed keys or run changed code unseen. Returns those keys.
+    fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
+        let catalog = &self.catalogs[NEW].catalog;
+        let mut keys: Vec<_> = changed_keys.iter().copied().collect();
+        keys.sort_unstable();
+        let has_keys = !keys.is_empty();
+        let has_code = self.sides.has_other_code;
+        let mut spots = catalog.blind_spots.iter();
+        if let Some(spot) = spots.find(|it| has_keys || it.runs_code && has_code) {
+            let verb = if spot.runs_code { "run any code" } else { "read any key" };
+            let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
+            self.push_doubt(doubt, None, self.place(NEW, spot.span));
+        } else if catalog.missing_modules.is_empty() {
+            keys.clear();
+        } else {
+            // A missing module may also use the other missing ones.
+            let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
+            let lacks = |module: &str| {
+                catalog.missing_modules.iter().any(|it| it == module)
+                    || site.code.environment().layout().missing_modules.contains(module)
+            };
+            keys.retain(|key| key.split_once("::").is_some_and(|(module, _)| lacks(module)));
+            for key in &keys {
+                let module = key.split("::").next().unwrap_or_default();
+                self.push_doubt(
+                    format!("the module `{module}` is not installed"),
+                    Some(key),
+                    (NEW, None),
+                );
+            }
+        }
+        keys.into_iter().map(str::to_owned).collect()
+    }
+
+    fn cause_of(&self, resources: [&Resource; 2], values: [Option<&Value>; 2]) -> Option<&'p str> {
+        let of_value = |side: usize| self.causes.of_value(self.catalogs[side], values[side]?);
+        of_value(NEW)
+            .or_else(|| of_value(OLD))
+            .or_else(|| self.causes.of_resource(self.catalogs[NEW], resources[NEW]))
+    }
+
+    fn place(&self, side: usize, span: Span) -> Place {
+        (side, Location::at(span.start, &self.catalogs[side].sources).filter(|_| !span.is_none()))
+    }
+
+    fn push(&mut self, resource: &Resource, edit: Edit, cause: Option<&str>, place: Place) {
+        if resource.is_exported {
+            self.changed_exports.insert(resource.ty);
+        }
+        self.changes.push(change(edit, cause, place));
+    }
+
+    fn push_doubt(&mut self, doubt: String, cause: Option<&str>, place: Place) {
+        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+        self.changes.push(change(Edit { doubt: Some(doubt), ..edit }, cause, place));
+    }
+}
+
+/// A side, and a line of its code.
+type Place = (usize, Option<Location>);
+
+fn change(edit: Edit, cause: Option<&str>, (side, location): Place) -> Change {
+    let mut locations = [BTreeSet::new(), BTreeSet::new()];
+    locations[side].extend(location);
+    let [old_locations, new_locations] = locations;
+    let edit = Edit { cause: cause.map(str::to_owned), is_of_resource: true, ..edit };
+    Change { edit, old_locations, new_locations, is_per_host: false }
+}
+
+/// An opaque value may be undef, and so the same as none.
+fn is_different(values: [Option<&Value>; 2]) -> Option<bool> {
+    differs(values[OLD].unwrap_or(&Value::NULL), values[NEW].unwrap_or(&Value::NULL))
+}
+
+/// Compares a host that compiles on only one side. Any changed key may be the cause.
+fn of_failure(
+    sides: &Sides<'_>,
+    hosts: [HostId; 2],
+    errors: [Option<Diagnostics>; 2],
+    changed_keys: &HashSet<&str>,
+) -> (Verdict, Vec<Change>) {
+    let [old, new] = [OLD, NEW].map(|side| match &errors[side] {
+        Some(errors) => State::failed(errors, sides.fleets[side].tree(hosts[side]).sources()),
+        None => State::Missing,
+    });
+    let kind = if errors[NEW].is_some() { Kind::Fails } else { Kind::Recovers };
+    let keys = changed_keys.iter().map(|key| (*key).to_owned()).collect();
+    let change = change(Edit::whole(WHOLE_HOST, kind, old, new), None, (NEW, None));
+    (Verdict::Compared(Compared { keys, ..Compared::default() }), vec![change])
+}
+
+pub(super) fn collectors(catalog: &HostCatalog) -> Vec<Collector> {
+    let mut collectors = Vec::new();
+    for gap in &catalog.catalog.gaps {
+        let location = || Location::at(gap.span.start, &catalog.sources);
+        collectors.extend(gap.collects.map(|ty| Collector { ty, location: location() }));
+    }
+    collectors
+}
+
+impl Collector {
+    pub(super) fn into_change(self) -> Change {
+        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+        let doubt = format!("it collects `{}`, and an exported one changes", self.ty);
+        change(Edit { doubt: Some(doubt), ..edit }, None, (NEW, self.location))
+    }
+}

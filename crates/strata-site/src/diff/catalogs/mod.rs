@@ -1,0 +1,237 @@
+//! Compares what the Puppet code makes of a change. Start with [`Fleet::diff_catalogs`].
+//!
+//! Suppose that `profile::web::port` changes in `common.yaml`, which 400 hosts read:
+//!
+//! 1. The keys are compared as for any diff. That gives one edit, for all hosts.
+//! 2. `reach` finds the hosts to evaluate: those that read a changed data file, or all if code has changed.
+//! 3. `host` compares the two catalogs of each. Three web servers get an edit of `File[/etc/nginx/site.conf]`.
+//! 4. `causes` finds that this edit comes from the port.
+//! 5. The edit of the key is split. It takes effect on the three, and has no effect on the other 397.
+
+mod attributes;
+mod causes;
+mod host;
+mod reach;
+mod served;
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use hashbrown::{HashMap, HashSet};
+use strata_files::Changes;
+
+use super::ledger::Ledger;
+use super::sites::Merges;
+use super::tally::{Tallied, Tally};
+use super::{Diff, Gap, Group, Groups, Kind, fold};
+use crate::{Fleet, HostId, parallel};
+use host::{HostPair, Verdict};
+use served::ServedFiles;
+
+/// What the hosts of one comparison share.
+struct Sides<'f> {
+    fleets: [&'f Fleet; 2],
+    served: ServedFiles<'f>,
+    /// Whether any manifest, function or template may differ.
+    has_other_code: bool,
+}
+
+impl Fleet {
+    /// Like [`Self::diff`], and also compares the catalogs, if the site has a main manifest or classified hosts.
+    ///
+    /// For two revisions, `changes` lets it skip the hosts that the change cannot reach.
+    ///
+    /// # Panics
+    ///
+    /// If the fleets differ in their number of hosts, or in which hosts share a tree.
+    pub fn diff_catalogs(&self, new: &Self, changes: Option<&Changes>) -> Diff {
+        let has_catalogs = self.has_catalogs() || new.has_catalogs();
+        let merges = if has_catalogs { Merges::OfCode } else { Merges::OfOptions };
+        let mut diff = self.diff_keys(new, &|_| true, merges);
+        let ledger = changes.map(|changes| Ledger::of([self, new], changes));
+        if let Some(ledger) = &ledger {
+            ledger.add_to(&mut diff);
+        }
+        if has_catalogs {
+            let has_other_code = changes.is_none_or(|it| reach::has_other_code(&diff.gaps, it));
+            let hosts = reach::hosts([self, new], &diff, ledger.as_ref(), has_other_code);
+            let served = ServedFiles::new([self, new], changes);
+            let sides = Sides { fleets: [self, new], served, has_other_code };
+            let pairs: Vec<_> = hosts.into_iter().map(|id| (id, [id, id])).collect();
+            sides.add_catalogs(&mut diff, &pairs, &new.names());
+        }
+        diff
+    }
+
+    /// Like [`Self::diff_hosts`], and also compares their catalogs, if they have any.
+    pub fn diff_catalogs_of_hosts(&self, hosts: [HostId; 2]) -> Diff {
+        if !self.has_catalogs() {
+            return self.diff_hosts(hosts, |_| true);
+        }
+        let mut diff = self.diff_keys_of_hosts(hosts, &|_| true, Merges::OfCode);
+        let fleets = [self, self];
+        let has_other_code = self.places[hosts[0] as usize].0 != self.places[hosts[1] as usize].0;
+        let sides = Sides { fleets, served: ServedFiles::new(fleets, None), has_other_code };
+        sides.add_catalogs(&mut diff, &[(0, hosts)], &[self.names()[hosts[1] as usize]]);
+        diff
+    }
+
+    /// Whether there is a main manifest, or a host with classes from a node classifier.
+    pub fn has_catalogs(&self) -> bool {
+        self.parts.iter().any(|part| part.site.code.environment().has_main_manifest())
+            || self.facts.iter().any(|host| !host.classes().is_empty())
+    }
+}
+
+impl Sides<'_> {
+    /// Each pair has its id in the diff, and its host on each side.
+    fn add_catalogs(&self, diff: &mut Diff, pairs: &[(HostId, [HostId; 2])], names: &[&str]) {
+        if !pairs.is_empty() {
+            for fleet in self.fleets {
+                fleet.prepare_catalogs();
+            }
+        }
+        let (verdicts, mut tally) = self.compare_all(pairs, &ChangedKeys::new(diff));
+
+        let failing = pairs.iter().filter(|(id, _)| matches!(verdicts[id], Verdict::StillFails));
+        let failing: BTreeSet<_> = failing.map(|(id, _)| names[*id as usize].to_owned()).collect();
+        // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.
+        let has_catalog = |it: &Verdict| matches!(it, Verdict::Compared(_));
+        if !pairs.is_empty() && !verdicts.values().any(has_catalog) {
+            diff.gaps.extend((!failing.is_empty()).then_some((Gap::Failing, failing)));
+            return;
+        }
+        if !verdicts.values().any(|it| matches!(it, Verdict::NoCatalog)) {
+            reach::remove_compared(&mut diff.gaps, self.fleets);
+        }
+        diff.gaps.extend((!failing.is_empty()).then_some((Gap::Failing, failing)));
+
+        // Two hosts of one site collect from the same others.
+        if !std::ptr::eq(self.fleets[0], self.fleets[1]) {
+            self.add_collectors(&mut tally, &verdicts);
+        }
+        let groups = Groups::default();
+        groups.add(fold::without_values(fold::by_name(tally, names)));
+        diff.resources = by_certainty(groups.into_sorted());
+        split_by_effect(diff, &verdicts);
+        count_hosts(diff, &verdicts);
+        diff.has_catalogs = true;
+    }
+
+    fn compare_all(
+        &self,
+        pairs: &[(HostId, [HostId; 2])],
+        changed_keys: &ChangedKeys<'_>,
+    ) -> (HashMap<HostId, Verdict>, Tally) {
+        let tally = Mutex::new(Tally::default());
+        let verdicts = parallel::map_deep(pairs, |(id, hosts)| {
+            let (verdict, changes) = HostPair::compare(self, *hosts, &changed_keys.of(*id));
+            let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
+            for (at, change) in changes.into_iter().enumerate() {
+                tally.merge(Tallied::new(vec![*id], change, at));
+            }
+            (*id, verdict)
+        });
+        (verdicts.into_iter().collect(), tally.into_inner().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// If an exported resource changes, so may each host that collects its type.
+    fn add_collectors(&self, tally: &mut Tally, verdicts: &HashMap<HostId, Verdict>) {
+        let compared = || verdicts.values().filter_map(Verdict::compared);
+        let exported: HashSet<_> = compared().flat_map(|it| &it.changed_exports).copied().collect();
+        if exported.is_empty() {
+            return;
+        }
+        let fleet = self.fleets[1];
+        let hosts: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
+        let collectors = parallel::map_deep(&hosts, |id| match verdicts.get(id) {
+            Some(verdict) => verdict.compared().map(|it| it.collectors.clone()),
+            None => fleet.catalog(*id).ok().map(|it| host::collectors(&it)),
+        });
+        for (id, collectors) in hosts.into_iter().zip(collectors) {
+            for collector in collectors.into_iter().flatten() {
+                if exported.contains(collector.ty) {
+                    tally.merge(Tallied::new(vec![id], collector.into_change(), usize::MAX));
+                }
+            }
+        }
+    }
+}
+
+/// The root keys that change, by host.
+struct ChangedKeys<'d> {
+    of_groups: Vec<HashSet<&'d str>>,
+    /// For each host, the positions of its groups.
+    groups: Vec<Vec<usize>>,
+}
+
+impl<'d> ChangedKeys<'d> {
+    fn new(diff: &'d Diff) -> Self {
+        let mut all = Self { of_groups: Vec::new(), groups: vec![Vec::new(); diff.hosts] };
+        for (at, group) in diff.groups.iter().enumerate() {
+            all.of_groups.push(group.changes.iter().map(|it| it.edit.key.as_str()).collect());
+            for host in &group.hosts {
+                all.groups[*host as usize].push(at);
+            }
+        }
+        all
+    }
+
+    fn of(&self, host: HostId) -> HashSet<&'d str> {
+        self.groups[host as usize].iter().flat_map(|at| &self.of_groups[*at]).copied().collect()
+    }
+}
+
+/// Splits each group into its certain changes and the others. Hosts that start or stop failing come first.
+fn by_certainty(groups: Vec<Group>) -> Vec<Group> {
+    let mut split = Vec::new();
+    for Group { hosts, changes } in groups {
+        let parts: (Vec<_>, Vec<_>) = changes.into_iter().partition(|it| it.edit.doubt.is_none());
+        for changes in <[_; 2]>::from(parts).into_iter().filter(|it| !it.is_empty()) {
+            split.push(Group { hosts: hosts.clone(), changes });
+        }
+    }
+    split.sort_by_key(|group| !group.has_failure());
+    split
+}
+
+/// Leaves in `groups` the changes of keys that take effect, and moves the others to `no_effect`.
+fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
+    let with_effect = Groups::default();
+    let without_effect = Groups::default();
+    for Group { hosts, changes } in std::mem::take(&mut diff.groups) {
+        for change in changes {
+            let mut reached = Vec::new();
+            let mut others = Vec::new();
+            for host in &hosts {
+                match &verdicts[host] {
+                    // A broken file is worth showing even if the host fails anyway.
+                    _ if change.edit.kind == Kind::StillFails => reached.push(*host),
+                    Verdict::StillFails => {}
+                    Verdict::Compared(it) if !it.keys.contains(&change.edit.key) => {
+                        others.push(*host)
+                    }
+                    Verdict::Compared(_) | Verdict::NoCatalog => reached.push(*host),
+                }
+            }
+            without_effect.add_change(others, change.clone());
+            with_effect.add_change(reached, change);
+        }
+    }
+    diff.groups = with_effect.into_sorted();
+    diff.no_effect = without_effect.into_sorted();
+}
+
+fn count_hosts(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
+    let mut certain = HashSet::new();
+    let mut possible = HashSet::new();
+    for group in &diff.resources {
+        let set = if group.is_certain() { &mut certain } else { &mut possible };
+        set.extend(group.hosts.iter().copied());
+    }
+    for group in diff.groups.iter().filter(|group| group.has_change()) {
+        certain.extend(group.hosts.iter().filter(|it| matches!(verdicts[*it], Verdict::NoCatalog)));
+    }
+    diff.changed = certain.len();
+    diff.may_change = possible.difference(&certain).count();
+}

@@ -1,0 +1,151 @@
+//! The files behind `puppet:///modules/…`, which are part of the resources that name them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use hashbrown::HashMap;
+use strata_files::{Changes, Entries};
+use strata_hiera::Tree;
+use strata_puppet::catalog::forms;
+use strata_value::Value;
+
+use crate::catalog::Resource;
+use crate::code::module_directories;
+use crate::{Fleet, HostId};
+
+/// Finds the differences between the served files of two fleets. All hosts share its answers.
+pub(super) struct ServedFiles<'f> {
+    fleets: [&'f Fleet; 2],
+    changes: Option<&'f Changes>,
+    /// By the part of each fleet and the URLs on each side.
+    known: Mutex<HashMap<Question, Arc<[ChangedFile]>>>,
+}
+
+type Question = ([usize; 2], [Vec<String>; 2], bool);
+
+/// One file that a resource gets with other content.
+pub(super) struct ChangedFile {
+    /// The path as the user knows it, on the new side if it is there.
+    pub path: String,
+    /// `None` if the side lacks the file.
+    pub contents: [Option<Vec<u8>>; 2],
+}
+
+impl<'f> ServedFiles<'f> {
+    pub(super) fn new(fleets: [&'f Fleet; 2], changes: Option<&'f Changes>) -> Self {
+        Self { fleets, changes, known: Mutex::default() }
+    }
+
+    /// Whether any file of any module may differ.
+    pub(super) fn may_differ(&self) -> bool {
+        let is_served = |path: &String| Path::new(path).iter().any(|name| name == "files");
+        self.changes.is_none_or(|it| {
+            it.changed.iter().any(is_served) || !it.changed.is_empty() && !it.links.is_empty()
+        })
+    }
+
+    /// Compares what two resources get through their attribute `source`.
+    pub(super) fn compare(
+        &self,
+        hosts: [HostId; 2],
+        resources: [&Resource; 2],
+    ) -> Arc<[ChangedFile]> {
+        let urls = resources.map(urls);
+        if urls.iter().any(Vec::is_empty) {
+            return Arc::default();
+        }
+        let takes_all =
+            resources[1].parameter("sourceselect").and_then(Value::as_str) == Some("all");
+        let parts = [0, 1].map(|side| self.fleets[side].places[hosts[side] as usize].0);
+        let question = (parts, urls, takes_all);
+        if let Some(known) =
+            self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&question)
+        {
+            return Arc::clone(known);
+        }
+        let trees = [0, 1].map(|side| self.fleets[side].tree(hosts[side]));
+        let [old, new] = [0, 1].map(|side| files(trees[side], &question.1[side], takes_all));
+        let found: Arc<[_]> = self.changed(trees, [&old, &new]).into();
+        self.known
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(question, Arc::clone(&found));
+        found
+    }
+
+    fn changed(
+        &self,
+        trees: [&Tree; 2],
+        sides: [&BTreeMap<String, String>; 2],
+    ) -> Vec<ChangedFile> {
+        let mut changed = Vec::new();
+        for name in sides.into_iter().flat_map(BTreeMap::keys).collect::<BTreeSet<_>>() {
+            let paths = sides.map(|files| files.get(name));
+            if let [Some(old), Some(new)] = paths
+                && self
+                    .is_untouched([trees[0].files().identity(old), trees[1].files().identity(new)])
+            {
+                continue;
+            }
+            let read = |side: usize| trees[side].files().read(paths[side]?, u64::MAX).ok()?;
+            let contents = [0, 1].map(|side| read(side).map(strata_files::Contents::into_vec));
+            // A file that cannot be read has no contents on either side, and may have changed.
+            if contents[0] != contents[1] || contents[0].is_none() {
+                let side = usize::from(paths[1].is_some());
+                let path =
+                    paths[side].map(|it| trees[side].files().display(it)).unwrap_or_default();
+                changed.push(ChangedFile { path, contents });
+            }
+        }
+        changed
+    }
+
+    fn is_untouched(&self, [old, new]: [String; 2]) -> bool {
+        old == new && self.changes.is_some_and(|changes| !changes.changed.contains(&new))
+    }
+}
+
+/// Lists the known URLs of a resource that name files of modules, each from the name of the module on.
+fn urls(resource: &Resource) -> Vec<String> {
+    let Some(source) = resource.parameter("source").filter(|it| !forms::is_opaque(it)) else {
+        return Vec::new();
+    };
+    let plain = source.unmark_deep().0;
+    let texts = plain.leaves().filter_map(|(_, leaf)| leaf.as_str());
+    texts.filter_map(strata_puppet::catalog::served_name).map(str::to_owned).collect()
+}
+
+/// Returns the path of each file that some URLs give, by its name below the URL. The first URL that exists wins.
+fn files(tree: &Tree, urls: &[String], takes_all: bool) -> BTreeMap<String, String> {
+    let modules = module_directories(tree);
+    let mut found = BTreeMap::new();
+    for url in urls {
+        let (module, rest) = url.split_once('/').unwrap_or((url, ""));
+        let Some(directory) = modules.get(module) else { continue };
+        let path = strata_files::path::clean(&format!("{directory}/files/{rest}"));
+        if !tree.files().exists(&path) {
+            continue;
+        }
+        add_files(tree, &path, "", &mut found);
+        if !takes_all {
+            break;
+        }
+    }
+    found
+}
+
+fn add_files(tree: &Tree, path: &str, name: &str, found: &mut BTreeMap<String, String>) {
+    /// Symbolic links can form loops.
+    const MAX_DEPTH: usize = 32;
+    match tree.files().list(path, Entries::All) {
+        Ok(Some(entries)) if name.matches('/').count() < MAX_DEPTH => {
+            for entry in entries {
+                add_files(tree, &format!("{path}/{entry}"), &format!("{name}/{entry}"), found);
+            }
+        }
+        _ => {
+            found.entry(name.to_owned()).or_insert_with(|| path.to_owned());
+        }
+    }
+}
