@@ -52,6 +52,7 @@ pub(crate) enum Form {
     Arrows(Box<[Arrow]>, Vec<Expr>),
 }
 
+#[derive(Clone)]
 pub(crate) struct Variable {
     pub name: Key,
     pub place: Place,

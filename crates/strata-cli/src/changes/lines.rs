@@ -79,18 +79,24 @@ pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Lin
     let mut all = Vec::new();
     for change in changes {
         let edit = &change.edit;
-        let has_attribute = edit.path != edit.key;
+        let attribute = attribute(edit);
         let sign = match edit.kind {
             _ if edit.doubt.is_some() => '?',
-            _ if has_attribute => '~',
+            _ if attribute.is_some() => '~',
             kind => sign(kind),
         };
         let mut parts = Vec::new();
         if edit.key != WHOLE_HOST {
             parts.push(brief.cut(&one_line(&edit.key)));
         }
-        parts.extend(description(change, brief));
-        parts.extend(edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt))));
+        let values = values(edit, brief);
+        let doubt = edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt)));
+        match (attribute, doubt) {
+            (Some(attribute), Some(doubt)) if values.is_empty() => {
+                parts.push(format!("{attribute}: {doubt}"));
+            }
+            (_, doubt) => parts.extend(description(change, &values).into_iter().chain(doubt)),
+        }
         let line = Line::new(sign, parts.join("  "), locations(change, brief));
         all.push([line].into_iter().chain(details(edit, brief)).collect());
     }
@@ -101,9 +107,13 @@ pub(super) fn indented(lines: Vec<Line>) -> Vec<Line> {
     lines.into_iter().map(|line| Line { is_indented: true, ..line }).collect()
 }
 
+fn attribute(edit: &Edit) -> Option<String> {
+    edit.path[edit.key.len()..].strip_prefix('.').map(one_line)
+}
+
 /// Says what happens to a resource, if its sign does not.
-fn description(Change { edit, is_per_host, .. }: &Change, brief: Brief<'_>) -> Option<String> {
-    let Some(attribute) = edit.path[edit.key.len()..].strip_prefix('.').map(one_line) else {
+fn description(Change { edit, is_per_host, .. }: &Change, values: &str) -> Option<String> {
+    let Some(attribute) = attribute(edit) else {
         return match edit.kind {
             Kind::Fails => {
                 Some(format!("starts failing: {}", one_line(&edit.new.error()?.message)))
@@ -114,10 +124,8 @@ fn description(Change { edit, is_per_host, .. }: &Change, brief: Brief<'_>) -> O
             _ => None,
         };
     };
-    let values = values(edit, brief);
     Some(match edit.kind {
         _ if values.is_empty() && *is_per_host => format!("{attribute}: differs by host"),
-        _ if values.is_empty() && edit.doubt.is_some() => format!("{attribute}:"),
         _ if values.is_empty() => format!("{attribute}: changed"),
         Kind::Added => format!("{attribute}: unset → {values}"),
         Kind::Removed => format!("{attribute}: {values} → unset"),

@@ -1,6 +1,7 @@
 //! Real programs read the formats and run the hooks.
 
 use crate::Scratch;
+use crate::diff::COMPILES;
 
 /// Adds a note and a warning with characters that each format must escape.
 const AWKWARD: &str = r#"printf '%s\n' '"<a&\"]]>%0A\n::error::\x01\uFFFE": 1' >>data/common.yaml
@@ -87,21 +88,22 @@ fn act_posts_the_diff_and_annotates_the_tests() {
     );
     let log = site.expect(1, &format!("{GH}; {}", act("github-diff.yaml")));
     assert!(log.contains(r#""file":"tests/site.yaml""#), "{log}");
-    site.says(0, "cat ../comment", "new\n<!-- strata diff -->\n**1 of 2 hosts changes**\n");
+    site.says(0, "cat ../comment", "new\n<!-- strata diff -->\n**1 of 2 hosts changes");
     site.says(0, "cat ../comment", r#"→ "Mars""#);
 }
 
 #[test]
 fn act_updates_its_own_comment_in_a_site_without_tests() {
     let Some(site) = Scratch::with(&format!("{HAS_ACT}; command -v jq")) else { return };
+    site.run(COMPILES);
     site.run(
-        r#"commit; echo '# Changed' >>site/profile/manifests/base.pp; commit
+        r#"commit; echo "package { 'git': }" >>manifests/site.pp; commit
         jq -n '[[1, "<!-- strata diff -->"], [2, "Coverage"]]
             | map({id: .[0], body: .[1], user: {login: "github-actions[bot]"}})' >../comments.json"#,
     );
     site.run(&format!("{GH}; {}", act("github-diff.yaml")));
     site.says(0, "cat ../comment", "repos/a/b/issues/comments/1\n");
-    site.says(0, "cat ../comment", "not compared: changed Puppet code");
+    site.says(0, "cat ../comment", "+ Package[git]");
 }
 
 #[test]

@@ -7,6 +7,9 @@ const GIT: &str = "git --version";
 /// Defines `zone NAME`, which sets a key for both hosts.
 const ZONE: &str = r#"zone() { echo "zone: $1" >>data/common.yaml; }"#;
 
+/// Repairs the one value that keeps `web01` from compiling.
+pub(crate) const COMPILES: &str = r#"sed -i 's/"443"/443/' data/roles/web.yaml"#;
+
 #[test]
 fn revisions_mean_what_they_do_in_git() {
     let Some(site) = Scratch::with(GIT) else { return };
@@ -25,7 +28,7 @@ fn revisions_mean_what_they_do_in_git() {
         ("main...topic", r#""base" → "topic""#),
         ("topic...", r#""base" → "main""#),
     ] {
-        site.says(4, &format!("strata diff {arguments}"), change);
+        site.says(4, &format!("strata diff --data-only {arguments}"), change);
     }
     site.says(0, "strata diff main HEAD", "no host changes (2 compared)");
     assert_eq!(site.run(state), before);
@@ -62,6 +65,31 @@ fn the_options_and_types_of_the_old_revision_keep_its_secrets() {
     for format in ["text", "markdown", "json"] {
         let text = site.expect(4, &format!("strata diff --verbose --format {format}"));
         assert!(text.contains("profile::db::word") && !text.contains("planted"), "{text}");
+    }
+}
+
+#[test]
+fn resources_show_no_secret_and_a_comment_no_password() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(
+        r#"cat >manifests/site.pp <<'END'
+        $word = Sensitive(lookup('word'))
+        file { '/etc/a': content => "user www\nword ${word.unwrap}\n" }
+        exec { "/bin/login ${word.unwrap}": }
+        file { '/etc/b': content => "user www\nlogin ${lookup('db_password')}\n" }
+        exec { 'check': command => "/bin/check ${lookup('db_password')}" }
+END
+        printf '%s\n' 'word: orchid-one' 'db_password: tulip-one' >>data/common.yaml; commit
+        sed -i 's/-one/-two/' data/common.yaml"#,
+    );
+    for format in ["text", "markdown", "json"] {
+        let text = site.expect(4, &format!("strata diff --verbose --format {format}"));
+        assert!(
+            ["File[/etc/a]", "File[/etc/b]", "Exec[check]"].iter().all(|it| text.contains(it)),
+            "{text}"
+        );
+        assert!(!text.contains("orchid"), "{text}");
+        assert_eq!(text.contains("tulip"), format != "markdown", "{text}");
     }
 }
 
@@ -107,7 +135,7 @@ const FLEET: &str = r#"rm facts/*; for n in $(seq 3000); do echo "role: r$((n % 
 #[test]
 fn a_change_for_3000_hosts_in_11_ways_fits_a_screen() {
     let Some(site) = Scratch::with(GIT) else { return };
-    let text = site.expect(4, &format!("{FLEET}; strata diff"));
+    let text = site.expect(4, &format!("{FLEET}; strata diff --data-only"));
     assert!(
         text.starts_with(
             "3000 of 3000 hosts change\n\n273 hosts  host1.example.com … host2993.example.com\n"
@@ -122,9 +150,25 @@ fn a_change_for_3000_hosts_in_11_ways_fits_a_screen() {
 }
 
 #[test]
+fn a_change_of_code_for_3000_hosts_fits_a_screen() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run(FLEET);
+    site.run(
+        r#"cat >>manifests/site.pp <<'END'
+        Integer[1, 40].each |$n| { user { "${role}-${n}": comment => "${trusted['certname']}" } }
+        file { '/etc/seed': content => fqdn_rand(1000000) }
+END"#,
+    );
+    let text = site.expect(4, "strata diff");
+    assert!(text.starts_with("3000 of 3000 hosts change\n"), "{text}");
+    assert!(text.contains("+ File[/etc/seed]") && text.contains("+ User[r1-"), "{text}");
+    assert!(text.lines().count() <= 60 && text.contains("`--verbose` shows them"), "{text}");
+}
+
+#[test]
 fn a_comment_keeps_to_its_limit_and_counts_the_rest() {
     let Some(site) = Scratch::with(GIT) else { return };
-    site.run(&FLEET.replace("3000", "11"));
+    site.run(&format!("rm -r manifests; {}", FLEET.replace("3000", "11")));
     for limit in [0, 20, 100, 400, 1000, 1500] {
         let text = site.expect(4, &format!("strata diff --format markdown --limit {limit}"));
         assert!(text.chars().count() <= limit, "{text}");
@@ -216,11 +260,33 @@ fn whatever_is_not_compared_is_named_in_every_format() {
         let Some(site) = Scratch::with(GIT) else { return };
         site.run(&format!("{before}; commit; {change}"));
         let json = format!(r#""not_compared":[{{"reason":"{reason}","items":["{item}"]}}]"#);
-        site.says(1, "strata diff --quiet --format json", &json);
-        site.says(1, "strata diff --quiet --format markdown", &format!("`{item}`"));
-        let text = site.expect(1, "strata diff");
+        site.says(1, "strata diff --data-only --quiet --format json", &json);
+        site.says(1, "strata diff --data-only --quiet --format markdown", &format!("`{item}`"));
+        let text = site.expect(1, "strata diff --data-only");
         assert!(text.contains(item) && !text.contains("no host changes"), "{text}");
+
+        // Catalogs cover the code that the compiler runs and the files that it can name.
+        let is_covered =
+            ["template", "file", "merged-by-code"].contains(&reason) || item.ends_with(".pp");
+        if !is_covered {
+            let site = Scratch::new();
+            site.run(&format!("{COMPILES}; {before}; commit; {change}"));
+            let text = site.run("strata diff --format json || true");
+            assert!(
+                text.contains(&format!(r#"{{"reason":"{reason}","items":["{item}"]}}"#)),
+                "{text}"
+            );
+        }
     }
+}
+
+#[test]
+fn a_host_that_fails_on_both_sides_is_named() {
+    let Some(site) = Scratch::with(GIT) else { return };
+    site.run("commit; echo '# Changed' >>site/profile/manifests/base.pp");
+    site.says(1, "strata diff", "hosts that fail on both sides: `web01.example.com`");
+    site.run(&format!("{COMPILES}; commit; echo '# Again' >>site/profile/manifests/base.pp"));
+    site.says(0, "strata diff", "no host changes (2 compared)");
 }
 
 #[test]

@@ -89,6 +89,8 @@ pub struct Resource {
     pub condition: Option<Value>,
     /// Where it is declared.
     pub span: Span,
+    /// Its [causes](Catalog::causes) are those of the tests of `if` and `case` around the declaration.
+    pub guard: Origin,
     /// Whether the host's node definition declares it.
     pub is_of_node: bool,
     /// The position of the class or the instance that declares it.

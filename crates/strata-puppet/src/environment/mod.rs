@@ -18,7 +18,8 @@ use strata_value::Key;
 
 use crate::ast::{Callable, Definition, Manifest};
 use crate::eval::Evaluator;
-use crate::functions::erb::Erb;
+use crate::functions::mentions::Mentions;
+use crate::functions::ruby::RubyFunction;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, lower};
 use ahead::Ahead;
@@ -85,10 +86,11 @@ pub struct Environment {
     texts: Cache<Loaded<Option<Arc<SourceFile>>>>,
     manifests: Cache<Loaded<Option<Arc<Manifest>>>>,
     templates: Cache<Loaded<Arc<Callable>>>,
-    pub(crate) erb: Cache<Arc<Erb>>,
+    pub(crate) mentions: Cache<Arc<Mentions>>,
+    /// By their paths.
+    pub(crate) ruby_functions: Cache<RubyFunction>,
     pub(crate) libraries: Cache<strata_value::Value>,
     pub(crate) namevars: Cache<Option<Key>>,
-    pub(crate) keys_in_ruby: Cache<Option<Arc<[String]>>>,
     types: Cache<Arc<TypeInfo>>,
     assigned: OnceLock<Assigned>,
     selections: Cache<Arc<Selection>>,
@@ -118,10 +120,10 @@ impl Environment {
             texts: Cache::default(),
             manifests: Cache::default(),
             templates: Cache::default(),
-            erb: Cache::default(),
+            mentions: Cache::default(),
+            ruby_functions: Cache::default(),
             libraries: Cache::default(),
             namevars: Cache::default(),
-            keys_in_ruby: Cache::default(),
             types: Cache::default(),
             assigned: OnceLock::new(),
             selections: Cache::default(),

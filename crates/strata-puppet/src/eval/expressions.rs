@@ -47,9 +47,9 @@ impl Evaluator<'_> {
             Form::Assign(sides) => self.assignment(sides, span),
             Form::Call(call) => self.call(call, span),
             Form::Block(statements) => self.block(statements),
-            Form::If(parts) => self.keeping_groups(|this| this.conditional(parts)),
-            Form::Case(choice) => self.keeping_groups(|this| this.choose(choice, false, span)),
-            Form::Selector(choice) => self.keeping_groups(|this| this.choose(choice, true, span)),
+            Form::If(parts) => self.with_tests(|this| this.conditional(parts)),
+            Form::Case(choice) => self.with_tests(|this| this.choose(choice, false, span)),
+            Form::Selector(choice) => self.with_tests(|this| this.choose(choice, true, span)),
             Form::Render(part) => self.render(part),
             Form::Resource(_)
             | Form::Defaults(..)
@@ -229,6 +229,7 @@ impl Evaluator<'_> {
     fn conditional(&mut self, mut parts: &[Expr]) -> Outcome<Value> {
         while let [test, block, rest @ ..] = parts {
             let value = self.eval(test)?;
+            self.provenance.tested(&value, test.span);
             match truth(&value) {
                 Some(true) => return self.eval(block),
                 Some(false) => parts = rest,
@@ -245,11 +246,13 @@ impl Evaluator<'_> {
         self.block(parts)
     }
 
-    /// The groups of a match last until the end of the statement that tests it.
-    fn keeping_groups(&mut self, run: impl FnOnce(&mut Self) -> Outcome<Value>) -> Outcome<Value> {
+    /// A test and the groups of its match hold until the end of its statement.
+    fn with_tests(&mut self, run: impl FnOnce(&mut Self) -> Outcome<Value>) -> Outcome<Value> {
         let groups = self.scopes.current().local.groups.clone();
+        let guard = self.provenance.guard;
         let result = run(self);
         self.scopes.current_mut().local.groups = groups;
+        self.provenance.guard = guard;
         result
     }
 

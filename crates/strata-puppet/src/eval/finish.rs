@@ -196,6 +196,7 @@ impl Evaluator<'_> {
             contained_in: self.containers_of(resource),
             condition: cause.cloned(),
             span: resource.span,
+            guard: resource.guard,
             is_of_node,
             declared_by: positions[declarer],
         }

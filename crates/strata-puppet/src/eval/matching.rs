@@ -223,6 +223,7 @@ impl Evaluator<'_> {
         span: Span,
     ) -> Outcome<Value> {
         let subject = self.eval(&choice.subject)?;
+        self.provenance.tested(&subject, span);
         self.choose_from(&subject, choice, 0, must_match, span)
     }
 

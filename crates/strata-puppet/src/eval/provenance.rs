@@ -28,11 +28,13 @@ pub enum Cause {
 pub(crate) struct Provenance {
     /// `None` if no explanation is wanted.
     steps: Option<Vec<(Cause, Vec<Origin>)>>,
+    /// Stands for the tests of `if` and `case` that have led to the running code.
+    pub(super) guard: Origin,
 }
 
 impl Provenance {
     pub(super) fn new(explains: bool) -> Self {
-        Self { steps: explains.then(Vec::new) }
+        Self { steps: explains.then(Vec::new), guard: Origin::NONE }
     }
 
     pub(crate) const fn is_kept(&self) -> bool {
@@ -48,6 +50,14 @@ impl Provenance {
     ) -> Value {
         let place = Origin::at(span.start);
         self.step(value.at(place), Cause::Code(place), inputs)
+    }
+
+    /// Adds a test to the guard.
+    #[inline]
+    pub(super) fn tested(&mut self, test: &Value, span: Span) {
+        if self.is_kept() {
+            self.guard = self.computed(Value::NULL, span, [test.origin(), self.guard]).origin();
+        }
     }
 
     pub(crate) fn of_data(&mut self, value: Value, key: &str) -> Value {

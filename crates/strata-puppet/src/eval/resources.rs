@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use arcstr::ArcStr;
 use hashbrown::HashMap;
 use strata_diagnostics::Span;
-use strata_value::{Key, Marks, Value};
+use strata_value::{Key, Marks, Origin, Value};
 
 use super::Evaluator;
 use super::collectors::reference_text;
@@ -93,6 +93,7 @@ pub(crate) struct Resource {
     pub condition: ConditionId,
     /// The condition under which a virtual resource is realized.
     pub realized: ConditionId,
+    pub guard: Origin,
 }
 
 #[derive(Clone)]
@@ -197,6 +198,7 @@ impl Resource {
             containers: Vec::new(),
             condition: ALWAYS,
             realized: ALWAYS,
+            guard: Origin::NONE,
         }
     }
 
@@ -390,6 +392,7 @@ impl Evaluator<'_> {
                 format!("the catalog has more than {MAX_RESOURCES} resources"),
             ));
         }
+        resource.guard = self.provenance.guard;
         self.add_defaults(resource.scope, resource.ty.name, &mut resource.attributes);
         if resource.value(NAMES.stage).is_some() && !resource.is_class() {
             return Err(Stop::error(resource.span, "only a class can set `stage`"));

@@ -11,32 +11,13 @@ use std::sync::Arc;
 
 use strata_value::{Key, Origin, Value};
 
+use super::Call;
+use super::mentions::Mentions;
 use super::ruby::keys_in;
-use super::templates::{Source, source};
-use super::{Call, Callee};
 use crate::ast::Variable;
 use crate::eval::stop::Outcome;
 use crate::lexer::{is_word, run};
 use crate::{Language, opaque};
-
-/// Templates that render each other in a loop would never end.
-const MAX_TEMPLATES: usize = 64;
-
-/// What the text of a template says about it.
-#[derive(Default)]
-pub(crate) struct Erb {
-    /// It has the identity of the text. `None` if the template has no code.
-    text: Option<Value>,
-    variables: Vec<Variable>,
-    functions: Vec<Key>,
-    templates: Vec<Value>,
-    keys: Vec<String>,
-    reads_everything: bool,
-    /// Whether it computes the name of a key, a function or a template.
-    has_computed_call: bool,
-    /// The variables whose arrays or hashes it may change.
-    changed: Vec<Key>,
-}
 
 /// Returns the result of a template. `id` tells its text from all others, and `origins` gets those of its inputs.
 pub(super) fn render(
@@ -46,120 +27,64 @@ pub(super) fn render(
     text: &str,
     origins: &mut Vec<Origin>,
 ) -> Outcome<Value> {
-    let environment = call.evaluator.environment;
-    let mut templates = vec![environment.erb.get(id, || Arc::new(Erb::read(text)))];
-    if templates[0].text.is_none() {
+    let mentions = call.evaluator.environment.mentions.get(id, || Arc::new(Mentions::of_erb(text)));
+    if mentions.text.is_none() {
         return Ok(Value::string(text));
     }
-    let mut inputs = Vec::new();
-    let mut at = 0;
-    while let Some(erb) = templates.get(at).cloned() {
-        at += 1;
-        add_inputs(call, &erb, &mut inputs)?;
-        for name in &erb.templates {
-            let Source::File(file) = source(call, "templates", name)? else { continue };
-            let inner =
-                environment.erb.get(Key::new(file.name()), || Arc::new(Erb::read(file.text())));
-            inputs.push(Value::string(&**file.text()));
-            if templates.len() < MAX_TEMPLATES
-                && !templates.iter().any(|it| Arc::ptr_eq(it, &inner))
-            {
-                templates.push(inner);
-            }
-        }
-    }
+    let mut reach = call.evaluator.reach(&mentions)?;
     if call.evaluator.provenance.is_kept() {
-        origins.extend(inputs.iter().map(Value::origin));
+        origins.extend(reach.inputs.iter().map(Value::origin));
     }
-    let inputs = Value::list(inputs);
+    let inputs = Value::list(std::mem::take(&mut reach.inputs));
     call.spend(inputs.content_len() as usize)?;
     let result = opaque::string(&format!("{name} is ERB"), &[&inputs]);
-    if templates.iter().any(|erb| erb.has_computed_call) {
-        call.evaluator.add_unseen_code(result.clone(), call.span);
-    }
-    for name in templates.iter().flat_map(|erb| &erb.changed) {
+    call.evaluator.add_blind_spots(&reach, &result, call.span);
+    for name in reach.visited.iter().flat_map(|it| &it.changed) {
         call.evaluator.blur_variable(*name, &result);
     }
     Ok(result)
 }
 
-fn add_inputs(call: &mut Call<'_, '_>, erb: &Erb, inputs: &mut Vec<Value>) -> Outcome<()> {
-    let evaluator = &mut *call.evaluator;
-    inputs.extend(erb.text.clone());
-    for variable in &erb.variables {
-        let mut value = evaluator.find_variable(variable).unwrap_or(Value::NULL);
-        for key in &variable.path {
-            let crate::value::View::Hash(map) = crate::value::view(&value) else { break };
-            value = map.get(*key).cloned().unwrap_or(Value::NULL).marked(value.marks());
-        }
-        inputs.push(value);
-    }
-    for name in &erb.functions {
-        match evaluator.function(*name)? {
-            Some(Callee::Ruby(function)) => inputs.push(function.identity(evaluator)),
-            Some(Callee::Written(function)) => {
-                inputs.push(evaluator.identity_of_block(&function.code));
-            }
-            _ => {}
-        }
-    }
-    inputs.extend(erb.keys.iter().map(|key| evaluator.read_by_ruby(key)));
-    if erb.reads_everything || erb.has_computed_call {
-        inputs.push(evaluator.whole_scope());
-    }
-    Ok(())
-}
-
-impl Erb {
-    fn read(text: &str) -> Self {
+impl Mentions {
+    pub(super) fn of_erb(text: &str) -> Self {
         let mut erb = Self::default();
         if !text.contains("<%") {
             return erb;
         }
-        erb.text = Some(opaque::string("", &[&Value::string(text)]).reveal(opaque::UNKNOWN));
+        erb.text = Some(Self::identity_of(text));
         let tags = text.split("<%").skip(1).filter(|tag| !tag.starts_with(['#', '%']));
         let code: Vec<_> =
             tags.map(|tag| tag.split_once("%>").map_or(tag, |(code, _)| code)).collect();
         for tag in &code {
-            erb.read_code(tag);
+            erb.add_ruby_variables(tag);
+            erb.add_ruby_calls(tag);
         }
         erb.changed = changed_variables(&code.join("\n"));
         let keys = keys_in(text, Language::Erb);
-        erb.has_computed_call |= keys.is_none();
+        erb.may_read_any_key = keys.is_none();
         erb.keys = keys.unwrap_or_default();
         erb
     }
 
-    fn read_code(&mut self, code: &str) {
-        let after = |word: &'static str| {
-            code.match_indices(word).map(move |(at, _)| &code[at + word.len()..])
-        };
-        for rest in after("@") {
+    fn add_ruby_variables(&mut self, code: &str) {
+        for rest in after(code, "@") {
             let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
-            self.add_variable(name, rest);
+            self.add_ruby_variable(name, rest);
         }
-        for rest in after("scope[").chain(after("lookupvar")) {
-            match literal(rest.trim_start_matches([' ', '('])) {
-                Some((name, rest)) => self.add_variable(name, rest.get(1..).unwrap_or_default()),
+        for rest in after(code, "scope[").chain(after(code, "lookupvar")) {
+            match first_literal(rest) {
+                Some((name, rest)) => {
+                    self.add_ruby_variable(name, rest.get(1..).unwrap_or_default())
+                }
                 None => self.reads_everything = true,
             }
-        }
-        for rest in after("call_function") {
-            match literal(rest.trim_start_matches([' ', '('])) {
-                Some((name, rest)) => self.add_call(name, rest),
-                None => self.has_computed_call = true,
-            }
-        }
-        for rest in after(".function_") {
-            let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
-            self.add_call(name, rest);
         }
         let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
         self.reads_everything |= lists_variables.iter().any(|word| code.contains(word));
     }
 
     /// `rest` may start with keys, as in `['os']['family']`.
-    fn add_variable(&mut self, name: &str, mut rest: &str) {
+    fn add_ruby_variable(&mut self, name: &str, mut rest: &str) {
         if name.is_empty() {
             return;
         }
@@ -170,22 +95,47 @@ impl Erb {
             variable.follow(key);
             rest = after;
         }
-        if self.variables.iter().all(|it| it.id != variable.id || it.place != variable.place) {
-            self.variables.push(variable);
-        }
+        self.add_variable(variable);
     }
 
-    fn add_call(&mut self, name: &str, arguments: &str) {
-        if name != "template" && name != "epp" {
-            return self.functions.push(Key::new(name));
-        }
-        match literal(arguments.trim_start_matches([' ', '(', '[', ','])) {
-            Some((template, _)) if name == "template" => {
-                self.templates.push(Value::string(template));
+    pub(super) fn add_ruby_calls(&mut self, code: &str) {
+        let mut calls = Vec::new();
+        for rest in after(code, "call_function") {
+            let rest = rest
+                .strip_prefix("_with_scope")
+                .map_or(rest, |it| it.split_once(',').unwrap_or_default().1);
+            let symbol = rest.trim_start_matches(is_before_argument).strip_prefix(':');
+            let name = symbol
+                .map(|it| it.split_at(run(it.as_bytes(), is_word)))
+                .filter(|it| !it.0.is_empty());
+            match name.or_else(|| first_literal(symbol.unwrap_or(rest))) {
+                Some(call) => calls.push(call),
+                None => self.add_computed_call(),
             }
-            _ => self.has_computed_call = true,
+        }
+        for (at, _) in code.match_indices("function_") {
+            if !code[..at].bytes().next_back().is_some_and(is_word) {
+                let rest = &code[at + "function_".len()..];
+                calls.push(rest.split_at(run(rest.as_bytes(), is_word)));
+            }
+        }
+        for (name, arguments) in calls {
+            self.add_call(name.trim_start_matches("::"), first_literal(arguments).map(|it| it.0));
         }
     }
+}
+
+/// Lists the rest of the code after each occurrence of a word.
+fn after<'c>(code: &'c str, word: &'static str) -> impl Iterator<Item = &'c str> {
+    code.match_indices(word).map(move |(at, _)| &code[at + word.len()..])
+}
+
+const fn is_before_argument(character: char) -> bool {
+    character.is_ascii_whitespace() || matches!(character, '(' | '[' | ',')
+}
+
+fn first_literal(arguments: &str) -> Option<(&str, &str)> {
+    literal(arguments.trim_start_matches(is_before_argument))
 }
 
 /// Finds the variables that Ruby changes in place, as in `@list << 1`, or in `own = @list` and `own.push(1)`.

@@ -6,10 +6,11 @@
 mod call;
 mod catalog;
 mod collections;
-pub(crate) mod erb;
+mod erb;
 mod iteration;
 mod legacy;
 mod lookup;
+pub(crate) mod mentions;
 mod numbers;
 mod patterns;
 mod random;
@@ -190,7 +191,7 @@ impl Evaluator<'_> {
         match result {
             Ok(value) => Ok(value.marked(secrecy(marks))),
             Err(Stop::Unsupported) => {
-                let code = block.map_or(Value::NULL, |block| self.identity_of_block(block));
+                let code = block.map_or(Ok(Value::NULL), |block| self.identity_of_block(block))?;
                 let inputs: Vec<_> = arguments.iter().chain([&code]).collect();
                 let is_string = *flow == Flow::Writes
                     && !arguments.first().is_some_and(|it| may_return_collection(name, it));

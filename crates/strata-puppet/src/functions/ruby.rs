@@ -10,9 +10,10 @@ use strata_diagnostics::{SourceFile, Span};
 use strata_files::escape_glob;
 use strata_value::{Key, Value};
 
+use super::mentions::Mentions;
 use crate::ast::{Callable, Variable};
 use crate::eval::Evaluator;
-use crate::eval::scopes::TOP;
+use crate::eval::scopes::{ScopeId, TOP};
 use crate::eval::stop::{Exit, Outcome};
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Language, Part, Question, opaque, value};
@@ -37,14 +38,9 @@ const DECLARES_PLAINLY: [&str; 2] = ["ensure_packages", "add_resource"];
 
 #[derive(Clone)]
 pub(crate) struct RubyFunction {
-    /// An opaque value with the reason, and the identity of the code.
-    code: Value,
-    reads_scope: bool,
+    /// Its text is an opaque value with the reason, and the identity of the code.
+    pub(super) mentions: Arc<Mentions>,
     may_declare: bool,
-    /// Whether the function is there, and may then run any class.
-    runs_code: bool,
-    /// The keys that it looks up. `None` if it computes one.
-    keys: Option<Arc<[String]>>,
     /// The top-scope variables that it may set.
     sets: Vec<Key>,
 }
@@ -86,43 +82,35 @@ fn assigns_to_scope(line: &str) -> bool {
 
 impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
-        Self {
-            code,
-            reads_scope: false,
-            may_declare: false,
-            runs_code: false,
-            keys: Some(Arc::default()),
-            sets: Vec::new(),
-        }
+        let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
+        Self { mentions, may_declare: false, sets: Vec::new() }
     }
 
     /// A function whose text is not there.
     pub(super) fn unseen(code: Value) -> Self {
-        Self {
-            code,
-            reads_scope: false,
-            may_declare: true,
-            runs_code: false,
-            keys: Some(Arc::default()),
-            sets: Vec::new(),
-        }
+        Self { may_declare: true, ..Self::pure(code) }
     }
 
-    /// Returns an opaque value for all that the function reads, except its arguments.
-    pub(super) fn identity(&self, evaluator: &mut Evaluator<'_>) -> Value {
-        let mut inputs: Vec<_> = self
-            .keys
-            .iter()
-            .flat_map(|it| it.iter())
-            .map(|key| evaluator.read_by_ruby(key))
-            .collect();
-        if self.reads_scope {
-            inputs.push(evaluator.whole_scope());
-        }
-        if inputs.is_empty() {
-            self.code.clone()
-        } else {
-            opaque::derived("scope", &[&self.code, &Value::list(inputs)])
+    /// `identity` is that of all Ruby in its module.
+    fn read(text: &str, identity: Value) -> Self {
+        let lines: Vec<_> =
+            text.lines().filter(|line| !line.trim_start().starts_with('#')).collect();
+        let code = lines.join("\n");
+        let has_any = |words: &[&str]| words.iter().any(|word| code.contains(word));
+        let keys = keys_in(text, Language::Ruby);
+        let mut mentions = Mentions {
+            text: Some(identity),
+            reads_everything: has_any(&READS_SCOPE),
+            may_read_any_key: keys.is_none(),
+            may_run_any_code: has_any(&DECLARES),
+            keys: keys.unwrap_or_default(),
+            ..Mentions::default()
+        };
+        mentions.add_ruby_calls(&code);
+        Self {
+            mentions: Arc::new(mentions),
+            may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
+            sets: variables_set_by_ruby(text).iter().map(|it| Key::new(it)).collect(),
         }
     }
 }
@@ -148,19 +136,12 @@ impl Evaluator<'_> {
                 texts.iter().filter_map(read).map(|it| Value::string(String::from_utf8_lossy(&it)));
             opaque::value("", &[&value::array(texts)]).reveal(opaque::UNKNOWN)
         });
-        let code = source.text().lines().filter(|line| !line.trim_start().starts_with('#'));
-        let has_any =
-            |words: &[&str]| code.clone().any(|line| words.iter().any(|word| line.contains(word)));
-        Ok(Some(RubyFunction {
-            code: opaque::value(&format!("`{name}` is Ruby"), &[&library]),
-            reads_scope: has_any(&READS_SCOPE),
-            may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
-            runs_code: has_any(&DECLARES),
-            keys: environment
-                .keys_in_ruby
-                .get(Key::new(&path), || keys_in(source.text(), Language::Ruby).map(Arc::from)),
-            sets: variables_set_by_ruby(source.text()).iter().map(|it| Key::new(it)).collect(),
-        }))
+        Ok(Some(environment.ruby_functions.get(Key::new(&path), || {
+            RubyFunction::read(
+                source.text(),
+                opaque::value(&format!("`{name}` is Ruby"), &[&library]),
+            )
+        })))
     }
 
     pub(super) fn call_ruby(
@@ -170,8 +151,10 @@ impl Evaluator<'_> {
         block: Option<&Callable>,
         span: Span,
     ) -> Outcome<Value> {
-        let mut result =
-            opaque::derived("call", &[&function.identity(self), &Value::list(arguments.to_vec())]);
+        let reach = self.reach(&function.mentions)?;
+        let inputs: Vec<_> = reach.inputs.iter().chain(arguments).collect();
+        let count = value::integer(arguments.len());
+        let mut result = opaque::derived("call", &[&inputs[..], &[&count]].concat());
         if let Some(block) = block {
             let argument = |at| opaque::derived("argument", &[&result, &value::integer(at)]);
             let passed: Vec<_> = (0..block.parameters().len()).map(argument).collect();
@@ -191,11 +174,7 @@ impl Evaluator<'_> {
         if function.may_declare {
             self.add_wide_gap(result.clone(), span);
         }
-        if function.runs_code {
-            self.add_unseen_code(result.clone(), span);
-        } else if function.keys.is_none() {
-            self.add_unseen_lookup(result.clone(), span);
-        }
+        self.add_blind_spots(&reach, &result, span);
         Ok(result)
     }
 
@@ -209,23 +188,17 @@ impl Evaluator<'_> {
 
     /// Returns all variables that the running code can see, with all facts.
     pub(super) fn whole_scope(&mut self) -> Value {
+        self.variables_from(self.scopes.current)
+    }
+
+    pub(super) fn variables_from(&mut self, start: ScopeId) -> Value {
         let mut all = Vec::new();
-        for scope in self.scopes.outwards(self.scopes.current) {
+        for scope in self.scopes.outwards(start) {
             for binding in scope.local.variables.iter().chain(&scope.variables) {
                 all.extend([binding.name.to_value(), binding.value.clone()]);
             }
         }
         all.extend(self.find_variable(&Variable::named("::facts")));
         Value::list(all)
-    }
-
-    /// Stands for code that does not run: its text, and all that it can see.
-    pub(super) fn identity_of_block(&mut self, block: &Callable) -> Value {
-        let text = self
-            .environment
-            .sources
-            .resolve(block.body.span)
-            .map(|(file, range)| Value::string(&file.text()[range]));
-        value::array([text.unwrap_or(Value::NULL), self.whole_scope()])
     }
 }

@@ -9,6 +9,7 @@ use strata_value::{Key, Map, Origin, Value};
 use super::Flow::{Names, Own};
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;
+use crate::eval::Evaluator;
 use crate::eval::stop::{Outcome, Stop};
 use crate::limits::MAX_FILE_BYTES;
 use crate::value::text::{Text, shown};
@@ -34,44 +35,58 @@ pub(super) enum Source {
     Missing,
 }
 
-pub(super) fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> {
-    let evaluator = &mut *call.evaluator;
-    let text = match view(name) {
-        View::String(text) if !name.marks().contains(SECRET) => text,
-        View::String(_) | View::Opaque => {
-            return Ok(Source::Unseen(opaque::derived_string(kind, &[name])));
+fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> {
+    match view(name) {
+        View::String(text) if !name.marks().contains(SECRET) => {
+            call.evaluator.source(kind, name, text)
         }
-        _ => return Err(call.error("expects the name of a file")),
-    };
-    if let Some(cause) = evaluator.missing_module(text) {
-        return Ok(Source::Unseen(opaque::derived_string(kind, &[&cause])));
+        View::String(_) | View::Opaque => {
+            let scope =
+                if kind == "templates" { call.evaluator.whole_scope() } else { Value::NULL };
+            let content = opaque::derived_string(kind, &[name, &scope]);
+            call.evaluator.add_unseen_code(content.clone(), call.span);
+            Ok(Source::Unseen(content))
+        }
+        _ => Err(call.error("expects the name of a file")),
     }
-    // `find_file` returns paths in modules, and only those are Strata's to read.
-    let module_path = &evaluator.environment.layout.module_path;
-    let below =
-        module_path.iter().find_map(|base| text.strip_prefix(base.as_str())?.strip_prefix('/'));
-    let in_module = below.and_then(|it| it.split_once('/')).and_then(|(module, rest)| {
-        Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
-    });
-    if in_module.is_none() && path::is_absolute(text) {
-        return Ok(Source::Unseen(opaque::string("it is a file on the Puppet server", &[name])));
+}
+
+impl Evaluator<'_> {
+    /// `kind` is `files` or `templates`, and `text` is that of `name`.
+    pub(super) fn source(&mut self, kind: &str, name: &Value, text: &str) -> Outcome<Source> {
+        if let Some(cause) = self.missing_module(text) {
+            return Ok(Source::Unseen(opaque::derived_string(kind, &[&cause])));
+        }
+        // `find_file` returns paths in modules, and only those are Strata's to read.
+        let module_path = &self.environment.layout.module_path;
+        let below =
+            module_path.iter().find_map(|base| text.strip_prefix(base.as_str())?.strip_prefix('/'));
+        let in_module = below.and_then(|it| it.split_once('/')).and_then(|(module, rest)| {
+            Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
+        });
+        if in_module.is_none() && path::is_absolute(text) {
+            return Ok(Source::Unseen(opaque::string(
+                "it is a file on the Puppet server",
+                &[name],
+            )));
+        }
+        let environment = self.environment;
+        let name = in_module.as_deref().unwrap_or(text);
+        let Some(path) = environment.module_path_of(kind, name, &mut self.log.reads) else {
+            return Ok(Source::Missing);
+        };
+        let error = match environment.text(&path, &mut self.log.reads) {
+            Ok(file) => return Ok(file.map_or(Source::Missing, Source::File)),
+            Err(error) => error,
+        };
+        // Bytes that are not UTF-8 make no string here.
+        let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else {
+            return Err(error.into());
+        };
+        let content = Value::string(bytes.escape_ascii().to_string());
+        let scope = if kind == "templates" { self.whole_scope() } else { Value::NULL };
+        Ok(Source::Unseen(opaque::string(&error.message, &[&content, &scope])))
     }
-    let environment = evaluator.environment;
-    let name = in_module.as_deref().unwrap_or(text);
-    let Some(path) = environment.module_path_of(kind, name, &mut evaluator.log.reads) else {
-        return Ok(Source::Missing);
-    };
-    let error = match environment.text(&path, &mut evaluator.log.reads) {
-        Ok(file) => return Ok(file.map_or(Source::Missing, Source::File)),
-        Err(error) => error,
-    };
-    // Bytes that are not UTF-8 make no string here.
-    let Ok(Some(bytes)) = environment.files.read(&path, MAX_FILE_BYTES) else {
-        return Err(error.into());
-    };
-    let content = Value::string(bytes.escape_ascii().to_string());
-    let scope = if kind == "templates" { evaluator.whole_scope() } else { Value::NULL };
-    Ok(Source::Unseen(opaque::string(&error.message, &[&content, &scope])))
 }
 
 fn not_found(call: &Call<'_, '_>, name: &Value) -> Stop {

@@ -2,6 +2,7 @@
 
 mod access;
 mod answers;
+mod catalogs;
 mod hdm;
 mod laws;
 mod panics;

@@ -15,7 +15,9 @@ define web::vhost ($port = 1) {}
 fn rules(data: &str, more: &Files<'_>) -> String {
     let files =
         [&[("data/common.yaml", data), ("modules/web/manifests/init.pp", WEB)], more].concat();
-    let findings = site(&files).lint(&Settings::default()).findings;
+    let mut findings = site(&files).lint(&Settings::default()).findings;
+    // This one is about the call, and has its own tests.
+    findings.retain(|it| it.code != "lint-missing-key");
     let rules =
         findings.iter().map(|it| [&it.code[5..], it.fix.as_ref().map_or("", |_| "+")].concat());
     rules.collect::<Vec<_>>().join(" ")

@@ -1,6 +1,7 @@
 //! Sites as users write them, in memory.
 
 mod allow;
+mod calls;
 mod catalog;
 mod code;
 mod dead;
@@ -14,6 +15,7 @@ mod missing_value;
 mod one_file;
 mod secrets_in_findings;
 mod shared_work;
+mod strings;
 mod surprise;
 mod values;
 

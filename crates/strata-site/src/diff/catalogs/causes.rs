@@ -1,7 +1,7 @@
 //! Finds the changed key that makes a resource change.
 //!
-//! A value knows the keys that it was computed from. A condition does not. So if `File[/a]` is new, the search
-//! goes up to the classes that declare it, and takes a changed key that names one or is a parameter of one.
+//! A value knows the keys that it was computed from. If `File[/a]` is new, the search takes a changed key in its
+//! title or in the tests around it. Otherwise it goes up to the classes that declare it, and asks the same of them.
 
 use hashbrown::HashSet;
 use strata_value::Value;
@@ -51,11 +51,17 @@ impl<'k> Causes<'k> {
         let mut chain =
             std::iter::successors(Some(resource), |it| Some(&resources[it.declared_by?]));
         chain.find_map(|link| {
-            let by_title = self.of_value(catalog, &link.title);
-            // If code has changed too, a parameter of the class may have nothing to do with it.
-            let parameters = link.parameters.iter().filter(|_| self.is_all);
-            by_title
-                .or_else(|| parameters.into_iter().find_map(|it| self.of_value(catalog, &it.value)))
+            self.of_value(catalog, &link.title)
+                .or_else(|| self.of_value(catalog, &Value::NULL.at(link.guard)))
+                .or_else(|| self.of_parameters(catalog, link))
         })
+    }
+
+    /// Guesses that a parameter is the cause, if it is the only candidate.
+    fn of_parameters(&self, catalog: &HostCatalog, resource: &Resource) -> Option<&'k str> {
+        let mut keys =
+            resource.parameters.iter().filter_map(|it| self.of_value(catalog, &it.value));
+        let first = keys.next()?;
+        (self.is_all && keys.all(|key| key == first)).then_some(first)
     }
 }

@@ -207,7 +207,7 @@ fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
                 match &verdicts[host] {
                     // A broken file is worth showing even if the host fails anyway.
                     _ if change.edit.kind == Kind::StillFails => reached.push(*host),
-                    Verdict::StillFails => {}
+                    Verdict::StillFails => others.push(*host),
                     Verdict::Compared(it) if !it.keys.contains(&change.edit.key) => {
                         others.push(*host)
                     }
