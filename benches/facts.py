@@ -43,6 +43,12 @@ def program() -> Path:
     return PROJECT / os.environ.get("CARGO_TARGET_DIR", "target") / "dist/strata"
 
 
+def commit(site: Path) -> None:
+    for words in "init -q", "add -A", "commit -qm Site":
+        settings = "-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false -c gc.auto=0"
+        subprocess.run(["git", *settings.split(), *words.split()], cwd=site, check=True)
+
+
 def generate(work: Path, hosts: int) -> Path:
     """Returns a repository with one changed line. The inventory is beside it."""
     size = f"--hosts {hosts} --keys {max(hosts // 2, 300)} --modules 60 --levels 12".split()
@@ -60,9 +66,7 @@ def generate(work: Path, hosts: int) -> Path:
     (site / ".gitignore").write_text("/facts\n")
     with (site / "data/common.yaml").open("a") as common:
         common.write('benchmark::stage: "%{facts.stage}"\n')
-    for words in "init -q", "add -A", "commit -qm Site":
-        settings = "-c user.name=T -c user.email=t@example.com -c commit.gpgsign=false -c gc.auto=0"
-        subprocess.run(["git", *settings.split(), *words.split()], cwd=site, check=True)
+    commit(site)
     data = site / "data/common.yaml"
     data.write_text(data.read_text().replace("keep_days: 14", "keep_days: 15"))
     return site
@@ -97,7 +101,7 @@ def time_commands(strata: Path, site: Path, facts: str, hosts: int, rounds: int)
     seconds, megabytes, parsed = measure(site, [sys.executable, "-c", PEER, facts], {0}, rounds)
     row(f"Python {sys.version.split()[0]}'s json", seconds, megabytes, "")
     run("lint", "lint", {0, 4})
-    diff = json.loads(run("diff of one line", "diff", {4}))
+    diff = json.loads(run("diff of one line", "diff --data-only", {4}))
     lookup = json.loads(run("lookup --hosts", "lookup profile::base::packages --hosts", {0}))
     counts = [int(parsed), diff["changed"], sum(len(value["hosts"]) for value in lookup["values"])]
     if counts != [hosts] * 3:

@@ -42,13 +42,13 @@ git -c user.name=Bench -c user.email=bench@example.com -c commit.gpgsign=false -
 
 everyone='^([0-9]+) of \1 hosts change'
 sed -i 's/keep_days: 14/keep_days: 15/' data/common.yaml
-measure 'diff of one line' 4 "$everyone" diff
+measure 'diff of one line' 4 "$everyone" diff --data-only
 for merge in deep unique; do
     git checkout -q .
     sed -i "s/^lookup_options:/&\n  '^.*': {merge: $merge}/" data/common.yaml
-    measure "diff of \`merge: $merge\` for every key" 4 "$everyone" diff
+    measure "diff of \`merge: $merge\` for every key" 4 "$everyone" diff --data-only
 done
-measure 'the same as JSON' 4 '^\{"hosts":([0-9]+),"changed":\1,' diff --format json
+measure 'the same as JSON' 4 '^\{"hosts":([0-9]+),"changed":\1,' diff --data-only --format json
 git checkout -q .
 
 measure 'lookup --hosts' 0 '^[0-9]+ hosts .*"vim"' lookup profile::base::packages --hosts

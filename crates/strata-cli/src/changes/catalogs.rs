@@ -18,6 +18,39 @@ struct Reached<'d> {
     has_failure: bool,
 }
 
+/// The changes of keys that take one line. Each is repeated above the resources that it causes.
+struct ShortChanges<'d> {
+    all: BTreeMap<&'d str, &'d Change>,
+    /// The hosts for which a key stands above a resource.
+    shown: BTreeMap<&'d str, BTreeSet<HostId>>,
+}
+
+impl<'d> ShortChanges<'d> {
+    fn new(diff: &'d Diff) -> Self {
+        let mut by_key: BTreeMap<&str, Vec<&Change>> = BTreeMap::new();
+        for change in diff.groups.iter().flat_map(|group| &group.changes) {
+            by_key.entry(&change.edit.key).or_default().push(change);
+        }
+        by_key.retain(|_, changes| changes.len() == 1);
+        let all = by_key.into_iter().map(|(key, changes)| (key, changes[0])).collect();
+        Self { all, shown: BTreeMap::new() }
+    }
+
+    fn add_causes(&mut self, hosts: &[HostId], resources: &[&'d Change]) {
+        let visible = resources.iter().filter(|it| !repeats_its_cause(&it.edit));
+        for key in visible.filter_map(|it| it.edit.cause.as_deref()).collect::<BTreeSet<_>>() {
+            self.shown.entry(key).or_default().extend(hosts);
+        }
+    }
+
+    /// Whether a key stands above resources for all of these hosts.
+    fn is_shown(&self, key: &str, hosts: &[HostId]) -> bool {
+        let shown = self.shown.get(key);
+        self.all.contains_key(key)
+            && shown.is_some_and(|shown| hosts.iter().all(|it| shown.contains(it)))
+    }
+}
+
 /// Hosts that start or stop failing come first, and those that only may change last.
 pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
     let mut by_hosts: BTreeMap<&[HostId], Reached<'_>> = BTreeMap::new();
@@ -34,11 +67,16 @@ pub(super) fn sections(diff: &Diff, brief: Brief<'_>) -> Vec<Section> {
         (!it.has_failure, it.is_doubtful(), std::cmp::Reverse(hosts.len()))
     });
 
+    let mut short = ShortChanges::new(diff);
+    for (hosts, reached) in &all {
+        short.add_causes(hosts, &reached.resources);
+    }
     let mut sections = Vec::new();
     for (hosts, reached) in all {
         let heading =
             Heading::new(hosts, if reached.is_doubtful() { " may change" } else { "" }, brief);
-        sections.push(Section { heading: Some(heading), changes: reached.lines(brief) });
+        sections
+            .push(Section { heading: Some(heading), changes: reached.lines(hosts, &short, brief) });
     }
     // The keys of a section may stand in another one, for more hosts.
     sections.retain(|section| !section.changes.is_empty());
@@ -83,7 +121,12 @@ impl Reached<'_> {
         !self.resources.is_empty() && self.resources.iter().all(|it| it.edit.doubt.is_some())
     }
 
-    fn lines(&self, brief: Brief<'_>) -> Vec<Vec<Line>> {
+    fn lines(
+        &self,
+        hosts: &[HostId],
+        short: &ShortChanges<'_>,
+        brief: Brief<'_>,
+    ) -> Vec<Vec<Line>> {
         let mut by_cause: BTreeMap<Option<&str>, Vec<&Change>> = BTreeMap::new();
         for change in &self.resources {
             by_cause.entry(change.edit.cause.as_deref()).or_default().push(change);
@@ -102,14 +145,23 @@ impl Reached<'_> {
 
         let mut all = failures;
         for of_key in self.keys.chunk_by(|a, b| a.edit.key == b.edit.key) {
-            all.extend(lines::of_changes(of_key, brief));
-            let caused = by_cause.remove(&Some(of_key[0].edit.key.as_str())).unwrap_or_default();
-            all.extend(of_resources(caused).into_iter().map(lines::indented));
+            let key = of_key[0].edit.key.as_str();
+            let caused = of_resources(by_cause.remove(&Some(key)).unwrap_or_default());
+            if !caused.is_empty() || !short.is_shown(key, hosts) {
+                all.extend(lines::of_changes(of_key, brief));
+                all.extend(caused.into_iter().map(lines::indented));
+            }
         }
         for (cause, changes) in by_cause {
             let caused = of_resources(changes);
             if !caused.is_empty() {
-                all.push(vec![Line::of_cause(cause.unwrap_or_default())]);
+                let key = cause.unwrap_or_default();
+                match short.all.get(key) {
+                    Some(change) => {
+                        all.extend(lines::of_changes(std::slice::from_ref(change), brief))
+                    }
+                    None => all.push(vec![Line::of_cause(key)]),
+                }
                 all.extend(caused.into_iter().map(lines::indented));
             }
         }

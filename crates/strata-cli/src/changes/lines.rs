@@ -92,7 +92,7 @@ pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Lin
         let values = values(edit, brief);
         let doubt = edit.doubt.as_deref().map(|doubt| brief.cut(&one_line(doubt)));
         match (attribute, doubt) {
-            (Some(attribute), Some(doubt)) if values.is_empty() => {
+            (Some(attribute), Some(doubt)) if values.is_empty() || is_secret(edit) => {
                 parts.push(format!("{attribute}: {doubt}"));
             }
             (_, doubt) => parts.extend(description(change, &values).into_iter().chain(doubt)),
@@ -178,11 +178,15 @@ fn values(edit: &Edit, brief: Brief<'_>) -> String {
         (Kind::Recovers, _, None) => "no longer fails".to_owned(),
         (Kind::Recovers, _, Some(new)) => format!("no longer fails → {}", brief.value(new)),
         (Kind::Reordered, ..) => "order changed".to_owned(),
-        (_, Some(old), Some(_)) if !old.marks().is_empty() => format!("{SENSITIVE} changed"),
+        (_, Some(_), Some(_)) if is_secret(edit) => format!("{SENSITIVE} changed"),
         (_, Some(_), Some(_)) if texts(edit).is_some() => "lines changed".to_owned(),
         (_, Some(old), Some(new)) => brief.pair([old, new]).join(" → "),
         (_, old, new) => old.or(new).map(|value| brief.value(value)).unwrap_or_default(),
     }
+}
+
+fn is_secret(edit: &Edit) -> bool {
+    edit.old.value().is_some_and(|old| !old.marks().is_empty())
 }
 
 fn locations(

@@ -21,6 +21,12 @@ fn a_diff_names_each_changed_host_or_says_what_it_left_out() {
 }
 
 #[test]
+fn a_diff_names_each_resource_that_changes_in_puppet() {
+    let probe = format!("command -v puppet; ls /usr/share/puppet/modules/apache; {OFFLINE} true");
+    law(&probe, OFFLINE, "catalog_diff.py", 4);
+}
+
+#[test]
 fn an_edit_of_yaml_changes_one_thing() {
     law("ruby --version", "", "edit_yaml.py", 50);
 }

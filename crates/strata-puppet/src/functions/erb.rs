@@ -110,6 +110,13 @@ impl Mentions {
                 .filter(|it| !it.0.is_empty());
             match name.or_else(|| first_literal(symbol.unwrap_or(rest))) {
                 Some(call) => calls.push(call),
+                None if is_chosen_locally(code, rest) => {
+                    calls.extend(
+                        code.split(['\'', '"'])
+                            .filter(|it| is_function_name(it))
+                            .map(|it| (it, "")),
+                    );
+                }
                 None => self.add_computed_call(),
             }
         }
@@ -123,6 +130,30 @@ impl Mentions {
             self.add_call(name.trim_start_matches("::"), first_literal(arguments).map(|it| it.0));
         }
     }
+}
+
+/// Whether the first argument is a variable that gets a literal, as in `name = windows ? 'a' : 'b'`.
+/// Any string in the code may then be the name of the function.
+fn is_chosen_locally(code: &str, arguments: &str) -> bool {
+    let arguments = arguments.trim_start_matches(is_before_argument);
+    let (name, rest) = arguments.split_at(run(arguments.as_bytes(), is_word));
+    let assignment = format!("{name} = ");
+    let chooses = |(at, _): (usize, &str)| {
+        let value = code[at + assignment.len()..].lines().next().unwrap_or_default();
+        let is_choice =
+            value.starts_with("if ") || value.starts_with("case ") || value.contains(" ? ");
+        !value.contains("#{") && (is_choice || literal(value).is_some())
+    };
+    !name.is_empty()
+        && rest.starts_with([',', ')'])
+        && code.contains(&assignment)
+        && code.match_indices(&assignment).all(chooses)
+}
+
+fn is_function_name(text: &str) -> bool {
+    text.split("::").all(|part| {
+        part.starts_with(|it: char| it.is_ascii_lowercase()) && part.bytes().all(is_word)
+    })
 }
 
 /// Lists the rest of the code after each occurrence of a word.

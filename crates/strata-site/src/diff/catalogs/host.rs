@@ -12,7 +12,7 @@ use super::{Sides, attributes};
 use crate::catalog::{HostCatalog, Resource, reason_of};
 use crate::diff::compare::keys_of_both;
 use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
-use crate::{HostId, Location, State};
+use crate::{Fleet, HostId, Location, State};
 
 const OLD: usize = 0;
 const NEW: usize = 1;
@@ -64,7 +64,10 @@ impl<'p> HostPair<'p> {
         hosts: [HostId; 2],
         changed_keys: &HashSet<&str>,
     ) -> (Verdict, Vec<Change>) {
-        let mut catalogs = match [OLD, NEW].map(|side| sides.fleets[side].catalog(hosts[side])) {
+        let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
+        let explains = Causes::new(changed_keys, is_all).need_explanation();
+        let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
+        let catalogs = match [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side])) {
             [Ok(old), Ok(new)] => [old, new],
             [Err(_), Err(_)] => return (Verdict::StillFails, Vec::new()),
             results => return of_failure(sides, hosts, results.map(Result::err), changed_keys),
@@ -74,21 +77,12 @@ impl<'p> HostPair<'p> {
         }
         let read = catalogs.iter().flat_map(HostCatalog::root_keys);
         let read_keys: HashSet<_> = read.filter_map(|key| changed_keys.get(key).copied()).collect();
-        let is_all = !sides.has_other_code && hosts[OLD] == hosts[NEW];
-        let causes = || Causes::new(&read_keys, is_all);
-        if causes().need_explanation() {
-            for side in [OLD, NEW] {
-                if let Ok(explained) = sides.fleets[side].explained_catalog(hosts[side]) {
-                    catalogs[side] = explained;
-                }
-            }
-        }
 
         let mut pair = HostPair {
             sides,
             hosts,
             catalogs: catalogs.each_ref(),
-            causes: causes(),
+            causes: Causes::new(&read_keys, is_all),
             changes: Vec::new(),
             changed_exports: HashSet::new(),
         };
