@@ -59,7 +59,9 @@ def record(site: Path, facts: Path, *options: str) -> dict[str, Catalog]:
         run(site, "ruby", str(RECORDER), "--site", str(site), "--facts", str(facts), "--out", out, *options)
         for file in Path(out).glob("*.json"):
             resources = json.loads(file.read_text()).get("resources")
-            catalogs[file.stem] = resources and {f"{it['type']}[{it['title']}]": with_files(site, it) for it in resources}
+            catalogs[file.stem] = resources and {
+                f"{it['type']}[{it['title']}]": with_files(site, it) for it in resources
+            }
     return catalogs
 
 

@@ -12,6 +12,8 @@ pub struct Changes {
     pub changed: Vec<String>,
     /// Ignored files, nested clones and installed modules. Both states take them from the disk.
     pub untracked: Vec<String>,
+    /// The modules among them that git does not ignore.
+    pub unignored: Vec<String>,
     /// The submodules that are not checked out, or that lack the commit of some state.
     pub absent: Vec<String>,
     /// The tracked symbolic links, each with what it leads to in some state.

@@ -23,6 +23,11 @@ pub trait Host {
         false
     }
 
+    /// Whether the content of a file is a secret, such as a private key.
+    fn is_secret(&self, _content: &str) -> bool {
+        false
+    }
+
     /// Looks up a key. Paths and tokens read `variables` first, and then those of [`Self::variable`].
     fn lookup(
         &mut self,

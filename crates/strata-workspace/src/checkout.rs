@@ -102,7 +102,8 @@ impl Checkout {
             fleet.trees().flat_map(|it| it.layout().module_path.clone()).collect();
         let open = |version: &Version| self.fleet_of(version);
         let mut diff =
-            revisions::compare(root, &versions, &modules, &open, revisions::Depth::Catalogs)?.diff;
+            revisions::compare(root, &versions, &modules, None, &open, revisions::Depth::Catalogs)?
+                .diff;
         diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
         Ok(diff)
     }

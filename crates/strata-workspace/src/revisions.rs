@@ -90,7 +90,7 @@ impl Workspace {
         }
         let open = |version: &Version| version.fleet(&self.options.tree, &hosts).map_err(unlocated);
         let Compared { mut diff, fleets, changes } =
-            compare(&root, &versions, &module_path, &open, depth)
+            compare(&root, &versions, &module_path, Some(&real(self.facts_path()?)), &open, depth)
                 .map_err(Report::into_diagnostics)?;
         diff.gaps.extend(self.gaps_of_hosts(&changes)?);
         if self.options.select.is_given() {
@@ -217,11 +217,12 @@ pub(crate) struct Compared {
     changes: Changes,
 }
 
-/// Compares two versions in the repository at `root`. `open` gives a version its hosts.
+/// Compares two versions in the repository at `root`. `open` gives a version its hosts, which come from `facts`.
 pub(crate) fn compare(
     root: &Path,
     versions: &[GitVersion; 2],
     module_path: &[String],
+    facts: Option<&Path>,
     open: &dyn Fn(&Version) -> Result<Fleet, Report>,
     depth: Depth<'_>,
 ) -> Result<Compared, Report> {
@@ -232,7 +233,12 @@ pub(crate) fn compare(
     let fleets = [open(&old)?, open(&new)?];
     let diff = match depth {
         Depth::Keys(is_wanted) => fleets[0].diff_revisions(&fleets[1], &changes, is_wanted),
-        Depth::Catalogs => fleets[0].diff_catalogs(&fleets[1], Some(&changes)),
+        Depth::Catalogs => {
+            // A fresh export of facts must not make it evaluate all hosts.
+            let mut of_site = changes.clone();
+            of_site.changed.retain(|path| facts.is_none_or(|it| !Path::new(path).starts_with(it)));
+            fleets[0].diff_catalogs(&fleets[1], Some(&of_site))
+        }
     };
     // If git failed, files only seemed missing or broken.
     if let Some(failure) = revisions.iter().find_map(|revision| revision.failure()) {

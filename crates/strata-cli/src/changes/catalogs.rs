@@ -158,7 +158,7 @@ impl Reached<'_> {
                 let key = cause.unwrap_or_default();
                 match short.all.get(key) {
                     Some(change) => {
-                        all.extend(lines::of_changes(std::slice::from_ref(change), brief))
+                        all.extend(lines::of_changes(std::slice::from_ref(change), brief));
                     }
                     None => all.push(vec![Line::of_cause(key)]),
                 }

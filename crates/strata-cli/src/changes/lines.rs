@@ -77,7 +77,7 @@ pub(super) fn of_changes(changes: &[Change], brief: Brief<'_>) -> Vec<Vec<Line>>
 /// Returns the lines of each change of a resource.
 pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Line>> {
     let mut all = Vec::new();
-    for change in changes {
+    for (at, change) in changes.iter().enumerate() {
         let edit = &change.edit;
         let attribute = attribute(edit);
         let sign = match edit.kind {
@@ -98,7 +98,11 @@ pub(super) fn of_resources(changes: &[&Change], brief: Brief<'_>) -> Vec<Vec<Lin
             (_, doubt) => parts.extend(description(change, &values).into_iter().chain(doubt)),
         }
         let line = Line::new(sign, parts.join("  "), locations(change, brief));
-        all.push([line].into_iter().chain(details(edit, brief)).collect());
+        let mut details = details(edit, brief);
+        if details.len() > 1 && at > 0 && texts(&changes[at - 1].edit) == texts(edit) {
+            details = vec![Line::detail("the same lines")];
+        }
+        all.push([line].into_iter().chain(details).collect());
     }
     all
 }

@@ -77,7 +77,8 @@ impl Heading {
 impl FormatOptions {
     /// Whether values go where many people read them, and so need the stricter rule for secrets.
     pub(crate) fn publishes_values(self) -> bool {
-        self.format == Format::Markdown && !self.stat
+        // Even `--stat` has the titles of resources.
+        self.format == Format::Markdown
     }
 
     pub(crate) fn check(self) -> Result<(), Diagnostics> {

@@ -91,6 +91,9 @@ END
         assert!(!text.contains("orchid"), "{text}");
         assert_eq!(text.contains("tulip"), format != "markdown", "{text}");
     }
+    site.run(r#"echo 'exec { "/bin/a ${lookup("db_password")}": }' >>manifests/site.pp"#);
+    let text = site.expect(4, "strata diff --stat --format markdown");
+    assert!(text.contains("Exec[(sensitive)]") && !text.contains("tulip"), "{text}");
 }
 
 #[test]
@@ -266,8 +269,8 @@ fn whatever_is_not_compared_is_named_in_every_format() {
         assert!(text.contains(item) && !text.contains("no host changes"), "{text}");
 
         // Catalogs cover the code that the compiler runs and the files that it can name.
-        let is_covered =
-            ["template", "file", "merged-by-code"].contains(&reason) || item.ends_with(".pp");
+        let is_covered = ["template", "file", "merged-by-code"].contains(&reason)
+            || item.contains("/manifests/");
         if !is_covered {
             let site = Scratch::new();
             site.run(&format!("{COMPILES}; {before}; commit; {change}"));

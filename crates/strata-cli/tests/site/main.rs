@@ -6,6 +6,7 @@ mod consumers;
 mod diff;
 mod explorer;
 mod fix;
+mod hidden_changes;
 mod laws;
 mod output;
 mod since;

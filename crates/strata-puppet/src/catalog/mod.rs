@@ -3,14 +3,18 @@
 mod compare;
 pub mod forms;
 
+use std::sync::Arc;
+
 use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Map, Origin, Value};
 
+use crate::environment::types::TypeInfo;
 pub use crate::eval::provenance::Cause;
 use crate::eval::provenance::Provenance;
+use crate::eval::resources::plain_title;
 use crate::opaque;
-use crate::value::reference;
 use crate::value::text::Text;
+use crate::value::{flattened, reference};
 pub use compare::differs;
 
 /// What a host gets. Values may be [opaque](crate::opaque), `Sensitive`, or marked [`SECRET`](crate::SECRET).
@@ -32,6 +36,11 @@ pub struct Catalog {
     pub gaps: Vec<Gap>,
     /// The places that may read keys or run code which no other member lists.
     pub blind_spots: Vec<BlindSpot>,
+    /// Whether something may read files that [`Self::files`] lacks: Ruby, a missing module, the server or the agent.
+    pub has_unseen_reader: bool,
+    /// Strings that may have the names of such files: paths on the server, URLs, and lines of Ruby.
+    pub unseen_paths: Vec<Value>,
+    pub(crate) assumed_types: Vec<AssumedType>,
     /// The errors in branches that an opaque value chooses.
     pub possible_errors: Diagnostics,
     /// The paths of the code, templates and files that were read or looked for, sorted. Some are globs.
@@ -125,6 +134,13 @@ pub struct BlindSpot {
     pub span: Span,
 }
 
+/// An opaque value that the code needs to have a type.
+pub(crate) struct AssumedType {
+    pub value: Value,
+    pub ty: Arc<TypeInfo>,
+    pub span: Span,
+}
+
 /// Returns `web/a.conf` for the URL `puppet:///modules/web/a.conf`, which may name a server.
 pub fn served_name(url: &str) -> Option<&str> {
     url.strip_prefix("puppet://")?.split_once('/')?.1.strip_prefix("modules/")
@@ -147,6 +163,19 @@ impl Catalog {
         };
         self.gaps.iter().any(|gap| gap.collects.is_none_or(is_type))
             || self.resources.iter().any(may_be_named)
+    }
+
+    /// Lists the opaque values that must have another type than in an old catalog, each with that type's place.
+    pub fn retyped(&self, old: &Self) -> Vec<(&Value, Span)> {
+        let mut retyped = Vec::new();
+        for new in &self.assumed_types {
+            let mut earlier =
+                old.assumed_types.iter().filter(|it| it.value == new.value).peekable();
+            if earlier.peek().is_some() && earlier.all(|it| it.ty.ty != new.ty.ty) {
+                retyped.push((&new.value, new.span));
+            }
+        }
+        retyped
     }
 
     /// Replaces each variable, notice, title and parameter for which `change` has a new value.
@@ -177,12 +206,21 @@ impl Resource {
         format!("{}[{}]", self.ty, forms::bare(&self.title))
     }
 
-    /// Whether a text such as `File[/a]` names it. The case of the type, and of the name of a class, does not count.
+    /// Whether a text such as `File[/a]` names it, by its title, its name or an alias. The case of the type, and of the name of a class, does not count.
     pub fn is_named(&self, reference: &str) -> bool {
         let Some((ty, title)) = reference::parts(reference) else { return false };
-        let own = Text::of(&self.title).text;
-        self.ty.eq_ignore_ascii_case(ty)
-            && (own == title || self.ty == "Class" && own.eq_ignore_ascii_case(title))
+        if !self.ty.eq_ignore_ascii_case(ty) {
+            return false;
+        }
+        if self.ty == "Class" {
+            return Text::of(&self.title).text.eq_ignore_ascii_case(title);
+        }
+        let name = self.parameter(if self.ty == "File" { "path" } else { "name" });
+        let names =
+            flattened([Some(&self.title), name, self.parameter("alias")].into_iter().flatten());
+        names
+            .iter()
+            .any(|it| plain_title(self.ty, &Text::of(it).text) == plain_title(self.ty, title))
     }
 
     /// Returns a parameter by its name.

@@ -9,6 +9,7 @@ use super::Evaluator;
 use super::scopes::{ScopeId, TOP};
 use super::stop::{Exit, Outcome, Stop};
 use crate::ast::{Call, Callable, Expr, Form, Parameter};
+use crate::catalog::AssumedType;
 use crate::opaque;
 use crate::value::{self, View, view};
 
@@ -226,7 +227,17 @@ impl Evaluator<'_> {
 
     fn mismatch(&mut self, ty: &Expr, value: &Value) -> Outcome<Option<String>> {
         self.spend_on(value, ty.span)?;
-        Ok(self.type_of(ty)?.and_then(|ty| ty.mismatch(value)).map(|it| it.to_string()))
+        let span = ty.span;
+        let Some(ty) = self.type_of(ty)? else { return Ok(None) };
+        if opaque::is_in(value) && ty.test(value).is_none() {
+            self.log.assumed_types.push(AssumedType {
+                value: value.clone(),
+                ty: ty.into_owned(),
+                span,
+            });
+            return Ok(None);
+        }
+        Ok(ty.mismatch(value).map(|it| it.to_string()))
     }
 }
 

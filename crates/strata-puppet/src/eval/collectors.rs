@@ -31,6 +31,8 @@ pub(super) struct Collection {
     seen: HashSet<ResourceId>,
     /// In `a -> collector -> b`, this is `a`. It takes the place of an empty collection.
     pub left_of_it: Vec<Value>,
+    /// The position of the gap that stands for the exports of other hosts.
+    pub gap: Option<usize>,
 }
 
 enum Wanted {
@@ -69,7 +71,18 @@ impl Evaluator<'_> {
         }
         let query = collector.query.as_ref().map(|query| self.query(query)).transpose()?;
         if collector.is_exported {
-            let inputs = [ty.name.to_value(), query.as_ref().map_or(Value::NULL, Query::to_value)];
+            let attributes = change.iter().flat_map(|it| &it.attributes.known);
+            let attributes = attributes
+                .flat_map(|it| [it.name.to_value(), Value::bool(it.is_append), it.value.clone()]);
+            let inputs = [
+                ty.name.to_value(),
+                query.as_ref().map_or(Value::NULL, Query::to_value),
+                value::array(
+                    attributes.chain(change.iter().filter_map(|it| it.attributes.others.clone())),
+                ),
+                // The body of a defined type runs on the host that collects it.
+                self.identity_of_type(ty.name, span)?,
+            ];
             let cause = opaque::value(
                 &format!("other hosts may export a `{}`", ty.name),
                 &inputs.each_ref(),
@@ -87,7 +100,11 @@ impl Evaluator<'_> {
             change,
             span,
         );
-        Ok(value::capsule(COLLECTOR, (self.waiting.collections.len() - 1).to_string()))
+        let at = self.waiting.collections.len() - 1;
+        if collector.is_exported {
+            self.waiting.collections[at].gap = Some(self.log.gaps.len() - 1);
+        }
+        Ok(value::capsule(COLLECTOR, at.to_string()))
     }
 
     pub(crate) fn realize(&mut self, references: &[Value], span: Span) {
@@ -104,6 +121,7 @@ impl Evaluator<'_> {
             members: Vec::new(),
             seen: HashSet::new(),
             left_of_it: Vec::new(),
+            gap: None,
         });
     }
 

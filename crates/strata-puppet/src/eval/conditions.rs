@@ -11,8 +11,10 @@
 //! always hold, so `web` and all that it declared become certain. `db` stays uncertain. Had the second
 //! branch called `fail`, the first would hold: a host that compiles has taken it.
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_value::Value;
+
+use crate::opaque;
 
 pub(crate) type ConditionId = usize;
 
@@ -126,6 +128,38 @@ impl Conditions {
             }
             false
         })
+    }
+
+    /// Returns an opaque value that stands for a whole condition: each test on the way to it, and its branch.
+    /// `known` has the results so far.
+    pub(super) fn identity(
+        &self,
+        id: ConditionId,
+        known: &mut HashMap<ConditionId, Value>,
+    ) -> Value {
+        // A join may have later alternatives, which may lie within itself. So they count with their tests only.
+        let outer = |id: &ConditionId| self.all[*id].within.first().copied();
+        let is_new = |id: &ConditionId| *id != ALWAYS && !known.contains_key(id);
+        let chain: Vec<_> = std::iter::successors(Some(id), outer).take_while(is_new).collect();
+        for id in chain.into_iter().rev() {
+            let within = &self.all[id].within;
+            let mut inputs = self.test_of(id).to_vec();
+            inputs.extend(known.get(&within[0]).cloned());
+            for alternative in &within[1..] {
+                inputs.extend(
+                    std::iter::successors(Some(*alternative), outer)
+                        .flat_map(|it| self.test_of(it)),
+                );
+            }
+            known.insert(id, opaque::derived("condition", &Vec::from_iter(&inputs)));
+        }
+        known.get(&id).cloned().unwrap_or(Value::NULL)
+    }
+
+    /// Returns the cause, and whether this is the first branch.
+    fn test_of(&self, id: ConditionId) -> [Value; 2] {
+        let Condition { cause, sibling, .. } = &self.all[id];
+        [cause.clone(), Value::bool(sibling.is_some_and(|it| it > id))]
     }
 
     /// Whether a host that compiles can be under a condition.

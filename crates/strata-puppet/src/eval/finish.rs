@@ -62,7 +62,13 @@ impl Evaluator<'_> {
         let name = Key::new("source");
         for source in flattened(self.resources.all.iter().filter_map(|it| it.value(name))) {
             let url = value::text_of(&source).filter(|_| !source.contains_marks());
-            let Some(name) = url.and_then(|url| catalog::served_name(url)) else { continue };
+            let name = url.and_then(|url| catalog::served_name(url));
+            // The server may have other mounts, and decodes escapes.
+            let is_served = url.is_some_and(|url| url.starts_with("puppet:"));
+            if is_served && name.is_none_or(|it| it.contains('%')) {
+                self.log.unseen_paths.push(source.clone());
+            }
+            let Some(name) = name else { continue };
             let name = if name.contains('/') { name.to_owned() } else { format!("{name}/") };
             if let Some(path) = self.environment.module_path_of("files", &name, &mut self.log.reads)
             {
@@ -79,7 +85,11 @@ impl Evaluator<'_> {
         for (position, id) in listed.iter().enumerate() {
             positions[*id] = Some(position);
         }
-        let resources = listed.iter().map(|id| self.listed_resource(*id, &positions)).collect();
+        let mut identities = HashMap::new();
+        let resources = listed
+            .iter()
+            .map(|id| self.listed_resource(*id, &positions, &mut identities))
+            .collect();
         let log = std::mem::take(&mut self.log);
         let is_possible = |condition| self.conditions.is_possible(condition);
 
@@ -93,7 +103,11 @@ impl Evaluator<'_> {
             });
         }
         let mut gaps = Vec::new();
-        for (gap, inside, _) in log.gaps.into_iter().filter(|gap| is_possible(gap.2)) {
+        for (mut gap, inside, condition) in log.gaps.into_iter().filter(|gap| is_possible(gap.2)) {
+            if !self.is_certain(condition) {
+                let condition = self.conditions.identity(condition, &mut identities);
+                gap.cause = opaque::derived("condition", &[&gap.cause, &condition]);
+            }
             gaps.push(Gap { inside: positions[inside], ..gap });
         }
         let mut files: Vec<_> = log.reads.iter().filter_map(|path| path.as_str()).collect();
@@ -113,6 +127,11 @@ impl Evaluator<'_> {
                 .collect(),
             gaps,
             blind_spots: log.blind_spots,
+            has_unseen_reader: log.has_unseen_reader
+                || !log.unseen_paths.is_empty()
+                || !log.missing_modules.is_empty(),
+            unseen_paths: log.unseen_paths,
+            assumed_types: log.assumed_types,
             possible_errors: log.possible_errors,
             files,
             missing_modules: log.missing_modules.into_iter().collect(),
@@ -168,11 +187,19 @@ impl Evaluator<'_> {
         containers.into_iter().map(reference).collect()
     }
 
-    fn listed_resource(&self, id: ResourceId, positions: &[Option<usize>]) -> catalog::Resource {
+    fn listed_resource(
+        &self,
+        id: ResourceId,
+        positions: &[Option<usize>],
+        identities: &mut HashMap<ConditionId, Value>,
+    ) -> catalog::Resource {
         let resource = &self.resources[id];
         let doubtful =
-            [resource.condition, resource.realized].into_iter().find(|it| !self.is_certain(*it));
-        let cause = doubtful.map(|condition| self.conditions.cause(condition));
+            [resource.condition, resource.realized].into_iter().filter(|it| !self.is_certain(*it));
+        let condition = doubtful
+            .map(|it| self.conditions.identity(it, identities))
+            .reduce(|declared, realized| opaque::derived("condition", &[&declared, &realized]));
+        let cause = condition.as_ref();
         let mut parameters = parameters(resource);
         let mut other_parameters = resource.others.clone().or_else(|| from_title(resource));
         if let Some(cause) = cause.filter(|_| self.conditions.is_blurred(resource.condition)) {
@@ -194,7 +221,8 @@ impl Evaluator<'_> {
             is_exported: resource.is_exported,
             is_collected: !resource.is_virtual,
             contained_in: self.containers_of(resource),
-            condition: cause.cloned(),
+            condition,
+
             span: resource.span,
             guard: resource.guard,
             is_of_node,

@@ -30,7 +30,7 @@ pub(crate) mod resource_types;
 pub(crate) mod resources;
 pub(crate) mod scopes;
 pub(crate) mod stop;
-mod tags;
+pub(crate) mod tags;
 mod unseen_classes;
 pub(crate) mod variables;
 
@@ -44,7 +44,7 @@ use strata_puppet_types::Pattern;
 use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
-use crate::catalog::{BlindSpot, Gap, Lookup};
+use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
@@ -108,6 +108,9 @@ pub(crate) struct Log {
     pub lookups: Vec<(Lookup, ConditionId)>,
     pub notices: Vec<(Value, ConditionId)>,
     gaps: Vec<(Gap, ResourceId, ConditionId)>,
+    pub has_unseen_reader: bool,
+    pub unseen_paths: Vec<Value>,
+    assumed_types: Vec<AssumedType>,
     blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
     pub reads: Reads,

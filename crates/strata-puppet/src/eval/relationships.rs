@@ -95,8 +95,27 @@ impl Evaluator<'_> {
     pub(super) fn apply_relationships(&mut self) -> Outcome<()> {
         for relationship in std::mem::take(&mut self.waiting.relationships) {
             self.under(relationship.condition, |this| this.apply_relationship(&relationship))?;
+            self.add_to_gaps(&relationship);
         }
         Ok(())
+    }
+
+    /// An arrow also holds for what a collector gets from other hosts, so it is part of that gap.
+    fn add_to_gaps(&mut self, relationship: &Relationship) {
+        let Relationship { first, second, notifies, .. } = relationship;
+        for (own, other, is_first) in [(first, second, true), (second, first, false)] {
+            let Some(gap) = collection_of(own).and_then(|at| self.waiting.collections[at].gap)
+            else {
+                continue;
+            };
+            // The position of another collector changes too easily.
+            let other = if collection_of(other).is_some() { &Value::NULL } else { other };
+            let cause = &mut self.log.gaps[gap].0.cause;
+            *cause = opaque::derived(
+                "arrow",
+                &[cause, other, &Value::bool(*notifies), &Value::bool(is_first)],
+            );
+        }
     }
 
     fn apply_relationship(&mut self, relationship: &Relationship) -> Outcome<()> {

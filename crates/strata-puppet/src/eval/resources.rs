@@ -316,7 +316,7 @@ impl Resource {
 }
 
 /// A file's title may end in slashes that its path does not have.
-pub(super) fn plain_title<'t>(ty: &str, title: &'t str) -> &'t str {
+pub(crate) fn plain_title<'t>(ty: &str, title: &'t str) -> &'t str {
     let trimmed = title.trim_end_matches('/');
     if ty != "File" || trimmed.is_empty() || trimmed.ends_with(':') { title } else { trimmed }
 }

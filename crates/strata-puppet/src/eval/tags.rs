@@ -21,6 +21,15 @@ pub(crate) enum Tag {
     Opaque,
 }
 
+impl Tag {
+    pub(crate) fn to_value(&self) -> Value {
+        match self {
+            Self::Certain(name) | Self::Possible(name) => Value::string(name.as_str()),
+            Self::Opaque => Value::NULL,
+        }
+    }
+}
+
 pub(super) fn add(resource: &mut Resource, tags: &Value, is_certain: bool) -> Outcome<()> {
     for tag in flattened([tags]).iter().filter(|tag| !is_undef(tag)) {
         if opaque::is(tag) {

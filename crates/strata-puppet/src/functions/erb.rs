@@ -56,7 +56,13 @@ impl Mentions {
         let code: Vec<_> =
             tags.map(|tag| tag.split_once("%>").map_or(tag, |(code, _)| code)).collect();
         for tag in &code {
-            erb.add_ruby_variables(tag);
+            for rest in after(tag, "@") {
+                let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
+                erb.add_ruby_variable(name, rest);
+            }
+            erb.reads_tags |=
+                ["classes", "tags", "all_tags"].into_iter().any(|name| is_called(tag, name));
+            erb.add_ruby_reads(tag);
             erb.add_ruby_calls(tag);
         }
         erb.changed = changed_variables(&code.join("\n"));
@@ -66,19 +72,20 @@ impl Mentions {
         erb
     }
 
-    fn add_ruby_variables(&mut self, code: &str) {
-        for rest in after(code, "@") {
-            let (name, rest) = rest.split_at(run(rest.as_bytes(), is_word));
-            self.add_ruby_variable(name, rest);
-        }
-        for rest in after(code, "scope[").chain(after(code, "lookupvar")) {
-            match first_literal(rest) {
-                Some((name, rest)) => {
-                    self.add_ruby_variable(name, rest.get(1..).unwrap_or_default())
-                }
-                None => self.reads_everything = true,
+    pub(super) fn add_ruby_reads(&mut self, code: &str) {
+        for rest in ["scope[", "self[", "lookupvar"].into_iter().flat_map(|word| after(code, word))
+        {
+            if let Some((name, rest)) = first_literal(rest) {
+                self.add_ruby_variable(name, rest.get(1..).unwrap_or_default());
+            } else {
+                let string = rest.trim_start_matches(is_before_argument).strip_prefix(['"', '\'']);
+                let start = string.and_then(|it| it.split(['"', '\'', '#']).next());
+                self.add_computed_variable(start.unwrap_or_default());
             }
         }
+        let readers = ["File.", "IO.", "Dir.", "Dir[", "load_file", "ERB.new", "`", "%x"];
+        let lines = code.lines().filter(|line| readers.iter().any(|word| line.contains(word)));
+        self.disk_reads.extend(lines.map(Value::string));
         let lists_variables = ["instance_variable", "scope.to_hash", "has_variable?", "binding"];
         self.reads_everything |= lists_variables.iter().any(|word| code.contains(word));
     }
@@ -159,6 +166,17 @@ fn is_function_name(text: &str) -> bool {
 /// Lists the rest of the code after each occurrence of a word.
 fn after<'c>(code: &'c str, word: &'static str) -> impl Iterator<Item = &'c str> {
     code.match_indices(word).map(move |(at, _)| &code[at + word.len()..])
+}
+
+/// Whether the code has a bare name that it does not assign.
+fn is_called(code: &str, name: &'static str) -> bool {
+    code.match_indices(name).any(|(at, _)| {
+        let rest = &code[at + name.len()..];
+        let is_start = |byte: u8| !is_word(byte) && !b".@:'\"|".contains(&byte);
+        code[..at].bytes().next_back().is_none_or(is_start)
+            && !rest.bytes().next().is_some_and(is_word)
+            && !rest.starts_with(" = ")
+    })
 }
 
 const fn is_before_argument(character: char) -> bool {

@@ -11,11 +11,13 @@ use strata_value::{Key, Value};
 
 use super::Callee;
 use super::templates::Source;
-use crate::ast::{Call, Callable, Definition, Expr, Form, Variable};
+use crate::ast::{Call, Callable, Declaration, Definition, DefinitionKind, Expr, Form, Variable};
 use crate::eval::Evaluator;
+use crate::eval::resource_types::{ResourceType, TypeKind};
 use crate::eval::stop::Outcome;
+use crate::eval::tags::Tag;
 use crate::opaque;
-use crate::value::{View, text_of, view};
+use crate::value::{self, View, text_of, view};
 
 /// What the text of one template or function names.
 #[derive(Default)]
@@ -32,7 +34,16 @@ pub(crate) struct Mentions {
     pub keys: Vec<String>,
     /// The classes that it includes, or of which it may read any variable.
     pub classes: Vec<Key>,
+    /// The resource types that it declares.
+    pub types: Vec<Key>,
+    /// Whether it may read any variable of its scope.
     pub reads_everything: bool,
+    /// Whether it may also read those of any class.
+    pub reads_all_classes: bool,
+    /// Whether it reads the names or the tags of the classes so far.
+    pub reads_tags: bool,
+    /// The lines of Ruby that may read a file.
+    pub disk_reads: Vec<Value>,
     pub may_read_any_key: bool,
     pub may_run_any_code: bool,
     /// The variables whose arrays or hashes it may change.
@@ -43,8 +54,6 @@ pub(crate) struct Mentions {
 pub(super) struct Reach {
     pub inputs: Vec<Value>,
     pub visited: Vec<Arc<Mentions>>,
-    /// Whether it mentions a class that has not run.
-    has_unseen_class: bool,
 }
 
 impl Mentions {
@@ -88,35 +97,62 @@ impl Mentions {
         match &expr.kind {
             Form::Variable(variable) => self.add_variable((**variable).clone()),
             Form::Call(call) => self.add_puppet_call(call),
-            Form::Resource(_) => self.add_computed_call(),
+            Form::Resource(declaration) => self.add_declaration(declaration),
             _ => {}
         }
         expr.for_each_child(&mut |child| self.add_expression(child));
     }
 
+    fn add_declaration(&mut self, declaration: &Declaration) {
+        match literal(&declaration.ty) {
+            Some("class") => {
+                declaration.bodies.iter().for_each(|(title, _)| self.add_class(literal(title)));
+            }
+            Some(ty) => self.types.push(Key::new(ty)),
+            None => self.add_computed_call(),
+        }
+    }
+
+    fn add_class(&mut self, name: Option<&str>) {
+        match name {
+            Some(name) => {
+                self.classes.push(Key::new(&name.trim_start_matches("::").to_ascii_lowercase()));
+            }
+            None => self.add_computed_call(),
+        }
+    }
+
+    /// Takes the start of the name of a variable, such as `web::params::`.
+    pub(super) fn add_computed_variable(&mut self, start: &str) {
+        match start.trim_start_matches("::").rsplit_once("::") {
+            Some((class, _)) => self.add_class(Some(class)),
+            None => self.reads_all_classes = true,
+        }
+    }
+
     fn add_puppet_call(&mut self, call: &Call) {
-        let first = match call.arguments.first().map(|it| &it.kind) {
-            Some(Form::Literal(value)) => text_of(value).map(ArcStr::as_str),
-            _ => None,
-        };
+        let first = call.arguments.first().and_then(literal);
         match (call.name.as_str().unwrap_or_default(), first) {
             ("lookup" | "hiera" | "hiera_array" | "hiera_hash", Some(key)) => {
-                self.keys.push(key.to_owned())
+                self.keys.push(key.to_owned());
             }
             ("lookup" | "hiera" | "hiera_array" | "hiera_hash", None) => {
-                self.may_read_any_key = true
+                self.may_read_any_key = true;
             }
-            ("include" | "contain" | "require", Some(class)) if call.arguments.len() == 1 => {
-                self.classes.push(Key::new(class.trim_start_matches("::")));
+            ("include" | "contain" | "require", _) => {
+                call.arguments.iter().for_each(|it| self.add_class(literal(it)));
             }
-            ("getvar", _) => match class_of_variable(call) {
-                Some(class) => self.classes.push(class),
-                None => self.add_computed_call(),
-            },
+            ("create_resources" | "ensure_resource" | "ensure_resources", Some(ty))
+                if ty != "class" =>
+            {
+                self.types.push(Key::new(ty));
+            }
+            ("getvar", _) => {
+                self.add_computed_variable(call.arguments.first().map_or("", literal_start));
+            }
             ("fact", _) => self.reads_everything = true,
             (
-                "include" | "contain" | "require" | "hiera_include" | "create_resources"
-                | "inline_epp" | "inline_template" | "call",
+                "hiera_include" | "create_resources" | "inline_epp" | "inline_template" | "call",
                 _,
             ) => self.add_computed_call(),
             (name, _) => self.add_call(name, first),
@@ -124,35 +160,41 @@ impl Mentions {
     }
 }
 
-/// Returns `web::params` for `getvar("web::params::${name}")`.
-fn class_of_variable(call: &Call) -> Option<Key> {
-    let name = call.arguments.first()?;
-    let start = if let Form::Interpolated(parts) = &name.kind { parts.first()? } else { name };
-    let Form::Literal(start) = &start.kind else { return None };
-    let (class, _) = text_of(start)?.trim_start_matches("::").rsplit_once("::")?;
-    Some(Key::new(class))
+fn literal(expr: &Expr) -> Option<&str> {
+    if let Form::Literal(value) = &expr.kind { text_of(value).map(ArcStr::as_str) } else { None }
+}
+
+fn literal_start(expr: &Expr) -> &str {
+    let start = if let Form::Interpolated(parts) = &expr.kind { parts.first() } else { Some(expr) };
+    start.and_then(literal).unwrap_or_default()
 }
 
 impl Evaluator<'_> {
     pub(super) fn reach(&mut self, first: &Arc<Mentions>) -> Outcome<Reach> {
-        let mut reach =
-            Reach { inputs: Vec::new(), visited: vec![Arc::clone(first)], has_unseen_class: false };
+        let mut reach = Reach { inputs: Vec::new(), visited: vec![Arc::clone(first)] };
         let mut at = 0;
         while let Some(mentions) = reach.visited.get(at).cloned() {
             at += 1;
             self.add_values(&mentions, &mut reach.inputs);
             for class in &mentions.classes {
-                match self.scopes.of_classes.get(class) {
-                    Some(scope) => reach.inputs.push(self.variables_from(*scope)),
-                    None => reach.has_unseen_class = true,
+                if let Some(scope) = self.scopes.of_classes.get(class) {
+                    reach.inputs.push(self.variables_from(*scope));
+                } else if let Ok(Some(definition)) =
+                    self.environment.definition(*class, &mut self.log.reads)
+                {
+                    reach.add(self.mentions_of(&definition));
+                }
+            }
+            for name in &mentions.types {
+                let ty = self.resource_type(name.as_str().unwrap_or_default());
+                if let Ok(Some(ResourceType { kind: TypeKind::Written(definition), .. })) = ty {
+                    reach.add(self.mentions_of(&definition));
                 }
             }
             for name in &mentions.functions {
                 match self.function(*name)? {
                     Some(Callee::Ruby(function)) => reach.add(function.mentions),
-                    Some(Callee::Written(function)) => {
-                        reach.add(self.mentions_of_function(&function))
-                    }
+                    Some(Callee::Written(function)) => reach.add(self.mentions_of(&function)),
                     _ => {}
                 }
             }
@@ -165,7 +207,7 @@ impl Evaluator<'_> {
 
     /// Notes the blind spots of code that has computed a result.
     pub(super) fn add_blind_spots(&mut self, reach: &Reach, result: &Value, span: Span) {
-        if reach.has_unseen_class || reach.visited.iter().any(|it| it.may_run_any_code) {
+        if reach.visited.iter().any(|it| it.may_run_any_code) {
             self.add_unseen_code(result.clone(), span);
         } else if reach.visited.iter().any(|it| it.may_read_any_key) {
             self.add_unseen_lookup(result.clone(), span);
@@ -178,6 +220,17 @@ impl Evaluator<'_> {
         let reach = self.reach(&Arc::new(mentions))?;
         let cause = opaque::value("Strata does not run this lambda", &[]);
         self.add_blind_spots(&reach, &cause, block.body.span);
+        Ok(Value::list(reach.inputs))
+    }
+
+    /// Stands for the body of a defined type, with all that it reads.
+    pub(crate) fn identity_of_type(&mut self, ty: Key, span: Span) -> Outcome<Value> {
+        let reach = self.reach(&Arc::new(Mentions { types: vec![ty], ..Mentions::default() }))?;
+        self.add_blind_spots(
+            &reach,
+            &opaque::value(&format!("other hosts may export a `{ty}`"), &[]),
+            span,
+        );
         Ok(Value::list(reach.inputs))
     }
 
@@ -195,6 +248,35 @@ impl Evaluator<'_> {
         if mentions.reads_everything || mentions.may_read_any_key {
             inputs.push(self.whole_scope());
         }
+        if mentions.reads_all_classes {
+            inputs.extend([self.whole_scope(), self.variables_of_classes()]);
+        }
+        if mentions.reads_tags {
+            inputs.push(self.tags_so_far());
+        }
+        self.log.unseen_paths.extend_from_slice(&mentions.disk_reads);
+    }
+
+    fn variables_of_classes(&self) -> Value {
+        let mut scopes: Vec<_> = self.scopes.of_classes.values().collect();
+        scopes.sort_unstable();
+        let bindings = scopes.into_iter().flat_map(|scope| &self.scopes.all[*scope].variables);
+        value::array(bindings.flat_map(|it| [it.name.to_value(), it.value.clone()]))
+    }
+
+    /// Lists each class and the running instance, with the tags that code has given it.
+    fn tags_so_far(&self) -> Value {
+        let mut scopes: Vec<_> =
+            self.scopes.of_classes.values().chain([&self.scopes.current]).collect();
+        scopes.sort_unstable();
+        let mut all = Vec::new();
+        for resource in
+            scopes.into_iter().map(|scope| &self.resources[self.scopes.all[*scope].resource])
+        {
+            all.push(resource.title.clone());
+            all.extend(resource.tags.iter().map(Tag::to_value));
+        }
+        Value::list(all)
     }
 
     fn mentioned(&mut self, variable: &Variable) -> Value {
@@ -235,10 +317,18 @@ impl Evaluator<'_> {
         Ok(())
     }
 
-    fn mentions_of_function(&self, function: &Definition) -> Arc<Mentions> {
-        self.environment.mentions.get(Key::new(&format!("function\0{}", function.name)), || {
-            let text = self.text_at(function.span);
-            Arc::new(Mentions::of_puppet(&function.code, &text, true))
+    fn mentions_of(&self, definition: &Definition) -> Arc<Mentions> {
+        let Definition { kind, name, parent, code, span, .. } = definition;
+        self.environment.mentions.get(Key::new(&format!("definition\0{}", span.start)), || {
+            let text = self.text_at(Span::new(span.start, code.body.span.end.max(span.end)));
+            let mut mentions = Mentions::of_puppet(code, &text, true);
+            mentions.classes.extend(*parent);
+            if *kind == DefinitionKind::Class {
+                mentions
+                    .keys
+                    .extend(code.parameters().iter().map(|it| format!("{name}::{}", it.name)));
+            }
+            Arc::new(mentions)
         })
     }
 

@@ -154,7 +154,12 @@ impl Evaluator<'_> {
                     .call_written(&function.code, arguments, span)
                     .map_err(|it| it.via(span, "called here"));
             }
-            Callee::Ruby(function) => self.call_ruby(&function, arguments, block, span)?,
+            Callee::Ruby(function) => {
+                if name.as_str() == Some("generate") {
+                    self.log.unseen_paths.extend_from_slice(arguments);
+                }
+                self.call_ruby(&function, arguments, block, span)?
+            }
         };
         if result.origin() != Origin::NONE {
             return Ok(result);

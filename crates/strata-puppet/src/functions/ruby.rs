@@ -80,6 +80,11 @@ fn assigns_to_scope(line: &str) -> bool {
     value.is_some_and(|value| !value.starts_with(['=', '~']))
 }
 
+fn without_comments(text: &str) -> String {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
 impl RubyFunction {
     pub(super) fn pure(code: Value) -> Self {
         let mentions = Arc::new(Mentions { text: Some(code), ..Mentions::default() });
@@ -92,10 +97,8 @@ impl RubyFunction {
     }
 
     /// `identity` is that of all Ruby in its module.
-    fn read(text: &str, identity: Value) -> Self {
-        let lines: Vec<_> =
-            text.lines().filter(|line| !line.trim_start().starts_with('#')).collect();
-        let code = lines.join("\n");
+    fn read(text: &str, identity: Value, helpers: impl FnOnce() -> Vec<String>) -> Self {
+        let code = without_comments(text);
         let has_any = |words: &[&str]| words.iter().any(|word| code.contains(word));
         let keys = keys_in(text, Language::Ruby);
         let mut mentions = Mentions {
@@ -107,6 +110,15 @@ impl RubyFunction {
             ..Mentions::default()
         };
         mentions.add_ruby_calls(&code);
+        mentions.add_ruby_reads(&code);
+        // A helper may do the work.
+        if code.contains("PuppetX") || code.contains("puppet_x") {
+            for helper in helpers() {
+                mentions.keys.extend(keys_in(&helper, Language::Ruby).unwrap_or_default());
+                mentions.add_ruby_calls(&without_comments(&helper));
+                mentions.add_ruby_reads(&without_comments(&helper));
+            }
+        }
         Self {
             mentions: Arc::new(mentions),
             may_declare: has_any(&DECLARES) || has_any(&DECLARES_PLAINLY),
@@ -129,18 +141,23 @@ impl Evaluator<'_> {
         let home = &path[..path.len() - place.len() - file.len()];
         let pattern = format!("{}lib/**/*.rb", escape_glob(home));
         self.log.reads.insert(Key::new(&pattern));
-        let library = environment.libraries.get(Key::new(home), || {
+        let texts = |pattern: &str| -> Vec<String> {
             let read = |path: &String| environment.files.read(path, MAX_FILE_BYTES).ok().flatten();
-            let texts = environment.files.glob(&pattern).unwrap_or_default();
-            let texts =
-                texts.iter().filter_map(read).map(|it| Value::string(String::from_utf8_lossy(&it)));
-            opaque::value("", &[&value::array(texts)]).reveal(opaque::UNKNOWN)
-        });
+            let paths = environment.files.glob(pattern).unwrap_or_default();
+            paths
+                .iter()
+                .filter_map(read)
+                .map(|it| String::from_utf8_lossy(&it).into_owned())
+                .collect()
+        };
         Ok(Some(environment.ruby_functions.get(Key::new(&path), || {
-            RubyFunction::read(
-                source.text(),
-                opaque::value(&format!("`{name}` is Ruby"), &[&library]),
-            )
+            let library = environment.libraries.get(Key::new(home), || {
+                let all = value::array(texts(&pattern).into_iter().map(Value::string));
+                opaque::value("", &[&all]).reveal(opaque::UNKNOWN)
+            });
+            let identity = opaque::value(&format!("`{name}` is Ruby"), &[&library]);
+            let helpers = || texts(&format!("{}lib/puppet_x/**/*.rb", escape_glob(home)));
+            RubyFunction::read(source.text(), identity, helpers)
         })))
     }
 
@@ -188,17 +205,17 @@ impl Evaluator<'_> {
 
     /// Returns all variables that the running code can see, with all facts.
     pub(super) fn whole_scope(&mut self) -> Value {
-        self.variables_from(self.scopes.current)
+        let facts = self.find_variable(&Variable::named("::facts"));
+        value::array([self.variables_from(self.scopes.current), facts.unwrap_or(Value::NULL)])
     }
 
-    pub(super) fn variables_from(&mut self, start: ScopeId) -> Value {
+    pub(super) fn variables_from(&self, start: ScopeId) -> Value {
         let mut all = Vec::new();
         for scope in self.scopes.outwards(start) {
             for binding in scope.local.variables.iter().chain(&scope.variables) {
                 all.extend([binding.name.to_value(), binding.value.clone()]);
             }
         }
-        all.extend(self.find_variable(&Variable::named("::facts")));
         Value::list(all)
     }
 }

@@ -45,6 +45,7 @@ fn source(call: &mut Call<'_, '_>, kind: &str, name: &Value) -> Outcome<Source> 
                 if kind == "templates" { call.evaluator.whole_scope() } else { Value::NULL };
             let content = opaque::derived_string(kind, &[name, &scope]);
             call.evaluator.add_unseen_code(content.clone(), call.span);
+            call.evaluator.log.unseen_paths.push(name.clone());
             Ok(Source::Unseen(content))
         }
         _ => Err(call.error("expects the name of a file")),
@@ -65,6 +66,7 @@ impl Evaluator<'_> {
             Some(format!("{module}/{}", rest.strip_prefix(kind)?.strip_prefix('/')?))
         });
         if in_module.is_none() && path::is_absolute(text) {
+            self.log.unseen_paths.push(name.clone());
             return Ok(Source::Unseen(opaque::string(
                 "it is a file on the Puppet server",
                 &[name],
@@ -97,7 +99,9 @@ fn file(call: &mut Call<'_, '_>) -> Outcome<Value> {
     for (at, name) in call.arguments.iter().enumerate() {
         match source(call, "files", name)? {
             Source::File(file) => {
-                return Ok(Value::string(&**file.text()).at(Origin::at(file.base())));
+                let content = Value::string(&**file.text()).at(Origin::at(file.base()));
+                let is_secret = call.evaluator.host.is_secret(file.text());
+                return Ok(if is_secret { content.marked(SECRET) } else { content });
             }
             Source::Unseen(content) if at + 1 == call.arguments.len() => return Ok(content),
             Source::Unseen(content) => {

@@ -33,6 +33,7 @@ fn new(call: &mut Call<'_, '_>) -> Outcome<Value> {
         (Type::Foreign(name), [function, rest @ ..])
             if name == "Deferred" && !matches!(view(function), View::Hash(_)) =>
         {
+            call.evaluator.log.has_unseen_reader = true;
             let arguments = rest.first().cloned().unwrap_or_else(|| value::array([]));
             value::hash([
                 (Value::string("name"), function.clone()),

@@ -8,7 +8,7 @@ mod facts;
 mod record;
 mod variables;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -133,7 +133,7 @@ pub(crate) fn environment(tree: &Tree) -> Environment {
     Environment::new(layout, tree.shared_files(), Arc::clone(tree.sources()))
 }
 
-/// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive`.
+/// Marks the strings that are secrets by their content, and those that code also uses as `Sensitive` or hides from logs.
 fn mark_secrets(catalog: &mut Catalog) {
     let mut wrapped = HashMap::new();
     for entry in catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables) {
@@ -142,6 +142,9 @@ fn mark_secrets(catalog: &mut Catalog) {
             let sensitive = leaves.filter(|leaf| leaf.marks().contains(Marks::SENSITIVE));
             wrapped.extend(sensitive.map(|leaf| (leaf.origin(), leaf.unmark().0)));
         }
+    }
+    for resource in catalog.resources.iter().filter(|it| hides_content(it)) {
+        wrapped.extend(resource.parameter("content").map(|it| (it.origin(), it.unmark().0)));
     }
     let is_secret = |leaf: &Value| {
         let is_copy = || !wrapped.is_empty() && wrapped.get(&leaf.origin()) == Some(leaf);
@@ -158,6 +161,12 @@ fn mark_secrets(catalog: &mut Catalog) {
         let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
         has_leaf(value, &is_secret).then(|| replace_leaves(value, mark))
     });
+}
+
+/// With `show_diff => false`, Puppet keeps the content of a file out of its logs.
+pub(crate) fn hides_content(resource: &Resource) -> bool {
+    static SHOW_DIFF: LazyLock<Key> = LazyLock::new(|| Key::new("show_diff"));
+    resource.parameters.get(*SHOW_DIFF).and_then(Value::as_bool) == Some(false)
 }
 
 fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
@@ -191,6 +200,10 @@ impl strata_puppet::Host for Target<'_> {
 
     fn has_hiera_3(&self) -> bool {
         self.data.has_version_3()
+    }
+
+    fn is_secret(&self, content: &str) -> bool {
+        content::is_secret(content)
     }
 
     fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {

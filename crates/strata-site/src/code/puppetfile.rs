@@ -117,8 +117,12 @@ pub fn missing_modules(tree: &Tree) -> BTreeSet<String> {
             entries.is_ok_and(|entries| entries.is_some_and(|names| !names.is_empty()))
         })
     };
+    modules(tree).into_iter().filter(|name| !is_installed(name)).collect()
+}
+
+pub(crate) fn modules(tree: &Tree) -> BTreeSet<String> {
     let (_, statements) = read(tree);
-    statements.iter().filter_map(Statement::module).filter(|name| !is_installed(name)).collect()
+    statements.iter().filter_map(Statement::module).collect()
 }
 
 /// Warns that a result depends on these [missing modules](missing_modules), if there are any.

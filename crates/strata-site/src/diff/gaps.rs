@@ -92,8 +92,8 @@ impl Gap {
                 "run `git submodule update --init`, and `git fetch --unshallow` in a shallow one",
             ),
             Self::Untracked => (
-                "data that git ignores or does not track",
-                "commit it, or run `strata diff` in the repository that has it",
+                "files that git ignores or does not track",
+                "add them, or run `strata diff` in the repository that has them",
             ),
             Self::NoKeys => (
                 "changed data files without keys",

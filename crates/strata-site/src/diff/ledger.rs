@@ -11,7 +11,7 @@ use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
 use super::gaps::{Gap, Gaps};
-use super::side::Side;
+use super::side::{Side, is_for_tests};
 use super::{Diff, is_same_order};
 use crate::code::puppetfile;
 use crate::fleet::Part;
@@ -53,6 +53,13 @@ impl<'c> Ledger<'c> {
     pub(super) fn add_to(&self, diff: &mut Diff) {
         diff.unread = self.unread();
         diff.add_gaps(self.gaps.clone());
+    }
+
+    /// Whether a changed file is neither data nor meant for people or tools. Ruby or the server may read it.
+    pub(super) fn has_other_files(&self) -> bool {
+        self.changes.changed.iter().any(|path| {
+            !self.data.contains_key(path.as_str()) && !is_incidental(path, self.changes)
+        })
     }
 
     pub(super) fn readers(&self) -> Option<BTreeSet<HostId>> {
@@ -185,4 +192,13 @@ impl<'c> Ledger<'c> {
     fn add_gap(&mut self, gap: Gap, item: String) {
         self.gaps.entry(gap).or_default().insert(item);
     }
+}
+
+/// Whether a file is a document or a test, or has a name such as `.github`.
+pub(super) fn is_incidental(path: &str, changes: &Changes) -> bool {
+    let path = Path::new(path);
+    let path = path.strip_prefix(&changes.root).unwrap_or(path);
+    path.extension().is_some_and(|it| it == "md")
+        || is_for_tests(path)
+        || path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."))
 }

@@ -68,7 +68,7 @@ pub struct Diff {
     pub unknown: BTreeSet<String>,
     /// The other things that may change hosts, but were not compared.
     pub gaps: Gaps,
-    /// The data files that differ between two revisions, but that no host reads.
+    /// The files that differ between two revisions, but that no host reads.
     pub unread: BTreeSet<String>,
 }
 
@@ -190,8 +190,7 @@ impl Diff {
             let files = if count == 1 { "file" } else { "files" };
             let message =
                 format!("no host reads {count} changed {files}: {}", listed(&self.unread));
-            let hint =
-                "check the file names against the hierarchy, and that the facts cover all hosts";
+            let hint = "check the file names against the hierarchy or the code, and that the facts cover all hosts";
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
         notes

@@ -199,6 +199,6 @@ fn gap_of_entry(name: &str, is_in_environment: bool) -> Option<Gap> {
     }
 }
 
-fn is_for_tests(path: &Path) -> bool {
+pub(super) fn is_for_tests(path: &Path) -> bool {
     path.iter().any(|name| ["spec", "examples", "tests"].iter().any(|it| name == *it))
 }

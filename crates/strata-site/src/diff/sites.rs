@@ -82,7 +82,7 @@ impl Fleet {
         let read_code = || {
             self.parts.iter().chain(&new.parts).for_each(|part| {
                 part.site.code.read();
-            })
+            });
         };
         if merges == Merges::OfCode {
             read_code();

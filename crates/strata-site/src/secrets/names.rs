@@ -76,7 +76,12 @@ impl Names {
             let before = text[..at].trim_end().trim_end_matches(['"', '\'']);
             before.rsplit(|c| !is_in_name(c)).next().is_some_and(is_secret)
         };
-        ["=", ": ", ":\""].iter().any(|sign| text.match_indices(sign).any(ends_with_secret))
+        let is_element = |rest: &str| {
+            rest.split_once('>')
+                .is_some_and(|(name, _)| name.chars().all(is_in_name) && is_secret(name))
+        };
+        text.split('<').skip(1).any(is_element)
+            || ["=", ": ", ":\""].iter().any(|sign| text.match_indices(sign).any(ends_with_secret))
             || text
                 .split_whitespace()
                 .any(|word| word.starts_with("--") && !word.contains('=') && is_secret(word))

@@ -8,7 +8,7 @@ use super::{Observed, Problem};
 use crate::catalog::{HostCatalog, Resource};
 use crate::secrets::content;
 use crate::secrets::marks::{hidden_if, redacted};
-use crate::{Fleet, HostId, State};
+use crate::{Fleet, HostId, Location, State};
 
 /// What must hold for a catalog.
 pub(super) enum Expectation {
@@ -26,7 +26,12 @@ pub(super) fn check(fleet: &Fleet, host: HostId, expectations: &[&Expectation]) 
         Ok(catalog) => catalog,
         Err(errors) => {
             let state = State::failed(&errors, fleet.tree(host).sources());
-            let actual = Observed { key: "compiles".to_owned(), state, locations: Vec::new() };
+            let actual = Observed {
+                is_resource: false,
+                key: "compiles".to_owned(),
+                state,
+                locations: Vec::new(),
+            };
             let problem = Problem::Value { expected: State::Value(Value::bool(true)), actual };
             return expectations.iter().map(|_| Truth::Fails(problem.clone())).collect();
         }
@@ -42,14 +47,15 @@ pub(super) fn check(fleet: &Fleet, host: HostId, expectations: &[&Expectation]) 
 
 fn check_resource(catalog: &HostCatalog, reference: &str, expected: Option<&Map>) -> Truth {
     let present = || State::Value(Value::bool(true));
-    let found = catalog.catalog.resources.iter().find(|it| it.is_named(reference));
+    let found =
+        catalog.catalog.resources.iter().find(|it| it.is_collected && it.is_named(reference));
     match (found, expected) {
         (Some(resource), _) if resource.condition.is_some() => Truth::Unknown,
         (None, _) if catalog.catalog.may_have(reference) => Truth::Unknown,
         (None, None) => Truth::Holds,
-        (None, Some(_)) => fails(reference.to_owned(), present(), State::Missing, None),
+        (None, Some(_)) => differs(reference, present(), State::Missing, None),
         (Some(resource), None) => {
-            fails(reference.to_owned(), State::Missing, present(), Some((catalog, resource)))
+            differs(reference, State::Missing, present(), catalog.location(resource))
         }
         (Some(resource), Some(attributes)) => {
             let mut truth = Truth::Holds;
@@ -87,21 +93,17 @@ fn check_attribute(
         None => State::Missing,
     };
     let path = format!("{}.{}", resource.reference(), Step::Key(name));
-    fails(
-        path,
-        state(Some(expected).filter(|it| !it.is_null())),
-        state(plain.as_ref()),
-        Some((catalog, resource)),
-    )
+    let locations = Vec::from_iter(catalog.location(resource));
+    let actual =
+        Observed { key: path, state: state(plain.as_ref()), locations, is_resource: false };
+    Truth::Fails(Problem::Value {
+        expected: state(Some(expected).filter(|it| !it.is_null())),
+        actual,
+    })
 }
 
-fn fails(
-    key: String,
-    expected: State,
-    state: State,
-    place: Option<(&HostCatalog, &Resource)>,
-) -> Truth {
-    let locations =
-        place.and_then(|(catalog, resource)| catalog.location(resource)).into_iter().collect();
-    Truth::Fails(Problem::Value { expected, actual: Observed { key, state, locations } })
+fn differs(reference: &str, expected: State, state: State, location: Option<Location>) -> Truth {
+    let locations = Vec::from_iter(location);
+    let actual = Observed { key: reference.to_owned(), state, locations, is_resource: true };
+    Truth::Fails(Problem::Value { expected, actual })
 }

@@ -220,7 +220,12 @@ impl Evaluation<'_> {
         let mut observed = Vec::new();
         for Lookup { key, state, .. } in lookups {
             let locations = state.locations(sources);
-            observed.push(Observed { key, state: state.map(redacted), locations });
+            observed.push(Observed {
+                is_resource: false,
+                key,
+                state: state.map(redacted),
+                locations,
+            });
         }
         Truth::Fails(Problem::Condition { text, error, lookups: observed })
     }

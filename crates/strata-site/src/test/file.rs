@@ -121,7 +121,7 @@ impl Reader<'_> {
             for entry in map {
                 match entry.value.as_bool() {
                     Some(is_there) => {
-                        wanted.push((entry.key.to_string(), is_there, entry.key_origin))
+                        wanted.push((entry.key.to_string(), is_there, entry.key_origin));
                     }
                     None => self.wrong_type(
                         &entry.value,

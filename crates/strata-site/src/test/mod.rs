@@ -100,6 +100,8 @@ pub struct Observed {
     pub state: State,
     /// Where the value is written.
     pub locations: Vec<Location>,
+    /// Whether the key is a class or a resource, and the state says only if the host has it.
+    pub is_resource: bool,
 }
 
 impl Test {

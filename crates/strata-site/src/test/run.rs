@@ -168,7 +168,7 @@ fn check_value(
         None => State::Missing,
     };
     let locations = question.locations(host, &state);
-    let actual = Observed { key: path, state: state.map(redacted), locations };
+    let actual = Observed { is_resource: false, key: path, state: state.map(redacted), locations };
     Truth::Fails(Problem::Value { expected, actual })
 }
 

@@ -50,6 +50,16 @@ fn a_call_without_a_default_needs_its_key() {
 }
 
 #[test]
+fn a_key_may_be_in_a_file_for_other_hosts() {
+    let files = [
+        ("facts/web1", "role: web"),
+        ("manifests/site.pp", "notice(lookup('motd'))"),
+        ("data/roles/db.yaml", "motd: Hi"),
+    ];
+    assert!(!lint(&files).iter().any(|it| it.starts_with("missing-key")));
+}
+
+#[test]
 fn a_class_in_the_data_must_exist() {
     for code in ["hiera_include('roles')", "lookup('roles').include", "include(lookup('roles'))"] {
         assert_eq!(findings(code, "roles: [web]"), [""; 0], "{code}");

@@ -127,6 +127,7 @@ impl Builder {
             self.add_to_all(path, || Node::OnDisk);
             self.changes.untracked.push(text(path));
         }
+        self.changes.unignored.extend(tree.unignored.iter().map(|path| text(path)));
         let commits = states.iter().filter_map(|state| match state {
             State::Commit(id) => Some(id.as_str()),
             State::Staged => Some("--indexed-objects"),

@@ -1,6 +1,6 @@
 //! What git says about the files of one repository: in a commit, in the index and on the disk.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use super::git::{self, git, records};
@@ -46,6 +46,8 @@ pub(super) struct WorkTree {
     new: Vec<Name>,
     /// The other untracked files and directories.
     pub installed: Vec<PathBuf>,
+    /// Those of them that git does not ignore, except clones and links.
+    pub unignored: BTreeSet<PathBuf>,
 }
 
 impl WorkTree {
@@ -61,6 +63,7 @@ impl WorkTree {
             has_conflicts: false,
             new: Vec::new(),
             installed: Vec::new(),
+            unignored: BTreeSet::new(),
         };
         let index = git::own_index(root)?;
         let run = |arguments: &[&str]| {
@@ -110,7 +113,12 @@ impl WorkTree {
             match (staged, on_disk) {
                 (b'!', _) => self.installed.push(self.path(name)),
                 (b'?', _) => match self.installed_around(name, modules) {
-                    Some(directory) => self.installed.push(directory),
+                    Some(directory) => {
+                        if directory != self.path(name) {
+                            self.unignored.insert(directory.clone());
+                        }
+                        self.installed.push(directory);
+                    }
                     None => self.new.push(name.to_vec()),
                 },
                 (_, b' ') => {}

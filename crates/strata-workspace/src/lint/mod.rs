@@ -27,6 +27,7 @@ use since::Baseline;
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 #[expect(missing_docs, reason = "the manual describes the options")]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct LintOptions {
     pub paths: Vec<PathBuf>,
     pub select: Vec<Rule>,

@@ -7,14 +7,15 @@ use std::io;
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
-use strata_diagnostics::Diagnostics;
-use strata_site::test::Verdict;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::Fleet;
+use strata_site::test::{Test, Verdict};
 use strata_workspace::{Settings, TestOptions, Tested, Workspace};
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, count};
-use crate::report::{Failure, Report, Status};
+use crate::report::{Failure, Report, Status, one_line};
 use output::{Format, Results};
 
 /// Check that hosts get the values you rely on
@@ -79,10 +80,11 @@ impl Args {
         if global.verbose {
             report.list_sorted([&**sources]);
         }
-        let incomplete = verdicts.iter().filter(|verdict| verdict.is_incomplete).count();
-        if incomplete > 0 {
-            let message = format!("cannot finish {}", count(incomplete, "test"));
-            report.show(&fleet::unknown(message, &[fleet]).into(), sources);
+        let all = tests.iter().zip(verdicts);
+        let incomplete: Vec<_> =
+            all.filter(|(_, it)| it.is_incomplete).map(|(test, _)| test).collect();
+        if !incomplete.is_empty() {
+            report.show(&unfinished(&incomplete, fleet).into(), sources);
         }
         report.show(unchecked, sources);
         let results = Results {
@@ -104,4 +106,15 @@ fn status(verdicts: &[Verdict]) -> Status {
     } else {
         Status::Success
     }
+}
+
+fn unfinished(tests: &[&Test], fleet: &Fleet) -> Diagnostic {
+    let message = format!("cannot finish {}", count(tests.len(), "test"));
+    let mut note = fleet::unknown(message, &[fleet]);
+    if tests.iter().all(|test| test.keys().next().is_none()) {
+        note.notes = vec!["the result depends on an opaque value".to_owned()];
+        note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
+    }
+    let names: Vec<_> = tests.iter().map(|test| format!("`{}`", one_line(test.name()))).collect();
+    note.note(format!("not finished: {}", names.join(", ")))
 }

@@ -67,6 +67,10 @@ fn lines(problem: &Problem, brief: Brief<'_>) -> Vec<String> {
         Problem::Value { expected, actual } => {
             let wants_value = expected.value().is_some();
             let what = match (expected.value(), &actual.state) {
+                (Some(_), _) if actual.is_resource => "the host lacks it".to_owned(),
+                (None, _) if actual.is_resource => {
+                    "expected it to be absent, but the host has it".to_owned()
+                }
                 (Some(expected), State::Value(actual)) => {
                     format!("expected {}", brief.pair([expected, actual]).join(", got "))
                 }

@@ -43,11 +43,11 @@ pub(super) fn edits(resource: &str, name: Key, values: [Option<&Value>; 2]) -> V
 }
 
 /// Returns the edit of a file that a resource gets through `source`.
-pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2]) -> Edit {
+pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2], is_hidden: bool) -> Edit {
     let texts =
         contents.each_ref().map(|it| std::str::from_utf8(it.as_deref().unwrap_or_default()).ok());
     let edit = match texts {
-        [Some(old), Some(new)] if [old, new].into_iter().any(content::is_secret) => {
+        [Some(old), Some(new)] if is_hidden || [old, new].into_iter().any(content::is_secret) => {
             let secret = State::Value(redacted(&hidden_if(true, &Value::NULL)));
             Edit::whole(resource, Kind::Changed, secret.clone(), secret)
         }

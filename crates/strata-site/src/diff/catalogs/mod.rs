@@ -9,13 +9,15 @@
 //! 5. The edit of the key is split. It takes effect on the three, and has no effect on the other 397.
 
 mod attributes;
+mod beside;
 mod causes;
 mod host;
+mod order;
 mod reach;
 mod served;
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
 use strata_files::Changes;
@@ -26,6 +28,7 @@ use super::tally::{Tallied, Tally};
 use super::{Diff, Gap, Group, Groups, Kind, fold};
 use crate::{Fleet, HostId, parallel};
 use host::{HostPair, Verdict};
+use reach::Reads;
 use served::ServedFiles;
 
 /// What the hosts of one comparison share.
@@ -34,6 +37,8 @@ struct Sides<'f> {
     served: ServedFiles<'f>,
     /// Whether any manifest, function or template may differ.
     has_other_code: bool,
+    changed_names: BTreeSet<String>,
+    reads: Mutex<Reads>,
 }
 
 impl Fleet {
@@ -54,11 +59,22 @@ impl Fleet {
         }
         if has_catalogs {
             let has_other_code = changes.is_none_or(|it| reach::has_other_code(&diff.gaps, it));
-            let hosts = reach::hosts([self, new], &diff, ledger.as_ref(), has_other_code);
+            let changed_names = changes.map(reach::changed_names).unwrap_or_default();
+            let mut hosts = reach::hosts([self, new], &diff, ledger.as_ref(), has_other_code);
+            if !has_other_code && ledger.as_ref().is_some_and(Ledger::has_other_files) {
+                hosts = reach::with_unseen_readers(new, &hosts, &changed_names);
+            }
             let served = ServedFiles::new([self, new], changes);
-            let sides = Sides { fleets: [self, new], served, has_other_code };
+            let sides = Sides {
+                fleets: [self, new],
+                served,
+                has_other_code,
+                changed_names,
+                reads: Mutex::default(),
+            };
             let pairs: Vec<_> = hosts.into_iter().map(|id| (id, [id, id])).collect();
             sides.add_catalogs(&mut diff, &pairs, &new.names());
+            diff.add_gaps(beside::gaps([self, new], changes));
         }
         diff
     }
@@ -71,7 +87,13 @@ impl Fleet {
         let mut diff = self.diff_keys_of_hosts(hosts, &|_| true, Merges::OfCode);
         let fleets = [self, self];
         let has_other_code = self.places[hosts[0] as usize].0 != self.places[hosts[1] as usize].0;
-        let sides = Sides { fleets, served: ServedFiles::new(fleets, None), has_other_code };
+        let sides = Sides {
+            fleets,
+            served: ServedFiles::new(fleets, None),
+            has_other_code,
+            changed_names: BTreeSet::new(),
+            reads: Mutex::default(),
+        };
         sides.add_catalogs(&mut diff, &[(0, hosts)], &[self.names()[hosts[1] as usize]]);
         diff
     }
@@ -84,6 +106,10 @@ impl Fleet {
 }
 
 impl Sides<'_> {
+    fn reads(&self) -> MutexGuard<'_, Reads> {
+        self.reads.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Each pair has its id in the diff, and its host on each side.
     fn add_catalogs(&self, diff: &mut Diff, pairs: &[(HostId, [HostId; 2])], names: &[&str]) {
         if !pairs.is_empty() {
@@ -102,7 +128,7 @@ impl Sides<'_> {
             return;
         }
         if !verdicts.values().any(|it| matches!(it, Verdict::NoCatalog)) {
-            reach::remove_compared(&mut diff.gaps, self.fleets);
+            reach::remove_compared(diff, self.fleets, &self.reads());
         }
         diff.gaps.extend((!failing.is_empty()).then_some((Gap::Failing, failing)));
 
@@ -209,7 +235,7 @@ fn split_by_effect(diff: &mut Diff, verdicts: &HashMap<HostId, Verdict>) {
                     _ if change.edit.kind == Kind::StillFails => reached.push(*host),
                     Verdict::StillFails => others.push(*host),
                     Verdict::Compared(it) if !it.keys.contains(&change.edit.key) => {
-                        others.push(*host)
+                        others.push(*host);
                     }
                     Verdict::Compared(_) | Verdict::NoCatalog => reached.push(*host),
                 }

@@ -1,13 +1,17 @@
 //! Which hosts a change can reach, and which changed files a catalog covers.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use hashbrown::HashSet;
 use strata_files::Changes;
+use strata_hiera::Tree;
 
-use crate::diff::ledger::Ledger;
+use crate::catalog::HostCatalog;
+use crate::diff::ledger::{Ledger, is_incidental};
 use crate::diff::{Diff, Gap, Gaps};
-use crate::{Fleet, HostId};
+use crate::{Fleet, HostId, parallel};
 
 /// Whether anything has changed that code can read, besides the data.
 pub(super) fn has_other_code(gaps: &Gaps, changes: &Changes) -> bool {
@@ -34,29 +38,104 @@ pub(super) fn hosts(
     hosts.into_iter().collect()
 }
 
-/// Removes the gaps of a comparison of keys that the catalogs have closed.
-pub(super) fn remove_compared(gaps: &mut Gaps, fleets: [&Fleet; 2]) {
-    gaps.remove(&Gap::Template);
-    gaps.remove(&Gap::Merge);
-    if fleets.into_iter().all(has_all_variables) {
-        gaps.remove(&Gap::Variable);
-    }
-    retain(gaps, Gap::Code, |path| !is_compiled(path));
-    // The server may serve the environment's own files through a mount that Strata does not know.
-    let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
-    let own_files: BTreeSet<_> =
-        homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect();
-    retain(gaps, Gap::File, |path| {
-        own_files.iter().any(|it| Path::new(path).starts_with(it))
-            || has_directory(path, "scripts") && !has_directory(path, "files")
+/// Adds the hosts for which Ruby or the server may read a file with one of these names.
+pub(super) fn with_unseen_readers(
+    fleet: &Fleet,
+    hosts: &[HostId],
+    names: &BTreeSet<String>,
+) -> Vec<HostId> {
+    fleet.prepare_catalogs();
+    let mut all: Vec<_> = (0..fleet.hosts().len() as HostId).collect();
+    let is_reached = parallel::map_deep(&all, |id| {
+        hosts.binary_search(id).is_ok()
+            || fleet.catalog(*id).is_ok_and(|it| !read_unseen(&it, names).is_empty())
     });
+    all.retain(|id| is_reached[*id as usize]);
+    all
 }
 
-fn retain(gaps: &mut Gaps, gap: Gap, is_kept: impl Fn(&str) -> bool) {
-    let mut items = gaps.remove(&gap).unwrap_or_default();
-    items.retain(|item| is_kept(item));
-    if !items.is_empty() {
-        gaps.insert(gap, items);
+/// Lists the names that stand in a path on the server, or in Ruby that reads files.
+pub(super) fn read_unseen<'n>(
+    catalog: &HostCatalog,
+    names: &'n BTreeSet<String>,
+) -> BTreeSet<&'n String> {
+    let mut found = BTreeSet::new();
+    for path in &catalog.catalog.unseen_paths {
+        let plain = path.unmark().0;
+        let parts = plain.as_str().unwrap_or_default().split(['/', '\\', '"', '\'', ' ', '`']);
+        found.extend(parts.filter_map(|part| names.get(part)));
+    }
+    found
+}
+
+/// The files that the catalogs of both sides have read.
+#[derive(Default)]
+pub(super) struct Reads {
+    paths: HashSet<&'static str>,
+    served: Vec<String>,
+    has_unseen_reader: bool,
+    /// Whether some host may read more: it has a blind spot, or no catalog on some side.
+    pub is_partial: bool,
+}
+
+impl Reads {
+    pub(super) fn add(&mut self, served: Vec<String>, catalogs: &[HostCatalog; 2]) {
+        self.served.extend(served);
+        for HostCatalog { catalog, .. } in catalogs {
+            self.paths.extend(&catalog.files);
+            self.has_unseen_reader |= catalog.has_unseen_reader;
+            self.is_partial |= catalog.blind_spots.iter().any(|it| it.runs_code);
+        }
+    }
+}
+
+/// Removes the gaps of a comparison of keys that the catalogs have closed.
+///
+/// A changed file that no catalog has read only gets a note, unless something may read it unseen.
+pub(super) fn remove_compared(diff: &mut Diff, fleets: [&Fleet; 2], reads: &Reads) {
+    diff.gaps.remove(&Gap::Merge);
+    if fleets.into_iter().all(has_all_variables) {
+        diff.gaps.remove(&Gap::Variable);
+    }
+    let Some(files) = fleets[1].trees().next().map(Tree::files) else { return };
+    let paths = reads.paths.iter().copied().chain(reads.served.iter().map(String::as_str));
+    let read = OnceCell::new();
+    let is_read = |path: &str| {
+        let read: &HashSet<_> =
+            read.get_or_init(|| paths.clone().map(|it| files.identity(it)).collect());
+        read.contains(&files.identity(path)) || path.ends_with("environment.conf")
+    };
+    // The function of a level runs inside Hiera.
+    let has_unknown_level = fleets.iter().any(|it| !it.unknown_level_flags().is_empty());
+    let homes = fleets[1].trees().map(|it| it.layout().environment_directory(it.files()));
+    let own_files: Vec<_> =
+        homes.map(|it| strata_files::path::clean(&format!("{it}/files"))).collect();
+
+    for gap in [Gap::Code, Gap::Template, Gap::File] {
+        for path in diff.gaps.remove(&gap).unwrap_or_default() {
+            let is_function = has_directory(&path, "functions");
+            let (is_covered, may_be_read) = match gap {
+                // Strata has its own versions of the functions of stdlib.
+                Gap::Code if is_function => (
+                    is_compiled(&path),
+                    reads.has_unseen_reader || has_unknown_level || has_directory(&path, "stdlib"),
+                ),
+                Gap::Code => (is_compiled(&path), false),
+                // The server may serve the environment's own files through a mount that Strata does not know.
+                Gap::File => {
+                    let is_own = own_files.iter().any(|it| Path::new(&path).starts_with(it));
+                    let is_script =
+                        has_directory(&path, "scripts") && !has_directory(&path, "files");
+                    (!is_own && !is_script, reads.has_unseen_reader)
+                }
+                _ => (true, reads.has_unseen_reader),
+            };
+            if !is_covered || may_be_read && !is_read(&path) {
+                diff.gaps.entry(gap).or_default().insert(path);
+            } else if !reads.is_partial && !is_read(&path) {
+                diff.unread.insert(path);
+            }
+        }
     }
 }
 
@@ -83,4 +162,10 @@ fn has_all_variables(fleet: &Fleet) -> bool {
         let mut variables = of_levels.chain(tokens.flat_map(|it| &it.variables));
         variables.all(|it| !site.hosts.may_get_later(&it.name) || site.code.sets_variable(&it.name))
     })
+}
+
+/// Lists the names of the changed files, without their directories.
+pub(super) fn changed_names(changes: &Changes) -> BTreeSet<String> {
+    let paths = changes.changed.iter().filter(|path| !is_incidental(path, changes));
+    paths.filter_map(|path| Some(Path::new(path).file_name()?.to_str()?.to_owned())).collect()
 }

@@ -22,12 +22,14 @@ pub(super) struct ServedFiles<'f> {
     known: Mutex<HashMap<Question, Arc<[ChangedFile]>>>,
 }
 
-type Question = ([usize; 2], [Vec<String>; 2], bool);
+type Question = ([usize; 2], [Vec<String>; 2], bool, bool);
 
 /// One file that a resource gets with other content.
 pub(super) struct ChangedFile {
     /// The path as the user knows it, on the new side if it is there.
     pub path: String,
+    /// Whether the resource names a directory above it.
+    is_below: bool,
     /// `None` if the side lacks the file.
     pub contents: [Option<Vec<u8>>; 2],
 }
@@ -58,7 +60,9 @@ impl<'f> ServedFiles<'f> {
         let takes_all =
             resources[1].parameter("sourceselect").and_then(Value::as_str) == Some("all");
         let parts = [0, 1].map(|side| self.fleets[side].places[hosts[side] as usize].0);
-        let question = (parts, urls, takes_all);
+        let permissions = resources[1].parameter("source_permissions").and_then(Value::as_str);
+        let takes_mode = permissions.is_some_and(|it| it != "ignore");
+        let question = (parts, urls, takes_all, takes_mode);
         if let Some(known) =
             self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&question)
         {
@@ -66,7 +70,7 @@ impl<'f> ServedFiles<'f> {
         }
         let trees = [0, 1].map(|side| self.fleets[side].tree(hosts[side]));
         let [old, new] = [0, 1].map(|side| files(trees[side], &question.1[side], takes_all));
-        let found: Arc<[_]> = self.changed(trees, [&old, &new]).into();
+        let found: Arc<[_]> = self.changed(trees, [&old, &new], takes_mode).into();
         self.known
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -78,6 +82,7 @@ impl<'f> ServedFiles<'f> {
         &self,
         trees: [&Tree; 2],
         sides: [&BTreeMap<String, String>; 2],
+        takes_mode: bool,
     ) -> Vec<ChangedFile> {
         let mut changed = Vec::new();
         for name in sides.into_iter().flat_map(BTreeMap::keys).collect::<BTreeSet<_>>() {
@@ -91,11 +96,13 @@ impl<'f> ServedFiles<'f> {
             let read = |side: usize| trees[side].files().read(paths[side]?, u64::MAX).ok()?;
             let contents = [0, 1].map(|side| read(side).map(strata_files::Contents::into_vec));
             // A file that cannot be read has no contents on either side, and may have changed.
-            if contents[0] != contents[1] || contents[0].is_none() {
+            // If git lists it with the same contents, its mode has changed.
+            let has_other_mode = takes_mode && self.changes.is_some() && paths[0] == paths[1];
+            if contents[0] != contents[1] || contents[0].is_none() || has_other_mode {
                 let side = usize::from(paths[1].is_some());
                 let path =
                     paths[side].map(|it| trees[side].files().display(it)).unwrap_or_default();
-                changed.push(ChangedFile { path, contents });
+                changed.push(ChangedFile { path, is_below: !name.is_empty(), contents });
             }
         }
         changed
@@ -103,6 +110,18 @@ impl<'f> ServedFiles<'f> {
 
     fn is_untouched(&self, [old, new]: [String; 2]) -> bool {
         old == new && self.changes.is_some_and(|changes| !changes.changed.contains(&new))
+    }
+}
+
+/// Says why the agent may not fetch a file.
+pub(super) fn doubt(resource: &Resource, file: &ChangedFile) -> Option<&'static str> {
+    let recurses = resource.parameter("recurse").is_some_and(|it| it.as_bool() != Some(false));
+    match resource.parameter("ensure").and_then(Value::as_str) {
+        Some("absent") => Some("it is absent"),
+        _ if resource.ty != "File" || !file.is_below => None,
+        _ if !recurses => Some("it does not recurse"),
+        _ if resource.parameter("ignore").is_some() => Some("it ignores some files"),
+        _ => None,
     }
 }
 

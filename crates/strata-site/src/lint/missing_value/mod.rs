@@ -42,7 +42,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let elsewhere: HashSet<_> =
         site.unnamed_files().read_otherwise.iter().flat_map(|text| words(text)).collect();
     if focus == Focus::Site {
-        calls::check(site, &elsewhere, report);
+        calls::check(site, report);
     }
     let required = required(site, &classes, &elsewhere);
     if required.is_empty() {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures `strata diff` on the site in tools/laws/real-modules, beside compiling both sides with Puppet.
 
-    benches/catalog_diff.py [--hosts 1000] [--rounds 3]
+    benches/commits.py [--hosts 1000] [--rounds 3]
 
 The hosts have 600 resources on average, and 60 KB of facts each. The last rows have ten times as many hosts. Puppet
 compiles 4 and 24 hosts on one side, and its time for all is estimated from the difference, as if it used all cores.
@@ -20,7 +20,9 @@ from pathlib import Path
 
 from catalog import SITE, record
 from facts import commit, measure, program
-from generators.real_facts import of_real_size
+
+sys.path.append(str(Path(__file__).resolve().parent / "generators"))
+from real_facts import of_real_size
 
 ORIGINALS = ["dev1.ams", "web1.ams", "web2.ams", "web3.fra"]
 HOSTS_IN_FRA = 100

@@ -1,5 +1,7 @@
 //! Compares the two catalogs of one host.
 
+mod doubts;
+
 use std::collections::{BTreeSet, VecDeque};
 
 use hashbrown::{HashMap, HashSet};
@@ -8,11 +10,12 @@ use strata_puppet::catalog::{differs, forms};
 use strata_value::{Key, Value};
 
 use super::causes::Causes;
-use super::{Sides, attributes};
-use crate::catalog::{HostCatalog, Resource, reason_of};
+use super::{Sides, attributes, order, served};
+use crate::catalog::{HostCatalog, Resource, hides_content, reason_of};
 use crate::diff::compare::keys_of_both;
 use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
 use crate::{Fleet, HostId, Location, State};
+pub(super) use doubts::{Collector, collectors};
 
 const OLD: usize = 0;
 const NEW: usize = 1;
@@ -35,13 +38,6 @@ pub(super) struct Compared {
     pub collectors: Vec<Collector>,
 }
 
-/// A place that collects the exported resources of a type.
-#[derive(Clone)]
-pub(super) struct Collector {
-    pub ty: &'static str,
-    location: Option<Location>,
-}
-
 pub(super) struct HostPair<'p> {
     sides: &'p Sides<'p>,
     hosts: [HostId; 2],
@@ -49,6 +45,8 @@ pub(super) struct HostPair<'p> {
     causes: Causes<'p>,
     changes: Vec<Change>,
     changed_exports: HashSet<&'static str>,
+    /// The changed files that its resources get.
+    served: Vec<String>,
 }
 
 impl Verdict {
@@ -69,8 +67,11 @@ impl<'p> HostPair<'p> {
         let evaluate = if explains { Fleet::explained_catalog } else { Fleet::catalog };
         let catalogs = match [OLD, NEW].map(|side| evaluate(sides.fleets[side], hosts[side])) {
             [Ok(old), Ok(new)] => [old, new],
-            [Err(_), Err(_)] => return (Verdict::StillFails, Vec::new()),
-            results => return of_failure(sides, hosts, results.map(Result::err), changed_keys),
+            [Err(_), Err(_)] => {
+                sides.reads().is_partial = true;
+                return (Verdict::StillFails, Vec::new());
+            }
+            results => return of_failure(sides, hosts, &results.map(Result::err), changed_keys),
         };
         if catalogs.iter().all(|it| it.catalog.resources.is_empty() && it.catalog.gaps.is_empty()) {
             return (Verdict::NoCatalog, Vec::new());
@@ -85,16 +86,21 @@ impl<'p> HostPair<'p> {
             causes: Causes::new(&read_keys, is_all),
             changes: Vec::new(),
             changed_exports: HashSet::new(),
+            served: Vec::new(),
         };
         pair.add_resources();
         pair.add_gaps();
         pair.add_possible_errors();
+        pair.add_unseen_reads();
         let mut keys = HashSet::new();
         if !pair.changes.is_empty() {
             keys.extend(read_keys.iter().map(|key| (*key).to_owned()));
         }
         keys.extend(pair.add_blind_spots(changed_keys));
-        let HostPair { changes, changed_exports, .. } = pair;
+        let HostPair { changes, changed_exports, served, .. } = pair;
+        if sides.has_other_code {
+            sides.reads().add(served, &catalogs);
+        }
         let collectors = collectors(&catalogs[NEW]);
         (Verdict::Compared(Compared { keys, changed_exports, collectors }), changes)
     }
@@ -121,6 +127,20 @@ impl<'p> HostPair<'p> {
                 continue;
             };
             self.add_attributes([earlier, resource]);
+            if let Some(doubt) = order::doubt([old, new], [earlier, resource]) {
+                let edit = Edit::whole(
+                    &resource.reference(),
+                    Kind::Changed,
+                    State::Missing,
+                    State::Missing,
+                );
+                self.push(
+                    resource,
+                    Edit { doubt: Some(doubt), ..edit },
+                    None,
+                    self.place(NEW, resource.span),
+                );
+            }
             // A class or a defined type only passes its `source` on.
             if has_files && resource.ty != "Class" && !declarers.contains(&at) {
                 self.add_files([earlier, resource]);
@@ -159,11 +179,11 @@ impl<'p> HostPair<'p> {
                     resources,
                     name,
                     entries.map(|it| Some(&it?.value)),
-                    (side, location),
+                    &(side, location),
                 );
             }
         }
-        let facets: [(&str, fn(&Resource) -> Option<Value>); 3] = [
+        let facets: [(&str, Facet); 3] = [
             ("exported", |it| it.is_exported.then_some(Value::bool(true))),
             ("collected", |it| (it.is_exported && it.is_collected).then_some(Value::bool(true))),
             ("contained_in", |it| {
@@ -178,7 +198,7 @@ impl<'p> HostPair<'p> {
                     resources,
                     Key::new(name),
                     values.each_ref().map(Option::as_ref),
-                    place,
+                    &place,
                 );
             }
         }
@@ -202,7 +222,7 @@ impl<'p> HostPair<'p> {
         resources: [&Resource; 2],
         name: Key,
         values: [Option<&Value>; 2],
-        place: Place,
+        place: &Place,
     ) {
         let answer = is_different(values);
         if answer == Some(false) {
@@ -223,76 +243,23 @@ impl<'p> HostPair<'p> {
         let Some(source) = new.parameter("source") else { return };
         let mut doubt = new.condition.as_ref().map(reason_of);
         if forms::is_opaque(source) && self.sides.has_other_code {
+            self.sides.reads().is_partial = true;
             doubt = Some(format!("its source may be a changed file: {}", reason_of(source)));
             let edit = Edit::whole(&new.reference(), Kind::Changed, State::Missing, State::Missing);
             return self.push(new, Edit { doubt, ..edit }, None, self.place(NEW, new.span));
         }
         for file in self.sides.served.compare(self.hosts, resources).iter() {
-            let edit = attributes::of_file(&new.reference(), &file.contents);
+            let edit = attributes::of_file(
+                &new.reference(),
+                &file.contents,
+                resources.into_iter().any(hides_content),
+            );
+            let doubt = doubt.clone().or_else(|| served::doubt(new, file).map(str::to_owned));
+            self.served.push(file.path.clone());
             let location = Location { file: file.path.clone(), line: 1 };
             let side = usize::from(file.contents[NEW].is_some());
-            self.push(new, Edit { doubt: doubt.clone(), ..edit }, None, (side, Some(location)));
+            self.push(new, Edit { doubt, ..edit }, None, (side, Some(location)));
         }
-    }
-
-    /// Adds the places that may declare more, if they now get other inputs.
-    fn add_gaps(&mut self) {
-        for side in [NEW, OLD] {
-            let others = &self.catalogs[1 - side].catalog.gaps;
-            for gap in &self.catalogs[side].catalog.gaps {
-                if others.iter().all(|other| differs(&other.cause, &gap.cause) != Some(false)) {
-                    let cause = self.causes.of_value(self.catalogs[side], &gap.cause);
-                    self.push_doubt(reason_of(&gap.cause), cause, self.place(side, gap.span));
-                }
-            }
-        }
-    }
-
-    fn add_possible_errors(&mut self) {
-        for (side, verb) in [(NEW, "start"), (OLD, "stop")] {
-            let others = &self.catalogs[1 - side].catalog.possible_errors;
-            for error in self.catalogs[side].catalog.possible_errors.iter() {
-                if others.iter().all(|other| other.message != error.message) {
-                    let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
-                    let doubt = format!("it may {verb} failing: {}", error.message);
-                    self.push_doubt(doubt, self.causes.only_key(), self.place(side, span));
-                }
-            }
-        }
-    }
-
-    /// Adds the places that may read changed keys or run changed code unseen. Returns those keys.
-    fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
-        let catalog = &self.catalogs[NEW].catalog;
-        let mut keys: Vec<_> = changed_keys.iter().copied().collect();
-        keys.sort_unstable();
-        let has_keys = !keys.is_empty();
-        let has_code = self.sides.has_other_code;
-        let mut spots = catalog.blind_spots.iter();
-        if let Some(spot) = spots.find(|it| has_keys || it.runs_code && has_code) {
-            let verb = if spot.runs_code { "run any code" } else { "read any key" };
-            let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
-            self.push_doubt(doubt, None, self.place(NEW, spot.span));
-        } else if catalog.missing_modules.is_empty() {
-            keys.clear();
-        } else {
-            // A missing module may also use the other missing ones.
-            let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
-            let lacks = |module: &str| {
-                catalog.missing_modules.iter().any(|it| it == module)
-                    || site.code.environment().layout().missing_modules.contains(module)
-            };
-            keys.retain(|key| key.split_once("::").is_some_and(|(module, _)| lacks(module)));
-            for key in &keys {
-                let module = key.split("::").next().unwrap_or_default();
-                self.push_doubt(
-                    format!("the module `{module}` is not installed"),
-                    Some(key),
-                    (NEW, None),
-                );
-            }
-        }
-        keys.into_iter().map(str::to_owned).collect()
     }
 
     fn cause_of(&self, resources: [&Resource; 2], values: [Option<&Value>; 2]) -> Option<&'p str> {
@@ -312,12 +279,10 @@ impl<'p> HostPair<'p> {
         }
         self.changes.push(change(edit, cause, place));
     }
-
-    fn push_doubt(&mut self, doubt: String, cause: Option<&str>, place: Place) {
-        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
-        self.changes.push(change(Edit { doubt: Some(doubt), ..edit }, cause, place));
-    }
 }
+
+/// Reads a property of a resource that is compared like an attribute.
+type Facet = fn(&Resource) -> Option<Value>;
 
 /// A side, and a line of its code.
 type Place = (usize, Option<Location>);
@@ -339,32 +304,16 @@ fn is_different(values: [Option<&Value>; 2]) -> Option<bool> {
 fn of_failure(
     sides: &Sides<'_>,
     hosts: [HostId; 2],
-    errors: [Option<Diagnostics>; 2],
+    errors: &[Option<Diagnostics>; 2],
     changed_keys: &HashSet<&str>,
 ) -> (Verdict, Vec<Change>) {
     let [old, new] = [OLD, NEW].map(|side| match &errors[side] {
         Some(errors) => State::failed(errors, sides.fleets[side].tree(hosts[side]).sources()),
         None => State::Missing,
     });
+    sides.reads().is_partial = true;
     let kind = if errors[NEW].is_some() { Kind::Fails } else { Kind::Recovers };
     let keys = changed_keys.iter().map(|key| (*key).to_owned()).collect();
     let change = change(Edit::whole(WHOLE_HOST, kind, old, new), None, (NEW, None));
     (Verdict::Compared(Compared { keys, ..Compared::default() }), vec![change])
-}
-
-pub(super) fn collectors(catalog: &HostCatalog) -> Vec<Collector> {
-    let mut collectors = Vec::new();
-    for gap in &catalog.catalog.gaps {
-        let location = || Location::at(gap.span.start, &catalog.sources);
-        collectors.extend(gap.collects.map(|ty| Collector { ty, location: location() }));
-    }
-    collectors
-}
-
-impl Collector {
-    pub(super) fn into_change(self) -> Change {
-        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
-        let doubt = format!("it collects `{}`, and an exported one changes", self.ty);
-        change(Edit { doubt: Some(doubt), ..edit }, None, (NEW, self.location))
-    }
 }

@@ -1,0 +1,184 @@
+//! Changes that Strata cannot see in full must never read as "no host changes".
+
+use crate::Scratch;
+
+/// `put FILE TEXT` writes a file of the module `a`, and `ruby BODY` its function `a::f`.
+const TOOLS: &str = r#"put() { mkdir -p "$(dirname "site/a/$1")"; printf '%s\n' "$2" >"site/a/$1"; }
+    ruby() { put lib/puppet/functions/a/f.rb "Puppet::Functions.create_function(:'a::f') { def f; $1; end }"; }"#;
+
+#[track_caller]
+fn check(main: &str, before: &str, change: &str, status: i32, wanted: &str) {
+    let Some(site) = Scratch::with("git --version") else { return };
+    site.run(&format!("cat >manifests/site.pp <<'END'\n{main}\nEND"));
+    site.run(&format!("{TOOLS}; ruby 1; {before}; commit; {change}"));
+    site.says(status, "strata diff", wanted);
+}
+
+#[test]
+fn the_branch_of_an_opaque_condition_counts() {
+    let main = "if a::f() { package { 'p': } } else { package { 'q': } }";
+    check(
+        main,
+        "true",
+        "sed -i 'y/pq/qp/; s/qackage/package/g' manifests/site.pp",
+        4,
+        "? Package[p]",
+    );
+    let nested = "if a::f(1) { if a::f(2) { package { 'p': } } }";
+    check(nested, "true", "sed -i 's/f(1)/f(3)/' manifests/site.pp", 4, "? Package[p]");
+}
+
+#[test]
+fn ruby_changes_with_what_it_calls_and_reads() {
+    let main = "include a; file { '/x': content => a::f() }";
+    let class = "put manifests/init.pp 'class a { $v = 1 }'";
+    let edit = "sed -i 's/1/2/' site/a/manifests/init.pp";
+    for body in ["closure_scope['a::v']", "closure_scope.lookupvar(name)"] {
+        check(main, &format!("{class}; ruby \"{body}\""), edit, 4, "? File[/x]");
+    }
+    let calls = "put functions/g.pp 'function a::g() { 1 }'; ruby \"call_function('a::g')\"";
+    check(
+        main,
+        &format!("{class}; {calls}"),
+        "sed -i 's/1/2/' site/a/functions/g.pp",
+        4,
+        "? File[/x]",
+    );
+    let helper = "put lib/puppet_x/h.rb \"call_function('lookup', 'k')\"; ruby PuppetX::H.value";
+    check(main, &format!("{class}; {helper}"), "echo 'k: 1' >>data/common.yaml", 4, "? File[/x]");
+}
+
+#[test]
+fn a_collector_changes_with_its_type_its_attributes_and_its_arrows() {
+    let main = "package { 'p': } -> A::D <<| |>> { mode => '0600' }";
+    let define = "put manifests/d.pp 'define a::d ($mode) { file { $title: content => 1 } }'";
+    for change in [
+        "s/=> 1/=> 2/' site/a/manifests/d.pp",
+        "s/0600/0644/' manifests/site.pp",
+        "s/->/~>/' manifests/site.pp",
+    ] {
+        check(main, define, &format!("sed -i '{change}"), 4, "other hosts may export a `A::D`");
+    }
+}
+
+#[test]
+fn a_file_outside_the_modules_counts_where_its_name_stands() {
+    for value in [
+        "content => generate('/srv/conf/list')",
+        "content => file(\"${settings::environmentpath}/conf/list\")",
+        "source => 'puppet:///conf/list'",
+    ] {
+        let main = format!("file {{ '/x': {value} }}");
+        check(
+            &main,
+            "mkdir conf; touch conf/list",
+            "echo 1 >conf/list",
+            4,
+            "the changed file `list`",
+        );
+        check(&main, "mkdir conf; touch conf/other", "echo 1 >conf/other", 0, "no host changes");
+    }
+}
+
+#[test]
+fn an_unread_file_is_not_compared_if_something_may_read_it() {
+    let template = "put templates/t.epp 1";
+    let edit = "put templates/t.epp 2";
+    check(
+        "package { 'p': }",
+        template,
+        edit,
+        0,
+        "no host reads 1 changed file: `site/a/templates/t.epp`",
+    );
+    let not_compared = "not compared: changed templates";
+    check(
+        "file { '/x': content => Deferred('epp', ['a/t.epp']) }",
+        template,
+        edit,
+        1,
+        not_compared,
+    );
+    let missing = format!("{template}; echo \"mod 'x-ntp'\" >Puppetfile");
+    check("class { 'ntp': template => 'a/t.epp' }", &missing, edit, 1, not_compared);
+    let level = "echo '  - {name: Own, data_hash: a::f}' >>hiera.yaml";
+    check(
+        "notify { 'n': message => lookup('k') }",
+        level,
+        "ruby 2",
+        1,
+        "not compared: changed Puppet code",
+    );
+}
+
+#[test]
+fn a_module_that_is_not_added_is_named() {
+    let module = "mkdir -p site/b/manifests; echo 'class b {}' >site/b/manifests/init.pp";
+    check(
+        "if defined('b') { include b }; package { 'p': }",
+        "true",
+        module,
+        1,
+        "does not track: `site/b`",
+    );
+    check(
+        "package { 'p': }",
+        "true",
+        &format!("{module}; echo '{{}}' >site/b/metadata.json"),
+        0,
+        "no host changes",
+    );
+}
+
+#[test]
+fn a_new_type_for_an_opaque_value_may_fail() {
+    let main = "class b (String $p) {} class { 'b': p => a::f() }";
+    check(main, "true", "sed -i s/String/Integer/ manifests/site.pp", 4, "may start failing");
+}
+
+#[test]
+fn a_resource_that_moves_gets_the_relationships_of_its_class() {
+    let classes = "class b { package { 'p': } }\nclass c { }\ninclude b, c\n";
+    let moves =
+        "sed -i 's/^class b/class x/; s/^class c/class b/; s/^class x/class c/' manifests/site.pp";
+    check(classes, "true", moves, 0, "no host changes");
+    let ordered = format!("{classes}Class['c'] ~> service {{ 's': }}");
+    check(&ordered, "true", moves, 4, "? Package[p]  it moves to Class[C]");
+}
+
+#[test]
+fn the_mode_of_a_source_counts_if_the_host_takes_it() {
+    let file = "file { '/x': source => 'puppet:///modules/a/f', source_permissions => use }";
+    check(file, "put files/f 1", "chmod +x site/a/files/f", 4, "~ File[/x]");
+    check(
+        &file.replace("use", "ignore"),
+        "put files/f 1",
+        "chmod +x site/a/files/f",
+        0,
+        "no host changes",
+    );
+}
+
+#[test]
+fn a_file_without_a_diff_in_puppet_has_none_here() {
+    let file = "file { '/x': source => 'puppet:///modules/a/f', show_diff => false }";
+    check(file, "put files/f 1", "put files/f 2", 4, "source: (sensitive) changed");
+    let file = "file { '/x': content => 'one', show_diff => false }";
+    check(file, "true", "sed -i s/one/two/ manifests/site.pp", 4, "content: (sensitive) changed");
+}
+
+#[test]
+fn two_environments_differ_in_their_puppetfiles_and_facts() {
+    let Some(site) = Scratch::with("git --version") else { return };
+    site.run(
+        r#"sed -i 's/"443"/443/' data/roles/web.yaml
+        for name in a b; do
+            mkdir -p env/$name; cp -R hiera.yaml environment.conf data manifests site env/$name
+            mkdir -p env/$name/site/profile/lib/facter; echo $name >env/$name/site/profile/lib/facter/rack.rb
+            echo "mod 'x-ntp', '$name'" >env/$name/Puppetfile
+        done"#,
+    );
+    for wanted in ["`env/b/Puppetfile:1 (ntp)`", "`env/b/site/profile/lib/facter/rack.rb`"] {
+        site.says(1, "strata diff --environmentpath env --facts facts --between a b", wanted);
+    }
+}

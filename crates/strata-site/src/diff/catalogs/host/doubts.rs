@@ -1,0 +1,116 @@
+//! The reasons why a host may change besides its listed resources.
+
+use hashbrown::HashSet;
+use strata_diagnostics::Span;
+use strata_puppet::catalog::differs;
+
+use super::{HostPair, NEW, OLD, Place, change};
+use crate::catalog::{HostCatalog, reason_of};
+use crate::diff::catalogs::reach;
+use crate::diff::{Change, Edit, Kind, WHOLE_HOST};
+use crate::{Location, State};
+
+/// A place that collects the exported resources of a type.
+#[derive(Clone)]
+pub(crate) struct Collector {
+    pub ty: &'static str,
+    location: Option<Location>,
+}
+
+impl HostPair<'_> {
+    /// Adds the places that may declare more, if they now get other inputs.
+    pub(super) fn add_gaps(&mut self) {
+        for side in [NEW, OLD] {
+            let others = &self.catalogs[1 - side].catalog.gaps;
+            for gap in &self.catalogs[side].catalog.gaps {
+                if others.iter().all(|other| differs(&other.cause, &gap.cause) != Some(false)) {
+                    let cause = self.causes.of_value(self.catalogs[side], &gap.cause);
+                    self.push_doubt(reason_of(&gap.cause), cause, self.place(side, gap.span));
+                }
+            }
+        }
+    }
+
+    pub(super) fn add_possible_errors(&mut self) {
+        for (value, span) in self.catalogs[NEW].catalog.retyped(&self.catalogs[OLD].catalog) {
+            let doubt = format!("it may start failing on this type: {}", reason_of(value));
+            self.push_doubt(doubt, None, self.place(NEW, span));
+        }
+        for (side, verb) in [(NEW, "start"), (OLD, "stop")] {
+            let others = &self.catalogs[1 - side].catalog.possible_errors;
+            for error in &self.catalogs[side].catalog.possible_errors {
+                if others.iter().all(|other| other.message != error.message) {
+                    let span = error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+                    let doubt = format!("it may {verb} failing: {}", error.message);
+                    self.push_doubt(doubt, self.causes.only_key(), self.place(side, span));
+                }
+            }
+        }
+    }
+
+    pub(super) fn add_unseen_reads(&mut self) {
+        for name in reach::read_unseen(self.catalogs[NEW], &self.sides.changed_names) {
+            self.push_doubt(
+                format!("Ruby or the server may read the changed file `{name}`"),
+                None,
+                (NEW, None),
+            );
+        }
+    }
+
+    /// Adds the places that may read changed keys or run changed code unseen. Returns those keys.
+    pub(super) fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
+        let catalog = &self.catalogs[NEW].catalog;
+        let mut keys: Vec<_> = changed_keys.iter().copied().collect();
+        keys.sort_unstable();
+        let has_keys = !keys.is_empty();
+        let has_code = self.sides.has_other_code;
+        let mut spots = catalog.blind_spots.iter();
+        if let Some(spot) = spots.find(|it| has_keys || it.runs_code && has_code) {
+            let verb = if spot.runs_code { "run any code" } else { "read any key" };
+            let doubt = format!("this may {verb}: {}", reason_of(&spot.cause));
+            self.push_doubt(doubt, None, self.place(NEW, spot.span));
+        } else if catalog.missing_modules.is_empty() {
+            keys.clear();
+        } else {
+            // A missing module may also use the other missing ones.
+            let site = &self.sides.fleets[NEW].place(self.hosts[NEW]).0.site;
+            let lacks = |module: &str| {
+                catalog.missing_modules.iter().any(|it| it == module)
+                    || site.code.environment().layout().missing_modules.contains(module)
+            };
+            keys.retain(|key| key.split_once("::").is_some_and(|(module, _)| lacks(module)));
+            for key in &keys {
+                let module = key.split("::").next().unwrap_or_default();
+                self.push_doubt(
+                    format!("the module `{module}` is not installed"),
+                    Some(key),
+                    (NEW, None),
+                );
+            }
+        }
+        keys.into_iter().map(str::to_owned).collect()
+    }
+
+    fn push_doubt(&mut self, doubt: String, cause: Option<&str>, place: Place) {
+        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+        self.changes.push(change(Edit { doubt: Some(doubt), ..edit }, cause, place));
+    }
+}
+
+pub(crate) fn collectors(catalog: &HostCatalog) -> Vec<Collector> {
+    let mut collectors = Vec::new();
+    for gap in &catalog.catalog.gaps {
+        let location = || Location::at(gap.span.start, &catalog.sources);
+        collectors.extend(gap.collects.map(|ty| Collector { ty, location: location() }));
+    }
+    collectors
+}
+
+impl Collector {
+    pub(crate) fn into_change(self) -> Change {
+        let edit = Edit::whole(WHOLE_HOST, Kind::Changed, State::Missing, State::Missing);
+        let doubt = format!("it collects `{}`, and an exported one changes", self.ty);
+        change(Edit { doubt: Some(doubt), ..edit }, None, (NEW, self.location))
+    }
+}
